@@ -89,12 +89,22 @@ function trial(name: string) {
 
 describe.skipIf(missing !== "")(`a JVM in a world${missing && `: ${missing}`}`, () => {
   beforeAll(() => {
-    const sources = ["Echo", "Spin", "Threads", "Wall"].map((name) =>
+    const sources = ["Echo", "Sets", "Spin", "Threads", "Wall"].map((name) =>
       join(import.meta.dirname, "testing", `${name}.java`),
     );
     execFileSync("javac", ["-d", join(folder, "classes"), ...sources]);
   });
   afterAll(() => rmSync(folder, { recursive: true }));
+
+  it("orders sets by the seed, whatever the JIT has compiled while the JVM started", () => {
+    const interpreted = run("sets", ["-Xint", "Sets"]);
+    expect(interpreted).toHaveLength(4);
+    const eager = ["-Xbatch", "-XX:CompileThresholdScaling=0.05", "Sets"];
+    // A salt from the clock would be right every other time.
+    for (let i = 0; i < 6; i++) expect(run("sets", eager)).toEqual(interpreted);
+    const others = ["2", "3", "4"].map((seed) => run("sets", ["Sets"], { seed }));
+    expect(others).not.toEqual([interpreted, interpreted, interpreted]);
+  });
 
   it("talks, dies, comes back with its files and repeats by its seed", () => {
     const first = trial("first");

@@ -79,10 +79,6 @@ const MOST_RESTED = 200 * MILLISECOND;
 const ALWAYS = [
   ...["-XX:+UnlockDiagnosticVMOptions", "-XX:+UnlockExperimentalVMOptions", "-XX:hashCode=3"],
   "-XX:DisableIntrinsic=_nanoTime,_currentTimeMillis,_notify,_notifyAll,_park,_unpark",
-  // The JIT would keep the order of Set.of and Map.of from before it was set.
-  "-XX:CompileCommand=quiet",
-  "-XX:CompileCommand=exclude,java.util.ImmutableCollections$SetN$SetNIterator::*",
-  "-XX:CompileCommand=exclude,java.util.ImmutableCollections$MapN$MapNIterator::*",
   ...["-XX:ActiveProcessorCount=2", "-XX:-UsePerfData", "-XX:+UseSerialGC"],
   "-XX:TieredStopAtLevel=1",
   // Threads of the JIT that come and go would shift the numbers of the program's own.

@@ -64,14 +64,25 @@ static void onExit(int code, void *nothing) {
 
 /* ---- the begin ---- */
 
-/* The order of Set.of and Map.of comes from a salt, which the JIT would keep as a constant: it is set before. */
-static void JNICALL onStart(jvmtiEnv *ti_, JNIEnv *env) {
-  uint64_t salt = (options.seed + 1) * 0x9E3779B97F4A7C15ULL >> 32;
-  jclass c = (*env)->FindClass(env, "java/util/ImmutableCollections");
-  jfieldID value = (*env)->GetStaticFieldID(env, c, "SALT32L", "J");
-  jfieldID reverse = (*env)->GetStaticFieldID(env, c, "REVERSE", "Z");
-  (*env)->SetStaticLongField(env, c, value, (jlong)salt);
-  (*env)->SetStaticBooleanField(env, c, reverse, (jboolean)(salt & 1));
+/*
+ * The order of Set.of and Map.of comes from a salt, which the JIT keeps as a constant in whatever it has compiled while
+ * the JVM started. So it is right from the first: the JDK asks this function for it before it would ask the clock.
+ */
+#define SOURCE_OF_SALT "Java_jdk_internal_misc_CDS_getRandomSeedForDumping"
+
+static int isSalted;
+
+static jlong salt(JNIEnv *env, jclass class) {
+  isSalted = 1;
+  return (jlong)((options.seed + 1) * 0x9E3779B97F4A7C15ULL | 1);
+}
+
+/* So early a method has no name yet, but its function has. */
+static void JNICALL onBind(jvmtiEnv *ti_, JNIEnv *env, jthread thread, jmethodID method, void *address, void **instead) {
+  Dl_info function;
+  if (!isSalted && dladdr(address, &function) && function.dli_sname && !strcmp(function.dli_sname, SOURCE_OF_SALT))
+    *instead = salt;
+  else onNativeBind(ti_, env, thread, method, address, instead);
 }
 
 /* Java's side, in the main thread and before the first line of the application. */
@@ -102,6 +113,7 @@ static void prepare(JNIEnv *env) {
 }
 
 static void JNICALL onInit(jvmtiEnv *ti_, JNIEnv *env, jthread thread) {
+  if (!isSalted) die("this JVM takes the order of its sets from elsewhere");
   registerClock(env);
   registerThreads(env);
   registerMonitors(env);
@@ -166,15 +178,14 @@ JNIEXPORT jint JNICALL Agent_OnLoad(JavaVM *vm, char *text, void *reserved) {
   };
   if ((*ti)->AddCapabilities(ti, &capabilities) != JVMTI_ERROR_NONE) return JNI_ERR;
   jvmtiEventCallbacks callbacks = {
-    .VMStart = onStart,
     .VMInit = onInit,
     .ThreadStart = onThreadStart,
     .ThreadEnd = onThreadEnd,
     .MonitorContendedEnter = onContended,
-    .NativeMethodBind = onNativeBind,
+    .NativeMethodBind = onBind,
   };
   setCallbacks(&callbacks);
-  jvmtiEvent events[] = {JVMTI_EVENT_VM_START, JVMTI_EVENT_VM_INIT, JVMTI_EVENT_THREAD_START, JVMTI_EVENT_THREAD_END,
+  jvmtiEvent events[] = {JVMTI_EVENT_VM_INIT, JVMTI_EVENT_THREAD_START, JVMTI_EVENT_THREAD_END,
                          JVMTI_EVENT_MONITOR_CONTENDED_ENTER, JVMTI_EVENT_NATIVE_METHOD_BIND};
   for (size_t i = 0; i < sizeof events / sizeof *events; i++)
     (*ti)->SetEventNotificationMode(ti, JVMTI_ENABLE, events[i], NULL);
