@@ -188,7 +188,7 @@ export class QuorumWatcher {
         null,
       );
     if (leader === null) return;
-    const ends = this.#voters.map(({ flushed }) => flushed).sort((a, b) => b - a);
+    const ends = this.#voters.map((voter) => copiedIn(leader.epoch, voter)).sort((a, b) => b - a);
     // Who votes alone counts what is written before it is safe (KafkaRaftClient.flushLeaderLog).
     const copied =
       ends.length === 1 ? leader.file.endOffset : (ends[Math.floor(ends.length / 2)] ?? 0);
@@ -210,6 +210,11 @@ export class QuorumWatcher {
     });
     this.#hooks.after(batches);
   }
+}
+
+/** How much of that epoch's log it has safely. Whose log ends in another epoch may have other records there. */
+function copiedIn(epoch: number, { log, flushed }: Voter): number {
+  return log.findLast(({ baseOffset }) => baseOffset < flushed)?.epoch === epoch ? flushed : 0;
 }
 
 /** A broker comes before its partitions are given to it ... */
