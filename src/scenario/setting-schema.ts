@@ -1,11 +1,16 @@
 /** What a setting of Kafka may be in a scenario file: of its type, in its range, one of its words. */
 import { z } from "zod";
+import { BY_DURATION } from "../model/clients/consumer/reset-strategy.ts";
 import { BROKER_DEFAULTS, TOPIC_KEYS } from "../model/kafka/config.ts";
 import { BROKER_RANGES, type Range, TOPIC_RANGES } from "./setting-ranges.ts";
 import { settingWords } from "./settings/words.ts";
 
 function settingSchema(key: string, byDefault: unknown, range: Range | undefined): z.ZodType {
   const words = settingWords(key);
+  if (key === "auto.offset.reset") {
+    const expected = `expected ${words.join(", ")}, or such as by_duration:PT1H`;
+    return z.string().refine((word) => words.includes(word) || BY_DURATION.test(word), expected);
+  }
   if (words.length > 0) return z.enum([...words]);
   if (range !== undefined) {
     return (range.whole ? z.int() : z.number()).min(range.least).max(range.most);

@@ -184,7 +184,7 @@ const CLIENTS = {
   "transaction.timeout.ms": "a transaction that is open for longer is aborted",
   "max.poll.records": "records that one poll() returns at most",
   "auto.offset.reset":
-    "where a consumer starts if its group has no offset, or that is gone: earliest reads all, latest only what is new, none fails",
+    "where a consumer starts if its group has no offset, or that is gone: earliest reads all, latest only what is new, by_duration:PT1H the last hour (since 4.0), none fails",
   "isolation.level":
     "read_committed: no aborted records, and none of open transactions; read_uncommitted: everything",
   "fetch.min.bytes": "a broker answers a consumer at once when it has this much",
@@ -204,7 +204,7 @@ const CLIENTS = {
     "offsets are committed by poll() itself. After a crash, some records are processed again",
   "auto.commit.interval.ms": "how often that happens",
   "partition.assignment.strategy": "how a group shares its partitions, the preferred way first",
-} satisfies { readonly [K in ClientKey]: string };
+} satisfies { readonly [K in Exclude<ClientKey, `feature.${string}`>]: string };
 
 export const SETTING_DESCRIPTIONS: { readonly [setting: string]: string } = {
   ...BROKERS,

@@ -4,7 +4,9 @@
  * `producer` and `consumer` are client ids. Keys and values are the serialized bytes, so that they
  * compare with what logs hold. `offset` is -1 where the client does not learn it.
  */
+
 import type { Bytes, Record } from "../../protocol/records.ts";
+import type { ResetStrategy } from "./consumer/reset-strategy.ts";
 
 export type ClientObservation =
   | ProducerIdAssigned
@@ -101,7 +103,7 @@ export interface ConsumerReset {
   readonly consumer: string;
   readonly topic: string;
   readonly partition: number;
-  readonly strategy: "earliest" | "latest";
+  readonly strategy: ResetStrategy;
   /** -1: there was no position. */
   readonly from: number;
   readonly to: number;

@@ -6,7 +6,6 @@
  * something was consumed in the epoch and metadata show a newer one (known weakness).
  */
 
-import { EARLIEST_TIMESTAMP, LATEST_TIMESTAMP } from "../../../protocol/constants.ts";
 import { ErrorCode, isRetriable, refreshesMetadata } from "../../../protocol/errors.ts";
 import { MILLISECOND, type Micros, type ProcessContext } from "../../../sim/index.ts";
 import type { ResponseListener } from "../../protocol/broker-connection.ts";
@@ -17,7 +16,8 @@ import type { MetadataUpdater } from "../network/metadata-updater.ts";
 import type { NetworkClient } from "../network/network-client.ts";
 import { observe } from "../observe.ts";
 import type { ConsumerDecisions } from "./decisions.ts";
-import { type AssignedPartition, Phase, type ResetStrategy } from "./subscription.ts";
+import { type ResetStrategy, resetPolicy, timestampOf } from "./reset-strategy.ts";
+import { type AssignedPartition, Phase } from "./subscription.ts";
 
 interface Question {
   readonly assigned: AssignedPartition;
@@ -32,13 +32,6 @@ interface Questions {
   readonly topics: { readonly topic: string; readonly questions: Question[] }[];
 }
 
-/** `auto.offset.reset`; null is `none`. Throws RangeError on anything else. */
-export function resetPolicy(value: string): ResetStrategy | null {
-  if (value === "earliest" || value === "latest") return value;
-  if (value === "none") return null;
-  throw new RangeError(`auto.offset.reset must be earliest, latest or none, not "${value}"`);
-}
-
 export class PositionKeeper {
   readonly policy: ResetStrategy | null;
   readonly #context: ProcessContext;
@@ -47,6 +40,7 @@ export class PositionKeeper {
   readonly #clientId: string;
   readonly #isolationLevel: number;
   readonly #retryBackoff: Micros;
+  readonly #requestTimeout: Micros;
   readonly #decisions: ConsumerDecisions;
   readonly #resets: ResponseListener<"ListOffsets"> = {
     completed: (response, token) =>
@@ -85,6 +79,7 @@ export class PositionKeeper {
     this.policy = resetPolicy(config["auto.offset.reset"]);
     this.#isolationLevel = config["isolation.level"] === "read_committed" ? 1 : 0;
     this.#retryBackoff = config["retry.backoff.ms"] * MILLISECOND;
+    this.#requestTimeout = config["request.timeout.ms"] * MILLISECOND;
     this.#decisions = decisions;
   }
 
@@ -177,7 +172,7 @@ export class PositionKeeper {
       partitions: questions.map(({ assigned, strategy }) => ({
         partitionIndex: assigned.partition,
         currentLeaderEpoch: assigned.leaderEpoch,
-        timestamp: strategy === "earliest" ? EARLIEST_TIMESTAMP : LATEST_TIMESTAMP,
+        timestamp: timestampOf(strategy, this.#context.wallMillis()),
       })),
     }));
     const body = { replicaId: -1, isolationLevel: this.#isolationLevel, topics };
@@ -225,6 +220,11 @@ export class PositionKeeper {
 
   #found(question: Question, offset: number): void {
     const { assigned, strategy } = question;
+    if (offset < 0) {
+      // No record is so young. It does not go to the end, and asks again as if nobody had answered [CL4-5].
+      assigned.retryAt = this.#context.now() + this.#requestTimeout;
+      return;
+    }
     observe(this.#context, {
       kind: "ConsumerReset",
       consumer: this.#clientId,

@@ -8,8 +8,7 @@ import type { Micros } from "../../../sim/index.ts";
 import type { TopicPartition } from "../api.ts";
 import type { PartitionMetadata } from "../network/metadata.ts";
 import type { CommittedReads } from "./committed-reads.ts";
-
-export type ResetStrategy = "earliest" | "latest";
+import type { ResetStrategy } from "./reset-strategy.ts";
 
 /** What a partition is waiting for before it can be fetched. */
 export const Phase = {
