@@ -1,6 +1,6 @@
 /** `trial stories --kafka`: stories in the model of one release, as `trial compare` plays them. */
 import { UsageError } from "../campaign/usage-error.ts";
-import { featuresOf } from "../compare/versions.ts";
+import { featuresOf, producerFeaturesOf } from "../compare/versions.ts";
 import { findRelease, KAFKA_RELEASES, type KafkaRelease } from "../scenario/kafka-release.ts";
 import { StoryError } from "../stories/arguments.ts";
 import { formatStory, parseStory } from "../stories/format.ts";
@@ -22,6 +22,7 @@ export function releaseOfStories(word: string): KafkaRelease {
 
 export function playOn(release: KafkaRelease, { text }: StoryFile): Played {
   const features = featuresOf(release);
+  const producer = producerFeaturesOf(release);
   try {
     const mode = release.modes.find((one) => isToldIn(text, one));
     if (mode === undefined) {
@@ -32,7 +33,7 @@ export function playOn(release: KafkaRelease, { text }: StoryFile): Played {
       return { outcome: "not run", why: "it is about other releases" };
     }
     const printed = new Map(
-      rehearse(text, { features, mode }).map((one) => [one.line, one.printed]),
+      rehearse(text, { features, producer, mode }).map((one) => [one.line, one.printed]),
     );
     const parts = parseStory(text);
     const outputs = parts.flatMap((part) => {

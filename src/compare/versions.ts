@@ -20,6 +20,8 @@ export interface KafkaVersion {
   readonly protocol: string | null;
   readonly mode: Mode;
   readonly features: Features;
+  /** The same of its producers. */
+  readonly producer?: Features;
   /** Whether features are chosen when a disk is formatted, not in a broker's settings. */
   readonly formatted: boolean;
 }
@@ -35,6 +37,12 @@ export function featuresOf(release: KafkaRelease): Features {
     return [key, key === "transaction.version" ? String(value) : value];
   });
   return Object.fromEntries(all.filter(([, value]) => typeof value !== "number")) as Features;
+}
+
+/** Their settings are the story's, too. */
+export function producerFeaturesOf({ producer }: KafkaRelease): Features {
+  const switches = Object.entries(producer).filter(([key]) => key.startsWith("feature."));
+  return Object.fromEntries(switches) as Features;
 }
 
 const withZooKeeper = (name: string): Known => {
@@ -78,6 +86,7 @@ const IN_KRAFT_MODE: readonly KafkaVersion[] = [
     protocol: null,
     mode: "kraft",
     features: featuresOf(NEWEST_KAFKA),
+    producer: producerFeaturesOf(NEWEST_KAFKA),
     formatted: true,
   },
 ];

@@ -72,8 +72,13 @@ const SINCE_4_1 = {
   broker: { ...SINCE_4_0.broker, "feature.tellsCommitted": true, "feature.verifiesByEpoch": true },
 } as const;
 
-const SINCE_4_3 = {
+const SINCE_4_2 = {
   ...SINCE_4_1,
+  producer: { ...SINCE_4_1.producer, "feature.halvesBatches": true },
+} as const;
+
+const SINCE_4_3 = {
+  ...SINCE_4_2,
   broker: {
     ...SINCE_4_1.broker,
     "feature.reassignmentAwaitsAdded": true,
@@ -86,7 +91,7 @@ const SINCE_4_3 = {
 export const KAFKA_RELEASES: readonly KafkaRelease[] = [
   { name: "4.4", patch: "4.4.0", modes: KRAFT, ...SINCE_4_3 },
   { name: "4.3", patch: "4.3.1", modes: KRAFT, ...SINCE_4_3 },
-  { name: "4.2", patch: "4.2.0", modes: KRAFT, ...SINCE_4_1 },
+  { name: "4.2", patch: "4.2.0", modes: KRAFT, ...SINCE_4_2 },
   { name: "4.1", patch: "4.1.0", modes: KRAFT, ...SINCE_4_1 },
   { name: "4.0", patch: "4.0.0", modes: KRAFT, ...SINCE_4_0 },
   {

@@ -25,6 +25,8 @@ type Features = { readonly [key: string]: boolean | string };
 /** Which version of Kafka a story is to be about, and whether ZooKeeper or KRaft keeps its metadata. */
 export interface Setting {
   readonly features: Features;
+  /** The switches of its producers. */
+  readonly producer?: Features;
   readonly mode: Mode;
 }
 
@@ -56,12 +58,11 @@ const MODEL_ONLY = /^\s*# only in the model: (.+)$/;
  * `variant`; one of ZooKeeper also with controllers of KRaft. Of several clusters side by side it takes the one of this version. Throws StoryError,
  * with the line.
  */
-export function rehearse(text: string, { features, mode }: Setting): ScriptStep[] {
+export function rehearse(text: string, { features, producer = {}, mode }: Setting): ScriptStep[] {
   const lines = text.split("\n");
   const commands = commandsOf(text);
   const actor = clusterOf(text, features);
   if (actor === null) throw new StoryError("none of its clusters is of this version of Kafka");
-  const switches = Object.entries(features).map(([key, value]) => ` ${key}=${value}`);
   // Each real one costs as much as a broker.
   const controllers = commands.some(({ text }) => OF_ONE_SERVER.test(text)) ? 3 : 1;
   const stage = new Stage();
@@ -72,8 +73,9 @@ export function rehearse(text: string, { features, mode }: Setting): ScriptStep[
     if ((cluster?.[1] ?? only?.[1] ?? actor) !== actor) continue;
     let command = only?.[2] ?? written;
     if (cluster !== null)
-      command = `cluster${inMode(cluster[2] ?? "", mode, controllers)}${switches.join("")}`;
+      command = `cluster${inMode(cluster[2] ?? "", mode, controllers)}${optionsOf(features)}`;
     else if (mode === "kraft") command = inKRaftWords(command).replace(/\bzk(?=\d)/g, "ctl");
+    if (command.startsWith("producer ")) command += optionsOf(producer);
     // What happens meanwhile only the simulator can tell.
     command = command.replace(/ telling \S+/, "");
     const printed = stage.block({ commands: [{ line, text: command }] });
@@ -81,6 +83,12 @@ export function rehearse(text: string, { features, mode }: Setting): ScriptStep[
     steps.push({ line, text: command, words: () => new Arguments(command), printed, modelOnly });
   }
   return steps;
+}
+
+function optionsOf(features: Features): string {
+  return Object.entries(features)
+    .map(([key, value]) => ` ${key}=${value}`)
+    .join("");
 }
 
 /** The options of `cluster`, with as many controllers as it names ZooKeeper servers, or else `controllers`. */

@@ -31,6 +31,8 @@ export const PRODUCER_DEFAULTS = {
   /** Empty: no transactions; the next key counts only with one. */
   "transactional.id": "",
   "transaction.timeout.ms": 60_000,
+  /** Since 4.2: a batch that was split and is still too large is halved (KAFKA-8350). */
+  "feature.halvesBatches": false,
 } as const;
 
 export const CONSUMER_DEFAULTS = {

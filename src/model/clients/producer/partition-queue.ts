@@ -51,6 +51,8 @@ export class ProducerBatch {
   sequenceOrder = -1;
   /** An epoch bump gave it new sequences since it was last sent. */
   sequenceReset = false;
+  /** It comes from a batch that was refused as too large. */
+  isSplit = false;
   #built: RecordBatch | null = null;
 
   /** With its first record, which always fits. */
@@ -85,6 +87,33 @@ export class ProducerBatch {
     this.sizeInBytes += recordSize(record.key, record.value);
     if (this.sizeInBytes >= this.#capacity) this.closed = true;
     return true;
+  }
+
+  /**
+   * Its records in batches of half its size, or of one record, with its sequences. They are as old as it
+   * is, and share its memory.
+   */
+  halves(): ProducerBatch[] {
+    const { partition, createdAt, producerId, producerEpoch } = this;
+    const capacity = Math.floor(this.sizeInBytes / 2);
+    const parts: ProducerBatch[] = [];
+    for (const [i, record] of this.records.entries()) {
+      const completion = this.completions[i] as Completion<RecordMetadata>;
+      if (parts.at(-1)?.tryAppend(record, completion) === true) continue;
+      const memory = i === 0 ? this.memory : 0;
+      const part = new ProducerBatch(partition, capacity, memory, createdAt, record, completion);
+      if (this.baseSequence >= 0) {
+        part.setSequence(producerId, producerEpoch, (this.baseSequence + i) & 0x7fffffff);
+      }
+      parts.push(part);
+    }
+    for (const part of parts) {
+      part.closed = part.isSplit = true;
+      part.isTransactional = this.isTransactional;
+      // An earlier attempt may have been stored.
+      if (!this.certainlyAbsent) part.sends = this.sends;
+    }
+    return parts;
   }
 
   /** Sequence of the last record; wraps from 2^31-1 to 0. */
@@ -162,6 +191,15 @@ export class PartitionQueue {
   addSequenced(batch: ProducerBatch): void {
     batch.sequenceOrder = this.#nextSequenceOrder++;
     this.sequenced.push(batch);
+  }
+
+  /** The parts of a batch take its place among the sequences. */
+  replaceSequenced(batch: ProducerBatch, parts: readonly ProducerBatch[]): void {
+    const { sequenced } = this;
+    const place = sequenced.indexOf(batch);
+    if (place < 0) return;
+    sequenced.splice(place, 1, ...parts);
+    for (const one of sequenced) one.sequenceOrder = this.#nextSequenceOrder++;
   }
 
   removeSequenced(batch: ProducerBatch): void {

@@ -192,6 +192,25 @@ describe("retries", () => {
     expect(sends.map((completion) => errorOf(completion).code)).toEqual(Array(5).fill("TIMEOUT"));
     expect(cluster.partition("t").values).toEqual(["warm"]);
   });
+
+  test.each([{}, PLAIN])("[PRD-6] since 4.2 it is halved until it fits, in order: %o", (config) => {
+    const { cluster, send } = harness({ ...config, "feature.halvesBatches": true });
+    send("warm");
+    cluster.run(200);
+    cluster.script = (api, body) => {
+      if (api !== "Produce") return undefined;
+      const records = (body as ProduceRequest).topicData[0]?.partitionData[0]?.records.records;
+      if (records === undefined || records.length <= 2) return undefined;
+      return { body: produceError(body as ProduceRequest, ErrorCode.MESSAGE_TOO_LARGE) };
+    };
+    const values = ["1", "2", "3", "4", "5"].map((digit) => digit.repeat(100));
+    const sends = values.map((value) => send(value));
+    cluster.run(1000);
+    const last = send("last");
+    cluster.run(200);
+    expect([...sends, last].map(({ value }) => value?.offset)).toEqual([1, 2, 3, 4, 5, 6]);
+    expect(cluster.partition("t").values).toEqual(["warm", ...values, "last"]);
+  });
 });
 
 describe("duplicates [A.11]", () => {

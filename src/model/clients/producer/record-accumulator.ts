@@ -94,6 +94,15 @@ export class RecordAccumulator {
     return "newBatch";
   }
 
+  /** Its halves are waited for in its place; the caller queues them. */
+  halve(batch: ProducerBatch): ProducerBatch[] {
+    const parts = batch.halves();
+    batch.done = true;
+    this.incomplete.splice(this.incomplete.indexOf(batch), 1, ...parts);
+    batch.partition.replaceSequenced(batch, parts);
+    return parts;
+  }
+
   /** The application learns success. Nothing if it already learned an outcome. */
   complete(batch: ProducerBatch, baseOffset: number, logAppendTimeMs: number): void {
     if (!this.#finish(batch)) return;

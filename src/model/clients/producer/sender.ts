@@ -53,6 +53,7 @@ export class Sender implements NetworkUser, ResponseListener<"Produce"> {
   readonly #backoff: ExponentialBackoff;
   /** One request in flight: a partition is muted while its batch is out [PRD-4]. */
   readonly #strictOrder: boolean;
+  readonly #halvesBatches: boolean;
   readonly #decisions: ProducerDecisions;
   readonly #wakeTimer: Timer;
   readonly #expiryTimer: Timer;
@@ -88,6 +89,7 @@ export class Sender implements NetworkUser, ResponseListener<"Produce"> {
     );
     const maxInFlight = config["max.in.flight.requests.per.connection"];
     this.#strictOrder = maxInFlight === 1;
+    this.#halvesBatches = config["feature.halvesBatches"];
     this.#decisions = options.decisions;
     const { addresses, clientId } = options;
     this.#network = new NetworkClient(context, addresses, config, clientId, maxInFlight, this);
@@ -326,16 +328,24 @@ export class Sender implements NetworkUser, ResponseListener<"Produce"> {
       if (refreshesMetadata(errorCode)) this.updater.requestUpdate();
     }
     if (batch.done) return;
-    if (errorCode === ErrorCode.MESSAGE_TOO_LARGE && batch.records.length > 1) {
-      // Split by `batch.size`, which without compression changes nothing: the same again, at once (known weakness).
-      this.#putBack(batch);
-    } else if (this.#mayRetry(batch, errorCode, answer)) this.#requeue(batch);
+    if (errorCode === ErrorCode.MESSAGE_TOO_LARGE && batch.records.length > 1) this.#split(batch);
+    else if (this.#mayRetry(batch, errorCode, answer)) this.#requeue(batch);
     else {
       this.#identity?.refused(batch, errorCode, batch.attempts < this.#retries);
       batch.assumedAbsent = this.#decisions.takesForAbsent();
       const name = errorName(errorCode);
       this.#accumulator.fail(batch, name, name);
     }
+  }
+
+  /**
+   * Split by `batch.size`, which without compression changes nothing: the same again, at once. Before 4.2
+   * that goes on until the records are too old (known weakness) [PRD-6].
+   */
+  #split(batch: ProducerBatch): void {
+    const parts = batch.isSplit && this.#halvesBatches ? this.#accumulator.halve(batch) : [batch];
+    batch.isSplit = true;
+    for (const part of parts.reverse()) this.#putBack(part);
   }
 
   /** Whether a batch is sent again: while the error, `retries` and `delivery.timeout.ms` allow it [PRD-7]. */
