@@ -2,14 +2,16 @@
  * BrokersTakeTheirRoles: a broker of KRaft that has started plays every replica that its metadata give it
  * [MET-5, MET-11].
  *
- * Judged once in the life of a process, a moment after it goes by its first metadata: what those had is there
- * then, or never.
+ * Judged once in the life of a process, a moment after it is registered and goes by its first metadata: what
+ * those had is there then, or never.
  */
-import type { LogDirectoryFailed } from "../../model/kafka/observations.ts";
+import type { KafkaObservation, LogDirectoryFailed } from "../../model/kafka/observations.ts";
 import type { MetadataApplied } from "../../model/kafka/quorum/observations.ts";
 import { type Micros, SECOND } from "../../sim/index.ts";
 import type { CheckContext, Invariants } from "./invariant.ts";
 import type { PartitionGhost } from "./partition-ghost.ts";
+
+type BrokerRegistered = Extract<KafkaObservation, { kind: "BrokerRegistered" }>;
 
 export const ROLES: Invariants = {
   judges: {
@@ -28,6 +30,8 @@ function watchRoles({ observers, kafka, check }: CheckContext): void {
   /** By broker: with which metadata its process has begun, and when; until that is judged. */
   const begun = new Map<number, { readonly offset: number; readonly at: Micros }>();
   const known = new Set<number>();
+  /** Since when: until then it leads nothing. */
+  const registered = new Map<number, Micros>();
   /** End of the metadata that last said who has the replicas of a partition, `topic id/partition`. */
   const assigned = new Map<string, number>();
 
@@ -45,6 +49,9 @@ function watchRoles({ observers, kafka, check }: CheckContext): void {
     known.add(broker);
     begun.set(broker, { offset, at });
   });
+  observers.on<BrokerRegistered>("BrokerRegistered", ({ broker }, _node, at) => {
+    registered.set(broker, at);
+  });
   kafka.view.quorum.onCommitted(({ baseOffset, records }, at) => {
     for (const [index, record] of records.entries()) {
       const isNew = record.type === "Partition" || record.type === "PartitionChange";
@@ -52,7 +59,7 @@ function watchRoles({ observers, kafka, check }: CheckContext): void {
       assigned.set(`${record.topicId}/${record.partitionId}`, baseOffset + index + 1);
     }
     for (const [broker, { offset, at: since }] of begun) {
-      if (at - since <= SECOND) continue;
+      if (at - Math.max(since, registered.get(broker) ?? at) <= SECOND) continue;
       begun.delete(broker);
       for (const partition of kafka.partitions) judge(partition, broker, offset, at);
     }
@@ -63,6 +70,7 @@ function watchRoles({ observers, kafka, check }: CheckContext): void {
       if (of !== node) continue;
       begun.delete(broker);
       known.delete(broker);
+      registered.delete(broker);
     }
   }
 

@@ -49,7 +49,7 @@ export class KRaftControlPlane implements ControlPlane, QuorumListener {
   /** null: the controller in the same process writes them. */
   readonly #snapshots: SnapshotGenerator | null;
   readonly #shared: SharedQuorumNode | null;
-  /** Committed before the broker was registered: a snapshot, and what came behind it. */
+  /** Committed before the first image is published: a snapshot, and what came behind it. */
   readonly #early: MetadataBatch[] = [];
   #earlySnapshot: MetadataSnapshot | null = null;
   readonly #hasMetadata = new Completion<void>();
@@ -155,21 +155,30 @@ export class KRaftControlPlane implements ControlPlane, QuorumListener {
 
   // --- start and stop ---------------------------------------------------------------------------------
 
-  /** Registered first, then with roles, then unfenced, then for everybody [BRK-1]. */
+  /** Registered and with roles, in either order; then unfenced, then for everybody [BRK-1]. */
   *start(serve: () => void): Flow<void> {
     if (this.#shared === null) this.#raft.start();
     else this.#shared.start();
+    const publishing = this.#context.spawn("first metadata", this.#beginPublishing());
     if (!(yield* this.#lifecycle.register(() => this.#stopping))) {
       if (!this.#stopping) this.#halt("no controller has registered it within its time");
       return;
     }
-    yield* this.#hasMetadata.wait();
-    this.#publisher = new MetadataPublisher(this.#parts, this.#driven as DrivenParts);
-    this.#publisher.publish(this.#early.splice(0), this.#earlySnapshot);
+    (yield* publishing.done.wait()).registered();
     yield* this.#lifecycle.untilCaughtUp();
     this.#lifecycle.isReady = true;
     yield* this.#lifecycle.untilUnfenced();
     if (!this.#stopping) serve();
+  }
+
+  /** A follower that is back within its former life's session copies at once, and writes go on. */
+  *#beginPublishing(): Flow<MetadataPublisher> {
+    yield* this.#hasMetadata.wait();
+    const publisher = new MetadataPublisher(this.#parts, this.#driven as DrivenParts);
+    if (this.brokerEpoch >= 0) publisher.registered();
+    this.#publisher = publisher;
+    publisher.publish(this.#early.splice(0), this.#earlySnapshot);
+    return publisher;
   }
 
   #halt(reason: string): void {

@@ -26,6 +26,11 @@ export class MetadataPublisher {
   /** Of the quorum leader that wrote the newest record: the controller epoch of old. */
   #epoch = 0;
   #isFirst = true;
+  /**
+   * Until the broker is registered it serves nobody, so what the metadata give its former life to lead waits
+   * here. null: it is registered.
+   */
+  #toLead: { readonly topicId: string; readonly partition: number }[] | null = [];
 
   constructor(parts: ControlPlaneParts, driven: DrivenParts) {
     this.#parts = parts;
@@ -63,6 +68,17 @@ export class MetadataPublisher {
     for (const topic of delta.configuredTopics) this.#reconfigure(topic);
     for (const broker of delta.configuredBrokers) this.#reconfigureBroker(broker);
     topicConfigs.areRead = true;
+  }
+
+  registered(): void {
+    const waiting = this.#toLead ?? [];
+    this.#toLead = null;
+    const images = waiting.map(({ topicId, partition }) =>
+      this.image.partition(topicId, partition),
+    );
+    const led = [...new Set(images)].filter((now) => now?.leader === this.#parts.brokerId);
+    const roles = led.map((now) => this.#roleIn(now as PartitionImage));
+    if (roles.length > 0) this.#driven.replicas.applyMetadata(roles);
   }
 
   #load(snapshot: MetadataSnapshot): MetadataDelta {
@@ -145,7 +161,9 @@ export class MetadataPublisher {
       for (const partition of changed.keys()) {
         const now = this.image.partition(topicId, partition);
         if (now === undefined) continue;
-        if (now.replicas.includes(this.#parts.brokerId)) roles.push(this.#roleIn(now));
+        const { brokerId } = this.#parts;
+        if (now.leader === brokerId && this.#toLead !== null) this.#toLead.push(now);
+        else if (now.replicas.includes(brokerId)) roles.push(this.#roleIn(now));
         else if (givesUpReassigned()) replicas.deleteReplica(now.topic, partition, topicId);
       }
     }
