@@ -12,9 +12,14 @@ export function producerCommand(stage: Stage, words: Words): string[] {
   const name = words.word("a name such as p1");
   // As the simulator's producer in a story, whatever the release: 4.0 has changed the default.
   const linger = { "linger.ms": PRODUCER_DEFAULTS["linger.ms"] };
-  const settings = { ...linger, ...words.configuration(PRODUCER_DEFAULTS) };
+  const settings: { [key: string]: unknown } = {
+    ...linger,
+    ...words.configuration(PRODUCER_DEFAULTS),
+  };
   stage.cluster.client("producer", { name, settings });
-  stage.producers.set(name, { sent: [], reported: 0 });
+  const limit = settings["delivery.timeout.ms"];
+  const hasOneLimit = limit !== undefined && limit === settings["request.timeout.ms"];
+  stage.producers.set(name, { sent: [], reported: 0, hasOneLimit });
   return [];
 }
 
@@ -52,11 +57,15 @@ export function outcomesCommand(
   const name = words.word("a producer");
   const settled = simulated.every((line) => !line.endsWith(OPEN));
   const limit = words.duration("within", 0) / 1000 + (settled ? PATIENCE_MS : 0);
-  const producer = stage.producers.get(name) ?? { sent: [], reported: 0 };
+  const producer = stage.producers.get(name) ?? { sent: [], reported: 0, hasOneLimit: false };
   const outcomes = () => stage.cluster.client("outcomes", { name }) as readonly Outcome[];
   stage.cluster.comesTrue(() => outcomes().length >= producer.sent.length, limit);
   const known = outcomes();
-  const lines = known.slice(producer.reported).map(formatOutcome);
+  const lines = known.slice(producer.reported).map((outcome) => {
+    // Which of two equal time-outs is noticed first is chance; the application gets a TimeoutException.
+    const isEither = producer.hasOneLimit && outcome.error === "REQUEST_TIMED_OUT";
+    return formatOutcome(isEither ? { ...outcome, error: "TIMEOUT" } : outcome);
+  });
   producer.reported = known.length;
   const open = [...producer.sent];
   for (const { value } of known) open.splice(open.indexOf(value), 1);

@@ -161,9 +161,11 @@ function runSteps(
         say(`${formatTime(stage.cluster.world.now, 3)} > ${command}`);
         const real = carryOutPatiently(stage, step);
         lines += printed.length;
-        if (plain(printed) !== plain(real)) {
-          differences.push({ line, command, simulated: printed, real });
-        }
+        if (plain(printed) === plain(real)) continue;
+        const hasDisks = stage.cluster.isKRaft && SEVERAL_DISKS.test(steps[0]?.text ?? "");
+        if (hasDisks && withoutPartitionEpochs(printed) === withoutPartitionEpochs(real)) {
+          modelOnly.push({ line, command, why: EPOCHS_OF_DISKS });
+        } else differences.push({ line, command, simulated: printed, real });
       } catch (error) {
         if (!(error instanceof NotHere)) throw error;
         modelOnly.push({ line, command, why: error.message });
@@ -176,6 +178,14 @@ function runSteps(
   }
   const fingerprint = stage?.cluster.world.fingerprint.toString() ?? null;
   return { lines, differences, modelOnly, fingerprint };
+}
+
+const SEVERAL_DISKS = / log\.dirs=\S+,/;
+const EPOCHS_OF_DISKS =
+  "the partition epoch: Kafka raises it when it writes down on which disk a replica lies";
+
+function withoutPartitionEpochs(lines: readonly string[]): string {
+  return plain(lines).replaceAll(/\/\d+ \[/g, " [");
 }
 
 /** What a story's `cluster` asks for. */

@@ -109,7 +109,7 @@ export function groupSettled(stage: Stage, group: string, names: string): () => 
     // While its coordinator fails nobody can say anything of a group.
     const found = attempt(() => groupOf(stage.cluster, group), null);
     const { state, members } = found ?? { state: "", members: [] };
-    const now = JSON.stringify(members);
+    const now = JSON.stringify([state, members]);
     const present = members.map(({ clientId }) => clientId).sort();
     const fits = state === (names === "" ? "Empty" : "Stable") && present.join(",") === wanted;
     if (!fits || now !== before) since = fits ? stage.cluster.nowMs : null;

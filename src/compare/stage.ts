@@ -20,7 +20,10 @@ export class Stage {
   /** How members of groups were started, to start them again. */
   readonly members = new Map<string, { readonly plan: object; readonly news: MemberEvent }>();
   readonly consumers = new Set<string>();
-  readonly producers = new Map<string, { sent: string[]; reported: number }>();
+  readonly producers = new Map<
+    string,
+    { sent: string[]; reported: number; hasOneLimit: boolean }
+  >();
   /** Undoes what cuts, clogs and rules broke; `whom`: whose links they are. */
   repairs: { readonly whom: string | null; readonly undo: () => void }[] = [];
 

@@ -2,6 +2,7 @@ import java.io.File;
 import java.io.FileReader;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Properties;
 import java.util.concurrent.CountDownLatch;
 import kafka.server.BrokerServer;
@@ -36,7 +37,12 @@ public final class Server {
         yield true;
       }
       case "active" -> controller.controller().isActive();
-      default -> Beliefs.view(broker.replicaManager(), broker.logManager(), question);
+      default -> {
+        var view = Beliefs.view(broker.replicaManager(), broker.logManager(), question);
+        // It takes up what its former life has led, and leads it for nobody before it has started.
+        if (ready.getCount() > 0 && view.get("role").equals("leader")) view.putAll(Map.of("role", "none", "isr", List.of()));
+        yield view;
+      }
     });
     try {
       server.startup();
