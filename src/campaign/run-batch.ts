@@ -5,6 +5,7 @@
  * seeds of the batch and their failures are not lost with it.
  */
 import { performance } from "node:perf_hooks";
+import { CannotRunKafka } from "../real/limits.ts";
 import { resolveScenario } from "../scenario/scenario.ts";
 import { ScenarioError } from "../scenario/scenario-error.ts";
 import type { ScenarioFile } from "../scenario/scenario-file.ts";
@@ -67,7 +68,8 @@ function runSeed(
   } catch (error) {
     if (error instanceof ScenarioError) throw error;
     const name = String(file.value["name"] ?? file.file);
-    return crashed(name, task, error, performance.now() - from);
+    const ended = crashed(name, task, error, performance.now() - from);
+    return error instanceof CannotRunKafka ? { ...ended, why: error.message, error: null } : ended;
   }
 }
 

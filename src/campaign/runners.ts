@@ -3,7 +3,7 @@ import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { setImmediate } from "node:timers/promises";
 import type { Piscina } from "piscina";
-import type { Installation } from "../real/installation.ts";
+import { clustersAtOnce } from "../real/limits.ts";
 import type { Cut } from "./cut.ts";
 import { packageRoot } from "./library.ts";
 import type { Batch, BatchRunner, TrialSummary } from "./task.ts";
@@ -55,23 +55,15 @@ export function inlineRunner(): BatchRunner {
     async run(batch: Batch): Promise<readonly TrialSummary[]> {
       // Lets signals and timers in between two batches.
       await setImmediate();
-      return trialsOf(work(batch));
+      return trialsOf(await work(batch));
     },
     close: async () => {},
   };
 }
 
-/** Trials of Kafka's own code, one at a time: each of them is many processes, and Ctrl-C ends it. */
-export async function realRunner(installation: Installation): Promise<BatchRunner> {
-  const pool = await workerPool(1);
-  return {
-    concurrency: 1,
-    async run(batch) {
-      const seeds = batch.seeds.map((task) => ({ ...task, verify: false }));
-      return trialsOf(await pool.run({ real: installation, batch: { ...batch, seeds } }));
-    },
-    close: () => pool.destroy(),
-  };
+/** For Kafka's own code: as many threads as the memory holds clusters, and no trial that waits for one. */
+export function realRunner(workers: number): Promise<BatchRunner> {
+  return workerRunner(clustersAtOnce(workers), builtWorker(), { waits: true });
 }
 
 /** Runs what is over soon in this thread, and the rest on the runner that `start` makes. */

@@ -43,6 +43,8 @@ export interface ScheduleOptions {
   readonly batchMs?: number;
   /** Trials end at their first violation. */
   readonly verdictOnly?: boolean;
+  /** Trials run on Kafka's own code: a release, or a folder of its jars. */
+  readonly real?: string | null;
 }
 
 interface Lane {
@@ -64,18 +66,20 @@ export class Schedule {
   readonly #shard: Shard | null;
   readonly #batchMs: number;
   readonly #verdictOnly: boolean;
+  readonly #real: string | null;
 
   constructor(
     scenarios: readonly CampaignScenario[],
     range: SeedRange,
     variant: string | null,
-    { shard = null, batchMs = BATCH_MS, verdictOnly = false }: ScheduleOptions = {},
+    { shard = null, batchMs = BATCH_MS, verdictOnly = false, real = null }: ScheduleOptions = {},
   ) {
     this.#range = range;
     this.#variant = variant;
     this.#shard = shard;
     this.#batchMs = batchMs;
     this.#verdictOnly = verdictOnly;
+    this.#real = real;
     this.#lanes = scenarios.map((scenario, index) => {
       const { weight, knownSeeds, done } = scenario;
       const { seeds, wallMs } = done ?? { seeds: new Set<string>(), wallMs: 0 };
@@ -123,7 +127,8 @@ export class Schedule {
     const { knownSeeds, done } = lane.scenario;
     const seeds: SeedTask[] = [];
     const ms = lane.msPerTrial === 0 ? FIRST_GUESS_MS : lane.msPerTrial;
-    const size = Math.min(BATCH_SEEDS_MAX, Math.max(1, Math.round(this.#batchMs / ms)));
+    const most = this.#real === null ? BATCH_SEEDS_MAX : 1;
+    const size = Math.min(most, Math.max(1, Math.round(this.#batchMs / ms)));
     while (seeds.length < size && lane.next <= this.#range.to) {
       const seed = String(lane.next);
       const place = lane.next - this.#range.from + lane.index;
@@ -149,8 +154,11 @@ export class Schedule {
     const ms = lane.msPerTrial === 0 ? FIRST_GUESS_MS : lane.msPerTrial;
     lane.spent += (seeds.length * ms) / lane.scenario.weight;
     const { source, overrides = [] } = lane.scenario;
-    const batch = { scenario: lane.index, source, variant: this.#variant, overrides, seeds };
-    return this.#verdictOnly ? { ...batch, verdictOnly: true } : batch;
+    return {
+      ...{ scenario: lane.index, source, variant: this.#variant, overrides, seeds },
+      ...(this.#verdictOnly ? { verdictOnly: true } : {}),
+      ...(this.#real === null ? {} : { real: this.#real }),
+    };
   }
 
   #isInRange(seed: string): boolean {

@@ -28,6 +28,8 @@ export interface Batch {
   readonly overrides?: readonly Override[];
   /** Trials end at their first violation: what else would have come of them is not told. */
   readonly verdictOnly?: boolean;
+  /** On Kafka's own code: a release, or a folder of its jars. */
+  readonly real?: string;
 }
 
 export interface TrialSummary {

@@ -1,17 +1,10 @@
 /** Entry of a worker thread: piscina calls the default export with each batch, hunt or failure. */
-import type { Installation } from "../real/installation.ts";
 import { ScenarioError } from "../scenario/scenario-error.ts";
 import type { TrialOptions } from "../trial/trial.ts";
 import { type Cut, type CutTask, cutDown } from "./cut.ts";
 import { type HuntResult, type HuntTask, hunt } from "./hunt.ts";
 import { runBatch } from "./run-batch.ts";
 import type { Batch, TrialSummary } from "./task.ts";
-
-/** A batch on Kafka's own code. */
-interface OnRealKafka {
-  readonly real: Installation;
-  readonly batch: Batch;
-}
 
 /** Errors lose their class on the way between threads: a bad file comes back as data. */
 export type WorkerAnswer =
@@ -25,21 +18,22 @@ export type WorkerAnswer =
       };
     };
 
-export default function work(job: Batch): WorkerAnswer;
+export default function work(job: Batch): WorkerAnswer | Promise<WorkerAnswer>;
 export default function work(job: { readonly hunt: HuntTask }): HuntResult;
 export default function work(job: { readonly cut: CutTask }): Cut | null;
-export default function work(job: OnRealKafka): Promise<WorkerAnswer>;
 export default function work(
-  job: Batch | { readonly hunt: HuntTask } | { readonly cut: CutTask } | OnRealKafka,
+  job: Batch | { readonly hunt: HuntTask } | { readonly cut: CutTask },
 ): WorkerAnswer | HuntResult | Cut | null | Promise<WorkerAnswer> {
   if ("hunt" in job) return hunt(job.hunt);
   if ("cut" in job) return cutDown(job.cut);
-  return "real" in job ? onRealCode(job) : answer(job);
+  return job.real === undefined ? answer(job) : onRealCode(job, job.real);
 }
 
-async function onRealCode({ real, batch }: OnRealKafka): Promise<WorkerAnswer> {
+/** The command that gave the batch to this thread has installed the code, and told what was missing. */
+async function onRealCode(batch: Batch, code: string): Promise<WorkerAnswer> {
+  const { installKafka } = await import("../real/installation.ts");
   const { onRealKafka } = await import("../real/real-trial.ts");
-  return answer(batch, onRealKafka(real));
+  return answer(batch, onRealKafka(await installKafka(code, () => {})));
 }
 
 function answer(batch: Batch, otherwise: Partial<TrialOptions> = {}): WorkerAnswer {

@@ -10,7 +10,6 @@ import { CampaignSummary } from "../campaign/summary.ts";
 import { type BatchRunner, isFailure } from "../campaign/task.ts";
 import { UsageError } from "../campaign/usage-error.ts";
 import { TOOL } from "../campaign/version.ts";
-import type { Installation } from "../real/installation.ts";
 import { type CampaignTrial, campaignTrial } from "../report/files/campaign-report.ts";
 import { campaignJson } from "../report/files/json.ts";
 import { overrideWords } from "../report/terminal/commands.ts";
@@ -68,12 +67,13 @@ export async function campaignCommandLine(
   const { scenarios, range, variant, overrides, budgetMs, resumed } = plan;
   const code = plan.header.real ?? null;
   const onCode = confirmation === null ? code : (realCode({ ...options, real: true }, io) ?? code);
-  const installation = onCode === null ? null : await installedCode(onCode, io);
   const { queue, runs = true, verdictOnly = false } = options;
+  if (onCode !== null) await provide(onCode, code !== null && queue !== undefined, io);
   const batchMs = queue === undefined ? {} : { batchMs: FAR_BATCH_MS };
   const schedule = new Schedule(scenarios, range, variant, {
     shard: plan.shard,
     verdictOnly,
+    real: code,
     ...batchMs,
   });
   const summary = new CampaignSummary(scenarios);
@@ -90,14 +90,12 @@ export async function campaignCommandLine(
   };
   if (resumed !== null) readJournalTrials(resumed.path, resumed.shown, count);
   say(introduction(plan, summary, schedule.total, runs));
-  const runner = await (code !== null && installation !== null
-    ? realRunner(installation)
-    : queue === undefined
-      ? createRunner(runs ? Math.min(workers, schedule.total ?? workers) : 0, {
-          waits: bail === 1,
-          isWatched: io.terminal,
-        })
-      : farRunner(queue, io));
+  const threads = runs ? Math.min(workers, schedule.total ?? workers) : 0;
+  const runner = await (queue !== undefined
+    ? farRunner(queue, io)
+    : code !== null
+      ? realRunner(threads)
+      : createRunner(threads, { waits: bail === 1, isWatched: io.terminal }));
   const journal = resumed?.shown ?? store.beginJournal(plan.header, new Date());
   if (resumed !== null) store.continueJournal(resumed.path, new Date());
   const attendants = new Attendants(runner, summary, store, io);
@@ -158,9 +156,10 @@ export async function campaignCommandLine(
       colours,
     ),
   );
-  if (confirmation !== null && installation !== null && summary.end?.reason !== "interrupted") {
-    const real = await realRunner(installation);
-    await confirmation.run(real, { scenarios, overrides }, say).finally(() => real.close());
+  if (confirmation !== null && onCode !== null && summary.end?.reason !== "interrupted") {
+    const real = await realRunner(1);
+    const origin = { scenarios, overrides, code: onCode };
+    await confirmation.run(real, origin, say).finally(() => real.close());
   }
   const failures = demands.broken();
   say(failedLines(failures, colours));
@@ -176,7 +175,7 @@ export async function campaignCommandLine(
 
 /** With `--real` and `--confirm` as Kafka's own code can have them. Throws UsageError. */
 function settingsOf(options: CampaignCommandOptions, io: Io): PlanOptions {
-  const { real, confirm = false, variant, queue, resume } = options;
+  const { real, confirm = false, variant, resume } = options;
   if (real === undefined && !confirm) return options;
   if (resume !== undefined) {
     if (real === undefined) return options;
@@ -190,15 +189,17 @@ function settingsOf(options: CampaignCommandOptions, io: Io): PlanOptions {
   if (variant !== undefined) {
     throw new UsageError(`--variant ${variant}: changes the model, not Kafka's own code`);
   }
-  if (real !== undefined && queue !== undefined) {
-    throw new UsageError("--queue: with --real trials run on this machine only");
-  }
   return { ...forRealCode(options), code: realCode(options, io) };
 }
 
-async function installedCode(code: string, io: Io): Promise<Installation> {
-  const { installReal } = await import("./real-ground.ts");
-  return installReal(code, io);
+/** `isFar`: workers of a queue run it, and each fetches it for itself. Throws UsageError. */
+async function provide(code: string, isFar: boolean, io: Io): Promise<void> {
+  if (!isFar) await (await import("./real-ground.ts")).installReal(code, io);
+  else if (code.includes("/")) {
+    throw new UsageError(
+      `--queue: workers fetch a release of Kafka, and have no ${code}. Share the seeds out with --shard`,
+    );
+  }
 }
 
 /** Its libraries take a while to load. */

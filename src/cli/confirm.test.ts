@@ -24,14 +24,15 @@ test("each reason for a loss is tried once, under the first seed that has it", a
   const tried: string[] = [];
   const runner: BatchRunner = {
     concurrency: 1,
-    run: async ({ seeds: [task] }) => {
+    run: async ({ seeds: [task], real }) => {
+      expect(real).toBe("4.0.0");
       tried.push(task?.seed ?? "");
       return [task?.seed === "2" ? trial("2", "C-8") : trial("3")];
     },
     close: async () => {},
   };
   const said: string[] = [];
-  const origin = { scenarios: [{ name: "mine", source }], overrides };
+  const origin = { scenarios: [{ name: "mine", source }], overrides, code: "4.0.0" };
   await confirmation.run(runner, origin, (lines) => said.push(...lines));
   expect(tried).toEqual(["2", "3"]);
   expect(said).toEqual([

@@ -20,6 +20,8 @@ const MOST = 5;
 interface Origin {
   readonly scenarios: readonly { readonly name: string; readonly source: ScenarioSource }[];
   readonly overrides: readonly Override[];
+  /** The release of Kafka that they are tried on. */
+  readonly code: string;
 }
 
 interface Loss {
@@ -40,7 +42,7 @@ export class Confirmation {
   /** Runs what is to be confirmed, one after the other, and tells each as it is known. */
   async run(
     runner: BatchRunner,
-    { scenarios, overrides }: Origin,
+    { scenarios, overrides, code }: Origin,
     say: (lines: readonly string[]) => void,
   ): Promise<void> {
     const losses = [...this.#losses.values()];
@@ -50,7 +52,7 @@ export class Confirmation {
       const source = scenarios.find(({ name }) => name === scenario)?.source;
       if (source === undefined) continue;
       const seeds = [{ seed, verify: false, known: false }];
-      const batch = { scenario: 0, source, variant: null, overrides, seeds };
+      const batch = { scenario: 0, source, variant: null, overrides, seeds, real: code };
       const [real] = await runner.run(batch);
       const own = overrides.filter(({ key, value }) => !IMPLIED.includes(`${key}=${value}`));
       const command = runCommand({

@@ -2,12 +2,15 @@
 import { availableParallelism } from "node:os";
 import { type FarJob, queueWorker } from "../campaign/queue.ts";
 import { workerPool } from "../campaign/runners.ts";
+import { UsageError } from "../campaign/usage-error.ts";
 import { TOOL } from "../campaign/version.ts";
+import { releaseNamed } from "../real/releases.ts";
 import { formatTool } from "../report/terminal/run-screen.ts";
 import { plural } from "../report/terminal/text.ts";
 import { ExitCode } from "./exit-code.ts";
 import type { Io } from "./io.ts";
 import { readWorkers } from "./options.ts";
+import { fixable } from "./real-option.ts";
 
 export interface WorkerCommandOptions {
   readonly queue: string;
@@ -21,8 +24,11 @@ export async function workerCommandLine(
   const threads = readWorkers(workers, 1) ?? availableParallelism();
   const pool = await workerPool(threads);
   let trials = 0;
+  const provide = provider(io);
   try {
     const work = async (job: FarJob) => {
+      const lacking = "real" in job && job.real !== undefined ? await provide(job.real) : null;
+      if (lacking !== null) return { badFile: { message: `a worker says: ${lacking}` } };
       const answer = await pool.run(job);
       if ("seeds" in job) trials += job.seeds.length;
       return answer;
@@ -44,4 +50,28 @@ export async function workerCommandLine(
   }
   io.out(`${plural(trials, "trial")} run\n`);
   return ExitCode.HELD;
+}
+
+/**
+ * Installs each release of Kafka once, and answers with what is missing for it, or null. Only releases:
+ * whoever reaches the queue does not choose the jars that run here.
+ */
+function provider(io: Io): (release: string) => Promise<string | null> {
+  const known = new Map<string, Promise<string | null>>();
+  const install = async (release: string) => {
+    try {
+      const code = fixable(() => releaseNamed(release));
+      await (await import("./real-ground.ts")).installReal(code, io);
+      return null;
+    } catch (error) {
+      if (!(error instanceof UsageError)) throw error;
+      known.delete(release);
+      return error.message;
+    }
+  };
+  return (release) => {
+    const installed = known.get(release) ?? Promise.resolve(release).then(install);
+    known.set(release, installed);
+    return installed;
+  };
 }

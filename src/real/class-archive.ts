@@ -5,6 +5,7 @@
 import { execFileSync } from "node:child_process";
 import { existsSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { threadId } from "node:worker_threads";
 import { installation as findAgent } from "../runtimes/jvm/index.ts";
 
 export interface Classes {
@@ -46,7 +47,7 @@ export function archiveClasses(
   const whole = join(folder, LIST);
   writeFileSync(whole, `${wanted.join("\n")}\n`);
   for (const list of lists) rmSync(list);
-  const made = `${archive}.${process.pid}`;
+  const made = `${archive}.${process.pid}-${threadId}`;
   const dump = [
     "-Xshare:dump",
     `-XX:SharedClassListFile=${whole}`,

@@ -7,6 +7,14 @@ export class CannotRunKafka extends Error {}
 /** Of a broker or controller, seen in trials of a few minutes; with what the machine itself should keep. */
 const MACHINE_BYTES = 250e6;
 const SPARE_BYTES = 500e6;
+/** Five brokers and five servers, as the swarm may draw them. */
+const LARGE_CLUSTER = 10;
+
+/** How many trials may run side by side, of so many that are wanted; one at least. */
+export function clustersAtOnce(wanted: number, available = process.availableMemory()): number {
+  const fit = Math.floor((available - SPARE_BYTES) / (LARGE_CLUSTER * MACHINE_BYTES));
+  return Math.max(1, Math.min(wanted, fit));
+}
 
 /** Throws CannotRunKafka. */
 export function refuseForReal({ cluster }: Scenario, version: string): void {
