@@ -19,6 +19,11 @@ test.each([
     { kind: "starts at", log: "a-b-0", offset: 12, reason: "leader" },
   ],
   [`${LOG} Truncating to offset 4`, { kind: "cuts", log: "a-b-0" }],
+  [
+    "DEBUG [Partition a-b-0 broker=2] High watermark updated from (offset=3, segment=[0:90]) " +
+      "to (offset=12, segment=[9:70])",
+    { kind: "commits", log: "a-b-0", offset: 12 },
+  ],
 ])("%s", (line, said) => {
   expect(readBrokerLine(line)).toMatchObject(said);
 });

@@ -18,7 +18,7 @@ export type Said =
   | ({ readonly kind: "leads" | "leads on" | "follows" } & Role)
   /** `log`: `orders-0`. */
   | { readonly kind: "cuts" | "cleaned"; readonly log: string }
-  | { readonly kind: "rolls"; readonly log: string; readonly offset: number }
+  | { readonly kind: "rolls" | "commits"; readonly log: string; readonly offset: number }
   | {
       readonly kind: "starts at";
       readonly log: string;
@@ -37,6 +37,10 @@ export const BROKER_LOGGERS = [
   ),
 ];
 
+/** A leader tells its high watermark, at the level DEBUG. */
+export const PARTITION_LOGGER = "kafka.cluster.Partition";
+
+const COMMITS = /\[Partition (\S+) broker=\d+\] High watermark updated from .* to \(offset=(\d+)/;
 const ROLES = [
   ["leads", /\bLeader (\S+)-(\d+) with topic id \S+ starts at leader epoch (\d+)/],
   [
@@ -57,6 +61,10 @@ const RESIGNED = /\[Controller id=\d+\] Resigned/;
 
 /** null: nothing that the checks ask for. */
 export function readBrokerLine(line: string): Said | null {
+  if (line.startsWith("DEBUG ")) {
+    const [, log, offset] = COMMITS.exec(line) ?? [];
+    return log === undefined ? null : { kind: "commits", log, offset: Number(offset) };
+  }
   for (const [kind, pattern] of ROLES) {
     const match = pattern.exec(line);
     if (match !== null) return { kind, ...roleOf(line, match) };

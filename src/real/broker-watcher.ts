@@ -1,6 +1,6 @@
 /**
- * States what real brokers do in the words of the model: who takes itself for the leader from their log
- * lines, what logs hold from their files. A record counts as committed when all of the ISR have it.
+ * States what real brokers do in the words of the model: who takes itself for the leader, and what it
+ * takes for committed, from their log lines; what logs hold from their files.
  */
 import { existsSync } from "node:fs";
 import { basename, join } from "node:path";
@@ -10,8 +10,8 @@ import { isInternal } from "../model/protocol/internal-topics.ts";
 import type { ApiName, ResponseBody } from "../protocol/apis.ts";
 import type { ProduceResponse } from "../protocol/messages/data.ts";
 import { MILLISECOND, type Micros, type World } from "../sim/index.ts";
-import type { ClusterView, PartitionView } from "../view/cluster-view.ts";
-import type { Committed } from "../view/committed-metadata.ts";
+import type { ClusterView } from "../view/cluster-view.ts";
+import type { Registration } from "../view/registrations.ts";
 import { answeredIsrs, type IsrNews, proposedIsrs } from "./alter-partition.ts";
 import { type Role, readBrokerLine } from "./broker-lines.ts";
 import { LogFile } from "./log-file.ts";
@@ -38,19 +38,10 @@ export class BrokerWatcher {
   readonly #world: World;
   readonly #view: ClusterView;
   readonly #brokers: Broker[] = [];
-  readonly #defaultMinIsr: number;
-  /** `min.insync.replicas` by topic. */
-  readonly #minIsr = new Map<string, number>();
-  /** Partitions of which something was committed just now. */
-  readonly #changed = new Set<PartitionView>();
 
-  /** `defaultMinIsr`: of topics that have no setting of their own. */
-  constructor(world: World, view: ClusterView, defaultMinIsr: number) {
-    this.#defaultMinIsr = defaultMinIsr;
+  constructor(world: World, view: ClusterView) {
     this.#world = world;
     this.#view = view;
-    // Others have still to hear of it.
-    view.onState((partition) => this.#changed.add(partition));
     world.observers.on("NodePoweredOff", (_, node) => {
       const replicas = this.#brokers.find((broker) => broker.node === node)?.replicas;
       for (const replica of replicas?.values() ?? []) replica.isShaken = true;
@@ -87,19 +78,13 @@ export class BrokerWatcher {
   }
 
   /** The controllers have committed something, and all have heard of it. */
-  committed(facts: readonly Committed[]): void {
-    for (const fact of facts) {
-      if ("topic" in fact) {
-        this.#minIsr.set(fact.topic, Number(fact.minIsr ?? this.#defaultMinIsr));
-        continue;
-      }
-      const broker = this.#brokers.find(({ id }) => id === fact.broker);
+  committed(registrations: readonly Registration[]): void {
+    for (const registration of registrations) {
+      const broker = this.#brokers.find(({ id }) => id === registration.broker);
       if (broker === undefined) continue;
-      this.#state(broker, { kind: "BrokerRegistered", ...fact });
+      this.#state(broker, { kind: "BrokerRegistered", ...registration });
       this.#registered(broker);
     }
-    for (const partition of this.#changed) this.#commit(partition);
-    this.#changed.clear();
   }
 
   /** What it leads now, it leads for others, too. */
@@ -139,6 +124,7 @@ export class BrokerWatcher {
         this.#read(broker, replica);
         replica.startAt(said.offset, said.reason);
       } else if (said.kind === "cuts") replica.isChanged = true;
+      else if (said.kind === "commits") this.#commits(broker, replica, said.offset);
       else if (said.kind === "rolls") replica.file.rolled(said.offset);
     } else if (said.kind === "elected") {
       const { controllerEpoch } = said;
@@ -168,7 +154,6 @@ export class BrokerWatcher {
       ...{ leader, leaderEpoch, partitionEpoch },
       logEndOffset: replica.file.endOffset,
     });
-    this.#commit(replica.view);
   }
 
   #leads(broker: Broker, role: Role): void {
@@ -187,7 +172,6 @@ export class BrokerWatcher {
     }
     replica.appended(written);
     replica.tellCleaned();
-    this.#commit(replica.view);
   }
 
   #proposes(broker: Broker, proposals: readonly IsrNews[]): void {
@@ -275,32 +259,21 @@ export class BrokerWatcher {
 
   #read(broker: Broker, replica: WatchedReplica): void {
     // What becomes of the files of a machine that is down is told by who starts on it.
-    if (this.#world.nodes[broker.node]?.running === true && replica.read())
-      this.#commit(replica.view);
+    if (this.#world.nodes[broker.node]?.running === true) replica.read();
   }
 
-  /** The leader's high watermark, as soon as all of the ISR have more. */
-  #commit({ topic, partition, state, assignment, newestLeader }: PartitionView): void {
-    if (state === null || newestLeader === null || newestLeader.broker !== state.leader) return;
-    // Below it nothing is committed [REP-41].
-    const minIsr = this.#minIsr.get(topic) ?? this.#defaultMinIsr;
-    if (state.isr.length < Math.min(minIsr, assignment?.replicas.length ?? 1)) return;
-    const name = `${topic}-${partition}`;
-    const members = state.isr.map((id) => {
-      return this.#brokers.find((one) => one.id === id)?.replicas.get(name);
-    });
-    const files = members.map((member) => member?.file);
-    const to = Math.min(...files.map((file) => file?.endOffset ?? 0));
-    // Who has not cut its log yet has others there.
-    const checksums = new Set(files.map((file) => file?.batchBefore(to)?.crc ?? null));
-    checksums.delete(null);
-    if (checksums.size > 1) return;
-    const from = newestLeader.highWatermark;
-    const leader = this.#brokers.find(({ id }) => id === state.leader);
-    const replica = leader?.replicas.get(name);
-    if (to <= from || leader === undefined || replica === undefined) return;
-    // A new leader knows nothing of the copies of those who do not follow it yet.
-    if (members.some((member) => (member?.leaderEpoch ?? -1) < replica.leadsSince)) return;
+  /** A leader's high watermark moves, which is judged by what all replicas have. */
+  #commits(leader: Broker, replica: WatchedReplica, to: number): void {
+    const { name } = replica.view;
+    for (const broker of this.#brokers) {
+      const copy = broker.replicas.get(name);
+      if (copy !== undefined) this.#read(broker, copy);
+    }
+    const early = leader.early?.get(name);
+    if (early !== undefined) leader.early?.set(name, { ...early, highWatermark: to });
+    const from = replica.highWatermark;
+    // Also where only its place in the files has become known.
+    if (leader.early !== null || !replica.leads || to === from) return;
     this.#state(leader, {
       kind: "HighWatermarkMoved",
       ...replica.place,

@@ -21,7 +21,7 @@ import type { SocketHandler, VirtualSocket } from "../trial/application-runtime.
 import type { Cluster } from "../trial/cluster.ts";
 import type { ExchangeListener } from "../trial/wire-session.ts";
 import { ClusterView } from "../view/cluster-view.ts";
-import { committedByEnsemble, committedByQuorum } from "../view/committed-metadata.ts";
+import { registeredByEnsemble, registeredByQuorum } from "../view/registrations.ts";
 import { controllerId, controllerName } from "../view/roles.ts";
 import { ApplicationTap } from "./application-tap.ts";
 import {
@@ -37,12 +37,13 @@ import {
 import { openTraffic } from "./broker-traffic.ts";
 import { BrokerWatcher } from "./broker-watcher.ts";
 import { archiveClasses } from "./class-archive.ts";
+import { withClock } from "./clock-watcher.ts";
 import { EnsembleWatcher } from "./ensemble-watcher.ts";
 import { drawUuid, formatDisk } from "./format-disk.ts";
 import type { Installation } from "./installation.ts";
 import { CannotRunKafka, refuseForReal } from "./limits.ts";
 import { QuorumWatcher } from "./quorum-watcher.ts";
-import { INODES } from "./real-disk.ts";
+import { INODES, isIndex } from "./real-disk.ts";
 import { type MachineSpec, RealMachine, type Watcher } from "./real-machine.ts";
 import { STOPPED, Supervisor } from "./supervisor.ts";
 import { temporaryFolder } from "./temporary-folder.ts";
@@ -75,6 +76,8 @@ export class RealCluster implements Cluster {
   readonly world: World;
   readonly real: string;
   readonly notes = [NOT_JUDGED];
+  /** A follower's high watermark may fall, unseen. */
+  readonly unjudged = ["HighWatermarkRemembered"];
   readonly zooKeepers: readonly SimNode[];
   readonly controllers: readonly SimNode[];
   readonly brokers: readonly SimNode[];
@@ -115,7 +118,7 @@ export class RealCluster implements Cluster {
     world.whenClosed(() => this.#close());
     this.#supervisor = new Supervisor(world);
     this.#view = new ClusterView(world.observers);
-    this.#watched = new BrokerWatcher(world, this.#view, this.config["min.insync.replicas"]);
+    this.#watched = new BrokerWatcher(world, this.#view);
     this.#servers = serversOf(scenario);
     this.zooKeepers = cluster.zookeeper > 0 ? this.#addZooKeepers() : [];
     this.controllers = cluster.zookeeper > 0 ? [] : this.#addControllers();
@@ -181,7 +184,8 @@ export class RealCluster implements Cluster {
 
   /** The JVMs have ended with the world. */
   #close(): void {
-    const filter = (path: string) => basename(path) !== INODES;
+    // An index is 10 MB of nothing, which a copy would write out; Kafka makes it anew.
+    const filter = (path: string) => basename(path) !== INODES && !isIndex(path);
     if (this.#logs !== null) cpSync(this.#folder.path, this.#logs, { recursive: true, filter });
     archiveClasses(this.#installation, this.#folder.path, this.#say);
     this.#folder.remove();
@@ -191,7 +195,7 @@ export class RealCluster implements Cluster {
     const { cluster, timeouts } = this.#scenario;
     const ensemble = new EnsembleWatcher(this.world, this.#view.ensemble, {
       before: () => this.#watched.lookAtAll(),
-      after: (txn, zxid) => this.#watched.committed(committedByEnsemble(txn, zxid)),
+      after: (txn, zxid) => this.#watched.committed(registeredByEnsemble(txn, zxid)),
     });
     // ZooKeeper does not sync its first snapshot, and cannot start without it. No cluster is so young.
     this.world.observers.on("ZkLeaderServing", () => {
@@ -220,7 +224,7 @@ export class RealCluster implements Cluster {
     });
     const quorum = new QuorumWatcher(this.world, voters, {
       before: () => this.#watched.lookAtAll(),
-      after: (batches) => this.#watched.committed(committedByQuorum(batches)),
+      after: (batches) => this.#watched.committed(registeredByQuorum(batches)),
     });
     return voters.map(({ id, name }) => {
       return this.#addKafka({ id, name, rack: null, roles: "controller" }, quorum.watcher(id));
@@ -247,7 +251,7 @@ export class RealCluster implements Cluster {
         prepare: this.#scenario.cluster.zookeeper > 0 ? () => {} : format,
         properties: () =>
           serverProperties(this.#scenario, role, this.#servers, this.#own.get(id), version),
-        watcher,
+        watcher: this.#scenario.cluster.zookeeper > 0 ? watcher : withClock(watcher),
       },
     );
   }

@@ -16,7 +16,7 @@ import {
 } from "node:fs";
 import { join, resolve } from "node:path";
 import { installation as findAgent } from "../runtimes/jvm/index.ts";
-import { BROKER_LOGGERS } from "./broker-lines.ts";
+import { BROKER_LOGGERS, PARTITION_LOGGER } from "./broker-lines.ts";
 import { normalCheckpoint } from "./checkpoint.ts";
 import { classPathOf, fetchKafka, jarsIn, KAFKA_JAR, make, releaseFolder } from "./kafka-jars.ts";
 import { CannotRunKafka } from "./limits.ts";
@@ -38,11 +38,17 @@ export interface Installation {
 
 /** These tell who leads, and what becomes of logs; the rest costs time, and says little. */
 const TOLD = [
-  "org.apache.kafka.raft.QuorumState",
-  "org.apache.kafka.controller.QuorumController",
-  "org.apache.zookeeper.server.quorum.QuorumPeer",
-  ...BROKER_LOGGERS,
+  ...[
+    "org.apache.kafka.raft.QuorumState",
+    "org.apache.kafka.controller.QuorumController",
+    "org.apache.zookeeper.server.quorum.QuorumPeer",
+    ...BROKER_LOGGERS,
+  ].map((name) => [name, "INFO"]),
+  [PARTITION_LOGGER, "DEBUG"],
 ];
+
+/** A fetched release logs by reload4j. It would set up Log4j 2 as well, for JMX alone: a tenth of a start. */
+const SECOND_LOGGER = /^log4j-(api|core)-/;
 
 /** `kafka`: a release, or a folder of jars. Throws NoJava or CannotRunKafka with what is missing. */
 export async function installKafka(
@@ -57,9 +63,9 @@ export async function installKafka(
     .filter((name) => name.endsWith(".jar"))
     .sort();
   const version = names.map((name) => KAFKA_JAR.exec(name)?.[1]).find(Boolean) ?? "";
-  const jars = classPathOf(from);
+  const jars = isFolder ? classPathOf(from) : classPathOf(from, SECOND_LOGGER);
   // Whoever builds anew has other files under the same names.
-  const digest = createHash("sha256").update(`${java.version} ${from} ${TOLD}`);
+  const digest = createHash("sha256").update(`${java.version} ${jars} ${TOLD}`);
   for (const name of names) {
     const { size, mtimeMs } = statSync(join(from, name));
     digest.update(`${name} ${size} ${isFolder ? mtimeMs : ""}\n`);
@@ -116,7 +122,7 @@ async function prepare(folder: string, jars: string, java: string): Promise<void
 }
 
 function log4j(): string {
-  const loggers = TOLD.map((name) => `log4j.logger.${name}=INFO\n`);
+  const loggers = TOLD.map(([name, level]) => `log4j.logger.${name}=${level}\n`);
   return (
     "log4j.rootLogger=WARN, out\nlog4j.appender.out=org.apache.log4j.ConsoleAppender\n" +
     "log4j.appender.out.layout=org.apache.log4j.PatternLayout\n" +
@@ -125,7 +131,9 @@ function log4j(): string {
 }
 
 function log4j2(): string {
-  const loggers = TOLD.map((name, i) => `logger.l${i}.name=${name}\nlogger.l${i}.level=INFO\n`);
+  const loggers = TOLD.map(
+    ([name, level], i) => `logger.l${i}.name=${name}\nlogger.l${i}.level=${level}\n`,
+  );
   return (
     "rootLogger.level=WARN\nrootLogger.appenderRef.out.ref=out\nappender.out.type=Console\nappender.out.name=out\n" +
     `appender.out.layout.type=PatternLayout\nappender.out.layout.pattern=%p %m%n\n${loggers.join("")}`

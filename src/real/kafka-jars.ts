@@ -82,9 +82,10 @@ function pom(kafka: string): string {
 }
 
 /** In the order of their names: a wildcard would take the file system's. */
-export function classPathOf(folder: string): string {
+export function classPathOf(folder: string, leftOut = /^$/): string {
   const names = readdirSync(folder).filter((name) => name.endsWith(".jar"));
   return names
+    .filter((name) => !leftOut.test(name))
     .sort()
     .map((name) => join(folder, name))
     .join(":");

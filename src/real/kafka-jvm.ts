@@ -9,6 +9,13 @@ const SLACK = 16 * MILLISECOND;
 /** Virtual, from the start of the process on. */
 const STARTS_IN = MILLISECOND;
 
+const THRIFTY = [
+  // Fresh pages cost more than the collections that spare them.
+  ...["-Xmn12m", "-XX:ArchiveRelocationMode=0"],
+  // A process lives for seconds: to compile it well takes longer than to run it.
+  ...["-XX:-Inline", "-XX:-BytecodeVerificationRemote"],
+];
+
 export interface Code extends Classes {
   /** Options that say what is logged. */
   readonly logging: readonly string[];
@@ -30,7 +37,7 @@ export function kafkaJvm(world: World, code: Code, options: Options): Jvm {
       ...archiveOptions(code, folder),
       ...code.logging,
       HEAP,
-
+      ...THRIFTY,
       "-cp",
       code.jars,
       ...words,

@@ -51,8 +51,9 @@ describe("a log in real files", () => {
     log.read();
     truncateSync(first, batch(0, "a", "b").length);
     appendFileSync(first, batch(2, "d"));
-    expect(log.readAll()).toMatchObject({ cutFrom: 3, cutTo: 2 });
-    expect(log.batchBefore(3)?.records[0]?.value).toBe("d");
+    const news = log.readAll();
+    expect(news).toMatchObject({ cutFrom: 3, cutTo: 2 });
+    expect(news?.appended[0]?.batch.records[0]?.value).toBe("d");
   });
 
   it("tells that it was deleted, and begins anew", () => {

@@ -83,12 +83,6 @@ export class LogFile {
     return this.#active.ends.findLast(({ at }) => at <= length)?.offset ?? this.#active.base;
   }
 
-  /** The batch with the record before an offset; null: it has none. */
-  batchBefore(offset: number): RecordBatch | null {
-    const batch = this.#known.findLast((one) => one.batch.baseOffset < offset)?.batch;
-    return batch !== undefined && endOf(batch) >= offset ? batch : null;
-  }
-
   /** Its broker keeps it there from now on. */
   moveTo(folder: string): void {
     this.#folder = folder;

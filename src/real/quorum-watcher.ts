@@ -4,7 +4,11 @@
  */
 
 import type { QuorumObservation, QuorumRole } from "../model/kafka/quorum/observations.ts";
-import type { MetadataBatch, MetadataRecord } from "../model/protocol/metadata-records.ts";
+import {
+  endOfBatch,
+  type MetadataBatch,
+  type MetadataRecord,
+} from "../model/protocol/metadata-records.ts";
 import { finish, mix, mixLong, type Observation, type World } from "../sim/index.ts";
 import { readBrokerLine } from "./broker-lines.ts";
 import { type Appended, LogFile } from "./log-file.ts";
@@ -18,6 +22,8 @@ interface Voter {
   node: number;
   role: QuorumRole;
   epoch: number;
+  /** False until its process has recovered its log, and taken a role. */
+  isLoaded: boolean;
   /** What it has on its disk for certain. */
   flushed: number;
   readonly log: MetadataBatch[];
@@ -38,7 +44,7 @@ export class QuorumWatcher {
   readonly #world: World;
   readonly #voters: readonly Voter[];
   readonly #hooks: Hooks;
-  #committed = 0;
+  readonly #committed: MetadataBatch[] = [];
 
   constructor(
     world: World,
@@ -54,6 +60,7 @@ export class QuorumWatcher {
       node: NOBODY,
       role: "unattached",
       epoch: 0,
+      isLoaded: false,
       flushed: 0,
       log: [],
     }));
@@ -64,10 +71,8 @@ export class QuorumWatcher {
     return {
       began: (context) => {
         voter.node = context.node;
-        this.#read(voter);
-        const { endOffset: logEndOffset, prefixHash } = voter.file;
-        voter.flushed = logEndOffset;
-        this.#state(voter, { kind: "MetadataLoaded", controller: id, logEndOffset, prefixHash });
+        voter.isLoaded = false;
+        voter.role = "unattached";
       },
       said: (line) => this.#said(voter, line),
       turned: () => this.#read(voter),
@@ -95,6 +100,7 @@ export class QuorumWatcher {
     if (said?.kind === "rolls") voter.file.rolled(said.offset);
     const [, id, role = "", rest = ""] = TRANSITION.exec(line) ?? [];
     if (Number(id) === voter.id) {
+      if (!voter.isLoaded) this.#load(voter);
       this.#read(voter);
       voter.role = role.toLowerCase() as QuorumRole;
       voter.epoch = Number(/\bepoch=(\d+)/.exec(rest)?.[1] ?? voter.epoch);
@@ -115,7 +121,7 @@ export class QuorumWatcher {
     if (elected !== null) {
       this.#read(voter);
       const [broker, controllerEpoch] = [Number(elected[1]), Number(elected[2])];
-      const metadataEnd = this.#committed;
+      const metadataEnd = endOfLog(this.#committed);
       this.#state(voter, {
         kind: "ControllerElected",
         broker,
@@ -132,13 +138,24 @@ export class QuorumWatcher {
     }
   }
 
+  /** What is missing now is lost, not cut off. */
+  #load(voter: Voter): void {
+    const { id: controller, file } = voter;
+    const { cutTo = file.endOffset, appended = [] } = file.readAll() ?? {};
+    cut(voter, cutTo);
+    voter.isLoaded = true;
+    voter.flushed = cutTo;
+    const prefixHash = appended[0]?.before ?? file.prefixHash;
+    this.#state(voter, { kind: "MetadataLoaded", controller, logEndOffset: cutTo, prefixHash });
+    this.#append(voter, appended);
+  }
+
   #read(voter: Voter): void {
-    const news = voter.file.read();
+    const news = voter.isLoaded ? voter.file.read() : null;
     if (news === null) return;
     const { cutFrom, cutTo, appended } = news;
     if (cutFrom !== null) {
-      voter.flushed = Math.min(voter.flushed, cutTo);
-      while ((voter.log.at(-1)?.baseOffset ?? NOBODY) >= cutTo) voter.log.pop();
+      cut(voter, cutTo);
       this.#state(voter, {
         kind: "MetadataTruncated",
         controller: voter.id,
@@ -148,13 +165,16 @@ export class QuorumWatcher {
         known: 0,
       });
     }
-    if (appended.length > 0) {
-      const batches = appended.flatMap((one) => this.#batchesOf(one));
-      voter.log.push(...batches);
-      const { id: controller, epoch } = voter;
-      this.#state(voter, { kind: "MetadataAppended", controller, batches, epoch });
-    }
+    this.#append(voter, appended);
     this.#commit();
+  }
+
+  #append(voter: Voter, appended: readonly Appended[]): void {
+    if (appended.length === 0) return;
+    const batches = appended.flatMap((one) => this.#batchesOf(one));
+    voter.log.push(...batches);
+    const { id: controller, epoch } = voter;
+    this.#state(voter, { kind: "MetadataAppended", controller, batches, epoch });
   }
 
   /** Controllers write what they decide about the same time as one batch: here it is apart again. */
@@ -195,11 +215,16 @@ export class QuorumWatcher {
     const end = Math.min(copied, leader.file.endOffset);
     const last = leader.log.findLast(({ baseOffset }) => baseOffset < end);
     // Of earlier epochs nothing is committed before something of this one is.
-    if (end <= this.#committed || last === undefined || last.epoch < leader.epoch) return;
-    const batches = leader.log.filter(
-      (one) => one.baseOffset >= this.#committed && one.baseOffset < end,
-    );
-    this.#committed = end;
+    if (last === undefined || last.epoch < leader.epoch) return;
+    const committed = this.#committed;
+    if (leader.epoch < (committed.at(-1)?.epoch ?? 0)) return;
+    // Where disks have lost what was committed, something else takes its place.
+    const agreed = committed.findLastIndex(({ prefixHash }, i) => {
+      return leader.log[i]?.prefixHash === prefixHash;
+    });
+    const batches = leader.log.slice(agreed + 1).filter(({ baseOffset }) => baseOffset < end);
+    if (batches.length === 0) return;
+    committed.splice(agreed + 1, Number.POSITIVE_INFINITY, ...batches);
     this.#hooks.before();
     this.#state(leader, {
       kind: "MetadataCommitted",
@@ -210,6 +235,16 @@ export class QuorumWatcher {
     });
     this.#hooks.after(batches);
   }
+}
+
+function cut(voter: Voter, offset: number): void {
+  voter.flushed = Math.min(voter.flushed, offset);
+  while ((voter.log.at(-1)?.baseOffset ?? NOBODY) >= offset) voter.log.pop();
+}
+
+function endOfLog(batches: readonly MetadataBatch[]): number {
+  const last = batches.at(-1);
+  return last === undefined ? 0 : endOfBatch(last);
 }
 
 /** How much of that epoch's log it has safely. Whose log ends in another epoch may have other records there. */

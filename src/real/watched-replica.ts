@@ -12,8 +12,6 @@ export class WatchedReplica {
   topicId = "";
   leads = false;
   leaderEpoch = -1;
-  /** The epoch since which it leads without a break. */
-  leadsSince = -1;
   /** As it knows them while it leads. */
   partitionEpoch = -1;
   isr: readonly number[] = [];
@@ -72,7 +70,6 @@ export class WatchedReplica {
     if (news !== null)
       this.#tell({ ...news, appended: news.appended.filter((one) => !isLater(one)) });
     if (!this.loaded) this.#load(role, folder);
-    if (leads && !this.leads) this.leadsSince = role.leaderEpoch;
     this.leads = leads;
     this.leaderEpoch = role.leaderEpoch;
     this.partitionEpoch = role.partitionEpoch;

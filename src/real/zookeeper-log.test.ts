@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import { makeZxid } from "../model/zookeeper/txn.ts";
-import { committedByEnsemble } from "../view/committed-metadata.ts";
+import { makeZxid, type Txn } from "../model/zookeeper/txn.ts";
+import { registeredByEnsemble } from "../view/registrations.ts";
 import { decodeTxn, readTxnLog } from "./zookeeper-log.ts";
 
 /** From a log of ZooKeeper 3.8.4 under Kafka 3.9.2: a session begins, a topic gets settings, a session ends. */
@@ -22,9 +22,9 @@ test("transactions are read in the words of the model", () => {
     { type: "create", path: "/config/topics/orders", ephemeralOwner: 0 },
     { type: "closeSession", paths: expect.arrayContaining(["/brokers/ids/3"]) },
   ]);
-  expect(txns.flatMap((txn) => committedByEnsemble(txn, 0))).toEqual([
-    { topic: "orders", minIsr: "2" },
-  ]);
+  expect(txns.flatMap((txn) => registeredByEnsemble(txn, 0))).toEqual([]);
+  const registration = { ...txns[1], path: "/brokers/ids/3" } as Txn;
+  expect(registeredByEnsemble(registration, 7)).toEqual([{ broker: 3, brokerEpoch: 7 }]);
 });
 
 test("an entry that a loss of power has torn is none", () => {

@@ -24,6 +24,8 @@ export interface Cluster {
   readonly real?: string;
   /** What readers of the result should know besides. */
   readonly notes?: readonly string[];
+  /** Invariants that would judge by less than they need to see of it. */
+  readonly unjudged?: readonly string[];
   readonly zooKeepers: readonly SimNode[];
   /** Of KRaft, also where they are brokers, too; empty with ZooKeeper. */
   readonly controllers: readonly SimNode[];

@@ -137,7 +137,9 @@ export class Trial {
     this.#watch = new ClusterWatch(world, this.view);
     const ghost = options.invariants === false ? null : new KafkaGhost(world.observers, this.view);
     this.#waivers = ghost === null ? null : new Waivers(world.observers, this.facts, ghost);
-    const report = (finding: Finding) => this.#report(finding);
+    const report = (finding: Finding) => {
+      if (this.cluster.unjudged?.includes(finding.check) !== true) this.#report(finding);
+    };
     this.#invariants =
       ghost === null ? null : attachInvariants(world.observers, this.facts, report, ghost);
     this.goals = ghost === null ? null : new GoalTracker(world.observers, ghost);

@@ -30,6 +30,7 @@ import { type QuorumOptions, QuorumState, type Role } from "./quorum-state.ts";
 import { Replication } from "./replication.ts";
 import { SnapshotKeeper } from "./snapshot-keeper.ts";
 import { type RespondAboutVoters, VoterChanges } from "./voter-changes.ts";
+import { SetBacks } from "./wall-timer.ts";
 
 /** Whoever goes by committed metadata. */
 export interface MetadataFollower {
@@ -55,9 +56,6 @@ export interface SharedQuorumNode {
   follow(broker: MetadataFollower): void;
 }
 
-/** Milliseconds; a clock that drifted is corrected by less. */
-const NOTICEABLE = 1000;
-
 type Reply = (body: ControllerResponseBody[QuorumApi]) => void;
 
 export class RaftNode {
@@ -78,9 +76,7 @@ export class RaftNode {
   /** Epoch in which the listener was told that it leads; -1: none. */
   #announced = -1;
   #stopped: (() => void) | null = null;
-  /** Wall time of the last step, and the latest that this process has read. */
-  #lastStep = 0;
-  #latest = 0;
+  readonly #setBacks = new SetBacks();
 
   constructor(options: QuorumOptions, listener: QuorumListener) {
     const { context, voters, config } = options;
@@ -276,12 +272,8 @@ export class RaftNode {
 
   #lookAtClock(): void {
     const { now, options } = this.#quorum;
-    const isSetBack = this.#lastStep - now >= NOTICEABLE;
-    this.#lastStep = now;
-    this.#latest = Math.max(this.#latest, now);
-    if (!isSetBack) return;
-    // A timer may be older than an earlier time that the clock was set back.
-    const by = this.#latest - now;
+    const by = this.#setBacks.look(now);
+    if (by === 0) return;
     this.#quorum.observe({ kind: "QuorumClockSetBack", name: options.context.name, by });
   }
 

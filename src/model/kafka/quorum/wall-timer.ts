@@ -30,3 +30,21 @@ export class WallTimer {
     if (now > this.#seen) this.#seen = now;
   }
 }
+
+/** Milliseconds; a clock that drifted is corrected by less. */
+const NOTICEABLE = 1000;
+
+/** Tells when the wall clock of a process is set back. */
+export class SetBacks {
+  #last = 0;
+  #latest = 0;
+
+  /** Milliseconds until the clock shows again what the process has read of it; 0: it was not set back just now. */
+  look(now: number): number {
+    const isSetBack = this.#last - now >= NOTICEABLE;
+    this.#last = now;
+    this.#latest = Math.max(this.#latest, now);
+    // A timer may be older than an earlier time that the clock was set back.
+    return isSetBack ? this.#latest - now : 0;
+  }
+}
