@@ -6,6 +6,7 @@ import { appendFileSync, cpSync } from "node:fs";
 import { basename, join } from "node:path";
 import type { ClusterAddresses } from "../model/clients/api.ts";
 import { type BrokerConfig, brokerConfig } from "../model/kafka/config.ts";
+import type { QuorumNodeHalted } from "../model/kafka/quorum/observations.ts";
 import type { ReplacedByVariant } from "../model/variants/registry.ts";
 import { brokerIds } from "../scenario/broker-ids.ts";
 import type { Scenario } from "../scenario/scenario.ts";
@@ -297,8 +298,9 @@ export class RealCluster implements Cluster {
         if (node.incarnation === 1 && world.now < bootsAt + BOOT) {
           throw new CannotRunKafka(`${name} ends when it has hardly started: ${reason}`);
         }
-        world.observe({ kind: "QuorumNodeHalted", name, reason } as never, node.id);
-        this.#supervisor.restart(node);
+        const failedStarts = this.#supervisor.restart(node);
+        const halted: QuorumNodeHalted = { kind: "QuorumNodeHalted", name, reason, failedStarts };
+        world.observe(halted, node.id);
       },
     });
     const node = world.addNode({

@@ -112,6 +112,15 @@ export class Disks {
     return `the disk of broker ${broker} damaged what it held at ${formatTime(rot)}`;
   }
 
+  /** Why a machine may lack what it had synced; null: its disk has kept its word. */
+  damageOf(name: string, node: number): string | null {
+    const lie = this.#lie(name, node);
+    if (lie !== null) return `the disk of ${name} lied about fsync from ${formatTime(lie)} on`;
+    const rot = this.#rot.get(name);
+    if (rot === undefined) return null;
+    return `the disk of ${name} damaged what it held at ${formatTime(rot)}`;
+  }
+
   /** When batches were damaged on the disk of a broker; null if none were. */
   rotOf(broker: number): Micros | null {
     return this.#rot.get(`b${broker}`) ?? null;

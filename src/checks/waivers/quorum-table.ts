@@ -8,6 +8,12 @@ export const QUORUM_WAIVERS = {
     reach: "the cluster from then on",
     waives: [...QUORUM, ...UNFOUNDED],
   },
+  "files-unreadable": {
+    clause: "K-1",
+    fact: "a node of Kafka's own code does not start any more: its disk has lied about fsync, or damaged a file",
+    reach: "the cluster from then on",
+    waives: STALLED,
+  },
   "proposal-forgotten": {
     clause: "K-20",
     fact: "a leader read a state that it knew already, and forgot the replica that it had proposed for the ISR since",

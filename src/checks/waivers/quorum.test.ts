@@ -140,3 +140,23 @@ it("a clock that was set back holds things up until it has caught up, and its ti
     });
   expect([1, 60.1, 64].map(clauseAfter)).toEqual(["K-10", "K-10", null]);
 });
+
+it("a node that never starts again is excused by a disk that lied, and by nothing else [K-1]", () => {
+  const clauseAfter = (kind: string, failedStarts: number) => {
+    const stream = new Stream();
+    const tell = (fact: object) =>
+      stream.observers.emit(fact as Observation, 9, (stream.at += 1000));
+    tell({ kind: "FaultStarted", fault: { kind }, targets: ["ctl1"] });
+    tell({ kind: "NodePoweredOff", losses: [] });
+    tell({
+      kind: "QuorumNodeHalted",
+      name: "ctl1",
+      reason: "File ended prematurely",
+      failedStarts,
+    });
+    return stream.clauseOf({ check: "Convergence", at: stream.at, description: "", observed: "" });
+  };
+  expect(clauseAfter("lying-fsync", 6)).toBe("K-1");
+  expect(clauseAfter("lying-fsync", 1)).toBe(null);
+  expect(clauseAfter("slow-disk", 6)).toBe(null);
+});

@@ -10,7 +10,11 @@ import type {
   IsrProposed,
   KafkaObservation,
 } from "../../model/kafka/observations.ts";
-import type { MetadataLoaded, QuorumClockSetBack } from "../../model/kafka/quorum/observations.ts";
+import type {
+  MetadataLoaded,
+  QuorumClockSetBack,
+  QuorumNodeHalted,
+} from "../../model/kafka/quorum/observations.ts";
 import {
   MILLISECOND,
   type Micros,
@@ -29,6 +33,9 @@ import { watchVoters } from "./voters.ts";
 
 type BrokerStarting = Extract<KafkaObservation, { kind: "BrokerStarting" }>;
 type NodeStarted = Extract<NodeObservation, { kind: "NodeStarted" }>;
+
+/** By then no former session is in the way, not even ZooKeeper's. */
+const HOPELESS_STARTS = 6;
 
 export function watchQuorum(
   observers: Observers,
@@ -49,6 +56,11 @@ export function watchQuorum(
       `the clock of ${name} was set back by ${time(by * MILLISECOND)} at ${time(at)}; what it waits for before ` +
       "it asks a controller again waits for as long";
     ledger.open("quorum-clock-set-back", { at, because, until });
+  });
+  observers.on<QuorumNodeHalted>("QuorumNodeHalted", ({ name, reason, failedStarts }, node, at) => {
+    const damage = failedStarts === HOPELESS_STARTS ? disks.damageOf(name, node) : null;
+    if (damage === null) return;
+    ledger.open("files-unreadable", { at, because: `${damage}, and it cannot start: ${reason}` });
   });
   watchProposals(observers, { ghost, ledger });
   watchTakeovers(observers, ghost, ledger);

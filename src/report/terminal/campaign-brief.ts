@@ -51,6 +51,7 @@ export const SAID: { readonly [waiver: string]: string } = {
   "removed-disk-eligible": "a replica whose disk was taken out was eligible",
   "nobody-eligible": "nobody was left who may lead",
   "broker-locked-out": "no controller could let a broker in",
+  "files-unreadable": "a disk lied, and a node cannot read its files",
   "proposal-forgotten": "the leader forgot who is in sync",
   "registration-taken-over": "a broker's former life was registered in its place",
   "quorum-clock-set-back": "a clock went back, and a broker waited for it",

@@ -129,6 +129,8 @@ export interface QuorumNodeHalted {
   /** As the node is called. */
   readonly name: string;
   readonly reason: string;
+  /** Of Kafka's own code: so many processes in a row have ended as soon as they were started. */
+  readonly failedStarts?: number;
 }
 /** What this node of the quorum waits for takes so much longer: its timers go by the wall clock [KRA-8]. */
 export interface QuorumClockSetBack {
