@@ -14,7 +14,19 @@ const resolve = (text: string, overrides: readonly Override[] = []) => {
 };
 const on = (value: string) => [{ key: "kafka", value }];
 
+test("--set nemesis.kinds takes a list with commas", () => {
+  const { nemesis } = resolve("nemesis: {}", [{ key: "nemesis.kinds", value: "kill, pause" }]);
+  expect(nemesis?.kinds).toEqual(["kill", "pause"]);
+});
+
 describe("kafka: 4.4", () => {
+  test("has consumers that begin so long ago, and says how that is written", () => {
+    const reset = (word: string) =>
+      resolve(`kafka: 4.4\nconsumers: [{ config: { auto.offset.reset: "${word}" } }]`).consumers[0];
+    expect(reset("by_duration:PT1H")?.config["auto.offset.reset"]).toBe("by_duration:PT1H");
+    expect(() => reset("by_duration:1h")).toThrow("by_duration:PT1H");
+  });
+
   test("has controllers, its own levels and defaults, below what is written", () => {
     const { kafka, cluster, producers } = resolve(
       "kafka: 4.4\nproducers: [{ rate: 1 }, { rate: 1, config: { linger.ms: 0 } }]",

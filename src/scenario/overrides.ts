@@ -73,6 +73,7 @@ export function overrideAt(
 /** Where an override goes, under Kafka's own key and in its type. */
 function settled({ key, value }: Override): { readonly path: readonly Step[]; value: unknown } {
   const path = tokens(expand(key));
+  if (path.at(-1) === "kinds") return { path, value: value.split(",").map((kind) => kind.trim()) };
   const place = placeOf(path.slice(0, -1).map((step) => (isName(step) ? step : 0)));
   const read = place === null ? {} : readSettings({ [String(path.at(-1))]: value }, place).config;
   const [known] = Object.entries(read);

@@ -8,8 +8,11 @@ import { settingWords } from "./settings/words.ts";
 function settingSchema(key: string, byDefault: unknown, range: Range | undefined): z.ZodType {
   const words = settingWords(key);
   if (key === "auto.offset.reset") {
-    const expected = `expected ${words.join(", ")}, or such as by_duration:PT1H`;
-    return z.string().refine((word) => words.includes(word) || BY_DURATION.test(word), expected);
+    const values = [...words, "by_duration:PT1H"];
+    return z.string().superRefine((input, context) => {
+      if (words.includes(input) || BY_DURATION.test(input)) return;
+      context.addIssue({ code: "invalid_value", values, input });
+    });
   }
   if (words.length > 0) return z.enum([...words]);
   if (range !== undefined) {
