@@ -105,8 +105,8 @@ export class Cluster implements Processes {
     this.start(CLIENT);
     this.#plan.plane.boot(this);
     this.pass(1000);
-    // ZooKeeper does not sync its first snapshot, and cannot start without it.
-    for (const { disk } of this.world.nodesOf("server")) disk.writeBack();
+    // ZooKeeper does not sync its first snapshot, nor Kafka 3.9 all that it formats. No cluster is so young.
+    for (const { disk } of this.world.nodes) disk.writeBack();
   }
 
   // --- time -----------------------------------------------------------------------------------------
