@@ -571,7 +571,7 @@
   description: A replica that restarted does not join the ISR because of what it fetched before.
   truth: with exceptions
   fact: "Since 3.5: a proposal names the life of each member, and one of a former life is refused. It does not help where nobody noticed the
-    restart."
+    restart, nor for a broker that fetches before it is registered: that one has no life to name."
   searches:
     - under: "any number of power losses: nobody joins by what it fetched before it was registered last"
       scenario: power-loss
@@ -582,6 +582,9 @@
       excused: [ C-1, C-1a, C-1c, C-1d, C-1h, C-2, C-9, C-32, K-20, K-31 ]
   exhibits:
     - *K-19
+    - file: K-36
+      description: a follower fetches before it is registered, loses power, joins in its next life by the late proposal, and is elected
+      shows: { check: NoAcknowledgedWriteLost }
   explored:
     - protocol: PartitionWithElr
       sizes: "3,2,1"

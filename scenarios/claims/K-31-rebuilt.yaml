@@ -25,7 +25,7 @@ admin:
   - { at: 3s, reassign: orders-1, to: [ 1 ] }
   - { at: 6s, reassign: orders-1, to: [ 1, 2, 3 ] }
 faults:
-  - { latency: b1, by: 2s, at: 5900ms, for: 3s }
+  - { latency: b1, peers: "b2, b3", by: 2s, at: 5900ms, for: 3s }
   - { stop: b1, at: 6500ms, for: 3s }
 expect:
   outside: [K-31]

@@ -83,6 +83,12 @@ describe("a closed range", () => {
     expect(seedsOf(verified)).toEqual([2, 52, 102]);
   });
 
+  test("on Kafka's own code each batch is one trial, and names the release", () => {
+    const options = { real: "4.4.0", batchMs: 500 };
+    const schedule = new Schedule([scenario("one")], { from: 1, to: 20 }, null, options);
+    expect(schedule.next()).toMatchObject({ real: "4.4.0", seeds: [{ seed: "1" }] });
+  });
+
   test("batches grow until they are worth a message", async () => {
     const { campaign, runner } = campaignOf({ to: 500, concurrency: 1, run: hold() });
     await campaign.run();

@@ -62,6 +62,7 @@ export const STORIES: { readonly [file: string]: string } = {
   "K-20": "59-forgotten-proposal",
   "K-31-rebuilt": "67-reduced-and-grown",
   "K-31-moved": "66-eligible-though-removed",
+  "K-36": "77-no-broker-epoch",
 };
 
 /** Exceptions of some versions only: what the name of one has in it. */

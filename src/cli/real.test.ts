@@ -30,6 +30,10 @@ const REFUSED: readonly (readonly [line: string, message: string])[] = [
     "--with: settings side by side run in the model, without --real",
   ],
   [
+    "campaign healthy --seeds 1..2 --real ./empty --queue redis://127.0.0.1:1",
+    "--queue: workers fetch a release of Kafka, and have no ",
+  ],
+  [
     "explain healthy --at 1s --seed 1 --real ./nowhere",
     "--real ./nowhere: there is no such folder",
   ],

@@ -18,11 +18,18 @@ test("a leader proposes an ISR", () => {
     "0038 0003 00000007 0002 6231 00", // key, version, correlation id, client id b1, no tags
     "00000001 0000000000000009 02", // broker, its epoch, one topic
     `${TOPIC} 02 00000000 00000004 03`, // one partition: 0, leader epoch 4, two members
-    "00000001 0000000000000009 00 00000003 000000000000000b 00",
+    "00000001 0000000000000009 00 00000003 ffffffffffffffff 00",
     "00 00000006 00 00 00", // recovered, partition epoch 6
   );
   expect(proposedIsrs(bytes)).toMatchObject([
-    { topicId: TOPIC_ID, partition: 0, isr: [1, 3], leaderEpoch: 4, partitionEpoch: 6 },
+    {
+      topicId: TOPIC_ID,
+      partition: 0,
+      isr: [1, 3],
+      withoutEpoch: [3],
+      leaderEpoch: 4,
+      partitionEpoch: 6,
+    },
   ]);
 });
 

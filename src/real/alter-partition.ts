@@ -14,6 +14,11 @@ export interface IsrNews {
   readonly partitionEpoch: number;
 }
 
+export interface Proposal extends IsrNews {
+  /** Members that it names with the broker epoch -1. */
+  readonly withoutEpoch: readonly number[];
+}
+
 /** The version that all releases from 3.5 on use. */
 const VERSION = { number: 3, flexible: true };
 const LENGTH = 4;
@@ -62,13 +67,15 @@ const response = struct({
 });
 
 /** `bytes`: the message, with the length before it. */
-export function proposedIsrs(bytes: Uint8Array): IsrNews[] {
+export function proposedIsrs(bytes: Uint8Array): Proposal[] {
   const reader = new Reader(bytes, REQUEST_HEADER);
   reader.skip(Math.max(0, reader.int16()));
   reader.varuint();
   return request.codec.read(reader, VERSION).topics.flatMap(({ topicId, partitions }) =>
     partitions.map(({ isr, ...partition }) => {
-      return { topicId, ...partition, isr: isr.map(({ brokerId }) => brokerId) };
+      const ids = (members: typeof isr) => members.map(({ brokerId }) => brokerId);
+      const withoutEpoch = ids(isr.filter(({ brokerEpoch }) => brokerEpoch === -1));
+      return { topicId, ...partition, isr: ids(isr), withoutEpoch };
     }),
   );
 }

@@ -12,7 +12,7 @@ import type { ProduceResponse } from "../protocol/messages/data.ts";
 import { MILLISECOND, type Micros, type World } from "../sim/index.ts";
 import type { ClusterView } from "../view/cluster-view.ts";
 import type { Registration } from "../view/registrations.ts";
-import { answeredIsrs, type IsrNews, proposedIsrs } from "./alter-partition.ts";
+import { answeredIsrs, type IsrNews, type Proposal, proposedIsrs } from "./alter-partition.ts";
 import { type Role, readBrokerLine } from "./broker-lines.ts";
 import { LogFile } from "./log-file.ts";
 import type { Watcher } from "./real-machine.ts";
@@ -174,8 +174,8 @@ export class BrokerWatcher {
     replica.tellCleaned();
   }
 
-  #proposes(broker: Broker, proposals: readonly IsrNews[]): void {
-    for (const { isr: proposed, leaderEpoch, partitionEpoch, ...of } of proposals) {
+  #proposes(broker: Broker, proposals: readonly Proposal[]): void {
+    for (const { isr: proposed, withoutEpoch, leaderEpoch, partitionEpoch, ...of } of proposals) {
       const replica = this.#named(broker, of);
       if (replica === undefined) continue;
       const { isr } = replica;
@@ -185,6 +185,7 @@ export class BrokerWatcher {
         ...replica.place,
         isr,
         proposed,
+        ...(withoutEpoch.length === 0 ? {} : { withoutEpoch }),
         ...epochs,
       });
     }

@@ -47,8 +47,11 @@ const TOLD = [
   [PARTITION_LOGGER, "DEBUG"],
 ];
 
+/** Most of what a partition says at the level DEBUG. */
+const OF_EACH_FETCH = "Recorded replica";
+
 /** A fetched release logs by reload4j. It would set up Log4j 2 as well, for JMX alone: a tenth of a start. */
-const SECOND_LOGGER = /^log4j-(api|core)-/;
+const SECOND_LOGGER = /^log4j-core-/;
 
 /** `kafka`: a release, or a folder of jars. Throws NoJava or CannotRunKafka with what is missing. */
 export async function installKafka(
@@ -65,7 +68,7 @@ export async function installKafka(
   const version = names.map((name) => KAFKA_JAR.exec(name)?.[1]).find(Boolean) ?? "";
   const jars = isFolder ? classPathOf(from) : classPathOf(from, SECOND_LOGGER);
   // Whoever builds anew has other files under the same names.
-  const digest = createHash("sha256").update(`${java.version} ${jars} ${TOLD}`);
+  const digest = createHash("sha256").update(`${java.version} ${jars} ${log4j()} ${log4j2()}`);
   for (const name of names) {
     const { size, mtimeMs } = statSync(join(from, name));
     digest.update(`${name} ${size} ${isFolder ? mtimeMs : ""}\n`);
@@ -84,6 +87,8 @@ export async function installKafka(
     logging: [
       `-Dlog4j.configuration=file:${join(made, "log4j.properties")}`,
       `-Dlog4j2.configurationFile=${join(made, "log4j2.properties")}`,
+      // Or it would call its missing core an error.
+      ...(isFolder ? [] : ["-Dlog4j2.StatusLogger.level=OFF"]),
     ],
     archive: join(made, "classes.jsa"),
   };
@@ -126,6 +131,8 @@ function log4j(): string {
   return (
     "log4j.rootLogger=WARN, out\nlog4j.appender.out=org.apache.log4j.ConsoleAppender\n" +
     "log4j.appender.out.layout=org.apache.log4j.PatternLayout\n" +
+    "log4j.appender.out.filter.1=org.apache.log4j.varia.StringMatchFilter\n" +
+    `log4j.appender.out.filter.1.StringToMatch=${OF_EACH_FETCH}\nlog4j.appender.out.filter.1.AcceptOnMatch=false\n` +
     `log4j.appender.out.layout.ConversionPattern=%p %m%n\n${loggers.join("")}`
   );
 }

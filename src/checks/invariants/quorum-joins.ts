@@ -1,6 +1,9 @@
 /**
  * JoinsInPresentLife: a replica joins an ISR by what it has fetched since its broker was registered last, not
  * by what a former process had (KIP-903) [QCT-38].
+ *
+ * A broker that is not registered yet fetches without an epoch, and Kafka lets it in, in whichever life (known
+ * weakness) [BRK-1]. What is lost by that is told under C-1c.
  */
 import type { IsrProposed } from "../../model/kafka/observations.ts";
 import { type Micros, formatTime as time } from "../../sim/index.ts";
@@ -14,7 +17,7 @@ export const JOINS: Invariants = {
       description:
         "A replica joins an ISR by what it fetched since its broker was registered last.",
       source: "KIP-903, KAFKA-14617, [QCT-38]",
-      promisedWhen: CONTROLLERS_SYNCED,
+      promisedWhen: `${CONTROLLERS_SYNCED}, and it was registered when it fetched`,
       clauses: ["K-36"],
     },
   },
@@ -40,6 +43,7 @@ function watchJoins({ observers, kafka, check }: CheckContext): void {
     if (!state.isr.includes(asked.broker) && partition.assigned?.includes(asked.broker)) return;
     for (const id of state.isr) {
       if (previous.isr.includes(id) || !asked.proposed.includes(id)) continue;
+      if (asked.withoutEpoch?.includes(id)) continue;
       joins.evaluated++;
       const since = lives.get(id)?.at ?? 0;
       if (since <= at) continue;

@@ -309,6 +309,8 @@ export interface IsrProposed extends OfReplica {
   readonly kind: "IsrProposed";
   readonly isr: readonly number[];
   readonly proposed: readonly number[];
+  /** KRaft: those of them that it names with the broker epoch -1, in whichever life; absent: nobody. */
+  readonly withoutEpoch?: readonly number[];
   readonly leaderEpoch: number;
   readonly partitionEpoch: number;
 }

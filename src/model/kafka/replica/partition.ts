@@ -310,6 +310,7 @@ export class Partition implements HighWatermarkQuestion {
     };
     const pending: PendingIsr = { proposal, maximalIsr };
     this.#setIsr(this.isr, pending);
+    const withoutEpoch = newIsr.filter((_, i) => proposal.isrEpochs?.[i] === -1);
     this.log.state({
       kind: "IsrProposed",
       broker: this.#options.brokerId,
@@ -317,6 +318,7 @@ export class Partition implements HighWatermarkQuestion {
       partition: this.index,
       isr: this.isr,
       proposed: newIsr,
+      ...(withoutEpoch.length === 0 ? {} : { withoutEpoch }),
       leaderEpoch: this.leaderEpoch,
       partitionEpoch: this.partitionEpoch,
     });
