@@ -583,6 +583,7 @@
   exhibits:
     - *K-19
     - file: K-36
+      clause: C-1c
       description: a follower fetches before it is registered, loses power, joins in its next life by the late proposal, and is elected
       shows: { check: NoAcknowledgedWriteLost }
   explored:
