@@ -1,6 +1,7 @@
 /** Bytes as AlterPartitionRequest.json and AlterPartitionResponse.json of Kafka have them. */
 import { expect, test } from "vitest";
 import { answeredIsrs, proposedIsrs } from "./alter-partition.ts";
+import { incarnationIn } from "./controller-requests.ts";
 
 const TOPIC = "00000000000000000000000000000001";
 const TOPIC_ID = "AAAAAAAAAAAAAAAAAAAAAQ";
@@ -44,4 +45,12 @@ test("a leader hears of what was accepted only", () => {
   expect(answeredIsrs(bytes)).toMatchObject([
     { topicId: TOPIC_ID, partition: 0, isr: [1, 3], leaderEpoch: 4, partitionEpoch: 7 },
   ]);
+});
+
+test("a registration names the process that asks for it", () => {
+  const bytes = message(
+    "003e 0004 00000001 0001 31 00", // the header
+    `00000001 03 6162 ${TOPIC} 01 01 00`, // broker 1, cluster "ab", its incarnation, and more
+  );
+  expect(incarnationIn(bytes)).toBe(TOPIC_ID);
 });

@@ -4,6 +4,7 @@
  */
 import { Reader } from "../protocol/reader.ts";
 import { array, int8, int16, int32, int64, struct, uuid } from "../protocol/schema.ts";
+import { bodyOfRequest } from "./controller-requests.ts";
 
 /** A leader proposes an ISR, or hears of the present one. */
 export interface IsrNews {
@@ -22,8 +23,6 @@ export interface Proposal extends IsrNews {
 /** The version that all releases from 3.5 on use. */
 const VERSION = { number: 3, flexible: true };
 const LENGTH = 4;
-/** Key and version of the request, and its correlation id. */
-const REQUEST_HEADER = LENGTH + 8;
 const RESPONSE_HEADER = LENGTH + 4;
 
 const request = struct({
@@ -68,16 +67,15 @@ const response = struct({
 
 /** `bytes`: the message, with the length before it. */
 export function proposedIsrs(bytes: Uint8Array): Proposal[] {
-  const reader = new Reader(bytes, REQUEST_HEADER);
-  reader.skip(Math.max(0, reader.int16()));
-  reader.varuint();
-  return request.codec.read(reader, VERSION).topics.flatMap(({ topicId, partitions }) =>
-    partitions.map(({ isr, ...partition }) => {
-      const ids = (members: typeof isr) => members.map(({ brokerId }) => brokerId);
-      const withoutEpoch = ids(isr.filter(({ brokerEpoch }) => brokerEpoch === -1));
-      return { topicId, ...partition, isr: ids(isr), withoutEpoch };
-    }),
-  );
+  return request.codec
+    .read(bodyOfRequest(bytes), VERSION)
+    .topics.flatMap(({ topicId, partitions }) =>
+      partitions.map(({ isr, ...partition }) => {
+        const ids = (members: typeof isr) => members.map(({ brokerId }) => brokerId);
+        const withoutEpoch = ids(isr.filter(({ brokerEpoch }) => brokerEpoch === -1));
+        return { topicId, ...partition, isr: ids(isr), withoutEpoch };
+      }),
+    );
 }
 
 /** Without the partitions whose proposals were refused. */

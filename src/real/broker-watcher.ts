@@ -14,6 +14,7 @@ import type { ClusterView } from "../view/cluster-view.ts";
 import type { Registration } from "../view/registrations.ts";
 import { answeredIsrs, type IsrNews, type Proposal, proposedIsrs } from "./alter-partition.ts";
 import { type Role, readBrokerLine } from "./broker-lines.ts";
+import { incarnationIn } from "./controller-requests.ts";
 import { LogFile } from "./log-file.ts";
 import type { Watcher } from "./real-machine.ts";
 import { WatchedReplica } from "./watched-replica.ts";
@@ -38,6 +39,7 @@ export class BrokerWatcher {
   readonly #world: World;
   readonly #view: ClusterView;
   readonly #brokers: Broker[] = [];
+  readonly #lives = new Map<string, string>();
 
   constructor(world: World, view: ClusterView) {
     this.#world = world;
@@ -63,11 +65,19 @@ export class BrokerWatcher {
       answered: (request, answer) => this.#answered(broker, request, answer),
       heard: ({ type, bytes }) => {
         if (type === "AlterPartition.request") this.#proposes(broker, proposedIsrs(bytes));
-        else if (type === "AlterPartition.response") {
+        else if (type === "BrokerRegistration.request") {
+          const { name, incarnation } = this.#world.node(broker.node);
+          this.#lives.set(incarnationIn(bytes), `${name}-${incarnation}`);
+        } else if (type === "AlterPartition.response") {
           for (const news of answeredIsrs(bytes)) this.#hearsOfIsr(broker, news);
         }
       },
     };
+  }
+
+  /** The process that has registered with this id, as the model names it: `b1-2` is the second of b1. */
+  lifeOf(incarnationId: string): string {
+    return this.#lives.get(incarnationId) ?? incarnationId;
   }
 
   /** The controllers are about to commit something, which is judged by what brokers have. */

@@ -226,6 +226,7 @@ export class RealCluster implements Cluster {
     const quorum = new QuorumWatcher(this.world, voters, {
       before: () => this.#watched.lookAtAll(),
       after: (batches) => this.#watched.committed(registeredByQuorum(batches)),
+      lifeOf: (incarnationId) => this.#watched.lifeOf(incarnationId),
     });
     return voters.map(({ id, name }) => {
       return this.#addKafka({ id, name, rack: null, roles: "controller" }, quorum.watcher(id));

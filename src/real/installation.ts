@@ -132,7 +132,8 @@ function log4j(): string {
     "log4j.rootLogger=WARN, out\nlog4j.appender.out=org.apache.log4j.ConsoleAppender\n" +
     "log4j.appender.out.layout=org.apache.log4j.PatternLayout\n" +
     "log4j.appender.out.filter.1=org.apache.log4j.varia.StringMatchFilter\n" +
-    `log4j.appender.out.filter.1.StringToMatch=${OF_EACH_FETCH}\nlog4j.appender.out.filter.1.AcceptOnMatch=false\n` +
+    `log4j.appender.out.filter.1.StringToMatch=${OF_EACH_FETCH}\n` +
+    "log4j.appender.out.filter.1.AcceptOnMatch=false\n" +
     `log4j.appender.out.layout.ConversionPattern=%p %m%n\n${loggers.join("")}`
   );
 }

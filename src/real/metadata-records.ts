@@ -141,6 +141,7 @@ const KINDS: { readonly [key: number]: Kind } = {
       ...(inControlledShutdown === 0 ? {} : { inControlledShutdown: true }),
     }),
   ),
+  28: kind(struct({ topicName: string }), (record) => ({ type: "ClearElr", ...record })),
 };
 
 export function readMetadataRecord({ value }: Record): MetadataRecord {

@@ -22,7 +22,7 @@ function quorumOf(count: number) {
   const voters = Array.from({ length: count }, (_, id) => {
     return { id, name: `ctl${id}`, log: join(folder, String(id)) };
   });
-  const quorum = new QuorumWatcher(world, voters, { before() {}, after() {} });
+  const quorum = new QuorumWatcher(world, voters, { before() {}, after() {}, lifeOf: String });
   const controllers = voters.map(({ id, log }) => {
     const watcher = quorum.watcher(id);
     const file = join(log, "00000000000000000000.log");

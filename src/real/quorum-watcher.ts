@@ -34,10 +34,12 @@ const ELECTED = /\[QuorumController id=(\d+)\] Becoming the active controller at
 const RESIGNED = /\[QuorumController id=(\d+)\] Renouncing the leadership/i;
 const NOBODY = -1;
 
-/** Called when metadata are committed: before anybody hears of it, and when all have. */
 interface Hooks {
+  /** Metadata are committed: before anybody hears of it, and when all have. */
   before(): void;
   after(batches: readonly MetadataBatch[]): void;
+  /** The name of a broker's process: checks tell by it whose registration is committed. */
+  lifeOf(incarnationId: string): string;
 }
 
 export class QuorumWatcher {
@@ -186,7 +188,7 @@ export class QuorumWatcher {
     for (const stored of batch.records) {
       const record = batch.isControl
         ? readControlRecord(stored, voters)
-        : readMetadataRecord(stored);
+        : this.#named(readMetadataRecord(stored));
       if (isOver || begins(record)) decisions.push([]);
       decisions.at(-1)?.push(record);
       isOver = fences(record);
@@ -198,6 +200,11 @@ export class QuorumWatcher {
       baseOffset += records.length;
       return decision;
     });
+  }
+
+  #named(record: MetadataRecord): MetadataRecord {
+    if (record.type !== "RegisterBroker") return record;
+    return { ...record, incarnationId: this.#hooks.lifeOf(record.incarnationId) };
   }
 
   #commit(): void {
@@ -247,7 +254,7 @@ function endOfLog(batches: readonly MetadataBatch[]): number {
   return last === undefined ? 0 : endOfBatch(last);
 }
 
-/** How much of that epoch's log it has safely. Whose log ends in another epoch may have other records there. */
+/** How much of that epoch's log it has safely: a log that ends in another epoch may differ. */
 function copiedIn(epoch: number, { log, flushed }: Voter): number {
   return log.findLast(({ baseOffset }) => baseOffset < flushed)?.epoch === epoch ? flushed : 0;
 }
