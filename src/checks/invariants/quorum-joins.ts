@@ -2,8 +2,8 @@
  * JoinsInPresentLife: a replica joins an ISR by what it has fetched since its broker was registered last, not
  * by what a former process had (KIP-903) [QCT-38].
  *
- * A broker that is not registered yet fetches without an epoch, and Kafka lets it in, in whichever life (known
- * weakness) [BRK-1]. What is lost by that is told under C-1c.
+ * A broker that is not registered yet fetches without an epoch, and Kafka lets it in, in whichever life
+ * (known weakness) [BRK-1]. What is lost by that is told under C-1c.
  */
 import type { IsrProposed } from "../../model/kafka/observations.ts";
 import { type Micros, formatTime as time } from "../../sim/index.ts";

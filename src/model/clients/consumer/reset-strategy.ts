@@ -6,7 +6,7 @@ export type ResetStrategy = "earliest" | "latest" | `by_duration:${string}`;
 
 /** A duration of ISO 8601 as Java takes it, from days to fractions of a second. */
 export const BY_DURATION =
-  /^by_duration:[Pp](?=.)(?:(\d+)[Dd])?(?:[Tt](?=.)(?:(\d+)[Hh])?(?:(\d+)[Mm])?(?:(\d+(?:\.\d{0,9})?)[Ss])?)?$/;
+  /^by_duration:P(?=.)(?:(\d+)D)?(?:T(?=.)(?:(\d+)H)?(?:(\d+)M)?(?:(\d+(?:\.\d*)?)S)?)?$/i;
 const MILLIS_OF_PARTS = [86_400_000, 3_600_000, 60_000, 1_000];
 
 /** null is `none`. Throws RangeError on anything else. */

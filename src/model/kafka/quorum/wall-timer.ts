@@ -39,7 +39,7 @@ export class SetBacks {
   #last = 0;
   #latest = 0;
 
-  /** Milliseconds until the clock shows again what the process has read of it; 0: it was not set back just now. */
+  /** Milliseconds until it shows again what the process has read of it; 0: it was not set back just now. */
   look(now: number): number {
     const isSetBack = this.#last - now >= NOTICEABLE;
     this.#last = now;
