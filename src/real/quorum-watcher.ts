@@ -189,7 +189,7 @@ export class QuorumWatcher {
       const record = batch.isControl
         ? readControlRecord(stored, voters)
         : this.#named(readMetadataRecord(stored));
-      if (isOver || begins(record)) decisions.push([]);
+      if (isOver || begins(record) || changesAgain(record, decisions.at(-1))) decisions.push([]);
       decisions.at(-1)?.push(record);
       isOver = fences(record);
     }
@@ -257,6 +257,15 @@ function endOfLog(batches: readonly MetadataBatch[]): number {
 /** How much of that epoch's log it has safely: a log that ends in another epoch may differ. */
 function copiedIn(epoch: number, { log, flushed }: Voter): number {
   return log.findLast(({ baseOffset }) => baseOffset < flushed)?.epoch === epoch ? flushed : 0;
+}
+
+/** One decision changes a partition once. */
+function changesAgain(record: MetadataRecord, decision: readonly MetadataRecord[] = []): boolean {
+  if (record.type !== "PartitionChange") return false;
+  const { topicId, partitionId } = record;
+  return decision.some((one) => {
+    return one.type === record.type && one.topicId === topicId && one.partitionId === partitionId;
+  });
 }
 
 /** A broker comes before its partitions are given to it ... */
