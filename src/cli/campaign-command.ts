@@ -112,7 +112,7 @@ export async function campaignCommandLine(
       const elapsedMs = io.now() - began;
       store.journal(trial, variant, file, elapsedMs);
       if (trial.known && !isFailure(trial)) store.noteQuiet(scenario, seed, variant, new Date());
-      if (bail === null && variant === null) attendants.found(trial, file);
+      if (bail === null && variant === null && code === null) attendants.found(trial, file);
       count({ trial, file }, elapsedMs);
     },
     now: io.now,
