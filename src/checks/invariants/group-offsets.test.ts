@@ -1,25 +1,38 @@
 import { expect, it } from "vitest";
-import { PLACE } from "../testing/cluster-stream.ts";
+import { traced } from "../../model/protocol/traced.ts";
+import { newBatch, stampBatch } from "../../protocol/records.ts";
+import type { Observation } from "../../sim/index.ts";
 import { Stream } from "../testing/stream.ts";
 
-const C1 = { consumer: "c1", ...PLACE } as const;
-
-function poll(stream: Stream, offset: number): Stream {
-  const records = [{ timestamp: 0, key: null, value: `v${offset}`, headers: [] }];
-  const read = { firstOffset: offset, lastOffset: offset, offsets: [offset], records };
-  return stream.state({ kind: "RecordsPolled", ...C1, ...read });
+/** Two commits are acknowledged, and a member is served the first. */
+function isCaught(first: number, second: number): boolean {
+  const stream = new Stream();
+  const emit = (fact: object) =>
+    stream.observers.emit(fact as Observation, 11, (stream.at += 1000));
+  const home = { broker: 1, topic: "__consumer_offsets", partition: 0, leaderEpoch: 0 };
+  const records = ["a", "b"].map((value) => ({ timestamp: 0, key: "k", value, headers: [] }));
+  const batch = traced(stampBatch(newBatch({ records }), 0, 0));
+  emit({
+    kind: "LogAppended",
+    ...home,
+    batch,
+    asLeader: false,
+    prefixHashBefore: 0,
+    prefixHash: 1,
+  });
+  emit({ kind: "HighWatermarkMoved", ...home, from: 0, to: 2, isLeader: false, logEndOffset: 2 });
+  const of = { broker: 1, group: "g", client: "c1", topic: "orders", partition: 0, home: 0 };
+  const tell = (kind: string, offset: number, appendedAt: number) => {
+    const fact = { kind, ...of, coordinatorEpoch: 0, errorCode: 0, offset, appendedAt };
+    emit({ ...fact, memberGeneration: -1 });
+  };
+  tell("OffsetCommitAnswered", first, 0);
+  tell("OffsetCommitAnswered", second, 1);
+  tell("OffsetsServed", first, 0);
+  return stream.caught.includes("CommittedOffsetsKept");
 }
 
-function committed(stream: Stream, offset: number): Stream {
-  const commit = { group: "g", generation: 1, by: "automatic", error: null } as const;
-  const offsets = [{ ...PLACE, offset }];
-  return stream.state({ kind: "OffsetsCommitted", consumer: "c1", ...commit, offsets });
-}
-
-it("a commit from before a truncation may be answered when the consumer reads on [CON-5]", () => {
-  const truncated = { position: 7, offsetEpoch: 0, divergentOffset: 0 };
-  const late = poll(new Stream(), 6).state({ kind: "TruncationDetected", ...C1, ...truncated });
-  expect(poll(committed(poll(late, 0), 7), 1).caught).toEqual([]);
-  // Nothing had sent this one back.
-  expect(poll(committed(poll(new Stream(), 0), 7), 1).caught).toEqual(["CommitsFollowReading"]);
+it("an older commit may be served only where it says the same as the newest", () => {
+  expect(isCaught(5, 7)).toBe(true);
+  expect(isCaught(7, 7)).toBe(false);
 });

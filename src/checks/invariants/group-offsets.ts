@@ -126,7 +126,8 @@ class CommittedOffsets {
       return;
     }
     this.#kept.evaluated++;
-    if (o.appendedAt >= expected.appendedAt) return;
+    // Of two equal commits that are under way together, Kafka 3.9 keeps the first [GRP-51].
+    if (o.appendedAt >= expected.appendedAt || o.offset === expected.offset) return;
     const got = o.offset < 0 ? "no offset" : `offset ${o.offset}`;
     const observed =
       `${o.group}: ${o.client} got ${got} for ${o.topic}-${o.partition}, ` +
