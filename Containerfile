@@ -3,7 +3,8 @@ FROM docker.io/library/node:20.20.2-bookworm-slim AS build
 WORKDIR /build
 COPY package.json package-lock.json ./
 RUN npm ci --ignore-scripts --no-audit --no-fund
-COPY build*.mjs tsconfig*.json ./
+COPY tsconfig*.json ./
+COPY scripts scripts
 COPY bin bin
 COPY src src
 COPY scenarios scenarios

@@ -14,7 +14,7 @@ import { type FingerprintJob, fingerprints } from "./support/fingerprint.ts";
 const ROOT = join(import.meta.dirname, "..");
 const JOBS: readonly FingerprintJob[] = [
   { file: join(ROOT, "scenarios/swarm.yaml"), seeds: ["1", "2", "a text"] },
-  { file: join(ROOT, "src/runtimes/testing/applications.yaml"), seeds: ["1"] },
+  { file: join(ROOT, "src/apps/node/testing/applications.yaml"), seeds: ["1"] },
 ];
 const ENGINES = [
   process.execPath,

@@ -5,21 +5,22 @@
 
 import type { VariantEntry } from "./model/variants/entry.ts";
 import { VARIANTS as ENTRIES, type VariantId } from "./model/variants/registry.ts";
-import { type WithFormerNames, withFormerNames } from "./words/former-names.ts";
+import { type WithFormerNames, withFormerNames } from "./util/former-names.ts";
 
 export { CATALOGUE, type CatalogueEntry, catalogueEntry } from "./checks/catalogue.ts";
 export { checkHistory } from "./checks/checkers/index.ts";
 export type { Fault, FaultKind, FaultPlan } from "./faults/plan.ts";
 export { planFromJson, planToJson } from "./faults/schema.ts";
 export { formatFault } from "./faults/written.ts";
-export { writeEdnHistory } from "./history/edn.ts";
-export type { Op } from "./history/history.ts";
-export { writeHistory } from "./history/history.ts";
-export { readHistory } from "./history/reader.ts";
 export type * from "./model/clients/api.ts";
 export type * from "./model/clients/observations.ts";
 export type * from "./model/kafka/observations.ts";
 export type { VariantId } from "./model/variants/registry.ts";
+export { writeEdnHistory } from "./observe/history/edn.ts";
+export type { Op } from "./observe/history/history.ts";
+export { writeHistory } from "./observe/history/history.ts";
+export { readHistory } from "./observe/history/reader.ts";
+export type { Roles } from "./observe/state/roles.ts";
 export type { Override } from "./scenario/overrides.ts";
 export {
   type ResolvedScenario,
@@ -78,7 +79,6 @@ export {
 } from "./trial/shrink/shrink.ts";
 export { runTrial, Trial, type TrialOptions } from "./trial/trial.ts";
 export { type Difference, type Verification, verifyTrial } from "./trial/verify.ts";
-export type { Roles } from "./view/roles.ts";
 
 /** Behaviours that are known to be wrong, by id. */
 export const VARIANTS = Object.fromEntries(

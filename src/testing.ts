@@ -12,4 +12,4 @@ export {
   type StartClusterOptions,
   startCluster,
   type TestCluster,
-} from "./gateway/test-cluster.ts";
+} from "./serve/server/test-cluster.ts";

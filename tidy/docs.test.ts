@@ -6,10 +6,10 @@ import { existsSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
 import { describe, expect, it } from "vitest";
 import { waiversOf } from "../src/checks/waivers/table.ts";
-import { CLAIMS } from "../src/claims/catalogue.ts";
 import { TestFolder } from "../src/cli/testing/captured.ts";
 import { resolveScenario } from "../src/scenario/scenario.ts";
 import { parseScenarioFile } from "../src/scenario/scenario-file.ts";
+import { CLAIMS } from "../src/validate/claims/catalogue.ts";
 import { missingLine, rewritten, shownIn } from "./shown-output.ts";
 
 const ROOT = resolve(import.meta.dirname, "..");

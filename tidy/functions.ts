@@ -58,8 +58,8 @@ function linesOfClasses(value: object, text: string): number {
  * the test asks for it. A new one is no reason for a new line.
  */
 export const TOO_LONG: readonly string[] = [
-  // src/explorer
-  "src/explorer/kraft/partition.ts stepsOf",
+  // src/validate/model-checker
+  "src/validate/model-checker/kraft/partition.ts stepsOf",
   // src/campaign
   "src/campaign/expect-trial.ts expectTrial",
   // src/cli
@@ -69,15 +69,15 @@ export const TOO_LONG: readonly string[] = [
   "src/cli/run-command.ts runCommandLine",
   "src/cli/run-commands.ts registerRunning",
   "src/cli/sweep-command.ts sweepCommandLine",
-  // src/report
-  "src/report/page/draw-replica.ts drawReplica",
-  "src/report/page/timeline.ts walkFacts",
-  // src/rest
-  "src/rest/clusters-v3.ts clustersV3",
-  "src/rest/groups-v3.ts groupsV3",
-  "src/rest/topics-v2.ts topicsV2",
-  // src/runtimes
-  "src/runtimes/node/files.ts makeFiles",
+  // src/ui/report
+  "src/ui/report/page/draw-replica.ts drawReplica",
+  "src/ui/report/page/timeline.ts walkFacts",
+  // src/serve/rest
+  "src/serve/rest/clusters-v3.ts clustersV3",
+  "src/serve/rest/groups-v3.ts groupsV3",
+  "src/serve/rest/topics-v2.ts topicsV2",
+  // src/apps
+  "src/apps/node/builtins/files.ts makeFiles",
   // src/scenario
   "src/scenario/contradictions.ts contradictions",
   // src/trial

@@ -61,21 +61,21 @@ function importsOf(
 const ALL = [...sources(SRC), ...sources(join(ROOT, "lab"))];
 const PRODUCT = ALL.filter(({ path, isTest }) => path.startsWith("src/") && !isTest);
 
-/** The floors, from the ground up: each imports only from those below, and from itself. */
+/** The layers, lowest first. A folder imports only from itself and from lower layers. */
 const FLOORS: readonly (readonly string[])[] = [
-  ["src/sim"],
+  ["src/sim", "src/util"],
   ["src/protocol"],
   ["src/model"],
-  ["src/history", "src/view", "src/wire", "src/words"],
+  ["src/observe"],
   ["src/workloads", "src/faults", "src/checks"],
   ["src/scenario"],
-  ["src/trial"],
-  ["src/runtimes"],
-  ["src/real"],
-  ["src/campaign", "src/service", "src/stories", "src/compare", "src/browser"],
-  ["src/report", "src/play", "src/rest", "src/gateway", "src/claims", "src/kill-table"],
+  ["src/cluster"],
+  ["src/apps"],
+  ["src/trial", "src/real-kafka"],
+  ["src/campaign", "src/stories"],
+  ["src/ui", "src/serve", "src/validate"],
   ["src/cli"],
-  // The makers' evidence: nothing imports it.
+  // Benchmarks and compatibility tests. Nothing imports them.
   ["lab"],
 ];
 
@@ -92,7 +92,7 @@ const floorOf = (path: string) =>
   FLOORS.findIndex((floor) => floor.some((folder) => within(path, folder)));
 
 const CORE =
-  /^(src\/(sim|protocol|model|history|view|wire|words|faults|workloads|checks|scenario|trial|explorer))\//;
+  /^(src\/(sim|util|protocol|model|observe|faults|workloads|checks|scenario|cluster|apps\/host|trial|validate\/model-checker))\//;
 
 describe("layers", () => {
   it("imports only from floors below", () => {
@@ -159,14 +159,17 @@ describe("layers", () => {
     const codec = "src/model/kafka/zookeeper/znodes.ts";
     const field =
       /\b(leader_epoch|controller_epoch|brokerid|topic_id|(adding|removing)_replicas)\b/;
-    // What src/compare reads belongs to a real Kafka, of which there is no view.
-    const wrong = PRODUCT.filter(({ path }) => !/^src\/(model\/kafka|view|compare)\//.test(path))
+    // What src/stories/real reads belongs to a real Kafka, of which there is no view.
+    const wrong = PRODUCT.filter(
+      ({ path }) =>
+        !/^src\/(model\/kafka|observe|stories\/real|validate\/differential)\//.test(path),
+    )
       .filter(
         ({ text, imports }) =>
           imports.some(({ target, typeOnly }) => target === codec && !typeOnly) ||
           field.test(stripComments(text)),
       )
-      .map(({ path }) => `${path}: ask src/view/cluster-view.ts`);
+      .map(({ path }) => `${path}: ask src/observe/state/cluster-view.ts`);
     expect(wrong).toEqual([]);
   });
 
@@ -194,10 +197,10 @@ describe("layers", () => {
       "src/testing.ts",
       "src/cli/main.ts",
       "src/campaign/worker.ts",
-      "src/report/page/main.tsx",
-      "src/report/page/simulator.ts",
-      "src/play/page/main.tsx",
-      "src/play/engine/worker.ts",
+      "src/ui/report/page/main.tsx",
+      "src/ui/report/page/simulator.ts",
+      "src/ui/playground/page/main.tsx",
+      "src/ui/playground/engine/worker.ts",
     ];
     const imported = new Set(ALL.flatMap(({ imports }) => imports.map(({ target }) => target)));
     const outside = ["properties", "scenarios", "tidy"].flatMap((folder) => {
@@ -217,7 +220,9 @@ describe("layers", () => {
 
 describe("the pages", () => {
   it("are the only places that know a browser", () => {
-    const wrong = PRODUCT.filter(({ path }) => !/^src\/(browser|(report|play)\/page)\//.test(path))
+    const wrong = PRODUCT.filter(
+      ({ path }) => !/^src\/ui\/(shared|(report|playground)\/page)\//.test(path),
+    )
       .filter(({ text }) =>
         /\bdocument\.(get|create|query|body)|\bnavigator\.|\bHTML\w*Element\b/.test(text),
       )
@@ -227,7 +232,7 @@ describe("the pages", () => {
 
   it("know no Node, and neither does what they run", () => {
     const wrong = PRODUCT.filter(({ path }) =>
-      /^src\/(browser|play|report\/(page|recording))\//.test(path),
+      /^src\/ui\/(shared|playground|report\/(page|recording))\//.test(path),
     )
       .filter(({ imports }) => imports.some(({ target }) => target.startsWith("node:")))
       .map(({ path }) => path);

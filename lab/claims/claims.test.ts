@@ -4,9 +4,15 @@ import { describe, expect, it } from "vitest";
 import { packageRoot, parseSource } from "../../src/campaign/library.ts";
 import { inlineRunner } from "../../src/campaign/runners.ts";
 import { CATALOGUE } from "../../src/checks/catalogue.ts";
-import { CLAIMS, exhibitsOf } from "../../src/claims/catalogue.ts";
-import { claimSource, overridesOf, scenarioPath, showExhibit } from "../../src/claims/exhibit.ts";
-import { exploredSteps, judgeClaims, onRelease } from "../../src/claims/judge.ts";
+import { resolveScenario } from "../../src/scenario/scenario.ts";
+import { CLAIMS, exhibitsOf } from "../../src/validate/claims/catalogue.ts";
+import {
+  claimSource,
+  overridesOf,
+  scenarioPath,
+  showExhibit,
+} from "../../src/validate/claims/exhibit.ts";
+import { exploredSteps, judgeClaims, onRelease } from "../../src/validate/claims/judge.ts";
 import {
   cellCommand,
   cellName,
@@ -15,11 +21,10 @@ import {
   lossIn,
   MATRIX_ROWS,
   measureMatrix,
-} from "../../src/claims/matrix.ts";
-import { readMeasured } from "../../src/claims/measured.ts";
-import { STORIES } from "../../src/claims/seen.ts";
-import { WITNESSES } from "../../src/claims/witnesses.ts";
-import { resolveScenario } from "../../src/scenario/scenario.ts";
+} from "../../src/validate/claims/matrix.ts";
+import { readMeasured } from "../../src/validate/claims/measured.ts";
+import { STORIES } from "../../src/validate/claims/seen.ts";
+import { WITNESSES } from "../../src/validate/claims/witnesses.ts";
 
 describe("claims as data", () => {
   it("covers at least 30 of C-1 to C-36 and all of K-1 to K-39, each once", () => {

@@ -5,8 +5,6 @@
  * out one by one as long as the situation is reached.
  */
 import { parseSource } from "../../src/campaign/library.ts";
-import type { Exhibit } from "../../src/claims/claim.ts";
-import { claimSource, overridesOf, scenarioPath, seenIn } from "../../src/claims/exhibit.ts";
 import { planToJson } from "../../src/faults/schema.ts";
 import type { ResolvedScenario, Scenario } from "../../src/scenario/scenario.ts";
 import { resolveScenario } from "../../src/scenario/scenario.ts";
@@ -14,6 +12,13 @@ import { parseScenarioFile } from "../../src/scenario/scenario-file.ts";
 import { regressionText } from "../../src/trial/shrink/regression.ts";
 import { shrink } from "../../src/trial/shrink/shrink.ts";
 import { runTrial } from "../../src/trial/trial.ts";
+import type { Exhibit } from "../../src/validate/claims/claim.ts";
+import {
+  claimSource,
+  overridesOf,
+  scenarioPath,
+  seenIn,
+} from "../../src/validate/claims/exhibit.ts";
 
 export interface FoundExhibit {
   /** Of the trial that was cut down. */

@@ -1,11 +1,11 @@
 /** The engine over runners that fail in every way they can. */
 import { setTimeout as sleep } from "node:timers/promises";
 import { describe, expect, test } from "vitest";
+import { UsageError } from "../util/usage-error.ts";
 import { Campaign, type CampaignOptions } from "./campaign.ts";
 import { type CampaignScenario, Schedule } from "./schedule.ts";
 import type { Batch, TrialSummary } from "./task.ts";
 import { FakeRunner, fakeTrial } from "./testing/fake-trial.ts";
-import { UsageError } from "./usage-error.ts";
 
 function scenario(name: string, knownSeeds: readonly string[] = []): CampaignScenario {
   return {

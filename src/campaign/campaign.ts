@@ -5,10 +5,11 @@
  * costs neither the others nor their failures; the bad one itself is then reported as an internal
  * error. Knows neither files nor terminals: those listen.
  */
+
+import { UsageError } from "../util/usage-error.ts";
 import { crashed } from "./run-batch.ts";
 import type { CampaignScenario, Schedule } from "./schedule.ts";
 import { type Batch, type BatchRunner, isFailure, type TrialSummary } from "./task.ts";
-import { UsageError } from "./usage-error.ts";
 
 export interface CampaignOptions {
   readonly scenarios: readonly CampaignScenario[];

@@ -4,11 +4,11 @@
  * takes a thrown error as a failure.
  */
 import { resolve } from "node:path";
+import { isModule, writeModule } from "../apps/node/source.ts";
 import { isUnder } from "../checks/waivers/table.ts";
 import type { FaultPlan } from "../faults/plan.ts";
 import { formatFault } from "../faults/written.ts";
 import { VARIANT_IDS, VARIANTS } from "../model/variants/registry.ts";
-import { isModule, writeModule } from "../runtimes/source.ts";
 import type { Override } from "../scenario/overrides.ts";
 import { resolveScenario } from "../scenario/scenario.ts";
 import type { ScenarioFile } from "../scenario/scenario-file.ts";
@@ -20,11 +20,11 @@ import { OUTAGE_FROM } from "../trial/outcome/outcome.ts";
 import { briefly, groupedOutages, outageWords } from "../trial/outcome/words.ts";
 import type { TrialResult } from "../trial/result.ts";
 import { runTrial } from "../trial/trial.ts";
-import { suggestion } from "../words/nearest.ts";
+import { suggestion } from "../util/nearest.ts";
+import { UsageError } from "../util/usage-error.ts";
 import { findScenario, parseSource, scenarioOfModule } from "./library.ts";
 import { refuseTooLarge } from "./memory.ts";
 import { shellWord } from "./shell-word.ts";
-import { UsageError } from "./usage-error.ts";
 
 export interface ExpectedTrialOptions extends OwnParts {
   /** Seeds to run: how many from 1 on, or a list. Default 1. */

@@ -3,8 +3,8 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
-import { writeEdnHistory } from "../history/edn.ts";
-import { type Op, writeHistory } from "../history/history.ts";
+import { writeEdnHistory } from "../observe/history/edn.ts";
+import { type Op, writeHistory } from "../observe/history/history.ts";
 import { readHistoryFiles } from "./history-file.ts";
 import { decodeText } from "./text-file.ts";
 

@@ -4,13 +4,17 @@
  */
 import { existsSync, statSync, writeFileSync } from "node:fs";
 import { resolve } from "node:path";
-import { writeEdnOp } from "../history/edn.ts";
-import { readEdnLine, readEdnList } from "../history/edn-reader.ts";
-import { HistoryFormatError, type Op, writeOp } from "../history/history.ts";
-import { HistoryReader } from "../history/reader.ts";
-import { isVerifiableEvent, mergedHistory, VerifiableReader } from "../history/verifiable.ts";
+import { writeEdnOp } from "../observe/history/edn.ts";
+import { readEdnLine, readEdnList } from "../observe/history/edn-reader.ts";
+import { HistoryFormatError, type Op, writeOp } from "../observe/history/history.ts";
+import { HistoryReader } from "../observe/history/reader.ts";
+import {
+  isVerifiableEvent,
+  mergedHistory,
+  VerifiableReader,
+} from "../observe/history/verifiable.ts";
+import { UsageError } from "../util/usage-error.ts";
 import { eachLine } from "./text-file.ts";
-import { UsageError } from "./usage-error.ts";
 
 /** Text is written in parts: a long history is longer than a string may be. */
 const OPS_PER_PART = 10_000;

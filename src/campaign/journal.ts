@@ -9,11 +9,11 @@ import { join } from "node:path";
 import type { Finding } from "../checks/finding.ts";
 import type { Override } from "../scenario/overrides.ts";
 import type { OutsideFinding, Verdict } from "../trial/result.ts";
-import { withFormerNames } from "../words/former-names.ts";
+import { withFormerNames } from "../util/former-names.ts";
+import { UsageError } from "../util/usage-error.ts";
 import { isRunning, type ProcessMark } from "./running.ts";
 import { isFailure, type TrialSummary } from "./task.ts";
 import { eachLine } from "./text-file.ts";
-import { UsageError } from "./usage-error.ts";
 
 export interface JournalHeader {
   /** As in `--seeds`. */

@@ -2,16 +2,16 @@
 import { existsSync, readdirSync, readFileSync, statSync } from "node:fs";
 import { basename, dirname, isAbsolute, join, relative, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
-import { installApplications } from "../runtimes/install.ts";
-import { isJava, prepareJava } from "../runtimes/jvm/application.ts";
-import { NoJava } from "../runtimes/jvm/index.ts";
-import { isModule } from "../runtimes/source.ts";
+import { installApplications } from "../apps/install.ts";
+import { isJava, prepareJava } from "../apps/jvm/application.ts";
+import { NoJava } from "../apps/jvm/index.ts";
+import { isModule } from "../apps/node/source.ts";
 import { nameOfModule } from "../scenario/apps-schema.ts";
 import { formatPath, ScenarioError } from "../scenario/scenario-error.ts";
 import { parseScenarioFile, type ScenarioFile } from "../scenario/scenario-file.ts";
-import { nearest } from "../words/nearest.ts";
+import { nearest } from "../util/nearest.ts";
+import { UsageError } from "../util/usage-error.ts";
 import { decodeText } from "./text-file.ts";
-import { UsageError } from "./usage-error.ts";
 
 // Whoever finds scenarios here can run what they name.
 installApplications();

@@ -1,10 +1,10 @@
 /** Puts the journals of a campaign's shards together: one journal, as if one machine had run them all. */
 import { appendFileSync, existsSync, statSync, writeFileSync } from "node:fs";
 import { basename, resolve } from "node:path";
+import { UsageError } from "../util/usage-error.ts";
 import { readJournalHeader, readJournalTrials, type WrittenHeader } from "./journal.ts";
 import { parseShard, shardWords } from "./shard.ts";
 import { eachLine } from "./text-file.ts";
-import { UsageError } from "./usage-error.ts";
 
 export interface Merged {
   /** Shards of which no journal was given. */

@@ -8,9 +8,9 @@
 import { randomUUID } from "node:crypto";
 import { type Job, Queue, QueueEvents, Worker } from "bullmq";
 import { Redis } from "ioredis";
+import { UsageError } from "../util/usage-error.ts";
 import type { Cut, CutTask } from "./cut.ts";
 import type { Batch, BatchRunner, TrialSummary } from "./task.ts";
-import { UsageError } from "./usage-error.ts";
 import { TOOL } from "./version.ts";
 
 /** A worker that is silent for so long is dead, and its batch is another's. */

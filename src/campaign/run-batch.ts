@@ -5,7 +5,7 @@
  * seeds of the batch and their failures are not lost with it.
  */
 import { performance } from "node:perf_hooks";
-import { CannotRunKafka } from "../real/limits.ts";
+import { CannotRunKafka } from "../real-kafka/limits.ts";
 import { resolveScenario } from "../scenario/scenario.ts";
 import { ScenarioError } from "../scenario/scenario-error.ts";
 import type { ScenarioFile } from "../scenario/scenario-file.ts";

@@ -3,11 +3,11 @@ import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { setImmediate } from "node:timers/promises";
 import type { Piscina } from "piscina";
-import { clustersAtOnce } from "../real/limits.ts";
+import { clustersAtOnce } from "../real-kafka/limits.ts";
+import { UsageError } from "../util/usage-error.ts";
 import type { Cut } from "./cut.ts";
 import { packageRoot } from "./library.ts";
 import type { Batch, BatchRunner, TrialSummary } from "./task.ts";
-import { UsageError } from "./usage-error.ts";
 import work, { type WorkerAnswer } from "./worker.ts";
 
 /** Batches queued per worker: the next one is there when the last is done. */

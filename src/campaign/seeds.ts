@@ -1,5 +1,5 @@
 /** Seeds of a campaign: `A..B`, `A..` or one number on. A seed is text; ranges are of whole numbers. */
-import { UsageError } from "./usage-error.ts";
+import { UsageError } from "../util/usage-error.ts";
 
 export interface SeedRange {
   readonly from: number;

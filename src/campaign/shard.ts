@@ -1,5 +1,5 @@
 /** One of several equal parts of a campaign: every machine of a CI matrix runs its own. */
-import { UsageError } from "./usage-error.ts";
+import { UsageError } from "../util/usage-error.ts";
 
 export interface Shard {
   /** From 1. */

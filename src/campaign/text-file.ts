@@ -4,7 +4,7 @@
  */
 import { closeSync, openSync, readSync } from "node:fs";
 import { TextDecoder } from "node:util";
-import { UsageError } from "./usage-error.ts";
+import { UsageError } from "../util/usage-error.ts";
 
 const CHUNK_BYTES = 4 * 1024 * 1024;
 

@@ -31,8 +31,8 @@ export default function work(
 
 /** The command that gave the batch to this thread has installed the code, and told what was missing. */
 async function onRealCode(batch: Batch, code: string): Promise<WorkerAnswer> {
-  const { installKafka } = await import("../real/installation.ts");
-  const { onRealKafka } = await import("../real/real-trial.ts");
+  const { installKafka } = await import("../real-kafka/installation.ts");
+  const { onRealKafka } = await import("./real-trial.ts");
   return answer(batch, onRealKafka(await installKafka(code, () => {})));
 }
 

@@ -1,6 +1,6 @@
 /** The shape of an entry of the catalogue: one property that is judged, and when it is promised. */
 import type { VariantId } from "../model/variants/registry.ts";
-import type { WithFormerNames } from "../words/former-names.ts";
+import type { WithFormerNames } from "../util/former-names.ts";
 
 /** `always`: a violation ends the case; `eventually`: must come true; `sometimes`: must be reached. */
 export type Modality = "always" | "eventually" | "sometimes";

@@ -6,7 +6,7 @@
  * campaign. Reports and documentation are made from it. What breaks an entry is known to the variants.
  */
 import { VARIANT_IDS, VARIANTS } from "../model/variants/registry.ts";
-import { withFormerNames } from "../words/former-names.ts";
+import { withFormerNames } from "../util/former-names.ts";
 import type { CatalogueEntry, Guarantee, Modality } from "./catalogue-entry.ts";
 import { ANOMALIES } from "./checkers/anomaly.ts";
 import { GOALS } from "./goal-descriptions.ts";

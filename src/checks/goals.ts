@@ -9,8 +9,8 @@
 import type { ClientObservation } from "../model/clients/observations.ts";
 import type { KafkaObservation } from "../model/kafka/observations.ts";
 import type { ZooKeeperObservation } from "../model/zookeeper/observations.ts";
+import { isElectable } from "../observe/state/partition-view.ts";
 import type { Micros, NodeObservation, Observers } from "../sim/index.ts";
-import { isElectable } from "../view/partition-view.ts";
 import { watchAdministration } from "./administration-goals.ts";
 import { GOALS, type GoalName } from "./goal-descriptions.ts";
 import { watchGroupGoals } from "./group-goals.ts";

@@ -15,8 +15,8 @@ import type {
   OffsetsServed,
   RebalanceBegan,
 } from "../model/kafka/coordinator/observations.ts";
+import { watchGroupReading } from "../observe/state/group-reading.ts";
 import { type Micros, type Observers, SECOND } from "../sim/index.ts";
-import { watchGroupReading } from "../view/group-reading.ts";
 import { type LatePolls, LatePollWatch } from "./late-polls.ts";
 
 /** Offsets of one partition, both ends included, and what happened to them in one sentence. */

@@ -14,8 +14,8 @@ import type {
   OffsetCommitAnswered,
   RebalanceBegan,
 } from "../model/kafka/coordinator/observations.ts";
+import { watchGroupReading } from "../observe/state/group-reading.ts";
 import type { Observers } from "../sim/index.ts";
-import { watchGroupReading } from "../view/group-reading.ts";
 import type { Reach } from "./administration-goals.ts";
 
 const ILLEGAL_GENERATION = 22;

@@ -7,7 +7,7 @@ import type { Store } from "../campaign/store.ts";
 import type { CampaignSummary } from "../campaign/summary.ts";
 import type { BatchRunner, TrialSummary } from "../campaign/task.ts";
 import { TOOL } from "../campaign/version.ts";
-import { runCommand } from "../report/terminal/commands.ts";
+import { runCommand } from "../ui/report/terminal/commands.ts";
 import type { Io } from "./io.ts";
 
 /** For each failure the time of so many trials, within limits; and so many failures in one campaign. */

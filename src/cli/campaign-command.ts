@@ -8,14 +8,14 @@ import { shardWords } from "../campaign/shard.ts";
 import { Store } from "../campaign/store.ts";
 import { CampaignSummary } from "../campaign/summary.ts";
 import { type BatchRunner, isFailure } from "../campaign/task.ts";
-import { UsageError } from "../campaign/usage-error.ts";
 import { TOOL } from "../campaign/version.ts";
-import { type CampaignTrial, campaignTrial } from "../report/files/campaign-report.ts";
-import { campaignJson } from "../report/files/json.ts";
-import { overrideWords } from "../report/terminal/commands.ts";
-import { formatTool } from "../report/terminal/run-screen.ts";
-import { settingLines } from "../report/terminal/setting-lines.ts";
-import { grouped, paint, plural, screenWidth, wrap } from "../report/terminal/text.ts";
+import { type CampaignTrial, campaignTrial } from "../ui/report/files/campaign-report.ts";
+import { campaignJson } from "../ui/report/files/json.ts";
+import { overrideWords } from "../ui/report/terminal/commands.ts";
+import { formatTool } from "../ui/report/terminal/run-screen.ts";
+import { settingLines } from "../ui/report/terminal/setting-lines.ts";
+import { grouped, paint, plural, screenWidth, wrap } from "../ui/report/terminal/text.ts";
+import { UsageError } from "../util/usage-error.ts";
 import { Attendants } from "./campaign-attendants.ts";
 import { CampaignDemands } from "./campaign-demands.ts";
 import { type CampaignPlan, type PlanOptions, planCampaign, rangeWords } from "./campaign-plan.ts";
@@ -138,7 +138,7 @@ export async function campaignCommandLine(
   }
   store.endJournal({ reason: summary.end?.reason, trials: summary.trials });
   tellProblem(store, io);
-  const { campaignLines } = await import("../report/terminal/campaign-screen.ts");
+  const { campaignLines } = await import("../ui/report/terminal/campaign-screen.ts");
   const argumentOf = (name: string) =>
     scenarios.find((scenario) => scenario.name === name)?.source.argument ?? name;
   const colours = paint(io.colour && options.json !== true);

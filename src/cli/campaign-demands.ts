@@ -2,11 +2,11 @@
 import type { ScenarioSource } from "../campaign/library.ts";
 import { compareSeeds } from "../campaign/summary.ts";
 import type { TrialSummary } from "../campaign/task.ts";
-import { runCommand } from "../report/terminal/commands.ts";
 import type { Override } from "../scenario/overrides.ts";
 import type { Expected } from "../scenario/scenario.ts";
 import { brokenBy, type FailOn, unexpected } from "../trial/outcome/demands.ts";
 import type { Verdict } from "../trial/result.ts";
+import { runCommand } from "../ui/report/terminal/commands.ts";
 import type { Case } from "./pipeline.ts";
 
 interface DemandingScenario {

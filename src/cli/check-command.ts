@@ -1,6 +1,5 @@
 /** `trial check`: judges a recorded history, of this simulator or of a real cluster. */
 import { readHistoryFiles } from "../campaign/history-file.ts";
-import { UsageError } from "../campaign/usage-error.ts";
 import {
   ANOMALY_NAMES,
   type AnomalyName,
@@ -9,9 +8,17 @@ import {
   type HistoryVerdict,
   type JudgedAnomaly,
 } from "../checks/checkers/index.ts";
-import { type Op, writeOp } from "../history/history.ts";
-import { grouped, type Paint, paint, plural, screenWidth, wrap } from "../report/terminal/text.ts";
-import { nearest } from "../words/nearest.ts";
+import { type Op, writeOp } from "../observe/history/history.ts";
+import {
+  grouped,
+  type Paint,
+  paint,
+  plural,
+  screenWidth,
+  wrap,
+} from "../ui/report/terminal/text.ts";
+import { nearest } from "../util/nearest.ts";
+import { UsageError } from "../util/usage-error.ts";
 import { ExitCode } from "./exit-code.ts";
 import type { Io } from "./io.ts";
 import { jsonLine } from "./json.ts";

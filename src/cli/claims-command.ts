@@ -6,19 +6,26 @@ import { availableParallelism } from "node:os";
 import { basename } from "node:path";
 import { packageRoot } from "../campaign/library.ts";
 import type { OutcomeSummary } from "../campaign/outcome-sum.ts";
-import { UsageError } from "../campaign/usage-error.ts";
 import { TOOL } from "../campaign/version.ts";
-import { CLAIMS } from "../claims/catalogue.ts";
-import type { Claim } from "../claims/claim.ts";
-import { type ClaimVerdict, type JudgedClaim, judgeClaims } from "../claims/judge.ts";
-import { readMeasured, writeMeasured } from "../claims/measured.ts";
-import { seenOnKafka } from "../claims/seen.ts";
-import { type AllCompared, readCompared } from "../compare/compared.ts";
-import { formatTool } from "../report/terminal/run-screen.ts";
-import { grouped, type Paint, paint, plural, screenWidth, wrap } from "../report/terminal/text.ts";
 import { NEWEST_KAFKA, releaseNamed } from "../scenario/kafka-release.ts";
+import { type AllCompared, readCompared } from "../stories/real/compared.ts";
 import { briefly } from "../trial/outcome/words.ts";
-import { nearest } from "../words/nearest.ts";
+import { formatTool } from "../ui/report/terminal/run-screen.ts";
+import {
+  grouped,
+  type Paint,
+  paint,
+  plural,
+  screenWidth,
+  wrap,
+} from "../ui/report/terminal/text.ts";
+import { nearest } from "../util/nearest.ts";
+import { UsageError } from "../util/usage-error.ts";
+import { CLAIMS } from "../validate/claims/catalogue.ts";
+import type { Claim } from "../validate/claims/claim.ts";
+import { type ClaimVerdict, type JudgedClaim, judgeClaims } from "../validate/claims/judge.ts";
+import { readMeasured, writeMeasured } from "../validate/claims/measured.ts";
+import { seenOnKafka } from "../validate/claims/seen.ts";
 import { conducted } from "./claims-search.ts";
 import { ExitCode } from "./exit-code.ts";
 import type { Io } from "./io.ts";

@@ -1,8 +1,8 @@
 /** The searches behind the claims and the matrices: workers, progress, Ctrl-C. */
 
 import { createRunner } from "../campaign/runners.ts";
-import type { SearchOptions } from "../claims/search.ts";
-import { grouped } from "../report/terminal/text.ts";
+import { grouped } from "../ui/report/terminal/text.ts";
+import type { SearchOptions } from "../validate/claims/search.ts";
 import { ExitCode } from "./exit-code.ts";
 import type { Io } from "./io.ts";
 

@@ -4,10 +4,10 @@
  * Commands that need more than a single run are loaded when they are called: a run must answer fast.
  */
 import { Command, CommanderError } from "commander";
-import { UsageError } from "../campaign/usage-error.ts";
 import { TOOL } from "../campaign/version.ts";
-import { formatTool } from "../report/terminal/run-screen.ts";
 import { ScenarioError } from "../scenario/scenario-error.ts";
+import { formatTool } from "../ui/report/terminal/run-screen.ts";
+import { UsageError } from "../util/usage-error.ts";
 import { EXIT_CODES_HELP, ExitCode } from "./exit-code.ts";
 import type { Io } from "./io.ts";
 import { registerJudging } from "./judge-commands.ts";

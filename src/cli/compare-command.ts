@@ -1,11 +1,14 @@
 /** `trial compare`: stories in the simulator and on a real Kafka, and where the two differ. */
 import { join, resolve } from "node:path";
+import { NoJava } from "../apps/jvm/index.ts";
 import { packageRoot } from "../campaign/library.ts";
-import { UsageError } from "../campaign/usage-error.ts";
-import { type Comparison, compareStory } from "../compare/compare.ts";
-import { readCompared, withComparison, writeCompared } from "../compare/compared.ts";
-import { CannotCompare } from "../compare/installation.ts";
-import { installStoryCode } from "../compare/story-code.ts";
+import { CannotCompare } from "../real-kafka/java-helpers.ts";
+import { CannotRunKafka } from "../real-kafka/limits.ts";
+import { modeOf } from "../scenario/mode.ts";
+import { StoryError } from "../stories/arguments.ts";
+import { type Comparison, compareStory } from "../stories/real/compare.ts";
+import { readCompared, withComparison, writeCompared } from "../stories/real/compared.ts";
+import { installStoryCode } from "../stories/real/story-code.ts";
 import {
   findVersion,
   type KafkaVersion,
@@ -13,14 +16,11 @@ import {
   RELEASE_NAMES,
   VERSIONS,
   type WantedVersion,
-} from "../compare/versions.ts";
-import type { Script } from "../compare/words.ts";
-import { CannotRunKafka } from "../real/limits.ts";
-import { paint } from "../report/terminal/text.ts";
-import { NoJava } from "../runtimes/jvm/index.ts";
-import { modeOf } from "../scenario/mode.ts";
-import { StoryError } from "../stories/arguments.ts";
+} from "../stories/real/versions.ts";
+import type { Script } from "../stories/real/words.ts";
 import { clusterOf, isToldIn, rehearse } from "../stories/script.ts";
+import { paint } from "../ui/report/terminal/text.ts";
+import { UsageError } from "../util/usage-error.ts";
 import { ExitCode } from "./exit-code.ts";
 import type { Io } from "./io.ts";
 import { findStory, type StoryFile, shippedStories } from "./story-files.ts";

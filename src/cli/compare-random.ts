@@ -1,15 +1,15 @@
 /** `trial compare --random`: the model beside Kafka's own classes, by random steps. */
 import { join } from "node:path";
 import { packageRoot } from "../campaign/library.ts";
-import { UsageError } from "../campaign/usage-error.ts";
-import { CannotCompare } from "../compare/installation.ts";
-import { compareByRandom } from "../compare/random/compare.ts";
-import type { Found, Outcome } from "../compare/random/comparison.ts";
-import { type Subject, spell } from "../compare/random/subject.ts";
-import { SUBJECTS } from "../compare/random/subjects.ts";
 import { VARIANT_IDS } from "../model/variants/registry.ts";
-import { grouped, paint, plural } from "../report/terminal/text.ts";
-import { suggestion } from "../words/nearest.ts";
+import { CannotCompare } from "../real-kafka/java-helpers.ts";
+import { grouped, paint, plural } from "../ui/report/terminal/text.ts";
+import { suggestion } from "../util/nearest.ts";
+import { UsageError } from "../util/usage-error.ts";
+import { compareByRandom } from "../validate/differential/compare.ts";
+import type { Found, Outcome } from "../validate/differential/comparison.ts";
+import { type Subject, spell } from "../validate/differential/subject.ts";
+import { SUBJECTS } from "../validate/differential/subjects.ts";
 import { ExitCode } from "./exit-code.ts";
 import type { Io } from "./io.ts";
 

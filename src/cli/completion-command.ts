@@ -1,11 +1,11 @@
 /** `trial completion bash`: what a shell needs to complete commands, options and names. */
 import type { Command, Option } from "commander";
 import { SEARCH_NAMES } from "../campaign/searches.ts";
-import { UsageError } from "../campaign/usage-error.ts";
-import { PROTOCOLS } from "../explorer/catalogue.ts";
-import { DECISIONS } from "../explorer/kraft/catalogue.ts";
 import { MODES } from "../scenario/mode.ts";
-import { suggestion } from "../words/nearest.ts";
+import { suggestion } from "../util/nearest.ts";
+import { UsageError } from "../util/usage-error.ts";
+import { PROTOCOLS } from "../validate/model-checker/catalogue.ts";
+import { DECISIONS } from "../validate/model-checker/kraft/catalogue.ts";
 import {
   type CompletedCommand,
   type CompletedOption,

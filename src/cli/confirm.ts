@@ -4,10 +4,10 @@
  */
 import type { ScenarioSource } from "../campaign/library.ts";
 import type { BatchRunner, TrialSummary } from "../campaign/task.ts";
-import { runCommand } from "../report/terminal/commands.ts";
-import { field } from "../report/terminal/fields.ts";
-import { plural } from "../report/terminal/text.ts";
 import type { Override } from "../scenario/overrides.ts";
+import { runCommand } from "../ui/report/terminal/commands.ts";
+import { field } from "../ui/report/terminal/fields.ts";
+import { plural } from "../ui/report/terminal/text.ts";
 
 /** Checks that say that records are gone: other findings may have as many reasons as trials. */
 const LOSSES = ["NoAcknowledgedWriteLost", "lost-write", "unseen"];

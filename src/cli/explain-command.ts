@@ -1,16 +1,17 @@
 /** `trial explain`: what a name means; the lives of a record and of a group, one moment of a trial. */
-import { UsageError } from "../campaign/usage-error.ts";
+
 import { TOOL } from "../campaign/version.ts";
-import { biographyLines, momentLines } from "../report/terminal/explain-lines.ts";
-import { groupLifeLines } from "../report/terminal/group-life-lines.ts";
-import { grouped, paint } from "../report/terminal/text.ts";
 import type { Scenario } from "../scenario/scenario.ts";
 import { formatTime, type Micros, parseDuration } from "../sim/index.ts";
 import { type Biography, biographyOf, type RecordName } from "../trial/biography/biography.ts";
 import { type GroupLife, groupLifeOf } from "../trial/biography/group-life.ts";
 import { type Moment, momentOf } from "../trial/biography/moment.ts";
 import type { TrialOptions } from "../trial/trial.ts";
-import { nearest } from "../words/nearest.ts";
+import { biographyLines, momentLines } from "../ui/report/terminal/explain-lines.ts";
+import { groupLifeLines } from "../ui/report/terminal/group-life-lines.ts";
+import { grouped, paint } from "../ui/report/terminal/text.ts";
+import { nearest } from "../util/nearest.ts";
+import { UsageError } from "../util/usage-error.ts";
 import { ExitCode } from "./exit-code.ts";
 import type { Io } from "./io.ts";
 import { jsonLine } from "./json.ts";

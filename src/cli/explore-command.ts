@@ -3,16 +3,20 @@
  * violation, by the model's own decisions. Figures of the replication protocol can be compared with TLC's.
  */
 
-import { UsageError } from "../campaign/usage-error.ts";
 import { TOOL } from "../campaign/version.ts";
-import { type ExplorableProtocol, PROPERTIES, PROTOCOLS } from "../explorer/catalogue.ts";
-import { type Exploration, explore } from "../explorer/explore.ts";
-import { DECISIONS, type ExplorableDecisions } from "../explorer/kraft/catalogue.ts";
-import type { Protocol } from "../explorer/protocol.ts";
-import type { Sizes } from "../explorer/state.ts";
 import { VARIANTS, type VariantId } from "../model/variants/registry.ts";
-import { fitted, grouped, plural } from "../report/terminal/text.ts";
-import { nearest } from "../words/nearest.ts";
+import { fitted, grouped, plural } from "../ui/report/terminal/text.ts";
+import { nearest } from "../util/nearest.ts";
+import { UsageError } from "../util/usage-error.ts";
+import {
+  type ExplorableProtocol,
+  PROPERTIES,
+  PROTOCOLS,
+} from "../validate/model-checker/catalogue.ts";
+import { type Exploration, explore } from "../validate/model-checker/explore.ts";
+import { DECISIONS, type ExplorableDecisions } from "../validate/model-checker/kraft/catalogue.ts";
+import type { Protocol } from "../validate/model-checker/protocol.ts";
+import type { Sizes } from "../validate/model-checker/state.ts";
 import { ExitCode } from "./exit-code.ts";
 import type { Io } from "./io.ts";
 import { jsonLine } from "./json.ts";

@@ -1,5 +1,5 @@
 /** What the command line needs of its surroundings, so that tests can stand in for a terminal. */
-import { leaving } from "../report/terminal/own-text.ts";
+import { leaving } from "../ui/report/terminal/own-text.ts";
 
 export interface Io {
   /** Results: what another program may read. */

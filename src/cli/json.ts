@@ -1,5 +1,5 @@
 /** What `--json` prints: one object on one line, with renamed fields by their former name, too. */
-import { withFormerNames } from "../words/former-names.ts";
+import { withFormerNames } from "../util/former-names.ts";
 
 export function jsonLine(value: unknown): string {
   return `${JSON.stringify(value, byEitherName)}\n`;

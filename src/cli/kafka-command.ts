@@ -3,8 +3,8 @@ import { chmodSync, existsSync, mkdirSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { createInterface } from "node:readline";
 import { closest } from "fastest-levenshtein";
-import { UsageError } from "../campaign/usage-error.ts";
-import { type Terminal, TOOLS } from "../service/tools/index.ts";
+import { type Terminal, TOOLS } from "../serve/tools/index.ts";
+import { UsageError } from "../util/usage-error.ts";
 import { ExitCode } from "./exit-code.ts";
 import type { Io } from "./io.ts";
 

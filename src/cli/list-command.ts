@@ -1,11 +1,11 @@
 /** `trial list`: what there is; of one section with a sentence on each. */
 import { writeFileSync } from "node:fs";
 import { resolve } from "node:path";
-import { UsageError } from "../campaign/usage-error.ts";
 import { TOOL } from "../campaign/version.ts";
-import { referencePage } from "../report/files/reference-page.ts";
-import { type Paint, paint, screenWidth, wrap } from "../report/terminal/text.ts";
-import { nearest } from "../words/nearest.ts";
+import { referencePage } from "../ui/report/files/reference-page.ts";
+import { type Paint, paint, screenWidth, wrap } from "../ui/report/terminal/text.ts";
+import { nearest } from "../util/nearest.ts";
+import { UsageError } from "../util/usage-error.ts";
 import { ExitCode } from "./exit-code.ts";
 import type { Io } from "./io.ts";
 import { jsonLine } from "./json.ts";

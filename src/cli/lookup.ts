@@ -1,10 +1,10 @@
 /** `trial explain C-46`: whatever has that name, with what is worth knowing next. */
 
-import { UsageError } from "../campaign/usage-error.ts";
 import { presentWaiver } from "../checks/waivers/table.ts";
-import { SEEN_IN } from "../play/lessons/words.ts";
-import { paint, screenWidth, wrap } from "../report/terminal/text.ts";
-import { nearest } from "../words/nearest.ts";
+import { SEEN_IN } from "../ui/playground/lessons/words.ts";
+import { paint, screenWidth, wrap } from "../ui/report/terminal/text.ts";
+import { nearest } from "../util/nearest.ts";
+import { UsageError } from "../util/usage-error.ts";
 import { ExitCode } from "./exit-code.ts";
 import type { Io } from "./io.ts";
 import { jsonLine } from "./json.ts";

@@ -1,5 +1,5 @@
 /** Entry of the built command. */
-import { setScreenWidth } from "../report/terminal/text.ts";
+import { setScreenWidth } from "../ui/report/terminal/text.ts";
 import { runCli } from "./cli.ts";
 import { ExitCode } from "./exit-code.ts";
 import { processIo } from "./io.ts";

@@ -1,7 +1,8 @@
 /** `trial claims --matrix` and `--planes`: which settings keep acknowledged records under which failure. */
 import Table from "cli-table3";
-import { UsageError } from "../campaign/usage-error.ts";
 import { TOOL } from "../campaign/version.ts";
+import { type Paint, paint, plural } from "../ui/report/terminal/text.ts";
+import { UsageError } from "../util/usage-error.ts";
 import {
   cellCommand,
   cellName,
@@ -11,17 +12,16 @@ import {
   MATRIX_ROWS,
   measureLosses,
   measureMatrix,
-} from "../claims/matrix.ts";
-import { cellWords, clausesOf, electionWords } from "../claims/matrix-words.ts";
+} from "../validate/claims/matrix.ts";
+import { cellWords, clausesOf, electionWords } from "../validate/claims/matrix-words.ts";
 import {
   type Measured,
   type MeasuredCell,
   type MeasuredCells,
   readMeasured,
   writeMeasured,
-} from "../claims/measured.ts";
-import { PLANE_ROWS, PLANES, planeCellsOf } from "../claims/planes.ts";
-import { type Paint, paint, plural } from "../report/terminal/text.ts";
+} from "../validate/claims/measured.ts";
+import { PLANE_ROWS, PLANES, planeCellsOf } from "../validate/claims/planes.ts";
 import { conducted } from "./claims-search.ts";
 import { ExitCode } from "./exit-code.ts";
 import type { Io } from "./io.ts";

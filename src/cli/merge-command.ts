@@ -2,7 +2,7 @@
 import { relative } from "node:path";
 import { mergeJournals } from "../campaign/merge.ts";
 import { Store } from "../campaign/store.ts";
-import { UsageError } from "../campaign/usage-error.ts";
+import { UsageError } from "../util/usage-error.ts";
 import { type CampaignCommandOptions, campaignCommandLine } from "./campaign-command.ts";
 import type { ExitCode } from "./exit-code.ts";
 import type { Io } from "./io.ts";

@@ -2,15 +2,15 @@
 import { findScenario, parseSource, shippedScenarios } from "../campaign/library.ts";
 import { CATALOGUE } from "../checks/catalogue.ts";
 import { WAIVERS } from "../checks/waivers/table.ts";
-import { CLAIMS } from "../claims/catalogue.ts";
 import { MOMENTS } from "../faults/moments/index.ts";
 import { FAULT_KINDS, KINDS } from "../faults/plan.ts";
 import { RULES } from "../model/rules.ts";
 import { VARIANTS } from "../model/variants/registry.ts";
-import en from "../play/texts/en.json" with { type: "json" };
 import { ErrorCode, isRetriable } from "../protocol/errors.ts";
-import { GLOSSARY } from "../words/glossary.ts";
+import en from "../ui/playground/texts/en.json" with { type: "json" };
+import { CLAIMS } from "../validate/claims/catalogue.ts";
 import { WORKLOADS } from "../workloads/catalogue.ts";
+import { GLOSSARY } from "./glossary.ts";
 import { kafkaSettings } from "./setting-names.ts";
 
 export interface Item {

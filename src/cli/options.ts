@@ -1,9 +1,9 @@
 /** Reads option values; every complaint says what was expected. */
 import { SEARCH_NAMES, type SearchName } from "../campaign/searches.ts";
-import { UsageError } from "../campaign/usage-error.ts";
 import { VARIANTS } from "../model/variants/registry.ts";
 import { parseDuration } from "../sim/index.ts";
-import { nearest } from "../words/nearest.ts";
+import { nearest } from "../util/nearest.ts";
+import { UsageError } from "../util/usage-error.ts";
 
 /** Any text is a seed: a number, a word, a commit. Throws UsageError on an empty one. */
 export function readSeed(seed: string | undefined): {

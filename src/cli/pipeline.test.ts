@@ -1,6 +1,6 @@
 /** What build servers get: annotations as GitHub reads them, and JUnit XML. */
 import { expect, test } from "vitest";
-import { leaving } from "../report/terminal/own-text.ts";
+import { leaving } from "../ui/report/terminal/own-text.ts";
 import type { Io } from "./io.ts";
 import { type Case, junitXml, reportFailures } from "./pipeline.ts";
 

@@ -4,9 +4,6 @@
  */
 import { writeFileSync } from "node:fs";
 import { relative, resolve } from "node:path";
-import { UsageError } from "../campaign/usage-error.ts";
-import { COMMAND } from "../report/terminal/own-text.ts";
-import { type Paint, plural } from "../report/terminal/text.ts";
 import type { Expected } from "../scenario/scenario.ts";
 import {
   brokenBy,
@@ -16,6 +13,9 @@ import {
   unexpected,
 } from "../trial/outcome/demands.ts";
 import type { TrialResult } from "../trial/result.ts";
+import { COMMAND } from "../ui/report/terminal/own-text.ts";
+import { type Paint, plural } from "../ui/report/terminal/text.ts";
+import { UsageError } from "../util/usage-error.ts";
 import type { Io } from "./io.ts";
 
 /** `--fail-on loss --fail-on "unavailable>30s"`, or with commas. Throws UsageError. */

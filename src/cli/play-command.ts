@@ -1,13 +1,13 @@
 /** `trial play`: writes the playground, a page that opens from disk and needs no network. */
 import { dirname, join, resolve } from "node:path";
-import { UsageError } from "../campaign/usage-error.ts";
 import { TOOL } from "../campaign/version.ts";
-import { LESSONS } from "../play/lessons/lessons.ts";
-import { STORIES } from "../play/lessons/stories.ts";
-import en from "../play/texts/en.json" with { type: "json" };
-import { builtPage, writeReport } from "../report/files/html-report.ts";
-import { grouped } from "../report/terminal/text.ts";
-import { nearest } from "../words/nearest.ts";
+import { LESSONS } from "../ui/playground/lessons/lessons.ts";
+import { STORIES } from "../ui/playground/lessons/stories.ts";
+import en from "../ui/playground/texts/en.json" with { type: "json" };
+import { builtPage, writeReport } from "../ui/report/files/html-report.ts";
+import { grouped } from "../ui/report/terminal/text.ts";
+import { nearest } from "../util/nearest.ts";
+import { UsageError } from "../util/usage-error.ts";
 import { ExitCode } from "./exit-code.ts";
 import type { Io } from "./io.ts";
 import { viewCommandLine } from "./view-command.ts";

@@ -4,7 +4,7 @@
  */
 import type { SingleBar } from "cli-progress";
 import type { CampaignSummary } from "../campaign/summary.ts";
-import { compact, grouped, plural } from "../report/terminal/text.ts";
+import { compact, grouped, plural } from "../ui/report/terminal/text.ts";
 import type { Io } from "./io.ts";
 
 const REDRAW_MS = 200;

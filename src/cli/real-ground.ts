@@ -1,10 +1,11 @@
 /** Kafka's own code as what the trials of a command run on. Loaded only where it is asked for. */
-import { UsageError } from "../campaign/usage-error.ts";
-import { type Installation, installKafka } from "../real/installation.ts";
-import { CannotRunKafka } from "../real/limits.ts";
-import { onRealKafka } from "../real/real-trial.ts";
-import { NoJava } from "../runtimes/jvm/index.ts";
+
+import { NoJava } from "../apps/jvm/index.ts";
+import { onRealKafka } from "../campaign/real-trial.ts";
+import { type Installation, installKafka } from "../real-kafka/installation.ts";
+import { CannotRunKafka } from "../real-kafka/limits.ts";
 import type { TrialOptions } from "../trial/trial.ts";
+import { UsageError } from "../util/usage-error.ts";
 import type { Io } from "./io.ts";
 
 /** `code`: a release or a folder. Fetches what is not there yet; throws UsageError with what is missing. */

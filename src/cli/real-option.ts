@@ -1,11 +1,11 @@
 /** `--real` and `--kafka`: Kafka's own code in the place of the model, in words. */
 import { existsSync } from "node:fs";
 import { resolve } from "node:path";
-import { UsageError } from "../campaign/usage-error.ts";
-import { CannotRunKafka } from "../real/limits.ts";
-import { releaseNamed } from "../real/releases.ts";
+import { CannotRunKafka } from "../real-kafka/limits.ts";
+import { releaseNamed } from "../real-kafka/releases.ts";
 import { NEWEST_KAFKA } from "../scenario/kafka-release.ts";
 import type { Override } from "../scenario/overrides.ts";
+import { UsageError } from "../util/usage-error.ts";
 import type { Io } from "./io.ts";
 import type { SettingsOptions } from "./settings-option.ts";
 

@@ -3,12 +3,12 @@ import { dirname, join, relative, resolve } from "node:path";
 import { folderName } from "../campaign/store.ts";
 import type { CampaignSummary, FailureEntry } from "../campaign/summary.ts";
 import { TOOL } from "../campaign/version.ts";
-import { type CampaignTrial, campaignReport } from "../report/files/campaign-report.ts";
-import { reportHtml, writeReport } from "../report/files/html-report.ts";
-import type { SweepReport } from "../report/sweep-table.ts";
 import type { Override } from "../scenario/overrides.ts";
 import type { TrialResult } from "../trial/result.ts";
 import type { TrialOptions } from "../trial/trial.ts";
+import { type CampaignTrial, campaignReport } from "../ui/report/files/campaign-report.ts";
+import { reportHtml, writeReport } from "../ui/report/files/html-report.ts";
+import type { SweepReport } from "../ui/report/sweep-table.ts";
 import type { Io } from "./io.ts";
 import { failureReport, trialReport } from "./view-command.ts";
 

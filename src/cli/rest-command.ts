@@ -1,7 +1,8 @@
 /** `trial rest`: serves Kafka over HTTP until Ctrl-C. */
-import { UsageError } from "../campaign/usage-error.ts";
-import { startRest } from "../rest/server.ts";
-import { readServers } from "../service/client.ts";
+
+import { readServers } from "../serve/client/client.ts";
+import { startRest } from "../serve/rest/server.ts";
+import { UsageError } from "../util/usage-error.ts";
 import { ExitCode } from "./exit-code.ts";
 import type { Io } from "./io.ts";
 import { readCount } from "./options.ts";

@@ -5,28 +5,28 @@ import { writeHistoryFile } from "../campaign/history-file.ts";
 import { findScenario, parseSource } from "../campaign/library.ts";
 import { refuseTooLarge } from "../campaign/memory.ts";
 import { Store } from "../campaign/store.ts";
-import { UsageError } from "../campaign/usage-error.ts";
 import { TOOL } from "../campaign/version.ts";
-import { runJson } from "../report/files/json.ts";
-import { attachFullLog } from "../report/log/full-log.ts";
-import { ShortLog } from "../report/log/short-log.ts";
-import {
-  commandLines,
-  runCommand,
-  type TrialName,
-  trialCommands,
-} from "../report/terminal/commands.ts";
-import { outcomeLines } from "../report/terminal/outcome-lines.ts";
-import { pictureOf } from "../report/terminal/picture.ts";
-import { planLines } from "../report/terminal/plan-lines.ts";
-import { openingLines, verdictLines } from "../report/terminal/run-screen.ts";
-import { type Paint, paint, plural } from "../report/terminal/text.ts";
 import type { Override } from "../scenario/overrides.ts";
 import { resolveScenario } from "../scenario/scenario.ts";
 import { failureFile, formatFailureFile } from "../trial/failure-file.ts";
 import type { TrialResult } from "../trial/result.ts";
 import { runTrial, type Trial, type TrialOptions } from "../trial/trial.ts";
 import { type Difference, verifyTrial } from "../trial/verify.ts";
+import { runJson } from "../ui/report/files/json.ts";
+import { attachFullLog } from "../ui/report/log/full-log.ts";
+import { ShortLog } from "../ui/report/log/short-log.ts";
+import {
+  commandLines,
+  runCommand,
+  type TrialName,
+  trialCommands,
+} from "../ui/report/terminal/commands.ts";
+import { outcomeLines } from "../ui/report/terminal/outcome-lines.ts";
+import { pictureOf } from "../ui/report/terminal/picture.ts";
+import { planLines } from "../ui/report/terminal/plan-lines.ts";
+import { openingLines, verdictLines } from "../ui/report/terminal/run-screen.ts";
+import { type Paint, paint, plural } from "../ui/report/terminal/text.ts";
+import { UsageError } from "../util/usage-error.ts";
 import { ExitCode } from "./exit-code.ts";
 import type { Io } from "./io.ts";
 import { jsonLine } from "./json.ts";

@@ -3,8 +3,8 @@
  * are loaded when they are called.
  */
 import type { Command } from "commander";
-import { UsageError } from "../campaign/usage-error.ts";
 import { FAIL_ON_FORMS } from "../trial/outcome/demands.ts";
+import { UsageError } from "../util/usage-error.ts";
 import type { BisectOptions } from "./bisect-command.ts";
 import type { CampaignCommandOptions } from "./campaign-command.ts";
 import type { MergeOptions } from "./merge-command.ts";

@@ -2,11 +2,11 @@
 import { readFileSync, statSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
 import { readText } from "../campaign/library.ts";
-import { UsageError } from "../campaign/usage-error.ts";
 import type { Override } from "../scenario/overrides.ts";
 import { readProperties } from "../scenario/settings/properties.ts";
 import type { SettingNote } from "../scenario/settings/read-settings.ts";
 import { readSettingsFile, type SettingsPlace } from "../scenario/settings/settings-file.ts";
+import { UsageError } from "../util/usage-error.ts";
 
 export interface SettingsOptions {
   readonly set?: readonly string[];

@@ -2,20 +2,9 @@
 
 import { dirname, join, relative, resolve } from "node:path";
 import { Store } from "../campaign/store.ts";
-import { UsageError } from "../campaign/usage-error.ts";
 import { TOOL } from "../campaign/version.ts";
 import { CATALOGUE } from "../checks/catalogue.ts";
 import { isUnder, WAIVERS, waiversOf } from "../checks/waivers/table.ts";
-import { runCommand } from "../report/terminal/commands.ts";
-import { ESCAPE } from "../report/terminal/own-text.ts";
-import {
-  progressWords,
-  type Shrunk,
-  shrinkJson,
-  shrinkLines,
-} from "../report/terminal/shrink-screen.ts";
-import { storyLines } from "../report/terminal/story.ts";
-import { paint } from "../report/terminal/text.ts";
 import { failureFile, formatFailureFile } from "../trial/failure-file.ts";
 import type { TrialResult } from "../trial/result.ts";
 import { regressionText } from "../trial/shrink/regression.ts";
@@ -27,7 +16,18 @@ import {
   type ShrinkTarget,
 } from "../trial/shrink/shrink.ts";
 import { runTrial } from "../trial/trial.ts";
-import { nearest } from "../words/nearest.ts";
+import { runCommand } from "../ui/report/terminal/commands.ts";
+import { ESCAPE } from "../ui/report/terminal/own-text.ts";
+import {
+  progressWords,
+  type Shrunk,
+  shrinkJson,
+  shrinkLines,
+} from "../ui/report/terminal/shrink-screen.ts";
+import { storyLines } from "../ui/report/terminal/story.ts";
+import { paint } from "../ui/report/terminal/text.ts";
+import { nearest } from "../util/nearest.ts";
+import { UsageError } from "../util/usage-error.ts";
 import { ExitCode } from "./exit-code.ts";
 import type { Io } from "./io.ts";
 import { jsonLine } from "./json.ts";

@@ -1,10 +1,10 @@
 /** `trial stories`: runs the datadriven protocol stories, shows one, or rewrites what they print. */
 import { writeFileSync } from "node:fs";
-import { UsageError } from "../campaign/usage-error.ts";
-import { paint, screenWidth, wrap } from "../report/terminal/text.ts";
 import { StoryError } from "../stories/arguments.ts";
 import { DIVIDER, parseStory, storyTitle } from "../stories/format.ts";
 import { runStory, type StoryDifference } from "../stories/story.ts";
+import { paint, screenWidth, wrap } from "../ui/report/terminal/text.ts";
+import { UsageError } from "../util/usage-error.ts";
 import { ExitCode } from "./exit-code.ts";
 import type { Io } from "./io.ts";
 import { playOn, releaseOfStories } from "./stories-on-release.ts";

@@ -1,10 +1,11 @@
 /** `trial stories --kafka`: stories in the model of one release, as `trial compare` plays them. */
-import { UsageError } from "../campaign/usage-error.ts";
-import { featuresOf, producerFeaturesOf } from "../compare/versions.ts";
+
 import { findRelease, KAFKA_RELEASES, type KafkaRelease } from "../scenario/kafka-release.ts";
 import { StoryError } from "../stories/arguments.ts";
 import { formatStory, parseStory } from "../stories/format.ts";
+import { featuresOf, producerFeaturesOf } from "../stories/real/versions.ts";
 import { clusterOf, isToldIn, rehearse } from "../stories/script.ts";
+import { UsageError } from "../util/usage-error.ts";
 import type { StoryFile } from "./story-files.ts";
 
 /** What its file says is of another release, so nothing is held against that. */

@@ -2,8 +2,8 @@
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import { packageRoot, placeOfFile, readText } from "../campaign/library.ts";
-import { UsageError } from "../campaign/usage-error.ts";
-import { nearest } from "../words/nearest.ts";
+import { nearest } from "../util/nearest.ts";
+import { UsageError } from "../util/usage-error.ts";
 
 export interface StoryFile {
   /** As on the command line. */

@@ -2,10 +2,11 @@
  * Says on stderr how far a single trial is, once it takes longer than a moment: in place on a terminal, else
  * a line every ten seconds. The seed is in it, so that it is there whatever happens.
  */
-import { ESCAPE } from "../report/terminal/own-text.ts";
-import { compact, wall } from "../report/terminal/text.ts";
+
 import { formatTime, type Micros, parseDuration, type World } from "../sim/index.ts";
 import type { Trial } from "../trial/trial.ts";
+import { ESCAPE } from "../ui/report/terminal/own-text.ts";
+import { compact, wall } from "../ui/report/terminal/text.ts";
 import type { Io } from "./io.ts";
 
 const EVENTS_BETWEEN_LOOKS = 4096;

@@ -6,6 +6,10 @@ import { resolve } from "node:path";
 import { findScenario, parseSource } from "../campaign/library.ts";
 import type { SearchName } from "../campaign/searches.ts";
 import { TOOL } from "../campaign/version.ts";
+import { VARIANT_IDS, VARIANTS, type VariantId } from "../model/variants/registry.ts";
+import { resolveScenario } from "../scenario/scenario.ts";
+import { formatTool } from "../ui/report/terminal/run-screen.ts";
+import { fitted, grouped, plural, wall } from "../ui/report/terminal/text.ts";
 import {
   geometricMean,
   isCaught,
@@ -13,13 +17,9 @@ import {
   runKillTable,
   TIER_BARS,
   tierMedian,
-} from "../kill-table/kill-table.ts";
-import { createHuntRunner } from "../kill-table/runner.ts";
-import { detectionPage, killTableJson, ROW_HEAD, rowLine } from "../kill-table/words.ts";
-import { VARIANT_IDS, VARIANTS, type VariantId } from "../model/variants/registry.ts";
-import { formatTool } from "../report/terminal/run-screen.ts";
-import { fitted, grouped, plural, wall } from "../report/terminal/text.ts";
-import { resolveScenario } from "../scenario/scenario.ts";
+} from "../validate/mutation/kill-table.ts";
+import { createHuntRunner } from "../validate/mutation/runner.ts";
+import { detectionPage, killTableJson, ROW_HEAD, rowLine } from "../validate/mutation/words.ts";
 import { ExitCode } from "./exit-code.ts";
 import type { Io } from "./io.ts";
 import { jsonLine } from "./json.ts";

@@ -2,20 +2,20 @@
 import { resolve } from "node:path";
 import { findScenario, parseSource, readText, shippedScenarios } from "../campaign/library.ts";
 import { folderName } from "../campaign/store.ts";
-import { UsageError } from "../campaign/usage-error.ts";
 import { TOOL } from "../campaign/version.ts";
-import { recordedTrial } from "../gateway/recorded-trial.ts";
-import { reportHtml, writeReport } from "../report/files/html-report.ts";
-import type { Moment, Recording, ScenarioSource } from "../report/recording/format.ts";
-import { momentOfResult, recordTrial } from "../report/recording/recorder.ts";
-import { replayCommands, type TrialName, trialCommands } from "../report/terminal/commands.ts";
-import { grouped, plural } from "../report/terminal/text.ts";
 import type { Override } from "../scenario/overrides.ts";
 import { resolveScenario } from "../scenario/scenario.ts";
+import { recordedTrial } from "../serve/server/recorded-trial.ts";
 import { parseFailureFile } from "../trial/failure-file.ts";
 import { headlineOf } from "../trial/outcome/headline.ts";
 import type { TrialResult } from "../trial/result.ts";
 import type { TrialOptions } from "../trial/trial.ts";
+import { reportHtml, writeReport } from "../ui/report/files/html-report.ts";
+import type { Moment, Recording, ScenarioSource } from "../ui/report/recording/format.ts";
+import { momentOfResult, recordTrial } from "../ui/report/recording/recorder.ts";
+import { replayCommands, type TrialName, trialCommands } from "../ui/report/terminal/commands.ts";
+import { grouped, plural } from "../ui/report/terminal/text.ts";
+import { UsageError } from "../util/usage-error.ts";
 import { ExitCode } from "./exit-code.ts";
 import type { Io } from "./io.ts";
 import { readSeed, readVariant } from "./options.ts";
@@ -56,7 +56,7 @@ export async function viewCommandLine(
   const path = resolve(io.cwd, name);
   let text: string;
   if (options.perfetto === true) {
-    const { perfettoTrace } = await import("../report/files/perfetto.ts");
+    const { perfettoTrace } = await import("../ui/report/files/perfetto.ts");
     text = JSON.stringify(perfettoTrace(recording));
   } else {
     const other =

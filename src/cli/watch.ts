@@ -6,9 +6,9 @@
 import { unwatchFile, watchFile } from "node:fs";
 import { resolve } from "node:path";
 import { findScenario } from "../campaign/library.ts";
-import { UsageError } from "../campaign/usage-error.ts";
-import { ESCAPE } from "../report/terminal/own-text.ts";
 import { ScenarioError } from "../scenario/scenario-error.ts";
+import { ESCAPE } from "../ui/report/terminal/own-text.ts";
+import { UsageError } from "../util/usage-error.ts";
 import { ExitCode } from "./exit-code.ts";
 import type { Io } from "./io.ts";
 import { readSeed } from "./options.ts";

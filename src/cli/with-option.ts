@@ -1,6 +1,7 @@
 /** `--with key=value,value`: settings to hold against each other, and every combination of them. */
-import { UsageError } from "../campaign/usage-error.ts";
+
 import type { Override } from "../scenario/overrides.ts";
+import { UsageError } from "../util/usage-error.ts";
 
 /** More columns than these nobody compares. */
 export const COMBINATIONS_MAX = 24;

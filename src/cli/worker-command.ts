@@ -2,11 +2,11 @@
 import { availableParallelism } from "node:os";
 import { type FarJob, queueWorker } from "../campaign/queue.ts";
 import { workerPool } from "../campaign/runners.ts";
-import { UsageError } from "../campaign/usage-error.ts";
 import { TOOL } from "../campaign/version.ts";
-import { releaseNamed } from "../real/releases.ts";
-import { formatTool } from "../report/terminal/run-screen.ts";
-import { plural } from "../report/terminal/text.ts";
+import { releaseNamed } from "../real-kafka/releases.ts";
+import { formatTool } from "../ui/report/terminal/run-screen.ts";
+import { plural } from "../ui/report/terminal/text.ts";
+import { UsageError } from "../util/usage-error.ts";
 import { ExitCode } from "./exit-code.ts";
 import type { Io } from "./io.ts";
 import { readWorkers } from "./options.ts";

@@ -5,8 +5,8 @@
  * exactly as the trial it was recorded from.
  */
 
+import type { Roles } from "../observe/state/roles.ts";
 import type { RandomStream, SimNode, World } from "../sim/index.ts";
-import type { Roles } from "../view/roles.ts";
 import { type Fault, KINDS } from "./plan.ts";
 import { namesOf, parseTarget, resolveTarget } from "./targets.ts";
 

@@ -8,8 +8,8 @@
 
 import type { BrokerFenced, BrokerUnfenced } from "../model/kafka/quorum/observations.ts";
 import type { ZooKeeperObservation } from "../model/zookeeper/observations.ts";
+import { brokerName, type Roles } from "../observe/state/roles.ts";
 import type { Micros, Observation, SimNode, World } from "../sim/index.ts";
-import { brokerName, type Roles } from "../view/roles.ts";
 import type { Effect, Undo } from "./effect.ts";
 import { type ExplicitFault, expandSeries, makeExplicit } from "./explicit.ts";
 import type { Trigger } from "./kinds/kind.ts";

@@ -7,7 +7,7 @@
  * a list to be printed. The reactive part, which strikes at dangerous moments, is in `reactive.ts`.
  */
 import { drawLatency, MILLISECOND, type Micros, type RandomStream, SECOND } from "../sim/index.ts";
-import { suggestion } from "../words/nearest.ts";
+import { suggestion } from "../util/nearest.ts";
 import type { NemesisTopology, StrikeContext } from "./draws.ts";
 import { inKRaft } from "./kraft-words.ts";
 import {

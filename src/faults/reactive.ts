@@ -6,8 +6,9 @@
  * is scheduled with the injector for a microsecond later at the earliest, on a node by name, and is
  * so part of the recorded plan; a replay needs no nemesis.
  */
+
+import type { Roles } from "../observe/state/roles.ts";
 import type { Micros, RandomStream, World } from "../sim/index.ts";
-import type { Roles } from "../view/roles.ts";
 import type { StrikeContext } from "./draws.ts";
 import type { FaultInjector } from "./injector.ts";
 import type { Danger } from "./moments/moment.ts";

@@ -10,7 +10,7 @@
  */
 import { z } from "zod";
 import { type Micros, parseDuration } from "../sim/index.ts";
-import { suggestion } from "../words/nearest.ts";
+import { suggestion } from "../util/nearest.ts";
 import { integer } from "./kinds/fields.ts";
 import type { Field, Trigger } from "./kinds/kind.ts";
 import { checkMoment, MomentError } from "./moments/index.ts";

@@ -11,9 +11,9 @@
  * plain list of names never does, which is what makes a recorded plan replay exactly.
  */
 
+import type { Roles } from "../observe/state/roles.ts";
 import type { RandomStream, SimNode, World } from "../sim/index.ts";
-import type { Roles } from "../view/roles.ts";
-import { suggestion } from "../words/nearest.ts";
+import { suggestion } from "../util/nearest.ts";
 
 /** Roles of a partition. */
 const PARTITION_ROLES = ["leader", "followers", "isr", "in-sync-followers", "replicas"] as const;

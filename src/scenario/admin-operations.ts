@@ -1,7 +1,8 @@
 /** Operations of a scenario file as the operator takes them, and what is wrong with them. */
+
+import { controllerId } from "../observe/state/roles.ts";
 import { type Micros, parseDuration } from "../sim/index.ts";
-import { controllerId } from "../view/roles.ts";
-import { suggestion } from "../words/nearest.ts";
+import { suggestion } from "../util/nearest.ts";
 import type { AdminOperation } from "../workloads/admin.ts";
 import type { AdminEntry } from "./admin-schema.ts";
 import { unknownBroker } from "./broker-ids.ts";

@@ -5,7 +5,7 @@
  * What is parsed is what was written, with defaults: it goes into failure files and back.
  */
 import { z } from "zod";
-import { suggestion } from "../words/nearest.ts";
+import { suggestion } from "../util/nearest.ts";
 import { durationSchema } from "./duration-schema.ts";
 import { BROKER_SETTINGS, TOPIC_SETTINGS } from "./setting-schema.ts";
 import { topicName } from "./topic-name.ts";

@@ -2,8 +2,8 @@
 import { partitionOfMoment } from "../faults/moments/index.ts";
 import { parseTarget, type Target } from "../faults/targets.ts";
 import { isInternal } from "../model/protocol/internal-topics.ts";
-import { controllerId } from "../view/roles.ts";
-import { suggestion } from "../words/nearest.ts";
+import { controllerId } from "../observe/state/roles.ts";
+import { suggestion } from "../util/nearest.ts";
 import { impossibleOperation } from "./admin-operations.ts";
 import { nameOfModule } from "./apps-schema.ts";
 import { brokerIds, unknownBroker } from "./broker-ids.ts";

@@ -8,7 +8,7 @@
 import type { ConsumerConfig, ProducerConfig } from "../model/clients/config.ts";
 import type { BrokerConfig } from "../model/kafka/config.ts";
 import type { RandomStreams } from "../sim/index.ts";
-import { suggestion } from "../words/nearest.ts";
+import { suggestion } from "../util/nearest.ts";
 import { type Drawn, drawValues, isPick } from "./draw.ts";
 import { type Fields, isFields } from "./fields.ts";
 import type { Mode } from "./mode.ts";

@@ -1,6 +1,6 @@
 /** `--set`: single values of a scenario file given on the command line, by path or by Kafka's key alone. */
 
-import { suggestion } from "../words/nearest.ts";
+import { suggestion } from "../util/nearest.ts";
 import { isBetween, isPick } from "./draw.ts";
 import { ScenarioError } from "./scenario-error.ts";
 import { DEFAULT_BROKERS, knownKeys } from "./scenario-schema.ts";

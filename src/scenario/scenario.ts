@@ -6,7 +6,7 @@
  */
 
 import { RandomStreams } from "../sim/index.ts";
-import { inPresentNames, type WithFormerNames, withFormerNames } from "../words/former-names.ts";
+import { inPresentNames, type WithFormerNames, withFormerNames } from "../util/former-names.ts";
 import { withConcerned } from "./concerned.ts";
 import { contradictions } from "./contradictions.ts";
 import { type Drawn, drawValues } from "./draw.ts";

@@ -2,7 +2,7 @@
  * What the schema has against a scenario file, as one sentence for people: the field, what was
  * expected, what was found, and the word that was perhaps meant.
  */
-import { nearest, suggestion } from "../words/nearest.ts";
+import { nearest, suggestion } from "../util/nearest.ts";
 import { knownKeys } from "./scenario-schema.ts";
 import { placeOf } from "./settings/places.ts";
 import { namesAt } from "./settings/spelling.ts";

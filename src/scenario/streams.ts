@@ -1,6 +1,6 @@
 /** What follows from `streams:` for the rest of a scenario: names, and the topic of the changelog. */
 import { MILLISECOND, parseDuration } from "../sim/index.ts";
-import { suggestion } from "../words/nearest.ts";
+import { suggestion } from "../util/nearest.ts";
 import type { ParsedScenario as Scenario } from "./scenario-schema.ts";
 
 /** `application.id` of the stream application, and so the name of its group. */

@@ -1,7 +1,7 @@
 /** The words of a command: positions and `key=value` options, each asked for and checked. */
 
 import { type Micros, parseDuration } from "../sim/index.ts";
-import { nearest } from "../words/nearest.ts";
+import { nearest } from "../util/nearest.ts";
 
 /** Something wrong with a story's text; `line` is known to the runner. */
 export class StoryError extends Error {

@@ -6,10 +6,10 @@ import { segmentOffsets } from "../model/kafka/log/segment.ts";
 import type { KafkaObservation } from "../model/kafka/observations.ts";
 import type { Leadership } from "../model/kafka/zookeeper/znodes.ts";
 import { readMarker } from "../model/protocol/transaction-marker.ts";
+import type { ClusterView } from "../observe/state/cluster-view.ts";
+import { eachZnodeWrite } from "../observe/state/znodes.ts";
 import { isRemoved, lastOffset, type RecordBatch } from "../protocol/records.ts";
 import type { NodeObservation, PowerLoss, World } from "../sim/index.ts";
-import type { ClusterView } from "../view/cluster-view.ts";
-import { eachZnodeWrite } from "../view/znodes.ts";
 
 export interface LedgerRecord {
   readonly offset: number;

@@ -23,9 +23,9 @@ import type { RecordsProcessed } from "../model/clients/observations.ts";
 import { stringDeserializer } from "../model/clients/serializers.ts";
 import { BROKER_DEFAULTS, type BrokerConfig, TOPIC_KEYS } from "../model/kafka/config.ts";
 import { type Flow, type Micros, type ProcessContext, SECOND } from "../sim/index.ts";
-import { MemberEvent, placesWords } from "../words/member-events.ts";
 import { Arguments, noSuch, StoryError } from "./arguments.ts";
 import type { StoryClient } from "./clients.ts";
+import { MemberEvent, placesWords } from "./member-events.ts";
 import type { Universe } from "./universe.ts";
 
 const COMMITS = ["after", "before", "auto", "never"] as const;

@@ -7,8 +7,8 @@ import type { KafkaObservation } from "../model/kafka/observations.ts";
 import { OFFSETS_TOPIC, TRANSACTIONS_TOPIC } from "../model/protocol/internal-topics.ts";
 import type { ZooKeeperObservation } from "../model/zookeeper/observations.ts";
 import { formatZxid, type Txn, ZkCode } from "../model/zookeeper/txn.ts";
+import { quorumWords } from "../observe/state/quorum-words.ts";
 import type { NodeObservation, Observation, World } from "../sim/index.ts";
-import { quorumWords } from "../view/quorum-words.ts";
 import { type Arguments, noSuch } from "./arguments.ts";
 
 type Fact = KafkaObservation | ZooKeeperObservation | ClientObservation | NodeObservation;

@@ -1,6 +1,6 @@
 /** `show ...`: the state of things, as small as it can be told. */
 import { formatZxid } from "../model/zookeeper/txn.ts";
-import type { PartitionView, ReplicaView } from "../view/cluster-view.ts";
+import type { PartitionView, ReplicaView } from "../observe/state/cluster-view.ts";
 import { type Arguments, noSuch } from "./arguments.ts";
 import { stateWords } from "./ledger.ts";
 import { showGroup, showOffsets } from "./members.ts";

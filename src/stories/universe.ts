@@ -4,6 +4,8 @@
  * Brokers start one after the other, so that broker 1 is the controller and the words of a story stay
  * true under every seed; in KRaft controller 1 leads the others. Messages are checked (deep-frozen).
  */
+
+import { Controllers } from "../cluster/controllers.ts";
 import { parseTarget, resolveTarget, TargetError } from "../faults/targets.ts";
 import type { ClusterAddresses } from "../model/clients/api.ts";
 import { type BrokerConfig, brokerConfig } from "../model/kafka/config.ts";
@@ -11,6 +13,9 @@ import { InterBrokerChannel } from "../model/kafka/network/broker-channel.ts";
 import { type ReplacedByVariant, replacedBy } from "../model/variants/registry.ts";
 import { type ZooKeeperConfig, zooKeeperConfig } from "../model/zookeeper/config.ts";
 import { zooKeeperServer } from "../model/zookeeper/server.ts";
+import { ClusterView } from "../observe/state/cluster-view.ts";
+import { GroupStates } from "../observe/state/group-states.ts";
+import { controllerId, Roles } from "../observe/state/roles.ts";
 import type { ApiName, RequestBody, ResponseBody } from "../protocol/apis.ts";
 import {
   type Micros,
@@ -20,10 +25,6 @@ import {
   type SimNode,
   World,
 } from "../sim/index.ts";
-import { Controllers } from "../trial/controllers.ts";
-import { ClusterView } from "../view/cluster-view.ts";
-import { GroupStates } from "../view/group-states.ts";
-import { controllerId, Roles } from "../view/roles.ts";
 import { StoryError } from "./arguments.ts";
 import { Ledger } from "./ledger.ts";
 import { Narrator } from "./narrator.ts";

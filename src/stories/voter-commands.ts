@@ -1,7 +1,8 @@
 /** Commands about KRaft: who votes in its quorum (KIP-853), and which brokers are registered. */
+
+import { controllerId, controllerName } from "../observe/state/roles.ts";
 import { errorName } from "../protocol/errors.ts";
 import { SECOND, type SimNode } from "../sim/index.ts";
-import { controllerId, controllerName } from "../view/roles.ts";
 import { type Arguments, StoryError } from "./arguments.ts";
 import { readTopics } from "./narrator.ts";
 import type { Universe } from "./universe.ts";

@@ -5,6 +5,9 @@
  * A client that is killed leaves its open sends without an outcome: they become `info` at once, and a
  * restarted client is a new set of logical processes.
  */
+
+import type { Cluster } from "../cluster/cluster.ts";
+import { onProcessEnd } from "../cluster/process-ends.ts";
 import { createAdmin } from "../model/clients/admin/admin.ts";
 import {
   type Admin,
@@ -14,6 +17,7 @@ import {
 } from "../model/clients/api.ts";
 import type { ConsumerConfig, ProducerConfig } from "../model/clients/config.ts";
 import type { ReplacedByVariant } from "../model/variants/registry.ts";
+import type { ClusterView } from "../observe/state/cluster-view.ts";
 import { adminOperations } from "../scenario/admin-operations.ts";
 import { producerNames, stringify } from "../scenario/facts.ts";
 import type { Scenario } from "../scenario/scenario.ts";
@@ -26,16 +30,13 @@ import {
   SECOND,
   type SimNode,
 } from "../sim/index.ts";
-import type { ClusterView } from "../view/cluster-view.ts";
 import { adminWorkload } from "../workloads/admin.ts";
 import { consumeWorkload } from "../workloads/consume.ts";
 import { consumeInGroup } from "../workloads/consume-in-group.ts";
 import type { HistoryRecorder } from "../workloads/history-recorder.ts";
 import type { LastWords } from "../workloads/last-words.ts";
 import { OpenSends, produceWorkload, type Schedule } from "../workloads/produce.ts";
-import type { Cluster } from "./cluster.ts";
 import type { Members } from "./group-liveness.ts";
-import { onProcessEnd } from "./process-ends.ts";
 import { addStreams } from "./streams.ts";
 import { addTransfers } from "./transfers.ts";
 

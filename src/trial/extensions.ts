@@ -6,7 +6,7 @@
  * `context.random`, no promises and no timers of the platform.
  */
 import type { Finding } from "../checks/finding.ts";
-import type { MicroOp, OpFunction, OpType } from "../history/history.ts";
+import type { Cluster } from "../cluster/cluster.ts";
 import { createAdmin } from "../model/clients/admin/admin.ts";
 import type { Admin, Consumer, Producer } from "../model/clients/api.ts";
 import type { ConsumerConfig, ProducerConfig } from "../model/clients/config.ts";
@@ -14,6 +14,8 @@ import { createConsumer } from "../model/clients/consumer/consumer.ts";
 import { createProducer } from "../model/clients/producer/producer.ts";
 import { stringDeserializer, stringSerializer } from "../model/clients/serializers.ts";
 import type { ReplacedByVariant } from "../model/variants/registry.ts";
+import type { MicroOp, OpFunction, OpType } from "../observe/history/history.ts";
+import type { Roles } from "../observe/state/roles.ts";
 import {
   type Flow,
   type Observers,
@@ -22,10 +24,8 @@ import {
   type SimNode,
   type World,
 } from "../sim/index.ts";
-import type { Roles } from "../view/roles.ts";
-import { inPresentNames } from "../words/former-names.ts";
+import { inPresentNames } from "../util/former-names.ts";
 import type { HistoryRecorder } from "../workloads/history-recorder.ts";
-import type { Cluster } from "./cluster.ts";
 
 /** A client machine of its own, on which `main` runs from the begin of the load on. */
 export interface OwnWorkload {

@@ -13,8 +13,8 @@ import type { Override } from "../scenario/overrides.ts";
 import type { Scenario } from "../scenario/scenario.ts";
 import { formatPath, ScenarioError } from "../scenario/scenario-error.ts";
 import { scenarioSchema } from "../scenario/scenario-schema.ts";
-import { inPresentNames, withFormerNames } from "../words/former-names.ts";
-import { suggestion } from "../words/nearest.ts";
+import { inPresentNames, withFormerNames } from "../util/former-names.ts";
+import { suggestion } from "../util/nearest.ts";
 import type { OutsideInput } from "./outside-clients.ts";
 import type { OutsideFinding, ReportedFinding, TrialResult, Verdict } from "./result.ts";
 

@@ -1,11 +1,12 @@
 /** The reads at the end of a trial: everything that is left, from the beginning of each partition. */
+
+import type { Applications } from "../apps/host/applications.ts";
+import { every } from "../cluster/convergence.ts";
+import type { Liveness } from "../cluster/liveness.ts";
 import type { ConsumerRecord, TopicPartition } from "../model/clients/api.ts";
 import { SECOND, type SimNode, type World } from "../sim/index.ts";
-import type { Applications } from "./applications.ts";
 import { addFinalReader, type ClientParts } from "./clients.ts";
-import { every } from "./convergence.ts";
 import type { Members } from "./group-liveness.ts";
-import type { Liveness } from "./liveness.ts";
 import { finishStreams } from "./streams.ts";
 
 /** For a record; a log of small segments is read in many fetches. */

@@ -2,7 +2,7 @@
 import type { Finding } from "../checks/finding.ts";
 import type { InvariantSet } from "../checks/invariants/index.ts";
 import type { Outside } from "../checks/waivers/waivers.ts";
-import { withFormerNames } from "../words/former-names.ts";
+import { withFormerNames } from "../util/former-names.ts";
 import type { OutsideFinding, ReportedFinding, TrialResult } from "./result.ts";
 
 /** Of one check, so many findings are listed; the rest is counted. */

@@ -3,16 +3,16 @@
  * is alive.
  */
 import { type GroupAccount, GroupAccounts } from "../checks/group-accounts.ts";
+import type { Liveness, Pending } from "../cluster/liveness.ts";
 import type { TopicPartition } from "../model/clients/api.ts";
 import { CONSUMER_DEFAULTS, type ConsumerConfig } from "../model/clients/config.ts";
 import type { AssignmentChanged } from "../model/clients/observations.ts";
 import type { OffsetsServed, OffsetsWithheld } from "../model/kafka/coordinator/observations.ts";
+import { GroupStates } from "../observe/state/group-states.ts";
 import type { Scenario } from "../scenario/scenario.ts";
 import { TIMEOUTS } from "../scenario/timeouts.ts";
 import { MILLISECOND, type Micros, type Observation, SECOND, type World } from "../sim/index.ts";
-import { GroupStates } from "../view/group-states.ts";
 import type { BusyMembers } from "../workloads/streams/application.ts";
-import type { Liveness, Pending } from "./liveness.ts";
 import type { TrialResult } from "./result.ts";
 
 /** What a member that comes late takes to join, and the others with it. */

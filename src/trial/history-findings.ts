@@ -5,7 +5,7 @@
 import { checkHistory, type JudgedAnomaly, READS_UNCOMMITTED } from "../checks/checkers/index.ts";
 import type { Finding } from "../checks/finding.ts";
 import type { ClusterFacts } from "../checks/invariants/index.ts";
-import type { HistoryTable } from "../history/table.ts";
+import type { HistoryTable } from "../observe/history/table.ts";
 import type { Micros } from "../sim/index.ts";
 import type { TrialPhase } from "./result.ts";
 import { withoutStrangers } from "./strangers.ts";

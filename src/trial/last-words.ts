@@ -1,6 +1,8 @@
 /** The last thing that a trial asks: can everybody go on, now that the cluster is whole again? */
 import type { Finding } from "../checks/finding.ts";
 import type { ClusterFacts } from "../checks/invariants/index.ts";
+import { every } from "../cluster/convergence.ts";
+import type { Liveness } from "../cluster/liveness.ts";
 import type { TopicPartition } from "../model/clients/api.ts";
 import type { ProducerConfig } from "../model/clients/config.ts";
 import type { ConsumerReset, RecordsPolled } from "../model/clients/observations.ts";
@@ -14,8 +16,6 @@ import { type Micros, type ProcessContext, SECOND, type World } from "../sim/ind
 import { newcomer, type Wish } from "../workloads/last-words.ts";
 import type { BusyMembers } from "../workloads/streams/application.ts";
 import type { ClientParts } from "./clients.ts";
-import { every } from "./convergence.ts";
-import type { Liveness } from "./liveness.ts";
 
 /** A send is given up after `delivery.timeout.ms`, 2 minutes; then there is another one. */
 const PATIENCE = 250 * SECOND;

@@ -1,8 +1,9 @@
 /** The faults that a scenario's `nemesis:` draws from the seed, for the cluster as it was built. */
+
+import type { Cluster } from "../cluster/cluster.ts";
 import { drawNemesis, type NemesisDraw } from "../faults/nemesis.ts";
 import type { Scenario } from "../scenario/scenario.ts";
 import { type Micros, SECOND, type SimNode, type World } from "../sim/index.ts";
-import type { Cluster } from "./cluster.ts";
 
 /** null: the scenario has none. */
 export function nemesisOf(

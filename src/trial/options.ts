@@ -1,9 +1,9 @@
 /** What a trial is made of: enough to make it again. */
 import type { Finding } from "../checks/finding.ts";
+import type { buildCluster } from "../cluster/cluster.ts";
 import type { FaultPlan } from "../faults/plan.ts";
 import type { ResolvedScenario } from "../scenario/scenario.ts";
 import type { Limits } from "../sim/index.ts";
-import type { buildCluster } from "./cluster.ts";
 import type { OwnParts } from "./extensions.ts";
 import type { OutsideClients } from "./outside-clients.ts";
 

@@ -1,16 +1,17 @@
 /** What a trial says: verdict, findings, fingerprint, and what is needed to run it again. */
+
+import type { HttpSeen } from "../apps/host/neighbors/neighbors.ts";
 import type { Finding } from "../checks/finding.ts";
 import type { GroupAccount } from "../checks/group-accounts.ts";
 import type { StreamAccount } from "../checks/stream-account.ts";
 import type { TransferAccount } from "../checks/transfer-account.ts";
 import type { Outside } from "../checks/waivers/waivers.ts";
 import type { FaultPlan } from "../faults/plan.ts";
-import type { Op } from "../history/history.ts";
+import type { Op } from "../observe/history/history.ts";
 import type { Drawn } from "../scenario/draw.ts";
 import type { Scenario } from "../scenario/scenario.ts";
 import type { Micros } from "../sim/index.ts";
-import type { WithFormerNames } from "../words/former-names.ts";
-import type { HttpSeen } from "./neighbours/neighbours.ts";
+import type { WithFormerNames } from "../util/former-names.ts";
 import type { Outcome } from "./outcome/outcome.ts";
 import type { OutsideInput } from "./outside-clients.ts";
 

@@ -2,8 +2,8 @@
  * Clients from outside leave no history, so a history cannot judge what they wrote: whether a value was ever
  * sent, or sent twice. Their records are left out of what was read.
  */
-import type { MicroOp } from "../history/history.ts";
-import { HistoryTable } from "../history/table.ts";
+import type { MicroOp } from "../observe/history/history.ts";
+import { HistoryTable } from "../observe/history/table.ts";
 
 export function withoutStrangers(history: HistoryTable): HistoryTable {
   const ops = history.list();

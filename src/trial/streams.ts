@@ -2,6 +2,9 @@
  * The clients of `streams:`, s1, s2 and so on: members of one group, each with its own
  * transactional id.
  */
+
+import { every } from "../cluster/convergence.ts";
+import { onProcessEnd } from "../cluster/process-ends.ts";
 import type { ConsumerConfig, ProducerConfig } from "../model/clients/config.ts";
 import { streamNames } from "../scenario/facts.ts";
 import { clientDefaults } from "../scenario/kafka-release.ts";
@@ -17,9 +20,7 @@ import {
   streamWorkload,
 } from "../workloads/streams/application.ts";
 import { OpenRound } from "../workloads/streams/in-transactions.ts";
-import { every } from "./convergence.ts";
 import type { Members } from "./group-liveness.ts";
-import { onProcessEnd } from "./process-ends.ts";
 import type { TransferParts } from "./transfers.ts";
 
 export interface StreamParts extends Omit<TransferParts, "control"> {

@@ -1,7 +1,7 @@
 /** Deleted topics in the history: which life an op acted on, and what of it is judged. */
 import { describe, expect, test } from "vitest";
 import { checkHistory } from "../checks/checkers/index.ts";
-import type { Op } from "../history/history.ts";
+import type { Op } from "../observe/history/history.ts";
 import { resolveScenario } from "../scenario/scenario.ts";
 import { parseScenarioFile } from "../scenario/scenario-file.ts";
 import { type Observation, Observers } from "../sim/index.ts";

@@ -8,10 +8,10 @@
  * Only worth attaching where topics can be deleted. Judges nothing.
  */
 import type { TopicLife } from "../checks/finding.ts";
-import type { MicroOp, Op } from "../history/history.ts";
-import { HistoryTable } from "../history/table.ts";
 import { textOf } from "../model/clients/serializers.ts";
 import type { KafkaObservation } from "../model/kafka/observations.ts";
+import type { MicroOp, Op } from "../observe/history/history.ts";
+import { HistoryTable } from "../observe/history/table.ts";
 import type { RecordBatch } from "../protocol/records.ts";
 import type { Micros, Observers } from "../sim/index.ts";
 

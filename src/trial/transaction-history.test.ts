@@ -1,8 +1,8 @@
 /** What the history of a trial tells of its transactions, and what Jepsen's checks see in it. */
 import { expect, it } from "vitest";
 import { checkHistory } from "../checks/checkers/index.ts";
-import type { MicroOp } from "../history/history.ts";
 import type { VariantId } from "../model/variants/registry.ts";
+import type { MicroOp } from "../observe/history/history.ts";
 import { resolveScenario } from "../scenario/scenario.ts";
 import { parseScenarioFile } from "../scenario/scenario-file.ts";
 import { runTrial } from "./trial.ts";

@@ -1,12 +1,13 @@
 /** The clients of `transfers:`, t1, t2 and so on, each with its name as its transactional id. */
+
+import type { Cluster } from "../cluster/cluster.ts";
+import { onProcessEnd } from "../cluster/process-ends.ts";
 import type { ProducerConfig } from "../model/clients/config.ts";
 import { transferNames } from "../scenario/facts.ts";
 import { clientDefaults } from "../scenario/kafka-release.ts";
 import type { Scenario } from "../scenario/scenario.ts";
 import type { SimNode } from "../sim/index.ts";
 import { type TransferOptions, transferWorkload } from "../workloads/transfers.ts";
-import type { Cluster } from "./cluster.ts";
-import { onProcessEnd } from "./process-ends.ts";
 
 export interface TransferParts
   extends Pick<TransferOptions, "replaced" | "recorder" | "control" | "words"> {

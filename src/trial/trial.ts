@@ -6,6 +6,7 @@
  * clock, no terminal; the same code runs in a worker and in a page.
  */
 
+import { Applications, ApplicationUseless, defaultStartDate } from "../apps/host/applications.ts";
 import type { Finding } from "../checks/finding.ts";
 import { GoalTracker } from "../checks/goals.ts";
 import {
@@ -16,10 +17,15 @@ import {
 import { KafkaGhost } from "../checks/invariants/kafka-ghost.ts";
 import { bySignificance } from "../checks/significance.ts";
 import { Waivers } from "../checks/waivers/waivers.ts";
+import { buildCluster, type Cluster } from "../cluster/cluster.ts";
+import { convergence, every } from "../cluster/convergence.ts";
+import { Liveness } from "../cluster/liveness.ts";
 import { FaultInjector } from "../faults/injector.ts";
 import type { NemesisDraw } from "../faults/nemesis.ts";
-import type { HistoryTable } from "../history/table.ts";
 import { type ReplacedByVariant, replacedBy } from "../model/variants/registry.ts";
+import type { HistoryTable } from "../observe/history/table.ts";
+import { ClusterView } from "../observe/state/cluster-view.ts";
+import { Roles } from "../observe/state/roles.ts";
 import type { Drawn } from "../scenario/draw.ts";
 import { clusterFacts } from "../scenario/facts.ts";
 import type { Scenario } from "../scenario/scenario.ts";
@@ -32,11 +38,8 @@ import {
   type SimNode,
   World,
 } from "../sim/index.ts";
-import { ClusterView } from "../view/cluster-view.ts";
-import { Roles } from "../view/roles.ts";
 import { HistoryRecorder } from "../workloads/history-recorder.ts";
 import { LastWords } from "../workloads/last-words.ts";
-import { Applications, ApplicationUseless, defaultStartDate } from "./applications.ts";
 import {
   addAdmin,
   addConsumers,
@@ -46,15 +49,12 @@ import {
   type ClientParts,
   topicLoads,
 } from "./clients.ts";
-import { buildCluster, type Cluster } from "./cluster.ts";
-import { convergence, every } from "./convergence.ts";
 import { OwnRuntime } from "./extensions.ts";
 import { FinalReads } from "./final-reads.ts";
 import { accountsOf, Found } from "./findings.ts";
 import { expectGroups } from "./group-liveness.ts";
 import { historyFindings } from "./history-findings.ts";
 import { lastWords, stalledStreams } from "./last-words.ts";
-import { Liveness } from "./liveness.ts";
 import { nemesisOf } from "./nemesis.ts";
 import type { OptionsOf } from "./options.ts";
 import { ClusterWatch } from "./outcome/cluster-watch.ts";

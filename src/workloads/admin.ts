@@ -17,6 +17,7 @@ import {
   type TopicPartition,
 } from "../model/clients/api.ts";
 import type { AdminConfig } from "../model/clients/config.ts";
+import { controllerName } from "../observe/state/roles.ts";
 import {
   type Flow,
   formatTime,
@@ -26,7 +27,6 @@ import {
   type ProcessFactory,
   SECOND,
 } from "../sim/index.ts";
-import { controllerName } from "../view/roles.ts";
 
 /** Between attempts at what is repeated. */
 const RETRY_PAUSE = SECOND;

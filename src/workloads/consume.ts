@@ -5,7 +5,7 @@
  * positions of those it keeps, as Jepsen's assign does. The same process, with
  * `final`, makes the reads at the end of a trial: from the beginning, until nothing is missing.
  */
-import type { MicroOp } from "../history/history.ts";
+
 import type {
   ClusterAddresses,
   Consumer,
@@ -17,6 +17,7 @@ import type { ConsumerConfig } from "../model/clients/config.ts";
 import { createConsumer } from "../model/clients/consumer/consumer.ts";
 import { anyDeserializer } from "../model/clients/serializers.ts";
 import type { ReplacedByVariant } from "../model/variants/registry.ts";
+import type { MicroOp } from "../observe/history/history.ts";
 import type { Flow, ProcessContext, ProcessFactory } from "../sim/index.ts";
 import { type HistoryRecorder, partitionName } from "./history-recorder.ts";
 import { PolledRecords } from "./polled-records.ts";

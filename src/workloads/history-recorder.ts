@@ -5,8 +5,8 @@
  * a time. The recorder never looks into the cluster. Sends of one record and polls have ways of their
  * own, which write straight into the columns of the history; everything else goes through `record`.
  */
-import type { MicroOp, OpFunction, OpType } from "../history/history.ts";
-import { Doing, HistoryTable, type OpDetails, Type } from "../history/table.ts";
+import type { MicroOp, OpFunction, OpType } from "../observe/history/history.ts";
+import { Doing, HistoryTable, type OpDetails, Type } from "../observe/history/table.ts";
 import type { Micros } from "../sim/index.ts";
 
 /** Logical processes from a number on belong to one client, over all its restarts. */

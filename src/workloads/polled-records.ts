@@ -1,6 +1,7 @@
 /** Writes the outcome of a poll into the history; both kinds of consumers do it alike. */
-import { Type } from "../history/table.ts";
+
 import type { ConsumerRecord } from "../model/clients/api.ts";
+import { Type } from "../observe/history/table.ts";
 import type { Micros } from "../sim/index.ts";
 import { type HistoryRecorder, PartitionNames } from "./history-recorder.ts";
 

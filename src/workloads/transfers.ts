@@ -6,7 +6,7 @@
  * As applications are written: what cannot be committed is aborted, and after an error that the
  * producer does not survive the application begins anew with the same `transactional.id`.
  */
-import type { MicroOp } from "../history/history.ts";
+
 import {
   type ClusterAddresses,
   KafkaClientError,
@@ -21,6 +21,7 @@ import { partitionForKey } from "../model/clients/producer/partitioners.ts";
 import { createProducer } from "../model/clients/producer/producer.ts";
 import { stringSerializer } from "../model/clients/serializers.ts";
 import type { ReplacedByVariant } from "../model/variants/registry.ts";
+import type { MicroOp } from "../observe/history/history.ts";
 import type { Completion, Flow, ProcessContext, ProcessFactory } from "../sim/index.ts";
 import { type HistoryRecorder, partitionName } from "./history-recorder.ts";
 import type { LastWords } from "./last-words.ts";

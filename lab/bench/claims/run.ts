@@ -5,11 +5,11 @@
  * the matrix, too.
  */
 import { writeFileSync } from "node:fs";
-import { CLAIMS, exhibitsOf } from "../../../src/claims/catalogue.ts";
-import type { Exhibit } from "../../../src/claims/claim.ts";
-import { scenarioPath, showExhibit } from "../../../src/claims/exhibit.ts";
-import { cellName, cellSettings, waysToLose } from "../../../src/claims/matrix.ts";
-import { readMeasured, writeMeasured } from "../../../src/claims/measured.ts";
+import { CLAIMS, exhibitsOf } from "../../../src/validate/claims/catalogue.ts";
+import type { Exhibit } from "../../../src/validate/claims/claim.ts";
+import { scenarioPath, showExhibit } from "../../../src/validate/claims/exhibit.ts";
+import { cellName, cellSettings, waysToLose } from "../../../src/validate/claims/matrix.ts";
+import { readMeasured, writeMeasured } from "../../../src/validate/claims/measured.ts";
 import { findExhibit } from "../../claims/find-exhibit.ts";
 
 const SEEDS = Number(process.env["SEEDS"] ?? 400);

@@ -2,10 +2,10 @@
  * The exhaustive explorer's speed: distinct states per second, by the modules' decisions and by the
  * model's. Run it with `npm run bench -- explorer`; medians over rounds, wall time of one thread.
  */
-import { explore } from "../../../src/explorer/explore.ts";
-import { MODEL } from "../../../src/explorer/model-protocols.ts";
-import { MODULES } from "../../../src/explorer/module-protocols.ts";
-import type { Protocol } from "../../../src/explorer/protocol.ts";
+import { explore } from "../../../src/validate/model-checker/explore.ts";
+import { MODEL } from "../../../src/validate/model-checker/model-protocols.ts";
+import { MODULES } from "../../../src/validate/model-checker/module-protocols.ts";
+import type { Protocol } from "../../../src/validate/model-checker/protocol.ts";
 
 const ROUNDS = Number(process.env["ROUNDS"] ?? 5);
 const SIZES = { replicas: 3, logSize: 2, maxRecords: 2, maxLeaderEpoch: 2 };

@@ -4,9 +4,9 @@
  */
 
 import { checkHistory } from "../../../src/checks/checkers/index.ts";
-import type { Op, PolledRecord } from "../../../src/history/history.ts";
-import { writeHistory } from "../../../src/history/history.ts";
-import { readHistory } from "../../../src/history/reader.ts";
+import type { Op, PolledRecord } from "../../../src/observe/history/history.ts";
+import { writeHistory } from "../../../src/observe/history/history.ts";
+import { readHistory } from "../../../src/observe/history/reader.ts";
 
 const OPS = Number(process.env["OPS"] ?? 1_000_000);
 const KEYS = 8;

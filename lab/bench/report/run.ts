@@ -10,10 +10,10 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import module from "node:module";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { reportHtml } from "../../../src/report/files/html-report.ts";
-import { recordTrial } from "../../../src/report/recording/recorder.ts";
 import { resolveScenario } from "../../../src/scenario/scenario.ts";
 import { parseScenarioFile } from "../../../src/scenario/scenario-file.ts";
+import { reportHtml } from "../../../src/ui/report/files/html-report.ts";
+import { recordTrial } from "../../../src/ui/report/recording/recorder.ts";
 
 // Loaded at run time: a bundle cannot hold it.
 const { chromium } = module.createRequire(join(process.cwd(), "package.json"))(

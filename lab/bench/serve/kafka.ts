@@ -4,8 +4,8 @@ import { spawn } from "node:child_process";
 import { mkdirSync, writeFileSync } from "node:fs";
 import { createServer } from "node:net";
 import { join } from "node:path";
-import type { Installation } from "../../../src/compare/installation.ts";
-import type { Keeper } from "../../../src/compare/keeper.ts";
+import type { Installation } from "../../../src/real-kafka/java-helpers.ts";
+import type { Keeper } from "../../../src/real-kafka/keeper.ts";
 
 /** `kafka-server-start.sh` has these, with more memory. */
 const FLAGS = ["-server", "-Xmx512m", "-XX:+UseG1GC", "-XX:MaxGCPauseMillis=20"];

@@ -7,10 +7,10 @@
 import { Reader } from "../../../src/protocol/reader.ts";
 import { HEADER, OVERHEAD, writeBatches } from "../../../src/protocol/record-batch.ts";
 import { newBatch } from "../../../src/protocol/records.ts";
-import { KafkaClient } from "../../../src/service/client.ts";
-import { check, KafkaError } from "../../../src/service/errors.ts";
-import { byLeader } from "../../../src/service/partitions.ts";
-import { createTopic } from "../../../src/service/topics.ts";
+import { KafkaClient } from "../../../src/serve/client/client.ts";
+import { check, KafkaError } from "../../../src/serve/client/errors.ts";
+import { byLeader } from "../../../src/serve/client/partitions.ts";
+import { createTopic } from "../../../src/serve/client/topics.ts";
 
 export interface Load {
   readonly seconds: number;

@@ -14,8 +14,8 @@ import { spawn } from "node:child_process";
 import { mkdtempSync, readFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { CannotCompare, checkTools, install } from "../../../src/compare/installation.ts";
-import { Keeper } from "../../../src/compare/keeper.ts";
+import { CannotCompare, checkTools, install } from "../../../src/real-kafka/java-helpers.ts";
+import { Keeper } from "../../../src/real-kafka/keeper.ts";
 import { type Started, startKafka } from "./kafka.ts";
 import { firstMessage, measure } from "./load.ts";
 

@@ -3,8 +3,8 @@
  * in verdict.ts; here everything is only stated.
  */
 
-import type { Op } from "../../history/history.ts";
-import type { HistoryTable } from "../../history/table.ts";
+import type { Op } from "../../observe/history/history.ts";
+import type { HistoryTable } from "../../observe/history/table.ts";
 import { findAbortedReads } from "./aborted-read.ts";
 import type { AnomalyName } from "./anomaly.ts";
 import { mustHaveCommitted } from "./committed.ts";

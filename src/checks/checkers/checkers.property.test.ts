@@ -5,9 +5,9 @@
 
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import type { MicroOp, Op, PolledRecord } from "../../history/history.ts";
-import { writeHistory } from "../../history/history.ts";
-import { readHistory } from "../../history/reader.ts";
+import type { MicroOp, Op, PolledRecord } from "../../observe/history/history.ts";
+import { writeHistory } from "../../observe/history/history.ts";
+import { readHistory } from "../../observe/history/reader.ts";
 import { analysis } from "./analysis.ts";
 import type { AnomalyName } from "./anomaly.ts";
 import { type Command, KEYS, runCorrectCluster } from "./testing/correct-cluster.ts";

@@ -8,7 +8,7 @@
  */
 
 import { describe, expect, it } from "vitest";
-import type { Op } from "../../history/history.ts";
+import type { Op } from "../../observe/history/history.ts";
 import { analysis } from "./analysis.ts";
 import { indexHistory } from "./indexed-history.ts";
 import { visitRealtimeLags, worstRealtimeLag } from "./realtime-lag.ts";

@@ -2,8 +2,13 @@
 
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { HistoryFormatError, type Op, readOp, writeHistory } from "../../history/history.ts";
-import { readHistory } from "../../history/reader.ts";
+import {
+  HistoryFormatError,
+  type Op,
+  readOp,
+  writeHistory,
+} from "../../observe/history/history.ts";
+import { readHistory } from "../../observe/history/reader.ts";
 import { story } from "./testing/story.ts";
 
 const history = story(`

@@ -12,9 +12,9 @@
  * Left out: `debug-topic-partitions` and `crash`, which are never judged.
  */
 
-import type { Op } from "../../history/history.ts";
-import { Doing, HistoryTable, Type } from "../../history/table.ts";
-import type { HistoryValues } from "../../history/values.ts";
+import type { Op } from "../../observe/history/history.ts";
+import { Doing, HistoryTable, Type } from "../../observe/history/table.ts";
+import type { HistoryValues } from "../../observe/history/values.ts";
 
 /** An op that carries nothing to judge: an invocation that was completed, an assign, a crash. */
 export const NOTHING = 0;

@@ -9,7 +9,7 @@
  * crashes, and when the key was rebalanced during the op.
  */
 
-import { Doing, Type } from "../../history/table.ts";
+import { Doing, Type } from "../../observe/history/table.ts";
 import { type Evidence, type FindingCollector, plural, skippedValues } from "./findings.ts";
 import { type IndexedHistory, OK } from "./indexed-history.ts";
 import { distance, isHidden } from "./reader-view.ts";

@@ -9,7 +9,7 @@
  * Left out: skips between ops. Other producers write in between all the time.
  */
 
-import { Doing } from "../../history/table.ts";
+import { Doing } from "../../observe/history/table.ts";
 import { type Evidence, type FindingCollector, weakAcks } from "./findings.ts";
 import { INFO, OK } from "./indexed-history.ts";
 

@@ -5,7 +5,7 @@
  * not recorded may end at any time: neither proves that something came later or earlier.
  */
 
-import { type HistoryTable, Type } from "../../history/table.ts";
+import { type HistoryTable, Type } from "../../observe/history/table.ts";
 
 /** The op began at an unknown time. */
 export const UNKNOWN_BEGIN = -1;

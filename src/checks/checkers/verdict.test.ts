@@ -1,7 +1,7 @@
 /** What is allowed under which settings, and the three values of a verdict. */
 
 import { describe, expect, it } from "vitest";
-import type { Op } from "../../history/history.ts";
+import type { Op } from "../../observe/history/history.ts";
 import { analysis } from "./analysis.ts";
 import { ANOMALY_NAMES } from "./anomaly.ts";
 import { story } from "./testing/story.ts";

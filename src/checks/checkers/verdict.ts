@@ -5,9 +5,9 @@
  * finding can be outside the guarantee on its own (a loss under acks=1); see `Finding.outside`.
  */
 
-import type { Op } from "../../history/history.ts";
-import type { HistoryTable } from "../../history/table.ts";
-import { type WithFormerNames, withFormerNames } from "../../words/former-names.ts";
+import type { Op } from "../../observe/history/history.ts";
+import type { HistoryTable } from "../../observe/history/table.ts";
+import { type WithFormerNames, withFormerNames } from "../../util/former-names.ts";
 import { type AnalysisOptions, analysis, type HistoryAnalysis } from "./analysis.ts";
 import { ANOMALIES, ANOMALY_NAMES, type AnomalyName } from "./anomaly.ts";
 import { type Finding, READS_UNCOMMITTED } from "./findings.ts";

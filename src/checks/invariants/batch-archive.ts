@@ -4,7 +4,7 @@
  * as it was, and looked up by its offset. Judges nothing.
  */
 
-import { grown, HistoryValues } from "../../history/values.ts";
+import { grown, HistoryValues } from "../../observe/history/values.ts";
 import type { Record, RecordBatch } from "../../protocol/records.ts";
 
 const FIRST = 1024;

@@ -8,7 +8,7 @@ import type {
   KafkaObservation,
 } from "../../model/kafka/observations.ts";
 import type { MetadataLoaded, QuorumRoleChanged } from "../../model/kafka/quorum/observations.ts";
-import { controllerName } from "../../view/roles.ts";
+import { controllerName } from "../../observe/state/roles.ts";
 import type { CheckContext, Invariants } from "./invariant.ts";
 import { ALWAYS, CONTROLLERS_SYNCED } from "./premises.ts";
 

@@ -12,8 +12,8 @@ import type {
   IsrCommitted,
   KafkaObservation,
 } from "../../model/kafka/observations.ts";
+import { CONTROLLER_EPOCH, checkedVersion, eachZnodeWrite } from "../../observe/state/znodes.ts";
 import type { Micros } from "../../sim/index.ts";
-import { CONTROLLER_EPOCH, checkedVersion, eachZnodeWrite } from "../../view/znodes.ts";
 import type { CheckContext, Invariants } from "./invariant.ts";
 import { ALWAYS } from "./premises.ts";
 

@@ -1,7 +1,7 @@
 /** What all replicas have deleted is folded away, and nothing is judged otherwise for it. */
 import { describe, expect, it } from "vitest";
+import { PartitionView } from "../../observe/state/partition-view.ts";
 import { newBatch, type RecordBatch, stampBatch } from "../../protocol/records.ts";
-import { PartitionView } from "../../view/partition-view.ts";
 import { BatchArchive } from "./batch-archive.ts";
 import { FOLDED_AT_ONCE, foldDeleted } from "./folding.ts";
 import { PartitionGhost } from "./partition-ghost.ts";

@@ -2,8 +2,9 @@
  * What an invariant is, and what it gets: the ghosts to look at, and a `Check` per name to count with and
  * to complain through. Sentences are built only when something is wrong.
  */
+
+import type { Ensemble } from "../../observe/state/ensemble.ts";
 import type { Micros, Observers } from "../../sim/index.ts";
-import type { Ensemble } from "../../view/ensemble.ts";
 import type { Guarantee } from "../catalogue-entry.ts";
 import type { Finding } from "../finding.ts";
 import type { StreamsSeen } from "../stream-account.ts";

@@ -19,9 +19,9 @@ import type {
   ProduceAnswered,
   ReplicaStopped,
 } from "../../model/kafka/observations.ts";
+import { ClusterView } from "../../observe/state/cluster-view.ts";
+import type { Ensemble } from "../../observe/state/ensemble.ts";
 import type { Micros, Observers } from "../../sim/index.ts";
-import { ClusterView } from "../../view/cluster-view.ts";
-import type { Ensemble } from "../../view/ensemble.ts";
 import { CommittedLog, type Loss } from "./committed-log.ts";
 import { foldDeleted } from "./folding.ts";
 import { noteDeleted, noteLogStart } from "./log-starts.ts";

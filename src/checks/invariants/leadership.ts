@@ -5,8 +5,8 @@
  * Judged at each committed write of a `state` znode and at each BecameLeader.
  */
 import type { BecameLeader, IsrProposed } from "../../model/kafka/observations.ts";
+import { isElectable } from "../../observe/state/partition-view.ts";
 import type { Micros } from "../../sim/index.ts";
-import { isElectable } from "../../view/partition-view.ts";
 import type { CheckContext, Invariants } from "./invariant.ts";
 import { beginsTopic, type PartitionGhost } from "./partition-ghost.ts";
 import { ALWAYS } from "./premises.ts";

@@ -1,5 +1,5 @@
 /** Which machine a controller of KRaft runs on, by the name that faults call it by. */
-import { brokerName, controllerName } from "../../view/roles.ts";
+import { brokerName, controllerName } from "../../observe/state/roles.ts";
 import type { KafkaGhost } from "./kafka-ghost.ts";
 
 /** `ctl1`; or `b1`, where the controller is in the process of a broker [KRA-35]. */

@@ -3,9 +3,9 @@
  * ZooKeeper with all earlier ones, and its committed log. Data only; kafka-ghost.ts fills it.
  */
 import type { Leadership } from "../../model/kafka/zookeeper/znodes.ts";
+import type { PartitionView, ReplicaView } from "../../observe/state/cluster-view.ts";
 import type { RecordBatch } from "../../protocol/records.ts";
 import type { Micros } from "../../sim/index.ts";
-import type { PartitionView, ReplicaView } from "../../view/cluster-view.ts";
 import { CommittedLog, type Loss } from "./committed-log.ts";
 import { EmptiedBatches } from "./emptied-batches.ts";
 import { ReplicaLog } from "./replica-log.ts";

@@ -11,9 +11,9 @@ import type {
   MetadataTruncated,
   QuorumRoleChanged,
 } from "../../model/kafka/quorum/observations.ts";
+import type { QuorumView } from "../../observe/state/quorum-view.ts";
+import { controllerName } from "../../observe/state/roles.ts";
 import { type Micros, SECOND, formatTime as time } from "../../sim/index.ts";
-import type { QuorumView } from "../../view/quorum-view.ts";
-import { controllerName } from "../../view/roles.ts";
 import type { CheckContext, Invariants } from "./invariant.ts";
 import { ALWAYS, CONTROLLERS_SYNCED } from "./premises.ts";
 

@@ -9,9 +9,9 @@ import type {
   QuorumVoteGranted,
 } from "../../model/kafka/quorum/observations.ts";
 import type { MetadataRecord } from "../../model/protocol/metadata-records.ts";
+import type { QuorumView } from "../../observe/state/quorum-view.ts";
+import { controllerName } from "../../observe/state/roles.ts";
 import type { Micros } from "../../sim/index.ts";
-import type { QuorumView } from "../../view/quorum-view.ts";
-import { controllerName } from "../../view/roles.ts";
 import type { CheckContext, Invariants } from "./invariant.ts";
 import { CONTROLLERS_SYNCED } from "./premises.ts";
 

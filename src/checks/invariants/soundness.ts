@@ -5,8 +5,9 @@
  * are no targets reach each other. Delays far below a session time-out disturb nobody, nor do clocks.
  * After a fault has ended a connection may wait as long again for its next retransmission.
  */
+
+import { controllerName } from "../../observe/state/roles.ts";
 import { type Micros, type NodeObservation, type Observers, SECOND } from "../../sim/index.ts";
-import { controllerName } from "../../view/roles.ts";
 import type { KafkaGhost } from "./kafka-ghost.ts";
 
 /** As the fault injector states it; its own type lies on the same floor as the checks. */

@@ -3,7 +3,7 @@
  * forgot what was committed [C-1g]: every write of a state, who is leaving, and where a topic ends.
  */
 import type { Leadership, ReplicaAssignment } from "../../model/kafka/zookeeper/znodes.ts";
-import type { ClusterView, Commit, PartitionView } from "../../view/cluster-view.ts";
+import type { ClusterView, Commit, PartitionView } from "../../observe/state/cluster-view.ts";
 import { CommittedLog } from "./committed-log.ts";
 import type { PartitionGhost, StateWrite } from "./partition-ghost.ts";
 

@@ -7,8 +7,8 @@
  */
 import type { KafkaObservation } from "../../model/kafka/observations.ts";
 import type { ZooKeeperObservation } from "../../model/zookeeper/observations.ts";
+import { brokerName } from "../../observe/state/roles.ts";
 import { type Micros, SECOND } from "../../sim/index.ts";
-import { brokerName } from "../../view/roles.ts";
 import type { ClusterFacts } from "./facts.ts";
 import type { CheckContext } from "./invariant.ts";
 import type { KafkaGhost } from "./kafka-ghost.ts";

@@ -7,9 +7,9 @@
  */
 import type { ZooKeeperObservation } from "../../model/zookeeper/observations.ts";
 import type { Txn } from "../../model/zookeeper/txn.ts";
+import type { Ensemble } from "../../observe/state/ensemble.ts";
+import { eachZnodeWrite } from "../../observe/state/znodes.ts";
 import type { Micros } from "../../sim/index.ts";
-import type { Ensemble } from "../../view/ensemble.ts";
-import { eachZnodeWrite } from "../../view/znodes.ts";
 import type { Check, CheckContext, Invariants } from "./invariant.ts";
 import { ALWAYS } from "./premises.ts";
 

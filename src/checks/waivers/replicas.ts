@@ -11,8 +11,8 @@ import type {
   LogLoaded,
   LogTruncated,
 } from "../../model/kafka/observations.ts";
+import { isElectable } from "../../observe/state/partition-view.ts";
 import { type Micros, type Observers, SECOND, formatTime as time } from "../../sim/index.ts";
-import { isElectable } from "../../view/partition-view.ts";
 import type { ClusterFacts, TopicFacts } from "../invariants/facts.ts";
 import type { KafkaGhost } from "../invariants/kafka-ghost.ts";
 import type { PartitionGhost, Shortening, StateWrite } from "../invariants/partition-ghost.ts";

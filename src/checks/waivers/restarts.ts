@@ -10,8 +10,8 @@ import type {
   BecameLeader,
   KafkaObservation,
 } from "../../model/kafka/observations.ts";
+import { brokerIdOf, eachZnodeWrite } from "../../observe/state/znodes.ts";
 import type { Micros, NodeObservation, Observers } from "../../sim/index.ts";
-import { brokerIdOf, eachZnodeWrite } from "../../view/znodes.ts";
 import type { KafkaGhost } from "../invariants/kafka-ghost.ts";
 
 type Kafka<K extends KafkaObservation["kind"]> = Extract<KafkaObservation, { kind: K }>;

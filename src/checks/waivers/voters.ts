@@ -7,9 +7,9 @@ import type {
   QuorumRoleChanged,
   QuorumVotersChanged,
 } from "../../model/kafka/quorum/observations.ts";
+import type { QuorumView, VoterView } from "../../observe/state/quorum-view.ts";
+import { controllerName } from "../../observe/state/roles.ts";
 import { type Observers, formatTime as time } from "../../sim/index.ts";
-import type { QuorumView, VoterView } from "../../view/quorum-view.ts";
-import { controllerName } from "../../view/roles.ts";
 import type { Ledger, Waiver } from "./ledger.ts";
 
 export function watchVoters(observers: Observers, quorum: QuorumView, ledger: Ledger): void {

@@ -1,11 +1,11 @@
 import { readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
 import { parse } from "yaml";
+import { Roles } from "../../observe/state/roles.ts";
 import { resolveScenario } from "../../scenario/scenario.ts";
 import { parseScenarioFile } from "../../scenario/scenario-file.ts";
 import { MILLISECOND, RandomStream, SECOND } from "../../sim/index.ts";
 import { runTrial } from "../../trial/trial.ts";
-import { Roles } from "../../view/roles.ts";
 import { formatFault, readFault } from "../schema.ts";
 import {
   type Deposition,

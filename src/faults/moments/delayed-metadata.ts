@@ -5,8 +5,8 @@
  */
 import type { KafkaObservation } from "../../model/kafka/observations.ts";
 import { isInternal } from "../../model/protocol/internal-topics.ts";
+import { brokerName, type Roles } from "../../observe/state/roles.ts";
 import { MILLISECOND, type Micros, type World } from "../../sim/index.ts";
-import { brokerName, type Roles } from "../../view/roles.ts";
 import { drawSpan, type StrikeContext } from "../draws.ts";
 import type { Fault } from "../plan.ts";
 

@@ -1,5 +1,5 @@
 /** Dangerous moments of leaders, controllers and brokers that come and go. */
-import { brokerName } from "../../view/roles.ts";
+import { brokerName } from "../../observe/state/roles.ts";
 import {
   type Deposition,
   keepNews,

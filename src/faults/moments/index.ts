@@ -2,7 +2,7 @@
  * The catalogue of dangerous moments. A fault may wait for one, as in `when: isr(orders-0) is 1`, and the
  * reactive nemesis strikes at them.
  */
-import { suggestion } from "../../words/nearest.ts";
+import { suggestion } from "../../util/nearest.ts";
 import { APP_ANSWERED, APP_CALLS, APP_COMMITS, APP_WRITES } from "./applications.ts";
 import {
   BROKER_REGISTERED,

@@ -1,6 +1,7 @@
 /** Dangerous moments of in-sync replicas: as leaders ask for a change, and as it is committed. */
+
+import { brokerName } from "../../observe/state/roles.ts";
 import type { Observation } from "../../sim/index.ts";
-import { brokerName } from "../../view/roles.ts";
 import { CRASHES, DOWN, type Kafka, type Moment, moment, ms, ofPartition } from "./moment.ts";
 
 export const ISR_OF_ONE = moment<Kafka<"IsrCommitted">>({

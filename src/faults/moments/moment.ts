@@ -7,8 +7,8 @@
  */
 import type { KafkaObservation } from "../../model/kafka/observations.ts";
 import type { ZooKeeperObservation } from "../../model/zookeeper/observations.ts";
+import type { Roles } from "../../observe/state/roles.ts";
 import { MILLISECOND, type Micros, type World } from "../../sim/index.ts";
-import type { Roles } from "../../view/roles.ts";
 import type { Span, StrikeContext } from "../draws.ts";
 import type { Fault, FaultKind } from "../plan.ts";
 

@@ -1,10 +1,10 @@
 /** Faults that wait for a moment, and the faults that become several. Drives whole clusters. */
 import { describe, expect, it } from "vitest";
+import type { Roles } from "../../observe/state/roles.ts";
 import { resolveScenario } from "../../scenario/scenario.ts";
 import { parseScenarioFile } from "../../scenario/scenario-file.ts";
 import { type Observation, Observers, type World } from "../../sim/index.ts";
 import { Trial } from "../../trial/trial.ts";
-import type { Roles } from "../../view/roles.ts";
 import type { Fault } from "../plan.ts";
 import { formatFault, planFromJson, planToJson, readFault } from "../schema.ts";
 import { checkMoment, FORMS, MomentError, watchMoment } from "./index.ts";

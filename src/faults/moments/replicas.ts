@@ -1,6 +1,7 @@
 /** Dangerous moments of replicas: what they append, flush, cut off, and serve. */
+
+import { brokerName } from "../../observe/state/roles.ts";
 import { type Observation, SECOND } from "../../sim/index.ts";
-import { brokerName } from "../../view/roles.ts";
 import type { FaultObservation } from "../observations.ts";
 import { type Following, watchDivergences, watchRefetches } from "./exchanges.ts";
 import {

@@ -1,6 +1,6 @@
 /** Dangerous moments of transactions. */
 import type { TransactionChanged } from "../../model/kafka/coordinator/transaction/observations.ts";
-import { brokerName } from "../../view/roles.ts";
+import { brokerName } from "../../observe/state/roles.ts";
 import { CRASHES, DOWN, type Moment, moment, ms, OFTEN } from "./moment.ts";
 
 /** A transaction has come into one of the states. */

@@ -4,6 +4,7 @@
  * Roles are stated by hand, as if brokers and ZooKeeper had stated them.
  */
 
+import { Roles } from "../../observe/state/roles.ts";
 import {
   type CloseReason,
   type Connection,
@@ -15,7 +16,6 @@ import {
   type SimNode,
   World,
 } from "../../sim/index.ts";
-import { Roles } from "../../view/roles.ts";
 import { FaultInjector } from "../injector.ts";
 
 export const ECHO: Service<{ text: string }> = {

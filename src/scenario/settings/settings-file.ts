@@ -3,7 +3,7 @@
  * client's properties, Spring's, `.env`, YAML of many kinds (`yaml-settings.ts`) and Terraform's topics.
  */
 import { TOPIC_KEYS } from "../../model/kafka/config.ts";
-import { misspelt, nearest } from "../../words/nearest.ts";
+import { misspelt, nearest } from "../../util/nearest.ts";
 import { NEWEST_KAFKA } from "../kafka-release.ts";
 import type { Override } from "../overrides.ts";
 import { type Problem, ScenarioError } from "../scenario-error.ts";

@@ -13,8 +13,8 @@ import type {
   RebalanceBegan,
   RebalanceReason,
 } from "../../model/kafka/coordinator/observations.ts";
+import { watchGroupReading } from "../../observe/state/group-reading.ts";
 import type { Micros, Observers } from "../../sim/index.ts";
-import { watchGroupReading } from "../../view/group-reading.ts";
 import { Trial, type TrialOptions } from "../trial.ts";
 
 interface TopicPartition {

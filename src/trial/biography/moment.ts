@@ -3,9 +3,9 @@
  * its way. The trial is run up to that time and looked at.
  */
 import type { Fault } from "../../faults/plan.ts";
+import { brokerName } from "../../observe/state/roles.ts";
 import type { Micros, SimNode, World } from "../../sim/index.ts";
 import { EventKind } from "../../sim/kernel.ts";
-import { brokerName } from "../../view/roles.ts";
 import { outagesAt } from "../outcome/outages.ts";
 import type { Outage } from "../outcome/outcome.ts";
 import type { TrialPhase } from "../result.ts";

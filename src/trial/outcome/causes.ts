@@ -7,8 +7,8 @@
 import type { ClusterFacts } from "../../checks/invariants/index.ts";
 import type { AppliedFault } from "../../faults/injector.ts";
 import { KINDS } from "../../faults/plan.ts";
+import { brokerName } from "../../observe/state/roles.ts";
 import type { Micros } from "../../sim/index.ts";
-import { brokerName } from "../../view/roles.ts";
 import type { HistoryRecorder } from "../../workloads/history-recorder.ts";
 import { partitionOfKey, topicOfKey } from "../topic-lives.ts";
 import type { ClusterWatch, Refusals } from "./cluster-watch.ts";

@@ -4,10 +4,10 @@
  */
 import type { KafkaObservation } from "../../model/kafka/observations.ts";
 import { javaHash } from "../../model/protocol/internal-topics.ts";
+import type { ClusterView } from "../../observe/state/cluster-view.ts";
+import { brokerName } from "../../observe/state/roles.ts";
 import { ErrorCode, errorName } from "../../protocol/errors.ts";
 import { type Micros, SECOND, type World } from "../../sim/index.ts";
-import type { ClusterView } from "../../view/cluster-view.ts";
-import { brokerName } from "../../view/roles.ts";
 import { GroupReaders } from "./group-readers.ts";
 import { listOf } from "./lists.ts";
 import { OpenTransactions } from "./open-transactions.ts";

@@ -9,8 +9,8 @@ import type {
   OffsetsWithheld,
   RebalanceBegan,
 } from "../../model/kafka/coordinator/observations.ts";
+import { watchGroupReading } from "../../observe/state/group-reading.ts";
 import { type Micros, type Observers, SECOND } from "../../sim/index.ts";
-import { watchGroupReading } from "../../view/group-reading.ts";
 import { listOf } from "./lists.ts";
 
 export interface Claim {

@@ -2,7 +2,7 @@
  * What became of each record: stored or not when everything was read at the end, twice, out of order, or
  * passed over by a consumer. Told from the history; what was deleted on purpose is asked of `Deletions`.
  */
-import type { HistoryTable } from "../../history/table.ts";
+import type { HistoryTable } from "../../observe/history/table.ts";
 import type { Micros } from "../../sim/index.ts";
 import type { PartitionOutcome } from "./outcome.ts";
 

@@ -1,7 +1,7 @@
 /** What a stream application made of its input, in words: the same on every screen. */
 import type { RecordEffect, StreamAccount, WrongWindow } from "../../checks/stream-account.ts";
 import { formatDuration, MILLISECOND } from "../../sim/index.ts";
-import { grouped, plural } from "../../words/numbers.ts";
+import { grouped, plural } from "../../util/numbers.ts";
 
 /** `27 records counted twice`, for the first line of an answer. */
 export function streamFlaws(account: StreamAccount | undefined): string[] {

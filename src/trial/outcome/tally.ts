@@ -2,7 +2,7 @@
  * Goes over the history of a trial once, and makes its outcome of it: fates of records, stand stills,
  * latencies. Costs a small part of what the checkers do with the same history.
  */
-import { Doing, type HistoryTable, Type } from "../../history/table.ts";
+import { Doing, type HistoryTable, Type } from "../../observe/history/table.ts";
 import type { Micros } from "../../sim/index.ts";
 import type { ClientProcesses } from "../../workloads/history-recorder.ts";
 import type { FinalReads } from "../final-reads.ts";

@@ -1,6 +1,6 @@
 /** What became of transfers between accounts, in words: the same on every screen. */
 import type { TransferAccount, TransferEffect } from "../../checks/transfer-account.ts";
-import { grouped, plural } from "../../words/numbers.ts";
+import { grouped, plural } from "../../util/numbers.ts";
 
 /** `2 transfers torn`, for the first line of an answer. */
 export function transferFlaws(account: TransferAccount | undefined): string[] {

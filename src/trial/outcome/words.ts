@@ -3,7 +3,7 @@ import type { Finding } from "../../checks/finding.ts";
 import type { Twins } from "../../checks/group-accounts.ts";
 import type { LatePolls } from "../../checks/late-polls.ts";
 import { formatDuration, formatTime, MILLISECOND, type Micros, SECOND } from "../../sim/index.ts";
-import { grouped, plural } from "../../words/numbers.ts";
+import { grouped, plural } from "../../util/numbers.ts";
 import type { TrialResult } from "../result.ts";
 import type { Outage, Outcome } from "./outcome.ts";
 import { streamFlaws } from "./stream-words.ts";

@@ -9,7 +9,7 @@ import type { Finding } from "../../checks/finding.ts";
 import type { FaultPlan } from "../../faults/plan.ts";
 import type { ResolvedScenario } from "../../scenario/scenario.ts";
 import type { Micros } from "../../sim/index.ts";
-import { withFormerNames } from "../../words/former-names.ts";
+import { withFormerNames } from "../../util/former-names.ts";
 import type { TrialPhase } from "../result.ts";
 import { Trial } from "../trial.ts";
 import type { Case } from "./case.ts";

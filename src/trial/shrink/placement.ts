@@ -1,5 +1,5 @@
 /** Where the replicas of each topic were placed when it was created. */
-import type { ClusterView } from "../../view/cluster-view.ts";
+import type { ClusterView } from "../../observe/state/cluster-view.ts";
 
 /** By topic: the replicas of each partition at its first creation. Filled while the trial runs. */
 export function watchPlacement(view: ClusterView): ReadonlyMap<string, readonly number[][]> {

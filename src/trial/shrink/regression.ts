@@ -6,7 +6,7 @@ import { Document, isPair, isScalar, visit } from "yaml";
 import { toWritten } from "../../faults/schema.ts";
 import { type Fields, isFields } from "../../scenario/fields.ts";
 import { scenarioSchema } from "../../scenario/scenario-schema.ts";
-import { inPresentNames } from "../../words/former-names.ts";
+import { inPresentNames } from "../../util/former-names.ts";
 import type { ShrinkResult } from "./shrink.ts";
 
 /** The text of the file; `command` is what to type to run it. */

@@ -2,8 +2,7 @@
  * Exactly once: the results and the offsets of what they were made of are committed in one transaction
  * [TXN-63]. For the history each transaction is one op: what it polled, and what it sent for that.
  */
-import type { MicroOp, PolledRecord } from "../../history/history.ts";
-import type { OpDetails } from "../../history/table.ts";
+
 import {
   type Consumer,
   KafkaClientError,
@@ -11,6 +10,8 @@ import {
   type RecordMetadata,
 } from "../../model/clients/api.ts";
 import { ClientErrorCode } from "../../model/clients/errors.ts";
+import type { MicroOp, PolledRecord } from "../../observe/history/history.ts";
+import type { OpDetails } from "../../observe/history/table.ts";
 import type { Completion, Flow, Micros } from "../../sim/index.ts";
 import { type HistoryRecorder, partitionName } from "../history-recorder.ts";
 import type { Delivery, DeliveryParts, Result } from "./delivery.ts";

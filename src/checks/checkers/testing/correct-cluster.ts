@@ -7,7 +7,7 @@
  * late. Tests damage the finished history.
  */
 
-import type { MicroOp, Op, OpType, PolledRecord } from "../../../history/history.ts";
+import type { MicroOp, Op, OpType, PolledRecord } from "../../../observe/history/history.ts";
 
 export interface Command {
   readonly process: number;

@@ -1,6 +1,6 @@
 /** What tests ask of a history: the findings of one anomaly, without the sentences. */
 
-import type { Op } from "../../../history/history.ts";
+import type { Op } from "../../../observe/history/history.ts";
 import { type AnalysisOptions, analysis } from "../analysis.ts";
 import type { AnomalyName } from "../anomaly.ts";
 import type { Finding } from "../findings.ts";

@@ -13,7 +13,13 @@
  * Keys are single words, values are single words; time counts as the index does.
  */
 
-import type { MicroOp, Op, OpFunction, OpType, PolledRecord } from "../../../history/history.ts";
+import type {
+  MicroOp,
+  Op,
+  OpFunction,
+  OpType,
+  PolledRecord,
+} from "../../../observe/history/history.ts";
 
 export function story(text: string): Op[] {
   const history: Op[] = [];

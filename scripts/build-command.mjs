@@ -1,0 +1,73 @@
+// Builds the command: one bundle for the command line and one for the campaign's workers.
+// A TypeScript loader would cost most of a second at each start, and does not load in worker threads.
+import { execFileSync } from "node:child_process";
+import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { dirname, join } from "node:path";
+import { fileURLToPath } from "node:url";
+import { build } from "esbuild";
+import { englishOnly } from "./build-page.mjs";
+
+const root = join(dirname(fileURLToPath(import.meta.url)), "..");
+const { version } = JSON.parse(readFileSync(join(root, "package.json"), "utf8"));
+
+/** The commit built from; `+` when files differ from it. */
+function commit() {
+  const git = (...words) =>
+    execFileSync("git", words, {
+      cwd: root,
+      encoding: "utf8",
+      stdio: ["ignore", "pipe", "ignore"],
+    }).trim();
+  try {
+    const changed = git("status", "--porcelain", "--untracked-files=no") !== "";
+    return git("rev-parse", "--short=9", "HEAD") + (changed ? "+" : "");
+  } catch {
+    return "unknown";
+  }
+}
+
+/** Of all bundles. */
+export const common = {
+  absWorkingDir: root,
+  bundle: true,
+  platform: "node",
+  target: "node20",
+  minifySyntax: true,
+  plugins: [englishOnly],
+  // The first starts its own worker file from its own folder; the others are loaded by a few commands only.
+  external: ["piscina", "bullmq", "ioredis"],
+  define: {
+    __TRIAL_VERSION__: JSON.stringify(version),
+    __TRIAL_BUILD__: JSON.stringify(commit()),
+  },
+  logLevel: "warning",
+};
+
+/** One script can bring its compiled code along; modules cannot on Node 20. */
+const script = {
+  ...common,
+  format: "cjs",
+  supported: { "dynamic-import": false },
+  define: { ...common.define, "import.meta.url": "__bundleUrl" },
+  charset: "ascii",
+  // bin/bundle.js calls the function that the script evaluates to.
+  banner: { js: "(function (exports, require, module, __bundleUrl) {" },
+  footer: { js: "})" },
+};
+
+export async function buildCommand() {
+  mkdirSync(join(root, "dist"), { recursive: true });
+  // V8 would take code that it compiled from another script of the same length.
+  for (const name of readdirSync(join(root, "dist"))) {
+    if (name.endsWith(".cache")) rmSync(join(root, "dist", name));
+  }
+  await Promise.all([
+    build({ ...script, entryPoints: ["src/cli/main.ts"], outfile: "dist/trial.cjs" }),
+    build({ ...script, entryPoints: ["src/campaign/worker.ts"], outfile: "dist/worker.cjs" }),
+  ]);
+  // What piscina imports.
+  writeFileSync(
+    join(root, "dist/worker.js"),
+    `import { loadBundle } from "../bin/bundle.js";\nexport default loadBundle("worker").exports.default;\n`,
+  );
+}

@@ -1,0 +1,130 @@
+// Builds the pages, each into one file: reports, with the simulator in it, and the playground, with its engine.
+import { readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { dirname, join } from "node:path";
+import { fileURLToPath } from "node:url";
+import { deflateRawSync } from "node:zlib";
+import { build as bundle } from "esbuild";
+import { build } from "vite";
+import { viteSingleFile } from "vite-plugin-singlefile";
+
+const root = join(dirname(fileURLToPath(import.meta.url)), "..");
+
+/** zod brings its messages in fifty languages, which is half of it; this takes the English ones. */
+export const englishOnly = {
+  name: "english-only",
+  setup(building) {
+    building.onResolve({ filter: /locales\/index\.js$/ }, ({ importer, path, resolveDir }) =>
+      // The path stands in what is built, so it names no folder of this machine.
+      importer.includes("zod")
+        ? { path, namespace: "english", pluginData: dirname(join(resolveDir, path)) }
+        : null,
+    );
+    building.onLoad({ filter: /.*/, namespace: "english" }, ({ pluginData }) => ({
+      contents: 'export { default as en } from "./en.js";',
+      resolveDir: pluginData,
+    }));
+  },
+};
+
+/** A script for a web worker, with all that it needs. */
+async function workerOf(entry) {
+  const { outputFiles } = await bundle({
+    absWorkingDir: root,
+    entryPoints: [entry],
+    bundle: true,
+    platform: "browser",
+    format: "iife",
+    target: "es2022",
+    minify: true,
+    write: false,
+    // seedrandom asks for Node's own, which it does not need.
+    external: ["crypto"],
+    plugins: [englishOnly],
+    logLevel: "warning",
+  });
+  return outputFiles[0].text;
+}
+
+/** The page of a folder, its scripts and styles inside. */
+async function htmlOf(folder) {
+  const result = await build({
+    root: join(root, folder),
+    configFile: false,
+    logLevel: "warn",
+    plugins: [viteSingleFile({ removeViteModuleLoader: true })],
+    oxc: { jsx: { runtime: "automatic", importSource: "preact" } },
+    build: { write: false, target: "es2022", modulePreload: false },
+  });
+  return (Array.isArray(result) ? result[0] : result).output.find(
+    ({ fileName }) => fileName === "index.html",
+  ).source;
+}
+
+function fillSlot(html, type, id, content) {
+  const slot = `<script type="${type}" id="${id}">`;
+  if (!html.includes(slot)) throw new Error(`the page has no place for its ${id}`);
+  return html.replace(slot, () => slot + content);
+}
+
+function packed(script) {
+  return deflateRawSync(script, { level: 9 }).toString("base64");
+}
+
+/** Writes the template of reports to `file`. */
+export async function buildPage(file) {
+  const [script, html] = await Promise.all([
+    workerOf("src/ui/report/page/simulator.ts"),
+    htmlOf("src/ui/report/page"),
+  ]);
+  writeFileSync(file, fillSlot(html, "text/plain", "simulator", packed(script)));
+}
+
+/** Writes the playground to `file`. */
+export async function buildPlayground(file) {
+  const [script, html] = await Promise.all([
+    workerOf("src/ui/playground/engine/worker.ts"),
+    htmlOf("src/ui/playground/page"),
+  ]);
+  const live = fillSlot(html, "text/plain", "engine", packed(script));
+  const reported = fillSlot(live, "text/plain", "stories", packed(JSON.stringify(stories())));
+  writeFileSync(file, fillSlot(reported, "application/json", "opening", await openingOf(script)));
+}
+
+/** The project's stories by name, as they are written. */
+function stories() {
+  const folder = join(root, "scenarios/stories");
+  const nameOf = (file) => file.replace(/^\d+-|\.txt$/g, "");
+  const texts = readdirSync(folder).map((file) => [
+    nameOf(file),
+    readFileSync(join(folder, file), "utf8"),
+  ]);
+  return Object.fromEntries(texts);
+}
+
+/** The beginning of the usual scene, by the engine itself: what is drawn before it has started. */
+async function openingOf(script) {
+  const { outputFiles } = await bundle({
+    absWorkingDir: root,
+    entryPoints: ["src/ui/playground/state/settings.ts"],
+    bundle: true,
+    format: "cjs",
+    write: false,
+  });
+  const settings = { exports: {} };
+  new Function("module", "exports", outputFiles[0].text)(settings, settings.exports);
+  const { sceneOf, USUAL } = settings.exports;
+  const scene = sceneOf(USUAL);
+  let answer = null;
+  const worker = { postMessage: (reported) => (answer = reported) };
+  new Function("globalThis", script)(worker);
+  const question = { id: 0, lane: 0, scene, actions: [], until: 0, next: false, known: 0 };
+  worker.onmessage({ data: question });
+  if (answer?.reel == null) throw new Error(`the playground does not begin: ${answer?.error}`);
+  // Within a script element nothing may look like its end.
+  return JSON.stringify({ scene: scene.join("\n"), answer }).replaceAll("<", "\\u003c");
+}
+
+if (process.argv[1] === fileURLToPath(import.meta.url)) {
+  await buildPage(join(root, process.argv[2] ?? "dist/report.html"));
+  await buildPlayground(join(root, "dist/play.html"));
+}

@@ -1,0 +1,158 @@
+/** What an application finds on its machine: its settings, the brokers' addresses, and who listens to it. */
+
+import type { Cluster } from "../../cluster/cluster.ts";
+import type { Surroundings } from "../../cluster/wire/index.ts";
+import { wireCluster } from "../../cluster/wire/wire-cluster.ts";
+import { WireLogin } from "../../cluster/wire/wire-login.ts";
+import { WireSession } from "../../cluster/wire/wire-session.ts";
+import { KAFKA_SERVICE } from "../../model/protocol/service.ts";
+import type { Process, ProcessContext, SimNode } from "../../sim/index.ts";
+import type { InstanceAccount } from "./application-account.ts";
+import type { ApplicationHistory } from "./application-history.ts";
+import type {
+  ApplicationHost,
+  ApplicationRuntime,
+  SocketHandler,
+  VirtualSocket,
+} from "./application-runtime.ts";
+import { Addresses } from "./neighbors/addresses.ts";
+import { listenTcp, openTcp, tcpService } from "./neighbors/tcp.ts";
+
+/** What an application says; for logs and reports. */
+export type ApplicationObservation =
+  | { readonly kind: "ApplicationPrinted"; readonly text: string; readonly stream: "out" | "err" }
+  | { readonly kind: "ApplicationExited"; readonly code: number; readonly reason: string | null };
+
+/** What is started, and who hears how it ends. */
+export interface Role
+  extends Pick<ApplicationHost, "module" | "env" | "args" | "asserted" | "exit"> {
+  readonly input?: () => string;
+  /** Absent: nobody asks what it got to do. */
+  readonly account?: InstanceAccount;
+}
+
+const FIRST_PORT = 9092;
+
+export class ApplicationMachines {
+  readonly #cluster: Cluster;
+  readonly #runtime: ApplicationRuntime;
+  readonly #wire: Surroundings;
+  readonly addresses = new Addresses();
+
+  constructor(cluster: Cluster, runtime: ApplicationRuntime, seed: string) {
+    this.#cluster = cluster;
+    this.#runtime = runtime;
+    this.#wire = wireCluster(cluster, seed, {
+      decompress: runtime.decompress,
+      listener: (broker) => ({ host: `b${broker}`, port: FIRST_PORT }),
+    });
+  }
+
+  launch(role: Role, history: ApplicationHistory, context: ProcessContext): Process {
+    const { name } = context;
+    const brokers = this.#cluster.brokers.map((broker) => `${broker.name}:${FIRST_PORT}`);
+    const own = { HOSTNAME: name, KAFKA_BROKERS: brokers.join(","), NODE_ENV: "production" };
+    const { module, env, args, input, asserted, exit, account } = role;
+    const state = (observation: ApplicationObservation) => context.observe(observation);
+    return this.#runtime.launch({
+      context,
+      name,
+      module,
+      env: { ...own, ...env },
+      args,
+      brokers,
+      ...(input === undefined ? {} : { input: input() }),
+      asserted,
+      connect: (host, port, handler) => {
+        const broker = this.#brokerAt(host, port);
+        const self = this.#cluster.world.node(context.node);
+        const neighbour = broker ?? this.addresses.find(host, port, self);
+        if (neighbour === null) {
+          account?.refused.add(`${host}:${port}`);
+          return null;
+        }
+        account?.tries(this.#cluster.world.now);
+        return broker === null
+          ? openTcp(context, { node: neighbour.id, port }, handler)
+          : this.#connect(broker, handler, history, context, account);
+      },
+      listen: (port, accept) => {
+        const { world } = this.#cluster;
+        if (context.acceptorOf(tcpService(port).name) !== undefined) return null;
+        this.addresses.listens(world.node(context.node), port);
+        return listenTcp(context, port, (socket, from) => accept(socket, world.node(from).name));
+      },
+      // What runs behind the call that ended it says nothing.
+      print: (text, stream) => {
+        if (context.alive) state({ kind: "ApplicationPrinted", text, stream });
+      },
+      exit: (code, reason) => {
+        if (!context.alive) return;
+        state({ kind: "ApplicationExited", code, reason });
+        context.exit();
+        exit(code, reason);
+      },
+    });
+  }
+
+  #connect(
+    broker: SimNode,
+    handler: SocketHandler,
+    history: ApplicationHistory,
+    context: ProcessContext,
+    account: InstanceAccount | undefined,
+  ): VirtualSocket {
+    const listener = history.listen(context);
+    const direct = this.#cluster.connect?.(context, broker, handler, listener);
+    if (direct !== undefined) return direct;
+    let isWriting = false;
+    const session = new WireSession({
+      cluster: this.#wire,
+      listener,
+      login: new WireLogin(this.#runtime.login),
+      opened: handler.opened,
+      unreadable: (why) => {
+        if (account !== undefined) account.unreadable ??= why;
+      },
+      // What no broker has to be asked for is known at once, but no socket answers within a write.
+      send: (bytes) => {
+        if (isWriting) context.after(0, () => handler.received(bytes));
+        else handler.received(bytes);
+      },
+      lost: (reason) => {
+        listener.lost();
+        handler.ended(reason);
+      },
+    });
+    session.connect((frames) => context.connect(broker.id, KAFKA_SERVICE, frames));
+    const end = () => {
+      listener.lost();
+      session.end();
+    };
+    return {
+      write: (bytes) => {
+        isWriting = true;
+        session.receive(bytes);
+        isWriting = false;
+      },
+      // A broker has nothing to say to who asks no more.
+      finish: () => {
+        end();
+        handler.finished?.();
+      },
+      end,
+    };
+  }
+
+  /**
+   * By the broker's name, or by the port: a cluster's first broker is at 9092, 19092 or 29092, the others
+   * are at the next ones.
+   */
+  #brokerAt(host: string, port: number): SimNode | null {
+    const { brokers } = this.#cluster;
+    const named = brokers.find(({ name }) => name === host);
+    if (named !== undefined) return port === FIRST_PORT ? named : null;
+    if (this.addresses.knows(host) || !/^[1-5]?909\d$/.test(String(port))) return null;
+    return brokers[Math.max(0, (port % 10) - 2) % brokers.length] as SimNode;
+  }
+}

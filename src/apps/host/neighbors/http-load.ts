@@ -1,0 +1,237 @@
+/**
+ * People who ask applications by HTTP: `requests` of a scenario. Each waits for its answer, and asks again if it
+ * may. Answers and time-outs are kept for the history and for checks.
+ */
+
+import type { Cluster } from "../../../cluster/cluster.ts";
+import type { VirtualSocket } from "../../../cluster/sockets.ts";
+import { decodeUtf8, encodeUtf8 } from "../../../model/clients/serializers.ts";
+import { METHODS } from "../../../scenario/http-schema.ts";
+import type { Scenario } from "../../../scenario/scenario.ts";
+import {
+  type Micros,
+  type Process,
+  type ProcessContext,
+  parseDuration,
+  SECOND,
+  type SimNode,
+} from "../../../sim/index.ts";
+import type { Addresses } from "./addresses.ts";
+import { HttpReader, HttpSyntaxError } from "./http-reader.ts";
+import { bytesOfText, openTcp, textOfBytes } from "./tcp.ts";
+import { filled, textOfTemplate } from "./template.ts";
+
+/** One request with what came of it. */
+export interface HttpExchange {
+  /** When it was sent first. */
+  readonly at: Micros;
+  readonly method: string;
+  readonly path: string;
+  readonly headers: { readonly [name: string]: string };
+  readonly body: string;
+  /** Machine that was asked last. */
+  to: string;
+  /** null: nobody has answered. */
+  status: number | null;
+  answer: string;
+  /** Why there is no answer; null: there is one. */
+  error: string | null;
+  /** When that was clear; null: it is under way. */
+  ended: Micros | null;
+  attempts: number;
+}
+
+type Request = NonNullable<Scenario["http"]>["requests"][number];
+
+interface Parts {
+  readonly cluster: Cluster;
+  readonly addresses: Addresses;
+  /** Whom a request goes to that does not say it. */
+  readonly first: string;
+}
+
+/** Between two attempts. */
+const PAUSE = SECOND;
+/** Characters of an answer that a verdict quotes. */
+const ANSWER_TOLD = 200;
+
+const methodOf = (request: Request) => METHODS.find((one) => request[one] !== undefined) ?? "get";
+
+export class HttpLoad {
+  readonly nodes: readonly SimNode[];
+  readonly exchanges: HttpExchange[] = [];
+  readonly #parts: Parts;
+  readonly #sent: ReadonlyMap<Request, HttpExchange[]>;
+  #stopped = false;
+
+  constructor(requests: readonly Request[], parts: Parts) {
+    this.#parts = parts;
+    this.#sent = new Map(requests.map((request) => [request, []]));
+    this.nodes = requests.map((request, i) =>
+      parts.cluster.world.addNode({
+        name: `http${i + 1}`,
+        group: "load",
+        factory: (context) => this.#ask(request, context),
+      }),
+    );
+  }
+
+  start(): void {
+    for (const node of this.nodes) this.#parts.cluster.world.start(node);
+  }
+
+  /** Nothing new is asked; what is under way gets its answer. */
+  stop(): void {
+    this.#stopped = true;
+  }
+
+  get isBusy(): boolean {
+    return this.exchanges.some(({ ended }) => ended === null);
+  }
+
+  /** For each request of the scenario that never succeeded, what it got instead. */
+  get failures(): string[] {
+    return [...this.#sent].flatMap(([request, sent]) => {
+      if (sent.some(({ status }) => status !== null && status < 400)) return [];
+      const method = methodOf(request);
+      const what = `${method.toUpperCase()} ${request[method]}`;
+      const last = sent.findLast(({ status }) => status !== null) ?? sent.at(-1);
+      if (last === undefined)
+        return `${what} was never sent: ${request.to ?? this.#parts.first} was not listening when it was due`;
+      const answer = last.answer.replace(/\s+/g, " ").slice(0, ANSWER_TOLD);
+      const got =
+        last.status === null ? last.error : `${last.to} answered ${last.status} ${answer}`;
+      return `${what} never succeeded: ${got}`.trimEnd();
+    });
+  }
+
+  #ask(request: Request, context: ProcessContext): Process {
+    const method = methodOf(request);
+    const path = request[method] as string;
+    const body = textOfTemplate(request.body);
+    const every = Math.max(1, Math.floor(SECOND / request.rate));
+    let number = 0;
+    const tick = () => {
+      if (this.#stopped) return;
+      timer.set(every);
+      const node = this.#nodeOf(request, context);
+      // It has not begun to listen yet.
+      if (node === null) return;
+      number++;
+      const filling = { random: context.random, number };
+      // One text, so that an id is the same in all parts.
+      const whole = filled([path, JSON.stringify(request.headers), body].join("\n"), filling);
+      const [own = "", headers = "{}", ...lines] = whole.split("\n");
+      const exchange: HttpExchange = {
+        at: context.now(),
+        method: method.toUpperCase(),
+        path: own,
+        headers: JSON.parse(headers),
+        body: lines.join("\n"),
+        to: node.name,
+        status: null,
+        answer: "",
+        error: null,
+        ended: null,
+        attempts: 0,
+      };
+      this.exchanges.push(exchange);
+      this.#sent.get(request)?.push(exchange);
+      this.#attempt(request, exchange, context, node);
+    };
+    const timer = context.timer(tick);
+    timer.set(every);
+    return {};
+  }
+
+  #nodeOf({ to = this.#parts.first, port }: Request, context: ProcessContext): SimNode | null {
+    const { cluster, addresses } = this.#parts;
+    const node = addresses.find(to, port ?? 0, cluster.world.node(context.node));
+    return node !== null && addresses.portsOf(node).length > 0 ? node : null;
+  }
+
+  #attempt(request: Request, exchange: HttpExchange, context: ProcessContext, node: SimNode): void {
+    exchange.attempts++;
+    exchange.to = node.name;
+    const port = request.port ?? (this.#parts.addresses.portsOf(node)[0] as number);
+    const end = (status: number | null, answer: string, error: string | null) => {
+      if (isOver) return;
+      isOver = true;
+      timeout.cancel();
+      socket.end();
+      const wantsMore = status === null || status >= 500;
+      exchange.status = status;
+      exchange.answer = answer;
+      exchange.error = error;
+      if (wantsMore && exchange.attempts <= request.retries) {
+        context.after(PAUSE, () =>
+          this.#attempt(request, exchange, context, this.#nodeOf(request, context) ?? node),
+        );
+      } else exchange.ended = context.now();
+    };
+    let isOver = false;
+    const timeout = context.after(parseDuration(request.timeout) as Micros, () =>
+      end(null, "", `no answer within ${request.timeout}`),
+    );
+    const socket: VirtualSocket = openTcp(
+      context,
+      { node: node.id, port },
+      answered(messageOf(exchange, `${node.name}:${port}`), () => socket, end),
+    );
+  }
+}
+
+type End = (status: number | null, answer: string, error: string | null) => void;
+
+/** Sends the message once there is a connection, and reads what comes. */
+function answered(message: string, socket: () => VirtualSocket, end: End) {
+  let status = 0;
+  let text = "";
+  const reader = new HttpReader(
+    {
+      head: (head) => {
+        status = head.status;
+        return "body";
+      },
+      body: (bytes) => {
+        text += bytes;
+      },
+      end: () => end(status, decodeUtf8(text), null),
+    },
+    "answers",
+  );
+  const over = (reason: string) => {
+    // An answer without a length ends here, and then it comes first.
+    reader.finish();
+    end(null, "", reason);
+  };
+  return {
+    opened: () => socket().write(bytesOfText(message)),
+    received: (bytes: Uint8Array) => {
+      try {
+        reader.push(textOfBytes(bytes));
+      } catch (error) {
+        if (!(error instanceof HttpSyntaxError)) throw error;
+        end(null, "", error.message);
+      }
+    },
+    finished: () => over("the connection was closed without an answer"),
+    ended: (reason: string) => over(`connection ${reason}`),
+  };
+}
+
+function messageOf({ method, path, headers, body }: HttpExchange, host: string): string {
+  const bytes = encodeUtf8(body);
+  const lines = [`${method} ${path} HTTP/1.1`, `Host: ${host}`, "Connection: close"];
+  const names = Object.keys(headers).map((name) => name.toLowerCase());
+  if (body !== "") {
+    if (!names.includes("content-type")) lines.push(`Content-Type: ${typeOfBody(body)}`);
+    lines.push(`Content-Length: ${bytes.length}`);
+  }
+  for (const [name, value] of Object.entries(headers)) lines.push(`${name}: ${value}`);
+  return `${lines.join("\r\n")}\r\n\r\n${bytes}`;
+}
+
+export function typeOfBody(body: string): string {
+  return /^\s*[{[]/.test(body) ? "application/json" : "text/plain; charset=utf-8";
+}

@@ -1,0 +1,195 @@
+/**
+ * The rest of the world, as one machine: it has the hosts that a scenario gives answers for, and notes what
+ * it was asked. Some of its answers are errors or get lost, as the scenario says.
+ */
+
+import type { Cluster } from "../../../cluster/cluster.ts";
+import type { SocketHandler, VirtualSocket } from "../../../cluster/sockets.ts";
+import { decodeUtf8, encodeUtf8 } from "../../../model/clients/serializers.ts";
+import { outsideAddress } from "../../../scenario/http-schema.ts";
+import type { Scenario } from "../../../scenario/scenario.ts";
+import {
+  type Micros,
+  type Process,
+  type ProcessContext,
+  parseDuration,
+  type SimNode,
+} from "../../../sim/index.ts";
+import { type Addresses, isLoopback } from "./addresses.ts";
+import { typeOfBody } from "./http-load.ts";
+import { type HttpHead, HttpReader, HttpSyntaxError } from "./http-reader.ts";
+import { bytesOfText, listenTcp, textOfBytes } from "./tcp.ts";
+import { filled, textOfTemplate } from "./template.ts";
+
+/** What an application has asked the world outside, and whether it could hear the answer. */
+export interface OutsideCall {
+  readonly at: Micros;
+  readonly from: string;
+  readonly method: string;
+  /** With its host, as in `https://api.example.com/charges`. */
+  readonly url: string;
+  readonly headers: { readonly [name: string]: string };
+  readonly body: string;
+  readonly status: number;
+  readonly answer: string;
+  readonly lost: boolean;
+}
+
+/** An application has asked something outside, and something was done there. */
+export interface OutsideAsked {
+  readonly kind: "OutsideAsked";
+  readonly client: string;
+  readonly what: string;
+  readonly body: string;
+  /** The client will not hear of it. */
+  readonly lost: boolean;
+}
+
+type Answers = NonNullable<Scenario["http"]>["answers"];
+type Answer = Answers[string];
+
+interface Known {
+  readonly method: string;
+  readonly host: string;
+  readonly port: number;
+  readonly pattern: RegExp;
+  readonly answer: Answer;
+}
+
+export class HttpOutside {
+  readonly node: SimNode;
+  readonly calls: OutsideCall[] = [];
+  readonly #known: readonly Known[];
+  readonly #cluster: Cluster;
+
+  constructor(answers: Answers, cluster: Cluster, addresses: Addresses) {
+    this.#cluster = cluster;
+    this.#known = Object.entries(answers).map(([text, answer]) => {
+      const { method, host, port, path } = outsideAddress(text);
+      const pattern = path.replace(/[.+^${}()|[\]\\?]/g, "\\$&").replaceAll("*", ".*");
+      return { method, host, port, answer, pattern: new RegExp(`^${pattern}$`) };
+    });
+    const factory = (context: ProcessContext): Process => {
+      for (const port of new Set(this.#known.map((one) => one.port))) {
+        listenTcp(context, port, (socket, from) => this.#accept(context, port, socket, from));
+      }
+      return {};
+    };
+    this.node = cluster.world.addNode({ name: "internet1", group: "service", factory });
+    addresses.add(this.node, [
+      "internet",
+      ...this.#known.map(({ host }) => host).filter((host) => !isLoopback(host)),
+    ]);
+    for (const { host, port } of this.#known)
+      if (isLoopback(host)) addresses.listens(this.node, port);
+  }
+
+  #accept(
+    context: ProcessContext,
+    port: number,
+    socket: VirtualSocket,
+    from: number,
+  ): SocketHandler {
+    let head: HttpHead | null = null;
+    let body = "";
+    const client = this.#cluster.world.node(from).name;
+    const reader = new HttpReader(
+      {
+        head: (one) => {
+          head = one;
+          body = "";
+          return "body";
+        },
+        body: (bytes) => {
+          body += bytes;
+        },
+        end: () => {
+          if (head !== null)
+            this.#answer(context, { head, body: decodeUtf8(body), port, client }, socket);
+        },
+      },
+      "requests",
+    );
+    return {
+      opened: () => undefined,
+      received: (bytes) => {
+        try {
+          reader.push(textOfBytes(bytes));
+        } catch (error) {
+          if (!(error instanceof HttpSyntaxError)) throw error;
+          socket.end();
+        }
+      },
+      finished: () => socket.finish(),
+      ended: () => undefined,
+    };
+  }
+
+  #answer(
+    context: ProcessContext,
+    asked: {
+      readonly head: HttpHead;
+      readonly body: string;
+      readonly port: number;
+      readonly client: string;
+    },
+    socket: VirtualSocket,
+  ): void {
+    const { head, body, port, client } = asked;
+    const headers = Object.fromEntries(
+      head.headers.map(([name, value]) => [name.toLowerCase(), value]),
+    );
+    const host = (headers["host"] ?? "").replace(/:\d+$/, "");
+    const path = head.url.replace(/^https?:\/\/[^/]+/, "").replace(/\?.*$/, "") || "/";
+    const found = this.#known.find(
+      (one) =>
+        one.host === host &&
+        one.port === port &&
+        (one.method === "ANY" || one.method === head.method) &&
+        one.pattern.test(path),
+    );
+    const { random } = context;
+    const answer = found?.answer;
+    const fails = answer !== undefined && random.chance(answer.errors, 100);
+    const lost = answer !== undefined && random.chance(answer.lost, 100);
+    const status = answer === undefined ? 404 : fails ? 503 : answer.status;
+    const number = this.calls.length + 1;
+    const request = jsonOf(body);
+    const text = fails ? "" : filled(textOfTemplate(answer?.body), { random, number, request });
+    const url = `${port === 443 ? "https" : "http"}://${host}${[80, 443].includes(port) ? "" : `:${port}`}${head.url}`;
+    const call = { at: context.now(), from: client, method: head.method, url, headers, body };
+    this.calls.push({ ...call, status, answer: text, lost });
+    const what = `${head.method} ${url}`;
+    const fact: OutsideAsked = { kind: "OutsideAsked", client, what, body, lost };
+    if (status < 400) context.observe(fact);
+    const message = messageOf(status, text, answer?.headers ?? {}, head.method === "HEAD");
+    context.after(parseDuration(answer?.after ?? "1ms") as Micros, () => {
+      if (lost) socket.end();
+      else socket.write(bytesOfText(message));
+    });
+  }
+}
+
+function jsonOf(text: string): unknown {
+  try {
+    return JSON.parse(text);
+  } catch {
+    return undefined;
+  }
+}
+
+function messageOf(
+  status: number,
+  text: string,
+  headers: { readonly [name: string]: string },
+  isHead: boolean,
+): string {
+  const bytes = encodeUtf8(text);
+  const lines = [
+    `HTTP/1.1 ${status} ${status < 400 ? "OK" : "Error"}`,
+    `Content-Length: ${bytes.length}`,
+  ];
+  if (text !== "") lines.push(`Content-Type: ${typeOfBody(text)}`);
+  for (const [name, value] of Object.entries(headers)) lines.push(`${name}: ${value}`);
+  return `${lines.join("\r\n")}\r\n\r\n${isHead ? "" : bytes}`;
+}

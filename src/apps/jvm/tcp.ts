@@ -1,0 +1,35 @@
+/** TCP between the machines of a world as a JVM sees it: by names, or by addresses that stand for them. */
+import type { ProcessContext, World } from "../../sim/index.ts";
+import { listenTcp, openTcp } from "../host/neighbors/tcp.ts";
+import type { JvmNetwork } from "./jvm.ts";
+
+/** Of those who connect. */
+export const FIRST_PORT = 30_000;
+
+export function addressOfNode(id: number): string {
+  return `10.${(id >> 16) & 255}.${(id >> 8) & 255}.${(id & 255) + 1}`;
+}
+
+/** Addresses of all machines by name. */
+export function hostsOf(world: World): Map<string, string> {
+  return new Map(world.nodes.map(({ name, id }) => [name, addressOfNode(id)]));
+}
+
+/** What this process sees of the others. */
+export function tcpOf(world: World, context: ProcessContext): JvmNetwork {
+  return {
+    connect(host, port, handler) {
+      const wanted = host === "localhost" ? context.name : host;
+      const node = world.nodes.find(
+        ({ name, id }) => name === wanted || addressOfNode(id) === wanted,
+      );
+      return node === undefined ? null : openTcp(context, { node: node.id, port }, handler);
+    },
+    listen(port, accept) {
+      let last = FIRST_PORT;
+      return listenTcp(context, port, (socket, from) =>
+        accept(socket, `${addressOfNode(from)} ${last++}`),
+      );
+    },
+  };
+}

@@ -1,0 +1,230 @@
+import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { fileURLToPath } from "node:url";
+import { describe, expect, it } from "vitest";
+import { expectTrial, type JudgedTopics, type Main } from "../../campaign/expect-trial.ts";
+import { parseSource } from "../../campaign/library.ts";
+import { resolveScenario } from "../../scenario/scenario.ts";
+import type { Trial } from "../../trial/trial.ts";
+import { runTrial } from "../../trial/trial.ts";
+import { installApplications } from "../install.ts";
+
+const folder = fileURLToPath(new URL("testing/", import.meta.url));
+
+function scenarioOf(apps: string, more = ""): string {
+  return `
+name: apps
+description: Applications as they are.
+duration: 10s
+topics:
+  - { name: orders, partitions: 2 }
+  - { name: charges, partitions: 2 }
+producers:
+  - { topics: [orders], rate: 10 }
+apps:
+  - ${apps}
+${more}`;
+}
+
+function run(text: string, seed = "1") {
+  const printed: string[] = [];
+  const file = parseSource({ argument: "apps", file: `${folder}apps.yaml`, text });
+  const onWorld = ({ world }: Trial) => {
+    world.observers.on("ApplicationPrinted", (o, node, at) => {
+      const { text: line } = o as unknown as { readonly text: string };
+      printed.push(`${(at / 1e6).toFixed(3)} ${world.node(node).name} ${line}`);
+    });
+  };
+  return { ...runTrial({ scenario: resolveScenario(file, seed), seed, onWorld }), printed };
+}
+
+describe("an application in a trial", () => {
+  it("is part of the universe that a seed is", () => {
+    const text = scenarioOf("{ module: ./relay.cjs, count: 2 }");
+    const first = run(text);
+    const second = run(text);
+    expect(first.verdict).toBe("held");
+    expect(first.counts).toMatchObject({ acknowledged: 200, failed: 0 });
+    expect(second.fingerprint).toBe(first.fingerprint);
+    expect(second.printed).toEqual(first.printed);
+    const own = first.printed.filter((line) => line.includes("relays"));
+    expect(own).toHaveLength(2);
+    expect(own[0]).toMatch(/^\d+\.\d{3} relay[12] relays from 2026-01-01T00:00:\S+ with 0\.\d+$/);
+    expect(run(text, "2").fingerprint).not.toBe(first.fingerprint);
+  });
+
+  it("may use @platformatic/kafka, an ES module that waits at its top level", () => {
+    const text = scenarioOf("{ module: ./streams.mjs }");
+    const first = run(text);
+    expect(first.counts).toMatchObject({ acknowledged: 200, failed: 0 });
+    expect(run(text).fingerprint).toBe(first.fingerprint);
+  });
+
+  it("finds no way out: neither network nor clock nor disk are ours", () => {
+    const { verdict, printed } = run(scenarioOf("{ module: ./alone.mjs, restart: 2s }"));
+    const said = printed.map((line) => line.replace(/^\S+ \S+ /, ""));
+    const refused = ["database ECONNREFUSED", "http ECONNREFUSED", "fetch ECONNREFUSED"];
+    const life = (count: number) => [`lives ${count}`, ...refused, "again true true"];
+    // It fails once, and its supervisor starts it again; then it has done its work.
+    expect(said).toEqual([...life(1), ...life(2), ...life(3)]);
+    expect(verdict).toBe("held");
+    expect(existsSync("lives.txt")).toBe(false);
+  });
+
+  it("may be TypeScript, and use what loggers and other widespread packages use", () => {
+    const { printed } = run(scenarioOf("{ module: ./project/habits.ts }"));
+    const said = printed.map((line) => line.replace(/^\S+ \S+ /, ""));
+    expect(said).toEqual(["hello", "written", "whole", "kept true"]);
+    expect(existsSync("own.log")).toBe(false);
+  });
+
+  it("proves nothing when it never gets to work", () => {
+    const { verdict, why } = run(scenarioOf("{ module: ./broken.cjs }"));
+    expect(verdict).toBe("unknown");
+    expect(why).toMatch(/^broken1 cannot start: Error: Cannot find module/);
+  });
+
+  it("is told what it waits for when nobody writes to its topic", () => {
+    const scenario = scenarioOf("{ module: ./relay.cjs, count: 2 }").replace(
+      /producers:.*\n.*\n/,
+      "",
+    );
+    const { verdict, why } = run(scenario);
+    expect(verdict).toBe("unknown");
+    expect(why).toMatch(/^relay1 waits for records, and nobody writes to orders: say .* who does/);
+  });
+
+  it("may be the spare member of its group, and proves nothing less", () => {
+    const scenario = scenarioOf("{ module: ./relay.cjs, count: 3 }");
+    expect(run(scenario).verdict).toBe("held");
+  });
+
+  it("is not struck when it makes the load, unless that is asked for", () => {
+    const more = "nemesis: { kinds: [kill], clients: only, intensity: high }";
+    const struck = (scenario: string) =>
+      new Set(run(scenario).plan.faults.map(({ target }) => target.replace(/\d$/, "")));
+    const apps = "{ module: ./relay.cjs, name: load, load: true }\n  - { module: ./relay.cjs }";
+    expect(struck(scenarioOf(apps, more))).toEqual(new Set(["relay"]));
+    const all = struck(scenarioOf(apps, more.replace("only,", "only, load: true,")));
+    expect(all).toContain("load");
+  });
+
+  it("is stopped when it never gives its turn back", () => {
+    installApplications(2_000);
+    const { violations, verdict } = run(scenarioOf("{ module: ./loops.cjs }"));
+    expect(verdict).toBe("violated");
+    expect(violations[0]).toMatchObject({ check: "application-hangs", at: expect.any(Number) });
+    expect(violations[0]?.observed).toMatch(/^loops1 ran for 2 s of real time/);
+    installApplications();
+  });
+
+  it("counts with what it asserts, also where its library catches the error", () => {
+    const { violations } = run(scenarioOf("{ module: ./asserts.cjs }"));
+    expect(violations.map(({ check, observed }) => [check, observed])).toEqual([
+      ["application-assertion", "asserts1: three is not four"],
+    ]);
+  });
+
+  it("may import a module that waits at its top level", () => {
+    const { printed } = run(scenarioOf("{ module: ./project/uses-late.mjs }"));
+    expect(printed).toEqual([expect.stringMatching(/ connected$/)]);
+  });
+
+  it("is told when its client is too old for the brokers", () => {
+    const { why } = run(scenarioOf("{ module: ./ancient.cjs }"));
+    expect(why).toMatch(/^ancient1 sent a request that the brokers do not take/);
+  });
+
+  it("may mix import and require as Babel does, and gets bcryptjs for bcrypt", ({
+    onTestFinished,
+  }) => {
+    const project = mkdtempSync(`${tmpdir()}/app-`);
+    onTestFinished(() => rmSync(project, { recursive: true }));
+    mkdirSync(`${project}/node_modules`);
+    writeFileSync(`${project}/node_modules/bcryptjs.js`, 'exports.name = "bcryptjs";');
+    writeFileSync(`${project}/fast.node`, "");
+    writeFileSync(
+      `${project}/app.js`,
+      'import b from "bcrypt"; console.log(b.name); require("./fast.node");',
+    );
+    const { printed, why } = run(scenarioOf(`{ module: ${project}/app.js }`));
+    expect(printed[0]).toMatch(/ bcryptjs$/);
+    expect(why).toMatch(/fast.node is a native add-on/);
+  });
+
+  it("is waited for when it was killed while it first joined its group", () => {
+    const kill = "faults: [{ kill: relay1, at: 2s, for: 7s }]";
+    expect(run(scenarioOf("{ module: ./relay.cjs }", kill)).counts.acknowledged).toBe(200);
+  });
+
+  it("refuses requests at once while it is down", () => {
+    const more = "http: { requests: [{ get: / }] }\nfaults: [{ kill: guarded1, at: 3s, for: 3s }]";
+    const { http } = run(scenarioOf("{ module: ./guarded.cjs }", more));
+    expect(http?.requests.map(({ error }) => error)).toContain("connection refused");
+  });
+
+  it("logs in by SASL with any password", () => {
+    const { printed } = run(scenarioOf("{ module: ./logins.cjs }"));
+    expect(printed.map((line) => line.replace(/^\S+ \S+ /, ""))).toEqual([
+      "plain true",
+      "scram-sha-256 true",
+      "scram-sha-512 true",
+      "oauthbearer true",
+    ]);
+  });
+
+  it("gets requests at all instances, with their ids in the headers, too", () => {
+    const more = `http:
+  requests: [{ put: "/{{uuid}}", headers: { key: "{{uuid}}" } }, { get: /closed }]
+  answers: { "GET http://localhost:9000/user": 200 ada }`;
+    const { http, notes, verdict } = run(scenarioOf("{ module: ./guarded.cjs, count: 2 }", more));
+    const puts = http?.requests.filter(({ method }) => method === "PUT") ?? [];
+    expect(new Set(puts.map(({ to, answer }) => `${to} ${answer}`))).toEqual(
+      new Set(["guarded1 ada", "guarded2 ada"]),
+    );
+    expect(puts[0]?.path).toMatch(/^\/\w{8}-\w{4}-4\w{3}-8\w{3}-\w{12}$/);
+    for (const { path, headers } of puts) expect(path).toBe(`/${headers["key"]}`);
+    expect([verdict, notes]).toEqual([
+      "held",
+      [expect.stringMatching(/^GET .closed never succeeded/)],
+    ]);
+  });
+
+  it("proves nothing when it refuses every request", () => {
+    const { verdict, why } = run(
+      scenarioOf("{ module: ./guarded.cjs }", "http: { requests: [{ post: /orders }] }"),
+    );
+    expect([verdict, why]).toEqual([
+      "unknown",
+      "POST /orders never succeeded: guarded1 answered 401 no key",
+    ]);
+  });
+
+  it("names a module that is not there, with the line", () => {
+    expect(() => run(scenarioOf("{ module: ./relais.cjs }"))).toThrow(
+      /apps.yaml:11: apps\[0\]\.module: no file .*relais\.cjs\. Did you mean "relay\.cjs"\?/,
+    );
+  });
+});
+
+describe("expectTrial", () => {
+  const judge = ({ notes = [] }: JudgedTopics) => {
+    const seen = new Set(notes.map(({ value }) => value));
+    if (seen.size < 20) throw new Error(`${seen.size} notes`);
+  };
+
+  it("takes an application as a function", () => {
+    const notes: Main = async ({ brokers, name }) => {
+      const { Kafka, logLevel } = await import("kafkajs");
+      const kafka = new Kafka({ brokers, clientId: name, logLevel: logLevel.NOTHING });
+      const producer = kafka.producer();
+      await producer.connect();
+      for (let i = 0; i < 20; i++) {
+        await producer.send({ topic: "notes", messages: [{ value: `${name} ${i}` }] });
+      }
+      await producer.disconnect();
+    };
+    const [result] = expectTrial(notes, { judge }).toHold();
+    expect(result?.counts.acknowledged).toBeGreaterThanOrEqual(40);
+  });
+});

@@ -1,0 +1,360 @@
+/**
+ * Node's own modules as an application in a trial gets them.
+ *
+ * Some work as they are. Those that hand out promises, wait, use threads or reach the machine have a twin
+ * here. What is left out says so when it is asked for.
+ */
+import assert from "node:assert";
+import * as buffer from "node:buffer";
+import * as constants from "node:constants";
+import * as diagnostics from "node:diagnostics_channel";
+import * as events from "node:events";
+import * as os from "node:os";
+import * as path from "node:path";
+import * as querystring from "node:querystring";
+import * as stringDecoder from "node:string_decoder";
+import * as url from "node:url";
+import * as util from "node:util";
+import { SERVICES } from "../../../scenario/services-schema.ts";
+import { load } from "../../load.ts";
+import {
+  childProcessesOf,
+  datagramsOf,
+  domainsOf,
+  http2Of,
+  inspectorOf,
+  threadStreamOf,
+  threadsOf,
+} from "./absent.ts";
+import { asyncHooksOf } from "./async-hooks.ts";
+import { cryptoOf, type RandomBytes } from "./chance.ts";
+import { consumersOf } from "./consumers.ts";
+import { filesOf, type OwnFiles } from "./files.ts";
+import { webOf } from "./http/index.ts";
+import { readlineOf } from "./lines.ts";
+import { type ModuleFunctions, moduleOf } from "./module.ts";
+import { netOf, type Surroundings } from "./net.ts";
+import type { OwnProcess } from "./process.ts";
+import { timerPromises } from "./timers.ts";
+import { quietly, vmOf, webStreamsOf } from "./web.ts";
+import { zlibOf } from "./zlib.ts";
+
+type Call = (...words: unknown[]) => unknown;
+type Table = { readonly [name: string]: unknown };
+
+export interface Machine extends Surroundings {
+  readonly random: RandomBytes;
+  readonly files: OwnFiles;
+  readonly process: OwnProcess;
+  readonly console: object;
+  readonly performance: object;
+  /** A module of a package of this tool, run within the realm. */
+  readonly own: (name: string) => unknown;
+  readonly modules: ModuleFunctions;
+}
+
+/** They keep no time, have no threads, and make no promises. */
+const AS_THEY_ARE: { readonly [name: string]: object | undefined } = {
+  constants,
+  diagnostics_channel: diagnostics,
+  "path/win32": path.win32,
+  querystring,
+  string_decoder: stringDecoder,
+  url,
+  "util/types": util.types,
+};
+
+const TWINS: { readonly [name: string]: (machine: Machine) => unknown } = {
+  assert: ({ host }) => assertOf(assert, host.asserted),
+  "assert/strict": ({ host }) => assertOf(assert.strict, host.asserted),
+  async_hooks: asyncHooksOf,
+  buffer: ({ realm }) => ({ ...buffer, Blob: realm.global["Blob"], File: realm.global["File"] }),
+  child_process: childProcessesOf,
+  cluster: () => ({ isMaster: true, isPrimary: true, isWorker: false, workers: {} }),
+  console: ({ console }) => console,
+  crypto: (machine) => cryptoOf(machine, machine.random),
+  dgram: datagramsOf,
+  dns: (machine) => ({ ...dnsOf(machine), promises: machine.builtin("dns/promises") }),
+  "dns/promises": (machine) => dnsPromisesOf(machine),
+  domain: domainsOf,
+  events: eventsOf,
+  fs: (machine) => filesOf(machine).fs,
+  "fs/promises": (machine) => filesOf(machine).promises,
+  http: (machine) => webOf(machine, false),
+  http2: http2Of,
+  https: (machine) => webOf(machine, true),
+  inspector: inspectorOf,
+  module: (machine) => moduleOf(machine.modules, NAMES, isBuiltin),
+  net: (machine) => netOf(machine, false),
+  os: ({ host }) => osOf(host.name),
+  path: ({ process }) => pathsOf(process),
+  "path/posix": ({ process }) => pathsOf(process),
+  perf_hooks: ({ performance }) => performanceOf(performance),
+  process: ({ process }) => process,
+  punycode: () => quietly("node:punycode"),
+  readline: (machine) => readlineOf(machine, false),
+  "readline/promises": (machine) => readlineOf(machine, true),
+  // The package itself exports Readable, where Node exports Stream.
+  stream: ({ own }) => own("readable-stream/lib/stream.js"),
+  "stream/consumers": consumersOf,
+  "stream/web": webStreamsOf,
+  sys: utilOf,
+  "thread-stream": (machine) => threadStreamOf(machine, machine.process),
+  "stream/promises": ({ builtin }) => (builtin("stream") as Table)["promises"],
+  timers: ({ timers, realm }) => ({ ...timers, promises: timerPromises(realm, timers) }),
+  "timers/promises": ({ timers, realm }) => timerPromises(realm, timers),
+  tls: (machine) => netOf(machine, true),
+  trace_events: () => ({ createTracing: () => ({ enable() {}, disable() {}, enabled: false }) }),
+  tty: () => ({
+    isatty: () => false,
+    ReadStream: events.EventEmitter,
+    WriteStream: events.EventEmitter,
+  }),
+  util: utilOf,
+  v8: v8Of,
+  vm: ({ realm }) => vmOf(realm),
+  worker_threads: threadsOf,
+  zlib: zlibOf,
+};
+
+const NAMES = [...Object.keys(AS_THEY_ARE), ...Object.keys(TWINS)].sort();
+
+function isBuiltin(name: string): boolean {
+  return NAMES.includes(name.replace(/^node:/, ""));
+}
+
+/** Throws an error of the application for a module that there is not. */
+export function builtinOf(machine: Machine, name: string): unknown {
+  const plain = AS_THEY_ARE[name];
+  // An ordinary object that belongs to the application alone.
+  const known = plain === undefined ? TWINS[name]?.(machine) : { ...plain };
+  if (known !== undefined) return known;
+  const text = `node:${name} is not there in a trial; there are ${NAMES.join(", ")}`;
+  throw machine.realm.error(text, { code: "ERR_UNKNOWN_BUILTIN_MODULE" });
+}
+
+/** An assertion that fails counts, also where a library catches the error. */
+function assertOf(
+  module: typeof assert | typeof assert.strict,
+  asserted: (observed: string) => void,
+): unknown {
+  const heard =
+    (check: Call) =>
+    (...words: unknown[]): unknown => {
+      try {
+        return check(...words);
+      } catch (error) {
+        if (error instanceof assert.AssertionError) asserted(error.message);
+        throw error;
+      }
+    };
+  const own = heard(module as unknown as Call);
+  for (const [name, value] of Object.entries(module)) {
+    const isCheck = typeof value === "function" && /^[a-z]/.test(name) && name !== "strict";
+    Object.assign(own, { [name]: isCheck ? heard(value as Call) : value });
+  }
+  return Object.assign(own, { strict: own });
+}
+
+/** Functions that take a callback, as ones that return a promise. */
+function promisesOf({ realm }: Surroundings, table: Table): object {
+  const entries = Object.entries(table).filter(([, value]) => typeof value === "function");
+  return Object.fromEntries(
+    entries.map(([name, value]) => [name, promisified(realm.global.Promise, value as Call)]),
+  );
+}
+
+function promisified(Inner: PromiseConstructor, work: Call): Call {
+  const own = (work as unknown as { readonly [name: symbol]: Call })[util.promisify.custom];
+  if (own !== undefined) return own;
+  return function (this: unknown, ...words: unknown[]) {
+    return new Inner((resolve, reject) => {
+      work.call(this, ...words, (error: unknown, value: unknown) => {
+        if (error) reject(error);
+        else resolve(value);
+      });
+    });
+  };
+}
+
+function utilOf({ realm }: Surroundings): object {
+  const promisify = (work: Call) => promisified(realm.global.Promise, work);
+  const own = { promisify: Object.assign(promisify, { custom: util.promisify.custom }) };
+  // Where Node says that it is old.
+  return { ...util, ...own };
+}
+
+function pathsOf(own: OwnProcess): object {
+  const resolve = (...words: string[]) => path.resolve(own.cwd(), ...words);
+  const relative = (from: string, to: string) => path.relative(resolve(from), resolve(to));
+  const twin: { [name: string]: unknown } = { ...path, resolve, relative };
+  twin["posix"] = twin;
+  return twin;
+}
+
+/** What measures real time measures nothing here. */
+function performanceOf(performance: object): object {
+  class PerformanceObserver {
+    static readonly supportedEntryTypes = [];
+    observe(): void {}
+    disconnect(): void {}
+  }
+  const histogram = { enable: () => true, disable: () => true, reset() {}, percentile: () => 0 };
+  const monitorEventLoopDelay = () => ({ ...histogram, min: 0, max: 0, mean: 0, stddev: 0 });
+  const constants = {};
+  return {
+    performance,
+    PerformanceObserver,
+    monitorEventLoopDelay,
+    constants,
+    createHistogram: monitorEventLoopDelay,
+  };
+}
+
+function v8Of(): object {
+  const { serialize, deserialize } = load("node:v8") as typeof import("node:v8");
+  const heap = { heap_size_limit: 4e9, used_heap_size: 2e7, total_heap_size: 3e7 };
+  const calls = { setFlagsFromString: () => undefined, getHeapSpaceStatistics: () => [] };
+  return { getHeapStatistics: () => heap, serialize, deserialize, ...calls };
+}
+
+function osOf(hostname: string): object {
+  const idle = { user: 0, nice: 0, sys: 0, idle: 0, irq: 0 };
+  return {
+    ...os,
+    hostname: () => hostname,
+    cpus: () => [{ model: "virtual", speed: 2000, times: idle }],
+    availableParallelism: () => 1,
+    loadavg: () => [0, 0, 0],
+    freemem: () => 4e9,
+    totalmem: () => 8e9,
+    uptime: () => 1000,
+    networkInterfaces: () => ({}),
+    userInfo: () => ({ username: "app", uid: 1000, gid: 1000, shell: "/bin/sh", homedir: "/" }),
+  };
+}
+
+/** Every name is known: what listens there is another question. */
+function dnsOf({ realm, names }: Surroundings): Table {
+  const lookup = (name: string, ...words: unknown[]) => {
+    const [options] = words;
+    const one = { address: names.addressOf(name), family: 4 };
+    const all = typeof options === "object" && options !== null && "all" in options && options.all;
+    realm.nextTick(words.at(-1) as Call, all ? [null, [one]] : [null, one.address, one.family]);
+  };
+  const answer = (name: string, ...words: unknown[]) =>
+    realm.nextTick(words.at(-1) as Call, [null, [names.addressOf(name)]]);
+  const nothing = (...words: unknown[]) => {
+    const error = realm.error("queryX ENODATA", { code: "ENODATA" });
+    realm.nextTick(words.at(-1) as Call, [error]);
+  };
+  // `mongodb+srv://` addresses ask where their servers are.
+  const resolveSrv = (name: string, done: Call) => {
+    const [, domain] = /^_mongodb\._tcp\.(.+)/.exec(name) ?? [];
+    const server = { name: `db.${domain}`, port: SERVICES.mongodb.port, priority: 0, weight: 0 };
+    if (domain === undefined) nothing(done);
+    else realm.nextTick(done, [null, [server]]);
+  };
+  const resolve = (name: string, ...words: unknown[]) => {
+    const [type, done] = (words.length === 1 ? ["A", ...words] : words) as [string, Call];
+    (type === "A" ? answer : type === "SRV" ? resolveSrv : nothing)(name, done);
+  };
+  const calls = {
+    resolve,
+    resolve4: answer,
+    resolve6: nothing,
+    resolveSrv,
+    resolveTxt: nothing,
+    resolveMx: nothing,
+    resolveCname: nothing,
+    reverse: nothing,
+  };
+  class Resolver {
+    setServers(): void {}
+    cancel(): void {}
+  }
+  Object.assign(Resolver.prototype, calls);
+  const settings = {
+    setDefaultResultOrder: () => undefined,
+    getServers: () => [],
+    setServers: () => undefined,
+  };
+  const codes = { NODATA: "ENODATA", NOTFOUND: "ENOTFOUND", ADDRCONFIG: 32, V4MAPPED: 8, ALL: 16 };
+  return { lookup, ...calls, ...settings, ...codes, Resolver };
+}
+
+function dnsPromisesOf(machine: Machine): object {
+  const dns = dnsOf(machine);
+  const { lookup: called, ...others } = dns;
+  const promises = promisesOf(machine, others);
+  const { Promise: Inner } = machine.realm.global;
+  const lookup = (name: string, options: object = {}) =>
+    new Inner((resolve) => {
+      (called as Call)(name, options, (_: null, address: unknown, family?: number) =>
+        resolve(Array.isArray(address) ? address : { address, family }),
+      );
+    });
+  class Resolver {}
+  Object.assign(Resolver.prototype, promises);
+  return { ...promises, lookup, Resolver };
+}
+
+/** The class is Node's; what returns promises is not. */
+function eventsOf({ realm }: Surroundings): unknown {
+  const { Promise: Inner } = realm.global;
+  const once = (emitter: events.EventEmitter | EventTarget, name: string) =>
+    new Inner((resolve, reject) => {
+      if (emitter instanceof EventTarget) {
+        emitter.addEventListener(name, (event) => resolve([event]), { once: true });
+        return;
+      }
+      const failed = (error: unknown) => {
+        emitter.off(name, happened);
+        reject(error);
+      };
+      const happened = (...words: unknown[]) => {
+        emitter.off("error", failed);
+        resolve(words);
+      };
+      emitter.once(name, happened);
+      if (name !== "error") emitter.once("error", failed);
+    });
+  // Older code calls it as a function, to derive from it.
+  function EventEmitter(this: events.EventEmitter, options: unknown): void {
+    (events.EventEmitter as unknown as Call).call(this, options);
+  }
+  EventEmitter.prototype = events.EventEmitter.prototype;
+  Object.setPrototypeOf(EventEmitter, events.EventEmitter);
+  /** Each time that it happens, until nobody asks any more. */
+  const on = (emitter: events.EventEmitter, name: string) => {
+    const seen: unknown[] = [];
+    const waiting: ((step: object) => void)[] = [];
+    const happened = (...words: unknown[]) => {
+      const next = waiting.shift();
+      if (next === undefined) seen.push(words);
+      else next({ value: words, done: false });
+    };
+    emitter.on(name, happened);
+    const iterator = {
+      next: () =>
+        new Inner((done) => {
+          if (seen.length > 0) done({ value: seen.shift(), done: false });
+          else waiting.push(done);
+        }),
+      return() {
+        emitter.off(name, happened);
+        return Inner.resolve({ value: undefined, done: true });
+      },
+      [Symbol.asyncIterator]: () => iterator,
+    };
+    return iterator;
+  };
+  const { errorMonitor } = events;
+  return Object.assign(EventEmitter, {
+    once,
+    on,
+    EventEmitter,
+    default: EventEmitter,
+    errorMonitor,
+  });
+}

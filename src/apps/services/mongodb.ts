@@ -1,0 +1,136 @@
+/**
+ * A MongoDB server on a machine of a trial: documents by mingo, which has MongoDB's queries, updates and
+ * aggregations in JavaScript, behind the protocol of its drivers.
+ *
+ * What is written survives a kill, as with its journal.
+ * Left out: change streams, text and geographic searches.
+ */
+
+import type { SocketHandler, VirtualSocket } from "../../cluster/sockets.ts";
+import type { Login } from "../../cluster/wire/wire-login.ts";
+import { MILLISECOND, type Process } from "../../sim/index.ts";
+import type { ServiceData, ServiceHost } from "../host/neighbors/service-host.ts";
+import { loginBy } from "../login.ts";
+import { Catalog, MongoError } from "./mongodb-collections.ts";
+import { HANDLERS, OK } from "./mongodb-commands.ts";
+import {
+  type Document,
+  dated,
+  mongoEngines,
+  plain,
+  requestOf,
+  typed,
+} from "./mongodb-documents.ts";
+import { Sessions } from "./mongodb-sessions.ts";
+
+const STARTS_IN = 200 * MILLISECOND;
+const ANSWERS_IN = 200;
+const DATA = "mongodb/WiredTiger";
+const LARGEST = 48_000_000;
+const WRITES = new Set(["insert", "update", "delete", "findAndModify", "findandmodify"]);
+
+export class MongoData implements ServiceData {
+  readonly #catalog = new Catalog((count) => this.#digits(count));
+  #sessions = new Sessions(this.#catalog);
+  #digits: (count: number) => string = () => "";
+
+  constructor() {
+    mongoEngines();
+  }
+
+  launch(host: ServiceHost): Process {
+    const { context } = host;
+    const { disk } = context;
+    if (disk.cell<string>(DATA).read() === null) {
+      this.#catalog.collections.clear();
+      this.#sessions = new Sessions(this.#catalog);
+    }
+    disk.cell<string>(DATA).write("7");
+    // What was not committed when the last process ended never was.
+    this.#sessions.abortAll();
+    this.#digits = (count) =>
+      Array.from({ length: count }, () => context.random.below(16).toString(16)).join("");
+    context.after(STARTS_IN, () => host.listen((socket, from) => this.#accept(host, socket, from)));
+    return {};
+  }
+
+  #accept(host: ServiceHost, socket: VirtualSocket, client: string): SocketHandler {
+    const { context } = host;
+    let rest: Buffer = Buffer.alloc(0);
+    let login: Login = () => null;
+    const replyTo = (name: string, command: Document): Document => {
+      if (/^(hello|ismaster)$/i.test(name)) return hello(`${context.name}:${host.port}`);
+      if (name === "saslStart") login = loginBy(String(command["mechanism"]));
+      return name.startsWith("sasl") ? saslStep(login, command) : this.#run(host, name, command);
+    };
+    return {
+      opened: () => undefined,
+      finished: () => socket.end(),
+      ended: () => socket.end(),
+      received: (bytes) => {
+        rest = Buffer.concat([rest, bytes]);
+        while (rest.length >= 16 && rest.length >= rest.readInt32LE(0)) {
+          const { command, answer } = requestOf(rest.subarray(0, rest.readInt32LE(0)));
+          rest = rest.subarray(rest.readInt32LE(0));
+          const name = Object.keys(command)[0] as string;
+          const reply = replyTo(name, command);
+          const commits =
+            command["autocommit"] === false ? name === "commitTransaction" : WRITES.has(name);
+          const isWritten = commits && reply["ok"] === 1;
+          if (isWritten) host.committed(client, `${name} ${command[name]}`);
+          const time = isWritten ? context.disk.syncDelay(context.now()) : 0;
+          if (answer !== null) context.after(ANSWERS_IN + time, () => socket.write(answer(reply)));
+        }
+      },
+    };
+  }
+
+  #run({ context, note }: ServiceHost, name: string, command: Document): Document {
+    const { random } = Math;
+    // mingo draws from it for `$sample` and `$rand`.
+    Math.random = () => (context.random.bits() >>> 0) / 2 ** 32;
+    try {
+      return this.#sessions.run(command, (catalog) => {
+        const handler = HANDLERS[name];
+        if (handler === undefined) {
+          note(`A trial's MongoDB has no command ${name}: the application got an error`);
+          throw new MongoError(59, `no such command: '${name}'`, { codeName: "CommandNotFound" });
+        }
+        const whole = dated(command, new Date(context.wallMillis())) as Document;
+        return handler(catalog, whole, `${command["$db"]}.${command[name]}`);
+      });
+    } catch (error) {
+      const { code = 2, message, details } = error as MongoError;
+      return { ok: 0, code, errmsg: message, codeName: "BadValue", ...details };
+    } finally {
+      Math.random = random;
+    }
+  }
+}
+
+function saslStep(login: Login, command: Document): Document {
+  const { Binary } = mongoEngines().bson;
+  const message = typed(command["payload"]);
+  const answer = message instanceof Binary ? login(message.value()) : null;
+  if (answer === null) return { ok: 0, code: 18, errmsg: "Authentication failed." };
+  const done = "saslContinue" in command || answer.length === 0;
+  return { ...OK, conversationId: 1, done, payload: plain(new Binary(answer)) };
+}
+
+const hello = (address: string): Document => ({
+  ...OK,
+  ismaster: true,
+  isWritablePrimary: true,
+  setName: "rs0",
+  setVersion: 1,
+  hosts: [address],
+  me: address,
+  primary: address,
+  maxBsonObjectSize: 16_777_216,
+  maxMessageSizeBytes: LARGEST,
+  maxWriteBatchSize: 100_000,
+  logicalSessionTimeoutMinutes: 30,
+  minWireVersion: 0,
+  maxWireVersion: 21,
+  readOnly: false,
+});

@@ -1,0 +1,400 @@
+/**
+ * A Postgres server on a machine of a trial: many connections in front of one session of the engine.
+ *
+ * The engine works for one transaction at a time. Where another one comes in between it has to wait, which it
+ * would not in a Postgres of one's own unless both want the same rows: the service says who waited for what.
+ * A transaction that has only read steps aside: under READ COMMITTED it loses nothing by beginning again.
+ *
+ * What was committed has been synced, so it survives a kill and a loss of power; what was not is rolled back.
+ */
+import { readFileSync } from "node:fs";
+import { MILLISECOND, type Process, SECOND } from "../../sim/index.ts";
+import type { SocketHandler, VirtualSocket } from "../host/application-runtime.ts";
+import type { ServiceHost } from "../host/neighbors/service-host.ts";
+import { type PostgresEngine, postgresEngine } from "./postgres-engine.ts";
+import {
+  answeredBy,
+  CANCEL_REQUEST,
+  type ClientMessage,
+  exchangesOf,
+  GSS_REQUEST,
+  message,
+  parametersOf,
+  SSL_REQUEST,
+  type Status,
+  sqlOf,
+  startupOf,
+  withOwnNames,
+} from "./postgres-messages.ts";
+
+/** What a statement takes besides the disk. */
+const ANSWERS_IN = 300;
+/** From the start of the process until it accepts connections; after a crash it reads its log first. */
+const STARTS_IN = 100 * MILLISECOND;
+const RECOVERS_IN = 900 * MILLISECOND;
+/** Who waits so long for the transaction of another may wait for ever. */
+const LONG_WAIT = 10 * SECOND;
+const STATEMENTS_TOLD = 3;
+const MARK = "postgres/PG_VERSION";
+
+/** Settings of a session: the engine gets them again when another session had it. */
+const SETTING = /^\s*(set|reset)\s+(?!local\b|transaction\b|constraints\b)/i;
+/** In SQL files: what makes or picks a database, of which there is one, and the guards of pg_dump. */
+const NOT_FOR_THE_ENGINE =
+  /^\s*(\\(c|connect|restrict|unrestrict)\b.*|create\s+database\b[^;]*;)/gim;
+const BEGINS = /^\s*(begin|start transaction)( isolation level read committed)?\s*;?\s*$/i;
+/** Statements that may leave nothing in their transaction; the engine knows whether they did. */
+const READS = /^\s*(select|show)\b(?![\s\S]*(set_config|pg_notify|;\s*\S))/i;
+const COMMENT = /^\s*\/\*.*?\*\//s;
+const IF_UNTOUCHED = `select where pg_current_xact_id_if_assigned() is null
+  and current_setting('transaction_isolation') = 'read committed'
+  and not exists (select from pg_cursors where name <> '')`;
+const TRANSACTION_LOCK = /pg_(try_)?advisory_xact_lock/i;
+const FLYWAY_HISTORY = /"installed_rank"/;
+const ENDS = /^\s*(commit|rollback)\b/i;
+const SESSION_LOCK = /pg_(try_)?advisory_lock/i;
+const WRITES = /^(INSERT 0|UPDATE|DELETE|MERGE|COPY) [1-9]/;
+
+interface Exchange {
+  readonly session: Session;
+  readonly messages: readonly ClientMessage[];
+  readonly statements: readonly string[];
+  readonly since: number;
+  /** Behind whose transaction it waits, in words; null: it did not have to. */
+  behind: string | null;
+}
+
+interface Session {
+  readonly id: number;
+  /** The machine at the other end. */
+  readonly client: string;
+  readonly socket: VirtualSocket;
+  open: boolean;
+  status: Status;
+  /** What it has set, in order. */
+  readonly settings: string[];
+  readonly channels: Set<string>;
+  /** Of its present transaction. */
+  statements: string[];
+  writes: number;
+  /** The text of each statement that it has prepared, by name. */
+  readonly prepared: Map<string, string>;
+}
+
+/** The data of one machine, over all its lives. */
+export class PostgresData {
+  readonly engine: PostgresEngine;
+  #greeting: Buffer | null = null;
+  readonly #init: readonly string[];
+  /** SQL files that this installation has not run yet. */
+  pending: string[] = [];
+  /** The name by which the first client asked for its database. */
+  database: string | null = null;
+
+  constructor(place: number, init: readonly string[]) {
+    this.#init = init;
+    this.engine = postgresEngine(place);
+  }
+
+  launch(host: ServiceHost): Process {
+    const { disk } = host.context;
+    // A new disk: the data are those that a new installation has.
+    if (disk.cell<string>(MARK).read() === null) {
+      this.engine.leave(this);
+      this.pending = [...this.#init];
+    }
+    disk.cell<string>(MARK).write("17");
+    const server = new Server(host, this);
+    host.context.after(host.context.incarnation > 1 ? RECOVERS_IN : STARTS_IN, () =>
+      server.begin(),
+    );
+    return server;
+  }
+
+  ask(host: ServiceHost, bytes: Uint8Array): { readonly bytes: Buffer; readonly took: number } {
+    this.engine.take(this);
+    const { context } = host;
+    return this.engine.answer(
+      { now: context.wallMillis() * MILLISECOND, random: context.random },
+      bytes,
+    );
+  }
+
+  /** What a session is told first. */
+  greeting(host: ServiceHost): Buffer {
+    this.#greeting ??= this.ask(host, startupOf({ user: "postgres", database: "postgres" })).bytes;
+    return this.#greeting;
+  }
+}
+
+class Server implements Process {
+  readonly #host: ServiceHost;
+  readonly #data: PostgresData;
+  /** Whose transaction is open, or whose exchange is not over. */
+  #owner: Session | null = null;
+  /** Whose settings the engine has. */
+  #present: Session | null = null;
+  readonly #sessions = new Set<Session>();
+  readonly #waiting: Exchange[] = [];
+  #next = 1;
+
+  constructor(host: ServiceHost, data: PostgresData) {
+    this.#host = host;
+    this.#data = data;
+  }
+
+  begin(): void {
+    // Whatever was open when the last process ended is rolled back, and its session forgotten.
+    this.#forgetSession();
+    this.#data.greeting(this.#host);
+    for (const file of this.#data.pending.splice(0)) {
+      const error = this.#runFile(file);
+      if (error === null) continue;
+      this.#host.failed(`${file}: ${error}`);
+      return;
+    }
+    this.#host.listen((socket, from) => this.#accept(socket, from));
+  }
+
+  /** Apart, because statements that are sent together are a transaction, in which DISCARD ALL is refused. */
+  #forgetSession(): void {
+    this.#sql("rollback");
+    this.#sql("discard all");
+  }
+
+  /** Returns what went wrong, or null. */
+  #runFile(file: string): string | null {
+    let text: string;
+    try {
+      text = readFileSync(file, "utf8");
+    } catch (error) {
+      return (error as Error).message;
+    }
+    const { error } = this.#sql(text.replace(NOT_FOR_THE_ENGINE, ""));
+    this.#forgetSession();
+    return error;
+  }
+
+  /** Tables of the same name in two databases would be one table, and the findings false. */
+  #opens({ user, database = "postgres" }: { readonly [name: string]: string }): void {
+    // What a client asks for when nobody has named a database.
+    if (database === "postgres" || database === user) return;
+    this.#data.database ??= database;
+    if (database === this.#data.database) return;
+    this.#host.note(
+      `The databases "${this.#data.database}" and "${database}" share their tables on ${this.#host.context.name}. ` +
+        "To keep them apart, add a second Postgres with its own name or port",
+    );
+  }
+
+  shutdown(): void {
+    for (const { socket } of this.#sessions) socket.end();
+    this.#host.context.exit();
+  }
+
+  #sql(text: string): ReturnType<typeof answeredBy> {
+    return answeredBy(this.#data.ask(this.#host, message("Q", text)).bytes);
+  }
+
+  #accept(socket: VirtualSocket, client: string): SocketHandler {
+    let rest: Buffer = Buffer.alloc(0);
+    let session: Session | null = null;
+    const ended = () => {
+      if (session !== null) this.#close(session);
+    };
+    return {
+      opened: () => undefined,
+      finished: ended,
+      ended,
+      received: (bytes) => {
+        rest = Buffer.concat([rest, bytes]);
+        while (session === null && rest.length >= 8 && rest.length >= rest.readInt32BE(0)) {
+          const first = rest.subarray(0, rest.readInt32BE(0));
+          rest = rest.subarray(first.length);
+          const code = first.readInt32BE(4);
+          if (code === SSL_REQUEST && !this.#host.encrypts(client)) socket.write(Buffer.from("S"));
+          else if (code === SSL_REQUEST || code === GSS_REQUEST) socket.write(Buffer.from("N"));
+          else if (code === CANCEL_REQUEST) socket.end();
+          else session = this.#begin(socket, client, parametersOf(first.subarray(8)));
+        }
+        if (session === null) return;
+        const { messages, rest: left } = exchangesOf(rest);
+        rest = Buffer.from(left);
+        if (messages.length > 0) this.#received(session, messages);
+      },
+    };
+  }
+
+  #begin(socket: VirtualSocket, client: string, parameters: { [name: string]: string }): Session {
+    this.#opens(parameters);
+    const settings = Object.entries(parameters)
+      .filter(([name]) => !["user", "database", "options", "replication"].includes(name))
+      .map(([name, value]) => `set "${name}" to '${value.replaceAll("'", "''")}'`);
+    const session: Session = {
+      id: this.#next++,
+      client,
+      socket,
+      open: true,
+      status: "I",
+      settings,
+      channels: new Set(),
+      statements: [],
+      writes: 0,
+      prepared: new Map(),
+    };
+    this.#sessions.add(session);
+    this.#send(session, this.#data.greeting(this.#host), ANSWERS_IN);
+    return session;
+  }
+
+  #send(session: Session, bytes: Buffer, after: number): void {
+    if (bytes.length === 0) return;
+    this.#host.context.after(after, () => {
+      if (session.open) session.socket.write(bytes);
+    });
+  }
+
+  #received(session: Session, messages: readonly ClientMessage[]): void {
+    const ends = messages.some(({ type }) => type === "X");
+    const asked = messages.filter(({ type }) => type !== "X");
+    const since = this.#host.context.now();
+    const statements = asked.flatMap((one) => sqlOf(one, session.prepared) ?? []);
+    if (asked.length > 0)
+      this.#waiting.push({ session, statements, messages: asked, since, behind: null });
+    if (ends) this.#close(session);
+    this.#work();
+  }
+
+  #close(session: Session): void {
+    if (!session.open) return;
+    session.open = false;
+    this.#sessions.delete(session);
+    session.socket.end();
+    if (this.#owner === session) {
+      if (session.status === "busy") this.#data.ask(this.#host, message("S"));
+      this.#sql("rollback");
+      this.#owner = null;
+    }
+    this.#work();
+  }
+
+  /** What can be answered now, in the order in which it came. */
+  #work(): void {
+    for (let i = 0; i < this.#waiting.length; ) {
+      const exchange = this.#waiting[i] as Exchange;
+      const blocker = exchange.session.open ? this.#blockerOf(exchange) : null;
+      if (blocker === null) {
+        this.#waiting.splice(i, 1);
+        if (exchange.session.open) this.#answer(exchange);
+        i = 0;
+      } else {
+        this.#waits(exchange, blocker);
+        i++;
+      }
+    }
+  }
+
+  /** Whose transaction it has to wait for; null: the engine is free for it. */
+  #blockerOf({ session, statements }: Exchange): Session | null {
+    const owner = this.#owner;
+    if (owner === session) return null;
+    const locks = (all: readonly string[]) => all.some((sql) => TRANSACTION_LOCK.test(sql));
+    if (locks(statements)) {
+      // The engine has forgotten the locks of those who stepped aside.
+      const holder = [...this.#sessions].find((one) => one !== session && locks(one.statements));
+      if (holder !== undefined) return holder;
+    }
+    if (owner === null) return null;
+    if (this.#isGuest(session, statements)) return null;
+    if (owner.status !== "T" || !owner.statements.every(isPlain)) return owner;
+    if (!this.#sql(IF_UNTOUCHED).tags.includes("SELECT 1")) return owner;
+    this.#sql("rollback");
+    this.#owner = null;
+    return null;
+  }
+
+  /**
+   * Flyway records a migration over a second connection while the migration's own transaction is open, and
+   * would wait for itself. Its record becomes a part of that transaction.
+   */
+  #isGuest(session: Session, statements: readonly string[]): boolean {
+    const owner = this.#owner;
+    if (owner === session || owner?.client !== session.client || owner.status !== "T") return false;
+    const hasSaid = (form: RegExp) => session.statements.some((sql) => form.test(sql));
+    if (!hasSaid(TRANSACTION_LOCK) || !hasSaid(FLYWAY_HISTORY)) return false;
+    return !owner.statements.every(isPlain) && !statements.some((sql) => ENDS.test(sql));
+  }
+
+  #waits(exchange: Exchange, owner: Session): void {
+    if (exchange.behind !== null) return;
+    const [first] = exchange.statements;
+    const behind = owner.statements.slice(-STATEMENTS_TOLD).map(brief).join("; ");
+    const words = `"${brief(first ?? "a statement")}" of ${exchange.session.client} waited for the transaction of ${owner.client}, "${behind}"`;
+    exchange.behind = words;
+    this.#host.context.after(LONG_WAIT, () => {
+      if (this.#waiting.includes(exchange)) this.#host.stuck(words);
+    });
+  }
+
+  /** The engine is the session's: with what it has set. */
+  #become(session: Session): void {
+    if (this.#present === session) return;
+    const before = this.#present?.settings ?? [];
+    this.#present = session;
+    if (before.length + session.settings.length === 0) return;
+    this.#sql(["reset all", ...session.settings].join("; "));
+  }
+
+  #answer({ session, messages, statements, since, behind }: Exchange): void {
+    if (behind !== null) this.#host.waited(behind, this.#host.context.now() - since);
+    const isGuest = this.#isGuest(session, statements);
+    if (!isGuest) this.#become(session);
+    if (session.status === "T" && this.#owner === null) this.#sql("begin");
+    (isGuest ? this.#owner : session)?.statements.push(...statements);
+    const own = messages.map((one) => withOwnNames(one, `s${session.id}.`));
+    const { bytes, took } = this.#data.ask(this.#host, Buffer.concat(own));
+    const answered = answeredBy(bytes);
+    session.status = answered.status;
+    if (!isGuest) this.#owner = answered.status === "I" ? null : session;
+    session.writes += answered.tags.filter((tag) => WRITES.test(tag)).length;
+    for (const sql of statements) {
+      if (SETTING.test(sql)) session.settings.push(sql.replace(/;\s*$/, ""));
+      if (SESSION_LOCK.test(sql))
+        this.#host.note(
+          "In a trial, pg_advisory_lock excludes nobody: all connections share one session",
+        );
+      const [, channel] = /^\s*listen\s+"?([^";\s]+)/i.exec(sql) ?? [];
+      if (channel !== undefined) session.channels.add(channel);
+    }
+    const { context } = this.#host;
+    let after = ANSWERS_IN + took;
+    if (answered.status === "I") {
+      if (session.writes > 0) {
+        after += context.disk.syncDelay(context.now());
+        const written = session.statements
+          .map(brief)
+          .filter((sql) => !/^(begin|start|commit|set)\b/i.test(sql));
+        if (!answered.tags.includes("ROLLBACK"))
+          this.#host.committed(session.client, written.join("; "));
+      }
+      session.writes = 0;
+      session.statements = [];
+    }
+    this.#send(session, answered.bytes, after);
+    for (const { channel, bytes: reported } of answered.notifications) {
+      for (const one of this.#sessions)
+        if (one.channels.has(channel)) this.#send(one, reported, after);
+    }
+  }
+}
+
+/** Settings count, too: they come back with their session. */
+function isPlain(sql: string): boolean {
+  return SETTING.test(sql) || BEGINS.test(sql) || READS.test(sql.replace(COMMENT, ""));
+}
+
+/** A statement as one reads it in passing. */
+function brief(sql: string): string {
+  const line = sql.replace(/\s+/g, " ").trim();
+  return line.length <= 80 ? line : `${line.slice(0, 77)}...`;
+}

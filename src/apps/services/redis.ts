@@ -1,0 +1,385 @@
+/**
+ * A Redis server on a machine of a trial: what clients and ordinary services need of it, on virtual time.
+ *
+ * As with Redis' own settings it writes to its disk when it is stopped in good order, and seldom before: a kill
+ * or a loss of power takes all. Left out: consumer groups of streams, clusters, replicas, modules.
+ */
+
+import type { SocketHandler, VirtualSocket } from "../../cluster/sockets.ts";
+import { MILLISECOND, type Process } from "../../sim/index.ts";
+import type { ServiceData, ServiceHost } from "../host/neighbors/service-host.ts";
+import { bytesOfText, textOfBytes } from "../host/neighbors/tcp.ts";
+import { COMMANDS, integer, matcher } from "./redis-commands.ts";
+import {
+  commandOf,
+  LATER,
+  News,
+  OK,
+  type Ranking,
+  RedisError,
+  type Reply,
+  Score,
+  Status,
+  Table,
+  written,
+} from "./redis-protocol.ts";
+import { evaluate, Scripts } from "./redis-scripts.ts";
+import { Store } from "./redis-store.ts";
+import { streamReader } from "./redis-streams.ts";
+
+const DATABASES = 16;
+const STARTS_IN = 50 * MILLISECOND;
+const ANSWERS_IN = 50;
+/** Commands that change nothing. */
+const READS = new RegExp(
+  "^(GET|MGET|H(GET|MGET|GETALL|LEN|KEYS|VALS|EXISTS)|L(LEN|RANGE|INDEX)|S(MEMBERS|ISMEMBER|CARD)|" +
+    "Z(SCORE|CARD|COUNT|RANGE|REVRANGE|RANK).*|EXISTS|TYPE|KEYS|SCAN|P?TTL|DBSIZE|STRLEN|LPOS|X(LEN|RANGE|REVRANGE))$",
+);
+
+interface Session {
+  readonly client: string;
+  readonly socket: VirtualSocket;
+  readonly id: number;
+  /** The database that it has selected. */
+  store: Store;
+  /** Commands since MULTI; null: there was none. */
+  queue: string[][] | null;
+  /** Version of each key that it watches. */
+  readonly watched: Map<string, number>;
+  readonly channels: Set<string>;
+  readonly patterns: Set<string>;
+  open: boolean;
+  /** Of the protocol. */
+  version: number;
+  /** It waits for an answer, and what it sends meanwhile waits as well. */
+  waits: boolean;
+  /** Goes on with what has come. */
+  proceed: () => void;
+}
+
+/** Waits for an element of a list. */
+interface Blocked {
+  readonly session: Session;
+  readonly attempt: () => Reply;
+}
+
+export class RedisData implements ServiceData {
+  /** What the last orderly stop has written. */
+  #saved: readonly Store[] | null = null;
+
+  launch(host: ServiceHost): Process {
+    const { context } = host;
+    const newStore = () =>
+      new Store(
+        () => context.wallMillis(),
+        () => context.random,
+      );
+    const stores = this.#saved ?? Array.from({ length: DATABASES }, newStore);
+    this.#saved = null;
+    const server = new Server(host, stores);
+    context.after(STARTS_IN, () => server.begin());
+    return {
+      shutdown: () => {
+        this.#saved = stores;
+        context.exit();
+      },
+    };
+  }
+}
+
+class Server {
+  readonly #host: ServiceHost;
+  readonly #stores: readonly Store[];
+  readonly #sessions = new Set<Session>();
+  readonly #scripts = new Scripts();
+  #blocked: Blocked[] = [];
+  #next = 1;
+
+  constructor(host: ServiceHost, stores: readonly Store[]) {
+    this.#host = host;
+    this.#stores = stores;
+  }
+
+  begin(): void {
+    this.#host.listen((socket, from) => this.#accept(socket, from));
+  }
+
+  #accept(socket: VirtualSocket, client: string): SocketHandler {
+    const session: Session = {
+      client,
+      socket,
+      id: this.#next++,
+      store: this.#stores[0] as Store,
+      queue: null,
+      watched: new Map(),
+      channels: new Set(),
+      patterns: new Set(),
+      open: true,
+      version: 2,
+      waits: false,
+      proceed: () => {
+        for (let next = commandOf(text); next !== null && !session.waits; next = commandOf(text)) {
+          text = next.rest;
+          if (next.words.length > 0) this.#received(session, next.words);
+        }
+      },
+    };
+    this.#sessions.add(session);
+    let text = "";
+    const ended = () => {
+      session.open = false;
+      this.#sessions.delete(session);
+      socket.end();
+    };
+    return {
+      opened: () => undefined,
+      finished: ended,
+      ended,
+      received: (bytes) => {
+        text += textOfBytes(bytes);
+        session.proceed();
+      },
+    };
+  }
+
+  #send(session: Session, reply: Reply): void {
+    this.#host.context.after(ANSWERS_IN, () => {
+      if (session.open) session.socket.write(bytesOfText(written(reply, session.version)));
+    });
+  }
+
+  #received(session: Session, words: string[]): void {
+    const name = (words[0] as string).toUpperCase();
+    if (session.queue !== null && !["EXEC", "DISCARD", "MULTI", "WATCH"].includes(name)) {
+      session.queue.push(words);
+      this.#send(session, new Status("QUEUED"));
+      return;
+    }
+    const reply = this.#run(session, words);
+    if (reply !== LATER) this.#send(session, reply as Reply);
+    this.#wake();
+  }
+
+  /** For scripts: nothing blocks, and errors are thrown. */
+  #atOnce(session: Session, words: readonly string[]): Reply {
+    if (/^(EVAL|SCRIPT|MULTI|EXEC|P?(UN)?SUBSCRIBE)/.test(words[0] ?? "")) {
+      throw new RedisError("ERR This Redis command is not allowed from script");
+    }
+    const reply = this.#run({ ...session, version: 2, open: false }, words);
+    if (reply instanceof RedisError) throw reply;
+    return reply as Reply;
+  }
+
+  /** Errors are answers, too. */
+  #run(session: Session, words: readonly string[]): Reply | typeof LATER {
+    const [first = "", ...rest] = words;
+    const name = first.toUpperCase();
+    try {
+      const own = this.#own(session, name, rest);
+      return own === undefined ? this.#command(session, name, rest) : own;
+    } catch (error) {
+      if (error instanceof RedisError) return error;
+      throw error;
+    }
+  }
+
+  #command({ client, store }: Session, name: string, words: readonly string[]): Reply {
+    const command = COMMANDS[name];
+    if (command === undefined) {
+      this.#host.note(`A trial's Redis has no command ${name}: the application got an error`);
+      throw new RedisError(
+        `ERR unknown command '${name.toLowerCase()}': a trial's Redis does not have it`,
+      );
+    }
+    const reply = command(store, ...words);
+    if (!READS.test(name) && reply !== null && reply !== 0)
+      this.#host.committed(client, `${name} ${words[0] ?? ""}`);
+    return reply;
+  }
+
+  /** Commands of connections; undefined: it is one about data. */
+  #own(session: Session, name: string, words: string[]): Reply | typeof LATER | undefined {
+    switch (name) {
+      case "PING":
+        return words[0] ?? new Status("PONG");
+      case "ECHO":
+        return words[0] ?? "";
+      case "HELLO":
+        session.version = Number(words[0] ?? 2);
+        return new Table([
+          "server",
+          "redis",
+          "version",
+          "7.4.0",
+          "proto",
+          session.version,
+          "id",
+          session.id,
+        ]);
+      case "INFO":
+        return "# Server\r\nredis_version:7.4.0\r\nredis_mode:standalone\r\nloading:0\r\nrole:master\r\n";
+      case "CLIENT":
+        return /^id$/i.test(words[0] ?? "") ? session.id : OK;
+      case "CONFIG":
+      case "COMMAND":
+        return [];
+      case "TIME":
+        return [
+          String(Math.floor(session.store.now / 1000)),
+          String((session.store.now % 1000) * 1000),
+        ];
+      case "QUIT":
+        this.#host.context.after(ANSWERS_IN + 1, () => session.socket.finish());
+        return OK;
+      case "SELECT": {
+        const store = this.#stores[integer(words[0])];
+        if (store === undefined) throw new RedisError("ERR DB index is out of range");
+        session.store = store;
+        return OK;
+      }
+      case "FLUSHALL":
+        for (const store of this.#stores) store.clear();
+        return OK;
+      case "AUTH":
+      case "READONLY":
+      case "RESET":
+        return OK;
+      case "EVAL":
+      case "EVALSHA":
+      case "SCRIPT":
+        return evaluate(this.#scripts, name, words, (own, rest) =>
+          this.#atOnce(session, [own, ...rest]),
+        );
+      default: {
+        const inTransaction = this.#transaction(session, name, words);
+        if (inTransaction !== undefined) return inTransaction;
+        const toChannel = this.#channel(session, name, words);
+        return toChannel === undefined ? this.#waits(session, name, words) : toChannel;
+      }
+    }
+  }
+
+  #transaction(session: Session, name: string, keys: readonly string[]): Reply | undefined {
+    const { watched, queue } = session;
+    switch (name) {
+      case "WATCH":
+        for (const key of keys) watched.set(key, session.store.versionOf(key));
+        return OK;
+      case "UNWATCH":
+        watched.clear();
+        return OK;
+      case "MULTI":
+        session.queue = [];
+        return OK;
+      case "DISCARD":
+      case "EXEC": {
+        if (queue === null) throw new RedisError(`ERR ${name} without MULTI`);
+        const changed = [...watched].some(
+          ([key, version]) => session.store.versionOf(key) !== version,
+        );
+        session.queue = null;
+        watched.clear();
+        if (name === "DISCARD") return OK;
+        return changed ? null : queue.map((words) => this.#run(session, words) as Reply);
+      }
+      default:
+        return undefined;
+    }
+  }
+
+  #channel(
+    session: Session,
+    name: string,
+    names: readonly string[],
+  ): Reply | typeof LATER | undefined {
+    if (name === "PUBLISH") {
+      const [channel = "", text = ""] = names;
+      let heard = 0;
+      for (const one of this.#sessions) {
+        if (one.channels.has(channel)) heard += this.#tell(one, ["message", channel, text]);
+        for (const pattern of one.patterns) {
+          if (matcher(pattern).test(channel))
+            heard += this.#tell(one, ["pmessage", pattern, channel, text]);
+        }
+      }
+      return heard;
+    }
+    const [, pattern, off] = /^(P?)(UN)?SUBSCRIBE$/.exec(name) ?? [];
+    if (pattern === undefined) return undefined;
+    const list = pattern === "P" ? session.patterns : session.channels;
+    for (const one of names.length > 0 ? names : [...list]) {
+      if (off === undefined) list.add(one);
+      else list.delete(one);
+      this.#tell(session, [name.toLowerCase(), one, session.channels.size + session.patterns.size]);
+    }
+    return LATER;
+  }
+
+  #tell(session: Session, parts: readonly Reply[]): 1 {
+    this.#send(session, new News(parts));
+    return 1;
+  }
+
+  /** BLPOP and the like: at once, or when there is something, or not within their time. */
+  #waits(session: Session, name: string, words: string[]): Reply | typeof LATER | undefined {
+    if (name === "XREAD") {
+      const { block, read } = streamReader(session.store, words);
+      const attempt = (): Reply => {
+        const news = read();
+        if (news.length === 0) return null;
+        return session.version >= 3 ? new Table(news.flat()) : news;
+      };
+      return block === undefined ? attempt() : this.#block(session, Number(block) / 1000, attempt);
+    }
+    const plain = /^B(ZPOPMIN|ZPOPMAX|LPOP|RPOP|LMOVE|RPOPLPUSH)$/.exec(name)?.[1];
+    if (plain === undefined) return undefined;
+    const seconds = Number(words.at(-1));
+    const keys = words.slice(0, -1);
+    const isMove = plain === "LMOVE" || plain === "RPOPLPUSH";
+    const attempt = (): Reply => {
+      if (isMove) return this.#command(session, plain, keys);
+      for (const key of keys) {
+        if (!session.store.has(key)) continue;
+        const value = this.#command(session, plain, [key]);
+        if (typeof value === "string") return [key, value];
+        return (value as Ranking).members.flatMap(([one, score]) => [key, one, new Score(score)]);
+      }
+      return null;
+    };
+    return this.#block(session, seconds, attempt);
+  }
+
+  #block(session: Session, seconds: number, attempt: () => Reply): Reply | typeof LATER {
+    const now = attempt();
+    if (now !== null || !session.open) return now;
+    const blocked = { session, attempt };
+    this.#blocked.push(blocked);
+    session.waits = true;
+    if (seconds > 0) {
+      this.#host.context.after(Math.floor(seconds * 1000) * MILLISECOND, () => {
+        if (!this.#blocked.includes(blocked)) return;
+        this.#blocked = this.#blocked.filter((one) => one !== blocked);
+        this.#release(session, null);
+      });
+    }
+    return LATER;
+  }
+
+  /** Something has changed: whoever waits looks again, the first one first. */
+  #wake(): void {
+    const released: [Session, Reply][] = [];
+    this.#blocked = this.#blocked.filter(({ session, attempt }) => {
+      if (!session.open) return false;
+      const reply = attempt();
+      if (reply !== null) released.push([session, reply]);
+      return reply === null;
+    });
+    for (const [session, reply] of released) this.#release(session, reply);
+  }
+
+  #release(session: Session, reply: Reply): void {
+    this.#send(session, reply);
+    session.waits = false;
+    session.proceed();
+  }
+}

@@ -1,0 +1,187 @@
+/** Settings of topics and brokers: as Kafka describes them, and how they are changed. */
+import { wrongBrokerSetting } from "../../model/kafka/broker-settings.ts";
+import { NO_LIMIT } from "../../model/kafka/config.ts";
+import {
+  SETTING_KIND,
+  settingKind,
+  UNFOLLOWED_DEFAULTS,
+  UNFOLLOWED_SYNONYMS,
+} from "../../model/kafka/topic-settings.ts";
+import type { RequestBody, ResponseBody } from "../../protocol/apis.ts";
+import {
+  BROKER_RESOURCE,
+  CONFIG_DELETE,
+  DEFAULT_CONFIG,
+  STATIC_BROKER_CONFIG,
+  TOPIC_RESOURCE,
+} from "../../protocol/constants.ts";
+import { ErrorCode } from "../../protocol/errors.ts";
+import { bridge, direct, type Surroundings } from "./bridge.ts";
+
+type Asked = RequestBody["DescribeConfigs"]["resources"][number];
+type Described = ResponseBody["DescribeConfigs"]["results"][number];
+type Config = Described["configs"][number];
+
+export const DescribeConfigs = direct(
+  "DescribeConfigs",
+  ({ resources, includeSynonyms }, _version, cluster) => [
+    { resources },
+    ({ results }) => ({
+      results: results.map((result, i) => {
+        const asked = resources[i] as Asked;
+        const isBroker = asked.resourceType === BROKER_RESOURCE;
+        const isKnown = isBroker || asked.resourceType === TOPIC_RESOURCE;
+        const isFine = result.errorCode === ErrorCode.NONE;
+        const configs = isFine ? asKafkaHasThem(asked, result.configs, cluster) : [];
+        return {
+          ...result,
+          errorMessage: null,
+          // Nobody has configured groups or clients.
+          errorCode: isKnown ? result.errorCode : ErrorCode.NONE,
+          configs: configs.map(({ synonyms, ...config }) => ({
+            ...config,
+            isDefault: config.configSource === DEFAULT_CONFIG,
+            readOnly: isBroker && isReadOnly(config.name, cluster),
+            synonyms: includeSynonyms ? synonyms.filter(isTold) : [],
+            configType: isBroker ? brokerSettingKind(config) : settingKind(config.name),
+          })),
+        };
+      }),
+    }),
+  ],
+);
+
+/** In KRaft mode the controllers learn of a broker's addresses when it starts. */
+function isReadOnly(name: string, { isKRaft }: Surroundings): boolean {
+  return wrongBrokerSetting(name, null) !== null || (isKRaft && name === "advertised.listeners");
+}
+
+/** Kafka's word for "no limit". */
+const LONGEST = "9223372036854775807";
+
+const inKafkasWords = <V extends { readonly value: string }>(one: V): V =>
+  one.value === `${NO_LIMIT}` ? { ...one, value: LONGEST } : one;
+
+/** Their defaults are those of other names, in hours or without a unit, and Kafka does not list these. */
+const WITHOUT_DEFAULT = [
+  "log.retention.ms",
+  "log.roll.ms",
+  "log.roll.jitter.ms",
+  "log.flush.interval.ms",
+];
+
+function isTold({ name, source }: Config["synonyms"][number]): boolean {
+  return source !== DEFAULT_CONFIG || !WITHOUT_DEFAULT.includes(name);
+}
+
+/** Without the testbed's switches; a broker tells who it is, and a topic has what changes nothing here. */
+function asKafkaHasThem(asked: Asked, configs: readonly Config[], cluster: Surroundings): Config[] {
+  const strange = cluster.isKRaft ? /^(feature|zookeeper)\./ : /^feature\./;
+  const own = configs
+    .filter(({ name }) => !strange.test(name))
+    .map((one) => ({ ...inKafkasWords(one), synonyms: one.synonyms.map(inKafkasWords) }));
+  const { resourceName, configurationKeys: wanted } = asked;
+  const isOfAll = asked.resourceType === BROKER_RESOURCE && resourceName === "";
+  if (isOfAll) return own.sort(byName);
+  const others =
+    asked.resourceType === BROKER_RESOURCE ? identityOf(resourceName, cluster) : UNFOLLOWED;
+  return [
+    ...own,
+    ...others
+      .filter(({ name }) => wanted?.includes(name) ?? true)
+      .filter(({ name }) => !own.some((one) => one.name === name)),
+  ].sort(byName);
+}
+
+const byName = (a: Config, b: Config) => (a.name < b.name ? -1 : 1);
+
+/** What topics have by default of settings that change nothing here. */
+const UNFOLLOWED: readonly Config[] = Object.entries(UNFOLLOWED_DEFAULTS).map(([name, value]) => {
+  const ofBroker = UNFOLLOWED_SYNONYMS[name];
+  const source = DEFAULT_CONFIG;
+  const synonyms = ofBroker === undefined ? [] : [{ name: ofBroker, value, source }];
+  return { name, value, configSource: source, synonyms };
+});
+
+function identityOf(id: string, { isKRaft, listener }: Surroundings): readonly Config[] {
+  const { host, port } = listener(Number(id));
+  const settings = {
+    "broker.id": id,
+    "node.id": id,
+    "advertised.listeners": `PLAINTEXT://${host}:${port}`,
+    listeners: `PLAINTEXT://:${port}`,
+    ...(isKRaft ? { "process.roles": "broker" } : {}),
+  };
+  return Object.entries(settings).map(([name, value]) => {
+    // The file that comes with brokers of ZooKeeper leaves it to them.
+    if (name === "advertised.listeners" && !isKRaft) {
+      return { name, value, configSource: DEFAULT_CONFIG, synonyms: [] };
+    }
+    const source = STATIC_BROKER_CONFIG;
+    return { name, value, configSource: source, synonyms: [{ name, value, source }] };
+  });
+}
+
+/** Numbers of brokers are of type INT, but for those that begin so. */
+const LONG = [
+  "controlled.shutdown.retry.",
+  "leader.imbalance.check.",
+  "log.cleaner.",
+  "log.flush.interval.",
+  "log.flush.scheduler.",
+  "log.initial.",
+  "log.message.",
+  "log.retention.",
+  "log.roll.",
+  "metadata.log.max.",
+  "metadata.max.retention.",
+  "offsets.retention.check.",
+  "replica.high.",
+  "replica.lag.",
+];
+
+function brokerSettingKind({ name, value }: Pick<Config, "name" | "value">): number {
+  if (/^(advertised\.listeners|listeners|process\.roles|log\.cleanup\.policy)$/.test(name)) {
+    return SETTING_KIND.list;
+  }
+  if (/^(true|false)$/.test(value)) return SETTING_KIND.boolean;
+  if (name.endsWith(".ratio")) return SETTING_KIND.double;
+  if (!/^-?\d+$/.test(value)) return SETTING_KIND.string;
+  return LONG.some((beginning) => name.startsWith(beginning))
+    ? SETTING_KIND.long
+    : SETTING_KIND.int;
+}
+
+/** Brokers have no quotas here: taking them back, as tools do after a reassignment, changes nothing. */
+const QUOTA = /\.throttled\.rate$|^replica\.alter\.log\.dirs\.io\./;
+
+export const IncrementalAlterConfigs = bridge(
+  "IncrementalAlterConfigs",
+  ({ resources, validateOnly }) => {
+    const meant = resources.map(({ configs, ...resource }) => ({
+      ...resource,
+      configs: configs.filter(
+        ({ name, configOperation }) => configOperation !== CONFIG_DELETE || !QUOTA.test(name),
+      ),
+    }));
+    const left = meant.filter(
+      ({ configs }, i) => configs.length > 0 || resources[i]?.configs.length === 0,
+    );
+    return {
+      requests: left.length === 0 ? [] : [{ resources: left, validateOnly }],
+      answer: ([response]) => ({
+        responses: [
+          ...(response?.responses ?? []),
+          ...meant
+            .filter((resource) => !left.includes(resource))
+            .map(({ resourceType, resourceName }) => ({
+              errorCode: 0,
+              errorMessage: null,
+              resourceType,
+              resourceName,
+            })),
+        ],
+      }),
+    };
+  },
+);

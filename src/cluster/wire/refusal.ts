@@ -1,0 +1,98 @@
+/** An error instead of an answer, for all that a request asks: what mocks of Kafka are used for. */
+import type { RequestOf, ResponseOf } from "../../protocol/api.ts";
+import { CLIENT_APIS, type ClientApi } from "../../protocol/apis.ts";
+import type { Partly } from "../../protocol/schema.ts";
+import type { Exchange } from "./bridge.ts";
+
+type Refuse<W extends ClientApi> = (
+  request: RequestOf<(typeof CLIENT_APIS)[W]>,
+  errorCode: number,
+) => Partly<ResponseOf<(typeof CLIENT_APIS)[W]>>;
+
+const whole = (_request: unknown, errorCode: number) => ({ errorCode });
+
+/** Where each answer has its error codes. */
+const REFUSALS: { readonly [W in ClientApi]?: Refuse<W> } = {
+  Produce: ({ topicData }, errorCode) => ({
+    responses: topicData.map(({ name, partitionData }) => ({
+      name,
+      partitionResponses: partitionData.map(({ index }) => ({ index, errorCode, baseOffset: -1 })),
+    })),
+  }),
+  Fetch: ({ topics, sessionId }, errorCode) => ({
+    // A session that goes on names no partitions.
+    errorCode: topics.length === 0 ? errorCode : 0,
+    sessionId,
+    responses: topics.map(({ topic, topicId, partitions }) => ({
+      topic,
+      topicId,
+      partitions: partitions.map(({ partition }) => ({
+        partitionIndex: partition,
+        errorCode,
+        highWatermark: -1,
+      })),
+    })),
+  }),
+  ListOffsets: ({ topics }, errorCode) => ({
+    topics: topics.map(({ name, partitions }) => ({
+      name,
+      partitions: partitions.map(({ partitionIndex }) => ({ partitionIndex, errorCode })),
+    })),
+  }),
+  OffsetCommit: ({ topics }, errorCode) => ({
+    topics: topics.map(({ name, partitions }) => ({
+      name,
+      partitions: partitions.map(({ partitionIndex }) => ({ partitionIndex, errorCode })),
+    })),
+  }),
+  OffsetFetch: ({ groups }, errorCode) => ({
+    errorCode,
+    groups: groups.map(({ groupId }) => ({ groupId, errorCode })),
+  }),
+  FindCoordinator: ({ coordinatorKeys }, errorCode) => ({
+    errorCode,
+    nodeId: -1,
+    port: -1,
+    coordinators: coordinatorKeys.map((key) => ({ key, errorCode, nodeId: -1, port: -1 })),
+  }),
+  CreateTopics: ({ topics }, errorCode) => ({
+    topics: topics.map(({ name }) => ({ name, errorCode })),
+  }),
+  DeleteTopics: ({ topics, topicNames }, errorCode) => ({
+    responses: [
+      ...topicNames.map((name) => ({ name, errorCode })),
+      ...topics.map(({ name, topicId }) => ({ name, topicId, errorCode })),
+    ],
+  }),
+  JoinGroup: whole,
+  SyncGroup: whole,
+  Heartbeat: whole,
+  LeaveGroup: whole,
+  InitProducerId: whole,
+  ListGroups: whole,
+  DescribeCluster: whole,
+};
+
+/** Keys of the APIs whose requests can be refused, by the words that people write: `produce`, `joinGroup`. */
+export const REFUSABLE: ReadonlyMap<string, number> = new Map(
+  (Object.keys(REFUSALS) as ClientApi[]).map((api) => [
+    api.charAt(0).toLowerCase() + api.slice(1),
+    CLIENT_APIS[api].key,
+  ]),
+);
+
+const BY_KEY = new Map(
+  Object.entries(REFUSALS).map(([api, refuse]) => [CLIENT_APIS[api as ClientApi].key, refuse]),
+);
+
+/** An exchange that no broker takes part in. */
+export function refusalOf(apiKey: number, request: unknown, errorCode: number): Exchange {
+  const refuse = BY_KEY.get(apiKey) as Refuse<never> | undefined;
+  const acks = (request as { readonly acks?: number }).acks;
+  return {
+    api: "DescribeCluster",
+    requests: [],
+    answered: acks !== 0,
+    answer: () => refuse?.(request as never, errorCode) ?? { errorCode },
+  };
+}

@@ -1,0 +1,24 @@
+/** A trial's cluster as clients see it that speak Kafka's protocol in bytes. */
+import { controllerName } from "../../observe/state/roles.ts";
+import type { Cluster } from "../cluster.ts";
+import { Credentials, type Surroundings, TopicIds } from "./index.ts";
+
+const CONTROLLER_PORT = 9093;
+
+/** `more`: what depends on where the clients are. */
+export function wireCluster(
+  cluster: Cluster,
+  seed: string,
+  more: Pick<Surroundings, "decompress" | "listener">,
+): Surroundings {
+  return {
+    clusterId: `kafka-trial-${seed}`,
+    isKRaft: cluster.controllers.length > 0,
+    transactionVersion: cluster.config["transaction.version"],
+    hasEligibleLeaders: cluster.config["eligible.leader.replicas.enable"],
+    topics: new TopicIds(),
+    credentials: new Credentials(),
+    controller: (id) => ({ host: controllerName(id), port: CONTROLLER_PORT }),
+    ...more,
+  };
+}

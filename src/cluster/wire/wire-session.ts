@@ -1,0 +1,185 @@
+/**
+ * One connection of a client that speaks Kafka's protocol in bytes: frames in, frames out, and the
+ * connection to the simulated broker behind it.
+ *
+ * It answers in the order of its requests, as a broker does. What no client sends has no place here: a
+ * request that is unknown, damaged or too large ends it.
+ */
+
+import { type Frame, requestFrame } from "../../model/protocol/frame.ts";
+import type { ApiName, RequestBody, ResponseBody } from "../../protocol/apis.ts";
+import { apiOf } from "../../protocol/apis.ts";
+import { FrameSplitter, readRequestHeader, writeResponse } from "../../protocol/frame.ts";
+import { Reader, WireError } from "../../protocol/reader.ts";
+import type { CloseReason, Connection } from "../../sim/index.ts";
+import {
+  bridgeOf,
+  type Exchange,
+  refusalOf,
+  type Surroundings,
+  supportedVersions,
+} from "./index.ts";
+import type { WireLogin } from "./wire-login.ts";
+
+const API_VERSIONS = 18;
+/** Kafka's own default of `socket.request.max.bytes`. */
+const LARGEST_REQUEST = 104_857_600;
+
+interface Waiting {
+  readonly exchange: Exchange;
+  readonly reply: (responses: readonly ResponseBody[ApiName][]) => Uint8Array;
+  /** Correlation id of its first request to the broker. */
+  readonly first: number;
+  readonly responses: ResponseBody[ApiName][];
+}
+
+/** Hears what a client asks and is answered, in the words of the model. */
+export interface ExchangeListener {
+  asked(exchange: Exchange, request: RequestBody[ApiName]): void;
+  /** In the order of the requests; never for a request that wants no answer. */
+  answered(exchange: Exchange, responses: readonly ResponseBody[ApiName][]): void;
+}
+
+export interface WireSessionParts {
+  readonly cluster: Surroundings;
+  /** An error that the next request of an API gets, instead of the broker's answer. */
+  readonly refused?: (apiKey: number) => number | undefined;
+  /** Absent: SASL is not offered here. */
+  readonly login?: WireLogin;
+  readonly listener?: ExchangeListener;
+  /** The broker has accepted the connection. */
+  readonly opened?: () => void;
+  /** A request ends the connection, and why. */
+  readonly unreadable?: (why: string) => void;
+  readonly send: (bytes: Uint8Array) => void;
+  /** The connection has ended, and not by `end`. */
+  readonly lost: (reason: CloseReason) => void;
+}
+
+export class WireSession {
+  readonly #parts: WireSessionParts;
+  readonly #splitter = new FrameSplitter(LARGEST_REQUEST);
+  #connection: Connection<Frame> | null = null;
+  /** What came before the handshake was done. */
+  #unsent: Frame[] | null = [];
+  readonly #waiting: Waiting[] = [];
+  #nextCorrelationId = 0;
+
+  constructor(parts: WireSessionParts) {
+    this.#parts = parts;
+  }
+
+  connect(open: (handler: WireSession) => Connection<Frame>): void {
+    this.#connection = open(this);
+  }
+
+  end(): void {
+    this.#connection?.close();
+    this.#connection = null;
+  }
+
+  #fail(): void {
+    this.end();
+    this.#parts.lost("closed");
+  }
+
+  receive(bytes: Uint8Array): void {
+    try {
+      for (const frame of this.#splitter.push(bytes)) this.#request(frame);
+    } catch (error) {
+      if (!(error instanceof WireError)) throw error;
+      this.#parts.unreadable?.(error.message);
+      this.#fail();
+    }
+  }
+
+  #request(frame: Uint8Array): void {
+    const reader = new Reader(frame);
+    const { apiKey, version, correlationId, clientId } = readRequestHeader(reader);
+    const api = apiOf(apiKey);
+    if (api === undefined) throw new WireError(`unknown API ${apiKey}`);
+    if (apiKey === API_VERSIONS) {
+      const supported = supportedVersions(version, this.#parts.cluster, this.#parts.login?.apis);
+      // The broker itself must be there to tell, so it is asked something that costs nothing.
+      const probe: Exchange = {
+        api: "DescribeCluster",
+        requests: [{ includeClusterAuthorizedOperations: false }],
+        answered: true,
+        answer: () => supported.body,
+      };
+      this.#ask(probe, clientId, () => {
+        return writeResponse(api, supported.version, correlationId, supported.body);
+      });
+      return;
+    }
+    const ofLogin = this.#parts.login?.answer(apiKey, version, reader);
+    if (ofLogin !== undefined) {
+      const known: Exchange = { api: null, requests: [], answered: true, answer: () => ofLogin };
+      this.#ask(known, clientId, () => writeResponse(api, version, correlationId, ofLogin));
+      return;
+    }
+    const { cluster } = this.#parts;
+    const bridge = bridgeOf(apiKey, version, cluster);
+    if (bridge === undefined) throw new WireError(`version ${version} of API ${apiKey}`);
+    const request = api.request.read(reader, version);
+    const refused = this.#parts.refused?.(apiKey);
+    const exchange =
+      refused === undefined
+        ? bridge(request, version, cluster)
+        : refusalOf(apiKey, request, refused);
+    this.#ask(exchange, clientId, (responses) =>
+      writeResponse(api, version, correlationId, exchange.answer(responses) as object),
+    );
+  }
+
+  #ask(exchange: Exchange, clientId: string | null, reply: Waiting["reply"]): void {
+    const first = this.#nextCorrelationId;
+    for (const body of exchange.requests) {
+      const id = this.#nextCorrelationId++;
+      const frame = requestFrame(
+        exchange.api as ApiName,
+        id,
+        clientId ?? "",
+        body as RequestBody[ApiName],
+      );
+      if (this.#unsent !== null) this.#unsent.push(frame);
+      else this.#connection?.send(frame);
+      this.#parts.listener?.asked(exchange, body as RequestBody[ApiName]);
+    }
+    if (!exchange.answered) return;
+    this.#waiting.push({ exchange, reply, first, responses: [] });
+    this.#flush();
+  }
+
+  onOpen(): void {
+    for (const frame of this.#unsent ?? []) this.#connection?.send(frame);
+    this.#unsent = null;
+    this.#parts.opened?.();
+  }
+
+  onMessage(_connection: Connection<Frame>, frame: Frame): void {
+    const waiting = this.#waiting.find(
+      ({ first, exchange }) =>
+        frame.correlationId >= first && frame.correlationId < first + exchange.requests.length,
+    );
+    if (waiting === undefined) return;
+    waiting.responses.push(frame.body as ResponseBody[ApiName]);
+    this.#flush();
+  }
+
+  /** Answers go out in the order of their requests. */
+  #flush(): void {
+    for (;;) {
+      const next = this.#waiting[0];
+      if (next === undefined || next.responses.length < next.exchange.requests.length) return;
+      this.#waiting.shift();
+      this.#parts.listener?.answered(next.exchange, next.responses);
+      this.#parts.send(next.reply(next.responses));
+    }
+  }
+
+  onClose(_connection: Connection<Frame>, reason: CloseReason): void {
+    this.#connection = null;
+    this.#parts.lost(reason);
+  }
+}

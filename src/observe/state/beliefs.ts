@@ -1,0 +1,193 @@
+/**
+ * What brokers and machines say of themselves: whether they run, and what each broker takes itself for.
+ * A deposed leader that has not noticed is a leader here.
+ */
+import type {
+  BecameFollower,
+  BecameLeader,
+  FetchRefused,
+  FollowerFailed,
+  HighWatermarkMoved,
+  IsrCommitted,
+  KafkaObservation,
+  LogAppended,
+  LogLoaded,
+  LogStartMoved,
+  LogTruncated,
+  ReplicaStopped,
+} from "../../model/kafka/observations.ts";
+import { errorName } from "../../protocol/errors.ts";
+import type { Observers } from "../../sim/index.ts";
+import type { Partitions } from "./partition-view.ts";
+
+type Of<K extends KafkaObservation["kind"]> = Extract<KafkaObservation, { kind: K }>;
+
+/** Of a machine and its process. */
+export type Life = "running" | "paused" | "down" | "no power";
+
+const GAVE_UP = {
+  append: "what its leader sent does not fit behind its own log",
+  fenced: "FENCED_LEADER_EPOCH",
+  storage: "its disk failed",
+} as const satisfies { readonly [reason in FollowerFailed["reason"]]: string };
+
+export interface BrokerView {
+  readonly id: number;
+  /** The node that it runs on. */
+  readonly node: number;
+  /** Whether it takes itself for registered: it hears late that its session has expired. */
+  registered: boolean;
+  /** Epoch in which it takes itself for the controller, else null. */
+  controllerEpoch: number | null;
+}
+
+export class Beliefs {
+  /** By node id, of every machine; undefined before its first start. */
+  readonly lives: (Life | undefined)[] = [];
+  /** By broker id. */
+  readonly brokers: (BrokerView | undefined)[] = [];
+  readonly #partitions: Partitions;
+
+  constructor(observers: Observers, partitions: Partitions) {
+    this.#partitions = partitions;
+    this.#watchNodes(observers);
+    this.#watchBrokers(observers);
+    this.#watchRoles(observers);
+    this.#watchRefusals(observers);
+    this.#watchLogs(observers);
+  }
+
+  broker(id: number, node: number): BrokerView {
+    return (this.brokers[id] ??= { id, node, registered: false, controllerEpoch: null });
+  }
+
+  #watchNodes(observers: Observers): void {
+    const lives = {
+      NodeStarted: "running",
+      NodeResumed: "running",
+      NodePaused: "paused",
+      NodeKilled: "down",
+      NodeExited: "down",
+      NodePoweredOff: "no power",
+    } as const;
+    for (const [kind, life] of Object.entries(lives)) {
+      observers.on(kind, (_, node) => {
+        this.lives[node] = life;
+        if (life === "running" || life === "paused") return;
+        const broker = this.brokers.find((known) => known?.node === node);
+        if (broker !== undefined) this.#forget(broker.id, node, "end");
+      });
+    }
+  }
+
+  /** The memory of a process is lost. */
+  #forget(id: number, node: number, why: "end" | "begin"): void {
+    this.brokers[id] = { id, node, registered: false, controllerEpoch: null };
+    for (const { replicas } of this.#partitions.all()) replicas[id]?.[why]();
+  }
+
+  #watchBrokers(observers: Observers): void {
+    observers.on<Of<"BrokerStarting">>("BrokerStarting", (o, node) => {
+      this.#forget(o.broker, node, "begin");
+    });
+    observers.on<Of<"BrokerRegistered">>("BrokerRegistered", (o, node) => {
+      this.broker(o.broker, node).registered = true;
+    });
+    for (const kind of ["BrokerSessionExpired", "BrokerStopped"] as const) {
+      observers.on<Of<typeof kind>>(kind, (o, node) => {
+        this.broker(o.broker, node).registered = false;
+      });
+    }
+    observers.on<Of<"ControllerElected">>("ControllerElected", (o, node) => {
+      this.broker(o.broker, node).controllerEpoch = o.controllerEpoch;
+    });
+    observers.on<Of<"ControllerResigned">>("ControllerResigned", (o, node) => {
+      this.broker(o.broker, node).controllerEpoch = null;
+    });
+  }
+
+  #watchRoles(observers: Observers): void {
+    const partitions = this.#partitions;
+    observers.on<BecameLeader>("BecameLeader", (o) => {
+      const partition = partitions.get(o.topic, o.partition);
+      const replica = partition.replica(o.broker);
+      replica.role = "leader";
+      replica.leader = o.broker;
+      replica.leaderEpoch = o.leaderEpoch;
+      replica.partitionEpoch = o.partitionEpoch;
+      replica.isr = o.isr;
+      replica.logEndOffset = o.logEndOffset;
+      replica.highWatermark = o.highWatermark;
+      // A LeaderAndIsr may come late, of a topic that was deleted since.
+      if (o.leaderEpoch < partition.newestLeaderEpoch || partition.isFormer(o.topicId)) return;
+      if (partition.isOutdated(o.leaderEpoch)) return;
+      partition.newestLeader = replica;
+      partition.newestLeaderEpoch = o.leaderEpoch;
+    });
+    observers.on<BecameFollower>("BecameFollower", (o) => {
+      const replica = partitions.get(o.topic, o.partition).replica(o.broker);
+      replica.role = "follower";
+      replica.refusal = null;
+      replica.leader = o.leader;
+      replica.leaderEpoch = o.leaderEpoch;
+      replica.partitionEpoch = o.partitionEpoch;
+      replica.isr = [];
+      replica.logEndOffset = o.logEndOffset;
+    });
+    observers.on<IsrCommitted>("IsrCommitted", (o) => {
+      const replica = partitions.get(o.topic, o.partition).replica(o.broker);
+      replica.partitionEpoch = o.partitionEpoch;
+      replica.isr = o.isr;
+    });
+    observers.on<ReplicaStopped>("ReplicaStopped", (o) => {
+      const replica = partitions.get(o.topic, o.partition).replica(o.broker);
+      replica.end();
+      if (!o.deleted) return;
+      replica.begin();
+      replica.logStartOffset = 0;
+      replica.logEndOffset = 0;
+      replica.highWatermark = 0;
+    });
+  }
+
+  /** What keeps a follower from copying. */
+  #watchRefusals(observers: Observers): void {
+    const partitions = this.#partitions;
+    observers.on<FetchRefused>("FetchRefused", (o) => {
+      const replica = partitions.get(o.topic, o.partition).replica(o.broker);
+      const { leader, leaderEpoch, errorCode } = o;
+      replica.refusal = `b${leader} refuses its fetches of epoch ${leaderEpoch}: ${errorName(errorCode)}`;
+    });
+    observers.on<FollowerFailed>("FollowerFailed", (o) => {
+      const replica = partitions.get(o.topic, o.partition).replica(o.broker);
+      replica.refusal = `it gave up in epoch ${o.leaderEpoch}: ${GAVE_UP[o.reason]}`;
+    });
+  }
+
+  #watchLogs(observers: Observers): void {
+    const partitions = this.#partitions;
+    observers.on<LogLoaded>("LogLoaded", (o) => {
+      const replica = partitions.get(o.topic, o.partition).replica(o.broker);
+      replica.logStartOffset = o.logStartOffset;
+      replica.logEndOffset = o.logEndOffset;
+      replica.highWatermark = o.highWatermark;
+    });
+    observers.on<LogAppended>("LogAppended", (o) => {
+      const { baseOffset, lastOffsetDelta } = o.batch;
+      const replica = partitions.get(o.topic, o.partition).replica(o.broker);
+      replica.logEndOffset = baseOffset + lastOffsetDelta + 1;
+      replica.refusal = null;
+    });
+    observers.on<LogTruncated>("LogTruncated", (o) => {
+      const replica = partitions.get(o.topic, o.partition).replica(o.broker);
+      replica.logEndOffset = o.to;
+      replica.highWatermark = o.highWatermark;
+    });
+    observers.on<LogStartMoved>("LogStartMoved", (o) => {
+      partitions.get(o.topic, o.partition).replica(o.broker).logStartOffset = o.logStartOffset;
+    });
+    observers.on<HighWatermarkMoved>("HighWatermarkMoved", (o) => {
+      partitions.get(o.topic, o.partition).replica(o.broker).highWatermark = o.to;
+    });
+  }
+}

@@ -1,0 +1,171 @@
+/**
+ * The cluster's metadata as KRaft has them: committed records in, metadata.ts out, record by record: of a
+ * batch with several changes of a partition each one counts.
+ */
+import { MetadataImage, type PartitionImage } from "../../model/kafka/metadata/image.ts";
+import type { Leadership, TopicNode } from "../../model/kafka/zookeeper/znodes.ts";
+import type {
+  ClearElrRecord,
+  MetadataBatch,
+  MetadataRecord,
+} from "../../model/protocol/metadata-records.ts";
+import type { Micros } from "../../sim/index.ts";
+import type { Commit, Metadata } from "./metadata.ts";
+import type { ForgottenMetadata, QuorumView } from "./quorum-view.ts";
+
+export class KRaftMetadata {
+  readonly #metadata: Metadata;
+  #image = new MetadataImage();
+  /** Of the quorum leader that wrote the newest record. */
+  #epoch = 0;
+  /** Partitions of a topic that have just been made, until it is told of. */
+  #made: number[] = [];
+
+  constructor(quorum: QuorumView, metadata: Metadata) {
+    this.#metadata = metadata;
+    quorum.onCommitted((batch, at) => this.#read(batch, at));
+    quorum.onForgotten((forgotten) => this.#restore(forgotten));
+  }
+
+  #read({ records, epoch }: MetadataBatch, at: Micros): void {
+    this.#epoch = epoch;
+    const commit: Commit = { at, fenced: true, restored: false };
+    for (const [index, record] of records.entries()) {
+      if (record.type === "ClearElr") {
+        this.#cleared(record, commit);
+        continue;
+      }
+      const before =
+        record.type === "RemoveTopic" ? this.#image.topics.get(record.topicId) : undefined;
+      this.#image.apply(record);
+      if (before !== undefined) this.#removed(before.name, before.partitions, commit);
+      else this.#tell(record, records[index + 1], commit);
+    }
+  }
+
+  /** It changes those partitions of its topics that had somebody eligible. */
+  #cleared(record: ClearElrRecord, commit: Commit): void {
+    const topics = this.#image.clearedBy(record).map((topicId) => {
+      const partitions = this.#image.topics.get(topicId)?.partitions ?? [];
+      return { topicId, partitions, known: [...partitions] };
+    });
+    this.#image.apply(record);
+    for (const { topicId, partitions, known } of topics) {
+      this.#restoreTopic(topicId, partitions, known, commit);
+    }
+  }
+
+  #tell(record: MetadataRecord, next: MetadataRecord | undefined, commit: Commit): void {
+    const metadata = this.#metadata;
+    switch (record.type) {
+      case "LeaderChange":
+        metadata.controllerEpoch(this.#epoch, commit);
+        metadata.controller(record.leaderId, commit);
+        return;
+      case "Partition":
+        this.#made.push(record.partitionId);
+        // A topic is told of when all of its new partitions are there.
+        if (next?.type === "Partition" && next.topicId === record.topicId) return;
+        this.#topic(record.topicId, commit);
+        return;
+      case "PartitionChange": {
+        const partition = this.#image.partition(record.topicId, record.partitionId);
+        if (partition === undefined) return;
+        const { replicas, addingReplicas, removingReplicas } = record;
+        if ((replicas ?? addingReplicas ?? removingReplicas) !== undefined) {
+          metadata.topic(partition.topic, this.#topicNode(record.topicId), commit);
+        }
+        metadata.state(partition.topic, partition.partition, this.#stateOf(partition), commit);
+        return;
+      }
+      case "RegisterBroker":
+      case "UnregisterBroker":
+      case "BrokerRegistrationChange": {
+        const broker = this.#image.brokers.get(record.brokerId);
+        metadata.broker(record.brokerId, broker !== undefined && !broker.fenced, commit);
+        return;
+      }
+      default:
+        return;
+    }
+  }
+
+  /** First who is assigned, because the states are judged by that. */
+  #topic(topicId: string, commit: Commit): void {
+    const topic = this.#image.topics.get(topicId);
+    if (topic === undefined) return;
+    this.#metadata.topic(topic.name, this.#topicNode(topicId), commit);
+    for (const partition of topic.partitions) {
+      if (!this.#made.includes(partition.partition)) continue;
+      this.#metadata.state(topic.name, partition.partition, this.#stateOf(partition), commit);
+    }
+    this.#made = [];
+  }
+
+  /** What differs from what was known of a topic, which may have had more partitions. */
+  #restoreTopic(
+    topicId: string,
+    partitions: readonly PartitionImage[],
+    known: readonly PartitionImage[],
+    commit: Commit,
+  ): void {
+    const name = this.#image.topics.get(topicId)?.name ?? "";
+    this.#metadata.topic(name, this.#topicNode(topicId), commit);
+    for (const partition of partitions) {
+      if (known[partition.partition]?.partitionEpoch === partition.partitionEpoch) continue;
+      this.#metadata.state(name, partition.partition, this.#stateOf(partition), commit);
+    }
+    for (const { partition } of known.slice(partitions.length)) {
+      this.#metadata.state(name, partition, null, commit);
+    }
+  }
+
+  #removed(name: string, partitions: readonly PartitionImage[], commit: Commit): void {
+    for (const { partition } of partitions) this.#metadata.state(name, partition, null, commit);
+    this.#metadata.topic(name, null, commit);
+  }
+
+  #topicNode(topicId: string): TopicNode {
+    const partitions = this.#image.topics.get(topicId)?.partitions ?? [];
+    return {
+      topicId,
+      partitions: partitions.map(({ replicas, addingReplicas, removingReplicas }) => {
+        return { replicas, addingReplicas, removingReplicas };
+      }),
+    };
+  }
+
+  #stateOf(partition: PartitionImage): Leadership {
+    const { leader, leaderEpoch, isr, leaderRecoveryState, partitionEpoch } = partition;
+    const { eligibleLeaderReplicas: eligible, lastKnownElr } = partition;
+    const state = { leader, leaderEpoch, isr, leaderRecoveryState, partitionEpoch };
+    const others = eligible.length + lastKnownElr.length > 0 ? { eligible } : {};
+    return { ...state, controllerEpoch: this.#epoch, ...others };
+  }
+
+  /** The quorum lost what was committed, and is back at what is left of it. */
+  #restore({ kept, at }: ForgottenMetadata): void {
+    const before = this.#image;
+    this.#image = new MetadataImage();
+    for (const { records, epoch } of kept) {
+      for (const record of records) this.#image.apply(record);
+      this.#epoch = epoch;
+    }
+    const commit: Commit = { at, fenced: false, restored: true };
+    for (const { topicId, name, partitions } of before.topics.values()) {
+      if (!this.#image.topics.has(topicId)) this.#removed(name, partitions, commit);
+    }
+    for (const [topicId, { partitions }] of this.#image.topics) {
+      const known = before.topics.get(topicId)?.partitions ?? [];
+      const isSame = ({ partition, partitionEpoch }: PartitionImage) =>
+        known[partition]?.partitionEpoch === partitionEpoch;
+      if (known.length !== partitions.length || !partitions.every(isSame)) {
+        this.#restoreTopic(topicId, partitions, known, commit);
+      }
+    }
+    for (const id of new Set([...before.brokers.keys(), ...this.#image.brokers.keys()])) {
+      const broker = this.#image.brokers.get(id);
+      this.#metadata.broker(id, broker !== undefined && !broker.fenced, commit);
+    }
+  }
+}

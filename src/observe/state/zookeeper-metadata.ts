@@ -1,0 +1,72 @@
+/**
+ * The cluster's metadata as ZooKeeper has it: committed transactions in, metadata.ts out. Who asks for some of
+ * it only, leaves the rest out.
+ */
+import {
+  BROKER_IDS,
+  CONTROLLER,
+  CONTROLLER_EPOCH,
+  DELETE_TOPICS,
+  TOPICS,
+} from "../../model/kafka/zookeeper/paths.ts";
+import {
+  decodeController,
+  decodePartitionState,
+  decodeTopic,
+} from "../../model/kafka/zookeeper/znodes.ts";
+import type { Txn } from "../../model/zookeeper/txn.ts";
+import type { Micros } from "../../sim/index.ts";
+import type { Commit, Metadata } from "./metadata.ts";
+import type { RestoredZnode } from "./restored-znodes.ts";
+import { checkedVersion, eachZnodeWrite } from "./znodes.ts";
+
+interface Content {
+  readonly data: string;
+  readonly version: number;
+}
+
+export function readTxn(txn: Txn, at: Micros, metadata: Partial<Metadata>): void {
+  const commit = { at, fenced: checkedVersion(txn) !== null, restored: false };
+  eachZnodeWrite(txn, (write) => {
+    read(write.path, write.op === "delete" ? null : write, commit, metadata);
+  });
+}
+
+/** First who is assigned, because the states are judged by that. */
+export function readRestored(
+  restored: readonly RestoredZnode[],
+  at: Micros,
+  metadata: Partial<Metadata>,
+): void {
+  const commit = { at, fenced: false, restored: true };
+  for (const states of [false, true]) {
+    for (const { path, znode } of restored) {
+      if (path.endsWith("/state") === states) read(path, znode, commit, metadata);
+    }
+  }
+}
+
+function read(
+  path: string,
+  znode: Content | null,
+  commit: Commit,
+  metadata: Partial<Metadata>,
+): void {
+  const [, root, kind, name, , partition, leaf, ...more] = path.split("/");
+  const parent = `/${root}/${kind}`;
+  if (path === CONTROLLER) {
+    metadata.controller?.(znode === null ? null : decodeController(znode.data), commit);
+  } else if (path === CONTROLLER_EPOCH) {
+    metadata.controllerEpoch?.(znode === null ? null : Number(znode.data), commit);
+  } else if (name === undefined || more.length > 0) return;
+  else if (parent === BROKER_IDS) metadata.broker?.(Number(name), znode !== null, commit);
+  else if (parent === DELETE_TOPICS) metadata.deletion?.(name, znode !== null);
+  else if (parent !== TOPICS) return;
+  else if (partition === undefined) {
+    if (path !== `${TOPICS}/${name}`) return;
+    metadata.topic?.(name, znode === null ? null : decodeTopic(znode.data), commit);
+  } else if (leaf === "state") {
+    const state = znode === null ? null : decodePartitionState(znode.data, znode.version);
+    metadata.state?.(name, Number(partition), state, commit);
+  }
+}

@@ -1,0 +1,113 @@
+/**
+ * Listens to one connection of an application to a real broker, for the history. The bytes pass as they are,
+ * so clients may speak protocols of which the model knows nothing.
+ */
+
+import type { Exchange } from "../cluster/wire/index.ts";
+import type { ExchangeListener } from "../cluster/wire/wire-session.ts";
+import { type AnyApi, type ApiName, type RequestBody, WIRE_APIS } from "../protocol/apis.ts";
+import { readResponseBody } from "../protocol/frame.ts";
+import { Reader } from "../protocol/reader.ts";
+import type { Message } from "./broker-traffic.ts";
+import { modelResponse } from "./client-protocol.ts";
+import { ProduceByTopicId } from "./produce-by-topic-id.ts";
+import { readStoredBatches } from "./stored-batches.ts";
+
+// biome-ignore lint/suspicious/noExplicitAny: the bytes have more fields than the simulation's messages
+type Read = any;
+
+/** What the history asks for, and the newest version of each that only adds to what `src/protocol` reads. */
+const NEWEST = { Produce: 13, Fetch: 18, Metadata: 13, EndTxn: 5, SyncGroup: 5, OffsetCommit: 9 };
+/** Heartbeats of consumer, share and streams groups: they stand for JoinGroup and SyncGroup, too. */
+const GROUP_HEARTBEAT = /^\w+GroupHeartbeat$/;
+const LENGTH = 4;
+
+interface Asked {
+  readonly exchange: Exchange;
+  readonly read: (response: Reader) => Read;
+}
+
+export class ApplicationTap {
+  readonly #listener: ExchangeListener;
+  readonly #topicOf: (id: string) => string;
+  readonly #asked = new Map<number, Asked>();
+  /** Of the fetch session, by partition: a request names only those that have changed. */
+  readonly #positions = new Map<string, Read>();
+
+  constructor(listener: ExchangeListener, topicOf: (id: string) => string) {
+    this.#listener = listener;
+    this.#topicOf = topicOf;
+  }
+
+  hear({ type, bytes }: Message): void {
+    const [name = "", kind] = type.split(".");
+    const reader = new Reader(bytes, LENGTH);
+    if (kind === "request") {
+      this.#request(name, reader);
+      return;
+    }
+    const correlationId = reader.int32();
+    const asked = this.#asked.get(correlationId);
+    this.#asked.delete(correlationId);
+    if (asked !== undefined) this.#listener.answered(asked.exchange, [asked.read(reader)]);
+  }
+
+  #request(name: string, reader: Reader): void {
+    const [, sent, correlationId] = [reader.int16(), reader.int16(), reader.int32()];
+    if (GROUP_HEARTBEAT.test(name)) this.#ask(correlationId, "SyncGroup", {}, readHeartbeat);
+    const known = name as keyof typeof NEWEST;
+    if (!(sent <= NEWEST[known])) return;
+    const api = (name === "Produce" && sent >= 13 ? ProduceByTopicId : WIRE_APIS[known]) as AnyApi;
+    const version = Math.min(sent, api.versions[1]);
+    // The client's id, and no tagged fields.
+    reader.skip(Math.max(0, reader.int16()) + (version >= api.flexible ? 1 : 0));
+    const request = this.#inModelWords(known, api.request.read(reader, version));
+    this.#ask(correlationId, known, request, (answer) => {
+      if (known === "Metadata") return {};
+      const body: Read = readResponseBody(api, version, answer);
+      const response = { ...body, responses: body.responses?.map((one: Read) => this.#named(one)) };
+      return known === "Fetch" ? modelResponse(known, response, request) : response;
+    });
+  }
+
+  #ask(correlationId: number, api: ApiName, request: Read, read: Asked["read"]): void {
+    const answered = request.acks !== 0;
+    const exchange: Exchange = { api, requests: [request], answered, answer: () => null };
+    if (answered) this.#asked.set(correlationId, { exchange, read });
+    this.#listener.asked(exchange, request as RequestBody[ApiName]);
+  }
+
+  #inModelWords(api: ApiName, request: Read): Read {
+    if (api === "Fetch") return { ...request, topics: this.#session(request) };
+    if (api !== "Produce") return request;
+    const topicData = request.topicData.map((topic: Read) => ({
+      ...this.#named(topic),
+      partitionData: topic.partitionData.flatMap(({ index, records: bytes }: Read) => {
+        return readStoredBatches(bytes).batches.map((records) => ({ index, records }));
+      }),
+    }));
+    return { ...request, topicData };
+  }
+
+  #session({ sessionEpoch, topics }: Read): Read[] {
+    if (sessionEpoch <= 0) this.#positions.clear();
+    for (const { topic, partitions } of topics.map((one: Read) => this.#named(one))) {
+      for (const one of partitions) {
+        this.#positions.set(`${topic}-${one.partition}`, { topic, partitions: [one] });
+      }
+    }
+    return [...this.#positions.values()];
+  }
+
+  /** Newer versions name a topic by its id. */
+  #named(part: Read): Read {
+    const name = part.name || part.topic || this.#topicOf(part.topicId);
+    return { ...part, name, topic: name };
+  }
+}
+
+function readHeartbeat(reader: Reader): { readonly errorCode: number } {
+  // No tagged fields of the header, and the throttle time.
+  reader.skip(5);
+  return { errorCode: reader.int16() };
+}

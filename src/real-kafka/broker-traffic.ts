@@ -1,0 +1,193 @@
+/**
+ * What brokers and controllers say to each other, message by message and by its name, so that faults can
+ * strike at single ones: `delay-messages: b1, type: Fetch.response`.
+ */
+
+import type { SocketHandler, VirtualSocket } from "../apps/host/application-runtime.ts";
+import { apiOf, WIRE_APIS } from "../protocol/apis.ts";
+import { FrameSplitter } from "../protocol/frame.ts";
+import {
+  type Connection,
+  type ConnectionHandler,
+  finish,
+  mix,
+  type ProcessContext,
+  type Service,
+} from "../sim/index.ts";
+import { CONTROLLER_PORT } from "./broker-settings.ts";
+
+export interface Message {
+  /** `Fetch.request` */
+  readonly type: string;
+  /** With the length before it, as it is sent. */
+  readonly bytes: Uint8Array;
+}
+
+const LARGEST = 1 << 30;
+const SHORTEST = 4;
+const LENGTH = 4;
+
+/** Messages whose bytes `src/protocol` does not read, by Kafka's numbers. */
+const OTHER_APIS: { readonly [key: number]: string } = {
+  4: "LeaderAndIsr",
+  5: "StopReplica",
+  6: "UpdateMetadata",
+  7: "ControlledShutdown",
+  27: "WriteTxnMarkers",
+  52: "Vote",
+  53: "BeginQuorumEpoch",
+  54: "EndQuorumEpoch",
+  56: "AlterPartition",
+  58: "Envelope",
+  59: "FetchSnapshot",
+  62: "BrokerRegistration",
+  63: "BrokerHeartbeat",
+  67: "AllocateProducerIds",
+  68: "ConsumerGroupHeartbeat",
+  76: "ShareGroupHeartbeat",
+  78: "ShareFetch",
+  79: "ShareAcknowledge",
+  85: "WriteShareGroupState",
+  88: "StreamsGroupHeartbeat",
+};
+const NAMES = new Map<unknown, string>(Object.entries(WIRE_APIS).map(([name, api]) => [api, name]));
+
+/** Controllers are asked for metadata as brokers are for records. */
+function nameOf(key: number, port: number): string {
+  if (key === 1 && port === CONTROLLER_PORT) return "FetchMetadata";
+  return OTHER_APIS[key] ?? NAMES.get(apiOf(key)) ?? `Api${key}`;
+}
+
+/** Whether real servers send messages of a type such as `Fetch.response`. */
+export function isKafkaMessage(type: string): boolean {
+  const names = ["FetchMetadata", ...Object.values(OTHER_APIS), ...NAMES.values()];
+  return names.includes(type.split(".")[0] as string);
+}
+
+const SERVICES = new Map<number, Service<Message>>();
+
+function serviceAt(port: number): Service<Message> {
+  let service = SERVICES.get(port);
+  if (service === undefined) {
+    service = {
+      name: `kafka:${port}`,
+      typeOf: ({ type }) => type,
+      sizeOf: ({ bytes }) => bytes.length,
+      digest: ({ bytes }) => digestOf(bytes),
+    };
+    SERVICES.set(port, service);
+  }
+  return service;
+}
+
+function digestOf(bytes: Uint8Array): number {
+  const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
+  const whole = bytes.length - (bytes.length % 4);
+  let hash = bytes.length;
+  for (let at = 0; at < whole; at += 4) hash = mix(hash, view.getInt32(at));
+  for (let at = whole; at < bytes.length; at++) hash = mix(hash, bytes[at] as number);
+  return finish(hash);
+}
+
+/** One end of a connection. Who opened it sends requests, the other end answers. */
+class End implements VirtualSocket, ConnectionHandler<Message> {
+  readonly #port: number;
+  readonly #asks: boolean;
+  readonly #splitter = new FrameSplitter(LARGEST, SHORTEST);
+  /** Names of what was asked and is not answered, by correlation id. */
+  readonly #asked = new Map<number, string>();
+  readonly #heard: (message: Message) => void;
+  #connection: Connection<Message> | null = null;
+  handler: SocketHandler | null = null;
+
+  constructor(port: number, asks: boolean, heard: (message: Message) => void = () => {}) {
+    this.#port = port;
+    this.#asks = asks;
+    this.#heard = heard;
+  }
+
+  attach(connection: Connection<Message>): this {
+    this.#connection = connection;
+    return this;
+  }
+
+  write(bytes: Uint8Array): void {
+    for (const frame of this.#splitter.push(bytes)) {
+      const view = new DataView(frame.buffer, frame.byteOffset, frame.length);
+      const whole = new Uint8Array(LENGTH + frame.length);
+      new DataView(whole.buffer).setInt32(0, frame.length);
+      whole.set(frame, LENGTH);
+      const type = this.#asks
+        ? `${nameOf(view.getInt16(0), this.#port)}.request`
+        : `${this.#answers(view.getInt32(0))}.response`;
+      const message = { type, bytes: whole };
+      this.#heard(message);
+      this.#connection?.send(message);
+    }
+  }
+
+  #answers(correlationId: number): string {
+    const name = this.#asked.get(correlationId) ?? "Unknown";
+    this.#asked.delete(correlationId);
+    return name;
+  }
+
+  /** Brokers close connections whole. */
+  finish(): void {
+    this.end();
+  }
+
+  end(): void {
+    this.#connection?.close();
+    this.#connection = null;
+  }
+
+  onOpen(): void {
+    this.handler?.opened();
+  }
+
+  onMessage(_connection: Connection<Message>, message: Message): void {
+    const { bytes } = message;
+    this.#heard(message);
+    if (!this.#asks) {
+      const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
+      this.#asked.set(view.getInt32(LENGTH + 4), nameOf(view.getInt16(LENGTH), this.#port));
+    }
+    this.handler?.received(bytes);
+  }
+
+  onClose(_connection: Connection<Message>, reason: Parameters<SocketHandler["ended"]>[0]): void {
+    this.#connection = null;
+    this.handler?.ended(reason);
+  }
+}
+
+/** `heard` is told of what is asked, and of the answers. */
+export function openTraffic(
+  context: ProcessContext,
+  { node, port }: { readonly node: number; readonly port: number },
+  handler: SocketHandler,
+  heard?: (message: Message) => void,
+): VirtualSocket {
+  const end = new End(port, true, heard);
+  end.handler = handler;
+  return end.attach(context.connect(node, serviceAt(port), end));
+}
+
+/**
+ * `accept` is told of each connection and of the node that it is from. What this returns ends the
+ * listening.
+ */
+export function acceptTraffic(
+  context: ProcessContext,
+  port: number,
+  accept: (socket: VirtualSocket, from: number) => SocketHandler,
+): () => void {
+  const service = serviceAt(port);
+  context.listen(service, (connection) => {
+    const end = new End(port, false).attach(connection);
+    end.handler = accept(end, connection.peerNode);
+    return end;
+  });
+  return () => context.unlisten(service as never);
+}

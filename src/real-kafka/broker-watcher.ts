@@ -1,0 +1,305 @@
+/**
+ * States what real brokers do in the words of the model: who takes itself for the leader, and what it
+ * takes for committed, from their log lines; what logs hold from their files.
+ */
+import { existsSync } from "node:fs";
+import { basename, join } from "node:path";
+import type { KafkaObservation } from "../model/kafka/observations.ts";
+import type { RequestFrame } from "../model/protocol/frame.ts";
+import { isInternal } from "../model/protocol/internal-topics.ts";
+import type { ClusterView } from "../observe/state/cluster-view.ts";
+import type { Registration } from "../observe/state/registrations.ts";
+import type { ApiName, ResponseBody } from "../protocol/apis.ts";
+import type { ProduceResponse } from "../protocol/messages/data.ts";
+import { MILLISECOND, type Micros, type World } from "../sim/index.ts";
+import { answeredIsrs, type IsrNews, type Proposal, proposedIsrs } from "./alter-partition.ts";
+import { type Role, readBrokerLine } from "./broker-lines.ts";
+import { incarnationIn } from "./controller-requests.ts";
+import { LogFile } from "./log-file.ts";
+import type { Watcher } from "./real-machine.ts";
+import { WatchedReplica } from "./watched-replica.ts";
+
+/** Logs of groups and transactions are many, and most stay empty: those are read this often. */
+const EMPTY_EVERY = 100 * MILLISECOND;
+
+interface Broker {
+  readonly id: number;
+  folders: readonly string[];
+  node: number;
+  /**
+   * A new process takes the roles that its former life has in the metadata, and serves nobody before it is
+   * registered: till then it leads nothing. null: it is registered.
+   */
+  early: Map<string, Role> | null;
+  readonly replicas: Map<string, WatchedReplica>;
+  lookedAt: Micros;
+}
+
+export class BrokerWatcher {
+  readonly #world: World;
+  readonly #view: ClusterView;
+  readonly #brokers: Broker[] = [];
+  readonly #lives = new Map<string, string>();
+
+  constructor(world: World, view: ClusterView) {
+    this.#world = world;
+    this.#view = view;
+    world.observers.on("NodePoweredOff", (_, node) => {
+      const replicas = this.#brokers.find((broker) => broker.node === node)?.replicas;
+      for (const replica of replicas?.values() ?? []) replica.isShaken = true;
+    });
+  }
+
+  /** `findFolders`: those in which a process that begins keeps its logs. */
+  watcher(id: number, findFolders: () => readonly string[]): Watcher {
+    const early = new Map<string, Role>();
+    const broker: Broker = { id, folders: [], node: -1, early, replicas: new Map(), lookedAt: 0 };
+    this.#brokers.push(broker);
+    return {
+      began: (context) => {
+        broker.folders = findFolders();
+        this.#began(broker, context.node);
+      },
+      said: (line) => this.#said(broker, line),
+      turned: () => this.#look(broker),
+      answered: (request, answer) => this.#answered(broker, request, answer),
+      heard: ({ type, bytes }) => {
+        if (type === "AlterPartition.request") this.#proposes(broker, proposedIsrs(bytes));
+        else if (type === "BrokerRegistration.request") {
+          const { name, incarnation } = this.#world.node(broker.node);
+          this.#lives.set(incarnationIn(bytes), `${name}-${incarnation}`);
+        } else if (type === "AlterPartition.response") {
+          for (const news of answeredIsrs(bytes)) this.#hearsOfIsr(broker, news);
+        }
+      },
+    };
+  }
+
+  /** The process that has registered with this id, as the model names it: `b1-2` is the second of b1. */
+  lifeOf(incarnationId: string): string {
+    return this.#lives.get(incarnationId) ?? incarnationId;
+  }
+
+  /** The controllers are about to commit something, which is judged by what brokers have. */
+  lookAtAll(): void {
+    for (const broker of this.#brokers) {
+      for (const replica of broker.replicas.values()) this.#read(broker, replica);
+    }
+  }
+
+  /** The controllers have committed something, and all have heard of it. */
+  committed(registrations: readonly Registration[]): void {
+    for (const registration of registrations) {
+      const broker = this.#brokers.find(({ id }) => id === registration.broker);
+      if (broker === undefined) continue;
+      this.#state(broker, { kind: "BrokerRegistered", ...registration });
+      this.#registered(broker);
+    }
+  }
+
+  /** What it leads now, it leads for others, too. */
+  #registered(broker: Broker): void {
+    const early = broker.early ?? new Map<string, Role>();
+    broker.early = null;
+    for (const role of early.values()) {
+      const { state } = this.#view.partition(role.topic, role.partition);
+      if (state?.leader === broker.id && state.leaderEpoch === role.leaderEpoch)
+        this.#leads(broker, role);
+    }
+  }
+
+  #state({ node }: Broker, observation: KafkaObservation): void {
+    this.#world.observe(observation, node);
+  }
+
+  #began(broker: Broker, node: number): void {
+    broker.node = node;
+    for (const replica of broker.replicas.values()) replica.unload();
+    broker.early = new Map();
+    const clean = broker.folders.every((folder) =>
+      existsSync(join(folder, ".kafka_cleanshutdown")),
+    );
+    const directories = broker.folders.map((folder) => basename(folder));
+    this.#state(broker, { kind: "BrokerStarting", broker: broker.id, clean, directories });
+  }
+
+  #said(broker: Broker, line: string): void {
+    const said = readBrokerLine(line);
+    if (said === null) return;
+    if ("log" in said) {
+      const replica = broker.replicas.get(said.log);
+      if (replica === undefined) return;
+      if (said.kind === "cleaned") replica.cleaned();
+      else if (said.kind === "starts at") {
+        this.#read(broker, replica);
+        replica.startAt(said.offset, said.reason);
+      } else if (said.kind === "cuts") replica.isChanged = true;
+      else if (said.kind === "commits") this.#commits(broker, replica, said.offset);
+      else if (said.kind === "rolls") replica.file.rolled(said.offset);
+    } else if (said.kind === "elected") {
+      const { controllerEpoch } = said;
+      this.#state(broker, { kind: "ControllerElected", broker: broker.id, controllerEpoch });
+    } else if (said.kind === "resigned") this.#resigned(broker);
+    else if (said.kind === "leads") this.#leads(broker, said);
+    else if (said.kind === "follows") this.#follows(broker, said);
+    else this.#hearsOfIsr(broker, said);
+  }
+
+  /** Each broker says so when it stops, whether it was the controller or not. */
+  #resigned(broker: Broker): void {
+    const controllerEpoch = this.#view.brokers[broker.id]?.controllerEpoch ?? null;
+    if (controllerEpoch === null) return;
+    const resigned = { kind: "ControllerResigned", broker: broker.id, controllerEpoch };
+    this.#world.observe(resigned, broker.node);
+  }
+
+  #follows(broker: Broker, role: Role): void {
+    const { topic, partition, leader, leaderEpoch, partitionEpoch } = role;
+    const replica = this.#replica(broker, topic, partition);
+    broker.early?.delete(replica.view.name);
+    replica.takeRole(role, false, folderOf(broker, replica.view.name));
+    this.#state(broker, {
+      kind: "BecameFollower",
+      ...replica.place,
+      ...{ leader, leaderEpoch, partitionEpoch },
+      logEndOffset: replica.file.endOffset,
+    });
+  }
+
+  #leads(broker: Broker, role: Role): void {
+    const { topic, partition, topicId, leaderEpoch, partitionEpoch, isr, highWatermark } = role;
+    const replica = this.#replica(broker, topic, partition);
+    const written = replica.takeRole(role, true, folderOf(broker, replica.view.name));
+    if (broker.early !== null) broker.early.set(replica.view.name, role);
+    else {
+      this.#state(broker, {
+        kind: "BecameLeader",
+        ...replica.place,
+        ...{ topicId, leaderEpoch, partitionEpoch, isr, highWatermark },
+        logEndOffset: written[0]?.batch.baseOffset ?? replica.file.endOffset,
+        prefixHash: written[0]?.before ?? replica.file.prefixHash,
+      });
+    }
+    replica.appended(written);
+    replica.tellCleaned();
+  }
+
+  #proposes(broker: Broker, proposals: readonly Proposal[]): void {
+    for (const { isr: proposed, withoutEpoch, leaderEpoch, partitionEpoch, ...of } of proposals) {
+      const replica = this.#named(broker, of);
+      if (replica === undefined) continue;
+      const { isr } = replica;
+      const epochs = { leaderEpoch, partitionEpoch };
+      this.#state(broker, {
+        kind: "IsrProposed",
+        ...replica.place,
+        isr,
+        proposed,
+        ...(withoutEpoch.length === 0 ? {} : { withoutEpoch }),
+        ...epochs,
+      });
+    }
+  }
+
+  /** By an answer, or by the metadata, which may be older. */
+  #hearsOfIsr(broker: Broker, { isr, leaderEpoch, partitionEpoch, ...of }: IsrNews): void {
+    const replica = this.#named(broker, of);
+    if (replica === undefined || !replica.leads || replica.leaderEpoch !== leaderEpoch) return;
+    if (partitionEpoch < replica.partitionEpoch) return;
+    replica.partitionEpoch = partitionEpoch;
+    replica.isr = isr;
+    const epochs = { leaderEpoch, partitionEpoch };
+    this.#state(broker, { kind: "IsrCommitted", ...replica.place, isr, ...epochs });
+  }
+
+  /** By the id of its topic. */
+  #named({ replicas }: Broker, { topicId, partition }: Pick<IsrNews, "topicId" | "partition">) {
+    return [...replicas.values()].find(
+      (one) => one.topicId === topicId && one.place.partition === partition,
+    );
+  }
+
+  /** Of what clients hear, the checks want to know what became of writes. */
+  #answered(broker: Broker, request: RequestFrame, answer: ResponseBody[ApiName]): void {
+    if (request.api !== "Produce") return;
+    const { acks, topicData } = request.body;
+    for (const { name: topic, partitionResponses } of (answer as ProduceResponse).responses) {
+      const sent = topicData.find(({ name }) => name === topic)?.partitionData ?? [];
+      for (const { index: partition, errorCode, baseOffset } of partitionResponses) {
+        const replica = this.#replica(broker, topic, partition);
+        this.#read(broker, replica);
+        const batch = sent.find(({ index }) => index === partition)?.records;
+        this.#state(broker, {
+          kind: "ProduceAnswered",
+          ...replica.place,
+          acks,
+          errorCode,
+          baseOffset,
+          lastOffset: baseOffset + (batch?.lastOffsetDelta ?? 0),
+          leaderEpoch: replica.leaderEpoch,
+          highWatermark: replica.highWatermark,
+        });
+      }
+    }
+  }
+
+  #replica(broker: Broker, topic: string, partition: number): WatchedReplica {
+    const view = this.#view.partition(topic, partition);
+    let replica = broker.replicas.get(view.name);
+    if (replica === undefined) {
+      const file = new LogFile(folderOf(broker, view.name), () => {
+        const all = this.#brokers.flatMap(({ replicas }) => replicas.get(view.name) ?? []);
+        return all.sort((a, b) => Number(b.leads) - Number(a.leads)).map((one) => one.file);
+      });
+      replica = new WatchedReplica(broker.id, view, file, (fact) => this.#state(broker, fact));
+      broker.replicas.set(view.name, replica);
+    }
+    return replica;
+  }
+
+  #look(broker: Broker): void {
+    const { now } = this.#world;
+    const all = now - broker.lookedAt >= EMPTY_EVERY;
+    if (all) broker.lookedAt = now;
+    for (const replica of broker.replicas.values()) {
+      const { topic, newestLeader } = replica.view;
+      const isEmpty = isInternal(topic) && !newestLeader?.logEndOffset;
+      if (all || !isEmpty) this.#read(broker, replica);
+    }
+  }
+
+  #read(broker: Broker, replica: WatchedReplica): void {
+    // What becomes of the files of a machine that is down is told by who starts on it.
+    if (this.#world.nodes[broker.node]?.running === true) replica.read();
+  }
+
+  /** A leader's high watermark moves, which is judged by what all replicas have. */
+  #commits(leader: Broker, replica: WatchedReplica, to: number): void {
+    const { name } = replica.view;
+    for (const broker of this.#brokers) {
+      const copy = broker.replicas.get(name);
+      if (copy !== undefined) this.#read(broker, copy);
+    }
+    const early = leader.early?.get(name);
+    if (early !== undefined) leader.early?.set(name, { ...early, highWatermark: to });
+    const from = replica.highWatermark;
+    // Also where only its place in the files has become known.
+    if (leader.early !== null || !replica.leads || to === from) return;
+    this.#state(leader, {
+      kind: "HighWatermarkMoved",
+      ...replica.place,
+      from,
+      to,
+      isLeader: true,
+      leaderEpoch: replica.leaderEpoch,
+      logEndOffset: replica.file.endOffset,
+      prefixHash: replica.file.prefixHash,
+    });
+    replica.tellCleaned();
+  }
+}
+
+function folderOf({ folders }: Broker, name: string): string {
+  const places = folders.map((folder) => join(folder, name));
+  return places.find(existsSync) ?? (places[0] as string);
+}

@@ -1,0 +1,94 @@
+/**
+ * A connection of the trial's own clients to a real broker: their messages in, Kafka's bytes out, and back.
+ */
+
+import type { SocketHandler, VirtualSocket } from "../apps/host/application-runtime.ts";
+import { type Frame, type RequestFrame, responseFrame } from "../model/protocol/frame.ts";
+import type { AnyApi, ApiName, RequestBody, ResponseBody } from "../protocol/apis.ts";
+import { FrameSplitter, readResponseBody, writeRequest } from "../protocol/frame.ts";
+import { Reader } from "../protocol/reader.ts";
+import type { CloseReason, Connection, ConnectionHandler } from "../sim/index.ts";
+import { modelResponse, wireRequest } from "./client-protocol.ts";
+
+const LARGEST = 1 << 30;
+/** A correlation id. */
+const SHORTEST = 4;
+
+/** Hears of each answer that a broker gives to one of the trial's own clients. */
+export type Answered = (frame: RequestFrame, answer: ResponseBody[ApiName]) => void;
+
+interface Asked {
+  readonly frame: RequestFrame;
+  readonly api: AnyApi;
+  readonly version: number;
+}
+
+/** What a client sends that no real broker knows. */
+export class Unspoken extends Error {}
+
+/** What depends on the broker at the other end. */
+export interface Listener {
+  readonly answered: Answered;
+  /** Settings of new topics as it takes them. */
+  readonly topicSettings: (configs: TopicSettings) => TopicSettings;
+}
+type TopicSettings = RequestBody["CreateTopics"]["topics"][number]["configs"];
+
+export class ClientConnection implements ConnectionHandler<Frame>, VirtualSocket {
+  readonly #connection: Connection<Frame>;
+  readonly #splitter = new FrameSplitter(LARGEST, SHORTEST);
+  readonly #asked = new Map<number, Asked>();
+  readonly #listener: Listener;
+  /** The broker's end; set at once by who makes this. */
+  socket: SocketHandler | null = null;
+
+  constructor(connection: Connection<Frame>, listener: Listener) {
+    this.#connection = connection;
+    this.#listener = listener;
+  }
+
+  onMessage(_connection: Connection<Frame>, frame: Frame): void {
+    const { api: name, correlationId, clientId } = frame;
+    if (frame.response) return;
+    const request = wireRequest(name, this.#meant(frame));
+    if (request === null) throw new Unspoken(`no request to a real broker: ${name}`);
+    const { api, version, body } = request;
+    this.#asked.set(correlationId, { frame, api, version });
+    this.socket?.received(writeRequest(api, { version, correlationId, clientId }, body));
+  }
+
+  #meant({ api, body }: RequestFrame): RequestBody[ApiName] {
+    if (api !== "CreateTopics") return body;
+    const { topicSettings } = this.#listener;
+    const topics = body.topics.map((one) => ({ ...one, configs: topicSettings(one.configs) }));
+    return { ...body, topics };
+  }
+
+  onClose(_connection: Connection<Frame>, reason: CloseReason): void {
+    this.socket?.ended(reason);
+  }
+
+  write(bytes: Uint8Array): void {
+    for (const frame of this.#splitter.push(bytes)) {
+      const reader = new Reader(frame);
+      const correlationId = reader.int32();
+      const asked = this.#asked.get(correlationId);
+      if (asked === undefined) continue;
+      this.#asked.delete(correlationId);
+      const { frame: request, api, version } = asked;
+      const name = request.api;
+      const body = modelResponse(name, readResponseBody(api, version, reader), request.body);
+      this.#listener.answered(request, body);
+      this.#connection.send(responseFrame({ api: name, correlationId }, body));
+    }
+  }
+
+  /** Brokers close connections whole. */
+  finish(): void {
+    this.end();
+  }
+
+  end(): void {
+    this.#connection.close();
+  }
+}

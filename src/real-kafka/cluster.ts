@@ -1,0 +1,321 @@
+/**
+ * A cluster of Kafka's own brokers, with controllers or ZooKeeper's servers, in the place of the
+ * model's: the same machines by the same names, so clients, faults and checks find what they know.
+ */
+import { appendFileSync, cpSync } from "node:fs";
+import { basename, join } from "node:path";
+import type { SocketHandler, VirtualSocket } from "../apps/host/application-runtime.ts";
+import type { Cluster } from "../cluster/cluster.ts";
+import type { ExchangeListener } from "../cluster/wire/wire-session.ts";
+import type { ClusterAddresses } from "../model/clients/api.ts";
+import { type BrokerConfig, brokerConfig } from "../model/kafka/config.ts";
+import type { QuorumNodeHalted } from "../model/kafka/quorum/observations.ts";
+import type { ReplacedByVariant } from "../model/variants/registry.ts";
+import { ClusterView } from "../observe/state/cluster-view.ts";
+import { registeredByEnsemble, registeredByQuorum } from "../observe/state/registrations.ts";
+import { controllerId, controllerName } from "../observe/state/roles.ts";
+import { brokerIds } from "../scenario/broker-ids.ts";
+import type { Scenario } from "../scenario/scenario.ts";
+import { TIMEOUTS } from "../scenario/timeouts.ts";
+import {
+  formatTime,
+  MILLISECOND,
+  type ProcessContext,
+  type SimNode,
+  type World,
+} from "../sim/index.ts";
+import { ApplicationTap } from "./application-tap.ts";
+import {
+  CLIENT_PORT,
+  headStartMs,
+  propertiesOf,
+  type Role,
+  type Server,
+  serverProperties,
+  smallSegments,
+  topicSettings,
+} from "./broker-settings.ts";
+import { openTraffic } from "./broker-traffic.ts";
+import { BrokerWatcher } from "./broker-watcher.ts";
+import { archiveClasses } from "./class-archive.ts";
+import { withClock } from "./clock-watcher.ts";
+import { EnsembleWatcher } from "./ensemble-watcher.ts";
+import { drawUuid, formatDisk } from "./format-disk.ts";
+import type { Installation } from "./installation.ts";
+import { CannotRunKafka, refuseForReal } from "./limits.ts";
+import { QuorumWatcher } from "./quorum-watcher.ts";
+import { INODES, isIndex } from "./real-disk.ts";
+import { type MachineSpec, RealMachine, type Watcher } from "./real-machine.ts";
+import { STOPPED, Supervisor } from "./supervisor.ts";
+import { temporaryFolder } from "./temporary-folder.ts";
+import {
+  writeServerId,
+  ZOOKEEPER_DATA,
+  ZOOKEEPER_MAIN,
+  zooKeeperSettings,
+} from "./zookeeper-server.ts";
+
+const FIRST_LINE_OF_EXCEPTIONS = /^(Caused by: )?[\w.$]+(Exception|Error): /;
+const FIRST_LINE_OF_ERRORS = /\b(ERROR|FATAL)\b/;
+
+/** Until then nothing has struck yet. */
+const BOOT = 100 * MILLISECOND;
+
+/** What nobody can see from outside of a broker. */
+const NOT_JUDGED =
+  "not judged: what only the model states of itself, such as high watermarks of followers, " +
+  "sessions and what coordinators remember";
+
+interface Ground {
+  readonly installation: Installation;
+  /** Where the machines' files are kept; null: nowhere. */
+  readonly logs: string | null;
+  readonly say: (text: string) => void;
+}
+
+export class RealCluster implements Cluster {
+  readonly world: World;
+  readonly real: string;
+  readonly notes = [NOT_JUDGED];
+  /** A follower's high watermark may fall, unseen. */
+  readonly unjudged = ["HighWatermarkRemembered"];
+  readonly zooKeepers: readonly SimNode[];
+  readonly controllers: readonly SimNode[];
+  readonly brokers: readonly SimNode[];
+  readonly addresses: ClusterAddresses;
+  readonly replaced: ReplacedByVariant;
+  readonly config: BrokerConfig;
+  readonly #folder: ReturnType<typeof temporaryFolder>;
+  readonly #installation: Installation;
+  readonly #logs: string | null;
+  readonly #say: (text: string) => void;
+  readonly #scenario: Scenario;
+  readonly #own = new Map<number, Partial<BrokerConfig>>();
+  readonly #supervisor: Supervisor;
+  readonly #view: ClusterView;
+  readonly #servers: readonly Server[];
+  readonly #watched: BrokerWatcher;
+  readonly #clusterId: string;
+
+  constructor(world: World, scenario: Scenario, replaced: ReplacedByVariant, ground: Ground) {
+    const { installation, logs, say } = ground;
+    refuseForReal(scenario, installation.version);
+    this.#folder = temporaryFolder();
+    this.#logs = logs;
+    this.#say = say;
+    this.world = world;
+    this.replaced = replaced;
+    this.#scenario = scenario;
+    this.#installation = installation;
+    this.real = installation.release;
+    const { cluster } = scenario;
+    const common = { ...TIMEOUTS[scenario.timeouts].broker, ...cluster.config };
+    this.config = brokerConfig(common as Partial<BrokerConfig>);
+    this.#clusterId = drawUuid(world.random.stream("real/cluster"));
+    const ids = brokerIds(cluster);
+    for (const id of ids) {
+      this.#own.set(id, (cluster.brokerConfig[String(id)] ?? {}) as Partial<BrokerConfig>);
+    }
+    world.whenClosed(() => this.#close());
+    this.#supervisor = new Supervisor(world);
+    this.#view = new ClusterView(world.observers);
+    this.#watched = new BrokerWatcher(world, this.#view);
+    this.#servers = serversOf(scenario);
+    this.zooKeepers = cluster.zookeeper > 0 ? this.#addZooKeepers() : [];
+    this.controllers = cluster.zookeeper > 0 ? [] : this.#addControllers();
+    const firstBroker = world.nodes.length;
+    const firstId = ids[0] as number;
+    this.addresses = {
+      nodeOf: (id) => {
+        const place = id - firstId;
+        return place >= 0 && place < cluster.brokers ? firstBroker + place : undefined;
+      },
+      bootstrap: ids.map((_, i) => firstBroker + i),
+    };
+    const racks = cluster.racks ?? [];
+    this.brokers = ids.map((id, i) => {
+      const rack = racks.length === 0 ? null : (racks[i % racks.length] as string);
+      const name = `b${id}`;
+      const folders = () => this.#directories(id).map((one) => join(this.#disk(name), one));
+      return this.#addKafka(
+        { id, name, rack, roles: "broker" },
+        this.#watched.watcher(id, folders),
+      );
+    });
+  }
+
+  connect(
+    context: ProcessContext,
+    broker: SimNode,
+    handler: SocketHandler,
+    listener: ExchangeListener & { lost(): void },
+  ): VirtualSocket {
+    const tap = new ApplicationTap(listener, (id) => {
+      return [...this.#view.topics].find(([, [first]]) => first?.topicId === id)?.[0] ?? id;
+    });
+    const ended: SocketHandler["ended"] = (reason) => {
+      listener.lost();
+      handler.ended(reason);
+    };
+    const to = { node: broker.id, port: CLIENT_PORT };
+    const socket = openTraffic(context, to, { ...handler, ended }, (message) => tap.hear(message));
+    const end = () => {
+      listener.lost();
+      socket.end();
+    };
+    const finish = () => {
+      end();
+      handler.finished?.();
+    };
+    return { write: (bytes) => socket.write(bytes), finish, end };
+  }
+
+  /** As in `log.dirs`, which may change between two lives of a broker. */
+  #directories(id: number): readonly string[] {
+    return (this.#own.get(id)?.["log.dirs"] ?? this.config["log.dirs"]).split(",");
+  }
+
+  #disk(name: string): string {
+    return join(this.#folder.path, name, "disk");
+  }
+
+  reconfigure(broker: number, settings: { readonly [key: string]: unknown }): void {
+    this.#own.set(broker, { ...this.#own.get(broker), ...(settings as Partial<BrokerConfig>) });
+  }
+
+  /** The JVMs have ended with the world. */
+  #close(): void {
+    // An index is 10 MB of nothing, which a copy would write out; Kafka makes it anew.
+    const filter = (path: string) => basename(path) !== INODES && !isIndex(path);
+    if (this.#logs !== null) cpSync(this.#folder.path, this.#logs, { recursive: true, filter });
+    archiveClasses(this.#installation, this.#folder.path, this.#say);
+    this.#folder.remove();
+  }
+
+  #addZooKeepers(): SimNode[] {
+    const { cluster, timeouts } = this.#scenario;
+    const ensemble = new EnsembleWatcher(this.world, this.#view.ensemble, {
+      before: () => this.#watched.lookAtAll(),
+      after: (txn, zxid) => this.#watched.committed(registeredByEnsemble(txn, zxid)),
+    });
+    // ZooKeeper does not sync its first snapshot, and cannot start without it. No cluster is so young.
+    this.world.observers.on("ZkLeaderServing", () => {
+      if (this.#view.ensemble.lastCommitted > 0) return;
+      for (const { disk } of this.zooKeepers) disk.writeBack();
+    });
+    const names = this.#servers.map(({ name }) => name);
+    const own = { ...TIMEOUTS[timeouts].zookeeper, ...cluster.zookeeperConfig };
+    return this.#servers.map(({ id, name }) =>
+      this.#add(
+        { name, group: "zookeeper", rack: null },
+        {
+          main: ZOOKEEPER_MAIN,
+          prepare: () => writeServerId(this.#disk(name), id),
+          properties: () => propertiesOf(zooKeeperSettings(names, own)),
+          watcher: ensemble.watcher(id, join(this.#disk(name), ZOOKEEPER_DATA)),
+        },
+      ),
+    );
+  }
+
+  #addControllers(): SimNode[] {
+    const voters = this.#servers.map(({ id, name }) => {
+      const directory = this.#directories(id)[0] as string;
+      return { id, name, log: join(this.#disk(name), directory, "__cluster_metadata-0") };
+    });
+    const quorum = new QuorumWatcher(this.world, voters, {
+      before: () => this.#watched.lookAtAll(),
+      after: (batches) => this.#watched.committed(registeredByQuorum(batches)),
+      lifeOf: (incarnationId) => this.#watched.lifeOf(incarnationId),
+    });
+    return voters.map(({ id, name }) => {
+      return this.#addKafka({ id, name, rack: null, roles: "controller" }, quorum.watcher(id));
+    });
+  }
+
+  #addKafka(role: Role, watcher: Watcher): SimNode {
+    const { id, name, rack, roles } = role;
+    const { formatted, version } = this.#installation;
+    const random = this.world.random.stream(`real/disk/${name}`);
+    const format = () =>
+      formatDisk(this.#disk(name), {
+        nodeId: id,
+        clusterId: this.#clusterId,
+        template: join(formatted, roles),
+        directories: this.#directories(id),
+        random,
+      });
+    return this.#add(
+      { name, group: roles, rack },
+      {
+        main: ["kafka.Kafka"],
+        // With ZooKeeper a broker formats its disks itself.
+        prepare: this.#scenario.cluster.zookeeper > 0 ? () => {} : format,
+        properties: () =>
+          serverProperties(this.#scenario, role, this.#servers, this.#own.get(id), version),
+        watcher: this.#scenario.cluster.zookeeper > 0 ? watcher : withClock(watcher),
+      },
+    );
+  }
+
+  #add(
+    place: Pick<SimNode, "name" | "group" | "rack">,
+    {
+      watcher: watched,
+      ...program
+    }: Pick<MachineSpec, "main" | "prepare" | "properties" | "watcher">,
+  ): SimNode {
+    const { world } = this;
+    const { name } = place;
+    const folder = join(this.#folder.path, name);
+    const { version } = this.#installation;
+    const segments = smallSegments(version, this.config);
+    const headStart = headStartMs(this.#scenario.cluster.controllers ?? 0, this.config);
+    const bootsAt = world.nodes.length === 0 ? 0 : headStart * MILLISECOND;
+    let lastError = "";
+    const watcher: Watcher = {
+      ...watched,
+      said: (line) => {
+        if (FIRST_LINE_OF_ERRORS.test(line)) lastError = line;
+        else if (FIRST_LINE_OF_EXCEPTIONS.test(line)) lastError = line;
+        if (this.#logs !== null) {
+          appendFileSync(join(folder, "log.txt"), `${formatTime(world.now, 6)} ${line}\n`);
+        }
+        watched.said(line);
+      },
+    };
+    const machine = new RealMachine({
+      world,
+      folder,
+      installation: this.#installation,
+      ...program,
+      bootsAt,
+      topicSettings: (configs) => topicSettings(configs, version, segments) as typeof configs,
+      watcher,
+      exited: (code, why) => {
+        if (code === 0 || code === STOPPED) return;
+        const reason = why ?? (lastError === "" ? `it ended with code ${code}` : lastError);
+        // It would do so again and again: a setting that it refuses, or a Kafka that cannot run.
+        if (node.incarnation === 1 && world.now < bootsAt + BOOT) {
+          throw new CannotRunKafka(`${name} ends when it has hardly started: ${reason}`);
+        }
+        const failedStarts = this.#supervisor.restart(node);
+        const halted: QuorumNodeHalted = { kind: "QuorumNodeHalted", name, reason, failedStarts };
+        world.observe(halted, node.id);
+      },
+    });
+    const node = world.addNode({
+      ...place,
+      disk: machine.disk,
+      factory: (context) => machine.launch(context),
+    });
+    return node;
+  }
+}
+
+function serversOf({ cluster: { zookeeper, controllers = 0 } }: Scenario): Server[] {
+  return Array.from({ length: zookeeper || controllers }, (_, i) => {
+    const id = zookeeper > 0 ? i + 1 : controllerId(i + 1);
+    return { id, name: zookeeper > 0 ? `zk${id}` : controllerName(id) };
+  });
+}

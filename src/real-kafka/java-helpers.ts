@@ -1,0 +1,148 @@
+/**
+ * A real Kafka on this machine: its artifacts from Maven Central, by the Maven client that is there, and the
+ * compiled helpers. All of it is kept in the user's cache folder, one folder per version.
+ */
+import { execFileSync, spawn } from "node:child_process";
+import { createHash } from "node:crypto";
+import { existsSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import type { Mode } from "../scenario/mode.ts";
+import { classPathOf, fetchKafka, make, type RunCommand, releaseFolder } from "./kafka-jars.ts";
+import type { Keeper } from "./keeper.ts";
+
+/** Something that the user can fix: what is missing, or what a tool said. */
+export class CannotCompare extends Error {}
+
+export interface Installation {
+  readonly kafka: string;
+  /** Its version; null: this Kafka runs without. */
+  readonly zooKeeper: string | null;
+  readonly classPath: string;
+  /** Of the compiled helpers. */
+  readonly folder: string;
+}
+
+const JAVA_NEEDED = 17;
+
+/** Throws CannotCompare with all that is missing for a real cluster. */
+export function checkTools(): void {
+  const missing = missingTools();
+  if (process.platform !== "linux") {
+    missing.unshift("Linux");
+  }
+  if (missing.length === 0) return;
+  throw new CannotCompare(`a real Kafka needs ${missing.join(", and ")}`);
+}
+
+/** What fetches Kafka and compiles against it, as far as it is not here. */
+export function missingTools(): string[] {
+  const missing: string[] = [];
+  const java = majorVersion(output("javac", "-version"));
+  if (java === null || java < JAVA_NEEDED) {
+    missing.push(
+      `a JDK of Java ${JAVA_NEEDED} or newer (javac: ${java === null ? "not found" : `Java ${java}`})`,
+    );
+  }
+  if (output("mvn", "--version") === null) missing.push("Maven (mvn: not found)");
+  return missing;
+}
+
+function output(command: string, argument: string): string | null {
+  try {
+    return execFileSync(command, [argument], {
+      encoding: "utf8",
+      stdio: ["ignore", "pipe", "pipe"],
+    });
+  } catch {
+    return null;
+  }
+}
+
+function majorVersion(text: string | null): number | null {
+  const match = /(\d+)/.exec(text ?? "");
+  return match === null ? null : Number(match[1]);
+}
+
+/** What is to run: a release as on Maven Central, and what keeps its metadata. */
+export interface Wanted {
+  readonly release: string;
+  readonly mode: Mode;
+}
+
+/** Fetches and compiles what is not there yet. `sources`: the folder of the helpers. */
+export async function install(
+  { release: kafka, mode }: Wanted,
+  sources: string,
+  keeper: Keeper,
+  say: (text: string) => void,
+): Promise<Installation> {
+  const folders = [sources, join(sources, mode)];
+  const { jars, classes } = await installHelpers({ kafka, folders }, keeper, say);
+  const zooKeeper = readdirSync(jars).map((name) => /^zookeeper-(\d.*)\.jar$/.exec(name)?.[1]);
+  return {
+    kafka,
+    zooKeeper: (mode === "zookeeper" && zooKeeper.find((one) => one !== undefined)) || null,
+    classPath: `${join(classes, "helpers.jar")}:${classPathOf(jars)}`,
+    folder: classes,
+  };
+}
+
+/** The jars of a release, and a folder with `helpers.jar`: the Java files of `folders`, compiled against them. */
+export async function installHelpers(
+  { kafka, folders }: { readonly kafka: string; readonly folders: readonly string[] },
+  keeper: Keeper,
+  say: (text: string) => void,
+): Promise<{ readonly jars: string; readonly classes: string }> {
+  const withKeeper: RunCommand = (command, words, cwd) => run(command, words, cwd, keeper);
+  const jars = await fetchKafka(kafka, withKeeper, say);
+  const helpers = folders.flatMap((at) => {
+    return readdirSync(at)
+      .filter((name) => name.endsWith(".java"))
+      .map((name) => ({ name, text: readFileSync(join(at, name), "utf8") }));
+  });
+  const digest = createHash("sha256");
+  for (const { text } of helpers) digest.update(text);
+  const classes = join(releaseFolder(kafka), `helpers-${digest.digest("hex").slice(0, 12)}`);
+  if (!existsSync(classes)) {
+    say("compiling the helpers");
+    const packages = recordPackage(jars);
+    await make(classes, async (made) => {
+      const files = helpers.map(({ name, text }) => {
+        writeFileSync(join(made, name), text.replaceAll(RECORDS, packages));
+        return name;
+      });
+      await run("javac", ["-nowarn", "-cp", `${jars}/*`, "-d", "classes", ...files], made, keeper);
+      await run("jar", ["cf", "helpers.jar", "-C", "classes", "."], made, keeper);
+    });
+  }
+  return { jars, classes };
+}
+
+const RECORDS = "org.apache.kafka.common.record.";
+
+/** Where this Kafka has the classes of records: a jar names its files in plain text. */
+function recordPackage(jars: string): string {
+  const moved = `${RECORDS}internal.`;
+  const clients = readdirSync(jars).find((name) => name.startsWith("kafka-clients-")) ?? "";
+  const isMoved = readFileSync(join(jars, clients)).includes(`${moved.replaceAll(".", "/")}Record`);
+  return isMoved ? moved : RECORDS;
+}
+
+/** Throws CannotCompare with the last words of a command that fails. */
+function run(command: string, args: readonly string[], cwd: string, keeper: Keeper): Promise<void> {
+  const child = spawn(command, args, { cwd, detached: true, stdio: ["ignore", "pipe", "pipe"] });
+  keeper.keep(child);
+  let said = "";
+  for (const stream of [child.stdout, child.stderr]) {
+    stream.on("data", (chunk: Buffer) => {
+      said = (said + chunk).slice(-2000);
+    });
+  }
+  return new Promise((resolve, reject) => {
+    child.once("error", reject);
+    child.once("close", (code) => {
+      if (code === 0) resolve();
+      else reject(new CannotCompare(`${command} failed (${code ?? "killed"}):\n${said.trim()}`));
+    });
+  });
+}

@@ -1,0 +1,37 @@
+/** The network as a server's JVM sees it: Kafka's messages one by one, and plain TCP at all other ports. */
+import { addressOfNode, type JvmNetwork, tcpOf } from "../apps/jvm/index.ts";
+import type { ProcessContext, World } from "../sim/index.ts";
+import { CLIENT_PORT, CONTROLLER_PORT } from "./broker-settings.ts";
+import { acceptTraffic, type Message, openTraffic } from "./broker-traffic.ts";
+
+const KAFKA_PORTS = [CLIENT_PORT, CONTROLLER_PORT];
+const FIRST_PORT = 30_000;
+
+export interface KafkaNetwork extends JvmNetwork {
+  /** Address and port of the next connection that comes from a node. */
+  peer(node: number): string;
+}
+
+/** `heard` is told of what the process asks in Kafka's protocol, and of the answers. */
+export function kafkaNetwork(
+  world: World,
+  context: ProcessContext,
+  heard?: (message: Message) => void,
+): KafkaNetwork {
+  const tcp = tcpOf(world, context);
+  let nextPort = FIRST_PORT;
+  const peer = (node: number) => `${addressOfNode(node)} ${nextPort++}`;
+  return {
+    peer,
+    connect(host, port, handler) {
+      if (!KAFKA_PORTS.includes(port)) return tcp.connect(host, port, handler);
+      const node = world.nodes.find(({ id, name }) => name === host || addressOfNode(id) === host);
+      if (node === undefined) return null;
+      return openTraffic(context, { node: node.id, port }, handler, heard);
+    },
+    listen(port, accept) {
+      if (!KAFKA_PORTS.includes(port)) return tcp.listen(port, accept);
+      return acceptTraffic(context, port, (socket, node) => accept(socket, peer(node)));
+    },
+  };
+}

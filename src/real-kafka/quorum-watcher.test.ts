@@ -1,0 +1,76 @@
+import { appendFileSync, mkdirSync, mkdtempSync, rmSync, statSync, truncateSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterAll, expect, test } from "vitest";
+import { QuorumView } from "../observe/state/quorum-view.ts";
+import { bytesToText } from "../protocol/bytes.ts";
+import { writeBatches } from "../protocol/record-batch.ts";
+import { newBatch, stampBatch } from "../protocol/records.ts";
+import { type ProcessContext, World } from "../sim/index.ts";
+import { QuorumWatcher } from "./quorum-watcher.ts";
+
+const root = mkdtempSync(join(tmpdir(), "trial-quorum-"));
+afterAll(() => rmSync(root, { recursive: true }));
+
+const NO_OP = bytesToText(Uint8Array.of(1, 20, 0, 0));
+
+/** Controllers as their files and lines tell of them. */
+function quorumOf(count: number) {
+  const world = new World({ seed: "1" });
+  const view = new QuorumView(world.observers);
+  const folder = mkdtempSync(join(root, "quorum-"));
+  const voters = Array.from({ length: count }, (_, id) => {
+    return { id, name: `ctl${id}`, log: join(folder, String(id)) };
+  });
+  const quorum = new QuorumWatcher(world, voters, { before() {}, after() {}, lifeOf: String });
+  const controllers = voters.map(({ id, log }) => {
+    const watcher = quorum.watcher(id);
+    const file = join(log, "00000000000000000000.log");
+    mkdirSync(log);
+    appendFileSync(file, "");
+    const says = (role: string, epoch: number) =>
+      watcher.said(`[RaftManager id=${id}] Completed transition to ${role}(epoch=${epoch})`);
+    const start = () => {
+      watcher.began({ node: id } as ProcessContext);
+      says("Unattached", 0);
+    };
+    start();
+    const write = (offset: number, epoch: number) => {
+      const records = [{ timestamp: epoch, key: null, value: NO_OP, headers: [] }];
+      appendFileSync(file, writeBatches([stampBatch(newBatch({ records }), offset, epoch)]));
+      const { ino, size } = statSync(file);
+      watcher.turned();
+      watcher.synced?.(ino, size);
+      return size;
+    };
+    return { says, start, write, keeps: (bytes: number) => truncateSync(file, bytes) };
+  });
+  const committed = () => view.committed.map(({ baseOffset, epoch }) => `${baseOffset}/${epoch}`);
+  return { view, committed, of: (id: number) => controllers[id] as (typeof controllers)[number] };
+}
+
+test("a voter with other records at the same offsets makes no majority", () => {
+  const { committed, of } = quorumOf(3);
+  of(0).says("Leader", 1);
+  for (const id of [0, 1, 2]) of(id).write(0, 1);
+  of(0).write(1, 1);
+  of(1).says("Leader", 2);
+  of(1).write(1, 2);
+  expect(committed()).toEqual(["0/1"]);
+  of(2).write(1, 2);
+  expect(committed()).toEqual(["0/1", "1/2"]);
+});
+
+test("what the only voter lacks when it starts is lost, and something else takes its place", () => {
+  const { view, committed, of } = quorumOf(1);
+  of(0).says("Leader", 1);
+  const safe = of(0).write(0, 1);
+  of(0).write(1, 1);
+  of(0).write(2, 1);
+  of(0).keeps(safe);
+  of(0).start();
+  expect(view.voter(0).lost).toHaveLength(2);
+  of(0).says("Leader", 2);
+  of(0).write(1, 2);
+  expect(committed()).toEqual(["0/1", "1/2"]);
+});

@@ -1,0 +1,180 @@
+/** One connection to one broker: requests out, answers back, in the newest version that both sides know. */
+import { connect, type Socket } from "node:net";
+import type { RequestOf, ResponseOf } from "../../protocol/api.ts";
+import { type AnyApi, WIRE_APIS, type WireApiName } from "../../protocol/apis.ts";
+import { ErrorCode } from "../../protocol/errors.ts";
+import { FrameSplitter, readResponseBody, writeRequest } from "../../protocol/frame.ts";
+import { Reader } from "../../protocol/reader.ts";
+import type { Partly } from "../../protocol/schema.ts";
+import { KafkaError, NetworkError } from "./errors.ts";
+
+export interface Address {
+  readonly host: string;
+  readonly port: number;
+}
+
+export type Question<W extends WireApiName> = Partly<RequestOf<(typeof WIRE_APIS)[W]>>;
+export type Answer<W extends WireApiName> = ResponseOf<(typeof WIRE_APIS)[W]>;
+
+/** Versions that are not used although they are known: later ones name topics by id only. */
+const NEWEST: { readonly [W in WireApiName]?: number } = { Fetch: 12 };
+/** Brokers older than 2.4 do not know the flexible one, and say so. */
+const API_VERSIONS = [3, 0] as const;
+const LARGEST_ANSWER = 1_073_741_824;
+const SHORTEST_ANSWER = 4;
+
+interface Waiting {
+  readonly api: AnyApi;
+  readonly version: number;
+  readonly done: (body: unknown) => void;
+  readonly failed: (error: Error) => void;
+  readonly timer: NodeJS.Timeout;
+}
+
+export class BrokerConnection {
+  readonly #socket: Socket;
+  readonly #clientId: string;
+  readonly #name: string;
+  readonly #splitter = new FrameSplitter(LARGEST_ANSWER, SHORTEST_ANSWER);
+  readonly #waiting = new Map<number, Waiting>();
+  readonly #versions = new Map<number, readonly [number, number]>();
+  #nextId = 1;
+  #lost: NetworkError | null = null;
+
+  private constructor(socket: Socket, { host, port }: Address, clientId: string) {
+    this.#socket = socket;
+    this.#name = `${host}:${port}`;
+    this.#clientId = clientId;
+    socket.on("data", (bytes) => this.#receive(bytes as Buffer));
+    socket.on("error", (error) => this.#lose(error.message));
+    socket.on("close", () => this.#lose("the connection was closed"));
+  }
+
+  /** Throws NetworkError. */
+  static async open(
+    address: Address,
+    clientId: string,
+    timeoutMs: number,
+  ): Promise<BrokerConnection> {
+    const socket = connect({ ...address, noDelay: true });
+    const connection = new BrokerConnection(socket, address, clientId);
+    const timer = setTimeout(() => socket.destroy(), timeoutMs);
+    try {
+      await new Promise<void>((opened, failed) => {
+        socket.once("connect", opened);
+        socket.once("close", () => failed(connection.#lost));
+      });
+      await connection.#learnVersions(timeoutMs);
+    } catch (error) {
+      socket.destroy();
+      throw error;
+    } finally {
+      clearTimeout(timer);
+    }
+    return connection;
+  }
+
+  async #learnVersions(timeoutMs: number): Promise<void> {
+    const client = { clientSoftwareName: "kafka-trial", clientSoftwareVersion: "0" };
+    for (const version of API_VERSIONS) {
+      this.#versions.set(WIRE_APIS.ApiVersions.key, [version, version]);
+      const { errorCode, apiKeys } = await this.request("ApiVersions", client, timeoutMs);
+      if (errorCode === ErrorCode.UNSUPPORTED_VERSION) continue;
+      for (const one of apiKeys) this.#versions.set(one.apiKey, [one.minVersion, one.maxVersion]);
+      return;
+    }
+  }
+
+  get isOpen(): boolean {
+    return this.#lost === null;
+  }
+
+  /** Throws NetworkError, and KafkaError when the broker is too old or too new for the request. */
+  request<W extends WireApiName>(
+    name: W,
+    body: Question<W>,
+    timeoutMs: number,
+  ): Promise<Answer<W>> {
+    const { api, version, id } = this.#send(name, body);
+    return new Promise<unknown>((done, failed) => {
+      const timer = setTimeout(() => {
+        this.#lose(`no answer to ${name} within ${timeoutMs} ms`);
+        this.#socket.destroy();
+      }, timeoutMs);
+      this.#waiting.set(id, { api, version, done, failed, timer });
+    }) as Promise<Answer<W>>;
+  }
+
+  /** For acks=0, to which no broker answers. */
+  tell<W extends WireApiName>(name: W, body: Question<W>): void {
+    this.#send(name, body);
+  }
+
+  #send<W extends WireApiName>(name: W, body: Question<W>) {
+    if (this.#lost !== null) throw this.#lost;
+    const api = WIRE_APIS[name] as unknown as AnyApi;
+    const version = this.#versionOf(name, api);
+    const id = this.#nextId++;
+    const header = { version, correlationId: id, clientId: this.#clientId };
+    this.#socket.write(writeRequest(api, header, body));
+    return { api, version, id };
+  }
+
+  #versionOf(name: WireApiName, { key, versions: [oldest, newest] }: AnyApi): number {
+    const theirs = this.#versions.get(key);
+    if (theirs !== undefined) {
+      const version = Math.min(NEWEST[name] ?? newest, theirs[1]);
+      if (version >= Math.max(oldest, theirs[0])) return version;
+    }
+    throw new KafkaError(ErrorCode.UNSUPPORTED_VERSION, `${this.#name} does not support ${name}`);
+  }
+
+  #receive(bytes: Buffer): void {
+    try {
+      for (const frame of this.#splitter.push(bytes)) {
+        const reader = new Reader(frame);
+        const id = reader.int32();
+        const waiting = this.#waiting.get(id);
+        if (waiting === undefined) continue;
+        this.#waiting.delete(id);
+        clearTimeout(waiting.timer);
+        this.#answer(waiting, reader);
+      }
+    } catch (error) {
+      this.#lose((error as Error).message);
+      this.#socket.destroy();
+    }
+  }
+
+  /** What cannot be read fails the request that it answers; the connection is of no use then. */
+  #answer({ api, version, done, failed }: Waiting, reader: Reader): void {
+    try {
+      done(readResponseBody(api, versionOfAnswer(api, version, reader), reader));
+    } catch (error) {
+      const why = `its answer of version ${version} to API ${api.key} cannot be read`;
+      failed(new NetworkError(`${this.#name}: ${why}: ${(error as Error).message}`));
+      throw error;
+    }
+  }
+
+  #lose(why: string): void {
+    this.#lost ??= new NetworkError(`${this.#name}: ${why}`);
+    for (const { timer, failed } of this.#waiting.values()) {
+      clearTimeout(timer);
+      failed(this.#lost);
+    }
+    this.#waiting.clear();
+  }
+
+  close(): void {
+    this.#socket.end();
+    this.#socket.destroySoon();
+  }
+}
+
+/** A broker that does not know the version of ApiVersions says so in version 0, whatever was asked. */
+function versionOfAnswer({ key }: AnyApi, version: number, reader: Reader): number {
+  if (key !== WIRE_APIS.ApiVersions.key) return version;
+  const errorCode = new Reader(reader.bytes, reader.at).int16();
+  return errorCode === ErrorCode.UNSUPPORTED_VERSION ? 0 : version;
+}

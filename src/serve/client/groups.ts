@@ -1,0 +1,194 @@
+/** Consumer groups from outside: who is in them, and how far they are. */
+import { decodeAssignment } from "../../model/protocol/consumer-protocol.ts";
+import { isMoved, type KafkaClient } from "./client.ts";
+import { check, KafkaError } from "./errors.ts";
+import { byTopic, type TopicPartition } from "./partitions.ts";
+
+export interface GroupListing {
+  readonly groupId: string;
+  readonly state: string;
+  readonly type: string;
+  readonly protocolType: string;
+}
+
+export interface GroupMemberDescription {
+  readonly memberId: string;
+  readonly groupInstanceId: string | null;
+  readonly clientId: string;
+  /** With the slash before it that brokers write. */
+  readonly host: string;
+  readonly partitions: readonly TopicPartition[];
+}
+
+export interface GroupDescription {
+  readonly groupId: string;
+  /** `Dead`: there is no such group. */
+  readonly state: string;
+  /** The assignor, once there is one. */
+  readonly assignor: string;
+  readonly members: readonly GroupMemberDescription[];
+  readonly coordinator: number;
+}
+
+export interface CommittedOffset extends TopicPartition {
+  readonly offset: number;
+  readonly leaderEpoch: number;
+  readonly metadata: string;
+}
+
+const CONSUMER = "consumer";
+
+/** Of all brokers, each of which knows its own groups; those of consumers only. */
+export async function listGroups(
+  client: KafkaClient,
+  states: readonly string[] = [],
+): Promise<GroupListing[]> {
+  const { brokers } = await client.metadata([]);
+  const found: GroupListing[] = [];
+  for (const { nodeId } of brokers) {
+    const { errorCode, groups } = await client.broker(nodeId, "ListGroups", {
+      statesFilter: states,
+    });
+    check(errorCode);
+    for (const { groupId, groupState, groupType, protocolType } of groups) {
+      if (protocolType !== "" && protocolType !== CONSUMER) continue;
+      found.push({ groupId, state: groupState, type: groupType || "classic", protocolType });
+    }
+  }
+  return found;
+}
+
+export function describeGroup(client: KafkaClient, groupId: string): Promise<GroupDescription> {
+  return atCoordinator(client, groupId, async () => {
+    const coordinator = await client.findCoordinator(groupId);
+    const { groups } = await client.broker(coordinator, "DescribeGroups", { groups: [groupId] });
+    const [group] = groups;
+    if (group === undefined) throw new KafkaError(-1, `no answer about ${groupId}`);
+    check(group.errorCode);
+    return {
+      groupId,
+      state: group.groupState,
+      assignor: group.protocolData,
+      coordinator,
+      members: group.members.map((member) => ({
+        memberId: member.memberId,
+        groupInstanceId: member.groupInstanceId,
+        clientId: member.clientId,
+        host: member.clientHost,
+        partitions:
+          group.protocolType === CONSUMER ? decodeAssignment(member.memberAssignment) : [],
+      })),
+    };
+  });
+}
+
+export function committedOffsets(client: KafkaClient, groupId: string): Promise<CommittedOffset[]> {
+  return atCoordinator(client, groupId, async () => {
+    const answer = await client.coordinator(groupId, "OffsetFetch", {
+      groupId,
+      topics: null,
+      groups: [{ groupId, topics: null }],
+    });
+    const group = answer.groups[0] ?? answer;
+    check(group.errorCode);
+    const found: CommittedOffset[] = [];
+    for (const { name, partitions } of group.topics) {
+      for (const one of partitions) {
+        check(one.errorCode);
+        if (one.committedOffset < 0) continue;
+        found.push({
+          topic: name,
+          partition: one.partitionIndex,
+          offset: one.committedOffset,
+          leaderEpoch: one.committedLeaderEpoch,
+          metadata: one.metadata ?? "",
+        });
+      }
+    }
+    return found;
+  });
+}
+
+/** Who commits; a group without members takes it from anybody. */
+export interface Membership {
+  readonly memberId: string;
+  readonly generationId: number;
+  readonly groupInstanceId: string | null;
+}
+
+const NOBODY: Membership = { memberId: "", generationId: -1, groupInstanceId: null };
+
+export function commitOffsets(
+  client: KafkaClient,
+  groupId: string,
+  offsets: readonly (TopicPartition & { readonly offset: number })[],
+  { memberId, generationId, groupInstanceId }: Membership = NOBODY,
+): Promise<void> {
+  return atCoordinator(client, groupId, async () => {
+    const { topics } = await client.coordinator(groupId, "OffsetCommit", {
+      groupId,
+      memberId,
+      generationIdOrMemberEpoch: generationId,
+      groupInstanceId,
+      topics: byTopic(offsets).map(([name, partitions]) => ({
+        name,
+        partitions: partitions.map(({ partition, offset }) => ({
+          partitionIndex: partition,
+          committedOffset: offset,
+          committedMetadata: "",
+        })),
+      })),
+    });
+    for (const { partitions } of topics) for (const { errorCode } of partitions) check(errorCode);
+  });
+}
+
+export function deleteGroup(client: KafkaClient, groupId: string): Promise<void> {
+  return atCoordinator(client, groupId, async () => {
+    const { results } = await client.coordinator(groupId, "DeleteGroups", {
+      groupsNames: [groupId],
+    });
+    for (const { errorCode } of results) check(errorCode);
+  });
+}
+
+/** The error code of each partition. */
+export function deleteOffsets(
+  client: KafkaClient,
+  groupId: string,
+  partitions: readonly TopicPartition[],
+): Promise<(TopicPartition & { readonly errorCode: number })[]> {
+  return atCoordinator(client, groupId, async () => {
+    const { errorCode, topics } = await client.coordinator(groupId, "OffsetDelete", {
+      groupId,
+      topics: byTopic(partitions).map(([name, own]) => ({
+        name,
+        partitions: own.map(({ partition }) => ({ partitionIndex: partition })),
+      })),
+    });
+    check(errorCode);
+    return topics.flatMap(({ name, partitions: results }) =>
+      results.map((one) => ({
+        topic: name,
+        partition: one.partitionIndex,
+        errorCode: one.errorCode,
+      })),
+    );
+  });
+}
+
+/** Looks for the coordinator again when it has moved. */
+export function atCoordinator<T>(
+  client: KafkaClient,
+  groupId: string,
+  attempt: () => Promise<T>,
+): Promise<T> {
+  return client.retrying(async () => {
+    try {
+      return await attempt();
+    } catch (error) {
+      if (isMoved(error)) client.forgetCoordinator(groupId);
+      throw error;
+    }
+  });
+}

@@ -1,0 +1,51 @@
+/** Clients from outside for a trial: live ones, or those that a failure file remembers. */
+
+import { decompress } from "../../apps/compression.ts";
+import { wireCluster } from "../../cluster/wire/wire-cluster.ts";
+import type { FailureFile } from "../../trial/failure-file.ts";
+import type { OutsideInput } from "../../trial/outside-clients.ts";
+import type { Trial, TrialOptions } from "../../trial/trial.ts";
+import { Outside, type OutsideListener } from "./outside.ts";
+
+/** A cluster is served as long as it is wanted; the limit on events guards trials that must end. */
+export const UNLIMITED = { maxEvents: Number.MAX_SAFE_INTEGER };
+
+export function outsideClients(
+  trial: Trial,
+  listeners: OutsideListener,
+  replayed: readonly OutsideInput[] = [],
+  mostRecorded = Number.POSITIVE_INFINITY,
+): Outside {
+  const { world, cluster, options } = trial;
+  return new Outside({
+    world,
+    nodeOf: cluster.addresses.nodeOf,
+    cluster: wireCluster(cluster, options.seed, {
+      decompress,
+      listener: (broker) => listeners.listener(broker),
+    }),
+    listener: listeners,
+    replayed,
+    mostRecorded,
+  });
+}
+
+const NOBODY: OutsideListener = {
+  listener: () => ({ host: "", port: -1 }),
+  send: () => {},
+  close: () => {},
+};
+
+/** The trial of a failure file, to be run again to the last event. */
+export function recordedTrial(file: FailureFile): TrialOptions {
+  const { scenario, drawn, seed, variant, plan, inputs, startDate } = file;
+  const outside = (trial: Trial) => outsideClients(trial, NOBODY, inputs);
+  return {
+    scenario: { scenario, drawn },
+    seed,
+    variant,
+    plan,
+    ...(startDate === undefined ? {} : { startDate }),
+    ...(inputs === undefined ? {} : { outside, limits: UNLIMITED }),
+  };
+}

@@ -1,0 +1,165 @@
+/**
+ * Who connects has to say who it is before its bytes enter the simulation: so passwords are in no recording,
+ * and a replay needs none.
+ */
+
+import {
+  SCRAM_MECHANISMS,
+  type Surroundings,
+  supportedVersions,
+} from "../../cluster/wire/index.ts";
+import { apiOf } from "../../protocol/apis.ts";
+import { ErrorCode } from "../../protocol/errors.ts";
+import { FrameSplitter, readRequestHeader, writeResponse } from "../../protocol/frame.ts";
+import {
+  ApiVersions,
+  SaslAuthenticate,
+  SaslHandshake,
+} from "../../protocol/messages/connection.ts";
+import { Reader, WireError } from "../../protocol/reader.ts";
+import { Writer } from "../../protocol/writer.ts";
+import { credentialFor, type Hash, ScramServer } from "./scram.ts";
+
+/** Names and passwords. */
+export type Users = ReadonlyMap<string, string>;
+
+/** No request before the proof is longer. */
+const LARGEST = 64 * 1024;
+
+const SCRAM: { readonly [mechanism: string]: Hash } = {
+  "SCRAM-SHA-256": "sha256",
+  "SCRAM-SHA-512": "sha512",
+};
+const MECHANISMS = ["PLAIN", ...Object.keys(SCRAM)];
+
+type OfCluster = Pick<Surroundings, "isKRaft" | "credentials">;
+
+/** Lets users log in by SCRAM, too, until a client changes that. */
+export function addUsers(users: Users, { credentials }: OfCluster): void {
+  for (const [name, password] of users) {
+    for (const [mechanism, hash] of Object.entries(SCRAM)) {
+      const number = SCRAM_MECHANISMS[mechanism] as number;
+      credentials.set(name, number, credentialFor(password, hash));
+    }
+  }
+}
+
+interface Answer {
+  readonly errorCode?: number;
+  readonly errorMessage?: string;
+  readonly authBytes?: Uint8Array;
+  /** Absent: more is to come. */
+  readonly done?: "known" | "refused";
+}
+
+/** One connection until its client is known. */
+export class SaslGate {
+  readonly #users: Users;
+  readonly #cluster: OfCluster;
+  readonly #splitter = new FrameSplitter(LARGEST, 0);
+  /** After version 0 of the handshake what the mechanism says travels by itself, with its length only. */
+  #isBare = false;
+  #mechanism = "";
+  #scram: ScramServer | null = null;
+
+  constructor(users: Users, cluster: OfCluster) {
+    this.#users = users;
+    this.#cluster = cluster;
+  }
+
+  /**
+   * Answers what came. Returns "known" when what comes next is for the cluster, "refused" when the connection
+   * has to end, else null.
+   */
+  receive(bytes: Uint8Array, send: (bytes: Uint8Array) => void): "known" | "refused" | null {
+    try {
+      for (const frame of this.#splitter.push(bytes)) {
+        const done = this.#isBare
+          ? this.#bare(frame, send)
+          : this.#request(new Reader(frame), send);
+        if (done !== undefined) return done;
+      }
+      return null;
+    } catch (error) {
+      if (error instanceof WireError) return "refused";
+      throw error;
+    }
+  }
+
+  #request(reader: Reader, send: (bytes: Uint8Array) => void): Answer["done"] {
+    const { apiKey, version, correlationId } = readRequestHeader(reader);
+    const api = apiOf(apiKey);
+    if (api === undefined) throw new WireError(`unknown API ${apiKey}`);
+    if (apiKey === ApiVersions.key) {
+      const supported = supportedVersions(version, this.#cluster, [
+        SaslHandshake,
+        SaslAuthenticate,
+      ]);
+      send(writeResponse(api, supported.version, correlationId, supported.body));
+      return undefined;
+    }
+    const isHandshake = apiKey === SaslHandshake.key;
+    // Anything else has to wait until the client is known.
+    if (!isHandshake && apiKey !== SaslAuthenticate.key) return "refused";
+    const [oldest, newest] = api.versions;
+    if (version < oldest || version > newest) return "refused";
+    const answer = isHandshake
+      ? this.#choose(SaslHandshake.request.read(reader, version).mechanism)
+      : this.#authenticate(SaslAuthenticate.request.read(reader, version).authBytes);
+    if (isHandshake) this.#isBare = version === 0;
+    const { done, ...body } = answer;
+    const named = isHandshake ? { ...body, mechanisms: MECHANISMS } : body;
+    send(writeResponse(api, version, correlationId, named));
+    return done;
+  }
+
+  /** Who is refused hears nothing: there is no place for an error. */
+  #bare(message: Uint8Array, send: (bytes: Uint8Array) => void): Answer["done"] {
+    const { done, authBytes = new Uint8Array(0) } = this.#authenticate(message);
+    if (done === "refused") return done;
+    const writer = new Writer();
+    writer.int32(authBytes.length);
+    writer.raw(authBytes);
+    send(writer.written());
+    return done;
+  }
+
+  #choose(mechanism: string): Answer {
+    if (!MECHANISMS.includes(mechanism)) {
+      return { errorCode: ErrorCode.UNSUPPORTED_SASL_MECHANISM, done: "refused" };
+    }
+    this.#mechanism = mechanism;
+    return {};
+  }
+
+  #authenticate(bytes: Uint8Array): Answer {
+    const message = Buffer.from(bytes).toString("utf8");
+    const mechanism = this.#mechanism;
+    if (mechanism === "") {
+      const errorMessage = "SaslAuthenticate request received after successful authentication";
+      return { errorCode: ErrorCode.ILLEGAL_SASL_STATE, errorMessage, done: "refused" };
+    }
+    if (mechanism === "PLAIN") {
+      const [, name = "", password] = message.split("\0");
+      if (password !== undefined && this.#users.get(name) === password) return { done: "known" };
+      return refused("Authentication failed: Invalid username or password");
+    }
+    try {
+      if (this.#scram !== null) {
+        return { authBytes: Buffer.from(this.#scram.last(message)), done: "known" };
+      }
+      const number = SCRAM_MECHANISMS[mechanism] as number;
+      const { credentials } = this.#cluster;
+      const hash = SCRAM[mechanism] as Hash;
+      this.#scram = new ScramServer(hash, (user) => credentials.of(user)?.get(number));
+      return { authBytes: Buffer.from(this.#scram.first(message)) };
+    } catch {
+      const why = "due to invalid credentials with SASL mechanism";
+      return refused(`Authentication failed during authentication ${why} ${mechanism}`);
+    }
+  }
+}
+
+function refused(errorMessage: string): Answer {
+  return { errorCode: ErrorCode.SASL_AUTHENTICATION_FAILED, errorMessage, done: "refused" };
+}

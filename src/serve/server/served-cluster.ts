@@ -1,0 +1,304 @@
+/**
+ * A simulated cluster that real clients connect to: one listener for each broker, virtual time paced to the
+ * wall clock.
+ *
+ * The simulation does not wait for anybody. Between two events of its own the process sleeps; bytes
+ * that arrive enter at the virtual time that it is then. When there is more to simulate than there
+ * is time for, virtual time falls behind.
+ */
+import { type AddressInfo, createServer, type Server, type Socket } from "node:net";
+import { inKRaft } from "../../faults/kraft-words.ts";
+import type { Fault } from "../../faults/plan.ts";
+import { namesIn, parseTarget } from "../../faults/targets.ts";
+import type { ResolvedScenario } from "../../scenario/scenario.ts";
+import { formatDuration, type Micros } from "../../sim/index.ts";
+import type { Refusal } from "../../trial/outside-clients.ts";
+import type { TrialResult } from "../../trial/result.ts";
+import { Trial } from "../../trial/trial.ts";
+import { suggestion } from "../../util/nearest.ts";
+import { FaultTextError } from "./fault-text.ts";
+import type { Outside, OutsideListener } from "./outside.ts";
+import { outsideClients, UNLIMITED } from "./recorded-trial.ts";
+import { addUsers, SaslGate, type Users } from "./sasl-gate.ts";
+
+/** One for each broker, or for the first ones, and the others follow; 0: any that are free. */
+export type Ports = number | readonly number[];
+
+export interface ServeOptions {
+  readonly scenario: ResolvedScenario;
+  readonly seed: string;
+  readonly variant?: string | null;
+  /** Address that the brokers listen at. */
+  readonly host: string;
+  /** By which clients find them, as in `advertised.listeners`; unless given, the address itself. */
+  readonly advertisedHost?: string;
+  readonly port: Ports;
+  /** A second listener of each broker. `users` log in there, and `port` is open to all. */
+  readonly saslPort?: Ports;
+  /** At once, over all brokers. */
+  readonly maxConnections?: number;
+  /** Bytes of clients that are kept, so that the trial can be run again. */
+  readonly mostRecorded?: number;
+  /** Who may connect; absent: everybody, without a name. */
+  readonly users?: Users;
+}
+
+/** In a file they take twice as much, and one text holds no more than 512 MB. */
+export const MOST_RECORDED = 128 * 1024 * 1024;
+const MAX_CONNECTIONS = 1_000;
+/** A client that does not read what it asked for is cut off. */
+const MOST_UNSENT = 256 * 1024 * 1024;
+/** The process looks up at least this often. */
+const LONGEST_SLEEP_MS = 50;
+
+export class ServedCluster {
+  readonly trial: Trial;
+  readonly #outside: Outside;
+  readonly #servers: Server[] = [];
+  readonly #sockets = new Map<number, Socket>();
+  readonly #options: ServeOptions;
+  /** Of each broker, in their order. */
+  readonly #ports: number[] = [];
+  readonly #saslPorts: number[] = [];
+  #nextConnection = 1;
+  /** Wall clock, in microseconds, at virtual time 0. */
+  #epoch = 0;
+  #wake: NodeJS.Timeout | null = null;
+  #running = false;
+  #awake = false;
+
+  private constructor(options: ServeOptions) {
+    this.#options = options;
+    const { scenario, seed, variant = null } = options;
+    const firstBroker = scenario.scenario.cluster.firstBroker ?? 1;
+    let clients: Outside | null = null;
+    this.trial = new Trial({
+      scenario,
+      seed,
+      variant,
+      limits: UNLIMITED,
+      startDate: Date.now(),
+      outside: (trial) => {
+        const listeners: OutsideListener = {
+          listener: (broker, connection = 0) => {
+            const cameBy = this.#sockets.get(connection)?.localPort ?? 0;
+            const ports = this.#saslPorts.includes(cameBy) ? this.#saslPorts : this.#ports;
+            const port = ports[broker - firstBroker];
+            return port === undefined
+              ? { host: "", port: -1 }
+              : { host: this.advertisedHost, port };
+          },
+          send: (connection, bytes) => this.#send(connection, bytes),
+          close: (connection) => {
+            this.#sockets.get(connection)?.destroy();
+            this.#sockets.delete(connection);
+          },
+        };
+        clients = outsideClients(trial, listeners, [], options.mostRecorded ?? MOST_RECORDED);
+        return clients;
+      },
+    });
+    this.#outside = clients as unknown as Outside;
+  }
+
+  /** Boots the cluster and listens. Throws when it does not boot, or an address is taken. */
+  static async start(options: ServeOptions): Promise<ServedCluster> {
+    const served = new ServedCluster(options);
+    const { trial } = served;
+    if (!trial.start()) throw new Error(trial.finish().why ?? "the cluster did not boot");
+    const { port, saslPort, users } = options;
+    try {
+      served.#ports.push(
+        ...(await served.#listenAll(port, saslPort === undefined ? users : undefined)),
+      );
+      if (saslPort !== undefined)
+        served.#saslPorts.push(...(await served.#listenAll(saslPort, users)));
+    } catch (error) {
+      await served.close();
+      throw error;
+    }
+    if (users !== undefined) addUsers(users, served.#outside.cluster);
+    served.#epoch = wallMicros() - trial.world.now;
+    served.#running = true;
+    served.#run();
+    return served;
+  }
+
+  /** For `bootstrap.servers`. */
+  get bootstrapServers(): string {
+    return this.#addresses(this.#ports);
+  }
+
+  /** The same of the second listeners; empty: there are none. */
+  get saslServers(): string {
+    return this.#addresses(this.#saslPorts);
+  }
+
+  #addresses(ports: readonly number[]): string {
+    return ports.map((port) => `${this.advertisedHost}:${port}`).join(",");
+  }
+
+  /** By which clients find the brokers. */
+  get advertisedHost(): string {
+    return this.#options.advertisedHost ?? reachable(this.#options.host);
+  }
+
+  /** Whether a replay has all that clients have sent. */
+  get isRecorded(): boolean {
+    return this.#outside.isRecorded;
+  }
+
+  get connections(): number {
+    return this.#sockets.size;
+  }
+
+  /** Strikes now. Throws FaultTextError when it names a machine that the cluster does not have. */
+  inject(fault: Fault): void {
+    const { injector, roles, world } = this.trial;
+    const meant = this.#outside.cluster.isKRaft ? inKRaft(fault) : fault;
+    const peers = "peers" in meant && meant.peers !== null ? [meant.peers] : [];
+    for (const name of [meant.target, ...peers].flatMap((one) => namesIn(parseTarget(one)))) {
+      if (roles.node(name) !== null) continue;
+      const names = world.nodes.map((node) => node.name);
+      throw new FaultTextError(`no node "${name}" in this cluster.${suggestion(name, names)}`);
+    }
+    injector.schedule({ faults: [{ ...meant, at: 0 }] }, world.now + 1);
+    this.#run();
+  }
+
+  /** The next requests of an API get an error, and reach no broker. */
+  refuse(refusal: Refusal): void {
+    this.#enter(() => this.#outside.refuse(refusal));
+  }
+
+  /** Ends the connections, heals the cluster, and judges what happened. */
+  async finish(): Promise<TrialResult> {
+    await this.close();
+    const result = this.trial.finish();
+    // The load lasted as long as it was wanted: a replay must know how long that was.
+    const chaos = result.phases.find(({ name }) => name === "chaos");
+    const duration = formatDuration((chaos?.to ?? 0) - (chaos?.from ?? 0));
+    const { counts, scenario } = result;
+    const acknowledged = counts.acknowledged + this.#outside.acknowledged;
+    return {
+      ...result,
+      counts: { ...counts, acknowledged },
+      scenario: { ...scenario, duration },
+    };
+  }
+
+  /** Ends the connections and listeners. */
+  async close(): Promise<void> {
+    this.#running = false;
+    if (this.#wake !== null) clearTimeout(this.#wake);
+    for (const socket of this.#sockets.values()) socket.destroy();
+    this.#sockets.clear();
+    await Promise.all(this.#servers.map((server) => new Promise((done) => server.close(done))));
+  }
+
+  /** A listener for each broker; resolves to their ports. */
+  async #listenAll(asked: Ports, users: Users | undefined): Promise<number[]> {
+    const firstBroker = this.#options.scenario.scenario.cluster.firstBroker ?? 1;
+    const given = [asked].flat();
+    const ports: number[] = [];
+    let port = 0;
+    for (const i of this.trial.cluster.brokers.keys()) {
+      port = given[i] ?? (port === 0 ? 0 : port + 1);
+      ports.push(await this.#listen(firstBroker + i, port, users));
+    }
+    return ports;
+  }
+
+  #listen(broker: number, port: number, users: Users | undefined): Promise<number> {
+    const server = createServer({ noDelay: true }, (socket) => this.#accept(socket, broker, users));
+    this.#servers.push(server);
+    return new Promise((listening, failed) => {
+      server.once("error", failed);
+      server.listen(port, this.#options.host, () => {
+        server.off("error", failed);
+        listening((server.address() as AddressInfo).port);
+      });
+    });
+  }
+
+  #accept(socket: Socket, broker: number, users: Users | undefined): void {
+    if (this.#sockets.size >= (this.#options.maxConnections ?? MAX_CONNECTIONS)) {
+      socket.destroy();
+      return;
+    }
+    const connection = this.#nextConnection++;
+    this.#sockets.set(connection, socket);
+    this.#enter(() => this.#outside.open(connection, broker));
+    let gate = users === undefined ? null : new SaslGate(users, this.#outside.cluster);
+    // The buffer of the socket is used again; the record keeps its own.
+    socket.on("data", (bytes) => {
+      if (gate !== null) {
+        const done = gate.receive(new Uint8Array(bytes as Buffer), (answer) =>
+          socket.write(answer),
+        );
+        if (done === "refused") socket.destroySoon();
+        if (done === "known") gate = null;
+        return;
+      }
+      this.#enter(() => this.#outside.bytes(connection, new Uint8Array(bytes as Buffer)));
+    });
+    socket.on("error", () => socket.destroy());
+    socket.on("close", () => {
+      if (this.#sockets.delete(connection)) this.#enter(() => this.#outside.closed(connection));
+    });
+  }
+
+  #send(connection: number, bytes: Uint8Array): void {
+    const socket = this.#sockets.get(connection);
+    if (socket === undefined) return;
+    // Answers of one turn leave together.
+    if (socket.writableCorked === 0) {
+      socket.cork();
+      process.nextTick(() => socket.uncork());
+    }
+    socket.write(bytes);
+    if (socket.writableLength > MOST_UNSENT) socket.destroy();
+  }
+
+  /** What comes in takes effect at the virtual time that it is now. */
+  #enter(input: () => void): void {
+    if (!this.#running) return;
+    this.trial.advance(this.#virtualNow());
+    input();
+    this.#run();
+  }
+
+  #virtualNow(): Micros {
+    return Math.max(this.trial.world.now, Math.floor(wallMicros() - this.#epoch));
+  }
+
+  /** Simulates up to now, and sleeps until the next event. */
+  #run(): void {
+    if (!this.#running) return;
+    const { world } = this.trial;
+    if (!this.trial.advance(this.#virtualNow() + 1)) {
+      void this.close();
+      return;
+    }
+    if (this.#awake) return;
+    const wait = (world.nextTime() - this.#virtualNow()) / 1000;
+    if (this.#wake !== null) clearTimeout(this.#wake);
+    this.#wake = null;
+    if (wait < 1) {
+      this.#awake = true;
+      setImmediate(() => {
+        this.#awake = false;
+        this.#run();
+      });
+    } else this.#wake = setTimeout(() => this.#run(), Math.min(wait, LONGEST_SLEEP_MS));
+  }
+}
+
+/** Who listens everywhere is found on this machine at least: a client cannot connect to "everywhere". */
+function reachable(host: string): string {
+  return host === "0.0.0.0" || host === "::" ? "127.0.0.1" : host;
+}
+
+function wallMicros(): number {
+  return performance.now() * 1000;
+}

@@ -1,0 +1,102 @@
+/** Programs with clients that others wrote, run as processes of their own against a served cluster. */
+import { execFileSync, spawn } from "node:child_process";
+import { join } from "node:path";
+import { CannotCompare, checkTools, install } from "../../../real-kafka/java-helpers.ts";
+import { Keeper } from "../../../real-kafka/keeper.ts";
+
+const PROGRAMS = join(import.meta.dirname, "clients");
+const HELPERS = join(import.meta.dirname, "../../../real-kafka/java");
+/** Of which the clients are taken. */
+const KAFKA = "3.9.2";
+
+export interface Command {
+  readonly program: string;
+  readonly args: readonly string[];
+}
+
+/** How a client's session is started; a text: why it cannot be had here. */
+export type Finder = () => Command | string | Promise<Command | string>;
+
+function answers(program: string, ...args: readonly string[]): boolean {
+  try {
+    execFileSync(program, args, { stdio: "ignore" });
+    return true;
+  } catch {
+    return false;
+  }
+}
+
+const python = (module: string, file: string): Finder => {
+  return () =>
+    answers("python3", "-c", `import ${module}`)
+      ? { program: "python3", args: [join(PROGRAMS, file)] }
+      : `python3 has no module ${module}`;
+};
+
+async function java(): Promise<Command | string> {
+  const keeper = new Keeper(null);
+  try {
+    checkTools();
+    const { classPath } = await install(
+      { release: KAFKA, mode: "zookeeper" },
+      HELPERS,
+      keeper,
+      () => {},
+    );
+    const args = ["-XX:TieredStopAtLevel=1", "-cp", classPath, join(PROGRAMS, "Session.java")];
+    return { program: "java", args };
+  } catch (error) {
+    if (error instanceof CannotCompare) return error.message;
+    throw error;
+  } finally {
+    await keeper.close();
+  }
+}
+
+export const CLIENTS: { readonly [name: string]: Finder } = {
+  "@platformatic/kafka": () => ({
+    program: process.execPath,
+    args: [join(PROGRAMS, "platformatic.mjs")],
+  }),
+  "kafka-python": python("kafka", "kafka_python.py"),
+  "confluent-kafka": python("confluent_kafka", "confluent.py"),
+  kcat: () =>
+    answers("kcat", "-V")
+      ? { program: "sh", args: [join(PROGRAMS, "kcat.sh")] }
+      : "kcat is not installed",
+  "Kafka's Java clients": java,
+};
+
+/**
+ * The lines that a program writes; each is also told as it comes. Rejects with its last words when it fails. It
+ * ends with the signal.
+ */
+export function linesOf(
+  { program, args }: Command,
+  more: readonly string[],
+  signal: AbortSignal,
+  reported: (line: string) => void,
+): Promise<string[]> {
+  const child = spawn(program, [...args, ...more], { stdio: ["ignore", "pipe", "pipe"], signal });
+  const lines: string[] = [];
+  let rest = "";
+  let complaints = "";
+  child.stdout.setEncoding("utf8").on("data", (text: string) => {
+    const parts = (rest + text).split("\n");
+    rest = parts.pop() ?? "";
+    for (const line of parts) {
+      lines.push(line);
+      reported(line);
+    }
+  });
+  child.stderr.setEncoding("utf8").on("data", (text: string) => {
+    complaints = (complaints + text).slice(-2_000);
+  });
+  return new Promise((resolve, reject) => {
+    child.once("error", reject);
+    child.once("close", (code) => {
+      if (code === 0) resolve(lines);
+      else reject(new Error(`exit code ${code} after ${lines.at(-1)}: ${complaints}`));
+    });
+  });
+}

@@ -1,0 +1,91 @@
+/** Kafka's own command lines, in a JVM of their own. */
+import { type ChildProcessByStdio, execFile, execFileSync, spawn } from "node:child_process";
+import { existsSync } from "node:fs";
+import { dirname, join } from "node:path";
+import { createInterface, type Interface } from "node:readline";
+import type { Readable, Writable } from "node:stream";
+import { promisify } from "node:util";
+import { CannotCompare, checkTools, install } from "../../../real-kafka/java-helpers.ts";
+import { Keeper } from "../../../real-kafka/keeper.ts";
+import type { Said } from "./run-tool.ts";
+
+export const KAFKA = "3.9.2";
+const HELPERS = join(import.meta.dirname, "../../../real-kafka/java");
+
+const CLASSES: { readonly [name: string]: string } = {
+  topics: "org.apache.kafka.tools.TopicCommand",
+  "console-producer": "kafka.tools.ConsoleProducer",
+  "console-consumer": "org.apache.kafka.tools.consumer.ConsoleConsumer",
+  "consumer-groups": "org.apache.kafka.tools.consumer.group.ConsumerGroupCommand",
+  configs: "kafka.admin.ConfigCommand",
+  "reassign-partitions": "org.apache.kafka.tools.reassign.ReassignPartitionsCommand",
+  "leader-election": "org.apache.kafka.tools.LeaderElectionCommand",
+  "get-offsets": "org.apache.kafka.tools.GetOffsetShell",
+  "verifiable-producer": "org.apache.kafka.tools.VerifiableProducer",
+  "verifiable-consumer": "org.apache.kafka.tools.VerifiableConsumer",
+};
+
+/** The class path, or why there is none. */
+export async function findOriginals(): Promise<{ classPath: string } | { missing: string }> {
+  const keeper = new Keeper(null);
+  try {
+    checkTools();
+    const { classPath } = await install(
+      { release: KAFKA, mode: "zookeeper" },
+      HELPERS,
+      keeper,
+      () => {},
+    );
+    const folder = dirname(dirname(classPath.split(":")[0] ?? ""));
+    const jar = join(folder, "tools", `kafka-tools-${KAFKA}.jar`);
+    if (!existsSync(jar)) {
+      const artifact = `-Dartifact=org.apache.kafka:kafka-tools:${KAFKA}`;
+      const copy = ["-q", "-B", "dependency:copy", artifact, `-DoutputDirectory=${dirname(jar)}`];
+      execFileSync("mvn", copy, { stdio: "ignore" });
+    }
+    return { classPath: `${jar}:${classPath}` };
+  } catch (error) {
+    return { missing: error instanceof CannotCompare ? error.message : "Maven has no kafka-tools" };
+  } finally {
+    await keeper.close();
+  }
+}
+
+export class Originals {
+  readonly #java: ChildProcessByStdio<Writable, Readable, null>;
+  readonly #answers: AsyncIterator<string>;
+  readonly #lines: Interface;
+  readonly #classPath: string;
+
+  constructor(classPath: string, cwd: string) {
+    this.#classPath = classPath;
+    const program = join(import.meta.dirname, "Originals.java");
+    const args = ["-XX:TieredStopAtLevel=1", "-cp", classPath, program];
+    this.#java = spawn("java", args, { cwd, stdio: ["pipe", "pipe", "ignore"] });
+    this.#lines = createInterface({ input: this.#java.stdout });
+    this.#answers = this.#lines[Symbol.asyncIterator]();
+  }
+
+  /** `run("topics", ["--list"])` as the shell would. */
+  async run(name: string, words: readonly string[], input: readonly string[] = []): Promise<Said> {
+    const text = input.map((line) => `${line}\n`).join("");
+    const question = [Buffer.from(text).toString("base64"), CLASSES[name], ...words];
+    this.#java.stdin.write(`${question.join("\t")}\n`);
+    const { value, done } = await this.#answers.next();
+    if (done === true) throw new Error(`the JVM ended at ${name} ${words.join(" ")}`);
+    const [code, out = "", err = ""] = value.split("\t");
+    const decoded = (part: string) => Buffer.from(part, "base64").toString("utf8");
+    return { code: Number(code), out: decoded(out), err: decoded(err) };
+  }
+
+  /** For those that print their last lines when the JVM ends. Returns their output. */
+  async runAlone(name: string, words: readonly string[]): Promise<string> {
+    const args = ["-XX:TieredStopAtLevel=1", "-cp", this.#classPath, CLASSES[name] ?? "", ...words];
+    return (await promisify(execFile)("java", args)).stdout;
+  }
+
+  close(): void {
+    this.#java.kill();
+    this.#lines.close();
+  }
+}

@@ -1,0 +1,48 @@
+/** A command line of ours as a test calls it. */
+import { TOOLS } from "../index.ts";
+
+export interface Said {
+  readonly code: number;
+  readonly out: string;
+  readonly err: string;
+}
+
+export interface Attended {
+  /** Called with what it prints, as it comes. */
+  readonly out?: (text: string) => void;
+  /** Its Ctrl-C. */
+  readonly signal?: AbortSignal;
+}
+
+/** With lines for its standard input. */
+export async function runTool(
+  name: string,
+  words: readonly string[],
+  cwd: string,
+  input: readonly string[] = [],
+  attended: Attended = {},
+): Promise<Said> {
+  const tool = TOOLS.find((one) => one.name === name);
+  if (tool === undefined) throw new Error(`no tool ${name}`);
+  let out = "";
+  let err = "";
+  const code = await tool.run(words, {
+    out: (text) => {
+      out += text;
+      attended.out?.(text);
+    },
+    err: (text) => {
+      err += text;
+    },
+    async *lines() {
+      yield* input;
+    },
+    prompts: false,
+    cwd,
+    onInterrupt(listener) {
+      attended.signal?.addEventListener("abort", listener, { once: true });
+      return () => attended.signal?.removeEventListener("abort", listener);
+    },
+  });
+  return { code, out, err };
+}

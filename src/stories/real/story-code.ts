@@ -1,0 +1,42 @@
+/** What the JVMs of a story are started with: a release of Kafka, the helpers, and the agent. */
+import { existsSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { installation as findAgent } from "../../apps/jvm/index.ts";
+import {
+  checkTools,
+  type Installation,
+  install,
+  type Wanted,
+} from "../../real-kafka/java-helpers.ts";
+import type { Code } from "../../real-kafka/kafka-jvm.ts";
+import { Keeper } from "../../real-kafka/keeper.ts";
+
+export type StoryCode = Code & Pick<Installation, "kafka" | "zooKeeper">;
+
+const LOG4J = `log4j.rootLogger=INFO, out
+log4j.appender.out=org.apache.log4j.ConsoleAppender
+log4j.appender.out.layout=org.apache.log4j.PatternLayout
+log4j.appender.out.layout.ConversionPattern=%p %c{1} %m%n
+`;
+
+/** `sources`: the folder of the helpers. Throws CannotCompare or NoJava with what is missing. */
+export async function installStoryCode(
+  wanted: Wanted,
+  sources: string,
+  say: (text: string) => void,
+): Promise<StoryCode> {
+  checkTools();
+  const { java } = findAgent();
+  const keeper = new Keeper(null);
+  const installing = install(wanted, sources, keeper, say);
+  const { kafka, zooKeeper, classPath, folder } = await installing.finally(() => keeper.close());
+  const logging = join(folder, "log4j.properties");
+  if (!existsSync(logging)) writeFileSync(logging, LOG4J);
+  return {
+    kafka,
+    zooKeeper,
+    jars: classPath,
+    logging: [`-Dlog4j.configuration=file:${logging}`],
+    archive: join(folder, `classes-${java.version}.jsa`),
+  };
+}

@@ -1,0 +1,141 @@
+/** The versions of Kafka that a story can run on, and what the model's switches are in each. */
+
+import {
+  brokerDefaultsOf,
+  findRelease,
+  type KafkaRelease,
+  NEWEST_KAFKA,
+} from "../../scenario/kafka-release.ts";
+import type { Mode } from "../../scenario/mode.ts";
+
+/** Settings that differ from the model's defaults, which are those of 3.9.2. */
+export type Features = { readonly [key: string]: boolean | string };
+
+export interface KafkaVersion {
+  /** As people are told: `3.9.2`, or `3.9.2 with protocol 2.6`. */
+  readonly name: string;
+  /** As on Maven Central. */
+  readonly release: string;
+  /** `inter.broker.protocol.version`; null: its own. */
+  readonly protocol: string | null;
+  readonly mode: Mode;
+  readonly features: Features;
+  /** The same of its producers. */
+  readonly producer?: Features;
+  /** Whether features are chosen when a disk is formatted, not in a broker's settings. */
+  readonly formatted: boolean;
+}
+
+interface Known {
+  readonly name: string;
+  readonly features: Features;
+}
+
+/** Other numbers are settings of a real cluster, which a story writes itself. */
+export function featuresOf(release: KafkaRelease): Features {
+  const all = Object.entries(brokerDefaultsOf({ release, from: null })).map(([key, value]) => {
+    return [key, key === "transaction.version" ? String(value) : value];
+  });
+  return Object.fromEntries(all.filter(([, value]) => typeof value !== "number")) as Features;
+}
+
+/** Their settings are the story's, too. */
+export function producerFeaturesOf({ producer }: KafkaRelease): Features {
+  const switches = Object.entries(producer).filter(([key]) => key.startsWith("feature."));
+  return Object.fromEntries(switches) as Features;
+}
+
+const withZooKeeper = (name: string): Known => {
+  const release = findRelease(name) as KafkaRelease;
+  return { name: release.patch, features: featuresOf(release) };
+};
+
+export const RELEASES: readonly Known[] = ["3.9", "3.6", "2.8"].map(withZooKeeper);
+
+const BEFORE_2_7 = {
+  "feature.truncationOnFetch": false,
+  "feature.alterPartition": false,
+} as const;
+
+/**
+ * What brokers speak among themselves while they are upgraded from an older version: its decisions come
+ * with it. The last one has record batches with leader epochs, and does not truncate by them yet.
+ */
+export const PROTOCOLS: readonly Known[] = [
+  { name: "2.6", features: BEFORE_2_7 },
+  {
+    name: "0.11.0-IV0",
+    features: { ...BEFORE_2_7, "feature.truncation": "hw", "feature.fetchSessions": false },
+  },
+];
+
+const WITH_ZOOKEEPER = { mode: "zookeeper", formatted: false } as const;
+
+const IN_KRAFT_MODE: readonly KafkaVersion[] = [
+  {
+    name: "3.9.2 in KRaft mode",
+    release: "3.9.2",
+    protocol: null,
+    mode: "kraft",
+    features: {},
+    formatted: false,
+  },
+  {
+    name: NEWEST_KAFKA.patch,
+    release: NEWEST_KAFKA.patch,
+    protocol: null,
+    mode: "kraft",
+    features: featuresOf(NEWEST_KAFKA),
+    producer: producerFeaturesOf(NEWEST_KAFKA),
+    formatted: true,
+  },
+];
+
+/** All that comparisons can be about, in the order of columns. */
+export const VERSIONS: readonly KafkaVersion[] = [
+  ...RELEASES.flatMap((release) => [
+    { ...release, release: release.name, protocol: null, ...WITH_ZOOKEEPER },
+    ...PROTOCOLS.map((protocol) => ({
+      name: `${release.name} with protocol ${protocol.name}`,
+      release: release.name,
+      protocol: protocol.name,
+      features: { ...release.features, ...protocol.features },
+      ...WITH_ZOOKEEPER,
+    })),
+  ]),
+  ...IN_KRAFT_MODE,
+];
+
+/** Every release, the newest first. */
+export const RELEASE_NAMES: readonly string[] = [...new Set(VERSIONS.map(({ release }) => release))]
+  .sort()
+  .reverse();
+
+export interface WantedVersion {
+  /** `3.9.2`, or `3.9` for it. */
+  readonly release: string;
+  /** null: its own. */
+  readonly protocol: string | null;
+  /** null: with ZooKeeper, if it can. */
+  readonly mode: Mode | null;
+}
+
+/** undefined when there is none. */
+export function findVersion({ release, protocol, mode }: WantedVersion): KafkaVersion | undefined {
+  return VERSIONS.find(
+    (version) =>
+      (version.release === release || version.release.startsWith(`${release}.`)) &&
+      version.protocol === protocol &&
+      (mode === null || version.mode === mode),
+  );
+}
+
+/** What `trial compare` has to be told for the version of that name. */
+export function optionsOf(name: string): string {
+  const version = VERSIONS.find((one) => one.name === name);
+  if (version === undefined) return "";
+  const { release, protocol, mode } = version;
+  const kafka = release === RELEASES[0]?.name ? "" : ` --kafka ${release}`;
+  const how = findVersion({ release, protocol, mode: null }) === version ? "" : ` --mode ${mode}`;
+  return kafka + (protocol === null ? "" : ` --protocol ${protocol}`) + how;
+}

@@ -1,0 +1,194 @@
+/**
+ * One universe that is driven while somebody looks: a scene, and actions with their times.
+ *
+ * It goes on from where it is; going back is a replay, never an undo. What happens in it is kept as a
+ * reel, of which each answer holds what is new.
+ */
+import { Arguments, StoryError } from "../../../stories/arguments.ts";
+import { carryOut, newUniverse } from "../../../stories/story.ts";
+import { readPartition, type Universe } from "../../../stories/universe.ts";
+import { drawn } from "./messages.ts";
+import { changesPicture, newsOf } from "./news.ts";
+import { Pictures } from "./picture.ts";
+import type { Action, Flight, Frame, News, Reel, Scene } from "./tape.ts";
+
+/** What follows from one thing at once. */
+const AT_ONCE = 40_000;
+
+export class Live {
+  readonly scene: Scene;
+  readonly done: Action[] = [];
+  readonly #universe: Universe;
+  readonly #pictures: Pictures;
+  readonly #zero: number;
+  readonly #underWay = new Map<unknown, Flight[]>();
+  readonly #frames: Frame[] = [];
+  readonly #flights: Flight[] = [];
+  readonly #arrivals: (readonly [number, number])[] = [];
+  readonly #news: News[] = [];
+  #changed = true;
+  #acts = false;
+  /** Lengths of the lists as they were told last. */
+  #reported = { frames: 0, flights: 0, arrivals: 0, news: 0 };
+
+  /** Throws StoryError. */
+  constructor(scene: Scene) {
+    this.scene = scene;
+    const [cluster, ...commands] = scene;
+    const args = new Arguments(cluster ?? "");
+    if (args.command !== "cluster") throw new StoryError("a scene begins with a cluster");
+    this.#universe = newUniverse(args);
+    this.#pictures = new Pictures(this.#universe);
+    this.#universe.boot();
+    for (const command of commands) carryOut(this.#universe, command);
+    this.#zero = this.#universe.world.now;
+    this.#watch();
+    this.#keep();
+  }
+
+  get now(): number {
+    return this.#universe.world.now - this.#zero;
+  }
+
+  /** Whether these actions can follow on what was done, without going back. */
+  canGoOn(scene: Scene, actions: readonly Action[]): boolean {
+    const { done } = this;
+    if (scene.join("\n") !== this.scene.join("\n") || actions.length < done.length) return false;
+    if (!done.every(([at, command], i) => actions[i]?.[0] === at && actions[i][1] === command)) {
+      return false;
+    }
+    const next = actions[done.length];
+    return next === undefined || next[0] < 0 || next[0] >= this.now;
+  }
+
+  /** Acts when it is time to, and runs on. Throws StoryError. */
+  play(actions: readonly Action[], until: number, next = false): void {
+    for (const action of actions.slice(this.done.length)) {
+      const [at, command] = action;
+      if (at > until) break;
+      this.run(at, false);
+      this.done.push(action);
+      this.#handedOver(command);
+      // A command may take its time, and what happens meanwhile is to be seen as well.
+      this.#acts = true;
+      const lines = carryOut(this.#universe, command);
+      this.#acts = false;
+      if (lines.length > 0) this.#news.push({ t: this.now, kind: "printed", command, lines });
+      this.#keep();
+    }
+    this.run(until, next);
+  }
+
+  /** Records are the producer's from now on, whether or not it finds somebody to send them to. */
+  #handedOver(command: string): void {
+    const args = new Arguments(command);
+    if (args.command !== "send") return;
+    const [, , ...words] = args.rest();
+    for (const word of words) {
+      this.#news.push({ t: this.now, kind: "sent", word, attempt: 0, partition: "" });
+    }
+  }
+
+  /** Runs, and keeps a picture of each moment at which something changed. */
+  run(until: number, next: boolean): void {
+    const { world } = this.#universe;
+    const happened = () => this.#flights.length + this.#news.length;
+    const before = happened();
+    let end = until;
+    while (this.now < end) {
+      world.runUntilCondition(() => this.#changed, this.#zero + end);
+      if (this.#changed) this.#keep();
+      if (next && end === until && happened() > before) end = Math.min(until, this.now + AT_ONCE);
+    }
+  }
+
+  /** What is new since it was last asked for, or all of it. */
+  reel(all = false): Reel {
+    const since = all ? { frames: 0, flights: 0, arrivals: 0, news: 0 } : this.#reported;
+    this.#reported = {
+      frames: this.#frames.length,
+      flights: this.#flights.length,
+      arrivals: this.#arrivals.length,
+      news: this.#news.length,
+    };
+    return {
+      now: this.now,
+      frames: this.#frames.slice(since.frames),
+      flights: this.#flights.slice(since.flights),
+      arrivals: this.#arrivals.slice(since.arrivals),
+      news: this.#news.slice(since.news),
+    };
+  }
+
+  #change(): void {
+    this.#changed = true;
+    if (this.#acts) this.#keep();
+  }
+
+  #keep(): void {
+    this.#changed = false;
+    const frame = this.#pictures.take(this.now);
+    const last = this.#frames.at(-1);
+    const { t: _, ...rest } = frame;
+    if (
+      last !== undefined &&
+      Object.entries(rest).every(([k, v]) => last[k as keyof Frame] === v)
+    ) {
+      return;
+    }
+    this.#frames.push(frame);
+  }
+
+  /** The record that somebody has read, wherever it still is. */
+  #wordAt({
+    partition: name,
+    offset,
+  }: {
+    readonly partition: string;
+    readonly offset: number;
+  }): string {
+    const { topic, partition } = readPartition(name);
+    const { ledger, brokers } = this.#universe;
+    for (let broker = 1; broker <= brokers.length; broker++) {
+      const found = ledger
+        .records({ topic, partition, broker })
+        .find((one) => one.offset === offset);
+      if (found !== undefined) return found.value;
+    }
+    return "";
+  }
+
+  #watch(): void {
+    const { world } = this.#universe;
+    world.observers.onAny((fact, node) => {
+      const news = newsOf(fact, world.node(node).name);
+      if (news !== null || changesPicture(fact)) this.#change();
+      if (news === null) return;
+      const word = news.kind === "processed" ? { word: this.#wordAt(news) } : {};
+      this.#news.push({ t: this.now, ...news, ...word });
+    });
+    this.#universe.view.onState(() => this.#change());
+    world.network.tap = {
+      sent: (from, to, _service, message) => {
+        const seen = from === to ? null : drawn(message);
+        const names = { from: world.node(from).name, to: world.node(to).name };
+        if (seen === null || /operator/.test(names.from + names.to)) return;
+        const id = this.#flights.length;
+        const flight: Flight = { id, ...names, sent: this.now, arrived: null, ...seen };
+        this.#flights.push(flight);
+        this.#underWay.set(message, [...(this.#underWay.get(message) ?? []), flight]);
+      },
+      arrived: (_from, to, _service, message) => {
+        const { name } = world.node(to);
+        const waiting = this.#underWay.get(message);
+        const flight = waiting?.find((one) => one.to === name);
+        if (waiting === undefined || flight === undefined) return;
+        const left = waiting.filter((one) => one !== flight);
+        if (left.length > 0) this.#underWay.set(message, left);
+        else this.#underWay.delete(message);
+        this.#arrivals.push([flight.id, this.now]);
+        this.#change();
+      },
+    };
+  }
+}

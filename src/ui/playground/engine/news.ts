@@ -1,0 +1,115 @@
+/** From what the model states to what a learner is told of; and what changes the picture. */
+import type { ClientObservation } from "../../../model/clients/observations.ts";
+import type { KafkaObservation } from "../../../model/kafka/observations.ts";
+import type { NodeObservation, Observation } from "../../../sim/index.ts";
+import { isUsers, wordOfBytes } from "./messages.ts";
+import type { Life, News } from "./tape.ts";
+
+type Fact = KafkaObservation | ClientObservation | NodeObservation;
+type Told = News extends infer N ? (N extends News ? Omit<N, "t"> : never) : never;
+
+const LIVES: { readonly [kind: string]: Life } = {
+  NodeStarted: "up",
+  NodeResumed: "up",
+  NodePaused: "paused",
+  NodeKilled: "down",
+  NodeExited: "down",
+  NodePoweredOff: "down",
+};
+
+/** Facts without words of their own that change what is to be seen. */
+const SEEN = new Set([
+  "BecameFollower",
+  "LogAppended",
+  "LogLoaded",
+  "LogStartMoved",
+  "HighWatermarkMoved",
+  "ReplicaStopped",
+  "BrokerRegistered",
+  "GenerationBegan",
+  "OffsetCommitAnswered",
+  "ControllerResigned",
+]);
+
+export function changesPicture(fact: Observation): boolean {
+  const topic = "topic" in fact ? String(fact.topic) : "";
+  return SEEN.has(fact.kind) && isUsers(topic);
+}
+
+/** null: nothing to tell. */
+export function newsOf(observation: Observation, node: string): Told | null {
+  const fact = observation as Fact;
+  const life = LIVES[fact.kind];
+  if (life !== undefined) {
+    return /^(probe|operator)/.test(node) ? null : { kind: "node", node, life };
+  }
+  if ("topic" in fact && !isUsers(fact.topic)) return null;
+  return clientNews(fact) ?? clusterNews(fact, node);
+}
+
+function clientNews(fact: Fact): Told | null {
+  switch (fact.kind) {
+    case "RecordSent": {
+      const word = wordOfBytes(fact.key, fact.value);
+      return { kind: "sent", word, attempt: fact.attempt, partition: nameOf(fact) };
+    }
+    case "RecordAcknowledged": {
+      const { partition, offset, acks } = fact;
+      const word = wordOfBytes(fact.key, fact.value);
+      return { kind: "acknowledged", word, partition, offset, acks };
+    }
+    case "RecordFailed":
+      return { kind: "failed", word: wordOfBytes(fact.key, fact.value), code: fact.code };
+    case "RecordsProcessed": {
+      const { consumer: member, firstOffset: offset } = fact;
+      return { kind: "processed", member, partition: nameOf(fact), offset, word: "" };
+    }
+    default:
+      return null;
+  }
+}
+
+function clusterNews(fact: Fact, node: string): Told | null {
+  switch (fact.kind) {
+    case "BecameLeader": {
+      const { broker, leaderEpoch: epoch } = fact;
+      return { kind: "leads", broker, partition: nameOf(fact), epoch };
+    }
+    case "IsrCommitted":
+      return { kind: "isr", partition: nameOf(fact), isr: fact.isr };
+    case "BrokerFenced":
+      return { kind: "fenced", broker: fact.broker };
+    case "BrokerUnfenced":
+      return { kind: "unfenced", broker: fact.broker };
+    case "ControllerElected":
+      return { kind: "controller", node };
+    case "LogTruncated":
+      if (fact.from <= fact.to) return null;
+      return { kind: "truncated", ...placeOf(fact), records: fact.from - fact.to };
+    case "LogStartMoved":
+      return { kind: "expired", ...placeOf(fact), records: fact.logStartOffset };
+    case "LogCleaned": {
+      const records = fact.removed.reduce((sum, { positions }) => sum + positions.length, 0);
+      return { kind: "compacted", ...placeOf(fact), records };
+    }
+    case "RebalanceBegan":
+      return { kind: "rebalance", group: fact.group, reason: fact.reason };
+    case "GroupAssigned":
+      return { kind: "assigned", group: fact.group };
+    default:
+      return null;
+  }
+}
+
+interface TopicPartition {
+  readonly topic: string;
+  readonly partition: number;
+}
+
+function nameOf({ topic, partition }: TopicPartition): string {
+  return `${topic}-${partition}`;
+}
+
+function placeOf(fact: TopicPartition & { readonly broker: number }) {
+  return { broker: fact.broker, partition: nameOf(fact) };
+}

@@ -1,0 +1,140 @@
+/**
+ * The cluster of a story at one moment, as data. What has not changed since the last picture is the same
+ * object, so that little is copied to the page.
+ */
+import type {
+  GroupAssigned,
+  OffsetCommitAnswered,
+} from "../../../model/kafka/coordinator/observations.ts";
+import type { PartitionView, ReplicaView } from "../../../observe/state/cluster-view.ts";
+import type { SimNode } from "../../../sim/index.ts";
+import { StoryMember } from "../../../stories/members.ts";
+import type { Universe } from "../../../stories/universe.ts";
+import { isUsers } from "./messages.ts";
+import type { Frame, Group, Life, Member, Partition, Replica } from "./tape.ts";
+
+/** So many records of a log are shown. */
+const LAST_RECORDS = 14;
+
+export function lifeOf({ running, paused }: SimNode): Life {
+  return running ? (paused ? "paused" : "up") : "down";
+}
+
+export class Pictures {
+  readonly #universe: Universe;
+  readonly #known = new Map<string, { readonly text: string; readonly value: unknown }>();
+  readonly #groups = new Map<
+    string,
+    { members: readonly Member[]; committed: Map<string, number> }
+  >();
+
+  constructor(universe: Universe) {
+    this.#universe = universe;
+    const { observers } = universe.world;
+    observers.on<GroupAssigned>("GroupAssigned", ({ group, members }) => {
+      this.#group(group).members = members
+        .map(({ clientId, partitions }) => ({
+          name: clientId,
+          partitions: (partitions ?? []).map((one) => `${one.topic}-${one.partition}`).sort(),
+        }))
+        .sort((a, b) => (a.name < b.name ? -1 : 1));
+    });
+    observers.on<OffsetCommitAnswered>("OffsetCommitAnswered", (o) => {
+      if (o.errorCode !== 0) return;
+      this.#group(o.group).committed.set(`${o.topic}-${o.partition}`, o.offset);
+    });
+  }
+
+  #group(name: string) {
+    let group = this.#groups.get(name);
+    if (group === undefined) {
+      group = { members: [], committed: new Map() };
+      this.#groups.set(name, group);
+    }
+    return group;
+  }
+
+  take(t: number): Frame {
+    const { view, roles, repairs, world } = this.#universe;
+    const topics = [...view.topics].filter(([name]) => isUsers(name));
+    const machines = world.nodes.filter(({ name }) => !/^(probe|operator)/.test(name));
+    const lives = Object.fromEntries(machines.map((node) => [node.name, lifeOf(node)]));
+    return {
+      t,
+      controller: roles.controller()?.name ?? null,
+      registered: this.#same("registered", [...view.liveBrokers].sort()),
+      lives: this.#same("lives", lives),
+      clients: this.#same("clients", this.#clients()),
+      cut: this.#same("cut", [...new Set(repairs.flatMap(({ whom }) => whom ?? []))]),
+      partitions: this.#same(
+        "partitions",
+        topics.flatMap(([, partitions]) => partitions.map((one) => this.#partition(one))),
+      ),
+      groups: this.#same(
+        "groups",
+        [...this.#groups.keys()].sort().map((name) => this.#groupPicture(name)),
+      ),
+    };
+  }
+
+  #clients(): Frame["clients"] {
+    const { clients } = this.#universe;
+    return Object.fromEntries(
+      [...clients].map(([name, client]) => {
+        const group = client instanceof StoryMember ? client.group : null;
+        return [name, { type: client.type, group }];
+      }),
+    );
+  }
+
+  #partition({ name, topic, partition, state, assignment, replicas }: PartitionView): Partition {
+    const assigned = assignment?.replicas ?? [];
+    const shown = [...assigned].sort((a, b) => a - b).map((id) => replicas[id]);
+    return this.#same(name, {
+      topic,
+      partition,
+      leader: state?.leader ?? -1,
+      epoch: state?.leaderEpoch ?? -1,
+      isr: state?.isr ?? [],
+      replicas: shown
+        .filter((replica) => replica !== undefined)
+        .map((replica) => this.#replica({ topic, partition }, replica)),
+    });
+  }
+
+  #replica(of: { readonly topic: string; readonly partition: number }, view: ReplicaView): Replica {
+    const { broker, role, leader, leaderEpoch, isr, logStartOffset, logEndOffset } = view;
+    const records = this.#universe.ledger
+      .records({ ...of, broker })
+      .filter(({ offset }) => offset >= logStartOffset);
+    return this.#same(`${of.topic}-${of.partition}/${broker}`, {
+      ...{ broker, role, leader, epoch: leaderEpoch, isr },
+      ...{ start: logStartOffset, end: logEndOffset, highWatermark: view.highWatermark },
+      log: records
+        .slice(-LAST_RECORDS)
+        .map(({ offset, value, epoch }) => [offset, value, epoch] as const),
+    });
+  }
+
+  #groupPicture(name: string): Group {
+    const { groups } = this.#universe;
+    const { members, committed } = this.#group(name);
+    // Who has left is in no assignment any more, also of an empty group.
+    const present = groups.members(name);
+    return this.#same(`group ${name}`, {
+      name,
+      rebalances: groups.rebalances(name),
+      members: present === null ? members : members.filter((one) => present.includes(one.name)),
+      committed: Object.fromEntries([...committed].sort(([a], [b]) => (a < b ? -1 : 1))),
+    });
+  }
+
+  /** The object of before if it says the same. */
+  #same<T>(key: string, value: T): T {
+    const text = JSON.stringify(value);
+    const known = this.#known.get(key);
+    if (known?.text === text) return known.value as T;
+    this.#known.set(key, { text, value });
+    return value;
+  }
+}

@@ -1,0 +1,72 @@
+/** Each lesson is played to its end, and what it teaches has to be the case. */
+import { readdirSync, readFileSync } from "node:fs";
+import { join } from "node:path";
+import { describe, expect, it } from "vitest";
+import { Live } from "../engine/live.ts";
+import { actsFor, actsOf, readStory } from "../state/story.ts";
+import { LANGUAGES } from "../texts/languages.ts";
+import { LESSONS, lessonNamed } from "./lessons.ts";
+import { playLesson } from "./play-lesson.ts";
+import { STORIES } from "./stories.ts";
+import { SEEN_IN } from "./words.ts";
+
+describe("lessons", () => {
+  it.each(LESSONS)("$id", (lesson) => {
+    const seen = playLesson(lesson);
+    expect(lesson.steps.map(({ fact }, i) => fact(seen[i] as (typeof seen)[number]))).toEqual(
+      lesson.steps.map(() => true),
+    );
+    // Nothing that a step does is refused.
+    const printed = seen.at(-1)?.course.of("printed") ?? [];
+    expect(printed.flatMap(({ lines }) => lines).join()).toMatch(
+      /^(asked|(init|begin|commit|abort): done|,)*$/,
+    );
+  });
+
+  it("show each of Kafka's words", () => {
+    for (const { words } of Object.values(LANGUAGES)) {
+      expect(Object.keys(words)).toEqual(Object.keys(SEEN_IN));
+    }
+    for (const id of Object.values(SEEN_IN)) expect(lessonNamed(id), id).not.toBeNull();
+  });
+
+  it("ask before the decisive block of each story", () => {
+    const folder = join(import.meta.dirname, "../../../../scenarios/stories");
+    const files = readdirSync(folder);
+    for (const { id, block, right } of STORIES) {
+      const file = files.find((name) => name.replace(/^\d+-|\.txt$/g, "") === id);
+      const { blocks } = readStory(id, readFileSync(join(folder, file ?? id), "utf8"));
+      expect(blocks.length, id).toBeGreaterThan(block);
+      for (const { stories } of Object.values(LANGUAGES)) {
+        expect(stories[id]?.answers.length, id).toBeGreaterThan(right);
+      }
+    }
+  });
+
+  it("play a story of two clusters to the states that it prints", () => {
+    const file = join(import.meta.dirname, "../../../../scenarios/stories/02-kip-101-loss.txt");
+    const { blocks, clusters } = readStory("kip-101-loss", readFileSync(file, "utf8"));
+    const logs = clusters.map(({ name, scene }) => {
+      const live = new Live(scene);
+      live.play(actsFor(name, blocks.flatMap(actsOf)), 0);
+      const [partition] = live.reel().frames.at(-1)?.partitions ?? [];
+      return partition?.replicas.map(({ log }) => log.map(([, word]) => word).join(" "));
+    });
+    expect(logs).toEqual([
+      ["a", "a", "a"],
+      ["a b", "a b", "a b"],
+    ]);
+  });
+
+  it.each(Object.entries(LANGUAGES))("have their words in %s, and as many answers", (_, texts) => {
+    for (const { id, steps } of LESSONS) {
+      const words = texts.lessons[id];
+      expect(words?.steps.length, id).toBe(steps.length);
+      steps.forEach(({ right }, i) => {
+        const answers = words?.steps[i]?.answers ?? [];
+        if (right === undefined) expect(answers, id).toEqual([]);
+        else expect(answers.length, id).toBeGreaterThan(right);
+      });
+    }
+  });
+});

@@ -1,0 +1,63 @@
+/** A story as it is played on the board: its clusters are the sides, its blocks the steps. */
+
+import { parseStory, type StoryBlock, type StoryPart } from "../../../stories/format.ts";
+import type { Action, Scene } from "../engine/tape.ts";
+import { type Settings, USUAL } from "./settings.ts";
+
+export interface Story {
+  readonly id: string;
+  /** Without the first line, which is its title. */
+  readonly parts: readonly StoryPart[];
+  readonly blocks: readonly StoryBlock[];
+  readonly clusters: readonly StoryCluster[];
+}
+
+export interface StoryCluster {
+  /** Empty for the only one. */
+  readonly name: string;
+  readonly scene: Scene;
+  readonly settings: Settings;
+}
+
+const CLUSTER = /^cluster(?: ([a-z][\w.-]*):)?(.*)$/;
+
+/** After the act before it, whenever that has ended. */
+const NEXT = -1;
+
+export function readStory(id: string, text: string): Story {
+  const parts = parseStory(text);
+  const blocks = parts.filter((part) => part.kind === "commands");
+  const commands = blocks.flatMap((block) => block.commands.map((command) => command.text));
+  const min = /min\.insync\.replicas=(\d+)/.exec(commands.join("\n"))?.[1];
+  const clusters = commands.flatMap((command) => {
+    const match = CLUSTER.exec(command);
+    if (match === null) return [];
+    const options = match[2] ?? "";
+    const number = (key: string, usual: number) =>
+      Number(new RegExp(` ${key}=(\\d+)`).exec(options)?.[1] ?? usual);
+    const settings: Settings = {
+      ...USUAL,
+      mode: number("controllers", 0) > 0 ? "kraft" : "zookeeper",
+      brokers: number("brokers", 3),
+      min: Number(min ?? 1),
+    };
+    return [{ name: match[1] ?? "", scene: [`cluster${options}`], settings }];
+  });
+  return { id, parts, blocks, clusters };
+}
+
+/** The acts of a block, for all clusters. */
+export function actsOf(block: StoryBlock): Action[] {
+  return block.commands
+    .filter(({ text }) => !CLUSTER.test(text))
+    .map(({ text }) => [NEXT, text] as const);
+}
+
+/** What one cluster has to do of it: `old: kill b2` is for `old` alone. */
+export function actsFor(cluster: string, actions: readonly Action[]): Action[] {
+  return actions.flatMap(([at, command]) => {
+    const only = /^([a-z][\w.-]*): (.*)$/.exec(command);
+    if (only === null) return [[at, command] as const];
+    return only[1] === cluster ? [[at, only[2] as string] as const] : [];
+  });
+}

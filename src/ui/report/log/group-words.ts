@@ -1,0 +1,70 @@
+/** What happens to consumer groups, in a few words each: for the log. */
+import type { ClientObservation } from "../../../model/clients/observations.ts";
+import type { GroupObservation } from "../../../model/kafka/coordinator/observations.ts";
+import { errorName } from "../../../protocol/errors.ts";
+
+interface TopicPartition {
+  readonly topic: string;
+  readonly partition: number;
+}
+
+/** `orders-0..3, payments-1`. */
+export function partitionWords(partitions: readonly TopicPartition[]): string {
+  const topics = new Map<string, number[]>();
+  for (const { topic, partition } of partitions) {
+    topics.set(topic, [...(topics.get(topic) ?? []), partition]);
+  }
+  if (topics.size === 0) return "nothing";
+  return [...topics]
+    .map(([topic, numbers]) => {
+      const sorted = numbers.sort((a, b) => a - b);
+      const [first, last] = [sorted[0] as number, sorted.at(-1) as number];
+      const inRow = sorted.length > 2 && last - first === sorted.length - 1;
+      return `${topic}-${inRow ? `${first}..${last}` : sorted.join(",")}`;
+    })
+    .join(" ");
+}
+
+/** null: nothing that changes a group, or nothing worth a line. */
+export function groupWords(fact: GroupObservation | ClientObservation): string | null {
+  switch (fact.kind) {
+    case "CoordinatorLoaded":
+      return fact.groups.length === 0 ? null : `coordinates ${fact.groups.join(", ")}`;
+    case "CoordinatorUnloaded":
+      return fact.groups.length === 0 ? null : `no longer coordinates ${fact.groups.join(", ")}`;
+    case "RebalanceBegan": {
+      const who = fact.client === null ? "" : ` (${fact.client})`;
+      return `${fact.group}: generation ${fact.generation} ends, ${fact.reason}${who}`;
+    }
+    case "GenerationBegan": {
+      const members = fact.members.map(({ clientId }) => clientId).join(", ");
+      return `${fact.group}: generation ${fact.generation} has ${members || "no members"}`;
+    }
+    case "GroupAssigned": {
+      const shares = fact.members.map(
+        ({ clientId, partitions }) => `${clientId} ${partitionWords(partitions ?? [])}`,
+      );
+      return `${fact.group}: ${shares.join("; ")}`;
+    }
+    case "MemberRemoved":
+      return `${fact.group}: ${fact.member.clientId} is out, ${fact.reason}`;
+    case "OffsetCommitAnswered": {
+      if (fact.errorCode === 0) return null;
+      const what = `${fact.topic}-${fact.partition} at ${fact.offset}`;
+      return `${fact.group}: commit of ${fact.client} refused, ${what}: ${errorName(fact.errorCode)}`;
+    }
+    case "OffsetsRemoved": {
+      const what = `${fact.topic}-${fact.partition}, ${fact.offset}`;
+      return `${fact.group}: committed offset of ${what}, is gone: ${fact.reason}`;
+    }
+    case "PollIntervalExceeded":
+      return `leaves ${fact.group}: no poll for max.poll.interval.ms, ${fact.maxPollIntervalMs}`;
+    case "InstanceFenced":
+      return `is fenced: another member of ${fact.group} has the group.instance.id ${fact.groupInstanceId}`;
+    case "AssignmentChanged":
+      if (fact.partitions.length === 0 || fact.change === "assigned") return null;
+      return `${fact.change === "lost" ? "has lost" : "gives up"} ${partitionWords(fact.partitions)}`;
+    default:
+      return null;
+  }
+}

@@ -1,0 +1,269 @@
+/**
+ * The state of the cluster at one moment, as tables of words: replicas, brokers' views, ZooKeeper,
+ * controller. Two moments give tables of the same form, so that what differs can be marked.
+ */
+import type { Leadership } from "../../../model/kafka/zookeeper/znodes.ts";
+import { formatZxid } from "../../../model/zookeeper/txn.ts";
+import { ClusterView, type PartitionView } from "../../../observe/state/cluster-view.ts";
+import { brokerName, controllerId, controllerName } from "../../../observe/state/roles.ts";
+import { type Observation, Observers } from "../../../sim/index.ts";
+import { lastAtOrBefore } from "./replica-log.ts";
+import { committed, type LaneNode, type PartitionLane, type Timeline } from "./timeline.ts";
+
+export interface StateTable {
+  readonly title: string;
+  readonly description: string;
+  readonly columns: readonly string[];
+  readonly rows: readonly { readonly name: string; readonly cells: readonly string[] }[];
+}
+
+/** What a controller told a broker last of a partition. */
+interface Told extends Leadership {
+  readonly name: string;
+  readonly by: number;
+}
+
+/** What the facts up to a moment say; log ends and high watermarks are in columns of their own. */
+interface Facts {
+  readonly view: ClusterView;
+  readonly partition: PartitionView;
+  readonly reported: Told | null;
+}
+
+function factsUntil(timeline: Timeline, lane: PartitionLane, until: number): Facts {
+  const observers = new Observers();
+  const view = new ClusterView(observers);
+  let reported: Told | null = null;
+  observers.on<Observation & { readonly partitions: readonly Told[] }>(
+    "LeaderAndIsrSent",
+    ({ partitions }, by) => {
+      const own = partitions.find(({ name }) => name === lane.name);
+      if (own !== undefined) reported = { ...own, by };
+    },
+  );
+  for (const [at, node, fact] of timeline.recording.facts) {
+    if (at > until) break;
+    observers.emit(fact, node, at);
+  }
+  const dash = lane.name.lastIndexOf("-");
+  const topic = lane.name.slice(0, dash);
+  return { view, partition: view.partition(topic, Number(lane.name.slice(dash + 1))), reported };
+}
+
+export function stateAt(timeline: Timeline, partition: number, at: number): StateTable[] {
+  const lane = timeline.partitions[partition] as PartitionLane;
+  const facts = factsUntil(timeline, lane, at);
+  const isKRaft = timeline.keepers.some(({ group }) => group === "controller");
+  return [
+    replicaTable(timeline, lane, at, facts),
+    ...(isKRaft
+      ? [metadataTable(lane, at, facts), quorumTable(timeline, facts)]
+      : [controllerTable(timeline, lane, at, facts), keeperTable(timeline, lane, at, facts)]),
+  ];
+}
+
+function replicaTable(
+  timeline: Timeline,
+  lane: PartitionLane,
+  at: number,
+  { view, partition }: Facts,
+): StateTable {
+  return {
+    title: "Replicas",
+    description: "what each broker has and believes",
+    columns: ["", "role", "LEO", "HW", "leader, epoch", "ISR it knows", "epoch cache"],
+    rows: lane.replicas.map((replica) => {
+      const node = timeline.nodes[replica.node] as LaneNode;
+      const position = replica.position(at);
+      const life = view.lives[replica.node] ?? "down";
+      const { role, leader, leaderEpoch, isr } = partition.replica(Number(node.name.slice(1)));
+      const epochs = replica
+        .epochsAt(position)
+        .slice(-4)
+        .map(({ epoch, startOffset }) => `e${epoch}@${startOffset}`);
+      return {
+        name: node.name,
+        cells: [
+          life !== "running" ? life : role === "none" ? "no role" : role,
+          position < 0 ? "–" : String(replica.logEndOffset[position]),
+          position < 0 ? "–" : String(replica.highWatermark[position]),
+          role === "none" ? "–" : `b${leader}, e${leaderEpoch}`,
+          isr.join(",") || "–",
+          epochs.join(" ") || "–",
+        ],
+      };
+    }),
+  };
+}
+
+function controllerTable(
+  timeline: Timeline,
+  { name, states }: PartitionLane,
+  at: number,
+  { view, reported }: Facts,
+): StateTable {
+  const brokers = view.brokers.filter((broker) => broker !== undefined);
+  const holders = brokers.filter(({ controllerEpoch }) => controllerEpoch !== null);
+  const live = brokers.filter(({ registered }) => registered);
+  const by = reported === null ? "" : `, by ${timeline.nodes[reported.by]?.name}`;
+  return {
+    title: "Controller",
+    description: "who acts as one, and what it told the brokers last",
+    columns: ["", "state"],
+    rows: [
+      row(
+        "controller",
+        holders.map((one) => `b${one.id} (epoch ${one.controllerEpoch})`).join(", "),
+      ),
+      row("registered", live.map(({ id }) => `b${id}`).join(", ")),
+      { name: `${name} as told`, cells: [`${stateWords(reported)}${by}`] },
+      { name: `${name} as committed`, cells: [stateWords(committed(states, { at }))] },
+    ],
+  };
+}
+
+function row(name: string, text: string): StateTable["rows"][number] {
+  return { name, cells: [text || "none"] };
+}
+
+function stateWords(state: Leadership | null): string {
+  if (state === null) return "–";
+  const { leader, leaderEpoch, isr } = state;
+  return `${leader < 0 ? "no leader" : `leader b${leader}`}, e${leaderEpoch}, ISR ${isr.join(",")}`;
+}
+
+function metadataTable({ name, states }: PartitionLane, at: number, { view }: Facts): StateTable {
+  return {
+    title: "Metadata",
+    description: "what the quorum has committed",
+    columns: ["", "state"],
+    rows: [
+      row("not fenced", [...view.liveBrokers].sort().map(brokerName).join(", ")),
+      { name, cells: [stateWords(committed(states, { at }))] },
+    ],
+  };
+}
+
+function quorumTable(timeline: Timeline, { view }: Facts): StateTable {
+  const controllers = timeline.keepers.filter(({ group }) => group === "controller");
+  return {
+    title: "Controllers",
+    description: "what each takes itself for in the quorum",
+    columns: ["", "role", "epoch", "leader"],
+    rows: controllers.map(({ id, name }) => {
+      const life = view.lives[id] ?? "down";
+      const { role, epoch, leader } = view.quorum.voter(controllerId(Number(name.slice(3))));
+      const cells = [String(epoch), leader < 0 ? "–" : controllerName(leader)];
+      return { name, cells: [life === "running" ? role : life, ...cells] };
+    }),
+  };
+}
+
+function keeperTable(
+  timeline: Timeline,
+  { states }: PartitionLane,
+  at: number,
+  { view }: Facts,
+): StateTable {
+  const { node, txn, txns } = timeline.recording.zookeeper;
+  const last = lastAtOrBefore(timeline.appliedAt, at);
+  const applied = new Map<number, number>();
+  for (let i = 0; i <= last; i++) applied.set(node[i] as number, txn[i] as number);
+  const newest = Math.max(-1, ...applied.values());
+  const keepers = timeline.nodes.filter(({ group }) => group === "zookeeper");
+  return {
+    title: "ZooKeeper",
+    description: "each server's own view of the committed tree",
+    columns: ["", "role", "applied", "behind", "/controller", "partition state znode"],
+    rows: keepers.map(({ id, name }) => {
+      const life = view.lives[id] ?? "down";
+      const { state, epoch } = view.ensemble.server(Number(name.slice(2)));
+      const role = `${state.toLowerCase()}${epoch > 0 ? `, epoch ${epoch}` : ""}`;
+      const number = applied.get(id) ?? -1;
+      const zxid = txns[number]?.[0];
+      const controller = committed(timeline.controllers, { txn: number });
+      return {
+        name,
+        cells: [
+          life === "running" ? role : life,
+          zxid === undefined ? "–" : formatZxid(zxid),
+          newest - number === 0 ? "0" : String(newest - number),
+          controller === null ? "–" : `b${controller}`,
+          stateWords(committed(states, { txn: number })),
+        ],
+      };
+    }),
+  };
+}
+
+/** One replica's records side by side with the others' at the same offsets. */
+export interface LogCells {
+  readonly offsets: readonly number[];
+  readonly rows: readonly {
+    readonly name: string;
+    readonly cells: readonly {
+      readonly text: string;
+      readonly epoch: number;
+      /** Another replica has something else at this offset. */
+      readonly differs: boolean;
+      readonly committed: boolean;
+    }[];
+  }[];
+}
+
+export function logCells(
+  timeline: Timeline,
+  partition: number,
+  at: number,
+  around: number | null,
+  count: number,
+): LogCells {
+  const lane = timeline.partitions[partition] as (typeof timeline.partitions)[number];
+  const ends = lane.replicas.map((replica) => {
+    const position = replica.position(at);
+    return position < 0 ? 0 : (replica.logEndOffset[position] as number);
+  });
+  const shortest = Math.min(...ends, Number.POSITIVE_INFINITY);
+  const longest = Math.max(...ends, 0);
+  const middle = around ?? (shortest === longest ? longest - 2 : shortest);
+  const first = Math.max(0, Math.min(middle - Math.floor(count / 3), longest - count + 1));
+  const offsets = Array.from({ length: count }, (_, i) => first + i);
+  const { baseOffset, epoch, count: size, valueStart, values } = timeline.batches;
+  const contents = lane.replicas.map((replica) => {
+    const position = replica.position(at);
+    const row = offsets.map(() => ({ text: "", epoch: -1 }));
+    if (position < 0) return row;
+    for (const batch of replica.batchesFrom(position, first, count)) {
+      for (let i = 0; i < (size[batch] as number); i++) {
+        const cell = row[(baseOffset[batch] as number) + i - first];
+        if (cell === undefined) continue;
+        cell.text = timeline.text(values[(valueStart[batch] as number) + i] as number);
+        cell.epoch = epoch[batch] as number;
+      }
+    }
+    return row;
+  });
+  const rows = lane.replicas.map((replica, r) => {
+    const position = replica.position(at);
+    const high = position < 0 ? 0 : (replica.highWatermark[position] as number);
+    return {
+      name: timeline.nodes[replica.node]?.name ?? "",
+      cells: offsets.map((offset, c) => {
+        const own = (contents[r] as (typeof contents)[number])[c] as {
+          text: string;
+          epoch: number;
+        };
+        const differs = contents.some((other) => {
+          const cell = other[c] as { text: string; epoch: number };
+          return (
+            cell.epoch >= 0 &&
+            own.epoch >= 0 &&
+            (cell.text !== own.text || cell.epoch !== own.epoch)
+          );
+        });
+        return { ...own, differs, committed: offset < high };
+      }),
+    };
+  });
+  return { offsets, rows };
+}

@@ -1,0 +1,146 @@
+/** What consumer groups went through, out of a recording: generations, who read what, how far behind. */
+import type {
+  GenerationBegan,
+  GroupAssigned,
+  RebalanceBegan,
+} from "../../../model/kafka/coordinator/observations.ts";
+import { watchGroupReading } from "../../../observe/state/group-reading.ts";
+import { Observers } from "../../../sim/index.ts";
+import { partitionWords } from "../log/group-words.ts";
+import { fromDeltas } from "../recording/columns.ts";
+import { lastAtOrBefore } from "./replica-log.ts";
+import type { PartitionLane, Segment, Timeline } from "./timeline.ts";
+
+export interface GroupPartition {
+  readonly lane: PartitionLane;
+  /** Labelled and toned by the consumer. */
+  readonly readers: Segment[];
+  /** Acknowledged commits, in order of time. */
+  readonly at: number[];
+  readonly offset: number[];
+}
+
+export interface GroupLane {
+  readonly group: string;
+  /** `stable`, `empty`, or `rebalancing` with its reason. */
+  readonly generations: Segment[];
+  readonly members: { readonly name: string; readonly reads: Segment[] }[];
+  readonly partitions: GroupPartition[];
+  /** The largest lag of any partition, for a common measure. */
+  mostBehind: number;
+}
+
+/** Moments at which the largest lag is looked for. */
+const SAMPLES = 400;
+
+export function groupLanes(timeline: Timeline): GroupLane[] {
+  const groups = new Map<string, GroupLane>();
+  const laneOf = (group: string): GroupLane => {
+    let lane = groups.get(group);
+    if (lane === undefined) {
+      lane = { group, generations: [], members: [], partitions: [], mostBehind: 0 };
+      groups.set(group, lane);
+    }
+    return lane;
+  };
+  const observers = new Observers();
+  const { end } = timeline;
+  const began = (group: string, at: number, tone: string, label: string) =>
+    goOn(laneOf(group).generations, { from: at, to: end, tone, label });
+  observers.on<RebalanceBegan>("RebalanceBegan", ({ group, reason, client }, _node, at) => {
+    began(group, at, "rebalancing", client === null ? reason : `${reason}: ${client}`);
+  });
+  observers.on<GenerationBegan>("GenerationBegan", ({ group, members }, _node, at) => {
+    if (members.length === 0) began(group, at, "empty", "no members");
+  });
+  observers.on<GroupAssigned>("GroupAssigned", ({ group, generation, members }, _node, at) => {
+    const names = members.map(({ clientId }) => clientId).join(", ");
+    began(group, at, "stable", `generation ${generation} · ${names}`);
+  });
+  const read = new Map<string, Map<string, { topic: string; partition: number }>>();
+  watchGroupReading(observers, ({ group, consumer, topic, partition, reads }, at) => {
+    const lane = laneOf(group);
+    const name = `${topic}-${partition}`;
+    const own = read.get(consumer) ?? new Map();
+    read.set(consumer, own);
+    if (reads) own.set(name, { topic, partition });
+    else own.delete(name);
+    let member = lane.members.find((one) => one.name === consumer);
+    if (member === undefined) {
+      member = { name: consumer, reads: [] };
+      lane.members.push(member);
+    }
+    const label = own.size === 0 ? "" : partitionWords([...own.values()]);
+    goOn(member.reads, { from: at, to: end, tone: "", label });
+    const { readers } = partitionOf(timeline, lane, name) ?? { readers: [] };
+    // Who gives up what another has already taken over ends nothing.
+    if (reads) goOn(readers, { from: at, to: end, tone: consumer, label: consumer });
+    else if (readers.at(-1)?.tone === consumer) {
+      goOn(readers, { from: at, to: end, tone: "", label: "" });
+    }
+  });
+  for (const [at, node, fact] of timeline.recording.facts) observers.emit(fact, node, at);
+  addCommits(timeline, laneOf);
+  for (const lane of groups.values()) {
+    lane.members.sort((a, b) => (a.name < b.name ? -1 : 1));
+    lane.partitions.sort((a, b) => a.lane.index - b.lane.index);
+    for (const partition of lane.partitions) {
+      for (let i = 1; i <= SAMPLES; i++) {
+        const lag = lagAt(partition, (end * i) / SAMPLES) ?? 0;
+        lane.mostBehind = Math.max(lane.mostBehind, lag);
+      }
+    }
+  }
+  return [...groups.values()];
+}
+
+/** The last segment ends where the next begins; one without extent was none. */
+function goOn(segments: Segment[], next: Segment): void {
+  const last = segments.at(-1);
+  if (last !== undefined) {
+    last.to = next.from;
+    if (last.from === next.from) segments.pop();
+  }
+  segments.push(next);
+}
+
+function partitionOf(timeline: Timeline, group: GroupLane, name: string): GroupPartition | null {
+  const known = group.partitions.find(({ lane }) => lane.name === name);
+  if (known !== undefined) return known;
+  const lane = timeline.partitions.find((one) => one.name === name);
+  // Created later: there is no log of it in the recording.
+  if (lane === undefined) return null;
+  const partition = { lane, readers: [], at: [], offset: [] };
+  group.partitions.push(partition);
+  return partition;
+}
+
+function addCommits(timeline: Timeline, laneOf: (group: string) => GroupLane): void {
+  const { commits, partitions } = timeline.recording;
+  if (commits === undefined) return;
+  const at = fromDeltas(commits.at);
+  const offset = fromDeltas(commits.offset);
+  for (let i = 0; i < at.length; i++) {
+    const group = laneOf(commits.groups[commits.group[i] as number] as string);
+    const name = partitions[commits.partition[i] as number] as string;
+    const partition = partitionOf(timeline, group, name);
+    partition?.at.push(at[i] as number);
+    partition?.offset.push(offset[i] as number);
+  }
+}
+
+/** The committed offset; null before the first commit. */
+export function committedAt({ at, offset }: GroupPartition, time: number): number | null {
+  return offset[lastAtOrBefore(at, time)] ?? null;
+}
+
+/** Committed records that the group has not committed to have read; null before its first commit. */
+export function lagAt(partition: GroupPartition, time: number): number | null {
+  const committed = committedAt(partition, time);
+  if (committed === null) return null;
+  let end = 0;
+  for (const replica of partition.lane.replicas) {
+    end = Math.max(end, replica.highWatermark[replica.position(time)] ?? 0);
+  }
+  return Math.max(0, end - committed);
+}

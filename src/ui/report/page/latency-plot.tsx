@@ -1,0 +1,102 @@
+/**
+ * Latencies of several series as one picture: time on a logarithmic axis, and the share of what took no
+ * longer on one that gives the slowest the room that they deserve.
+ */
+import type { Latency } from "../../../trial/outcome/outcome.ts";
+import { briefly } from "../../../trial/outcome/words.ts";
+
+interface Series {
+  readonly name: string;
+  readonly latency: Latency;
+}
+
+const WIDTH = 1000;
+const HEIGHT = 320;
+const LEFT = 56;
+const RIGHT = 12;
+const TOP = 12;
+const BOTTOM = 28;
+/** Shares with a line of their own, up to the last that is drawn. */
+const SHARES = [0, 0.5, 0.9, 0.99, 0.999] as const;
+const LAST_SHARE = 0.9995;
+const COLOURS = 8;
+
+export function LatencyPlot({ series }: { readonly series: readonly Series[] }) {
+  const measured = series.filter(({ latency }) => latency.count > 0);
+  if (measured.length === 0) return null;
+  const least = Math.min(...measured.map(({ latency }) => latency.classes[0]?.[0] ?? 1));
+  const most = Math.max(...measured.map(({ latency }) => latency.max));
+  const from = Math.log10(Math.max(1, least));
+  const to = Math.max(from + 0.1, Math.log10(Math.max(1, most)));
+  const x = (micros: number) =>
+    LEFT + ((Math.log10(Math.max(1, micros)) - from) / (to - from)) * (WIDTH - LEFT - RIGHT);
+  const decades: number[] = [];
+  for (let power = Math.ceil(from); power <= to; power++) decades.push(10 ** power);
+  return (
+    <section class="panel latency">
+      <header>
+        <h2>Latency</h2>
+        <span class="muted">
+          from send to acknowledgement: the share that took no longer; right is slower
+        </span>
+      </header>
+      <svg viewBox={`0 0 ${WIDTH} ${HEIGHT}`} role="img" aria-label="Latency under each setting">
+        {SHARES.map((share) => (
+          <g key={share}>
+            <line class="grid" x1={LEFT} x2={WIDTH - RIGHT} y1={y(share)} y2={y(share)} />
+            <text x={LEFT - 8} y={y(share) + 4} text-anchor="end">
+              {`${Number((share * 100).toFixed(1))} %`}
+            </text>
+          </g>
+        ))}
+        {decades.map((micros) => (
+          <g key={micros}>
+            <line class="grid" x1={x(micros)} x2={x(micros)} y1={TOP} y2={HEIGHT - BOTTOM} />
+            <text x={x(micros)} y={HEIGHT - 8} text-anchor="middle">
+              {briefly(micros)}
+            </text>
+          </g>
+        ))}
+        {series.map(({ name, latency }, i) => (
+          <path key={name} class={lineClass(i)} d={pathOf(latency, x)}>
+            <title>{name}</title>
+          </path>
+        ))}
+      </svg>
+      <ul class="legend">
+        {series.map(({ name }, i) => (
+          <li key={name}>
+            <svg viewBox="0 0 28 8" aria-hidden="true">
+              <path class={lineClass(i)} d="M0 4H28" />
+            </svg>
+            {name}
+          </li>
+        ))}
+      </ul>
+    </section>
+  );
+}
+
+/** Beyond as many as there are colours, lines are dashed. */
+function lineClass(i: number): string {
+  return `line line-${i % COLOURS}${i >= COLOURS ? " dashed" : ""}`;
+}
+
+/** Each further nine takes as much room as the one before. */
+function y(share: number): number {
+  const nines = -Math.log10(1 - Math.min(share, LAST_SHARE));
+  return HEIGHT - BOTTOM - (nines / -Math.log10(1 - LAST_SHARE)) * (HEIGHT - TOP - BOTTOM);
+}
+
+/** Steps up at each class: so many took no longer than this. */
+function pathOf({ classes, count }: Latency, x: (micros: number) => number): string {
+  let before = 0;
+  let path = "";
+  for (const [micros, number] of classes) {
+    const at = x(micros).toFixed(1);
+    path += `${path === "" ? "M" : "L"}${at} ${y(before / count).toFixed(1)}`;
+    before += number;
+    path += `L${at} ${y(before / count).toFixed(1)}`;
+  }
+  return path;
+}

@@ -1,0 +1,44 @@
+/** Entry of the page: reads what it carries and shows it. */
+import { render } from "preact";
+import { readEmbedded } from "../../shared/embedded.ts";
+import type { CampaignReport } from "../files/campaign-report.ts";
+import type { Recording } from "../recording/format.ts";
+import type { SweepReport } from "../sweep-table.ts";
+import { App } from "./app.tsx";
+import { CampaignPage } from "./campaign-page.tsx";
+import "./style.css";
+import { SweepPage } from "./sweep-page.tsx";
+
+async function start(): Promise<void> {
+  const root = document.getElementById("root") as HTMLElement;
+  const began = performance.now();
+  const [recording, other, campaign, sweep] = await Promise.all([
+    readEmbedded("recording"),
+    readEmbedded("recording-other"),
+    readEmbedded("campaign"),
+    readEmbedded("sweep"),
+  ]);
+  if (campaign !== null) {
+    render(<CampaignPage report={JSON.parse(campaign) as CampaignReport} />, root);
+  } else if (sweep !== null) {
+    render(<SweepPage report={JSON.parse(sweep) as SweepReport} />, root);
+  } else if (recording !== null) {
+    const parsed = JSON.parse(recording) as Recording;
+    render(
+      <App recording={parsed} other={other === null ? null : (JSON.parse(other) as Recording)} />,
+      root,
+    );
+  } else {
+    root.textContent = "This report carries no trial: write one with npx trial view.";
+  }
+  requestAnimationFrame(() => {
+    // For the benchmark: from reading what is embedded to the first frame.
+    document.documentElement.dataset["opened"] = String(Math.round(performance.now() - began));
+  });
+}
+
+start().catch((error: unknown) => {
+  const root = document.getElementById("root") as HTMLElement;
+  root.textContent = `The report could not be read: ${String(error)}`;
+  throw error;
+});

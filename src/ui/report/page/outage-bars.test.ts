@@ -1,0 +1,43 @@
+/** Who waited, for the lanes of a trial. */
+import { expect, test } from "vitest";
+import type { Outage } from "../../../trial/outcome/outcome.ts";
+import { outageBars, outageWordsAt } from "./outage-bars.ts";
+import type { Timeline } from "./timeline.ts";
+
+const down = (from: number, to: number) => ({ from, to, error: null, reason: "b1 was down" });
+const OUTAGES: readonly Outage[] = [
+  {
+    of: "writes",
+    partition: "orders-0",
+    client: "p1",
+    from: 10,
+    to: 30,
+    causes: [
+      down(10, 20),
+      { from: 20, to: 30, error: "NOT_ENOUGH_REPLICAS", reason: "ISR 1 of 2" },
+    ],
+  },
+  { of: "reads", partition: "orders-0", client: "c1", from: 5, to: 25, causes: [down(5, 25)] },
+];
+const timeline = { recording: { trial: { outcome: { outages: OUTAGES } } } } as unknown as Timeline;
+
+test("a bar for each, with all reasons, in order of time", () => {
+  expect(outageBars(timeline)).toMatchObject([
+    { from: 5, to: 25, label: "c1: no reads from orders-0: b1 was down" },
+    {
+      from: 10,
+      to: 30,
+      label: "p1: no writes to orders-0: b1 was down, then NOT_ENOUGH_REPLICAS: ISR 1 of 2",
+    },
+  ]);
+});
+
+test("at a moment, the reason of that moment", () => {
+  expect(outageWordsAt(timeline, { partition: "orders-0" }, 22)).toBe(
+    "; p1 could not write: NOT_ENOUGH_REPLICAS: ISR 1 of 2; c1 read nothing: b1 was down",
+  );
+  expect(outageWordsAt(timeline, { client: "p1" }, 12)).toBe(
+    "; could not write to orders-0: b1 was down",
+  );
+  expect(outageWordsAt(timeline, { client: "p1" }, 30)).toBe("");
+});

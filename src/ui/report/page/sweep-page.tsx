@@ -1,0 +1,100 @@
+/** The page of settings side by side: the answer, a table with bars, and how long acknowledgements took. */
+import { plural } from "../../../trial/outcome/words.ts";
+import type { SweepReport, SweepTable } from "../sweep-table.ts";
+import { ThemeButton } from "./header.tsx";
+import { LatencyPlot } from "./latency-plot.tsx";
+import "./sweep.css";
+import { Command } from "./verdict.tsx";
+
+export function SweepPage({ report }: { readonly report: SweepReport }) {
+  const { tool, title, tables } = report;
+  return (
+    <>
+      <header class="top">
+        <span class="name">settings side by side</span>
+        <span class="seed">seeds {title}</span>
+        <span class="brand">
+          kafka-trial {tool.version} ({tool.build})
+        </span>
+        <ThemeButton />
+      </header>
+      <main class="sweep">
+        {tables.map((table) => (
+          <Sweep key={table.scenario} table={table} />
+        ))}
+      </main>
+    </>
+  );
+}
+
+function Sweep({ table }: { readonly table: SweepTable }) {
+  const { scenario, headline, seeds, keys, columns, rows } = table;
+  const named = columns.map(({ values, latency, command }) => {
+    const name = keys.map((key, k) => `${key}=${values[k]}`).join(", ");
+    return { name, latency, command };
+  });
+  return (
+    <>
+      <h1>{headline}</h1>
+      <p class="muted">
+        {scenario}: the same {plural(seeds, "seed")} under each
+      </p>
+      <section class="panel">
+        <header>
+          <h2>What became of the data</h2>
+          <span class="muted">less is better</span>
+        </header>
+        <div class="scroll">
+          <table>
+            <thead>
+              {keys.map((key, k) => (
+                <tr key={key}>
+                  <th scope="row">{key}</th>
+                  {columns.map(({ values }) => (
+                    <th key={values.join()} scope="col">
+                      {values[k]}
+                    </th>
+                  ))}
+                </tr>
+              ))}
+            </thead>
+            <tbody>
+              {rows.map((row) => (
+                <Measured key={row.name} row={row} />
+              ))}
+            </tbody>
+          </table>
+        </div>
+      </section>
+      <LatencyPlot series={named} />
+      {named.some(({ command }) => command !== null) && (
+        <section class="panel">
+          <header>
+            <h2>See a loss</h2>
+          </header>
+          <ul class="commands">
+            {named.map(({ name, command }) =>
+              command === null ? null : <Command key={name} label="Run" command={command} />,
+            )}
+          </ul>
+        </section>
+      )}
+    </>
+  );
+}
+
+/** A measure under all settings, with bars as long as its amounts. */
+function Measured({ row: { name, cells } }: { readonly row: SweepTable["rows"][number] }) {
+  const most = Math.max(...cells.map(({ amount }) => amount));
+  return (
+    <tr>
+      <th scope="row">{name}</th>
+      {cells.map(({ words, amount }, i) => (
+        <td key={i}>
+          {words}
+          <i style={{ width: `${most === 0 ? 0 : (100 * amount) / most}%` }} />
+        </td>
+      ))}
+    </tr>
+  );
+}

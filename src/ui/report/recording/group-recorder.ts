@@ -1,0 +1,46 @@
+/** What groups committed, as columns: each acknowledged commit would be a fact of its own otherwise. */
+import type { OffsetCommitAnswered } from "../../../model/kafka/coordinator/observations.ts";
+import type { Observation } from "../../../sim/index.ts";
+import { DeltaColumn } from "./columns.ts";
+import type { CommitColumns } from "./format.ts";
+
+export class GroupRecorder {
+  readonly #partitions: readonly string[];
+  readonly #groups: string[] = [];
+  readonly #at = new DeltaColumn();
+  readonly #offset = new DeltaColumn();
+  readonly #group: number[] = [];
+  readonly #partition: number[] = [];
+
+  constructor(partitions: readonly string[]) {
+    this.#partitions = partitions;
+  }
+
+  /** True for what is kept here, and need not be kept as a fact. */
+  took(observation: Observation, at: number): boolean {
+    if (observation.kind !== "OffsetCommitAnswered") return false;
+    const fact = observation as OffsetCommitAnswered;
+    if (fact.errorCode !== 0) return false;
+    const partition = this.#partitions.indexOf(`${fact.topic}-${fact.partition}`);
+    if (partition < 0) return false;
+    let group = this.#groups.indexOf(fact.group);
+    if (group < 0) group = this.#groups.push(fact.group) - 1;
+    this.#at.push(at);
+    this.#offset.push(fact.offset);
+    this.#group.push(group);
+    this.#partition.push(partition);
+    return true;
+  }
+
+  columns(): { readonly commits?: CommitColumns } {
+    if (this.#groups.length === 0) return {};
+    const commits = {
+      groups: this.#groups,
+      at: this.#at.values,
+      group: this.#group,
+      partition: this.#partition,
+      offset: this.#offset.values,
+    };
+    return { commits };
+  }
+}

@@ -1,0 +1,100 @@
+/** The screen of settings side by side: the answer, then a column for each combination. */
+import type { CampaignSummary } from "../../../campaign/summary.ts";
+import type { SweepColumn, SweepRow, SweepTable } from "../sweep-table.ts";
+import { commandLines, replayCommand } from "./commands.ts";
+import { type Paint, plural, screenWidth, wrap } from "./text.ts";
+
+const GAP = 2;
+/** Commands for more losses than these say nothing new. */
+const COMMANDS_MAX = 3;
+
+export function sweepLines(table: SweepTable, colours: Paint): string[] {
+  const { scenario, headline, columns, seeds } = table;
+  if (seeds === 0) return ["", colours.yellow(`${scenario}: no seed ran under all settings`)];
+  const losses = columns.flatMap(({ command }) => command ?? []).slice(0, COMMANDS_MAX);
+  return [
+    "",
+    ...wrap(headline, screenWidth(), 2)
+      .split("\n")
+      .map((line) => colours.bold(line)),
+    `  ${scenario}: the same ${plural(seeds, "seed")} under each`,
+    ...blocksOf(table).flatMap((block) => ["", ...blockLines(table, block, colours)]),
+    ...(losses.length === 0 ? [] : ["", ...commandLines(losses.map((line) => ["A loss", line]))]),
+  ];
+}
+
+/** What Kafka promises and did not hold, or a trial that proved nothing, under any of the settings. */
+export function sweepFailureLines(summary: CampaignSummary, colours: Paint): string[] {
+  const failures = summary.sortedFailures();
+  const reported = failures
+    .slice(0, COMMANDS_MAX)
+    .flatMap(({ scenario, seed, kind, check, observed, file }) => [
+      `${colours.red(check ?? kind)}  ${scenario}, seed ${seed}`,
+      `  ${wrap(observed, screenWidth(), 2)}`,
+      ...(file === null ? [] : commandLines([["Replay", replayCommand(file)]])),
+    ]);
+  const more = failures.length - COMMANDS_MAX;
+  if (more > 0) reported.push(`and ${plural(more, "other failure")}`);
+  return reported.length === 0 ? [] : ["", ...reported];
+}
+
+/** Positions of columns that fit beside each other. */
+function blocksOf(table: SweepTable): number[][] {
+  const room = screenWidth() - 2 - labelWidth(table);
+  const blocks: number[][] = [];
+  let left = 0;
+  table.columns.forEach((_, i) => {
+    const width = columnWidth(table, i) + GAP;
+    if (blocks.length === 0 || width > left) {
+      blocks.push([]);
+      left = room;
+    }
+    blocks.at(-1)?.push(i);
+    left -= width;
+  });
+  return blocks;
+}
+
+function labelWidth({ keys, rows }: SweepTable): number {
+  return Math.max(...keys.map(({ length }) => length), ...rows.map(({ name }) => name.length));
+}
+
+function columnWidth({ columns, rows }: SweepTable, i: number): number {
+  const { values } = columns[i] as SweepColumn;
+  const cells = rows.map(({ cells }) => cells[i]?.words ?? "");
+  return Math.max(...[...values, ...cells].map(({ length }) => length));
+}
+
+function blockLines(table: SweepTable, block: readonly number[], colours: Paint): string[] {
+  const { keys, columns, rows } = table;
+  const width = labelWidth(table);
+  const line = (label: string, cells: readonly string[], colour: (i: number) => Colour) => {
+    const padded = cells.map((cell, i) => {
+      const at = block[i] as number;
+      return " ".repeat(GAP) + colour(at)(cell.padStart(columnWidth(table, at)));
+    });
+    return `  ${label.padEnd(width)}${padded.join("")}`.trimEnd();
+  };
+  return [
+    ...keys.map((key, k) => {
+      const values = block.map((i) => columns[i]?.values[k] ?? "");
+      return line(key, values, () => colours.bold);
+    }),
+    ...rows.map((row) => {
+      const words = block.map((i) => row.cells[i]?.words ?? "");
+      return line(row.name, words, (i) => colourOf(row, i, colours));
+    }),
+  ];
+}
+
+type Colour = (text: string) => string;
+
+/** The best and the worst of a row that differs. */
+function colourOf({ cells }: SweepRow, i: number, { green, red }: Paint): Colour {
+  const amounts = cells.map(({ amount }) => amount);
+  const [least, most] = [Math.min(...amounts), Math.max(...amounts)];
+  const amount = amounts[i];
+  if (least === most) return String;
+  if (amount === least) return green;
+  return amount === most ? red : String;
+}

@@ -1,0 +1,41 @@
+/** All claims: those about Kafka with ZooKeeper, or whatever its control plane, then those about KRaft. */
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { parse } from "yaml";
+import { packageRoot } from "../../campaign/library.ts";
+import type { Claim, Exhibit, Exploration } from "./claim.ts";
+
+/** Lists and the clause of an exhibit may be left out; all values are text. */
+interface Written extends Omit<Claim, "searches" | "exhibits" | "explored"> {
+  readonly searches?: Claim["searches"];
+  readonly exhibits?: readonly (Omit<Exhibit, "clause"> & Partial<Exhibit>)[];
+  readonly explored?: readonly (Omit<Exploration, "steps"> & { readonly steps?: string })[];
+}
+
+const FILES = ["claims.yaml", "kraft-claims.yaml"];
+
+export const CLAIMS: readonly Claim[] = FILES.flatMap((file) => {
+  const text = readFileSync(join(packageRoot(), "claims", file), "utf8");
+  return parse(text, { schema: "failsafe" }) as readonly Written[];
+}).map(({ searches = [], exhibits = [], explored = [], ...claim }) => ({
+  ...claim,
+  searches,
+  exhibits: exhibits.map((exhibit) => ({
+    clause: /^[CK]-\d+[a-z]?/.exec(exhibit.file)?.[0] ?? "",
+    ...exhibit,
+  })),
+  explored: explored.map((one) => ({
+    ...one,
+    steps: one.steps === undefined ? null : Number(one.steps),
+  })),
+}));
+
+/** Each exhibit once: several claims may share one. */
+export function exhibitsOf(claims: readonly Claim[]): Exhibit[] {
+  const byFile = new Map<string, Exhibit>();
+  for (const { exhibits } of claims) {
+    for (const exhibit of exhibits)
+      if (!byFile.has(exhibit.file)) byFile.set(exhibit.file, exhibit);
+  }
+  return [...byFile.values()];
+}

@@ -1,0 +1,67 @@
+/** Runs an exhibit, and says whether it shows what it is there for. */
+import { join } from "node:path";
+import { findScenario, packageRoot, parseSource } from "../../campaign/library.ts";
+import type { Override } from "../../scenario/overrides.ts";
+import { resolveScenario } from "../../scenario/scenario.ts";
+import { ScenarioError } from "../../scenario/scenario-error.ts";
+import type { TrialResult } from "../../trial/result.ts";
+import { Trial } from "../../trial/trial.ts";
+import type { Exhibit } from "./claim.ts";
+import { WITNESSES } from "./witnesses.ts";
+
+/** Where claims keep their scenarios, from the root of the package. */
+export const CLAIM_SCENARIOS = "scenarios/claims";
+
+/** Path of a scenario of the claims, from the root of the package. */
+export function scenarioPath(name: string): string {
+  return `${CLAIM_SCENARIOS}/${name}.yaml`;
+}
+
+export function claimSource(name: string): ReturnType<typeof findScenario> {
+  return findScenario(join(packageRoot(), scenarioPath(name)), packageRoot());
+}
+
+export function overridesOf(set: { readonly [key: string]: string } | undefined): Override[] {
+  return Object.entries(set ?? {}).map(([key, value]) => ({ key, value }));
+}
+
+/** What the exhibit shows under this seed, in words; null if it does not. */
+export function showExhibit(exhibit: Exhibit, seed: string, kafka?: string): string | null {
+  const overrides = overridesOf(kafka === undefined ? {} : { kafka });
+  const scenario = resolveScenario(parseSource(claimSource(exhibit.file)), seed, overrides);
+  const { shows } = exhibit;
+  const trial = new Trial({ scenario, seed });
+  const witness = "witness" in shows ? WITNESSES[shows.witness](trial) : null;
+  const result = trial.run();
+  if (witness !== null) return witness(result);
+  return seenIn(result, exhibit);
+}
+
+/** The same on another release than its file's; null also where the file cannot be moved there. */
+export function showExhibitOn(exhibit: Exhibit, seed: string, kafka: string): string | null {
+  const { scenario } = resolveScenario(parseSource(claimSource(exhibit.file)), seed);
+  const hasFeatures = Object.keys(scenario.cluster.config).some((key) =>
+    key.startsWith("feature."),
+  );
+  if (scenario.kafka !== undefined || hasFeatures) return null;
+  try {
+    return showExhibit(exhibit, seed, kafka);
+  } catch (error) {
+    // It names something that only ZooKeeper has.
+    if (error instanceof ScenarioError) return null;
+    throw error;
+  }
+}
+
+/** The same for what a result tells by itself. */
+export function seenIn(
+  result: Pick<TrialResult, "outside" | "goals">,
+  { clause, shows }: Exhibit,
+): string | null {
+  if ("goal" in shows) return result.goals.includes(shows.goal) ? `reached: ${shows.goal}` : null;
+  if (!("check" in shows)) return null;
+  const found = result.outside.find(
+    (finding) => finding.check === shows.check && finding.clause === clause,
+  );
+  return found === undefined ? null : `${found.observed}: ${found.because}`;
+}

@@ -1,0 +1,91 @@
+/** Facts of a run with consumer groups that no check complains about, because they are allowed. */
+import type {
+  OffsetCommitAnswered,
+  OffsetsServed,
+} from "../../model/kafka/coordinator/observations.ts";
+import { TIMEOUTS } from "../../scenario/timeouts.ts";
+import { formatTime } from "../../sim/index.ts";
+import type { Witness } from "./witness.ts";
+
+/** The workload's values are `producer:key:number`, the numbers of a producer in the order of its sends. */
+const VALUE = /^([^:]+:[^:]+):(\d+)/;
+
+function keyReadOutOfOrder(): Witness {
+  return () => (result) => {
+    const read = new Map<string, { number: number; value: string; where: string; at: number }>();
+    for (const { type, f, value: micros, time } of result.history) {
+      if (f !== "poll" || type !== "ok") continue;
+      for (const micro of micros) {
+        for (const { value, key: partition, offset } of micro.f === "poll" ? micro.records : []) {
+          const [, key, digits] = VALUE.exec(value) ?? [];
+          if (key === undefined || key.endsWith(":-")) continue;
+          const where = `${partition}@${offset}`;
+          const last = read.get(key);
+          const number = Number(digits);
+          const other = last !== undefined && !last.where.startsWith(`${partition}@`);
+          if (last !== undefined && other && number < last.number) {
+            return (
+              `"${last.value}" was read at ${formatTime(last.at)} (${last.where}), and "${value}", which the ` +
+              `producer had sent before it, at ${formatTime(time)} (${where})`
+            );
+          }
+          if (last === undefined || number > last.number) {
+            read.set(key, { number, value, where, at: time });
+          }
+        }
+      }
+    }
+    return null;
+  };
+}
+
+function groupSkipped(): Witness {
+  return () => (result) => {
+    const account = result.groups?.find(({ skipped }) => skipped > 0);
+    const gap = account?.gaps[0];
+    if (account === undefined || gap === undefined) return null;
+    const { topic, partition, from, to, description } = gap;
+    return `${account.group} never processed ${topic}-${partition}@${from} to ${to}: ${description}`;
+  };
+}
+
+function unreadForLong(): Witness {
+  return (trial) => {
+    const { timeouts } = trial.scenario;
+    const sessionMs = TIMEOUTS[timeouts].consumer["session.timeout.ms"] ?? 45_000;
+    return (result) => {
+      const unread = result.groups?.[0]?.unread;
+      if (unread === undefined || unread === null) return null;
+      const { topic, partition, from, to } = unread;
+      if (to - from < sessionMs * 1000 * 1.5) return null;
+      const time = ((to - from) / (sessionMs * 1000)).toFixed(1);
+      return `nobody read ${topic}-${partition} for ${time} times session.timeout.ms, from ${formatTime(from)}`;
+    };
+  };
+}
+
+/** A commit whose outcome nobody had learned counts after a failover [GRP-51]. */
+function unansweredCommitCounts(): Witness {
+  return (trial) => {
+    const answered = new Set<string>();
+    let found: string | null = null;
+    const { observers } = trial.world;
+    observers.on<OffsetCommitAnswered>("OffsetCommitAnswered", (o) => {
+      if (o.errorCode === 0) answered.add(`${o.home}@${o.appendedAt}`);
+    });
+    observers.on<OffsetsServed>("OffsetsServed", (o, _node, at) => {
+      if (found !== null || o.appendedAt < 0 || answered.has(`${o.home}@${o.appendedAt}`)) return;
+      found =
+        `${o.client} began ${o.topic}-${o.partition} at offset ${o.offset} at ${formatTime(at)}; the commit of ` +
+        "that offset had never been answered";
+    });
+    return () => found;
+  };
+}
+
+export const GROUP_WITNESSES = {
+  "key read out of order": keyReadOutOfOrder(),
+  "a group never processed records": groupSkipped(),
+  "unread for longer than a session": unreadForLong(),
+  "unanswered commit counts": unansweredCommitCounts(),
+} as const satisfies { readonly [name: string]: Witness };

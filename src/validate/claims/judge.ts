@@ -1,0 +1,196 @@
+/** Puts claims on trial: their searches on many seeds, their exhibits under the seeds that are kept. */
+import type { OutcomeSummary } from "../../campaign/outcome-sum.ts";
+import type { TrialSummary } from "../../campaign/task.ts";
+import { PROTOCOLS } from "../model-checker/catalogue.ts";
+import { explore } from "../model-checker/explore.ts";
+import { DECISIONS } from "../model-checker/kraft/catalogue.ts";
+import { strongIsr } from "../model-checker/properties.ts";
+import type { Claim, ClaimSearch, Exhibit, Exploration } from "./claim.ts";
+import { claimSource, overridesOf, scenarioPath, showExhibit, showExhibitOn } from "./exhibit.ts";
+import type { Measured, MeasuredSearch } from "./measured.ts";
+import { runSearches, type SearchJob, type SearchOptions } from "./search.ts";
+
+/**
+ * `false`: as it is said, and shown to be. `counterexample`: the search found what the exceptions do
+ * not cover. `not shown`: an exhibit shows nothing, or nothing could be searched. `not tried`: the model has
+ * no means to, and the claim says why.
+ */
+export type ClaimVerdict =
+  | "holds"
+  | "holds with exceptions"
+  | "false"
+  | "counterexample"
+  | "not shown"
+  | "not tried";
+
+export interface JudgedExhibit {
+  readonly exhibit: Exhibit;
+  readonly seed: string;
+  /** Path of the scenario file. */
+  readonly scenario: string;
+  /** The release that was asked for, if it shows there; null: it ran as its file has it. */
+  readonly kafka: string | null;
+  /** What it showed; null: nothing. */
+  readonly observed: string | null;
+}
+
+export interface JudgedExploration {
+  readonly explored: Exploration;
+  /** Steps of the shortest violation; null: it holds. */
+  readonly steps: number | null;
+}
+
+export interface JudgedSearch extends MeasuredSearch {
+  readonly search: ClaimSearch;
+  readonly outcome: OutcomeSummary;
+}
+
+export interface JudgedClaim {
+  readonly claim: Claim;
+  readonly verdict: ClaimVerdict;
+  /** Trials of all its searches. */
+  readonly trials: number;
+  readonly searches: readonly JudgedSearch[];
+  readonly exhibits: readonly JudgedExhibit[];
+  readonly explored: readonly JudgedExploration[];
+  /** Bugs of the tool that came up. */
+  readonly errors: readonly string[];
+}
+
+const THREE = { replicas: 3, logSize: 2, maxRecords: 2, maxLeaderEpoch: 2 };
+
+/** Lets the process hear a signal: exhibits and explorations run on its main thread. */
+const turn = () => new Promise((resolve) => setImmediate(resolve));
+
+/** Once it is stopped, only claims against which something was found are in the answer, without exhibits. */
+export async function judgeClaims(
+  asked: readonly Claim[],
+  measured: Measured,
+  options: SearchOptions & { readonly kafka: string },
+): Promise<JudgedClaim[]> {
+  const claims = asked.map((claim) => onRelease(claim, options.kafka));
+  const jobs = claims.flatMap(({ searches }) => searches.map(jobOf));
+  const outcomes = await runSearches(jobs, options);
+  let next = 0;
+  const judged: JudgedClaim[] = [];
+  for (const claim of claims) {
+    const errors: string[] = [];
+    const searches = claim.searches.map((search) => {
+      const { trials, found, error, outcome } = outcomes[next++] as (typeof outcomes)[number];
+      if (error !== null) errors.push(error);
+      const counterexample = found === null ? null : { seed: found.seed, observed: found.what };
+      return { search, seeds: options.seeds, trials, counterexample, outcome };
+    });
+    const exhibits: JudgedExhibit[] = [];
+    for (const exhibit of claim.exhibits) {
+      await turn();
+      if (options.stopped?.() === true) break;
+      exhibits.push(judgeExhibit(exhibit, measured, claim.kafka ?? options.kafka));
+    }
+    const explored: JudgedExploration[] = [];
+    for (const one of claim.explored ?? []) {
+      await turn();
+      if (options.stopped?.() === true) break;
+      explored.push({ explored: one, steps: exploredSteps(one) });
+    }
+    const isFound = searches.some(({ counterexample }) => counterexample !== null);
+    if (options.stopped?.() === true && !isFound) continue;
+    const verdict = verdictOf(claim, searches, exhibits, explored);
+    const trials = searches.reduce((sum, search) => sum + search.trials, 0);
+    judged.push({ claim, verdict, trials, searches, exhibits, explored, errors });
+  }
+  return judged;
+}
+
+/** Each search runs on the release, unless it or its claim names another one. */
+export function onRelease(claim: Claim, release: string): Claim {
+  const { kafka = release, searches } = claim;
+  return { ...claim, searches: searches.map((one) => ({ ...one, set: { kafka, ...one.set } })) };
+}
+
+function judgeExhibit(exhibit: Exhibit, measured: Measured, kafka: string): JudgedExhibit {
+  const seed = measured.exhibits[exhibit.file]?.seed ?? "1";
+  const there = showExhibitOn(exhibit, seed, kafka);
+  return {
+    exhibit,
+    seed,
+    scenario: scenarioPath(exhibit.file),
+    kafka: there === null ? null : kafka,
+    observed: there ?? showExhibit(exhibit, seed),
+  };
+}
+
+function verdictOf(
+  { truth }: Claim,
+  searches: readonly MeasuredSearch[],
+  exhibits: readonly JudgedExhibit[],
+  explored: readonly JudgedExploration[],
+): ClaimVerdict {
+  if (searches.some(({ counterexample }) => counterexample !== null)) return "counterexample";
+  const shown =
+    exhibits.every(({ observed }) => observed !== null) &&
+    explored.every((one) => one.steps === one.explored.steps) &&
+    searches.every(({ trials }) => trials > 0);
+  if (!shown) return "not shown";
+  if (searches.length + exhibits.length + explored.length === 0) return "not tried";
+  if (truth === "false") return "false";
+  return truth === "true" ? "holds" : "holds with exceptions";
+}
+
+function jobOf(search: ClaimSearch): SearchJob<string> {
+  return {
+    source: claimSource(search.scenario),
+    overrides: overridesOf(search.set),
+    judge: (trial) => counterexampleIn(trial, search),
+  };
+}
+
+/** What a trial shows against a claim, in words. */
+export function counterexampleIn(
+  {
+    violations,
+    outside,
+    goals,
+    groups = [],
+  }: Pick<TrialSummary, "violations" | "outside" | "goals" | "groups">,
+  { checks, excused = [], never = [], groupsNever = [] }: ClaimSearch,
+): string | null {
+  const violation = violations.find(({ check }) => checks.includes(check));
+  if (violation !== undefined) return `${violation.check}: ${violation.observed}`;
+  const allowed = outside.find(
+    ({ check, clause }) => checks.includes(check) && !excused.includes(clause),
+  );
+  if (allowed !== undefined) return `${allowed.check} (${allowed.clause}): ${allowed.observed}`;
+  const goal = never.find((name) => goals.includes(name));
+  if (goal !== undefined) return `reached: ${goal}`;
+  for (const what of groupsNever) {
+    const account = groups.find((one) => one[what] > 0);
+    if (account === undefined) continue;
+    const [episode] = what === "again" ? account.repeats : account.gaps;
+    const how = what === "again" ? "processed again" : "skipped";
+    const { topic, partition, from, description } = episode as NonNullable<typeof episode>;
+    return `${account[what]} records ${how} by ${account.group}: ${topic}-${partition}@${from}: ${description}`;
+  }
+  return null;
+}
+
+/** Steps of the shortest violation; null: there is none. */
+export function exploredSteps({
+  protocol,
+  sizes = "",
+  property,
+  variant,
+}: Exploration): number | null {
+  const ofKRaft = DECISIONS.find(({ name }) => name === protocol);
+  if (ofKRaft !== undefined && property !== undefined) {
+    const given = variant === undefined ? {} : { variant };
+    const request = { sizes: sizes.split(",").map(Number), property, ...given };
+    const { violation } = ofKRaft.explore(request);
+    return violation?.length ?? null;
+  }
+  const entry = PROTOCOLS.find(({ name }) => name === protocol);
+  const decisions = entry?.model ?? entry?.module;
+  if (decisions == null) throw new Error(`no protocol ${protocol}`);
+  const options = { protocol: decisions, sizes: THREE, symmetry: true, property: strongIsr };
+  return explore(options).violation?.length ?? null;
+}

@@ -1,0 +1,64 @@
+/** The model beside Kafka's own classes, as far as a JDK and Maven are here. */
+import { join } from "node:path";
+import { describe, expect, it } from "vitest";
+import { CannotCompare } from "../../real-kafka/java-helpers.ts";
+import { type Asked, compareByRandom } from "./compare.ts";
+import { SUBJECTS } from "./subjects.ts";
+
+const compare = (asked: Pick<Asked, "subject" | "release"> & Partial<Asked>) =>
+  compareByRandom({
+    ...{ seed: "test", steps: 1_600, variant: null, all: false },
+    helpers: join(import.meta.dirname, "../../real-kafka/java"),
+    say: () => {},
+    ...asked,
+  });
+
+const missing = await compare({
+  subject: SUBJECTS[0] as (typeof SUBJECTS)[number],
+  release: "3.9.2",
+  steps: 1,
+}).then(
+  () => null,
+  (error: unknown) => {
+    if (error instanceof CannotCompare) return error.message.split("\n")[0];
+    throw error;
+  },
+);
+
+describe.skipIf(missing !== null)(`Kafka's own classes (${missing ?? "Java is here"})`, () => {
+  const all = SUBJECTS.flatMap((subject) =>
+    Object.keys(subject.releases).map((release) => ({ name: subject.name, subject, release })),
+  );
+  it.each(all)(
+    "$name of $release agrees",
+    async ({ subject, release }) => {
+      const { agreed, found } = await compare({ subject, release });
+      expect(found.map(({ story, difference }) => ({ story, difference }))).toEqual([]);
+      expect(agreed).toBeGreaterThanOrEqual(1_600);
+    },
+    120_000,
+  );
+
+  it.each([
+    ["groups", "offset-commit-unfenced", "a"],
+    ["log", "epoch-cache-survives-truncation", "epochs"],
+    ["quorum", "quorum-state-is-not-stored", "leader"],
+  ])(
+    "%s tells the variant %s",
+    async (name, variant, field) => {
+      const subject = SUBJECTS.find((one) => one.name === name) as (typeof SUBJECTS)[number];
+      const { found } = await compare({ subject, release: "3.9.2", variant, steps: 100_000 });
+      expect(found[0]?.difference.fields).toContain(field);
+    },
+    120_000,
+  );
+
+  it("tells a wrong decision by the steps that it needs", async () => {
+    const subject = SUBJECTS.find(({ name }) => name === "controller") as (typeof SUBJECTS)[number];
+    const variant = "fenced-broker-stays-in-isr";
+    const { found } = await compare({ subject, release: "3.9.2", variant });
+    expect(found).toHaveLength(1);
+    expect(found[0]?.difference.fields).toContain("isr");
+    expect(found[0]?.story.length).toBeLessThan(15);
+  }, 120_000);
+});

@@ -1,0 +1,59 @@
+/** The model beside Kafka's own classes, by random steps: fetches and starts what that needs. */
+import { mkdtempSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { CannotCompare, installHelpers, missingTools } from "../../real-kafka/java-helpers.ts";
+import { Keeper } from "../../real-kafka/keeper.ts";
+import { brokerDefaultsOf, findRelease, type KafkaRelease } from "../../scenario/kafka-release.ts";
+import { type Comparing, type Outcome, RandomComparison } from "./comparison.ts";
+import { KafkaSide } from "./kafka-side.ts";
+import { SUBJECTS } from "./subjects.ts";
+
+export interface Asked extends Omit<Comparing, "config"> {
+  /** The folder of the Java sources. */
+  readonly helpers: string;
+  readonly say: (text: string) => void;
+  /** Gets a way to end it all before its time. */
+  readonly started?: (close: () => Promise<void>) => void;
+}
+
+/** Logs sync their files all the time: they lie in memory where the system has a folder for that. */
+function scratchFolder(): string {
+  try {
+    return mkdtempSync("/dev/shm/kafka-trial-");
+  } catch {
+    return mkdtempSync(join(tmpdir(), "kafka-trial-"));
+  }
+}
+
+/** Of all subjects together: starting the compiler takes longer than compiling. */
+function sourcesOf(release: string): string[] {
+  const folders = SUBJECTS.flatMap(({ name, releases }) => {
+    const own = releases[release];
+    return own === undefined ? [] : [name, join(name, own)];
+  });
+  return [".", ...new Set(folders)];
+}
+
+/** Looked for once, since it starts two JVMs. */
+let missing: string[] | undefined;
+
+/** Throws CannotCompare when something is missing. No process outlives it. */
+export async function compareByRandom(asked: Asked): Promise<Outcome> {
+  missing ??= missingTools();
+  if (missing.length > 0) throw new CannotCompare(`Kafka's classes need ${missing.join(", and ")}`);
+  const { subject, release, helpers, say } = asked;
+  const scratch = scratchFolder();
+  const keeper = new Keeper(scratch);
+  asked.started?.(() => keeper.close());
+  try {
+    const folders = sourcesOf(release).map((folder) => join(helpers, "random", folder));
+    const { jars, classes } = await installHelpers({ kafka: release, folders }, keeper, say);
+    const classPath = `${join(classes, "helpers.jar")}:${jars}/*`;
+    const kafka = new KafkaSide(classPath, subject.main, scratch, keeper);
+    const config = brokerDefaultsOf({ release: findRelease(release) as KafkaRelease, from: null });
+    return await new RandomComparison({ ...asked, config }, kafka).run();
+  } finally {
+    await keeper.close();
+  }
+}

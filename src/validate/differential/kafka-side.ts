@@ -1,0 +1,55 @@
+/** Kafka's side: a JVM with its classes, which takes whole runs and answers each with one line. */
+import { type ChildProcess, spawn } from "node:child_process";
+import { once } from "node:events";
+import { createInterface } from "node:readline";
+import { CannotCompare } from "../../real-kafka/java-helpers.ts";
+import type { Keeper } from "../../real-kafka/keeper.ts";
+
+const SAID_LIMIT = 4_000;
+
+export class KafkaSide {
+  readonly #child: ChildProcess;
+  readonly #waiting: { resolve: (line: string) => void; reject: (error: Error) => void }[] = [];
+  /** The last words of its error output. */
+  #said = "";
+  #ended = false;
+
+  constructor(classPath: string, main: string, folder: string, keeper: Keeper) {
+    const flags = ["-Xmx1g", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"];
+    flags.push(`-Djava.io.tmpdir=${folder}`, "-cp", classPath, main);
+    this.#child = spawn("java", flags, { detached: true, stdio: ["pipe", "pipe", "pipe"] });
+    keeper.keep(this.#child);
+    this.#child.stdin?.on("error", () => {});
+    this.#child.stderr?.on("data", (chunk: Buffer) => {
+      this.#said = (this.#said + chunk).slice(-SAID_LIMIT);
+    });
+    createInterface({ input: this.#child.stdout as NodeJS.ReadableStream }).on("line", (line) =>
+      this.#waiting.shift()?.resolve(line),
+    );
+    const end = () => {
+      this.#ended = true;
+      for (const { reject } of this.#waiting.splice(0)) reject(this.#gone());
+    };
+    this.#child.once("close", end);
+    this.#child.once("error", end);
+  }
+
+  #gone(): Error {
+    return new CannotCompare(`Kafka's classes cannot be asked any more:\n${this.#said.trim()}`);
+  }
+
+  /** The answer to one run. Resolves `taken` when more may be sent. */
+  ask(lines: readonly string[]): {
+    readonly taken: Promise<unknown>;
+    readonly answer: Promise<string>;
+  } {
+    const { stdin } = this.#child;
+    if (this.#ended || stdin === null) throw this.#gone();
+    const answer = new Promise<string>((resolve, reject) => {
+      this.#waiting.push({ resolve, reject });
+    });
+    const goesOn = stdin.write(`${lines.join("\n")}\nend\n`);
+    const taken = goesOn ? Promise.resolve() : Promise.race([once(stdin, "drain"), answer]);
+    return { taken, answer };
+  }
+}

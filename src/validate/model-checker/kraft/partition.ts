@@ -1,0 +1,369 @@
+/**
+ * One partition as the active controller of KRaft changes it, without time: brokers are fenced and come back,
+ * restart and may lose records, leaders propose other ISRs, and the controller answers late.
+ *
+ * All decisions are those of the model's controller, PartitionControl itself. Of the records only this is
+ * kept: which replicas have all that is committed. Epochs are not a part of what tells states apart, because
+ * no decision depends on how high they are: all histories of a partition end in one of these states.
+ */
+import { type BrokerConfig, brokerConfig } from "../../../model/kafka/config.ts";
+import {
+  type BrokerImage,
+  MetadataImage,
+  type PartitionImage,
+} from "../../../model/kafka/metadata/image.ts";
+import {
+  type Changes,
+  PartitionControl,
+} from "../../../model/kafka/quorum-controller/partition-control.ts";
+import { ReassignmentControl } from "../../../model/kafka/quorum-controller/reassignment-control.ts";
+import type { QuorumControllerRuntime } from "../../../model/kafka/quorum-controller/runtime.ts";
+import { kafkaDecisions } from "../../../model/kafka/releases.ts";
+import { replacedBy, type VariantId } from "../../../model/variants/registry.ts";
+import { RECOVERED } from "../../../protocol/constants.ts";
+import type { Machine } from "../machine.ts";
+
+export interface PartitionSizes {
+  readonly replicas: number;
+  readonly minIsr: number;
+  /** So many times a broker restarts; each may lose what it had. */
+  readonly restarts: number;
+  /** So many times an operator moves a replica to a spare broker, or takes that back; absent: never. */
+  readonly moves?: number;
+}
+
+export interface PartitionOptions extends PartitionSizes {
+  /** Eligible leader replicas (KIP-966). */
+  readonly eligible: boolean;
+  readonly variant?: VariantId;
+}
+
+interface Proposal {
+  readonly leader: number;
+  readonly isr: readonly number[];
+  /** Of each member, as the leader knows it. */
+  readonly epochs: readonly number[];
+  readonly leaderEpoch: number;
+  readonly partitionEpoch: number;
+}
+
+export interface PartitionState {
+  readonly partition: PartitionImage;
+  readonly brokers: readonly BrokerImage[];
+  /** By broker: whether its process runs. */
+  readonly runs: readonly boolean[];
+  /** By broker: whether it has all that was ever committed. */
+  readonly complete: readonly boolean[];
+  readonly restarts: number;
+  readonly moves: number;
+  /** On its way to the controller. */
+  readonly proposal: Proposal | null;
+  /** Epochs have risen as they must, up to here [J-7]. */
+  readonly inOrder: boolean;
+  /** Each reassignment has ended with all its replicas in the ISR [QCT-40]. */
+  readonly endedInSync: boolean;
+}
+
+type Take = (words: string, next: PartitionState) => void;
+
+const TOPIC = "t";
+
+/** A copy of a list with another value at one place. */
+function put<T>(list: readonly T[], index: number, value: T): readonly T[] {
+  return list.map((one, i) => (i === index ? value : one));
+}
+
+export function partitionMachine(options: PartitionOptions): Machine<PartitionState> {
+  const config = brokerConfig({
+    "min.insync.replicas": options.minIsr,
+    "eligible.leader.replicas.enable": options.eligible,
+  });
+  return {
+    initial: initialState(options.replicas, options.moves === undefined ? 0 : 1),
+    keyOf,
+    steps: stepsOf(options, config),
+  };
+}
+
+function initialState(count: number, spare: number): PartitionState {
+  const ids = Array.from({ length: count }, (_, i) => i);
+  const all = Array.from({ length: count + spare }, (_, i) => i);
+  return {
+    partition: {
+      topic: TOPIC,
+      topicId: TOPIC,
+      partition: 0,
+      replicas: ids,
+      addingReplicas: [],
+      removingReplicas: [],
+      isr: ids,
+      leader: 0,
+      leaderEpoch: 0,
+      partitionEpoch: 0,
+      leaderRecoveryState: RECOVERED,
+      eligibleLeaderReplicas: [],
+      lastKnownElr: [],
+    },
+    brokers: all.map((id) => ({
+      id,
+      epoch: id,
+      incarnationId: "",
+      rack: null,
+      fenced: false,
+      inControlledShutdown: false,
+      registeredAt: 0,
+    })),
+    runs: all.map(() => true),
+    complete: all.map((id) => id < count),
+    restarts: 0,
+    moves: 0,
+    proposal: null,
+    inOrder: true,
+    endedInSync: true,
+  };
+}
+
+function keyOf(state: PartitionState): string {
+  const { partition, brokers, runs, complete, restarts, proposal, inOrder } = state;
+  const { leader, isr, eligibleLeaderReplicas, lastKnownElr, leaderRecoveryState } = partition;
+  const sets = [isr, eligibleLeaderReplicas, lastKnownElr].map((list) => [...list].sort().join(""));
+  const each = brokers.map(({ fenced }, i) => `${+fenced}${+!!runs[i]}${+!!complete[i]}`).join("");
+  const { replicas, addingReplicas, removingReplicas } = partition;
+  const lists = `${replicas.join("")}/${addingReplicas.join("")}/${removingReplicas.join("")}`;
+  const rest = `${leaderRecoveryState}/${each}/${restarts}/${state.moves}/${lists}/${+inOrder}${+state.endedInSync}`;
+  return `${leader}/${sets.join("/")}/${rest}/${proposalKey(state, proposal)}`;
+}
+
+/** Of a proposal only what the controller can find wrong with it. */
+function proposalKey({ partition, brokers }: PartitionState, proposal: Proposal | null): string {
+  if (proposal === null) return "";
+  const isLate = proposal.partitionEpoch !== partition.partitionEpoch;
+  if (isLate) return "late";
+  const members = proposal.isr.map(
+    (id, i) => `${id}${+(brokers[id]?.epoch !== proposal.epochs[i])}`,
+  );
+  return `${proposal.leader}:${members.sort().join("")}`;
+}
+
+function stepsOf(
+  options: PartitionOptions,
+  config: BrokerConfig,
+): Machine<PartitionState>["steps"] {
+  const variant = replacedBy(options.variant ?? null);
+  const { quorumController: decisions } = kafkaDecisions(config, variant);
+  /** The controller decides; what it writes, or hands back to be written, is true at once. */
+  function decide(
+    state: PartitionState,
+    decision: (control: PartitionControl, runtime: QuorumControllerRuntime) => Changes | null,
+  ): PartitionState {
+    const image = new MetadataImage();
+    image.topics.set(TOPIC, { name: TOPIC, topicId: TOPIC, partitions: [state.partition] });
+    image.topicIds.set(TOPIC, TOPIC);
+    for (const broker of state.brokers) image.brokers.set(broker.id, broker);
+    const runtime: QuorumControllerRuntime = {
+      // It decides without time and without chance.
+      context: null as never,
+      id: -1,
+      config,
+      decisions,
+      image,
+      committed: image,
+      write: (records) => {
+        for (const record of records) image.apply(record);
+      },
+    };
+    const changes = decision(new PartitionControl(runtime), runtime);
+    for (const record of changes?.records ?? []) image.apply(record);
+    const partition = image.partition(TOPIC, 0) as PartitionImage;
+    const inOrder = state.inOrder && areInOrder(state.partition, partition);
+    // Who is no replica any more deletes what it has.
+    const complete = state.complete.map((has, id) => has && partition.replicas.includes(id));
+    const endedInSync = state.endedInSync && endsInSync(state.partition, partition);
+    return { ...state, partition, inOrder, endedInSync, complete };
+  }
+
+  /** One replica goes to a broker that has none, or all that is under way is taken back. */
+  function move(state: PartitionState, take: Take): void {
+    const { partition, brokers, moves } = state;
+    const { replicas, addingReplicas, removingReplicas } = partition;
+    const ask = (words: string, target: readonly number[] | null) => {
+      const asked = { partitionIndex: 0, replicas: target };
+      const next = decide(state, (control, runtime) => {
+        const topics = [{ name: TOPIC, partitions: [asked] }];
+        new ReassignmentControl(runtime, control).alter({ timeoutMs: 0, topics });
+        return null;
+      });
+      take(words, { ...next, moves: moves + 1 });
+    };
+    if (addingReplicas.length + removingReplicas.length > 0) {
+      ask("the operator takes the reassignment back", null);
+      return;
+    }
+    const spare = brokers.findIndex(({ id }) => !replicas.includes(id));
+    for (const id of replicas) {
+      const target = replicas.map((replica) => (replica === id ? spare : replica));
+      ask(`the operator gives the replica of b${id + 1} to b${spare + 1}`, target);
+    }
+  }
+
+  return (state, take) => {
+    const { partition, brokers, runs, complete, restarts, proposal } = state;
+    const { leader, isr } = partition;
+    for (const { id, fenced, epoch } of brokers) {
+      const name = `b${id + 1}`;
+      if (!fenced) {
+        const without = decide(state, (control) => control.withoutBroker(id, "offline"));
+        const known = put(brokers, id, { ...(brokers[id] as BrokerImage), fenced: true });
+        take(`${name} is fenced`, { ...without, brokers: known });
+      } else if (runs[id]) {
+        const known = put(brokers, id, { ...(brokers[id] as BrokerImage), fenced: false });
+        const back = decide(state, (control) => control.withBroker(id));
+        take(`${name} is unfenced`, { ...back, brokers: known });
+      }
+      if (runs[id] && restarts < options.restarts) {
+        const down = { ...state, runs: put(runs, id, false), restarts: restarts + 1 };
+        take(`${name} dies`, down);
+        if (complete[id]) {
+          take(`${name} loses power, and records`, { ...down, complete: put(complete, id, false) });
+        }
+      }
+      // Whoever was not fenced yet is refused [BRK-3].
+      if (!runs[id] && fenced) {
+        const lossy = options.eligible;
+        const left = lossy
+          ? decide(state, (control) => control.withoutBroker(id, "offline", true))
+          : state;
+        const life = { ...(brokers[id] as BrokerImage), epoch: epoch + brokers.length };
+        const again = { ...left, brokers: put(brokers, id, life), runs: put(runs, id, true) };
+        take(`${name} registers again`, again);
+      }
+      const copies = leader >= 0 && leader !== id && partition.replicas.includes(id);
+      if (copies && runs[id] && runs[leader] && complete[id] !== complete[leader]) {
+        const like = put(complete, id, complete[leader] as boolean);
+        take(`${name} becomes like b${leader + 1}, its leader`, { ...state, complete: like });
+      }
+    }
+    if (proposal !== null) {
+      const answered = decide(state, (control) => {
+        answer(control, proposal, brokers);
+        return null;
+      });
+      take("the controller answers the leader", { ...answered, proposal: null });
+    }
+    if (state.moves < (options.moves ?? 0)) move(state, take);
+    if (leader < 0 || !runs[leader]) return;
+    propose(state, take);
+    const waitsFor = new Set([...isr, ...(proposal?.isr ?? [])]);
+    const all = [...waitsFor].every((id) => runs[id] && complete[id]);
+    if (all && isr.length >= options.minIsr) {
+      const have = complete.map((_, id) => waitsFor.has(id));
+      take(`b${leader + 1} commits a record`, { ...state, complete: have });
+    }
+  };
+}
+
+/** One proposal at a time, of one member more or less. */
+function propose(state: PartitionState, take: Take): void {
+  const { partition, brokers, runs, complete, proposal } = state;
+  const { leader, isr, leaderEpoch, partitionEpoch } = partition;
+  if (proposal !== null) return;
+  for (const { id, fenced } of brokers) {
+    if (id === leader || !partition.replicas.includes(id)) continue;
+    const isMember = isr.includes(id);
+    if (!isMember && (fenced || !runs[id] || !complete[id])) continue;
+    const proposed = isMember ? isr.filter((other) => other !== id) : [...isr, id];
+    const epochs = proposed.map((member) => brokers[member]?.epoch ?? -1);
+    const next = { leader, isr: proposed, epochs, leaderEpoch, partitionEpoch };
+    const words = isMember ? "out of" : "into";
+    take(`b${leader + 1} wants b${id + 1} ${words} the ISR`, { ...state, proposal: next });
+  }
+}
+
+function answer(
+  control: PartitionControl,
+  { leader, isr, epochs, leaderEpoch, partitionEpoch }: Proposal,
+  brokers: readonly BrokerImage[],
+): void {
+  const asked = {
+    partitionIndex: 0,
+    leaderEpoch,
+    newIsr: isr,
+    isrEpochs: epochs,
+    leaderRecoveryState: RECOVERED,
+    partitionEpoch,
+  };
+  const brokerEpoch = brokers[leader]?.epoch ?? -1;
+  const topics = [{ topicId: TOPIC, partitions: [asked] }];
+  control.alterPartition({ brokerId: leader, brokerEpoch, topics });
+}
+
+/** Each change counts, and a leader epoch has one leader [J-7]. */
+export function areInOrder(before: PartitionImage, after: PartitionImage): boolean {
+  if (after.partitionEpoch === before.partitionEpoch) return after === before;
+  const sameEpoch = after.leaderEpoch === before.leaderEpoch;
+  return (
+    after.partitionEpoch === before.partitionEpoch + 1 &&
+    after.leaderEpoch >= before.leaderEpoch &&
+    (!sameEpoch || after.leader === before.leader)
+  );
+}
+
+/** One that is taken back waits for nobody. */
+function endsInSync(
+  before: PartitionImage,
+  { addingReplicas, replicas, isr }: PartitionImage,
+): boolean {
+  const { addingReplicas: added } = before;
+  const ends = added.length > 0 && addingReplicas.length === 0;
+  if (!ends || added.some((id) => !replicas.includes(id))) return true;
+  return replicas.every((id) => isr.includes(id));
+}
+
+// --- properties ---------------------------------------------------------------------------------------
+
+export type PartitionProperty = (state: PartitionState, options: PartitionOptions) => boolean;
+
+const epochsInOrder: PartitionProperty = ({ inOrder }) => inOrder;
+
+const leaderInIsr: PartitionProperty = ({ partition: { leader, isr } }) =>
+  leader < 0 || isr.includes(leader);
+
+const fencedLeadNothing: PartitionProperty = ({ partition: { leader, isr }, brokers }) =>
+  brokers.every(
+    ({ id, fenced }) => !fenced || (leader !== id && (isr.length < 2 || !isr.includes(id))),
+  );
+
+const eligibleApart: PartitionProperty = ({ partition }, { eligible, minIsr }) => {
+  const { isr, eligibleLeaderReplicas: others } = partition;
+  if (!eligible) return isr.length > 0 && others.length === 0;
+  return others.every((id) => !isr.includes(id)) && (isr.length < minIsr || others.length === 0);
+};
+
+const movesEndInSync: PartitionProperty = ({ endedInSync }) => endedInSync;
+
+const committedKept: PartitionProperty = ({ partition: { leader }, runs, complete }) =>
+  leader < 0 || !runs[leader] || complete[leader] === true;
+
+export const PARTITION_PROPERTIES = {
+  epochsInOrder: {
+    description:
+      "the partition epoch rises by one, the leader epoch never falls, and has one leader",
+    holds: epochsInOrder,
+  },
+  leaderInIsr: { description: "who leads is in the ISR", holds: leaderInIsr },
+  fencedLeadNothing: {
+    description: "who is fenced leads nothing, and is in no ISR with others",
+    holds: fencedLeadNothing,
+  },
+  eligibleApart: {
+    description: "nobody is eligible beside an ISR that is large enough, and no member of it is",
+    holds: eligibleApart,
+  },
+  movesEndInSync: {
+    description: "a reassignment ends when all that are to stay are in sync",
+    holds: movesEndInSync,
+  },
+  committedKept: { description: "who leads has all that was committed", holds: committedKept },
+} as const satisfies {
+  readonly [name: string]: { readonly description: string; readonly holds: PartitionProperty };
+};

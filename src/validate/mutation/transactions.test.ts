@@ -1,0 +1,51 @@
+/**
+ * Each variant of transactions under a scenario and a seed that show it, to one of the checks that are to
+ * catch it. The unmodified model is silent there.
+ */
+import { expect, it } from "vitest";
+import { parseSource } from "../../campaign/library.ts";
+import { TRANSACTIONS_VARIANTS } from "../../model/variants/transactions.ts";
+import { resolveScenario } from "../../scenario/scenario.ts";
+import { runTrial } from "../../trial/trial.ts";
+import { claimSource } from "../claims/exhibit.ts";
+
+type OfTransactions = keyof typeof TRANSACTIONS_VARIANTS;
+
+/** Scenario of the claims, and seed. */
+const SHOWN: { readonly [id in OfTransactions]: readonly [scenario: string, seed: number] } = {
+  "last-stable-offset-ignored": ["transfers", 1],
+  "aborted-transactions-not-listed": ["transfers", 1],
+  "aborted-transactions-not-rebuilt": ["transfers", 1],
+  "complete-without-markers": ["transfers", 2],
+  "decisions-not-resumed": ["transfers", 2],
+  "transactional-offsets-forgotten": ["stream-application", 3],
+  "commit-despite-failed-batch": ["transfers", 27],
+  "markers-count-before-replication": ["transfers", 1],
+  "open-transactions-not-rebuilt": ["transfers", 1],
+  "aborted-transactions-listed-by-begin": ["read-in-parts", 1],
+  "aborted-producer-stays-skipped": ["transfers", 1],
+  "markers-cleaned-before-their-records": ["compacted-transactions", 2],
+  "partitions-not-verified": ["late-records", 1],
+  "markers-acknowledged-before-replication": ["transfers", 6],
+  "decisions-answered-before-replication": ["transfers", 5],
+  "decided-commit-aborted-at-failover": ["transfers", 10],
+  "open-transaction-inherited": ["stream-application", 6],
+  "fenced-end-answered-as-success": ["transfers", 6],
+  "transactional-offsets-count-at-once": ["stream-application", 30],
+  "offsets-of-aborted-transactions-count": ["stream-application", 8],
+  "transactional-commits-unfenced": ["stream-application", 8],
+};
+
+const UNMODIFIED = new Map<string, string>();
+
+it.each(Object.entries(SHOWN))("%s is caught in %s", (variant, [name, number]) => {
+  const seed = String(number);
+  const scenario = resolveScenario(parseSource(claimSource(name)), seed);
+  const { violations } = runTrial({ scenario, seed, variant });
+  const caught = new Set(violations.map(({ check }) => check));
+  const { caughtBy } = TRANSACTIONS_VARIANTS[variant as OfTransactions];
+  for (const check of caughtBy) expect([...caught]).toContain(check);
+  const key = `${name} ${seed}`;
+  if (!UNMODIFIED.has(key)) UNMODIFIED.set(key, runTrial({ scenario, seed }).verdict);
+  expect(UNMODIFIED.get(key)).toBe("held");
+});

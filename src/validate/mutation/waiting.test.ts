@@ -1,0 +1,69 @@
+/**
+ * Variants after which somebody waits for ever, with a seed of the swarm that shows it to one of its
+ * checks.
+ */
+import { expect, it } from "vitest";
+import { findScenario, parseSource } from "../../campaign/library.ts";
+import { VARIANTS, type VariantId } from "../../model/variants/registry.ts";
+import { resolveScenario } from "../../scenario/scenario.ts";
+import { parseScenarioFile } from "../../scenario/scenario-file.ts";
+import { runTrial } from "../../trial/trial.ts";
+
+const SHOWN = {
+  "member-gives-up-joining": 1_000_003,
+  "expelled-member-does-not-return": 1_000_029,
+  "coordinator-looked-for-once": 1_000_003,
+  "static-member-not-stored": 1_000_017,
+  "failed-transition-stays-pending": 1_000_003,
+  "transactions-loaded-once": 1_000_002,
+  "refused-marker-forgotten": 1_000_002,
+  "lost-fetch-awaited": 1_000_014,
+  "dead-broker-unnoticed-at-failover": 1_000_092,
+  "failed-partition-ends-fetcher": 1_000_009,
+  "metadata-asked-for-once": 1_000_046,
+  "producer-id-asked-for-once": 1_000_000,
+  "overdue-transactions-stay-open": 1_000_018,
+  "idle-partition-keeps-sequence": 1_000_001,
+  "own-election-unnoticed": 1_000_023,
+  "former-transaction-coordinator-asked": 1_000_041,
+  "generation-not-loaded": 1_000_012,
+  "reset-skips-a-record": 1_000_002,
+  "end-of-epoch-taken-for-truncation": 1_000_002,
+} as const satisfies { readonly [id in VariantId]?: number };
+
+/** What else changes in the model moves them a little. */
+const SEEDS = 60;
+
+it.each(Object.entries(SHOWN))("%s is caught, from seed %i on", (variant, first) => {
+  const file = parseSource(findScenario("swarm", process.cwd()));
+  const { caughtBy } = VARIANTS[variant as keyof typeof SHOWN];
+  const isCaught = (number: number) => {
+    const seed = String(number);
+    const scenario = resolveScenario(file, seed, [], [], variant);
+    const { violations } = runTrial({ scenario, seed, variant });
+    if (!caughtBy.some((by) => violations.some(({ check }) => check === by))) return false;
+    expect(runTrial({ scenario, seed }).violations).toEqual([]);
+    return true;
+  };
+  const seeds = Array.from({ length: SEEDS }, (_, i) => first + i);
+  expect(seeds.some(isCaught)).toBe(true);
+});
+
+it("a stream application that waits for offsets of an aborted transaction is named", () => {
+  const text = `name: a
+description: A.
+timeouts: fast
+duration: 10s
+topics: [{ name: in, partitions: 2 }, { name: out }]
+producers: [{ rate: 20, topics: [in] }]
+streams: { count: 2, from: in, to: out }
+faults:
+  - { delay-messages: brokers, type: EndTxn.request, by: 2s, at: 4s, for: 500ms }
+  - { kill: s1, at: 4500ms, for: 200ms }
+nemesis: { kinds: [latency], intensity: low }
+`;
+  const trial = { scenario: resolveScenario(parseScenarioFile(text, "a.yaml"), "1"), seed: "1" };
+  const { violations } = runTrial({ ...trial, variant: "aborted-offsets-stay-pending" });
+  expect(violations[0]?.observed).toMatch(/^s\d cannot read in-\d: UNSTABLE_OFFSET_COMMIT/);
+  expect(runTrial(trial).violations).toEqual([]);
+});
