@@ -34,6 +34,7 @@ export interface Kernel {
   /** Whether processes stop at what they take for granted and find otherwise. */
   readonly asserts: boolean;
   observe(observation: Observation, node: number): void;
+  observeStep(step: Observation, node: number): void;
 }
 
 /** A thing that a process does when its turn comes; timers, deliveries and disk completions are. */

@@ -25,6 +25,7 @@ interface KindEntry {
 
 export class Observers {
   readonly #kinds = new Map<string, KindEntry>();
+  readonly #steps = new Map<string, readonly ObservationListener<Observation>[]>();
   readonly #all: ObservationListener<Observation>[] = [];
   /** The kind last emitted: batches, requests and polls state the same kind several times. */
   #lastKind = "";
@@ -48,6 +49,20 @@ export class Observers {
   onAny(listener: ObservationListener<Observation>): void {
     this.#all.push(listener);
     for (const entry of this.#kinds.values()) entry.listeners.push(listener);
+  }
+
+  /** Listens to one kind of step. Steps are a separate channel that `onAny` does not receive. */
+  onStep<O extends Observation>(kind: O["kind"], listener: ObservationListener<O>): void {
+    const listeners = this.#steps.get(kind) ?? [];
+    this.#steps.set(kind, [...listeners, listener as ObservationListener<Observation>]);
+  }
+
+  emitStep(step: Observation, node: number, at: Micros): void {
+    const listeners = this.#steps.get(step.kind);
+    if (listeners === undefined) return;
+    for (let i = 0; i < listeners.length; i++) {
+      (listeners[i] as ObservationListener<Observation>)(step, node, at);
+    }
   }
 
   /** Delivers, and returns the kind's stable number for the fingerprint. */

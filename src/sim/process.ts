@@ -122,6 +122,14 @@ export class ProcessContext {
     this.kernel.observe(observation, this.machine.id);
   }
 
+  /**
+   * Reports a protocol step to the invariants. Unlike an observation, a step is left out of the
+   * fingerprint and the logs, so adding one changes no stored result.
+   */
+  observeStep<O extends Observation>(step: O): void {
+    this.kernel.observeStep(step, this.machine.id);
+  }
+
   /** Says what must be true here. Where it is not, AssertionFailed ends the run. */
   assert(holds: boolean, sentence: string): void {
     if (!holds && this.kernel.asserts) throw new AssertionFailed(sentence, this.name);

@@ -306,6 +306,10 @@ export class World implements Kernel {
     this.fingerprint.add(id, node);
   }
 
+  observeStep(step: Observation, node: number): void {
+    this.observers.emitStep(step, node, this.now);
+  }
+
   /** The event last run, in words: for the comparison of two runs. */
   describeEvent(): string {
     if (this.controlled) return `${formatTime(this.now, 6)} control action`;
