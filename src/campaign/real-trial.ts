@@ -19,8 +19,8 @@ export function onRealKafka(
 ): Pick<TrialOptions, "cluster" | "startDate"> {
   return {
     startDate: START_DATE,
-    cluster: (world, scenario, replaced) => {
-      return new RealCluster(world, scenario, replaced, { installation, logs, say });
+    cluster: (world, scenario) => {
+      return new RealCluster(world, scenario, { installation, logs, say });
     },
   };
 }

@@ -1,126 +1,158 @@
 /**
- * Builds the virtual cluster of a scenario: ZooKeeper servers zk1.. or controllers ctl1.., brokers b1..,
- * client machines.
+ * The one cluster harness. It owns the simulated world, the server nodes, booting, the observed state,
+ * the invariants and the waivers. A backend supplies the processes: the model or real Kafka.
  *
- * Nodes are made in a fixed order, so that a node's id, and with it every stream named after it, does
- * not depend on what else the scenario has of later kinds.
+ * Trials add workloads and a nemesis to it. Stories, the playground and `trial compare` operate it step
+ * by step through a `ClusterDriver`.
  */
+import type { Finding } from "../checks/finding.ts";
+import {
+  attachInvariants,
+  type ClusterFacts,
+  type InvariantSet,
+} from "../checks/invariants/index.ts";
+import { KafkaGhost } from "../checks/invariants/kafka-ghost.ts";
+import { Waivers } from "../checks/waivers/waivers.ts";
 import type { ClusterAddresses } from "../model/clients/api.ts";
-import { type BrokerConfig, brokerConfig } from "../model/kafka/config.ts";
-import type { ReplacedByVariant } from "../model/variants/registry.ts";
-import { zooKeeperConfig } from "../model/zookeeper/config.ts";
-import { zooKeeperServer } from "../model/zookeeper/server.ts";
-import { brokerIds } from "../scenario/broker-ids.ts";
-import type { Scenario } from "../scenario/scenario.ts";
-import { TIMEOUTS } from "../scenario/timeouts.ts";
-import type { ProcessContext, SimNode, World } from "../sim/index.ts";
-import { Controllers } from "./controllers.ts";
-import type { SocketHandler, VirtualSocket } from "./sockets.ts";
-import type { ExchangeListener } from "./wire/wire-session.ts";
+import type { BrokerConfig } from "../model/kafka/config.ts";
+import { type ReplacedByVariant, replacedBy } from "../model/variants/registry.ts";
+import { ClusterView } from "../observe/state/cluster-view.ts";
+import { controllerId, Roles } from "../observe/state/roles.ts";
+import { type Limits, type Micros, SECOND, type SimNode, World } from "../sim/index.ts";
+import type { ClusterBackend } from "./backend.ts";
+import { unreadyServer } from "./liveness.ts";
 
-export interface Cluster {
+export interface ClusterOptions {
+  readonly seed: string;
+  /** Adds the server nodes to the world. */
+  readonly backend: (world: World, replaced: ReplacedByVariant) => ClusterBackend;
+  /** The name of a known-wrong behavior to run the model with. */
+  readonly variant?: string | null | undefined;
+  /** Deep-freezes messages, which catches a process that modifies one after sending it. */
+  readonly checked?: boolean | undefined;
+  readonly limits?: Partial<Limits> | undefined;
+  /** The wall clock at the start, in milliseconds since 1970. */
+  readonly startDate?: number;
+  /** Attaches the invariants and waivers. `report` is called as soon as an invariant fails. */
+  readonly checks?: { readonly facts: ClusterFacts; report(finding: Finding): void } | undefined;
+}
+
+/** An operation on a cluster could not be carried out, or a condition was not met in time. */
+export class ClusterError extends Error {
+  override name = "ClusterError";
+}
+
+const BOOT_STEP_LIMIT: Micros = 60 * SECOND;
+
+export class Cluster implements ClusterBackend {
   readonly world: World;
-  /** Kafka's own code that it runs: a release, or the folder of its jars; absent: the model. */
-  readonly real?: string;
-  /** What readers of the result should know besides. */
-  readonly notes?: readonly string[];
-  /** Invariants that would judge by less than they need to see of it. */
-  readonly unjudged?: readonly string[];
+  readonly view: ClusterView;
+  readonly roles: Roles;
+  readonly replaced: ReplacedByVariant;
+  /** null without `checks`. */
+  readonly invariants: InvariantSet | null = null;
+  /** null without `checks`. */
+  readonly waivers: Waivers | null = null;
+  // These members come from the backend.
+  declare readonly real?: string;
+  declare readonly notes?: readonly string[];
+  declare readonly unjudged?: readonly string[];
+  declare readonly connect?: NonNullable<ClusterBackend["connect"]>;
   readonly zooKeepers: readonly SimNode[];
-  /** Of KRaft, also where they are brokers, too; empty with ZooKeeper. */
   readonly controllers: readonly SimNode[];
   readonly brokers: readonly SimNode[];
   readonly addresses: ClusterAddresses;
-  readonly replaced: ReplacedByVariant;
-  /** Of all brokers, without single brokers' own settings. */
   readonly config: BrokerConfig;
-  /** Joins an application to a broker that speaks Kafka's protocol in bytes; absent: the model's do not. */
-  connect?(
-    context: ProcessContext,
-    broker: SimNode,
-    handler: SocketHandler,
-    listener: ExchangeListener & { lost(): void },
-  ): VirtualSocket;
-  /** Changes a broker's own settings: they count from its next start. */
-  reconfigure(broker: number, settings: { readonly [key: string]: unknown }): void;
-}
+  readonly reconfigure: ClusterBackend["reconfigure"];
 
-/** Brokers stand side by side, by their ids. */
-function addressesOf(ids: readonly number[], firstNode: number): ClusterAddresses {
-  const firstId = ids[0] as number;
-  return {
-    nodeOf: (id) => {
-      const place = id - firstId;
-      return place >= 0 && place < ids.length ? firstNode + place : undefined;
-    },
-    bootstrap: ids.map((_, place) => firstNode + place),
-  };
-}
+  constructor(options: ClusterOptions) {
+    const { seed, variant = null, checked = false, limits, startDate = 0, checks } = options;
+    this.replaced = replacedBy(variant);
+    // A variant breaks assumptions of the other processes. Assertions are off for it, so that the
+    // checks get to see the damage.
+    const asserts = variant === null;
+    this.world = new World({ seed, checked, asserts, startDate, ...(limits && { limits }) });
+    const backend = options.backend(this.world, this.replaced);
+    this.zooKeepers = backend.zooKeepers;
+    this.controllers = backend.controllers;
+    this.brokers = backend.brokers;
+    this.addresses = backend.addresses;
+    this.config = backend.config;
+    this.reconfigure = backend.reconfigure.bind(backend);
+    if (backend.real !== undefined) this.real = backend.real;
+    if (backend.notes !== undefined) this.notes = backend.notes;
+    if (backend.unjudged !== undefined) this.unjudged = backend.unjudged;
+    if (backend.connect !== undefined) this.connect = backend.connect.bind(backend);
 
-/** Adds the nodes; starts nothing. */
-export function buildCluster(
-  world: World,
-  scenario: Scenario,
-  replaced: ReplacedByVariant,
-): Cluster {
-  const { cluster } = scenario;
-  const timeouts = TIMEOUTS[scenario.timeouts];
-  const ensemble: { readonly id: number; readonly node: number }[] = [];
-  for (let id = 1; id <= cluster.zookeeper; id++) ensemble.push({ id, node: id - 1 });
-  const keeperConfig = zooKeeperConfig({ ...timeouts.zookeeper, ...cluster.zookeeperConfig });
-  const zooKeepers = ensemble.map(({ id }) =>
-    world.addNode({
-      name: `zk${id}`,
-      group: "zookeeper",
-      factory: zooKeeperServer({ id, ensemble, config: keeperConfig, replaced }),
-    }),
-  );
-  const common = { ...timeouts.broker, ...cluster.config } as Partial<BrokerConfig>;
-  const controllers = new Controllers(world, {
-    count: cluster.controllers ?? 0,
-    voters: cluster.voters,
-    combined: cluster.combined,
-    config: brokerConfig(common),
-    replaced,
-  });
-  const firstBroker = world.nodes.length;
-  const ids = brokerIds(cluster);
-  const addresses = addressesOf(ids, firstBroker);
-  const racks = cluster.racks ?? [];
-  const brokers: SimNode[] = [];
-  /** Settings of single brokers, by id. */
-  const ownConfig = new Map<number, Partial<BrokerConfig> | undefined>();
-  for (const [i, id] of ids.entries()) {
-    const rack = racks.length === 0 ? null : (racks[i % racks.length] as string);
-    ownConfig.set(id, cluster.brokerConfig[String(id)] as Partial<BrokerConfig> | undefined);
-    brokers.push(
-      world.addNode({
-        name: `b${id}`,
-        group: "broker",
-        rack,
-        ...controllers.alsoOf(i),
-        factory: (context) =>
-          controllers.processOf(i, {
-            id,
-            rack,
-            config: brokerConfig({ ...common, ...ownConfig.get(id) }),
-            zookeeperServers: ensemble.map(({ node }) => node),
-            addresses,
-            replaced,
-          })(context),
-      }),
-    );
+    // Listeners run in the order in which they subscribe, and each one reads the state of those before it.
+    const { observers } = this.world;
+    this.view = new ClusterView(observers);
+    this.roles = new Roles(this.world, this.view);
+    if (checks === undefined) return;
+    const shadow = new KafkaGhost(observers, this.view);
+    this.waivers = new Waivers(observers, checks.facts, shadow);
+    const report = (finding: Finding) => {
+      if (this.unjudged?.includes(finding.check) !== true) checks.report(finding);
+    };
+    this.invariants = attachInvariants(observers, checks.facts, report, shadow);
   }
-  return {
-    world,
-    zooKeepers,
-    controllers: world.nodesOf("controller"),
-    brokers,
-    addresses,
-    replaced,
-    config: brokerConfig(common),
-    reconfigure(broker, settings) {
-      ownConfig.set(broker, { ...ownConfig.get(broker), ...(settings as Partial<BrokerConfig>) });
-    },
-  };
+
+  /**
+   * Starts all servers and `services` at once, so the seed decides who wins each election. Returns when
+   * the servers are ready, when `isStopped` returns true, or at the time `deadline`.
+   */
+  boot(deadline: Micros, services: readonly SimNode[], isStopped: () => boolean): void {
+    const { world, view, zooKeepers, controllers, brokers } = this;
+    for (const node of new Set([...zooKeepers, ...controllers, ...brokers, ...services])) {
+      world.start(node);
+    }
+    const isReady = () => isStopped() || unreadyServer(world.nodes, view) === null;
+    world.runUntilCondition(isReady, deadline);
+  }
+
+  /**
+   * Starts the servers one at a time, so that b1 (ctl1 with KRaft) becomes the controller under every
+   * seed. Spare brokers stay down.
+   */
+  bootInOrder(): void {
+    const { world, view, roles } = this;
+    const step = (what: string, isDone: () => boolean) => this.until(isDone, BOOT_STEP_LIMIT, what);
+    const hasController = () => roles.controller() !== null;
+    const [first, ...others] = this.controllers;
+    if (first === undefined) {
+      for (const node of this.zooKeepers) world.start(node);
+      step("a ZooKeeper leader", () => roles.zooKeeperLeader() !== null);
+    } else {
+      world.start(first);
+      const hasCandidate = () => view.quorum.voter(controllerId(1)).role !== "unattached";
+      step(`${first.name} to become a candidate`, hasCandidate);
+      for (const node of others) world.start(node);
+      step("a controller", hasController);
+    }
+    this.advance(SECOND);
+    if (this.brokers.length === 0) return;
+    for (const node of this.addresses.bootstrap.map((id) => world.node(id))) {
+      world.start(node);
+      step(`${node.name} to register`, () => view.liveBrokers.has(Number(node.name.slice(1))));
+    }
+    step("a controller", hasController);
+    this.advance(SECOND);
+  }
+
+  advance(time: Micros): void {
+    this.world.runUntil(this.world.now + time);
+  }
+
+  /** Runs until `condition` holds, for at most `limit`. Returns whether it holds. */
+  advanceUntil(condition: () => boolean, limit: Micros): boolean {
+    this.world.runUntilCondition(condition, this.world.now + limit);
+    return condition();
+  }
+
+  /** Like `advanceUntil`, but throws a ClusterError that names `what` on a timeout. */
+  until(condition: () => boolean, limit: Micros, what: string): void {
+    if (!this.advanceUntil(condition, limit)) {
+      throw new ClusterError(`timed out waiting for ${what}`);
+    }
+  }
 }

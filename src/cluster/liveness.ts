@@ -96,30 +96,9 @@ export class Liveness {
 
   /** The first reason why the cluster has not converged, or null. */
   pending(): Pending | null {
-    const reason = this.#machines() ?? this.#idleController();
+    const reason = unreadyServer(this.#nodes, this.#view) ?? this.#idleController();
     if (reason !== null) return { reason };
     return this.#pendingPartitions() ?? this.#pendingClients() ?? this.groups?.pending() ?? null;
-  }
-
-  /** Machines, ensemble, registrations, controller: whether all are there. */
-  get machinesReady(): boolean {
-    return this.#machines() === null;
-  }
-
-  #machines(): string | null {
-    for (const node of this.#nodes) {
-      if (!USERS.includes(node.group) && !node.running) return `${node.name} does not run`;
-    }
-    const isKRaft = this.#nodes.some((node) => (node.also ?? node).group === "controller");
-    if (isKRaft && this.#view.quorum.leader === null) return "no controller leads the quorum";
-    if (!isKRaft && this.#view.ensemble.leader === null) return "ZooKeeper has no serving leader";
-    for (const { group, name } of this.#nodes) {
-      if (group === "broker" && !this.#view.liveBrokers.has(Number(name.slice(1)))) {
-        return isKRaft ? `${name} is fenced` : `${name} is not registered`;
-      }
-    }
-    const controller = isKRaft ? this.#view.activeController : this.#view.controller;
-    return controller === null ? "no controller" : null;
   }
 
   #idleController(): string | null {
@@ -146,6 +125,22 @@ export class Liveness {
     const { pending } = this.#recorder;
     return pending > 0 ? { reason: `${pending} sends without an outcome` } : null;
   }
+}
+
+/** Why the servers are not ready, or null if all run, all brokers are registered and there is a controller. */
+export function unreadyServer(nodes: readonly SimNode[], view: ClusterView): string | null {
+  for (const node of nodes) {
+    if (!USERS.includes(node.group) && !node.running) return `${node.name} does not run`;
+  }
+  const isKRaft = nodes.some((node) => (node.also ?? node).group === "controller");
+  if (isKRaft && view.quorum.leader === null) return "no controller leads the quorum";
+  if (!isKRaft && view.ensemble.leader === null) return "ZooKeeper has no serving leader";
+  for (const { group, name } of nodes) {
+    if (group === "broker" && !view.liveBrokers.has(Number(name.slice(1)))) {
+      return isKRaft ? `${name} is fenced` : `${name} is not registered`;
+    }
+  }
+  return (isKRaft ? view.activeController : view.controller) === null ? "no controller" : null;
 }
 
 function pendingPartition(partition: PartitionView): string | null {

@@ -5,12 +5,11 @@
 import { appendFileSync, cpSync } from "node:fs";
 import { basename, join } from "node:path";
 import type { SocketHandler, VirtualSocket } from "../apps/host/application-runtime.ts";
-import type { Cluster } from "../cluster/cluster.ts";
+import { addressesOf, brokerConfigOf, type ClusterBackend, rackOf } from "../cluster/backend.ts";
 import type { ExchangeListener } from "../cluster/wire/wire-session.ts";
 import type { ClusterAddresses } from "../model/clients/api.ts";
-import { type BrokerConfig, brokerConfig } from "../model/kafka/config.ts";
+import type { BrokerConfig } from "../model/kafka/config.ts";
 import type { QuorumNodeHalted } from "../model/kafka/quorum/observations.ts";
-import type { ReplacedByVariant } from "../model/variants/registry.ts";
 import { ClusterView } from "../observe/state/cluster-view.ts";
 import { registeredByEnsemble, registeredByQuorum } from "../observe/state/registrations.ts";
 import { controllerId, controllerName } from "../observe/state/roles.ts";
@@ -73,7 +72,7 @@ interface Ground {
   readonly say: (text: string) => void;
 }
 
-export class RealCluster implements Cluster {
+export class RealCluster implements ClusterBackend {
   readonly world: World;
   readonly real: string;
   readonly notes = [NOT_JUDGED];
@@ -83,7 +82,6 @@ export class RealCluster implements Cluster {
   readonly controllers: readonly SimNode[];
   readonly brokers: readonly SimNode[];
   readonly addresses: ClusterAddresses;
-  readonly replaced: ReplacedByVariant;
   readonly config: BrokerConfig;
   readonly #folder: ReturnType<typeof temporaryFolder>;
   readonly #installation: Installation;
@@ -97,20 +95,18 @@ export class RealCluster implements Cluster {
   readonly #watched: BrokerWatcher;
   readonly #clusterId: string;
 
-  constructor(world: World, scenario: Scenario, replaced: ReplacedByVariant, ground: Ground) {
+  constructor(world: World, scenario: Scenario, ground: Ground) {
     const { installation, logs, say } = ground;
     refuseForReal(scenario, installation.version);
     this.#folder = temporaryFolder();
     this.#logs = logs;
     this.#say = say;
     this.world = world;
-    this.replaced = replaced;
     this.#scenario = scenario;
     this.#installation = installation;
     this.real = installation.release;
     const { cluster } = scenario;
-    const common = { ...TIMEOUTS[scenario.timeouts].broker, ...cluster.config };
-    this.config = brokerConfig(common as Partial<BrokerConfig>);
+    this.config = brokerConfigOf(scenario);
     this.#clusterId = drawUuid(world.random.stream("real/cluster"));
     const ids = brokerIds(cluster);
     for (const id of ids) {
@@ -123,18 +119,9 @@ export class RealCluster implements Cluster {
     this.#servers = serversOf(scenario);
     this.zooKeepers = cluster.zookeeper > 0 ? this.#addZooKeepers() : [];
     this.controllers = cluster.zookeeper > 0 ? [] : this.#addControllers();
-    const firstBroker = world.nodes.length;
-    const firstId = ids[0] as number;
-    this.addresses = {
-      nodeOf: (id) => {
-        const place = id - firstId;
-        return place >= 0 && place < cluster.brokers ? firstBroker + place : undefined;
-      },
-      bootstrap: ids.map((_, i) => firstBroker + i),
-    };
-    const racks = cluster.racks ?? [];
+    this.addresses = addressesOf(scenario, world.nodes.length);
     this.brokers = ids.map((id, i) => {
-      const rack = racks.length === 0 ? null : (racks[i % racks.length] as string);
+      const rack = rackOf(scenario, i);
       const name = `b${id}`;
       const folders = () => this.#directories(id).map((one) => join(this.#disk(name), one));
       return this.#addKafka(

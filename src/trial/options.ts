@@ -1,9 +1,10 @@
 /** What a trial is made of: enough to make it again. */
 import type { Finding } from "../checks/finding.ts";
-import type { buildCluster } from "../cluster/cluster.ts";
+import type { ClusterBackend } from "../cluster/backend.ts";
 import type { FaultPlan } from "../faults/plan.ts";
-import type { ResolvedScenario } from "../scenario/scenario.ts";
-import type { Limits } from "../sim/index.ts";
+import type { ReplacedByVariant } from "../model/variants/registry.ts";
+import type { ResolvedScenario, Scenario } from "../scenario/scenario.ts";
+import type { Limits, World } from "../sim/index.ts";
 import type { OwnParts } from "./extensions.ts";
 import type { OutsideClients } from "./outside-clients.ts";
 
@@ -26,7 +27,11 @@ export interface OptionsOf<Trial> {
   /** With `stopAt`: no phase after this one. */
   readonly lastPhase?: "chaos" | "final reads";
   /** Adds the machines of the cluster in the place of the model's. */
-  readonly cluster?: typeof buildCluster;
+  readonly cluster?: (
+    world: World,
+    scenario: Scenario,
+    replaced: ReplacedByVariant,
+  ) => ClusterBackend;
   /** Whether a check can judge here; absent: all can. */
   readonly judges?: (check: string) => boolean;
   /** Workloads, checks and faults written in TypeScript. */

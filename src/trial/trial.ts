@@ -9,23 +9,17 @@
 import { Applications, ApplicationUseless, defaultStartDate } from "../apps/host/applications.ts";
 import type { Finding } from "../checks/finding.ts";
 import { GoalTracker } from "../checks/goals.ts";
-import {
-  attachInvariants,
-  type ClusterFacts,
-  type InvariantSet,
-} from "../checks/invariants/index.ts";
-import { KafkaGhost } from "../checks/invariants/kafka-ghost.ts";
+import type { ClusterFacts, InvariantSet } from "../checks/invariants/index.ts";
 import { bySignificance } from "../checks/significance.ts";
-import { Waivers } from "../checks/waivers/waivers.ts";
-import { buildCluster, type Cluster } from "../cluster/cluster.ts";
+import { Cluster } from "../cluster/cluster.ts";
 import { convergence, every } from "../cluster/convergence.ts";
 import { Liveness } from "../cluster/liveness.ts";
+import { modelBackend } from "../cluster/model-backend.ts";
 import { FaultInjector } from "../faults/injector.ts";
 import type { NemesisDraw } from "../faults/nemesis.ts";
-import { type ReplacedByVariant, replacedBy } from "../model/variants/registry.ts";
 import type { HistoryTable } from "../observe/history/table.ts";
-import { ClusterView } from "../observe/state/cluster-view.ts";
-import { Roles } from "../observe/state/roles.ts";
+import type { ClusterView } from "../observe/state/cluster-view.ts";
+import type { Roles } from "../observe/state/roles.ts";
 import type { Drawn } from "../scenario/draw.ts";
 import { clusterFacts } from "../scenario/facts.ts";
 import type { Scenario } from "../scenario/scenario.ts";
@@ -36,7 +30,7 @@ import {
   parseDuration,
   SECOND,
   type SimNode,
-  World,
+  type World,
 } from "../sim/index.ts";
 import { HistoryRecorder } from "../workloads/history-recorder.ts";
 import { LastWords } from "../workloads/last-words.ts";
@@ -91,9 +85,6 @@ export class Trial {
   /** null with invariants off. */
   readonly goals: GoalTracker | null;
   readonly phases: TrialPhase[] = [];
-  readonly #replaced: ReplacedByVariant;
-  readonly #waivers: Waivers | null;
-  readonly #invariants: InvariantSet | null;
   readonly #watch: ClusterWatch;
   #outcome: Outcome | null = null;
   readonly #found = new Found();
@@ -120,29 +111,26 @@ export class Trial {
     this.options = options;
     this.scenario = options.scenario.scenario;
     const { scenario } = this;
-    this.#replaced = replacedBy(options.variant ?? null);
-    this.world = new World({
-      seed: options.seed,
-      checked: options.checked ?? false,
-      // A wrong decision breaks what the others take for granted: its harm is what the checks must see.
-      asserts: options.variant == null,
-      startDate: options.startDate ?? defaultStartDate(scenario),
-      ...(options.limits === undefined ? {} : { limits: options.limits }),
-    });
-    const { world } = this;
-    this.cluster = (options.cluster ?? buildCluster)(world, scenario, this.#replaced);
-    this.facts = { ...clusterFacts(scenario), startDate: world.startDate };
-    this.view = new ClusterView(world.observers);
-    this.roles = new Roles(world, this.view);
-    this.#watch = new ClusterWatch(world, this.view);
-    const ghost = options.invariants === false ? null : new KafkaGhost(world.observers, this.view);
-    this.#waivers = ghost === null ? null : new Waivers(world.observers, this.facts, ghost);
+    const startDate = options.startDate ?? defaultStartDate(scenario);
+    this.facts = { ...clusterFacts(scenario), startDate };
     const report = (finding: Finding) => {
       if (this.cluster.unjudged?.includes(finding.check) !== true) this.#report(finding);
     };
-    this.#invariants =
-      ghost === null ? null : attachInvariants(world.observers, this.facts, report, ghost);
-    this.goals = ghost === null ? null : new GoalTracker(world.observers, ghost);
+    this.cluster = new Cluster({
+      seed: options.seed,
+      variant: options.variant,
+      checked: options.checked,
+      limits: options.limits,
+      startDate,
+      backend: (world, replaced) => (options.cluster ?? modelBackend)(world, scenario, replaced),
+      checks: options.invariants === false ? undefined : { facts: this.facts, report },
+    });
+    const { world, view, roles, invariants } = this.cluster;
+    this.world = world;
+    this.view = view;
+    this.roles = roles;
+    this.#watch = new ClusterWatch(world, view);
+    this.goals = invariants === null ? null : new GoalTracker(world.observers, invariants.ghost);
     this.liveness = new Liveness(world.nodes, this.view, this.recorder);
     const mayDelete =
       options.own !== undefined || scenario.admin.some((one) => one["delete-topic"] !== undefined);
@@ -151,7 +139,7 @@ export class Trial {
     const parts = {
       cluster: this.cluster,
       scenario,
-      replaced: this.#replaced,
+      replaced: this.cluster.replaced,
       recorder: this.recorder,
       control: this.#control,
       members: expectGroups(world, scenario, this.liveness, this.#control),
@@ -189,7 +177,7 @@ export class Trial {
 
   /** At the end: what became of the input of stream applications, and of transfers. */
   get effects(): InvariantSet["effects"] | null {
-    return this.#invariants?.effects ?? null;
+    return this.cluster.invariants?.effects ?? null;
   }
 
   get drawn(): readonly Drawn[] {
@@ -273,12 +261,7 @@ export class Trial {
 
   #boot(): boolean {
     const { world, cluster } = this;
-    const { zooKeepers, controllers, brokers } = cluster;
-    const servers = new Set([...zooKeepers, ...controllers, ...brokers]);
-    for (const node of this.#applications.services) servers.add(node);
-    for (const node of servers) world.start(node);
-    const ready = () => this.#stopped || this.liveness.machinesReady;
-    world.runUntilCondition(ready, BOOT_LIMIT);
+    cluster.boot(BOOT_LIMIT, this.#applications.services, () => this.#stopped);
     world.start(this.#admin.node);
     world.runUntilCondition(
       () => this.#stopped || (this.#admin.done() && this.liveness.pending() === null),
@@ -368,7 +351,7 @@ export class Trial {
 
   #report(finding: Finding): void {
     if (this.options.judges?.(finding.check) === false) return;
-    const outside = this.#waivers?.outside(finding) ?? null;
+    const outside = this.cluster.waivers?.outside(finding) ?? null;
     const { stopAt, verdictOnly = false } = this.options;
     if (verdictOnly && outside === null) this.#stopped = true;
     if (stopAt?.(finding, outside?.clause ?? null)) this.#stopped = true;
@@ -377,7 +360,7 @@ export class Trial {
 
   #judge(): void {
     try {
-      this.#invariants?.finish(this.world.now);
+      this.cluster.invariants?.finish(this.world.now);
       this.#own.finish();
       const history = historyFindings(this.#history(), this, this.#lives);
       // Of a trial that ended early nobody has read the rest: a value that was skipped may be there.

@@ -3,6 +3,9 @@
  * and the history of every partition state as ZooKeeper committed it, in the notation of [A.1].
  */
 
+import { type ClusterSpec, clusterSpec } from "../../../cluster/backend.ts";
+import { Cluster } from "../../../cluster/cluster.ts";
+import { modelBackend } from "../../../cluster/model-backend.ts";
 import type { ApiName, RequestBody, ResponseBody } from "../../../protocol/apis.ts";
 import type { CreatableTopic } from "../../../protocol/messages/admin.ts";
 import { newBatch } from "../../../protocol/records.ts";
@@ -11,15 +14,12 @@ import {
   type ProcessContext,
   SECOND,
   type SimNode,
-  World,
+  type World,
 } from "../../../sim/index.ts";
-import { replacedBy, type VariantId } from "../../variants/registry.ts";
-import { zooKeeperConfig } from "../../zookeeper/config.ts";
+import type { VariantId } from "../../variants/registry.ts";
 import type { ZooKeeperObservation } from "../../zookeeper/observations.ts";
-import { zooKeeperServer } from "../../zookeeper/server.ts";
 import type { Txn } from "../../zookeeper/txn.ts";
-import { kafkaBroker } from "../broker/broker.ts";
-import { type BrokerConfig, brokerConfig } from "../config.ts";
+import type { BrokerConfig } from "../config.ts";
 import { InterBrokerChannel } from "../network/broker-channel.ts";
 import type { KafkaObservation } from "../observations.ts";
 import { decodePartitionState } from "../zookeeper/znodes.ts";
@@ -40,49 +40,39 @@ export interface Stated<O> {
   readonly at: number;
 }
 
+type Servers = Partial<ClusterSpec["cluster"]>;
+
 const STATE_PATH = /^\/brokers\/topics\/(.+)\/partitions\/(\d+)\/state$/;
 
 export class TestCluster {
   readonly world: World;
-  readonly zooKeepers: SimNode[] = [];
-  readonly brokers: SimNode[] = [];
+  readonly zooKeepers: readonly SimNode[];
+  readonly brokers: readonly SimNode[];
   readonly facts: Stated<KafkaObservation>[] = [];
   /** `leader/leaderEpoch/partitionEpoch [isr]` of every write, by `topic-partition`. */
   readonly states = new Map<string, string[]>();
   /** Present znodes, as committed. */
   readonly znodes = new Map<string, string>();
+  readonly #cluster: Cluster;
   #applied = 0;
   #probe: ProcessContext | null = null;
   readonly #connections = new Map<number, InterBrokerChannel>();
 
   constructor(options: TestClusterOptions = {}) {
-    const count = options.brokers ?? 3;
-    const replaced = replacedBy(options.variant ?? null);
-    const asserts = options.variant === undefined;
-    const world = new World({ seed: options.seed ?? "1", checked: true, asserts });
+    const { seed = "1", variant, brokers: count = 3, config = {}, brokerConfig = {} } = options;
+    const racks = [...(options.racks ?? [])];
+    const spec = clusterSpec({ brokers: count, config, brokerConfig, racks } as Servers);
+    this.#cluster = new Cluster({
+      seed,
+      variant,
+      checked: true,
+      backend: (world, replaced) => modelBackend(world, spec, replaced),
+    });
+    const { world, zooKeepers, brokers, addresses } = this.#cluster;
     this.world = world;
+    this.zooKeepers = zooKeepers;
+    this.brokers = brokers;
     world.observers.onAny((fact, _node, at) => this.#observed(fact, at));
-    const ensemble = [1, 2, 3].map((id) => ({ id, node: id - 1 }));
-    for (const { id } of ensemble) {
-      const factory = zooKeeperServer({ id, ensemble, config: zooKeeperConfig(), replaced });
-      this.zooKeepers.push(world.addNode({ name: `zk${id}`, group: "zookeeper", factory }));
-    }
-    const first = world.nodes.length;
-    const addresses = {
-      nodeOf: (id: number) => (id >= 1 && id <= count ? first + id - 1 : undefined),
-    };
-    for (let id = 1; id <= count; id++) {
-      const factory = (context: ProcessContext) =>
-        kafkaBroker({
-          id,
-          rack: options.racks?.[(id - 1) % options.racks.length] ?? null,
-          config: brokerConfig({ ...options.config, ...options.brokerConfig?.[id] }),
-          zookeeperServers: ensemble.map(({ node }) => node),
-          addresses,
-          replaced,
-        })(context);
-      this.brokers.push(world.addNode({ name: `b${id}`, group: "broker", factory }));
-    }
     const probe = world.addNode({
       name: "probe",
       group: "client",
@@ -113,13 +103,12 @@ export class TestCluster {
   }
 
   run(seconds: number): void {
-    this.world.runUntil(this.world.now + Math.floor(seconds * SECOND));
+    this.#cluster.advance(Math.floor(seconds * SECOND));
   }
 
   /** Runs until `condition` holds; throws if that takes more than `limit` seconds. */
   until(condition: () => boolean, limit: number): void {
-    this.world.runUntilCondition(condition, this.world.now + limit * SECOND);
-    if (!condition()) throw new Error(`condition not met after ${limit} s: ${condition}`);
+    this.#cluster.until(condition, limit * SECOND, String(condition));
   }
 
   #observed(observation: Observation, at: number): void {

@@ -1,0 +1,73 @@
+/** What a `Cluster` needs from the implementation behind it: the model or real Kafka. */
+import type { ClusterAddresses } from "../model/clients/api.ts";
+import { type BrokerConfig, brokerConfig } from "../model/kafka/config.ts";
+import type { Scenario } from "../scenario/scenario.ts";
+import { TIMEOUTS } from "../scenario/timeouts.ts";
+import type { ProcessContext, SimNode } from "../sim/index.ts";
+import type { SocketHandler, VirtualSocket } from "./sockets.ts";
+import type { ExchangeListener } from "./wire/wire-session.ts";
+
+/** The part of a scenario that describes the servers. */
+export interface ClusterSpec extends Pick<Scenario, "cluster" | "timeouts"> {
+  /** How many of the brokers, counted from the last, are neither booted nor bootstrap servers. */
+  readonly spareBrokers?: number;
+}
+
+/** A backend adds its nodes to the world when it is created, but does not start them. */
+export interface ClusterBackend {
+  /** The Kafka release, or the folder of its jars. Absent for the model. */
+  readonly real?: string;
+  /** Caveats to show with the result. */
+  readonly notes?: readonly string[];
+  /** Invariants whose findings are ignored, because they need state that this backend hides. */
+  readonly unjudged?: readonly string[];
+  readonly zooKeepers: readonly SimNode[];
+  /** KRaft controllers, including combined nodes. Empty with ZooKeeper. */
+  readonly controllers: readonly SimNode[];
+  readonly brokers: readonly SimNode[];
+  readonly addresses: ClusterAddresses;
+  /** The configuration that all brokers share, without per-broker overrides. */
+  readonly config: BrokerConfig;
+  /** Connects an application to a broker's wire protocol port. Model brokers do not have one. */
+  connect?(
+    context: ProcessContext,
+    broker: SimNode,
+    handler: SocketHandler,
+    listener: ExchangeListener & { lost(): void },
+  ): VirtualSocket;
+  /** Overrides settings of one broker, starting with its next incarnation. */
+  reconfigure(broker: number, settings: { readonly [key: string]: unknown }): void;
+}
+
+/** Builds a spec from the fields that differ from three brokers and three ZooKeeper servers. */
+export function clusterSpec(
+  cluster: Partial<ClusterSpec["cluster"]>,
+  timeouts: ClusterSpec["timeouts"] = "default",
+): ClusterSpec {
+  const zookeeper = (cluster.controllers ?? 0) > 0 ? 0 : 3;
+  const defaults = { brokers: 3, zookeeper, config: {}, brokerConfig: {}, zookeeperConfig: {} };
+  return { cluster: { ...defaults, ...cluster }, timeouts };
+}
+
+/** The timeout preset, overridden by the cluster's settings and then by `overrides`. */
+export function brokerConfigOf({ cluster, timeouts }: ClusterSpec, overrides = {}): BrokerConfig {
+  const settings = { ...TIMEOUTS[timeouts].broker, ...cluster.config, ...overrides };
+  return brokerConfig(settings as Partial<BrokerConfig>);
+}
+
+/** Racks are assigned round-robin. `index` is the broker's position, starting at 0. */
+export function rackOf({ cluster: { racks = [] } }: ClusterSpec, index: number): string | null {
+  return racks[index % racks.length] ?? null;
+}
+
+/** Addresses of brokers that have consecutive ids and occupy consecutive nodes from `firstNode`. */
+export function addressesOf(spec: ClusterSpec, firstNode: number): ClusterAddresses {
+  const { brokers, firstBroker = 1 } = spec.cluster;
+  return {
+    nodeOf: (id) => {
+      const index = id - firstBroker;
+      return index >= 0 && index < brokers ? firstNode + index : undefined;
+    },
+    bootstrap: Array.from({ length: brokers - (spec.spareBrokers ?? 0) }, (_, i) => firstNode + i),
+  };
+}

@@ -1,0 +1,71 @@
+/**
+ * The model backend: ZooKeeper servers zk1, zk2, ... or controllers ctl1, ctl2, ..., then brokers.
+ *
+ * Nodes are added in a fixed order. A node's id, and every random stream named after it, therefore
+ * does not depend on the nodes that are added later.
+ */
+import type { ReplacedByVariant } from "../model/variants/registry.ts";
+import { zooKeeperConfig } from "../model/zookeeper/config.ts";
+import { zooKeeperServer } from "../model/zookeeper/server.ts";
+import { brokerName } from "../observe/state/roles.ts";
+import { brokerIds } from "../scenario/broker-ids.ts";
+import { TIMEOUTS } from "../scenario/timeouts.ts";
+import type { World } from "../sim/index.ts";
+import {
+  addressesOf,
+  brokerConfigOf,
+  type ClusterBackend,
+  type ClusterSpec,
+  rackOf,
+} from "./backend.ts";
+import { Controllers } from "./controllers.ts";
+
+export function modelBackend(
+  world: World,
+  spec: ClusterSpec,
+  replaced: ReplacedByVariant,
+): ClusterBackend {
+  const { cluster, timeouts } = spec;
+  const ensemble = Array.from({ length: cluster.zookeeper }, (_, node) => ({ id: node + 1, node }));
+  const zkConfig = zooKeeperConfig({ ...TIMEOUTS[timeouts].zookeeper, ...cluster.zookeeperConfig });
+  const zooKeepers = ensemble.map(({ id }) =>
+    world.addNode({
+      name: `zk${id}`,
+      group: "zookeeper",
+      factory: zooKeeperServer({ id, ensemble, config: zkConfig, replaced }),
+    }),
+  );
+  const config = brokerConfigOf(spec);
+  const { controllers: count = 0, voters, combined } = cluster;
+  const controllers = new Controllers(world, { count, voters, combined, config, replaced });
+  const addresses = addressesOf(spec, world.nodes.length);
+  const overrides = new Map<number, object>();
+  const brokers = brokerIds(cluster).map((id, index) => {
+    const rack = rackOf(spec, index);
+    return world.addNode({
+      name: brokerName(id),
+      group: "broker",
+      rack,
+      ...controllers.alsoOf(index),
+      factory: (context) =>
+        controllers.processOf(index, {
+          id,
+          rack,
+          config: brokerConfigOf(spec, { ...cluster.brokerConfig[id], ...overrides.get(id) }),
+          zookeeperServers: ensemble.map(({ node }) => node),
+          addresses,
+          replaced,
+        })(context),
+    });
+  });
+  return {
+    zooKeepers,
+    controllers: world.nodesOf("controller"),
+    brokers,
+    addresses,
+    config,
+    reconfigure(broker, settings) {
+      overrides.set(broker, { ...overrides.get(broker), ...settings });
+    },
+  };
+}
