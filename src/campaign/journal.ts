@@ -7,8 +7,9 @@
 import { existsSync, readdirSync, statSync } from "node:fs";
 import { join } from "node:path";
 import type { Finding } from "../checks/finding.ts";
+import { withKind } from "../checks/waivers/outside.ts";
 import type { Override } from "../scenario/overrides.ts";
-import type { OutsideFinding, Verdict } from "../trial/result.ts";
+import type { Verdict } from "../trial/result.ts";
 import { withFormerNames } from "../util/former-names.ts";
 import { UsageError } from "../util/usage-error.ts";
 import { isRunning, type ProcessMark } from "./running.ts";
@@ -115,12 +116,7 @@ export interface JournalTrial {
 function trialOf(line: TrialLine): JournalTrial {
   const finding = (check: string) =>
     withFormerNames({ check, at: 0, description: "", observed: line.why ?? "" });
-  const excused = (clause: string): OutsideFinding => ({
-    ...finding(""),
-    clause,
-    waiver: "",
-    because: "",
-  });
+  const waived = (clause: string) => ({ ...finding(""), clause, waiver: "", because: "" });
   const { file = null, scenario, seed, verdict, fingerprint, events, wallMs } = line;
   const trial: TrialSummary = {
     scenario,
@@ -137,7 +133,7 @@ function trialOf(line: TrialLine): JournalTrial {
     goals: line.goals ?? [],
     outcome: line.outcome ?? null,
     violations: line.violations ?? (line.checks ?? []).map(finding),
-    outside: line.outside ?? (line.clauses ?? []).map(excused),
+    outside: (line.outside ?? (line.clauses ?? []).map(waived)).map((one) => withKind(one)),
     failureFile: null,
   };
   return { trial, file };

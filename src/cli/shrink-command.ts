@@ -5,8 +5,8 @@ import { Store } from "../campaign/store.ts";
 import { TOOL } from "../campaign/version.ts";
 import { CATALOGUE } from "../checks/catalogue.ts";
 import { isUnder, WAIVERS, waiversOf } from "../checks/waivers/table.ts";
+import type { FailureFile } from "../trial/failure-file.ts";
 import { failureFile, formatFailureFile } from "../trial/failure-file.ts";
-import type { TrialResult } from "../trial/result.ts";
 import { regressionText } from "../trial/shrink/regression.ts";
 import {
   NotReproduced,
@@ -100,7 +100,7 @@ function checkWords({ check, clause }: ShrinkCommandOptions): void {
   throw new UsageError(`--check ${check}: no such check. ${hint}`);
 }
 
-type Found = Pick<TrialResult, "violations" | "outside" | "verdict" | "why">;
+type Found = Pick<FailureFile, "violations" | "outside" | "verdict" | "why">;
 
 /** A failure file says what it found; a scenario is run first. */
 function readInput(

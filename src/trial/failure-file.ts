@@ -41,7 +41,8 @@ export interface FailureFile {
   readonly fingerprint: string;
   readonly events: number;
   readonly violations: readonly ReportedFinding[];
-  readonly outside: readonly OutsideFinding[];
+  /** `withKind` restores the fields that follow from the name of the waiver. */
+  readonly outside: readonly Omit<OutsideFinding, "kind" | "reason" | "bug">[];
   /** `--set` of the original run; already in the scenario. */
   readonly overrides: readonly Override[];
   readonly drawn: readonly Drawn[];
@@ -163,7 +164,7 @@ export function failureFile(
     fingerprint: result.fingerprint,
     events: result.events,
     violations: result.violations,
-    outside: result.outside,
+    outside: result.outside.map(({ kind: _kind, reason: _reason, bug: _bug, ...stored }) => stored),
     overrides: overrides.map(({ key, value }) => ({ key, value })),
     drawn: result.drawn,
     plan: planToJson(result.plan),

@@ -67,6 +67,17 @@ export interface ClusterFacts {
     readonly minIsrCapped?: boolean;
     /** A reassignment waits for the replicas that it adds; absent: for all that are to stay [QCT-40]. */
     readonly reassignmentAwaitsAdded?: boolean;
+    /** The cluster runs KRaft, not ZooKeeper. This flag and the following ones are false if absent. */
+    readonly kraft?: boolean;
+    /** Every transaction bumps the producer epoch (KIP-890). */
+    readonly transactionsV2?: boolean;
+    /** Eligible leader replicas (KIP-966) are enabled. */
+    readonly eligibleLeaderReplicas?: boolean;
+    /** The `feature.*` settings of the same names, each of which fixes a known bug. */
+    readonly registrationLeavesIsr?: boolean;
+    readonly onlyReplicasAreEligible?: boolean;
+    readonly missedElectionsCount?: boolean;
+    readonly knownStateIsNoNews?: boolean;
   };
   /** Some producers write in transactions. */
   readonly transactions?: boolean;

@@ -31,7 +31,8 @@ export function watchFormerReplicas(
     lockedOut.add(caller);
     const who = caller < 0 ? "a client" : `broker ${caller}`;
     const because = `the controller gave up at ${time(at)} on a request of ${who}, as each of its successors does: ${reason}`;
-    ledger.open("broker-locked-out", { at, because });
+    const bug = reason.includes("has no replica of") ? "former-leader-not-a-replica" : undefined;
+    ledger.open("broker-locked-out", { at, because, bug });
   });
   const formers = new Map<PartitionGhost, Map<number, Former>>();
   ghost.onStateWritten((partition, { state, before, at, agreed }) => {
@@ -105,7 +106,8 @@ function watchNobodyEligible(ghost: KafkaGhost, ledger: Ledger): void {
           ? "nobody is eligible"
           : `[${eligible.join(", ")}] are eligible, and no replicas`;
       const because = `the ISR of ${partition.name} is empty since ${time(at)}, and ${who}: nobody may be elected`;
-      open.set(partition, ledger.open("nobody-eligible", { at, because, partition }));
+      const bug = areStrangers ? "only-former-replicas-eligible" : "eligible-replicas-cleared";
+      open.set(partition, ledger.open("nobody-eligible", { at, because, bug, partition }));
     }
   });
 }

@@ -6,9 +6,11 @@
  */
 import type { Micros } from "../../sim/index.ts";
 import type { Finding } from "../finding.ts";
+import type { ClusterFacts } from "../invariants/facts.ts";
 import type { KafkaGhost } from "../invariants/kafka-ghost.ts";
 import { beginsTopic, type PartitionGhost } from "../invariants/partition-ghost.ts";
 import { aspectOf, OF_WHOLE_HISTORY } from "./groups-of-checks.ts";
+import { type BugName, hasBug } from "./known-bugs.ts";
 import { WAIVERS, type WaiverId, type WaiverRow } from "./table.ts";
 
 /** A fact, what it can reach, and for how long. */
@@ -23,6 +25,8 @@ interface Fact {
   readonly because: string | ((finding: Finding) => string);
   /** Not all that its row waives. */
   readonly checks?: readonly string[];
+  /** Which of its row's bugs opened it, if not the first. */
+  readonly bug?: BugName | undefined;
 }
 
 /** The whole cluster, or a whole partition. */
@@ -87,12 +91,18 @@ export class Waiver {
     this.#checks = new Set(extent.checks ?? WAIVERS[id].waives);
   }
 
+  /** The known bug behind this waiver, or undefined if the behavior is by design. */
+  get bug(): BugName | undefined {
+    const { bugs }: WaiverRow = WAIVERS[this.id];
+    return this.extent.bug ?? bugs?.[0];
+  }
+
   because(finding: Finding): string {
     const { because } = this.extent;
     return typeof because === "string" ? because : because(finding);
   }
 
-  waives({ check, excusedAs }: Finding): boolean {
+  waives({ check, excusedAs }: Pick<Finding, "check" | "excusedAs">): boolean {
     return this.#checks.has(check) || (excusedAs !== undefined && this.#checks.has(excusedAs));
   }
 
@@ -136,15 +146,26 @@ const ORDER = new Map(Object.keys(WAIVERS).map((id, index) => [id, index]));
 
 export class Ledger {
   readonly #ghost: KafkaGhost;
+  readonly #facts: ClusterFacts;
+  readonly #listeners: ((waiver: Waiver) => void)[] = [];
   readonly #ofCluster: Waiver[] = [];
   readonly #ofPartition = new Map<PartitionGhost, Waiver[]>();
 
-  constructor(ghost: KafkaGhost) {
+  constructor(ghost: KafkaGhost, facts: ClusterFacts) {
+    this.#facts = facts;
     this.#ghost = ghost;
   }
 
+  onOpen(listener: (waiver: Waiver) => void): void {
+    this.#listeners.push(listener);
+  }
+
+  /** Opens a waiver. One for a bug that this cluster does not have covers nothing. */
   open(id: WaiverId, extent: Extent): Waiver {
     const waiver = new Waiver(id, extent);
+    const { bug } = waiver;
+    if (bug !== undefined && !hasBug(this.#facts, bug)) return waiver;
+    for (const listener of this.#listeners) listener(waiver);
     const { partition } = extent;
     if (partition === undefined) this.#ofCluster.push(waiver);
     else {

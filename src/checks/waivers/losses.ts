@@ -89,7 +89,7 @@ export class Losses {
 
   #waive(
     partition: PartitionGhost,
-    { cause: { id }, because, loss }: { cause: Waiver; because: string; loss: Loss },
+    { cause: { id, bug }, because, loss }: { cause: Waiver; because: string; loss: Loss },
     at: Micros,
   ): void {
     const { from, to, deposed } = loss;
@@ -98,12 +98,12 @@ export class Losses {
       const value = lostValue(loss, offset);
       if (value !== null) records.add(value);
     }
-    this.#ledger.open(id, { at, because, partition, records, checks: GONE });
-    this.#ledger.open(id, { at, because, partition, records, from, checks: REWRITTEN });
+    this.#ledger.open(id, { at, because, bug, partition, records, checks: GONE });
+    this.#ledger.open(id, { at, because, bug, partition, records, from, checks: REWRITTEN });
     // The answer for what was committed may wait for another partition of its request, and leave much later.
     const epochs = loss.batches.at(-1)?.partitionLeaderEpoch ?? -1;
     const answered = { from, to, epochs, checks: ["NoAcknowledgedWriteLost"] };
-    this.#ledger.open(id, { at, because, partition, ...answered });
+    this.#ledger.open(id, { at, because, bug, partition, ...answered });
     const how =
       deposed === null
         ? "were replaced"

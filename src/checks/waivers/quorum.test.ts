@@ -6,6 +6,8 @@ import { stampBatch } from "../../protocol/records.ts";
 import { type Observation, SECOND } from "../../sim/index.ts";
 import { Stream } from "../testing/stream.ts";
 
+const KRAFT = { features: { kraft: true } };
+
 /** Broker 1 runs on node 11, and is started as often as it says. */
 function start(stream: Stream, incarnation: number): Stream {
   stream.observers.emit({ kind: "NodeStarted", incarnation } as Observation, 11, stream.at);
@@ -35,7 +37,7 @@ it("a registration of a former process keeps the present one out, until the next
       description: "",
       observed: "broker 1 is fenced",
     });
-  const stream = start(start(new Stream(), 1), 2);
+  const stream = start(start(new Stream(KRAFT), 1), 2);
   expect(standsStill(register(stream, 0, 2))).toBe(null);
   expect(standsStill(register(stream, 1, 1))).toBe("K-19");
   expect(standsStill(start(stream.wait(), 3).wait())).toBe(null);
@@ -44,7 +46,7 @@ it("a registration of a former process keeps the present one out, until the next
 it("the only voter that is left may lose what it had committed before it flushed it [K-1, KRA-3]", () => {
   const batch = { baseOffset: 0, epoch: 1, records: [{ type: "NoOp" }], prefixHash: 7 } as const;
   const story = (voters: number[], role = "leader") => {
-    const stream = new Stream().wait();
+    const stream = new Stream(KRAFT).wait();
     const tell = (kind: string, fact: object, node = 0) =>
       stream.observers.emit({ kind, ...fact } as Observation, node, (stream.at += 1000));
     const batches = [batch];
@@ -69,7 +71,7 @@ it("the only voter that is left may lose what it had committed before it flushed
 
 it("a broker without some of its records may lead in its former epoch again, by old metadata [K-20]", () => {
   const comesBack = (controllers: boolean) => {
-    const stream = new Stream().committed("a", "b");
+    const stream = new Stream(KRAFT).committed("a", "b");
     const log = { logEndOffset: 0, lastEpoch: 0, prefixHash: 0 };
     const leads = { controller: 3001, role: "leader", epoch: 1, leader: 3001, ...log } as const;
     if (controllers) stream.state({ kind: "QuorumRoleChanged", ...leads }, 30);
@@ -86,7 +88,7 @@ it("what a clock that is set back holds up excuses a marker that has not come, a
   const topics = [{ name: "orders", partitions: [0] }];
   const decided = () => {
     const transactions = [{ ...producer, state: "PrepareCommit", topics } as const];
-    return new Stream().committed().state({ kind: "TransactionsLoaded", ...of, transactions });
+    return new Stream(KRAFT).committed().state({ kind: "TransactionsLoaded", ...of, transactions });
   };
   const setBack = { kind: "QuorumClockSetBack", name: "b1", by: 400_000 } as const;
   const check = "DecisionsCarriedOut";
@@ -101,7 +103,7 @@ it("what a clock that is set back holds up excuses a marker that has not come, a
 
 it("who is elected as eligible after a restart that nobody has heard of may lack records [C-9, ELR-6]", () => {
   const story = (failure: "powerOff" | "kill") => {
-    const stream = new Stream();
+    const stream = new Stream(KRAFT);
     let end = 0;
     const commit = (...records: MetadataRecord[]) => {
       const batches = [{ baseOffset: end, epoch: 1, records, prefixHash: end }];
@@ -127,7 +129,7 @@ it("who is elected as eligible after a restart that nobody has heard of may lack
 });
 
 it("a clock that was set back holds things up until it has caught up, and its timers have run [K-10]", () => {
-  const stream = new Stream().wait();
+  const stream = new Stream(KRAFT).wait();
   const { at: from } = stream;
   const fact = { kind: "QuorumClockSetBack", name: "ctl1", by: 60_000 };
   stream.observers.emit(fact, 30, from);
@@ -143,7 +145,7 @@ it("a clock that was set back holds things up until it has caught up, and its ti
 
 it("a node that never starts again is excused by a disk that lied, and by nothing else [K-1]", () => {
   const clauseAfter = (kind: string, failedStarts: number) => {
-    const stream = new Stream();
+    const stream = new Stream(KRAFT);
     const tell = (fact: object) =>
       stream.observers.emit(fact as Observation, 9, (stream.at += 1000));
     tell({ kind: "FaultStarted", fault: { kind }, targets: ["ctl1"] });

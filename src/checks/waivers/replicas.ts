@@ -18,6 +18,7 @@ import type { KafkaGhost } from "../invariants/kafka-ghost.ts";
 import type { PartitionGhost, Shortening, StateWrite } from "../invariants/partition-ghost.ts";
 import type { Disks } from "./disks.ts";
 import { GONE, LACKS, LOGS_DIFFER, MISSED, SKIPS } from "./groups-of-checks.ts";
+import { usesZooKeeper } from "./known-bugs.ts";
 import type { Ledger, OffsetsReached, Waiver } from "./ledger.ts";
 import { Restarts } from "./restarts.ts";
 import type { WaiverId } from "./table.ts";
@@ -319,7 +320,9 @@ export class ReplicaFacts {
   /** Until all replicas are in sync again; what is written in later epochs has nothing to do with it. */
   #open(id: WaiverId, extent: OffsetsReached): Waiver {
     const epochs = extent.partition.state?.leaderEpoch ?? 0;
-    return this.#ledger.open(id, { epochs, ...extent, untilWhole: true });
+    const isKRaftJoin = id === "joined-on-former-log" && !usesZooKeeper(this.#facts);
+    const bug = isKRaftJoin ? "follower-without-broker-epoch" : undefined;
+    return this.#ledger.open(id, { epochs, bug, ...extent, untilWhole: true });
   }
 
   *#onlyCopy(

@@ -174,7 +174,9 @@ describe("a cluster that does not converge is outside", () => {
     const story = (removingReplicas: readonly number[], ended: boolean) => {
       const what = { broker: 1, topic: "orders", partition: 0, replicas: [1, 2, 3] };
       const lists = { addingReplicas: [3], removingReplicas, replaces: true };
-      const stream = new Stream().committed("a").isr(1, 0, [1, 2]);
+      const stream = new Stream({ features: { reassignmentAwaitsAdded: true } })
+        .committed("a")
+        .isr(1, 0, [1, 2]);
       stream.state({ kind: "ReassignmentStarted", ...what, ...lists });
       if (ended) stream.state({ kind: "ReassignmentCompleted", ...what });
       return convergence(stream);

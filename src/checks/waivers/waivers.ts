@@ -1,21 +1,22 @@
 /**
- * The line between "violated" and "outside the guarantee".
+ * Decides whether a finding is a violation or is waived.
  *
- * A fact that breaks a premise of Kafka opens a waiver at the moment when it happens, for what it can reach.
- * A finding under an open waiver is outside the guarantee, told with clause and fact; one without is a
- * violation. Nothing searches backwards: who adds a feature adds the facts that may break it (table.ts).
+ * An event that breaks a premise of Kafka's guarantees opens a waiver when it happens, covering only what it
+ * can affect. Nothing searches backward for an explanation: a new feature must add its causes to the table.
  */
-import type { Observers } from "../../sim/index.ts";
+import type { Micros, Observers } from "../../sim/index.ts";
 import type { Finding } from "../finding.ts";
 import type { ClusterFacts } from "../invariants/facts.ts";
 import type { KafkaGhost } from "../invariants/kafka-ghost.ts";
 import { Disks } from "./disks.ts";
+import { type Exposure, ExposureMeter } from "./exposure.ts";
 import { watchForgottenBegins } from "./forgotten-begins.ts";
 import { watchGroups } from "./groups.ts";
 import { Ledger } from "./ledger.ts";
 import { Losses } from "./losses.ts";
 import { watchMemberIds } from "./member-ids.ts";
 import { watchMembers } from "./members.ts";
+import { classify, type Outside } from "./outside.ts";
 import { watchProducers } from "./producers.ts";
 import { watchQuorum } from "./quorum.ts";
 import { watchReaders } from "./readers.ts";
@@ -28,23 +29,17 @@ import { watchTopicConfigs } from "./topic-configs.ts";
 import { watchTransactions } from "./transactions.ts";
 import { watchZooKeeper } from "./zookeeper.ts";
 
-/** Why a finding lies outside of what Kafka promises. */
-export interface Outside {
-  /** What happened, in a word, such as `unclean-election`: a row of the table. */
-  readonly waiver: string;
-  /** Claim of the fidelity specification that draws the line, such as `C-8`. */
-  readonly clause: string;
-  /** The fact in words: which nodes, and when. */
-  readonly because: string;
-}
+export type { Outside } from "./outside.ts";
 
 export class Waivers {
   readonly #ledger: Ledger;
+  readonly #meter: ExposureMeter;
 
   /** Must listen after `ghost` and before the checks: these ask in the turn in which something happens. */
   constructor(observers: Observers, facts: ClusterFacts, ghost: KafkaGhost) {
-    const ledger = new Ledger(ghost);
+    const ledger = new Ledger(ghost, facts);
     this.#ledger = ledger;
+    this.#meter = new ExposureMeter(observers, ghost, ledger);
     const disks = new Disks(observers, facts);
     const replicas = new ReplicaFacts(observers, facts, { ghost, ledger, disks });
     watchMembers(observers, ghost, ledger);
@@ -63,11 +58,27 @@ export class Waivers {
     watchForgottenBegins(observers, ghost, ledger);
   }
 
+  /** Marks the start of the fault phase, over which `exposure` samples loss and stall. */
+  faultsStarted(at: Micros): void {
+    this.#meter.start(at);
+  }
+
+  faultsEnded(at: Micros): void {
+    this.#meter.stop(at);
+  }
+
+  /** How much of the trial was exempt from the checks. Call it at the end of the trial. */
+  exposure(): Exposure {
+    return this.#meter.result();
+  }
+
   /** null: no open waiver covers the finding; it is a violation. */
   outside(finding: Finding): Outside | null {
     const waiver = this.#ledger.find(finding);
     if (waiver === null) return null;
-    const { clause } = WAIVERS[waiver.id];
-    return { waiver: waiver.id, clause, because: waiver.because(finding) };
+    const { id, bug } = waiver;
+    const row = WAIVERS[id];
+    const because = waiver.because(finding);
+    return { waiver: id, clause: row.clause, because, ...classify(row, bug) };
   }
 }

@@ -28,6 +28,8 @@ function summaryOf(): CampaignSummary {
       description: "Acknowledged writes are read.",
       observed: `under seed ${seed}`,
       waiver: "unclean-election",
+      kind: "by-design" as const,
+      reason: "",
       clause: "C-8",
       because: `unclean election at 18.${seed}s`,
     });
@@ -141,7 +143,13 @@ test("of many scenarios, those of which nothing is to be said share a row", () =
   const summary = new CampaignSummary(names.map((name) => ({ name, expectedOutside: [] })));
   const kept = { outcome: fakeOutcome() };
   for (const name of names.slice(0, 13)) summary.add(fakeTrial(name, { seed: "1" }, kept), null);
-  const why = { waiver: "acks-0", clause: "C-5", because: "sent" };
+  const why = {
+    waiver: "acks-0",
+    kind: "by-design" as const,
+    reason: "",
+    clause: "C-5",
+    because: "sent",
+  };
   const lost = withFormerNames({
     ...{ check: "lost-write", at: 1, description: "", observed: "" },
     ...why,
@@ -180,6 +188,8 @@ test("a newcomer gets one screen: what was lost, why, and what to type next", ()
       description: "",
       observed: "",
       waiver,
+      kind: "by-design" as const,
+      reason: "",
       clause: "C-5",
     });
     const outside = i % 2 === 0 ? [{ ...finding, clause: `C-${i}`, because: "sent" }] : [];

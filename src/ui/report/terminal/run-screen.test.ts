@@ -305,6 +305,8 @@ describe("the verdict", () => {
         description: "Acknowledged writes are read.",
         observed: `orders-${partition}: ${record} was acknowledged and never read`,
         waiver: "acks-1",
+        kind: "by-design" as const,
+        reason: "",
         clause: "C-4",
         because: `${record} was acknowledged with acks=1`,
         topic: "orders",
@@ -328,6 +330,8 @@ describe("the verdict", () => {
       description: "Acknowledged writes are read.",
       observed: "orders-0: p1:k1:5 was acknowledged and never read",
       waiver: "last-replica-lost-records",
+      kind: "by-design" as const,
+      reason: "",
       clause: "C-9",
       because: "the last replica of the ISR, b1, lost unsynced data when its power failed at 15.2s",
     });

@@ -1,0 +1,37 @@
+/** How results describe a waived finding. */
+import { type BugName, type KnownBug, knownBug } from "./known-bugs.ts";
+import { type WaiverKind, type WaiverRow, waiversOf } from "./table.ts";
+
+/** Why a finding is not a violation. */
+export interface Outside {
+  /** The name of the waiver, such as `unclean-election`. */
+  readonly waiver: string;
+  /** The claim that the waiver is an exception to, such as `C-8`. */
+  readonly clause: string;
+  readonly kind: WaiverKind;
+  /** A short phrase that reads well after "Expected: ". */
+  readonly reason: string;
+  /** What happened in this trial, on which nodes and when. */
+  readonly because: string;
+  /** Present if and only if `kind` is `known-bug`. */
+  readonly bug?: KnownBug;
+}
+
+type Classification = Pick<Outside, "kind" | "reason" | "bug">;
+
+export function classify(row: WaiverRow, bug: BugName | undefined = row.bugs?.[0]): Classification {
+  const { kind, reason } = row;
+  return bug === undefined ? { kind, reason } : { kind, reason, bug: knownBug(bug) };
+}
+
+/**
+ * Completes a finding from a stored file, which may name only its waiver or, if it is older, only its clause.
+ * A clause stands for its first row.
+ */
+export function withKind<Stored extends Pick<Outside, "waiver" | "clause">>(
+  stored: Stored,
+): Stored & Classification {
+  const row = waiversOf(stored.waiver)[0] ?? waiversOf(stored.clause)[0];
+  const unknown = { kind: "by-design", reason: stored.clause } as const;
+  return { ...(row === undefined ? unknown : classify(row)), ...stored };
+}

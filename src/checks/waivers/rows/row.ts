@@ -1,0 +1,35 @@
+/** The shape of one row in the table of waivers. */
+import type { BugName } from "../known-bugs.ts";
+
+/**
+ * - `by-design`: Kafka documents the limit, or the hardware broke an assumption that Kafka documents.
+ * - `known-bug`: Kafka breaks its own guarantee.
+ */
+export type WaiverKind = WaiverRow["kind"];
+
+interface Description {
+  /** The claim that this is an exception to, such as `C-8`. Several rows may share one. */
+  readonly clause: string;
+  /** A short phrase that reads well after "Expected: ". */
+  readonly reason: string;
+  /** The cause that opens the waiver. */
+  readonly fact: string;
+  /** What the waiver covers, and until when. */
+  readonly reach: string;
+  /** The checks that it waives. If records are lost under it, the effects on clients are waived too. */
+  readonly waives: readonly string[];
+  /** The waived checks whose findings may predate the cause. */
+  readonly late?: readonly string[];
+}
+
+export type WaiverRow = Description &
+  (
+    | { readonly kind: "by-design"; readonly bugs?: undefined }
+    | {
+        readonly kind: "known-bug";
+        /** The bugs that can open the waiver. The first applies unless the code that opens it names another. */
+        readonly bugs: readonly [BugName, ...BugName[]];
+      }
+  );
+
+export type WaiverRows = { readonly [id: string]: WaiverRow };
