@@ -1,46 +1,47 @@
-# What is said about Kafka in KRaft mode, and what of it holds. The form is that of claims.yaml.
+# Common claims about Kafka in KRaft mode, and how far each holds. The format is the same as in claims.yaml.
 
-# --- the quorum of controllers ---------------------------------------------------------------------------------------
+# --- the controller quorum ---- ---------------------------------------------------------------------------------------
 - id: K-1
-  description: What the controllers have committed stays, as long as most of them keep their disks.
+  description: Committed metadata is durable as long as a majority of controllers keep their disks.
   truth: with exceptions
-  fact: For any number of crashes and power losses, since controllers flush before they say that they have something. A single
-    controller answers before it has flushed.
+  fact: This holds for any number of crashes and power losses, because controllers flush before they acknowledge. The
+    exception is a single controller, which responds before it flushes.
   searches:
-    - under: "any number of power losses, of controllers too"
+    - under: any number of power losses, including controllers
       scenario: power-loss
       set: &kraft { mode: kraft }
       checks: &quorum [ QuorumKeepsCommitted, QuorumLeaderPerEpoch, QuorumVotesOnce, BrokersApplyCommitted ]
-    - under: crashes, pauses, partitions, clocks that go wrong
+    - under: crashes, pauses, partitions and clock errors
       scenario: no-data-loss
       set: *kraft
       checks: *quorum
   exhibits:
     - file: K-1
-      description: the only controller loses power right after its answer
+      description: the only controller loses power right after responding
       shows: { check: QuorumKeepsCommitted }
     - &K-6
       file: K-6
       clause: K-1
-      description: "one controller is behind, one is down, and the third gets an empty disk: two of them elect a leader without what was
-        committed"
+      description: "one controller lags, one is down, and the third gets an empty disk: the two that are running elect
+        a leader that lacks committed records"
       shows: { check: QuorumKeepsCommitted }
   explored:
     - protocol: Quorum
       sizes: "3,2,2"
       property: leadersHaveCommitted
-      description: whoever leads has all that was committed
+      description: every leader has all committed records
     - protocol: Quorum
       sizes: "3,2,2"
       variant: quorum-state-is-not-stored
       property: oneLeaderPerEpoch
       steps: 7
-      description: a disk that loses the vote and keeps the log lets a controller vote twice
+      description: a disk that loses the vote but keeps the log lets a controller vote twice
 
 - id: K-2
   description: Only one controller is active at a time.
   truth: with exceptions
-  fact: One per epoch of the quorum. For a second or two a former one may still take itself for active, but it can commit nothing.
+  fact: There is one per quorum epoch. A deposed controller may consider itself active for a second or two, but it
+    cannot commit anything.
   searches:
     - under: "every fault: one leader per epoch"
       scenario: any-fault
@@ -49,7 +50,7 @@
       excused: [ K-1 ]
   exhibits:
     - file: K-2
-      description: a controller was elected while another, cut off, still took itself for the active one
+      description: a controller is elected while its isolated predecessor still considers itself active
       shows: { witness: two active controllers }
   explored:
     - protocol: Quorum
@@ -58,51 +59,52 @@
       description: an epoch has one leader
 
 - id: K-3
-  description: A controller that is cut off with a minority can do nothing.
+  description: A controller in a minority partition cannot do anything.
   truth: with exceptions
-  fact: Nothing that counts. It goes on deciding for itself until it gives up, and all of that is cut from its log, unless a voter that
-    has it wins the next election.
+  fact: It cannot commit anything. It keeps making decisions locally until it resigns. They are later truncated from
+    its log, unless a voter that has them wins the next election.
   searches:
-    - under: "partitions of every shape: what is committed stays, and nothing else is applied"
+    - under: "partitions of every shape: committed records survive, and no others are applied"
       scenario: partition
       set: *kraft
       checks: *quorum
   exhibits:
     - file: K-3
-      description: it fences all brokers, which it does not hear, and nobody ever learns of that
+      description: it receives no heartbeats and fences all brokers, but no other node ever sees that
       shows: { witness: decisions of a cut-off controller vanished }
 
 - id: K-4
-  description: Who is told NOT_CONTROLLER, or told nothing, knows that nothing was done.
+  description: NOT_CONTROLLER, or no response at all, means that the request had no effect.
   truth: false
-  fact: "The outcome is open: the change may be on other controllers already, and be committed by the next leader."
-  unsearched: "whatever comes of a request that failed is allowed, so no run can contradict it"
+  fact: The outcome is unknown. The change may already have been replicated, and the next leader may commit it.
+  unsearched: a failed request may have any outcome, so no trial can contradict the claim
   exhibits:
     - &K-5
       file: K-5
-      description: "partitions are added, the answer is lost, and the operator is told that it did not work"
+      description: partitions are added, the response is lost, and the operator gets an error
       shows: { witness: "refused, and done" }
 
 - id: K-5
-  description: What an operator asks for is carried out once at most.
+  description: An admin request is executed at most once.
   truth: false
-  fact: A broker hands the request to the controller again, whole, when the answer is lost. A topic may so be refused because it exists
-    since the first attempt.
-  unsearched: "a second execution changes nothing that a check could miss: it ends in an error"
+  fact: If the response is lost, the broker forwards the whole request again. Creating a topic can therefore fail
+    because the first attempt already created it.
+  unsearched: a second execution fails with an error, so it changes nothing that a check could miss
   exhibits:
     - *K-5
 
 - id: K-6
   description: A controller with a new disk can simply be started again.
   truth: false
-  fact: With static voters only if all others have everything that is committed. It votes without memory, and can make a leader of one
-    that lacks some. Where the voters stand in the metadata log (kraft.version 1), a new disk has no vote.
+  fact: With static voters, only if all other controllers have every committed record. The controller votes with an
+    empty log and can elect a leader that lacks some. When the voters are stored in the metadata log (kraft.version 1),
+    a new disk has no vote.
   searches:
-    - under: "the same faults as below, and the voters in the metadata log"
+    - under: the same faults as below, with the voters stored in the metadata log
       scenario: K-6
       set: { kraft.version: 1 }
       checks: *quorum
-    - under: "a new disk for one controller, while the others are up and in step"
+    - under: one controller gets a new disk while the others are healthy and caught up
       scenario: new-controller-disk
       checks: *quorum
   exhibits:
@@ -111,50 +113,51 @@
 - id: K-7
   description: 2f+1 controllers tolerate f failures.
   truth: with exceptions
-  fact: Of processes and machines. One dead link between two that live is enough to depose a healthy leader, again and
-    again if it is the wrong one, as long as nobody asks before standing for election (KIP-996, since 4.0). And most disks replaced
-    at once are a quorum that never comes back, where the voters stand in the metadata log.
+  fact: They tolerate f process or machine failures. Without pre-vote (KIP-996, since 4.0), one broken link between
+    two live controllers can depose a healthy leader, possibly again and again. When the voters are stored in the
+    metadata log, replacing a majority of the disks at once loses the quorum permanently.
   searches:
-    - under: "one controller of three down at a time: what needs a controller goes on"
+    - under: "one of three controllers down at a time: controller operations continue"
       scenario: one-controller-down
       checks: [ Convergence, WritesProceed, QuorumKeepsCommitted, NoAcknowledgedWriteLost ]
   exhibits:
     - file: K-7
-      description: a link fails, no controller does, and the active one is deposed
+      description: a link fails, and the active controller is deposed although no controller failed
       shows: { witness: controllers were deposed without failing }
 
 - id: K-8
   description: Failover is instantaneous, because standby controllers are up to date.
   truth: false
-  fact: They have nothing to load, but they have to miss the active one first, which takes two seconds by default, and longer where two
-    stand for election at once.
-  unsearched: "no check has an opinion on how long an election may take, beyond what converges in the end"
+  fact: They have nothing to load, but they must first detect the failure. That takes two seconds by default, and
+    longer after a split vote.
+  unsearched: no check limits how long an election takes, as long as the cluster eventually converges
   exhibits:
     - file: K-8
-      description: nobody was active for longer than a follower waits for its leader
+      description: there is no active controller for longer than the fetch timeout
       shows: { witness: no controller for a while }
 
 - id: K-9
-  description: To restart or reconnect a controller that does not lead is harmless.
+  description: Restarting or reconnecting a standby controller is harmless.
   truth: with exceptions
-  fact: For what is committed, always. But one that was alone has raised its epoch again and again, and deposes a healthy leader when it is
-    back (until 4.0).
+  fact: It never affects committed metadata. However, before 4.0 an isolated controller keeps increasing its epoch,
+    and deposes a healthy leader when it reconnects.
   searches:
-    - under: "one controller of three down at a time: nothing is lost, and the cluster comes to rest"
+    - under: "one of three controllers down at a time: nothing is lost, and the cluster converges"
       scenario: one-controller-down
       checks: [ Convergence, QuorumKeepsCommitted ]
   exhibits:
     - file: K-9
-      description: a controller comes back, and the active one has to go
+      description: a controller reconnects and deposes the active one
       shows: { witness: controllers were deposed without failing }
 
 - id: K-10
   description: Clocks do not matter.
   truth: with exceptions
-  fact: Not for safety, because nothing rests on leases. But the quorum's timers go by wall clocks. One that jumps ahead ends a
-    leadership; one that is set back can stop all changes of metadata for as long.
+  fact: They do not affect safety, because nothing depends on leases. However, the quorum's timers use wall clocks. A
+    forward jump makes the leader resign, and a backward jump can block all metadata changes for the length of the
+    jump.
   searches:
-    - under: "clocks are off, drift and jump: one leader per epoch, and nothing is lost"
+    - under: "clocks are offset, drift and jump: one leader per epoch, and nothing is lost"
       scenario: clocks
       checks: [ QuorumLeaderPerEpoch, QuorumKeepsCommitted, NoAcknowledgedWriteLost, NoCommittedRecordLost, lost-write ]
   exhibits:
@@ -166,12 +169,12 @@
       shows: { witness: metadata stood still under a living controller }
 
 - id: K-11
-  description: To change the set of voters cannot split the quorum.
+  description: Changing the set of voters cannot split the quorum.
   truth: with exceptions
-  fact: Not if the set stands in the metadata log, and changes by one at a time. With a list in each node's own file, two lists that
-    differ by enough have a majority each.
+  fact: This holds if the set is stored in the metadata log and changes by one voter at a time. With static lists in
+    each node's configuration, two lists that differ enough can each have a majority.
   searches:
-    - under: "voters come and go while controllers fail"
+    - under: voters are added and removed while controllers fail
       scenario: voters-change
       checks: &voting [ QuorumLeaderPerEpoch, QuorumVotesOnce, QuorumKeepsCommitted ]
   explored:
@@ -179,60 +182,61 @@
       sizes: "1,1"
       property: oneLeaderPerEpoch
       steps: 7
-      description: "two of five controllers know three voters only: two leaders of one epoch"
+      description: "two of five controllers list only three voters: two leaders in one epoch"
 
 - id: K-12
-  description: The leader of the quorum cannot be taken out of the set of voters.
+  description: The quorum leader cannot be removed from the set of voters.
   truth: false
-  fact: It can. It leads until that is committed, and then resigns.
+  fact: It can. It stays the leader until the change is committed, and then resigns.
   searches:
-    - under: "voters come and go while controllers fail, the active one too"
+    - under: voters are added and removed while controllers fail, including the active one
       scenario: voters-change
       checks: *voting
   exhibits:
     - file: K-12
-      description: the active controller loses its vote, and resigns
+      description: the active controller is removed from the voters and resigns
       shows: { witness: controllers were deposed without failing }
     - file: K-12-alone
-      description: "the leader of two voters takes itself out, and the other does not hear of it: nobody can be elected any more"
+      description: the leader of two voters removes itself while partitioned from the other, so neither can be elected
       shows: { check: Convergence }
 
 - id: K-13
-  description: Brokers take part in the quorum of the metadata.
+  description: Brokers take part in the metadata quorum.
   truth: false
-  fact: They read its log. They have no vote, and nobody waits for them.
+  fact: They only read its log. They do not vote, and commits do not wait for them.
   searches:
-    - under: "all faults: brokers go by what the controllers have committed"
+    - under: "all faults: brokers apply only committed metadata"
       scenario: any-fault
       set: *kraft
       checks: [ BrokersApplyCommitted ]
       excused: [ K-1 ]
   exhibits:
     - file: K-13
-      description: metadata are committed while no broker lives
+      description: metadata is committed while all brokers are down
       shows: { witness: metadata committed without brokers }
 
 # --- the control plane and brokers -------------------------------------------------------------------------------------
 - id: K-14
-  description: Without a quorum of controllers the cluster stands still.
+  description: Without a controller quorum, the cluster stops.
   truth: false
-  fact: "Reads and writes go on. What needs a change of metadata waits: new leaders, other ISRs, topics, brokers that start."
+  fact: "Reads and writes continue. Anything that changes metadata has to wait: elections, ISR changes, topic
+    operations and broker startup."
   searches:
-    - under: "most controllers are down for a while: nothing is lost, and all comes back"
+    - under: "the quorum is down for a while: nothing is lost, and the cluster recovers"
       scenario: no-quorum
       checks: &kept [ NoAcknowledgedWriteLost, NoCommittedRecordLost, lost-write, unseen, Convergence ]
   exhibits:
     - &K-14
       file: K-14
-      description: writes are acknowledged while most controllers are down
+      description: writes are acknowledged while a majority of controllers are down
       shows: { witness: acknowledged without a quorum }
 
 - id: K-15
-  description: A broker that reaches no controller stops serving.
+  description: A broker that cannot reach a controller stops serving.
   truth: false
-  fact: It goes on for as long as its clients and followers reach it. It never fences itself.
+  fact: It keeps serving as long as its clients and followers can reach it. It never fences itself.
   searches:
-    - under: "acks=all, partitions of every shape: whoever goes on, nothing acknowledged is lost"
+    - under: "acks=all, partitions of every shape: no acknowledged record is lost"
       scenario: partition
       set: *kraft
       checks: &loss [ NoAcknowledgedWriteLost, NoCommittedRecordLost, lost-write, unseen ]
@@ -240,16 +244,16 @@
   exhibits:
     - &K-16
       file: K-16
-      description: a leader without controllers is fenced, and acknowledges records with acks=1
+      description: a leader partitioned from the controllers is fenced but still acknowledges acks=1 writes
       shows: { witness: a fenced broker served clients }
 
 - id: K-16
-  description: Who is fenced serves nothing that is out of date.
+  description: A fenced broker never serves stale data.
   truth: false
-  fact: The controller fences, and the broker hears of it when it reads the metadata. Until then it serves what is committed, but old, and
-    takes writes with acks=1 that will be lost.
+  fact: A broker learns that it is fenced only when it reads the metadata log. Until then it serves committed but
+    stale records, and accepts acks=1 writes that will be lost.
   searches:
-    - under: "partitions of every shape: what consumers get is committed"
+    - under: "partitions of every shape: consumers receive only committed records"
       scenario: partition
       set: *kraft
       checks: [ ReadBelowHighWatermark, inconsistent-offsets ]
@@ -260,9 +264,10 @@
 - id: K-17
   description: A dead broker is noticed within broker.session.timeout.ms.
   truth: with exceptions
-  fact: If the controller stays. The next one gives everybody a whole new session, and without a quorum nobody is ever fenced.
+  fact: Only if the controller does not change. A new controller starts a fresh session for every broker, and without
+    a quorum no broker is fenced at all.
   searches:
-    - under: "processes are killed, of controllers too: no dead broker leads for ever"
+    - under: "processes are killed, including controllers: no dead broker stays the leader forever"
       scenario: crash
       set: *kraft
       checks: [ Convergence, WritesProceed ]
@@ -274,8 +279,8 @@
 - id: K-18
   description: A broker that lags or hangs is fenced.
   truth: false
-  fact: Only one whose heartbeats do not arrive. How old its metadata are is not asked, once it has been unfenced.
-  unsearched: "how far a broker may lag has no limit that a run could break"
+  fact: A broker is fenced only when its heartbeats stop. Once it has been unfenced, its metadata lag is not checked.
+  unsearched: there is no limit on metadata lag that a trial could exceed
   exhibits:
     - &K-18
       file: K-18
@@ -285,10 +290,10 @@
 - id: K-19
   description: A broker that restarts has been fenced before.
   truth: with exceptions
-  fact: The next process is refused until the session of the former one is over, and since 4.0 it leaves its ISRs when it registers.
-    In 3.9 a new controller looks at sessions only once it has heard of a broker.
+  fact: The new process is rejected until the previous session expires, and since 4.0 it is removed from its ISRs when
+    it registers. In 3.9, a new controller does not check sessions until it has received a heartbeat from some broker.
   searches:
-    - under: "processes are killed: each life of a broker has an epoch of its own, and no fenced one leads"
+    - under: "processes are killed: each broker incarnation has a distinct epoch, and no fenced broker is a leader"
       scenario: crash
       set: *kraft
       checks: [ BrokerEpochsRise, FencedBrokersLeadNothing ]
@@ -300,80 +305,82 @@
       shows: { witness: a broker came back without having been fenced }
 
 - id: K-20
-  description: All brokers go by the same metadata.
+  description: All brokers use the same metadata.
   truth: false
-  fact: Each by a part of the same history, from its begin, and by the last state of it alone. One may be far behind, and none goes back.
+  fact: Each broker has applied some prefix of the same log, and acts only on the resulting state. A broker may lag
+    far behind, but never moves backward.
   searches:
-    - under: "all faults but loss of data: nobody goes back, or by what was not committed"
+    - under: "all faults except storage loss: no broker moves backward or applies uncommitted metadata"
       scenario: no-data-loss
       set: *kraft
       checks: [ BrokersApplyCommitted ]
   exhibits:
     - file: K-20
-      description: "a leader reads metadata that it knew already, forgets whom it has proposed for the ISR since, and commits without that one,
-        which is elected"
+      description: a leader reads metadata that it already knows, forgets its in-flight ISR expansion, and commits
+        without the new member, which is then elected
       shows: { check: NoAcknowledgedWriteLost }
     - *K-18
 
 - id: K-21
   description: When CreateTopics has succeeded, records can be sent.
   truth: with exceptions
-  fact: As soon as the brokers have read of the topic, which takes milliseconds (before 4.1 up to half a second).
-    Producers ask again until then.
+  fact: Only after the brokers have applied the change, which takes milliseconds (up to half a second before 4.1).
+    Producers retry until then.
   searches:
-    - under: "a topic is deleted and created under load: whatever is acknowledged stays"
+    - under: "a topic is deleted and recreated under load: acknowledged records survive"
       scenario: topics-come-and-go
       checks: *kept
   exhibits:
     - file: K-21
-      description: the topic is there, and its leader has not heard of it
+      description: the topic exists, but its leader does not know about it yet
       shows: { witness: a new topic refused records }
 
 - id: K-22
-  description: To delete a topic all its brokers have to be there.
+  description: Deleting a topic requires all of its brokers to be up.
   truth: false
-  fact: "One record deletes it, whoever is down. That was so with ZooKeeper."
+  fact: That was true in ZooKeeper mode. In KRaft, one metadata record deletes the topic even if brokers are down.
   searches:
-    - under: "topics are deleted and created again while brokers restart"
+    - under: topics are deleted and recreated while brokers restart
       scenario: topics-come-and-go
       checks: [ Convergence, LogMatching ]
   exhibits:
     - file: K-22
-      description: a topic is deleted and created again, while one of its brokers is down
+      description: a topic is deleted and recreated while one of its brokers is down
       shows: { witness: deleted while a broker was down }
 
 - id: K-23
-  description: A topic that is created again never gets records of the former one.
+  description: A recreated topic never receives records meant for the deleted one.
   truth: with exceptions
-  fact: Not from replicas, which know topics by their ids. Producers of 3.9 know them by name.
+  fact: Not through replication, which identifies topics by ID. However, producers in 3.9 identify topics by name.
   searches:
-    - under: "topics are deleted and created again while brokers restart: replicas agree"
+    - under: "topics are deleted and recreated while brokers restart: replicas agree"
       scenario: topics-come-and-go
       checks: [ LogMatching, OffsetImmutability ]
   exhibits:
     - file: K-23
-      description: a late request of a producer goes into the next topic of that name
+      description: a delayed produce request is appended to the recreated topic
       shows: { witness: a record came into the next topic of its name }
 
 - id: K-24
-  description: Partitions of a broker that stops in good order are served to the end.
+  description: A broker that shuts down gracefully keeps its partitions available until it exits.
   truth: with exceptions
-  fact: If somebody can take over. Else they are offline as soon as it begins to stop, not only when it has.
+  fact: Only if another replica can take over. Otherwise they go offline as soon as the shutdown starts.
   searches:
-    - under: "RF=3; brokers stop and start in good order"
+    - under: RF=3; brokers restart gracefully
       scenario: leader-moves
       set: *kraft
       checks: *loss
       excused: *missed
   exhibits:
     - file: K-24
-      description: with RF=1 nobody leads from the begin of the stop on
+      description: with RF=1 the partition is offline from the start of the shutdown
       shows: { goal: partition went offline }
 
 - id: K-25
-  description: Preferred leaders come back when more than 10 % of the leaders are elsewhere.
+  description: Preferred leaders are restored when the leader imbalance exceeds 10%.
   truth: false
-  fact: That was so with ZooKeeper. In KRaft one partition is enough, five minutes later at most, unless the controller changes.
+  fact: That was true in ZooKeeper mode. In KRaft, one imbalanced partition is enough. It is restored within five
+    minutes, unless the controller changes.
   searches:
     - under: "leadership moves back under load: acks=all loses nothing"
       scenario: leader-moves
@@ -382,43 +389,45 @@
       excused: *missed
   exhibits:
     - file: K-25
-      description: leader.imbalance.per.broker.percentage is 90, and leadership goes back all the same
+      description: leadership returns although leader.imbalance.per.broker.percentage is 90
       shows: { goal: preferred leader elected }
 
 - id: K-26
-  description: No two producers get the same id.
+  description: No two producers get the same ID.
   truth: true
-  fact: Controllers give them out by the thousand, and a lost answer leaves a gap. Only lost metadata could repeat some.
+  fact: Controllers allocate IDs in blocks of a thousand, and a lost response leaves a gap. IDs could repeat only if
+    metadata were lost.
   searches:
-    - under: "processes are killed, of controllers too, and producers start again"
+    - under: processes are killed, including controllers, and producers restart
       scenario: crash
       set: *kraft
       checks: [ duplicate, SequenceContinuity ]
       excused: [ C-38 ]
 
 - id: K-27
-  description: Processes that are broker and controller at once cost nothing but resources.
+  description: Combining broker and controller in one process costs only resources.
   truth: false
-  fact: One crash takes a broker and a voter. If that one was active, its partitions wait for the next controller, and then for a whole
-    session.
+  fact: One crash takes down both a broker and a voter. If that voter was the active controller, the broker's
+    partitions wait for the next controller and then for a full session timeout.
   searches:
-    - under: "such processes are killed and start again: it takes longer, and nothing is lost"
+    - under: "combined processes are killed and restarted: failover takes longer, but nothing is lost"
       scenario: crash
       set: { mode: kraft, cluster.combined: true }
       checks: *loss
       excused: *missed
   exhibits:
     - file: K-27
-      description: the active controller dies, and its own broker is fenced later than any other would be
+      description: the active controller dies, and its broker is fenced later than any other broker would be
       shows: { witness: a dead broker was fenced late }
 
 # --- partitions and data ------------------------------------------------------------------------------------------------
 - id: K-28
   description: In KRaft partitions are replicated by Raft.
   truth: false
-  fact: Only the log of the metadata is. Records follow the ISR, as ever, and what is said from C-1 to C-60 goes on.
+  fact: Only the metadata log uses Raft. Records are still replicated through the ISR, so claims C-1 to C-60 still
+    apply.
   searches:
-    - under: "C-1 in KRaft: crashes, pauses, partitions; no disk loses anything"
+    - under: "C-1 in KRaft: crashes, pauses and partitions; no storage loss"
       scenario: no-data-loss
       set: *kraft
       checks: *loss
@@ -429,10 +438,10 @@
       shows: { witness: acknowledged by a minority of the replicas }
 
 - id: K-29
-  description: KRaft has ended the loss by the last replica standing.
+  description: KRaft fixes the last-replica-standing data loss.
   truth: false
-  fact: Eligible leader replicas do, the default of new clusters since 4.1, if min.insync.replicas is more than 1.
-    Without them it is as with ZooKeeper (C-9).
+  fact: Eligible leader replicas fix it if min.insync.replicas is greater than 1. They are the default for new
+    clusters since 4.1. Without them, KRaft behaves like ZooKeeper mode (C-9).
   searches:
     - under: "eligible leader replicas; the last replica in sync loses power"
       scenario: last-power-loss
@@ -442,7 +451,7 @@
     - &K-29
       file: K-29
       clause: C-9
-      description: the last replica in sync loses power, and leads again with less
+      description: the last in-sync replica loses power and is reelected with a shorter log
       shows: { check: NoAcknowledgedWriteLost }
   explored:
     - protocol: Partition
@@ -456,19 +465,19 @@
       description: with eligible leader replicas it is not
 
 - id: K-30
-  description: With eligible leader replicas nobody needs to flush.
+  description: With eligible leader replicas, brokers do not need to flush.
   truth: false
-  fact: They bear the loss of one disk less than min.insync.replicas, until all have caught up again. Machines that lose power together lose
-    what was acknowledged.
+  fact: They tolerate data loss on min.insync.replicas - 1 brokers, counted until all replicas have caught up again.
+    Machines that lose power together still lose acknowledged records.
   searches:
-    - under: "eligible leader replicas, one power loss at most"
+    - under: eligible leader replicas, at most one power loss
       scenario: one-power-loss
       set: *elr
       checks: *loss
   exhibits:
     - file: K-30
       clause: K-31
-      description: all machines lose power together, and with it what nobody had flushed
+      description: all machines lose power together, along with the unflushed records
       shows: { check: NoAcknowledgedWriteLost }
   explored:
     - protocol: PartitionWithElr
@@ -480,15 +489,15 @@
       sizes: "3,1,1"
       property: committedKept
       steps: 6
-      description: "min.insync.replicas is 1, and one does"
+      description: min.insync.replicas is 1, and one broker restarts
 
 - id: K-31
-  description: unclean.leader.election.enable=false excludes loss.
+  description: unclean.leader.election.enable=false rules out data loss.
   truth: false
-  fact: It keeps replicas outside of the ISR from leading. A member that lost data may lead all the same; and where nobody is eligible any
-    more, who led last is elected, whatever is set.
+  fact: It only prevents replicas outside the ISR from being elected. An ISR member that lost data can still be
+    elected. If no replica is eligible, the last known leader is elected regardless of this setting.
   searches:
-    - under: "clean election, crashes alone"
+    - under: clean elections, crashes only
       scenario: crash
       set: *kraft
       checks: *loss
@@ -496,39 +505,39 @@
   exhibits:
     - *K-29
     - file: K-31
-      description: no replica is eligible, and the last leader is elected with less
+      description: no replica is eligible, and the last known leader is elected with a shorter log
       shows: { check: NoAcknowledgedWriteLost }
     - file: K-31-rebuilt
       clause: K-31
-      description: the followers of a partition are rebuilt, and one of them is elected without a record
+      description: a partition's followers are rebuilt, and one is elected with an empty log
       shows: { check: NoAcknowledgedWriteLost }
     - file: K-31-moved
       clause: K-31
-      description: a reassignment is cancelled and begun again, and a replica without a log is elected
+      description: a reassignment is canceled and restarted, and an empty replica is elected
       shows: { check: NoAcknowledgedWriteLost }
     - file: K-31-removed-disk
       clause: K-31
-      description: a disk is taken out of a broker, which is elected for what it had there
+      description: a broker is elected with an empty log after one of its disks is removed
       shows: { check: NoAcknowledgedWriteLost }
 
 - id: K-32
-  description: To allow unclean election brings a partition back at once.
+  description: Enabling unclean election brings a partition back immediately.
   truth: false
-  fact: The controller looks every five minutes, and a change of the controller starts the wait again. An operator who asks for the election
-    gets it at once.
-  unsearched: "no check has an opinion on how long an election may take, beyond what converges in the end"
+  fact: The controller checks every five minutes, and a controller failover resets the timer. An election that an
+    operator requests happens immediately.
+  unsearched: no check limits how long an election takes, as long as the cluster eventually converges
   exhibits:
     - file: K-32
       clause: C-8
-      description: unclean election is allowed, and takes place when the controller's interval is over
+      description: unclean election is enabled and happens at the controller's next periodic check
       shows: { witness: an allowed unclean election took its time }
 
 - id: K-33
-  description: An unclean election takes the replica with the longest log.
+  description: An unclean election picks the replica with the longest log.
   truth: false
-  fact: It takes the first in the assignment that lives. Lengths are never compared.
+  fact: It picks the first live replica in the assignment. Log lengths are never compared.
   searches:
-    - under: "unclean election, no loss of data: replicas agree in the end"
+    - under: "unclean elections, no storage loss: replicas eventually agree"
       scenario: no-data-loss
       set: { mode: kraft, unclean.leader.election.enable: true, min.insync.replicas: 1 }
       checks: [ LogMatching, EpochCache ]
@@ -539,9 +548,10 @@
       shows: { witness: a longer log was passed over }
 
 - id: K-34
-  description: After a power loss of all brokers the one with the most complete log leads.
+  description: After all brokers lose power, the one with the most complete log becomes the leader.
   truth: false
-  fact: Whoever was fenced last does, as the last of the ISR. After mere crashes nothing is missing anywhere.
+  fact: The broker that was fenced last is elected, because it is the last ISR member. After process crashes alone, no
+    log is missing anything.
   searches:
     - under: "all processes are killed and start again"
       scenario: crash
@@ -550,13 +560,13 @@
       excused: *missed
   exhibits:
     - file: K-34
-      description: a longer log is there, and the shorter one leads
+      description: the replica with the shorter log is elected
       shows: { witness: a longer log was passed over }
 
 - id: K-35
-  description: A broker whose disk was replaced cannot lead what it had.
+  description: A broker whose disk was replaced cannot lead its old partitions.
   truth: false
-  fact: Where it was the last of the ISR it can, with an empty log.
+  fact: It can if it was the last ISR member, and then it leads with an empty log.
   searches:
     - under: "one replaced disk, the others in sync"
       scenario: new-broker-disk
@@ -564,27 +574,28 @@
   exhibits:
     - file: K-35
       clause: C-9
-      description: the last replica in sync gets an empty disk, and leads with that
+      description: the last in-sync replica gets an empty disk and becomes the leader
       shows: { check: NoAcknowledgedWriteLost }
 
 - id: K-36
-  description: A replica that restarted does not join the ISR because of what it fetched before.
+  description: A restarted replica cannot join the ISR based on what it fetched before the restart.
   truth: with exceptions
-  fact: "Since 3.5: a proposal names the life of each member, and one of a former life is refused. It does not help where nobody noticed the
-    restart, nor for a broker that fetches before it is registered: that one has no life to name."
+  fact: Since 3.5, an ISR proposal carries each member's broker epoch, and a stale epoch is rejected. This does not
+    help if the restart went unnoticed, or if the broker fetched before registering and so had no epoch.
   searches:
-    - under: "any number of power losses: nobody joins by what it fetched before it was registered last"
+    - under: "any number of power losses: no replica joins based on fetches from before its latest registration"
       scenario: power-loss
       set: *kraft
       checks: [ JoinsInPresentLife, JoinsCaughtUp, HighWatermarkBelowIsr ]
-      # C-1c: one that died has joined, and its session had not ended.
-      # K-31: the last known leader is elected, and does not join.
+      # C-1c: a dead broker joined the ISR before its session expired.
+      # K-31: the last known leader enters the ISR by election, not by joining.
       excused: [ C-1, C-1a, C-1c, C-1d, C-1h, C-2, C-9, C-32, K-20, K-31 ]
   exhibits:
     - *K-19
     - file: K-36
       clause: C-1c
-      description: a follower fetches before it is registered, loses power, joins in its next life by the late proposal, and is elected
+      description: a follower fetches before registering, loses power, joins the ISR through the delayed proposal, and
+        is elected
       shows: { check: NoAcknowledgedWriteLost }
   explored:
     - protocol: PartitionWithElr
@@ -592,14 +603,14 @@
       variant: isr-joins-in-any-life
       property: committedKept
       steps: 9
-      description: "before 3.5, when nobody asked for the life of a member: committed records are lost"
+      description: "before 3.5, proposals carried no broker epochs: committed records are lost"
 
 - id: K-37
-  description: The leader epoch rises with each change of the ISR.
+  description: The leader epoch increases with every ISR change.
   truth: false
-  fact: Since 3.6 only where a leader is named, a new one or none.
+  fact: Since 3.6, it increases only when the leader is set, either to a new broker or to none.
   searches:
-    - under: "every fault: one leader per epoch, and epochs never fall"
+    - under: "every fault: one leader per epoch, and epochs never decrease"
       scenario: any-fault
       set: *kraft
       checks: [ SingleLeaderPerEpoch, PartitionStateMonotonic ]
@@ -610,9 +621,9 @@
       shows: { witness: the ISR changed within a leader epoch }
 
 - id: K-38
-  description: The partition epoch rises by one with each change that is committed.
+  description: The partition epoch increases by one with each committed change.
   truth: true
-  fact: Changes that a deposed controller takes back have used numbers, too, but nobody has seen them.
+  fact: A deposed controller's uncommitted changes also use epoch numbers, but no other node ever sees them.
   searches:
     - under: every fault
       scenario: any-fault
@@ -621,15 +632,16 @@
       excused: [ K-1 ]
 
 - id: K-39
-  description: A reassignment ends in one step.
+  description: A reassignment completes in one step.
   truth: with exceptions
-  fact: One record ends it, and brokers read it one after the other. For a moment nobody may lead.
+  fact: One metadata record completes it, but brokers apply that record at different times. The partition may briefly
+    have no leader.
   searches:
-    - under: "replicas move under load: all is in sync at the end, and nothing is lost"
+    - under: "replicas are reassigned under load: all end up in sync, and nothing is lost"
       scenario: replicas-move
       checks: [ ReassignmentInSync, NoAcknowledgedWriteLost, NoCommittedRecordLost, lost-write ]
       excused: *missed
   exhibits:
     - file: K-39
-      description: the former leader has deleted its replica, and the next does not know yet that it leads
+      description: the old leader has deleted its replica, and the new leader does not know of its election yet
       shows: { witness: nobody led when a reassignment ended }

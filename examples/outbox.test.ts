@@ -1,12 +1,12 @@
 import { expectTrial } from "kafka-trial/testing";
 import { expect, test } from "vitest";
 
-test("an outbox that is emptied before the event is out forgets an order", () => {
+test("deleting from the outbox before publishing loses an order", () => {
   const forgets = expectTrial("examples/outbox/forgets.yaml", { seeds: [9] });
   const { violations } = forgets.toViolate("announced");
-  expect(violations[0]?.observed).toMatch(/^order-\w+ is stored, and nobody was told$/);
+  expect(violations[0]?.observed).toMatch(/^order-\w+ is stored, but was never announced$/);
 }, 120_000);
 
-test("fixed, it tells some twice and forgets none", () => {
+test("deleting after publishing may duplicate events but loses none", () => {
   expectTrial("examples/outbox/fixed.yaml", { seeds: [9] }).toHold();
 }, 120_000);

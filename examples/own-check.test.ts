@@ -2,7 +2,7 @@ import type { LogTruncated, OwnCheck } from "kafka-trial";
 import { expectTrial } from "kafka-trial/testing";
 import { expect, test } from "vitest";
 
-// A budget of one's own: no replica throws away more than so many records at once.
+// A custom check: no replica truncates more than `most` records at once.
 const smallTruncations = (most: number): OwnCheck => ({
   name: "SmallTruncations",
   description: `No replica truncates more than ${most} records at once`,

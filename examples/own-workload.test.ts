@@ -2,7 +2,7 @@ import type { OwnWorkload } from "kafka-trial";
 import { expectTrial } from "kafka-trial/testing";
 import { expect, test } from "vitest";
 
-// Writes a counter, one record at a time, and lives on after each failure.
+// Writes a counter, one record at a time, and continues after each failure.
 const counter: OwnWorkload = {
   name: "counter",
   *main(client) {

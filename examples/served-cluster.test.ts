@@ -2,7 +2,7 @@ import { startCluster } from "kafka-trial/testing";
 import { Kafka, logLevel } from "kafkajs";
 import { expect, test } from "vitest";
 
-test("the service writes each order once, whatever happens to the brokers", async () => {
+test("the service writes each order once despite broker failures", async () => {
   const cluster = await startCluster({ set: { "zookeeper.session.timeout.ms": "1500" } });
   const brokers = cluster.bootstrapServers.split(",");
   const producer = new Kafka({ brokers, logLevel: logLevel.NOTHING }).producer();

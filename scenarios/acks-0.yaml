@@ -1,7 +1,7 @@
 name: acks-0
 description: >-
-  acks=0: a record counts as sent when it is in the producer's socket. A leader that dies takes it along, and nobody
-  is told; nothing is ever sent twice (C-5).
+  Records sent with acks=0 are lost silently. A record counts as sent once it is in the producer's
+  socket, so the producer never learns that the leader died and never retries (C-5).
 timeouts: fast
 duration: 25s
 topics:

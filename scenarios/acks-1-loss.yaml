@@ -1,8 +1,8 @@
 name: acks-1-loss
 description: >-
-  With acks=1 the leader answers before any follower has the record. Its followers are cut off
-  from it, it goes on acknowledging, then it dies and another replica takes over: what only it had
-  is gone (C-4). That is outside the guarantee, and reported as such.
+  A leader failure loses records acknowledged with acks=1. The leader is partitioned from its
+  followers, keeps acknowledging, and then dies. The new leader lacks those records (C-4). Kafka
+  does not guarantee them, so the loss is reported as expected.
 timeouts: fast
 duration: 30s
 topics:

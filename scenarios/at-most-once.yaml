@@ -1,7 +1,7 @@
 name: at-most-once
 description: >-
-  A member commits before it processes. When it dies in between, nobody does its records again: none is processed twice, and
-  some never (C-50).
+  Committing before processing skips records after a crash. No record is processed twice, but some
+  are never processed (C-50).
 timeouts: fast
 duration: 40s
 topics:

@@ -1,8 +1,9 @@
 name: bit-rot
 description: >-
-  The disks of both followers rot in a few batches, and both crash. Recovery scans every segment above the
-  recovery point, cuts at the first batch whose checksum does not fit and deletes the segments behind it;
-  the followers come back with less, outside of the ISR, and fetch the rest again from their leader (C-1).
+  Followers recover from corrupted batches. Both followers suffer bit rot and crash. Recovery scans
+  every segment above the recovery point, truncates at the first bad checksum and deletes the later
+  segments. The followers restart outside the ISR and fetch the missing records from the leader
+  (C-1).
 timeouts: fast
 duration: 30s
 topics:

@@ -1,7 +1,7 @@
 name: bridge-partition
 description: >-
-  All servers fall into two halves that only one node hears both of. Whoever leads anything on the wrong side
-  must stop to do so; nobody commits on both sides (C-1, C-19).
+  The cluster splits into two halves joined by one node. Leaders on the wrong side must step down,
+  and no partition commits records on both sides (C-1, C-19).
 timeouts: fast
 duration: 30s
 cluster: { brokers: 4 }

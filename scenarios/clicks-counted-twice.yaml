@@ -1,7 +1,8 @@
 name: clicks-counted-twice
 description: >-
-  The same count, at least once, as Kafka Streams does it by default: a member dies after it has sent its results and before
-  it has committed the offsets. The next one gets the counts back, and counts the same clicks again (C-60).
+  At-least-once stream processing counts clicks twice. This is the Kafka Streams default. A member
+  dies after sending its results but before committing its offsets. The next member restores the
+  counts and processes the same clicks again (C-60).
 timeouts: fast
 duration: 30s
 topics:

@@ -1,7 +1,8 @@
 name: clicks-counted
 description: >-
-  A stream application counts the clicks of each page in each ten seconds, while they come in. One of its two members dies;
-  the other gets its counts back from the changelog, and every click counts once (C-60).
+  A stream application counts each click once despite a crash. It counts clicks per page in
+  ten-second windows. One of its two members dies, and the other restores the counts from the
+  changelog (C-60).
 timeouts: fast
 duration: 30s
 cluster: { config: { transaction.state.log.num.partitions: 1, offsets.topic.num.partitions: 1 } }

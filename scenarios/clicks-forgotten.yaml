@@ -1,7 +1,8 @@
 name: clicks-forgotten
 description: >-
-  The changelog of the counts has one copy, and its broker loses power. The counts go on being right, as the member has them in
-  memory, until it dies too: the next one starts from a changelog in which clicks are missing (C-2, C-60).
+  An unreplicated changelog loses counts. The changelog's only broker loses power. The counts stay
+  correct in the member's memory until the member dies too. Its successor restores from a changelog
+  that is missing clicks (C-2, C-60).
 timeouts: fast
 duration: 25s
 topics:

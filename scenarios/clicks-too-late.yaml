@@ -1,7 +1,7 @@
 name: clicks-too-late
 description: >-
-  Windows go by the clicks' own time. The clock of one producer is six seconds behind: its clicks come when their window is
-  closed, and are left out. A `grace` of ten seconds would take them.
+  Late events are dropped from closed windows. Windows use event time, and one producer's clock is
+  six seconds slow. A `grace` of ten seconds would accept its clicks.
 timeouts: fast
 duration: 25s
 topics:

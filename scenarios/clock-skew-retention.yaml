@@ -1,7 +1,8 @@
 name: clock-skew-retention
 description: >-
-  Retention goes by record timestamps, which are the producers' clocks: one that is a minute behind has its records
-  deleted at the next check, others keep theirs. The clocks of brokers are off, too; time-outs do not care (C-45).
+  A producer's slow clock makes retention delete its records early. Retention uses record
+  timestamps, so records stamped a minute in the past are deleted at the next check while others are
+  kept. Broker clocks are skewed too, which does not affect timeouts (C-45).
 timeouts: fast
 duration: 30s
 cluster:

@@ -1,8 +1,8 @@
 name: compaction
 description: >-
-  A compacted topic with few keys, small segments and an eager cleaner, while brokers die, lose power
-  and stay away: each replica compacts by itself, the latest committed value of each key stays, and
-  a follower that was away copies a log with gaps (C-43, C-44).
+  Compaction keeps each key's latest committed value while brokers fail. The topic has few keys,
+  small segments and an aggressive cleaner. Each replica compacts independently, and a returning
+  follower replicates a log with gaps (C-43, C-44).
 timeouts: fast
 duration: 40s
 cluster:

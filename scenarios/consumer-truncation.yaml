@@ -1,7 +1,7 @@
 name: consumer-truncation
 description: >-
-  An unclean election replaces a log that consumers have read beyond. They notice by the leader epoch of their last record,
-  go back to where the histories part, and read on (C-8, C-46).
+  Consumers detect log truncation after an unclean election. They use the leader epoch of their last
+  record to find where the logs diverge, and resume from there (C-8, C-46).
 timeouts: fast
 duration: 40s
 topics:

@@ -1,9 +1,9 @@
 name: controlled-shutdown
 description: >-
-  The leader of orders-0 is asked to stop. The controller elects another member of the ISR and takes the
-  leader out of it before the leader goes, so nobody waits for a time-out; the partition with a single replica
-  cannot be moved and is away until its broker is back (C-35). A broker whose partition nobody else can lead
-  asks again and again, and stops all the same (CTL-95).
+  A leader hands over its partitions during a controlled shutdown. The controller elects another ISR
+  member and removes the old leader from the ISR, so no timeout is needed. A single-replica
+  partition cannot move and stays offline until its broker returns (C-35). If no other replica can
+  take over, the broker retries and then shuts down anyway (CTL-95).
 timeouts: fast
 duration: 55s
 topics:

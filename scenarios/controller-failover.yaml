@@ -1,8 +1,8 @@
 name: controller-failover
 description: >-
-  Controllers are killed under load, one after the other, once together with a leader. The new controller
-  reads all that was decided, fences the old one by the controller epoch, and finishes what was begun (C-25,
-  C-26).
+  Controllers fail one after another under load. One fails together with a partition leader. Each
+  new controller loads the committed state, fences its predecessor with the controller epoch, and
+  completes any pending work (C-25, C-26).
 timeouts: medium
 duration: 90s
 cluster:

@@ -1,7 +1,7 @@
 name: coordinator-failover
 description: >-
-  The coordinator of a group dies with commits in flight. Another broker reads the group from the log: generation, members
-  and every acknowledged offset are there, and nobody has to join again (C-13, C-51).
+  A group coordinator dies with offset commits in flight. Another broker loads the generation, the
+  members and every acknowledged offset from the log, so no member has to rejoin (C-13, C-51).
 timeouts: fast
 duration: 40s
 topics:

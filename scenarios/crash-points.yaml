@@ -1,7 +1,7 @@
 name: crash-points
 description: >-
-  Servers end in the middle of what they do: between two writes, behind a sync of which nobody hears. Whatever
-  was half done is completed or undone at the next start (C-1).
+  Servers crash in the middle of disk operations. They crash between two writes, or after a sync but
+  before responding. Recovery completes or rolls back the partial work (C-1).
 timeouts: fast
 duration: 30s
 topics:

@@ -1,8 +1,8 @@
 name: delete-records
 description: >-
-  An operator deletes a partition's oldest records twice: the leader's log start moves at once, the
-  call returns when all live replicas have followed. A follower that was away comes back below the
-  new beginning and starts over there; offsets go on as if nothing had happened (C-47, C-42).
+  An operator deletes a partition's oldest records, twice. The leader's log start offset moves
+  immediately, and the call returns once all live replicas have followed. A returning follower that
+  is below the new log start offset restarts its log there. Offsets continue unchanged (C-47, C-42).
 timeouts: fast
 duration: 30s
 topics:

@@ -1,8 +1,8 @@
 name: disk-full
 description: >-
-  The disk of a leader is full. Its only log directory refuses a write, so the broker halts; the
-  controller elects others, and when there is room again the broker comes back as a follower with
-  all that it had. What it had acknowledged is kept by the others (C-1).
+  A leader's disk fills up. A write to its only log directory fails, so the broker halts and the
+  controller elects new leaders. Once space is available, the broker returns as a follower with its
+  data intact. The other replicas keep every acknowledged record (C-1).
 timeouts: fast
 duration: 40s
 topics:

@@ -1,8 +1,9 @@
 name: dynamic-min-isr
 description: >-
-  Two followers are away, so a topic with min.insync.replicas=2 refuses acks=all writes. An operator
-  lowers it to 1 at run time: writes go on at once with the leader alone, and with it the guarantee
-  is that of one replica. It is raised again too early, and writes are refused until a follower is back (C-5, ZK-42).
+  An operator lowers min.insync.replicas during an outage. With two followers down, a topic with
+  min.insync.replicas=2 rejects acks=all writes. Lowering it to 1 resumes writes immediately, with
+  the durability of a single replica. It is raised again too early, and writes are rejected until a
+  follower returns (C-5, ZK-42).
 timeouts: fast
 duration: 50s
 topics:

@@ -1,7 +1,8 @@
 name: exactly-once
 description: >-
-  Two members count clicks exactly once. One of them dies, the other one stands still until the group goes on without it. So
-  clicks are processed twice, and each of them counts once (C-58, C-60).
+  Exactly-once processing survives a crash and a zombie. Two members count clicks. One dies, and the
+  other is paused until the group evicts it. Some clicks are processed twice, but each is counted
+  once (C-58, C-60).
 timeouts: fast
 duration: 40s
 topics:

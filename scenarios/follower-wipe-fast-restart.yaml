@@ -1,7 +1,8 @@
 name: follower-wipe-fast-restart
 description: >-
-  A follower comes back with an empty disk before its session expires: in the ISR, with nothing. While the leader
-  lives it fetches everything again; ISR membership was a claim that it did not keep (C-32, C-1d).
+  A follower restarts with an empty disk and stays in the ISR. It returns before its session
+  expires, so it is in the ISR without any data until it has fetched the leader's log again (C-32,
+  C-1d).
 timeouts: fast
 duration: 30s
 topics:

@@ -1,7 +1,7 @@
 name: gray-failure
 description: >-
-  A leader with a slow disk and a slow CPU is not dead: its session lives, so it keeps its leadership, and
-  everybody waits for it (C-29). A slow follower leaves the ISR after its time (C-31).
+  A slow leader keeps its leadership. Its disk and CPU are slow but its session stays alive, so
+  every client waits for it (C-29). A slow follower, by contrast, is removed from the ISR (C-31).
 timeouts: fast
 duration: 30s
 topics:

@@ -1,7 +1,6 @@
 name: healthy
 description: >-
-  Nothing breaks. Everything that is sent is acknowledged, read once, in order; the baseline that
-  every other scenario is compared with.
+  A baseline with no faults. Every record is acknowledged and read once, in order.
 duration: 10s
 topics:
   - name: orders

@@ -1,7 +1,8 @@
 name: hw-lag-consumer
 description: >-
-  The leader dies right after a commit that its followers have not heard of. The new leader's high watermark is
-  older than what consumers have read: they wait, and read on; nothing is read twice or skipped (C-7, C-21).
+  A new leader's high watermark is lower than what consumers have read. The old leader dies before
+  its followers learn of the latest commit. Consumers wait and then continue, without duplicates or
+  gaps (C-7, C-21).
 timeouts: fast
 duration: 25s
 topics:

@@ -1,7 +1,8 @@
 name: idempotent-producer-retries
 description: >-
-  Requests come twice, answers get lost, connections break, leaders change: the idempotent producer sends again and
-  again, and each record is in the log once, in order (C-23, C-38, C-39).
+  An idempotent producer retries without creating duplicates. Requests are duplicated, responses are
+  lost, connections break and leaders change, yet each record is stored once and in order (C-23,
+  C-38, C-39).
 timeouts: fast
 duration: 25s
 topics:

@@ -1,8 +1,8 @@
 name: jepsen-2013-safe
 description: >-
-  The same faults as in jepsen-2013, with min.insync.replicas=2 and clean election only: the lone
-  leader refuses acks=all writes instead of acknowledging them, and nobody outside the ISR is
-  elected. Writes fail for a while; nothing that was acknowledged is lost (C-1).
+  Safe settings survive the faults of jepsen-2013. With min.insync.replicas=2 and clean elections
+  only, the isolated leader rejects acks=all writes and no out-of-sync replica is elected. Writes
+  fail for a while, but no acknowledged record is lost (C-1).
 timeouts: fast
 duration: 40s
 cluster:

@@ -1,8 +1,8 @@
 name: jepsen-2013
 description: >-
-  Jepsen's finding of 2013: the leader is cut off from its followers, the ISR shrinks to the leader
-  alone, and it goes on acknowledging acks=all writes by itself. Then it dies for good and a
-  replica outside the ISR is elected (unclean election): acknowledged writes are lost (C-8).
+  Jepsen's 2013 result: an unclean election loses acknowledged writes. The leader is partitioned
+  from its followers, shrinks the ISR to itself, and keeps acknowledging acks=all writes. It then
+  dies, and an out-of-sync replica is elected (C-8).
 timeouts: fast
 duration: 40s
 cluster:

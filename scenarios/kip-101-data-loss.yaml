@@ -1,7 +1,8 @@
 name: kip-101-data-loss
 description: >-
-  Truncation to the high watermark, as before 0.11: a follower drops what it has and was acknowledged, and is elected before
-  it has fetched it again (C-16). The story kip-101-loss tells it step by step.
+  Truncating to the high watermark loses data, as it did before Kafka 0.11. A follower truncates
+  acknowledged records and is elected before it fetches them again (C-16). The story kip-101-loss
+  shows each step.
 timeouts: fast
 duration: 40s
 cluster:
@@ -9,8 +10,8 @@ cluster:
   config:
     feature.truncation: hw
     feature.truncationOnFetch: false
-    # The first leader comes back knowing no high watermark, and starts over: without it, it would keep
-    # what the others have replaced (C-17).
+    # With no checkpointed high watermark, the first leader truncates its whole log when it returns.
+    # Otherwise it would keep records that the others have replaced (C-17).
     replica.high.watermark.checkpoint.interval.ms: 60000
 topics:
   - name: orders

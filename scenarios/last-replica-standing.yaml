@@ -1,7 +1,7 @@
 name: last-replica-standing
 description: >-
-  The ISR shrinks to one, and this one loses power: it is elected again with less, although the others still have
-  the records, and they truncate (C-9).
+  The last ISR member loses power and is reelected with a shorter log. The other replicas still have
+  the missing records, but truncate them (C-9).
 timeouts: fast
 duration: 30s
 topics:

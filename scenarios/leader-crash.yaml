@@ -1,8 +1,8 @@
 name: leader-crash
 description: >-
-  The leader of orders-0 is killed under load and comes back later. With acks=all and
-  min.insync.replicas=2 every acknowledged record survives the election and the truncation of the
-  old leader's tail (C-1); an idempotent producer's retries leave no duplicate (C-38).
+  A partition leader is killed under load and restarts later. With acks=all and
+  min.insync.replicas=2, every acknowledged record survives the election and the truncation of the
+  old leader's log (C-1). The idempotent producer's retries create no duplicates (C-38).
 duration: 60s
 topics:
   - name: orders

@@ -1,8 +1,8 @@
 name: log-dir-failure
 description: >-
-  Brokers with two log directories; one disk of a leader fails. The broker lives on: it answers
-  KAFKA_STORAGE_ERROR for what lay there, tells the controller which replicas are gone, and the controller
-  elects others. The rest stays where it is.
+  One of a leader's two log directories fails. The broker keeps running, returns KAFKA_STORAGE_ERROR
+  for the affected partitions, and reports them to the controller, which elects new leaders. Its
+  other partitions do not move.
 timeouts: fast
 duration: 40s
 cluster:

@@ -1,7 +1,8 @@
 name: lying-fsync
 description: >-
-  With flush.messages=1 every replica syncs before it answers. The disks of two of three lie about it; then all
-  three lose power, and what was acknowledged is on one disk, if any (C-11, C-1a).
+  Disks that ignore fsync defeat flush.messages=1. Two of three disks report syncs that they did not
+  perform. All three brokers then lose power, so acknowledged records survive on at most one disk
+  (C-11, C-1a).
 timeouts: fast
 duration: 30s
 topics:

@@ -1,7 +1,7 @@
 name: message-reorder-leaderandisr
 description: >-
-  What controllers and brokers tell each other comes late, twice and in any order, while leaders die. Epochs
-  sort them out: the older one is ignored (C-19, C-28, C-36).
+  Controller requests are delayed, duplicated and reordered while leaders die. Brokers use epochs to
+  ignore the stale ones (C-19, C-28, C-36).
 timeouts: fast
 duration: 30s
 topics:

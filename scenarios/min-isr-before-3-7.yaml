@@ -1,7 +1,8 @@
 name: min-isr-before-3-7
 description: >-
-  Up to 3.6 the high watermark follows whatever ISR is left: a record appended before the ISR fell below min.insync.replicas is
-  refused afterwards, NOT_ENOUGH_REPLICAS_AFTER_APPEND, and yet visible (C-3, C-14, C-15).
+  Up to Kafka 3.6, a rejected write can become visible. The high watermark advances even when the
+  ISR is below min.insync.replicas. A record appended just before the ISR shrank fails with
+  NOT_ENOUGH_REPLICAS_AFTER_APPEND, but consumers can read it (C-3, C-14, C-15).
 timeouts: fast
 duration: 25s
 cluster:

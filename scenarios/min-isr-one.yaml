@@ -1,7 +1,7 @@
 name: min-isr-one
 description: >-
-  min.insync.replicas=1, the default: acks=all is answered by one copy when the ISR is one. This one dies for good, with
-  its disk, and takes the records along (C-2, C-10).
+  With the default min.insync.replicas=1, acks=all can mean a single copy. The ISR shrinks to the
+  leader, which then loses its disk and the acknowledged records (C-2, C-10).
 timeouts: fast
 duration: 30s
 topics:

@@ -1,9 +1,9 @@
 name: mixed-truncation
 description: >-
-  A rolling upgrade across KIP-101. Brokers 2 and 3 still cut their logs to their own high watermark
-  when they become followers; broker 1 asks its leader for the end of the epoch. A follower of the
-  old kind cuts off what is committed, because it has not heard so yet, cannot fetch it again, and
-  is elected: acknowledged by three replicas, min.insync.replicas=2, no disk failed, and lost (C-16).
+  A partial upgrade to KIP-101 still loses data. Brokers 2 and 3 truncate to their high watermark
+  when they become followers, while broker 1 uses leader epochs. An old follower truncates records
+  that it does not yet know are committed, cannot fetch them again, and is elected. The records are
+  lost although three replicas had them and no disk failed (C-16).
 timeouts: fast
 duration: 30s
 cluster:
@@ -25,11 +25,11 @@ producers:
 consumers:
   - count: 1
 faults:
-  # The followers do not hear from their leaders that their last records are committed ...
+  # The followers do not learn that their latest records are committed.
   - { partition: "b1, b4", peers: "b2, b3", direction: out, at: 8s, for: 3s }
-  # ... a broker that leaves raises the epochs: followers of the old kind cut their logs ...
+  # A broker's shutdown bumps the leader epochs, so the old followers truncate.
   - { stop: b4, at: 8100ms, for: 6s }
-  # ... and the leader dies before they can fetch again.
+  # The leader dies before they can fetch again.
   - { kill: b1, at: 8300ms, for: 6s }
 expect:
   outside: [C-16]

@@ -1,7 +1,8 @@
 name: non-idempotent-reorder
 description: >-
-  Without idempotence and with five requests under way a lost request is sent again behind later ones, and a lost
-  answer leaves a second copy: disorder and duplicates, both outside of what is promised (C-24, C-37).
+  Retries without idempotence reorder and duplicate records. With five requests in flight, a lost
+  request is retried after later ones, and a lost response leaves a second copy. Kafka guarantees
+  neither order nor uniqueness here (C-24, C-37).
 timeouts: fast
 duration: 20s
 topics:

@@ -1,7 +1,7 @@
 name: offsets-expired
 description: >-
-  A group pauses for longer than offsets.retention.minutes. Its offsets are forgotten, and with auto.offset.reset at latest
-  it skips everything that was written meanwhile (C-49).
+  A stopped group's offsets expire. It is down for longer than offsets.retention.minutes, so with
+  auto.offset.reset=latest it skips everything written in the meantime (C-49).
 timeouts: fast
 duration: 150s
 cluster:

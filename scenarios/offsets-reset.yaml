@@ -1,7 +1,7 @@
 name: offsets-reset
 description: >-
-  An operator sends a group back to the records of the last ten seconds. While members live that is refused; after they have
-  stopped it works, and what they had processed is processed again.
+  An operator rewinds a group by ten seconds. The reset is rejected while the group has members. It
+  succeeds after they stop, and the records are processed again.
 timeouts: fast
 duration: 45s
 topics:

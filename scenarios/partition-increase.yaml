@@ -1,8 +1,8 @@
 name: partition-increase
 description: >-
-  Partitions are added to a topic under load, while a broker is down and then while the controller
-  is killed. Existing partitions are not touched; the new ones start empty at epoch 0 with every
-  live replica in sync [CTL-72].
+  Partitions are added to a topic under load. This happens once while a broker is down and once
+  while the controller is killed. Existing partitions are unaffected. New ones start empty at epoch
+  0 with every live replica in sync [CTL-72].
 timeouts: fast
 duration: 45s
 cluster:

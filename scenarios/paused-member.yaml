@@ -1,7 +1,7 @@
 name: paused-member
 description: >-
-  A member stands still for longer than its session and wakes up with records in its hands. Others have them by now: both
-  process them, but only the commit of the present owner counts (C-48).
+  A paused group member resumes with records that it no longer owns. The pause outlasts its session,
+  so two members process the same records, but only the current owner's commit is accepted (C-48).
 timeouts: fast
 duration: 40s
 topics:

@@ -1,7 +1,7 @@
 name: power-loss-everywhere
 description: >-
-  All brokers lose power at once. What was acknowledged was in page caches only: Kafka does not sync before it
-  answers (C-11), and replication does not help when all replicas fail together (C-1a).
+  All brokers lose power at once. Kafka does not sync before acknowledging, so the records were only
+  in the page cache (C-11). Replication does not help when all replicas fail together (C-1a).
 timeouts: fast
 duration: 25s
 topics:

@@ -1,8 +1,8 @@
 name: preferred-election
 description: >-
-  After a crash the partitions stay with their new leaders, although the preferred ones are back: the
-  automatic rebalance is off. An administrator's election brings them home; asked too early, while
-  the preferred leader is not in sync, it is refused (C-34).
+  An operator triggers a preferred leader election. Automatic rebalancing is off, so partitions stay
+  with their new leaders after a crash. The election is rejected while the preferred leader is out
+  of sync, and succeeds later (C-34).
 timeouts: fast
 duration: 45s
 cluster:

@@ -1,8 +1,8 @@
 name: rack-failure
 description: >-
-  Six brokers in three racks: Kafka places the three replicas of each partition in three racks. A
-  whole rack loses power at once, and every partition keeps two replicas in sync: acks=all goes on
-  with min.insync.replicas=2 after the time that detection takes (C-1, C-29).
+  A whole rack loses power. Kafka spreads each partition's three replicas over three racks, so two
+  stay in sync. With min.insync.replicas=2, acks=all writes resume once the failure is detected
+  (C-1, C-29).
 timeouts: fast
 duration: 45s
 cluster:

@@ -1,8 +1,9 @@
 name: reassignment-cancelled
 description: >-
-  Reassignments that nobody waits for any more. One waits for a broker that cannot fetch, and is given another
-  target; one, which was to add a replica on a broker that then dies, is taken back. What had been added is
-  taken down at once, in sync or not, and the partition goes on (C-34, KIP-455). At last a replica is added, and removed.
+  Stalled reassignments are replaced or canceled. One waits for a broker that cannot fetch and is
+  given a new target. Another is canceled after its new broker dies. Added replicas are removed
+  immediately, in sync or not, and the partition stays available (C-34, KIP-455). Finally, one
+  replica is added and another is removed.
 timeouts: fast
 duration: 60s
 cluster:

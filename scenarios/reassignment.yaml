@@ -1,8 +1,8 @@
 name: reassignment
 description: >-
-  A partition moves from three brokers to three others, and the controller dies in the middle. What was begun
-  stands in the cluster's metadata, so the next controller completes it; the old replicas are deleted only
-  when the new ones are in sync, and nothing committed is lost (C-34, KIP-455).
+  The controller dies in the middle of a reassignment. The reassignment is stored in the cluster
+  metadata, so the next controller completes it. The old replicas are deleted only after the new
+  ones are in sync, and no committed record is lost (C-34, KIP-455).
 timeouts: fast
 duration: 60s
 cluster:

@@ -1,7 +1,7 @@
 name: rebalance-storm
 description: >-
-  Members of a group die and come back all the time. Each coming and going stops everybody, for the eager
-  protocol gives up all partitions before it shares them anew; yet nothing that was acknowledged is skipped (C-49).
+  Group members keep crashing and restarting. Every rebalance stops the whole group, because the
+  eager protocol revokes all partitions first. No acknowledged record is skipped (C-49).
 timeouts: fast
 duration: 60s
 topics:

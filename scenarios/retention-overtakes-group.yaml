@@ -1,7 +1,7 @@
 name: retention-overtakes-group
 description: >-
-  Retention deletes records before a slow group has read them. The reset policy decides where it goes on: with latest it
-  also skips what is still there (C-49).
+  Retention deletes records before a slow group reads them. With auto.offset.reset=latest, the group
+  also skips the records that remain (C-49).
 timeouts: fast
 duration: 60s
 cluster:

@@ -1,9 +1,8 @@
 name: retention-under-load
 description: >-
-  Small segments and a short retention: the log start moves under load on every replica by its own
-  clock, offsets go on, and a follower that was away for longer than the retention finds the
-  leader's log beginning above its own end and starts over there (C-45, C-42). A consumer that stands
-  still for longer than the retention goes on where the log begins by then.
+  Retention deletes small segments under load. Each replica advances its log start offset by its own
+  clock. A follower that was down for longer than the retention period restarts its log at the
+  leader's log start offset (C-45, C-42). A consumer that was paused that long resumes there too.
 timeouts: fast
 duration: 40s
 cluster:

@@ -1,8 +1,8 @@
 name: rolling-bounce
 description: >-
-  Every broker is stopped in good order and started again, one after the other, under load. Each
-  hands its leaderships to in-sync replicas before it goes; nothing that was acknowledged is lost,
-  and the partitions come back to their preferred leaders (C-34, C-35).
+  All brokers restart gracefully, one at a time, under load. Each hands its leaderships to in-sync
+  replicas first. No acknowledged record is lost, and partitions return to their preferred leaders
+  (C-34, C-35).
 timeouts: fast
 duration: 50s
 cluster:

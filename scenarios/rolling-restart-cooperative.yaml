@@ -1,7 +1,7 @@
 name: rolling-restart-cooperative
 description: >-
-  The same deployment with cooperative members: they go on reading what they keep, and what moves is free for one generation
-  before its new owner gets it (C-53).
+  A consumer group with cooperative rebalancing is redeployed. Members keep consuming the partitions
+  that they retain. A partition that moves is unassigned for one generation (C-53).
 timeouts: fast
 duration: 40s
 topics:

@@ -1,7 +1,7 @@
 name: rolling-restart-dynamic
 description: >-
-  A service is deployed: its members restart one after the other. Each leaves the group and joins it again, so that every one
-  of them costs two rebalances and stops all others twice.
+  A consumer group with dynamic members is redeployed. Each member leaves and rejoins in turn, which
+  causes two rebalances that stop the whole group.
 timeouts: fast
 duration: 40s
 topics:

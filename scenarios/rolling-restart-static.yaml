@@ -1,7 +1,7 @@
 name: rolling-restart-static
 description: >-
-  The same deployment with static members (group.instance.id): each is back within its session, finds its partitions, and
-  nobody else notices (C-52).
+  A consumer group with static members is redeployed. Each member (group.instance.id) returns within
+  its session timeout and keeps its partitions without a rebalance (C-52).
 timeouts: fast
 duration: 40s
 topics:

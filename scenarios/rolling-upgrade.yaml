@@ -1,8 +1,8 @@
 name: rolling-upgrade
 description: >-
-  A cluster in which leaders write their ISR to ZooKeeper themselves (before 2.7) is upgraded broker
-  by broker to AlterPartition, under load and with a follower that comes and goes. For a while both
-  ways exist side by side; conditional writes keep them from undoing each other (KIP-497).
+  A cluster is upgraded to AlterPartition one broker at a time. Before 2.7, leaders wrote the ISR to
+  ZooKeeper directly. Both mechanisms coexist for a while, under load and with a flapping follower.
+  Conditional writes keep them from overwriting each other (KIP-497).
 timeouts: fast
 duration: 70s
 cluster:

@@ -1,7 +1,7 @@
 name: slow-processing
 description: >-
-  A member needs longer for what one poll returned than max.poll.interval.ms allows. It leaves the group by itself, another
-  member does the same records again, and so it goes on: the batch is processed over and over (C-48, C-49).
+  A slow consumer exceeds max.poll.interval.ms. It leaves the group, the next member receives the
+  same batch and is just as slow, and the batch is processed over and over (C-48, C-49).
 timeouts: fast
 duration: 60s
 topics:

@@ -1,7 +1,7 @@
 name: streams
 description: >-
-  Two members of a group read orders and write one invoice for each, offsets and invoices in one transaction. One of them
-  dies, then a broker, and there is still one invoice for each order (C-60).
+  A transactional application writes exactly one invoice per order. Its two members commit offsets
+  and invoices in one transaction. A member dies, and then a broker (C-60).
 timeouts: fast
 duration: 25s
 cluster: { config: { transaction.state.log.num.partitions: 1, offsets.topic.num.partitions: 1 } }

@@ -1,7 +1,7 @@
 name: stuck-isr-session-expiry
 description: >-
-  The leader loses its ZooKeeper session in the middle of an ISR change and comes back at once: a new broker epoch, so
-  that what it proposed under the old one is refused; it must not hang in a pending ISR (C-30, C-33).
+  A leader's ZooKeeper session expires during an ISR change. It reconnects with a new broker epoch,
+  so its earlier proposal is rejected. It must not get stuck with a pending ISR (C-30, C-33).
 timeouts: fast
 duration: 30s
 topics:

@@ -1,8 +1,8 @@
 name: timestamps
 description: >-
-  Timestamps are the producer's clock on one topic and the broker's on the other. A producer whose
-  clock is an hour ahead is refused on the first (INVALID_TIMESTAMP: nothing written, for certain) and
-  welcome on the second; the clocks of brokers decide about retention, each for itself (C-45).
+  CreateTime and LogAppendTime topics handle clock skew differently. A producer whose clock is an
+  hour fast is rejected by the first (INVALID_TIMESTAMP, a definite failure) and accepted by the
+  second. Each broker applies retention by its own clock (C-45).
 timeouts: fast
 duration: 30s
 cluster:

@@ -1,8 +1,8 @@
 name: topic-deletion-with-broker-down
 description: >-
-  A topic is deleted while one of its replicas is down. The others delete their logs, the deletion
-  waits for the broker, over a change of controllers, and is completed when it is back; a topic
-  of the same name then is another topic, with another id and epochs from 0 (C-28).
+  A topic is deleted while one of its replicas is down. The other replicas delete their logs. The
+  deletion survives a controller failover and completes when the broker returns. A new topic with
+  the same name gets a new ID and starts at epoch 0 (C-28).
 timeouts: fast
 duration: 60s
 cluster:

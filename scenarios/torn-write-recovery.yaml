@@ -1,8 +1,8 @@
 name: torn-write-recovery
 description: >-
-  A broker loses power in the middle of a write: the batch at the cut is torn. At its start recovery
-  scans from the recovery point on, drops the torn batch and what follows, and the replica gets the
-  rest from its leader again: nothing that was acknowledged is lost while an in-sync copy has power (C-11).
+  A power loss tears the batch that a broker is writing. Recovery scans from the recovery point and
+  truncates at the torn batch, and the replica fetches the rest from its leader. No acknowledged
+  record is lost as long as one in-sync replica keeps power (C-11).
 timeouts: fast
 duration: 40s
 topics:

@@ -1,7 +1,7 @@
 name: transfers-calm
 description: >-
-  Money moves between accounts on several partitions, two changes in one transaction; some transfers are aborted on
-  purpose. Nothing fails, and whoever reads committed records only finds the sum unchanged (C-55).
+  Transactional money transfers run without faults. Each updates two accounts, and some are aborted
+  on purpose. A read_committed consumer finds the total unchanged (C-55).
 timeouts: fast
 duration: 20s
 cluster: { config: { transaction.state.log.num.partitions: 3 } }

@@ -1,7 +1,7 @@
 name: transfers-coordinator-crash
 description: >-
-  The coordinator of all transactions dies three times in the middle of them. What was decided is carried out by the next
-  one, what was not is aborted or goes on, and no transfer is torn (C-55, C-56).
+  The transaction coordinator crashes three times during transfers. Its successor completes decided
+  transactions. Undecided ones abort or continue, and no transfer is applied partially (C-55, C-56).
 timeouts: fast
 duration: 30s
 cluster: { config: { transaction.state.log.num.partitions: 1 } }

@@ -1,7 +1,8 @@
 name: transfers-hanging
 description: >-
-  Before Kafka 3.6 no leader asked whether a record belongs to an open transaction. Some come so late that theirs is over. Each
-  of them opens one that nobody will end, and readers of committed records stop there for ever (C-58).
+  Delayed records create hanging transactions, as before Kafka 3.6. Leaders do not verify that a
+  record belongs to an open transaction. A record that arrives after its transaction has ended opens
+  one that never ends, which blocks read_committed consumers forever (C-58).
 timeouts: fast
 duration: 30s
 cluster: { config: { transaction.state.log.num.partitions: 1, transaction.partition.verification.enable: false } }

@@ -1,7 +1,8 @@
 name: transfers-zombie
 description: >-
-  Clients die and stand still in the middle of transfers, for longer than a transaction may take. The coordinator aborts what
-  they left open, and refuses them when they come back: no transfer is made by half, and none twice (C-58).
+  Transactional producers crash and pause in the middle of transfers. The coordinator aborts their
+  open transactions and fences them when they return. No transfer is applied partially or twice
+  (C-58).
 timeouts: fast
 duration: 40s
 cluster: { config: { transaction.state.log.num.partitions: 1 } }
@@ -11,7 +12,7 @@ transfers: { count: 3, rate: 20, aborts: 5, config: { transaction.timeout.ms: 50
 consumers:
   - { config: { isolation.level: read_committed } }
 faults:
-  # So that what strikes a client strikes it in the middle of a transfer.
+  # These delays make the faults below hit clients in the middle of a transfer.
   - { delay-messages: brokers, peers: t1, type: EndTxn.request, by: 400ms, at: 4s, for: 16s }
   - { delay-messages: brokers, peers: t2, type: Produce.request, by: 400ms, at: 4s, for: 16s }
   - { kill: t1, at: 8.1s, for: 2s }

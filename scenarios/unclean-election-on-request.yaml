@@ -1,8 +1,8 @@
 name: unclean-election-on-request
 description: >-
-  The last member of the ISR is down, and its followers, which were away meanwhile, must not be elected: the
-  topic waits for it. An administrator prefers to go on and asks for an unclean election, which the topic's own
-  settings never allowed. What only the last member had is lost when it comes back (C-8).
+  An operator forces an unclean election. The last ISR member is down and its followers are out of
+  sync, so the partition is offline. The topic's settings do not allow unclean election, but an
+  explicit request does. Records that only the old leader had are lost when it returns (C-8).
 timeouts: fast
 duration: 45s
 topics:

@@ -1,8 +1,8 @@
 name: zk-leader-loss
 description: >-
-  The ZooKeeper leader is cut off with a minority, then killed. The majority elects another and
-  serves on; the minority steps down; sessions survive where clients reconnect in time, and data
-  between live leaders and followers flows all the while (C-27, C-61).
+  The ZooKeeper leader is partitioned with a minority, and later killed. The majority elects a new
+  leader, and the minority steps down. Sessions survive if clients reconnect in time, and
+  replication continues throughout (C-27, C-61).
 duration: 90s
 cluster:
   zookeeper: 5

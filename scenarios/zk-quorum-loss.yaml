@@ -1,7 +1,8 @@
 name: zk-quorum-loss
 description: >-
-  Two of three ZooKeeper servers are gone for a while. Leaders and followers go on; sessions do not expire, elections and
-  ISR changes wait; a leader that dies meanwhile leaves its partition without one (C-10, C-26, C-27).
+  ZooKeeper loses its quorum. Replication continues and sessions do not expire, but elections and
+  ISR changes have to wait. A partition whose leader dies in the meantime goes offline (C-10, C-26,
+  C-27).
 timeouts: fast
 duration: 30s
 topics:

@@ -1,7 +1,7 @@
 name: zk-uncommitted-proposal
 description: >-
-  The ZooKeeper leader is cut off while a session expires and states are written: it has logged what nobody else has. The
-  others elect one of them; when it is back, its log is cut, or replaced by a snapshot (ZAB-21).
+  An isolated ZooKeeper leader logs proposals that are never committed. The other servers elect a
+  new leader. When the old one returns, its log is truncated or replaced by a snapshot (ZAB-21).
 timeouts: fast
 duration: 25s
 topics:

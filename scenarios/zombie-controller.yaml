@@ -1,7 +1,7 @@
 name: zombie-controller
 description: >-
-  The controller is paused until its session is gone, twice, and wakes up as a zombie while a leader dies. Its
-  writes fail at the check of the controller epoch, its requests at the brokers (C-25).
+  A paused controller resumes as a zombie while a leader dies. The controller epoch fences both its
+  ZooKeeper writes and its requests to brokers (C-25).
 timeouts: fast
 duration: 30s
 cluster: { brokers: 4 }

@@ -1,6 +1,7 @@
 name: zombie-leader-acks-1
 description: >-
-  The same with acks=1: what the zombie acknowledges is lost when it comes back and follows (C-4, C-19).
+  A zombie leader acknowledges acks=1 writes that are then lost. It truncates them when it
+  reconnects and becomes a follower (C-4, C-19).
 timeouts: fast
 duration: 25s
 topics:

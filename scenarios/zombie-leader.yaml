@@ -1,7 +1,8 @@
 name: zombie-leader
 description: >-
-  The leader is cut off from ZooKeeper and the other brokers, not from its clients. Its session expires, another is
-  elected; the zombie goes on taking writes that it can never commit, and serves old reads (C-19, C-20, C-30).
+  An isolated leader keeps serving clients as a zombie. It is partitioned from ZooKeeper and the
+  other brokers, and a new leader is elected. The zombie accepts writes that it can never commit and
+  serves stale reads (C-19, C-20, C-30).
 timeouts: fast
 duration: 25s
 topics:

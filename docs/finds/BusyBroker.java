@@ -23,15 +23,16 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 
 /**
- * A broker of Kafka 4.4 keeps one core busy for as long as its controller is gone. KAFKA is the folder of an unpacked
- * Kafka (Java 17, Linux or macOS):
+ * In Kafka 4.4, a broker busy-loops on one core for as long as no controller is reachable. Set
+ * KAFKA to an unpacked Kafka distribution (Java 17, Linux or macOS):
  *
  *   java -cp "$KAFKA/libs/*" BusyBroker.java
  *
- * The control is in the same run: the time that the broker takes before the controller dies, and after it is back. It
- * starts a controller and a broker, unmodified `kafka.Kafka` on 127.0.0.1, and ends them; `--keep` keeps the folder
- * with their data and logs. It takes a minute or two. The last line is the verdict; the exit code is 0 if the broker
- * stays calm, 1 if it does not, 2 if it could not be tried.
+ * The same run provides the control: it also measures the broker before and after the controller
+ * outage. The program starts a controller and a broker (unmodified `kafka.Kafka` on 127.0.0.1) and
+ * stops them afterward. Pass `--keep` to keep their data and logs. It takes a minute or two. The
+ * last line is the verdict. The exit code is 0 if the broker stays idle, 1 if it busy-loops, and 2
+ * if the run was inconclusive.
  */
 public final class BusyBroker {
   private static final int SECONDS = 10;
@@ -42,12 +43,12 @@ public final class BusyBroker {
 
   private static Cluster.Verdict run(Cluster kafka, List<String> options) throws Exception {
     try (Admin admin = kafka.start(1, 1)) {
-      // What it has to do after its start is over then.
+      // Let the broker finish its startup work.
       Thread.sleep(15_000);
-      double before = measure(kafka, "while all is well");
+      double before = measure(kafka, "with a healthy controller");
       kafka.kill(101);
-      Cluster.say("the controller dies");
-      // The limit that a fetch of metadata has: controller.quorum.fetch.timeout.ms.
+      Cluster.print("the controller dies");
+      // Wait until controller.quorum.fetch.timeout.ms has expired.
       Thread.sleep(5_000);
       double without = measure(kafka, "without a controller");
       kafka.start(101);
@@ -55,11 +56,11 @@ public final class BusyBroker {
       Thread.sleep(5_000);
       double after = measure(kafka, "with the controller again");
       double calm = Math.max(before, after);
-      String told = String.format("%.1f s of CPU time in %d s without a controller, %.1f s with it", without, SECONDS, calm);
-      if (calm > 2) return Cluster.untried("the broker had other work to do: " + told);
-      // On a busy machine it gets less than a core.
-      if (without > 1 && without > 4 * calm) return new Cluster.Verdict(1, "the broker BURNS a core: " + told);
-      return new Cluster.Verdict(0, "the broker stays calm: " + told);
+      String summary = String.format("%.1f s of CPU time in %d s without a controller, %.1f s with it", without, SECONDS, calm);
+      if (calm > 2) return Cluster.untried("the broker had other work to do: " + summary);
+      // On an overloaded machine the broker gets less than a full core.
+      if (without > 1 && without > 4 * calm) return new Cluster.Verdict(1, "the broker BURNS a core: " + summary);
+      return new Cluster.Verdict(0, "the broker stays idle: " + summary);
     }
   }
 
@@ -68,26 +69,26 @@ public final class BusyBroker {
     Duration begin = used(kafka);
     Thread.sleep(SECONDS * 1000L);
     double took = used(kafka).minus(begin).toMillis() / 1000.0;
-    Cluster.say(String.format("%s broker 1 takes %.2f s of CPU time in %d s", when, took, SECONDS));
+    Cluster.print(String.format("%s broker 1 uses %.2f s of CPU time in %d s", when, took, SECONDS));
     return took;
   }
 
   private static Duration used(Cluster kafka) {
-    return kafka.process(1).info().totalCpuDuration().orElseThrow(() -> new IllegalStateException("CPU times are not told here"));
+    return kafka.process(1).info().totalCpuDuration().orElseThrow(() -> new IllegalStateException("CPU time is not available on this platform"));
   }
 
-  // --- the same in every file of this folder, so that each of them runs alone -------------------------
+  // --- Shared code, repeated in every program so that each is self-contained ---
 
-  /** An unmodified Kafka on 127.0.0.1. Controllers are 101 and up, brokers 1 and up. */
+  /** An unmodified Kafka cluster on 127.0.0.1. Controller IDs start at 101, broker IDs at 1. */
   private static final class Cluster {
-    /** `code`: 0 if all is well, 1 if the bug is there, 2 if it could not be tried. */
+    /** `code` is 0 if the bug did not occur, 1 if it did, and 2 if the run was inconclusive. */
     record Verdict(int code, String text) {}
 
     interface Steps {
       Verdict run(Cluster kafka, List<String> options) throws Exception;
     }
 
-    /** Clean elections are told at TRACE only. Kafka 4 logs with log4j 2, Kafka 3.9 with log4j 1. */
+    /** Clean elections are logged only at TRACE. Kafka 4 uses log4j 2, and Kafka 3.9 uses log4j 1. */
     private static final String LOG4J_2 = """
         rootLogger.level=INFO
         rootLogger.appenderRef.out.ref=out
@@ -107,9 +108,9 @@ public final class BusyBroker {
 
     private final Path folder;
     private final Map<Integer, Integer> ports = new TreeMap<>();
-    /** Settings of a node beyond those that it needs. */
+    /** Extra settings for a node, in addition to the required ones. */
     IntFunction<List<String>> settings = node -> List.of();
-    /** Those that are meant to run. */
+    /** The nodes that should be running. */
     private final Map<Integer, Process> nodes = new LinkedHashMap<>();
     private final List<Process> started = new ArrayList<>();
     private boolean isEnding;
@@ -119,31 +120,34 @@ public final class BusyBroker {
       folder = Files.createTempDirectory(name + "-");
     }
 
-    /** Runs the steps, ends whatever was started, also after Ctrl-C, and says the verdict last. */
+    /**
+     * Runs the steps, stops every process it started (even after Ctrl-C), and prints the verdict
+     * last.
+     */
     static void main(String name, List<String> known, String[] arguments, Steps steps) {
       List<String> options = List.of(arguments);
       try {
         for (String option : options) {
           if (known.contains(option) || option.equals("--keep")) continue;
-          throw new IllegalArgumentException("no such option: " + option + "; there are " + String.join(", ", known) + ", --keep");
+          throw new IllegalArgumentException("unknown option: " + option + "; expected one of " + String.join(", ", known) + ", --keep");
         }
         var kafka = new Cluster(name);
         Runtime.getRuntime().addShutdownHook(new Thread(() -> kafka.end(options.contains("--keep"))));
-        say("files are in " + kafka.folder);
+        print("files are in " + kafka.folder);
         try {
           kafka.verdict = steps.run(kafka, options);
         } catch (Throwable failure) {
           kafka.verdict = untried(String.valueOf(failure.getMessage() == null ? failure : failure.getMessage()));
         }
       } catch (Exception failure) {
-        say("VERDICT: " + untried(failure.getMessage()).text);
+        print("VERDICT: " + untried(failure.getMessage()).text);
         System.exit(2);
       }
       System.exit(0);
     }
 
     static Verdict untried(String why) {
-      return new Verdict(2, "it could not be tried: " + why);
+      return new Verdict(2, "inconclusive: " + why);
     }
 
     private void end(boolean keep) {
@@ -157,17 +161,17 @@ public final class BusyBroker {
         try (Stream<Path> all = Files.walk(folder)) {
           for (Path one : all.sorted(Comparator.reverseOrder()).toList()) Files.delete(one);
         } catch (IOException | RuntimeException failure) {
-          say(folder + " is still there: " + failure);
+          print(folder + " could not be deleted: " + failure);
         }
       }
-      say("VERDICT: " + last.text);
+      print("VERDICT: " + last.text);
       System.out.flush();
       Runtime.getRuntime().halt(last.code);
     }
 
     // --- nodes
 
-    /** Formats and starts all; the administrator of what is there when all brokers are. */
+    /** Formats and starts all nodes. Returns an admin client once all brokers are up. */
     Admin start(int controllers, int brokers, String... format) throws Exception {
       for (int node = 101; node <= 100 + controllers; node++) ports.put(node, freePort());
       for (int node = 1; node <= brokers; node++) ports.put(node, freePort());
@@ -181,7 +185,7 @@ public final class BusyBroker {
       return admin;
     }
 
-    /** Writes the settings of a node, which count from its next start. */
+    /** Writes a node's configuration, which takes effect at its next start. */
     void configure(int node) throws IOException {
       boolean isBroker = node <= 100;
       List<String> lines = new ArrayList<>(List.of(
@@ -209,7 +213,7 @@ public final class BusyBroker {
       nodes.put(node, java(log(node), "kafka.Kafka", file(node).toString()));
     }
 
-    /** In good order. */
+    /** Shuts the node down gracefully. */
     void stop(int node) throws InterruptedException {
       beginToStop(node).waitFor();
     }
@@ -228,7 +232,7 @@ public final class BusyBroker {
       return nodes.get(node);
     }
 
-    /** A program of Kafka, with the libraries that this one has. */
+    /** Runs one of Kafka's main classes with this program's class path. */
     Process java(Path output, String... arguments) throws IOException {
       List<String> command = new ArrayList<>(List.of(Path.of(System.getProperty("java.home"), "bin", "java").toString(),
           "-Xmx256m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1",
@@ -279,9 +283,9 @@ public final class BusyBroker {
       return folder.resolve(node + ".properties");
     }
 
-    // --- what is done and said
+    // --- actions and output
 
-    /** On a busy machine a broker may miss its heartbeats, and be refused for a moment. */
+    /** On an overloaded machine a broker may miss heartbeats and be rejected briefly. */
     void create(Admin admin, NewTopic topic) throws Exception {
       until("a topic " + topic.name(), 60, () ->
           admin.listTopics().names().get().contains(topic.name()) || admin.createTopics(List.of(topic)).all().get() == null);
@@ -293,23 +297,23 @@ public final class BusyBroker {
         try {
           if (test.call()) break;
         } catch (ExecutionException later) {
-          // Asked again.
+          // Retry.
         }
         for (var node : nodes.entrySet()) if (!node.getValue().isAlive()) throw ended(node.getKey());
-        if (System.nanoTime() > end) throw new IllegalStateException("it did not come to pass: " + what);
+        if (System.nanoTime() > end) throw new IllegalStateException("timed out waiting until: " + what);
         Thread.sleep(20);
       }
-      say(what);
+      print(what);
     }
 
     private IllegalStateException ended(int node) throws IOException {
       List<String> lines = Files.readAllLines(log(node), StandardCharsets.ISO_8859_1);
       lines.subList(Math.max(0, lines.size() - 20), lines.size()).forEach(line -> System.out.println("    " + line));
-      return new IllegalStateException("node " + node + " has ended by itself; its last lines are above");
+      return new IllegalStateException("node " + node + " exited unexpectedly; its last log lines are above");
     }
 
     void tellLog(int node, String what) throws IOException {
-      say("from the log of " + (node > 100 ? "controller " : "broker ") + node + ":");
+      print("from the log of " + (node > 100 ? "controller " : "broker ") + node + ":");
       Pattern telling = Pattern.compile(what);
       try (var lines = Files.lines(log(node), StandardCharsets.ISO_8859_1)) {
         List<String> found = lines.filter(line -> telling.matcher(line).find()).toList();
@@ -318,7 +322,7 @@ public final class BusyBroker {
       }
     }
 
-    static void say(String text) {
+    static void print(String text) {
       System.out.println(LocalTime.now().toString().substring(0, 12) + " " + text);
     }
   }

@@ -29,17 +29,19 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringSerializer;
 
 /**
- * A reassignment that is rolled back as `kafka-reassign-partitions.sh` itself proposes, by the plan that it printed,
- * never ends in Kafka 4.3 and 4.4. KAFKA is the folder of an unpacked Kafka (Java 17):
+ * In Kafka 4.3 and 4.4, rolling back a reassignment with the plan that
+ * `kafka-reassign-partitions.sh` prints for that purpose never completes. Set KAFKA to an unpacked
+ * Kafka distribution (Java 17):
  *
- *   java -cp "$KAFKA/libs/*" EndlessRollback.java            the rollback that never ends
- *   java -cp "$KAFKA/libs/*" EndlessRollback.java --cancel   control: the reassignment is cancelled instead
- *   java -cp "$KAFKA/libs/*" EndlessRollback.java --grow     a relative: no rollback, but a plan that keeps the old replica
- *                                                     beside the new one. Is it kept?
+ *   java -cp "$KAFKA/libs/*" EndlessRollback.java            reproduces the bug
+ *   java -cp "$KAFKA/libs/*" EndlessRollback.java --cancel   control: cancels the reassignment instead
+ *   java -cp "$KAFKA/libs/*" EndlessRollback.java --grow     related case: a plan that keeps both the old and the new replica
  *
- * With a Kafka 4.2 the first one is a control, too. It starts a controller and four brokers, unmodified `kafka.Kafka`
- * on 127.0.0.1, and ends them; `--keep` keeps the folder with their data and logs. It takes a minute or two. The last
- * line is the verdict; the exit code is 0 if all goes as planned, 1 if not, 2 if it could not be tried.
+ * Running the first command on Kafka 4.2 is another control. The program starts a controller and
+ * four brokers (unmodified `kafka.Kafka` on 127.0.0.1) and stops them afterward. Pass `--keep` to
+ * keep their data and logs. It takes a minute or two. The last line is the verdict. The exit code
+ * is 0 if the reassignment completes as planned, 1 if it does not, and 2 if the run was
+ * inconclusive.
  */
 public final class EndlessRollback {
   private static final String TOPIC = "orders";
@@ -71,54 +73,55 @@ public final class EndlessRollback {
       produce();
       kafka.until(RECORDS + " records of 10 KB are written, all are in the ISR", 120, () -> isr(admin).equals(List.of(1, 2, 3)));
 
-      Cluster.say("STEP 1. The operator moves the partition to 1, 2 and 4, with a throttle");
+      Cluster.print("STEP 1. The operator moves the partition to 1, 2 and 4, with a throttle");
       String printed = reassign("--execute", "--reassignment-json-file", plan("1,2,4"), "--throttle", "5000");
-      tell(admin);
+      printState(admin);
       if (!printed.contains(ROLLBACK)) return Cluster.untried("the tool proposed no plan for a rollback");
-      if (!isMoving(admin)) return Cluster.untried("the move was over at once");
+      if (!isMoving(admin)) return Cluster.untried("the reassignment completed immediately");
       Path old = kafka.data(0).resolveSibling("rollback.json");
       Files.writeString(old, printed.lines().filter(line -> line.startsWith("{")).findFirst().orElseThrow());
 
       if (options.contains("--cancel")) {
-        Cluster.say("CONTROL. The operator thinks better of it, and cancels the move");
+        Cluster.print("CONTROL. The operator cancels the reassignment");
         reassign("--cancel", "--reassignment-json-file", plan("1,2,4"));
       } else {
         boolean grows = options.contains("--grow");
-        Cluster.say("STEP 2. The operator thinks better of it, and " + (grows ? "wants four replicas: on 1, 2, 3 and 4"
-            : "rolls back with the plan that the tool told to save"));
+        Cluster.print("STEP 2. The operator reconsiders and " + (grows ? "requests four replicas: 1, 2, 3 and 4"
+            : "rolls back with the plan that the tool suggested saving"));
         String next = grows ? plan("1,2,3,4") : old.toString();
         printed = reassign("--execute", "--additional", "--reassignment-json-file", next, "--throttle", "100000000");
-        // The tool prints what there was before: during the move all four.
-        if (!printed.contains("\"replicas\":[1,2,4,3]")) return Cluster.untried("the first move was over too early");
+        // The tool prints the current assignment, which has all four replicas during the
+        // reassignment.
+        if (!printed.contains("\"replicas\":[1,2,4,3]")) return Cluster.untried("the first reassignment completed too early");
       }
-      tell(admin);
+      printState(admin);
       return judge(admin, old);
     }
   }
 
   private Cluster.Verdict judge(Admin admin, Path old) throws Exception {
     long begin = System.nanoTime();
-    // A replica that is still to copy may take its time.
+    // Give a replica that is still catching up time to finish.
     while (isMoving(admin) && !isr(admin).equals(kafka.brokers()) && since(begin) < 300) Thread.sleep(200);
     long synced = System.nanoTime();
     while (isMoving(admin) && since(synced) < WAIT) Thread.sleep(200);
-    tell(admin);
+    printState(admin);
     if (!isMoving(admin)) {
       var wanted = options.contains("--grow") ? kafka.brokers() : List.of(1, 2, 3);
-      if (replicas(admin).equals(wanted)) return new Cluster.Verdict(0, "the reassignment ended, as planned");
-      return new Cluster.Verdict(1, "the reassignment ended, and NOT as planned: on " + replicas(admin) + ", not " + wanted);
+      if (replicas(admin).equals(wanted)) return new Cluster.Verdict(0, "the reassignment completed as planned");
+      return new Cluster.Verdict(1, "the reassignment completed, but NOT as planned: on " + replicas(admin) + ", not " + wanted);
     }
-    if (!isr(admin).equals(kafka.brokers())) return Cluster.untried("a replica is not in sync, so the move may have to wait");
-    Cluster.say("All four have been in sync for " + WAIT + " s: there is nothing to wait for. What does the operator see?");
+    if (!isr(admin).equals(kafka.brokers())) return Cluster.untried("a replica is out of sync, so the reassignment may still be waiting for it");
+    Cluster.print("All four have been in sync for " + WAIT + " s, so there is nothing to wait for. The operator sees:");
     reassign("--verify", "--reassignment-json-file", old.toString());
-    Cluster.say("THE WORKAROUND. The operator cancels");
+    Cluster.print("THE WORKAROUND. The operator cancels");
     reassign("--cancel", "--reassignment-json-file", old.toString());
-    kafka.until("the cancellation ends it", 60, () -> !isMoving(admin));
-    tell(admin);
-    return new Cluster.Verdict(1, "the rollback NEVER ENDS; only a cancellation ends it");
+    kafka.until("the cancellation completes", 60, () -> !isMoving(admin));
+    printState(admin);
+    return new Cluster.Verdict(1, "the rollback NEVER COMPLETES and has to be canceled");
   }
 
-  // --- what operators and clients do ----------------------------------------------------------------
+  // --- operator and client actions ---
 
   private String plan(String replicas) throws IOException {
     Path file = kafka.data(0).resolveSibling("plan-" + replicas.replace(',', '-') + ".json");
@@ -132,7 +135,7 @@ public final class EndlessRollback {
     Path output = kafka.data(0).resolveSibling("tool-" + ++runs + ".txt");
     int code = kafka.java(output, command.toArray(String[]::new)).waitFor();
     String text = Files.readString(output);
-    // Its own log stands among its answers.
+    // The tool's log lines are mixed in with its output.
     text.lines().filter(line -> !line.isBlank() && !line.matches("(\\d\\d:|\\t|Picked up).*")).forEach(line ->
         System.out.println("    > " + (line.length() > 200 ? line.substring(0, 200) + "..." : line)));
     if (code != 0) System.out.println("    > exit code " + code);
@@ -148,7 +151,7 @@ public final class EndlessRollback {
     }
   }
 
-  // --- what there is --------------------------------------------------------------------------------
+  // --- cluster state ---
 
   private static boolean isMoving(Admin admin) throws Exception {
     return admin.listPartitionReassignments().reassignments().get().containsKey(PARTITION);
@@ -166,9 +169,9 @@ public final class EndlessRollback {
     return nodes.stream().map(Node::id).sorted().toList();
   }
 
-  private static void tell(Admin admin) throws Exception {
+  private static void printState(Admin admin) throws Exception {
     var move = admin.listPartitionReassignments().reassignments().get().get(PARTITION);
-    Cluster.say("    replicas " + replicas(admin) + ", ISR " + isr(admin) + (move == null ? ", no reassignment"
+    Cluster.print("    replicas " + replicas(admin) + ", ISR " + isr(admin) + (move == null ? ", no reassignment"
         : ", adding " + move.addingReplicas() + ", removing " + move.removingReplicas()));
   }
 
@@ -176,18 +179,18 @@ public final class EndlessRollback {
     return (System.nanoTime() - nanos) / 1_000_000_000;
   }
 
-  // --- the same in every file of this folder, so that each of them runs alone -------------------------
+  // --- Shared code, repeated in every program so that each is self-contained ---
 
-  /** An unmodified Kafka on 127.0.0.1. Controllers are 101 and up, brokers 1 and up. */
+  /** An unmodified Kafka cluster on 127.0.0.1. Controller IDs start at 101, broker IDs at 1. */
   private static final class Cluster {
-    /** `code`: 0 if all is well, 1 if the bug is there, 2 if it could not be tried. */
+    /** `code` is 0 if the bug did not occur, 1 if it did, and 2 if the run was inconclusive. */
     record Verdict(int code, String text) {}
 
     interface Steps {
       Verdict run(Cluster kafka, List<String> options) throws Exception;
     }
 
-    /** Clean elections are told at TRACE only. Kafka 4 logs with log4j 2, Kafka 3.9 with log4j 1. */
+    /** Clean elections are logged only at TRACE. Kafka 4 uses log4j 2, and Kafka 3.9 uses log4j 1. */
     private static final String LOG4J_2 = """
         rootLogger.level=INFO
         rootLogger.appenderRef.out.ref=out
@@ -207,9 +210,9 @@ public final class EndlessRollback {
 
     private final Path folder;
     private final Map<Integer, Integer> ports = new TreeMap<>();
-    /** Settings of a node beyond those that it needs. */
+    /** Extra settings for a node, in addition to the required ones. */
     IntFunction<List<String>> settings = node -> List.of();
-    /** Those that are meant to run. */
+    /** The nodes that should be running. */
     private final Map<Integer, Process> nodes = new LinkedHashMap<>();
     private final List<Process> started = new ArrayList<>();
     private boolean isEnding;
@@ -219,31 +222,34 @@ public final class EndlessRollback {
       folder = Files.createTempDirectory(name + "-");
     }
 
-    /** Runs the steps, ends whatever was started, also after Ctrl-C, and says the verdict last. */
+    /**
+     * Runs the steps, stops every process it started (even after Ctrl-C), and prints the verdict
+     * last.
+     */
     static void main(String name, List<String> known, String[] arguments, Steps steps) {
       List<String> options = List.of(arguments);
       try {
         for (String option : options) {
           if (known.contains(option) || option.equals("--keep")) continue;
-          throw new IllegalArgumentException("no such option: " + option + "; there are " + String.join(", ", known) + ", --keep");
+          throw new IllegalArgumentException("unknown option: " + option + "; expected one of " + String.join(", ", known) + ", --keep");
         }
         var kafka = new Cluster(name);
         Runtime.getRuntime().addShutdownHook(new Thread(() -> kafka.end(options.contains("--keep"))));
-        say("files are in " + kafka.folder);
+        print("files are in " + kafka.folder);
         try {
           kafka.verdict = steps.run(kafka, options);
         } catch (Throwable failure) {
           kafka.verdict = untried(String.valueOf(failure.getMessage() == null ? failure : failure.getMessage()));
         }
       } catch (Exception failure) {
-        say("VERDICT: " + untried(failure.getMessage()).text);
+        print("VERDICT: " + untried(failure.getMessage()).text);
         System.exit(2);
       }
       System.exit(0);
     }
 
     static Verdict untried(String why) {
-      return new Verdict(2, "it could not be tried: " + why);
+      return new Verdict(2, "inconclusive: " + why);
     }
 
     private void end(boolean keep) {
@@ -257,17 +263,17 @@ public final class EndlessRollback {
         try (Stream<Path> all = Files.walk(folder)) {
           for (Path one : all.sorted(Comparator.reverseOrder()).toList()) Files.delete(one);
         } catch (IOException | RuntimeException failure) {
-          say(folder + " is still there: " + failure);
+          print(folder + " could not be deleted: " + failure);
         }
       }
-      say("VERDICT: " + last.text);
+      print("VERDICT: " + last.text);
       System.out.flush();
       Runtime.getRuntime().halt(last.code);
     }
 
     // --- nodes
 
-    /** Formats and starts all; the administrator of what is there when all brokers are. */
+    /** Formats and starts all nodes. Returns an admin client once all brokers are up. */
     Admin start(int controllers, int brokers, String... format) throws Exception {
       for (int node = 101; node <= 100 + controllers; node++) ports.put(node, freePort());
       for (int node = 1; node <= brokers; node++) ports.put(node, freePort());
@@ -281,7 +287,7 @@ public final class EndlessRollback {
       return admin;
     }
 
-    /** Writes the settings of a node, which count from its next start. */
+    /** Writes a node's configuration, which takes effect at its next start. */
     void configure(int node) throws IOException {
       boolean isBroker = node <= 100;
       List<String> lines = new ArrayList<>(List.of(
@@ -309,7 +315,7 @@ public final class EndlessRollback {
       nodes.put(node, java(log(node), "kafka.Kafka", file(node).toString()));
     }
 
-    /** In good order. */
+    /** Shuts the node down gracefully. */
     void stop(int node) throws InterruptedException {
       beginToStop(node).waitFor();
     }
@@ -328,7 +334,7 @@ public final class EndlessRollback {
       return nodes.get(node);
     }
 
-    /** A program of Kafka, with the libraries that this one has. */
+    /** Runs one of Kafka's main classes with this program's class path. */
     Process java(Path output, String... arguments) throws IOException {
       List<String> command = new ArrayList<>(List.of(Path.of(System.getProperty("java.home"), "bin", "java").toString(),
           "-Xmx256m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1",
@@ -379,9 +385,9 @@ public final class EndlessRollback {
       return folder.resolve(node + ".properties");
     }
 
-    // --- what is done and said
+    // --- actions and output
 
-    /** On a busy machine a broker may miss its heartbeats, and be refused for a moment. */
+    /** On an overloaded machine a broker may miss heartbeats and be rejected briefly. */
     void create(Admin admin, NewTopic topic) throws Exception {
       until("a topic " + topic.name(), 60, () ->
           admin.listTopics().names().get().contains(topic.name()) || admin.createTopics(List.of(topic)).all().get() == null);
@@ -393,23 +399,23 @@ public final class EndlessRollback {
         try {
           if (test.call()) break;
         } catch (ExecutionException later) {
-          // Asked again.
+          // Retry.
         }
         for (var node : nodes.entrySet()) if (!node.getValue().isAlive()) throw ended(node.getKey());
-        if (System.nanoTime() > end) throw new IllegalStateException("it did not come to pass: " + what);
+        if (System.nanoTime() > end) throw new IllegalStateException("timed out waiting until: " + what);
         Thread.sleep(20);
       }
-      say(what);
+      print(what);
     }
 
     private IllegalStateException ended(int node) throws IOException {
       List<String> lines = Files.readAllLines(log(node), StandardCharsets.ISO_8859_1);
       lines.subList(Math.max(0, lines.size() - 20), lines.size()).forEach(line -> System.out.println("    " + line));
-      return new IllegalStateException("node " + node + " has ended by itself; its last lines are above");
+      return new IllegalStateException("node " + node + " exited unexpectedly; its last log lines are above");
     }
 
     void tellLog(int node, String what) throws IOException {
-      say("from the log of " + (node > 100 ? "controller " : "broker ") + node + ":");
+      print("from the log of " + (node > 100 ? "controller " : "broker ") + node + ":");
       Pattern telling = Pattern.compile(what);
       try (var lines = Files.lines(log(node), StandardCharsets.ISO_8859_1)) {
         List<String> found = lines.filter(line -> telling.matcher(line).find()).toList();
@@ -418,7 +424,7 @@ public final class EndlessRollback {
       }
     }
 
-    static void say(String text) {
+    static void print(String text) {
       System.out.println(LocalTime.now().toString().substring(0, 12) + " " + text);
     }
   }

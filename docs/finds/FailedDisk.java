@@ -23,17 +23,19 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 
 /**
- * Kafka with eligible leader replicas, the default of new clusters since 4.1: a topic is deleted while its broker is
- * away. When a disk of that broker fails later, the active controller throws and steps down with each heartbeat.
- * KAFKA is the folder of an unpacked Kafka (4.1 or newer, Java 17, Linux or macOS):
+ * A topic is deleted while its broker is down. When one of that broker's disks fails later, the
+ * active controller throws an exception and resigns on every heartbeat. This requires eligible
+ * leader replicas (ELR), the default for new clusters since 4.1. Set KAFKA to an unpacked Kafka
+ * distribution (4.1 or newer, Java 17, Linux or macOS):
  *
- *   java -cp "$KAFKA/libs/*" FailedDisk.java             the controller that steps down
- *   java -cp "$KAFKA/libs/*" FailedDisk.java --earlier   control: the topic is deleted before its broker is stopped
+ *   java -cp "$KAFKA/libs/*" FailedDisk.java             reproduces the bug
+ *   java -cp "$KAFKA/libs/*" FailedDisk.java --earlier   control: deletes the topic before stopping its broker
  *
- * It starts a controller and two brokers, unmodified `kafka.Kafka` on 127.0.0.1, and ends them; `--keep` keeps the
- * folder with their data and logs. The disk fails because its folder is renamed. It takes a minute or two. The last
- * line is the verdict; the exit code is 0 if the controller hears of the failed disk, 1 if it cannot, 2 if it could
- * not be tried.
+ * The program starts a controller and two brokers (unmodified `kafka.Kafka` on 127.0.0.1) and stops
+ * them afterward. Pass `--keep` to keep their data and logs. It simulates the disk failure by
+ * renaming the log directory, and takes a minute or two. The last line is the verdict. The exit
+ * code is 0 if the controller records the failure, 1 if it cannot, and 2 if the run was
+ * inconclusive.
  */
 public final class FailedDisk {
   private static final String ELR = "eligible.leader.replicas.version";
@@ -50,8 +52,8 @@ public final class FailedDisk {
         : List.of("log.dirs=" + kafka.data(1) + "," + second, "metadata.log.dir=" + kafka.data(1));
     try (Admin admin = kafka.start(1, 2)) {
       var feature = admin.describeFeatures().featureMetadata().get().finalizedFeatures().get(ELR);
-      if (feature == null) return Cluster.untried("a new cluster of this Kafka has no eligible leader replicas");
-      // One replica each, all on broker 1, spread over its two disks.
+      if (feature == null) return Cluster.untried("this Kafka version does not enable eligible leader replicas in new clusters");
+      // Each topic has one replica, on broker 1. The topics are spread over its two disks.
       List<String> topics = List.of("one", "two", "three", "four");
       for (String topic : topics) kafka.create(admin, new NewTopic(topic, Map.of(0, List.of(1))));
       kafka.until("broker 1 has two topics on its second disk", 60, () -> on(second, topics).size() == 2);
@@ -61,19 +63,19 @@ public final class FailedDisk {
       boolean isEarlier = options.contains("--earlier");
       if (isEarlier) delete(admin, deleted);
 
-      Cluster.say("STEP 1. Broker 1 is stopped for maintenance");
+      Cluster.print("STEP 1. Broker 1 is stopped for maintenance");
       kafka.stop(1);
-      kafka.until("nobody leads its topics", 60, () -> {
+      kafka.until("its topics have no leader", 60, () -> {
         var leader = admin.describeTopics(List.of(other)).allTopicNames().get().get(other).partitions().get(0).leader();
         return leader == null || leader.isEmpty();
       });
       if (!isEarlier) delete(admin, deleted);
       kafka.start(1);
       kafka.until("broker 1 is back", 300, () -> admin.describeCluster().nodes().get().size() == 2);
-      // What is left of the deleted topic goes, and the controller knows of both disks.
+      // Wait until the deleted topic's files are gone and the controller has registered both disks.
       Thread.sleep(5000);
 
-      Cluster.say("STEP 3. The second disk of broker 1 fails");
+      Cluster.print("STEP 3. The second disk of broker 1 fails");
       Files.move(second, second.resolveSibling("second-disk-gone"));
       kafka.until("broker 1 notices", 120, () -> count(kafka, 1, "Stopping serving (logs|replicas) in dir") > 0);
       long end = System.nanoTime() + Duration.ofSeconds(SECONDS).toNanos();
@@ -81,15 +83,15 @@ public final class FailedDisk {
       kafka.tellLog(101, THROWN + "|existed in isrMembers|marked offline");
       kafka.tellLog(1, "Stopping serving|UNKNOWN_SERVER_ERROR");
       long thrown = count(kafka, 101, THROWN);
-      if (count(kafka, 101, "marked offline, remaining") > 0) return new Cluster.Verdict(0, "the controller knows of the failed disk");
-      if (thrown == 0) return Cluster.untried("the controller did not hear of the failed disk, and did not throw");
-      return new Cluster.Verdict(1, "the controller STEPPED DOWN " + thrown + " times in " + SECONDS + " s, and does not know of the failed disk");
+      if (count(kafka, 101, "marked offline, remaining") > 0) return new Cluster.Verdict(0, "the controller recorded the disk failure");
+      if (thrown == 0) return Cluster.untried("the controller neither recorded the disk failure nor threw an exception");
+      return new Cluster.Verdict(1, "the controller RESIGNED " + thrown + " times in " + SECONDS + " s and has not recorded the disk failure");
     }
   }
 
   private static void delete(Admin admin, String topic) throws Exception {
     admin.deleteTopics(List.of(topic)).all().get();
-    Cluster.say("STEP 2. Topic " + topic + ", which is on the second disk, is deleted");
+    Cluster.print("STEP 2. Topic " + topic + ", which is on the second disk, is deleted");
   }
 
   private static List<String> on(Path disk, List<String> topics) {
@@ -103,18 +105,18 @@ public final class FailedDisk {
     }
   }
 
-  // --- the same in every file of this folder, so that each of them runs alone -------------------------
+  // --- Shared code, repeated in every program so that each is self-contained ---
 
-  /** An unmodified Kafka on 127.0.0.1. Controllers are 101 and up, brokers 1 and up. */
+  /** An unmodified Kafka cluster on 127.0.0.1. Controller IDs start at 101, broker IDs at 1. */
   private static final class Cluster {
-    /** `code`: 0 if all is well, 1 if the bug is there, 2 if it could not be tried. */
+    /** `code` is 0 if the bug did not occur, 1 if it did, and 2 if the run was inconclusive. */
     record Verdict(int code, String text) {}
 
     interface Steps {
       Verdict run(Cluster kafka, List<String> options) throws Exception;
     }
 
-    /** Clean elections are told at TRACE only. Kafka 4 logs with log4j 2, Kafka 3.9 with log4j 1. */
+    /** Clean elections are logged only at TRACE. Kafka 4 uses log4j 2, and Kafka 3.9 uses log4j 1. */
     private static final String LOG4J_2 = """
         rootLogger.level=INFO
         rootLogger.appenderRef.out.ref=out
@@ -134,9 +136,9 @@ public final class FailedDisk {
 
     private final Path folder;
     private final Map<Integer, Integer> ports = new TreeMap<>();
-    /** Settings of a node beyond those that it needs. */
+    /** Extra settings for a node, in addition to the required ones. */
     IntFunction<List<String>> settings = node -> List.of();
-    /** Those that are meant to run. */
+    /** The nodes that should be running. */
     private final Map<Integer, Process> nodes = new LinkedHashMap<>();
     private final List<Process> started = new ArrayList<>();
     private boolean isEnding;
@@ -146,31 +148,34 @@ public final class FailedDisk {
       folder = Files.createTempDirectory(name + "-");
     }
 
-    /** Runs the steps, ends whatever was started, also after Ctrl-C, and says the verdict last. */
+    /**
+     * Runs the steps, stops every process it started (even after Ctrl-C), and prints the verdict
+     * last.
+     */
     static void main(String name, List<String> known, String[] arguments, Steps steps) {
       List<String> options = List.of(arguments);
       try {
         for (String option : options) {
           if (known.contains(option) || option.equals("--keep")) continue;
-          throw new IllegalArgumentException("no such option: " + option + "; there are " + String.join(", ", known) + ", --keep");
+          throw new IllegalArgumentException("unknown option: " + option + "; expected one of " + String.join(", ", known) + ", --keep");
         }
         var kafka = new Cluster(name);
         Runtime.getRuntime().addShutdownHook(new Thread(() -> kafka.end(options.contains("--keep"))));
-        say("files are in " + kafka.folder);
+        print("files are in " + kafka.folder);
         try {
           kafka.verdict = steps.run(kafka, options);
         } catch (Throwable failure) {
           kafka.verdict = untried(String.valueOf(failure.getMessage() == null ? failure : failure.getMessage()));
         }
       } catch (Exception failure) {
-        say("VERDICT: " + untried(failure.getMessage()).text);
+        print("VERDICT: " + untried(failure.getMessage()).text);
         System.exit(2);
       }
       System.exit(0);
     }
 
     static Verdict untried(String why) {
-      return new Verdict(2, "it could not be tried: " + why);
+      return new Verdict(2, "inconclusive: " + why);
     }
 
     private void end(boolean keep) {
@@ -184,17 +189,17 @@ public final class FailedDisk {
         try (Stream<Path> all = Files.walk(folder)) {
           for (Path one : all.sorted(Comparator.reverseOrder()).toList()) Files.delete(one);
         } catch (IOException | RuntimeException failure) {
-          say(folder + " is still there: " + failure);
+          print(folder + " could not be deleted: " + failure);
         }
       }
-      say("VERDICT: " + last.text);
+      print("VERDICT: " + last.text);
       System.out.flush();
       Runtime.getRuntime().halt(last.code);
     }
 
     // --- nodes
 
-    /** Formats and starts all; the administrator of what is there when all brokers are. */
+    /** Formats and starts all nodes. Returns an admin client once all brokers are up. */
     Admin start(int controllers, int brokers, String... format) throws Exception {
       for (int node = 101; node <= 100 + controllers; node++) ports.put(node, freePort());
       for (int node = 1; node <= brokers; node++) ports.put(node, freePort());
@@ -208,7 +213,7 @@ public final class FailedDisk {
       return admin;
     }
 
-    /** Writes the settings of a node, which count from its next start. */
+    /** Writes a node's configuration, which takes effect at its next start. */
     void configure(int node) throws IOException {
       boolean isBroker = node <= 100;
       List<String> lines = new ArrayList<>(List.of(
@@ -236,7 +241,7 @@ public final class FailedDisk {
       nodes.put(node, java(log(node), "kafka.Kafka", file(node).toString()));
     }
 
-    /** In good order. */
+    /** Shuts the node down gracefully. */
     void stop(int node) throws InterruptedException {
       beginToStop(node).waitFor();
     }
@@ -255,7 +260,7 @@ public final class FailedDisk {
       return nodes.get(node);
     }
 
-    /** A program of Kafka, with the libraries that this one has. */
+    /** Runs one of Kafka's main classes with this program's class path. */
     Process java(Path output, String... arguments) throws IOException {
       List<String> command = new ArrayList<>(List.of(Path.of(System.getProperty("java.home"), "bin", "java").toString(),
           "-Xmx256m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1",
@@ -306,9 +311,9 @@ public final class FailedDisk {
       return folder.resolve(node + ".properties");
     }
 
-    // --- what is done and said
+    // --- actions and output
 
-    /** On a busy machine a broker may miss its heartbeats, and be refused for a moment. */
+    /** On an overloaded machine a broker may miss heartbeats and be rejected briefly. */
     void create(Admin admin, NewTopic topic) throws Exception {
       until("a topic " + topic.name(), 60, () ->
           admin.listTopics().names().get().contains(topic.name()) || admin.createTopics(List.of(topic)).all().get() == null);
@@ -320,23 +325,23 @@ public final class FailedDisk {
         try {
           if (test.call()) break;
         } catch (ExecutionException later) {
-          // Asked again.
+          // Retry.
         }
         for (var node : nodes.entrySet()) if (!node.getValue().isAlive()) throw ended(node.getKey());
-        if (System.nanoTime() > end) throw new IllegalStateException("it did not come to pass: " + what);
+        if (System.nanoTime() > end) throw new IllegalStateException("timed out waiting until: " + what);
         Thread.sleep(20);
       }
-      say(what);
+      print(what);
     }
 
     private IllegalStateException ended(int node) throws IOException {
       List<String> lines = Files.readAllLines(log(node), StandardCharsets.ISO_8859_1);
       lines.subList(Math.max(0, lines.size() - 20), lines.size()).forEach(line -> System.out.println("    " + line));
-      return new IllegalStateException("node " + node + " has ended by itself; its last lines are above");
+      return new IllegalStateException("node " + node + " exited unexpectedly; its last log lines are above");
     }
 
     void tellLog(int node, String what) throws IOException {
-      say("from the log of " + (node > 100 ? "controller " : "broker ") + node + ":");
+      print("from the log of " + (node > 100 ? "controller " : "broker ") + node + ":");
       Pattern telling = Pattern.compile(what);
       try (var lines = Files.lines(log(node), StandardCharsets.ISO_8859_1)) {
         List<String> found = lines.filter(line -> telling.matcher(line).find()).toList();
@@ -345,7 +350,7 @@ public final class FailedDisk {
       }
     }
 
-    static void say(String text) {
+    static void print(String text) {
       System.out.println(LocalTime.now().toString().substring(0, 12) + " " + text);
     }
   }

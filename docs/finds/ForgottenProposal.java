@@ -44,17 +44,19 @@ import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 
 /**
- * Kafka in KRaft mode: a leader forgets whom it has proposed for the ISR when it reads, late, what it has known for
- * long. Then it commits a record that the new member does not have, and that one is elected. KAFKA is the folder of an
- * unpacked Kafka (3.9 or 4.x, Java 17):
+ * In KRaft mode, a leader forgets its in-flight ISR expansion when the metadata log delivers an
+ * older change that it already knows. It then commits a record that the new ISR member does not
+ * have, and that member is elected. Set KAFKA to an unpacked Kafka distribution (3.9 or 4.x, Java
+ * 17):
  *
- *   java -cp "$KAFKA/libs/*" ForgottenProposal.java            the loss
- *   java -cp "$KAFKA/libs/*" ForgottenProposal.java --hears    control: broker 1 reads the change before in time
+ *   java -cp "$KAFKA/libs/*" ForgottenProposal.java            reproduces the loss
+ *   java -cp "$KAFKA/libs/*" ForgottenProposal.java --hears    control: broker 1 reads the earlier change in time
  *
- * It starts a controller and three brokers, unmodified `kafka.Kafka` on 127.0.0.1, and ends them; `--keep` keeps the
- * folder with their data and logs. Answers to broker 1 and to its followers are held up on their way, as on slow links.
- * It takes a minute or two. The last line is the verdict; the exit code is 0 if no acknowledged record is lost, 1 if one
- * is, 2 if it could not be tried.
+ * The program starts a controller and three brokers (unmodified `kafka.Kafka` on 127.0.0.1) and
+ * stops them afterward. Pass `--keep` to keep their data and logs. It delays responses to broker 1
+ * and its followers to simulate slow links, and takes a minute or two. The last line is the
+ * verdict. The exit code is 0 if no acknowledged record is lost, 1 if one is, and 2 if the run was
+ * inconclusive.
  */
 public final class ForgottenProposal {
   private static final String TOPIC = "orders";
@@ -62,10 +64,13 @@ public final class ForgottenProposal {
 
   private final Cluster kafka;
   private final boolean hears;
-  /** What a follower gets from the leader. */
+  /** Which fetch responses reach a follower. */
   private enum Copying { ALL, NOT_SECOND, NOTHING }
   private final Map<Integer, Copying> copying = new ConcurrentHashMap<>(Map.of(2, Copying.ALL, 3, Copying.ALL));
-  /** Whether broker 1 reads changes of the metadata, and how many it may read besides. */
+  /**
+   * Controls whether broker 1 receives metadata changes, and how many more it may receive while
+   * blocked.
+   */
   private volatile boolean isReading = true;
   private volatile boolean isAnswered = true;
   private final Semaphore changes = new Semaphore(0);
@@ -87,7 +92,7 @@ public final class ForgottenProposal {
     toLeader.passes = this::isCopied;
     toController.passes = this::isRead;
     kafka.settings = node -> node > 100
-        // Without records that say nothing: broker 1 is to read one change after the other.
+        // Disable no-op records, so that broker 1 reads exactly one change at a time.
         ? List.of("broker.session.timeout.ms=30000", "metadata.max.idle.interval.ms=0")
         : List.of(
             "listener.security.protocol.map=CONTROLLER:PLAINTEXT,PLAINTEXT:PLAINTEXT,BROKERS:PLAINTEXT",
@@ -109,26 +114,26 @@ public final class ForgottenProposal {
       copying.replaceAll((follower, all) -> Copying.NOTHING);
       Thread.sleep(1000);
       Future<RecordMetadata> sent = producer.send(new ProducerRecord<>(TOPIC, "second"));
-      Cluster.say("STEP 1. Both followers are cut off. 'second' is in the log of the leader, broker 1, and not committed");
+      Cluster.print("STEP 1. Both followers are cut off. 'second' is in the log of the leader, broker 1, and not committed");
       kafka.until("the leader is alone in the ISR", 60, () -> isr(admin).equals(List.of(1)));
       Thread.sleep(1000);
 
       isReading = hears;
       copying.put(2, Copying.NOT_SECOND);
       kafka.until("broker 2 is back in the ISR", 30, () -> isr(admin).equals(List.of(1, 2)));
-      kafka.until("broker 1 has the answer", 30, () -> said(1, "ISR updated to (1,2|2,1) "));
-      Cluster.say("STEP 2. The leader proposes broker 2 for the ISR, and has the controller's answer"
-          + (hears ? ". CONTROL: it reads the change in the metadata, too" : ". The same change in the metadata is late"));
+      kafka.until("broker 1 has received the response", 30, () -> said(1, "ISR updated to (1,2|2,1) "));
+      Cluster.print("STEP 2. The leader proposes broker 2 for the ISR and receives the controller's response"
+          + (hears ? ". CONTROL: it reads the change in the metadata, too" : ". The same change is delayed in the metadata log"));
       if (hears) Thread.sleep(1000);
       isReading = false;
       isAnswered = false;
       copying.put(3, Copying.NOT_SECOND);
       kafka.until("broker 3 is in the ISR", 30, () -> isr(admin).equals(List.of(1, 2, 3)));
-      Cluster.say("STEP 3. It proposes broker 3, and the controller agrees. That answer is late");
+      Cluster.print("STEP 3. It proposes broker 3 and the controller accepts, but the response is delayed");
       if (!hears) {
         changes.release();
         Thread.sleep(1000);
-        Cluster.say("STEP 4. It reads in the metadata that broker 2 has joined, and forgets that it has proposed broker 3");
+        Cluster.print("STEP 4. It reads in the metadata that broker 2 has joined, and forgets that it has proposed broker 3");
       }
       copying.put(2, Copying.ALL);
       kafka.until("broker 2 has 'second'", 30, () -> has(2, "second"));
@@ -138,7 +143,7 @@ public final class ForgottenProposal {
       boolean isCopied = has(3, "second");
       kafka.kill(1);
       if (isCopied) return Cluster.untried("broker 3 got 'second' too early");
-      Cluster.say("STEP 5. 'second' is " + (isAcknowledged ? "ACKNOWLEDGED" : "not acknowledged") + ", and broker 3, which is in the ISR, does not have it. Broker 1 dies");
+      Cluster.print("STEP 5. 'second' is " + (isAcknowledged ? "ACKNOWLEDGED" : "not acknowledged") + ", and broker 3, which is in the ISR, does not have it. Broker 1 dies");
       return judge(admin, isAcknowledged);
     }
   }
@@ -147,7 +152,7 @@ public final class ForgottenProposal {
     kafka.until("broker 3 leads, elected cleanly from the ISR", 120, () -> partition(admin).leader().id() == 3);
     kafka.until("broker 2 follows it", 60, () -> isr(admin).equals(List.of(2, 3)));
     List<String> read = read();
-    Cluster.say("a consumer reads " + read);
+    Cluster.print("a consumer reads " + read);
     kafka.tellLog(1, "PendingExpandIsr|ISR updated|Skipped the become-leader.*" + TOPIC);
     for (int broker : List.of(2, 3)) kafka.tellLog(broker, TOPIC + "-0.*(starts at|[Tt]runcat)");
     if (!isAcknowledged) return new Cluster.Verdict(0, "the leader waits for broker 3: no acknowledged record is lost");
@@ -155,9 +160,9 @@ public final class ForgottenProposal {
     return new Cluster.Verdict(isThere ? 0 : 1, "the acknowledged record is " + (isThere ? "there" : "LOST"));
   }
 
-  // --- what is held up ------------------------------------------------------------------------------
+  // --- delay rules ---
 
-  /** Of what the leader answers to its followers. */
+  /** Selects which of the leader's responses to its followers are delayed. */
   private boolean isCopied(Gate.Answer answer) {
     if (answer.api() != ApiKeys.FETCH) return true;
     return switch (copying.get(answer.client().startsWith("broker-2") ? 2 : 3)) {
@@ -167,7 +172,7 @@ public final class ForgottenProposal {
     };
   }
 
-  /** Of what the controller answers to broker 1. */
+  /** Selects which of the controller's responses to broker 1 are delayed. */
   private boolean isRead(Gate.Answer answer) {
     if (answer.api() == ApiKeys.ALTER_PARTITION) return isAnswered;
     if (answer.api() != ApiKeys.FETCH) return true;
@@ -175,9 +180,9 @@ public final class ForgottenProposal {
     return isReading || answer.bytes().length == emptyAnswer || changes.tryAcquire();
   }
 
-  // --- what there is --------------------------------------------------------------------------------
+  // --- cluster state ---
 
-  /** Whether the files of a broker's replica hold a record with this value. */
+  /** Returns true if the broker's log files contain a record with this value. */
   private boolean has(int node, String value) throws IOException {
     Path log = kafka.data(node).resolve(TOPIC + "-0").resolve("00000000000000000000.log");
     return Files.exists(log) && new String(Files.readAllBytes(log), StandardCharsets.ISO_8859_1).contains(value);
@@ -212,11 +217,11 @@ public final class ForgottenProposal {
     return partition(admin).isr().stream().map(Node::id).sorted().toList();
   }
 
-  // --- between the nodes ----------------------------------------------------------------------------
+  // --- network ---
 
-  /** A path to a node that reads along, and holds up the answers that it is told to hold. */
+  /** A proxy in front of a node that inspects traffic and delays selected responses. */
   private static final class Gate {
-    /** `client`: how who asked names itself. */
+    /** `client` is the client ID of the request. */
     record Answer(String client, ApiKeys api, byte[] bytes) {
       boolean has(String text) {
         return new String(bytes, StandardCharsets.ISO_8859_1).contains(text);
@@ -283,7 +288,7 @@ public final class ForgottenProposal {
         try {
           task.call();
         } catch (Exception closed) {
-          // A broken connection, as there are many here.
+          // Broken connections are expected here.
         }
       });
       thread.setDaemon(true);
@@ -291,18 +296,18 @@ public final class ForgottenProposal {
     }
   }
 
-  // --- the same in every file of this folder, so that each of them runs alone -------------------------
+  // --- Shared code, repeated in every program so that each is self-contained ---
 
-  /** An unmodified Kafka on 127.0.0.1. Controllers are 101 and up, brokers 1 and up. */
+  /** An unmodified Kafka cluster on 127.0.0.1. Controller IDs start at 101, broker IDs at 1. */
   private static final class Cluster {
-    /** `code`: 0 if all is well, 1 if the bug is there, 2 if it could not be tried. */
+    /** `code` is 0 if the bug did not occur, 1 if it did, and 2 if the run was inconclusive. */
     record Verdict(int code, String text) {}
 
     interface Steps {
       Verdict run(Cluster kafka, List<String> options) throws Exception;
     }
 
-    /** Clean elections are told at TRACE only. Kafka 4 logs with log4j 2, Kafka 3.9 with log4j 1. */
+    /** Clean elections are logged only at TRACE. Kafka 4 uses log4j 2, and Kafka 3.9 uses log4j 1. */
     private static final String LOG4J_2 = """
         rootLogger.level=INFO
         rootLogger.appenderRef.out.ref=out
@@ -322,9 +327,9 @@ public final class ForgottenProposal {
 
     private final Path folder;
     private final Map<Integer, Integer> ports = new TreeMap<>();
-    /** Settings of a node beyond those that it needs. */
+    /** Extra settings for a node, in addition to the required ones. */
     IntFunction<List<String>> settings = node -> List.of();
-    /** Those that are meant to run. */
+    /** The nodes that should be running. */
     private final Map<Integer, Process> nodes = new LinkedHashMap<>();
     private final List<Process> started = new ArrayList<>();
     private boolean isEnding;
@@ -334,31 +339,34 @@ public final class ForgottenProposal {
       folder = Files.createTempDirectory(name + "-");
     }
 
-    /** Runs the steps, ends whatever was started, also after Ctrl-C, and says the verdict last. */
+    /**
+     * Runs the steps, stops every process it started (even after Ctrl-C), and prints the verdict
+     * last.
+     */
     static void main(String name, List<String> known, String[] arguments, Steps steps) {
       List<String> options = List.of(arguments);
       try {
         for (String option : options) {
           if (known.contains(option) || option.equals("--keep")) continue;
-          throw new IllegalArgumentException("no such option: " + option + "; there are " + String.join(", ", known) + ", --keep");
+          throw new IllegalArgumentException("unknown option: " + option + "; expected one of " + String.join(", ", known) + ", --keep");
         }
         var kafka = new Cluster(name);
         Runtime.getRuntime().addShutdownHook(new Thread(() -> kafka.end(options.contains("--keep"))));
-        say("files are in " + kafka.folder);
+        print("files are in " + kafka.folder);
         try {
           kafka.verdict = steps.run(kafka, options);
         } catch (Throwable failure) {
           kafka.verdict = untried(String.valueOf(failure.getMessage() == null ? failure : failure.getMessage()));
         }
       } catch (Exception failure) {
-        say("VERDICT: " + untried(failure.getMessage()).text);
+        print("VERDICT: " + untried(failure.getMessage()).text);
         System.exit(2);
       }
       System.exit(0);
     }
 
     static Verdict untried(String why) {
-      return new Verdict(2, "it could not be tried: " + why);
+      return new Verdict(2, "inconclusive: " + why);
     }
 
     private void end(boolean keep) {
@@ -372,17 +380,17 @@ public final class ForgottenProposal {
         try (Stream<Path> all = Files.walk(folder)) {
           for (Path one : all.sorted(Comparator.reverseOrder()).toList()) Files.delete(one);
         } catch (IOException | RuntimeException failure) {
-          say(folder + " is still there: " + failure);
+          print(folder + " could not be deleted: " + failure);
         }
       }
-      say("VERDICT: " + last.text);
+      print("VERDICT: " + last.text);
       System.out.flush();
       Runtime.getRuntime().halt(last.code);
     }
 
     // --- nodes
 
-    /** Formats and starts all; the administrator of what is there when all brokers are. */
+    /** Formats and starts all nodes. Returns an admin client once all brokers are up. */
     Admin start(int controllers, int brokers, String... format) throws Exception {
       for (int node = 101; node <= 100 + controllers; node++) ports.put(node, freePort());
       for (int node = 1; node <= brokers; node++) ports.put(node, freePort());
@@ -396,7 +404,7 @@ public final class ForgottenProposal {
       return admin;
     }
 
-    /** Writes the settings of a node, which count from its next start. */
+    /** Writes a node's configuration, which takes effect at its next start. */
     void configure(int node) throws IOException {
       boolean isBroker = node <= 100;
       List<String> lines = new ArrayList<>(List.of(
@@ -424,7 +432,7 @@ public final class ForgottenProposal {
       nodes.put(node, java(log(node), "kafka.Kafka", file(node).toString()));
     }
 
-    /** In good order. */
+    /** Shuts the node down gracefully. */
     void stop(int node) throws InterruptedException {
       beginToStop(node).waitFor();
     }
@@ -443,7 +451,7 @@ public final class ForgottenProposal {
       return nodes.get(node);
     }
 
-    /** A program of Kafka, with the libraries that this one has. */
+    /** Runs one of Kafka's main classes with this program's class path. */
     Process java(Path output, String... arguments) throws IOException {
       List<String> command = new ArrayList<>(List.of(Path.of(System.getProperty("java.home"), "bin", "java").toString(),
           "-Xmx256m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1",
@@ -494,9 +502,9 @@ public final class ForgottenProposal {
       return folder.resolve(node + ".properties");
     }
 
-    // --- what is done and said
+    // --- actions and output
 
-    /** On a busy machine a broker may miss its heartbeats, and be refused for a moment. */
+    /** On an overloaded machine a broker may miss heartbeats and be rejected briefly. */
     void create(Admin admin, NewTopic topic) throws Exception {
       until("a topic " + topic.name(), 60, () ->
           admin.listTopics().names().get().contains(topic.name()) || admin.createTopics(List.of(topic)).all().get() == null);
@@ -508,23 +516,23 @@ public final class ForgottenProposal {
         try {
           if (test.call()) break;
         } catch (ExecutionException later) {
-          // Asked again.
+          // Retry.
         }
         for (var node : nodes.entrySet()) if (!node.getValue().isAlive()) throw ended(node.getKey());
-        if (System.nanoTime() > end) throw new IllegalStateException("it did not come to pass: " + what);
+        if (System.nanoTime() > end) throw new IllegalStateException("timed out waiting until: " + what);
         Thread.sleep(20);
       }
-      say(what);
+      print(what);
     }
 
     private IllegalStateException ended(int node) throws IOException {
       List<String> lines = Files.readAllLines(log(node), StandardCharsets.ISO_8859_1);
       lines.subList(Math.max(0, lines.size() - 20), lines.size()).forEach(line -> System.out.println("    " + line));
-      return new IllegalStateException("node " + node + " has ended by itself; its last lines are above");
+      return new IllegalStateException("node " + node + " exited unexpectedly; its last log lines are above");
     }
 
     void tellLog(int node, String what) throws IOException {
-      say("from the log of " + (node > 100 ? "controller " : "broker ") + node + ":");
+      print("from the log of " + (node > 100 ? "controller " : "broker ") + node + ":");
       Pattern telling = Pattern.compile(what);
       try (var lines = Files.lines(log(node), StandardCharsets.ISO_8859_1)) {
         List<String> found = lines.filter(line -> telling.matcher(line).find()).toList();
@@ -533,7 +541,7 @@ public final class ForgottenProposal {
       }
     }
 
-    static void say(String text) {
+    static void print(String text) {
       System.out.println(LocalTime.now().toString().substring(0, 12) + " " + text);
     }
   }

@@ -28,18 +28,20 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.TopicPartitionInfo;
 
 /**
- * A reassignment hangs, the old broker dies, and the operator cancels: Kafka with eligible leader replicas, the default
- * of new clusters since 4.1, never lets that broker in again, and its active controller steps down each time it tries.
- * KAFKA is the folder of an unpacked Kafka (4.1 or newer, Java 17):
+ * A reassignment stalls, the original broker dies, and the operator cancels. That broker can then
+ * never register again, and the active controller resigns on every attempt. This requires eligible
+ * leader replicas (ELR), the default for new clusters since 4.1. Set KAFKA to an unpacked Kafka
+ * distribution (4.1 or newer, Java 17):
  *
- *   java -cp "$KAFKA/libs/*" FormerLeader.java                 the broker that never gets in
- *   java -cp "$KAFKA/libs/*" FormerLeader.java --no-elr        control: the same steps without eligible leader replicas
- *   java -cp "$KAFKA/libs/*" FormerLeader.java --clean-stop    control: the broker is stopped in good order, not killed
- *   java -cp "$KAFKA/libs/*" FormerLeader.java --stop-leader   the workaround: the former leader is stopped for a while
+ *   java -cp "$KAFKA/libs/*" FormerLeader.java                 reproduces the bug
+ *   java -cp "$KAFKA/libs/*" FormerLeader.java --no-elr        control: disables eligible leader replicas
+ *   java -cp "$KAFKA/libs/*" FormerLeader.java --clean-stop    control: shuts the broker down gracefully
+ *   java -cp "$KAFKA/libs/*" FormerLeader.java --stop-leader   workaround: stops the last known leader temporarily
  *
- * It starts three controllers and four brokers, unmodified `kafka.Kafka` on 127.0.0.1, and ends them; `--keep` keeps the
- * folder with their data and logs. It takes a minute or two. The last line is the verdict; the exit code is 0 if the
- * partition has a leader in the end, 1 if its broker is locked out, 2 if it could not be tried.
+ * The program starts three controllers and four brokers (unmodified `kafka.Kafka` on 127.0.0.1) and
+ * stops them afterward. Pass `--keep` to keep their data and logs. It takes a minute or two. The
+ * last line is the verdict. The exit code is 0 if the partition gets a leader, 1 if its broker is
+ * locked out, and 2 if the run was inconclusive.
  */
 public final class FormerLeader {
   private static final TopicPartition PARTITION = new TopicPartition("orders", 0);
@@ -65,51 +67,51 @@ public final class FormerLeader {
     try (Admin admin = kafka.start(3, 4, features)) {
       var feature = admin.describeFeatures().featureMetadata().get().finalizedFeatures().get(ELR);
       if (feature == null && !options.contains("--no-elr")) {
-        return Cluster.untried("a new cluster of this Kafka has no eligible leader replicas");
+        return Cluster.untried("this Kafka version does not enable eligible leader replicas in new clusters");
       }
       var settings = Map.of("unclean.leader.election.enable", "true");
       kafka.create(admin, new NewTopic(PARTITION.topic(), Map.of(0, List.of(1))).configs(settings));
 
-      Cluster.say("STEP 1. Broker 4 is down. The operator moves the partition from broker 1 to 1, 2 and 4: that has to wait");
+      Cluster.print("STEP 1. Broker 4 is down. The operator reassigns the partition from broker 1 to 1, 2 and 4, which stalls");
       kafka.kill(4);
       kafka.until("broker 4 is out of the cluster", 60, () -> brokers(admin) == 3);
       admin.alterPartitionReassignments(Map.of(PARTITION, Optional.of(new NewPartitionReassignment(List.of(1, 2, 4))))).all().get();
       kafka.until("broker 2 is in the ISR", 60, () -> ids(partition(admin).isr()).equals(List.of(1, 2)));
-      tell(admin);
+      printState(admin);
 
       boolean isClean = options.contains("--clean-stop");
-      Cluster.say("STEP 2. Broker 1 " + (isClean ? "is stopped in good order" : "dies") + ", and broker 2 leads");
+      Cluster.print("STEP 2. Broker 1 " + (isClean ? "is shut down gracefully" : "dies") + ", and broker 2 leads");
       if (isClean) kafka.stop(1);
       else kafka.kill(1);
       kafka.until("broker 2 leads alone", 60, () -> leader(admin) == 2 && ids(partition(admin).isr()).equals(List.of(2)));
-      tell(admin);
+      printState(admin);
 
-      Cluster.say("STEP 3. The operator cancels the move that hangs");
+      Cluster.print("STEP 3. The operator cancels the stalled reassignment");
       admin.alterPartitionReassignments(Map.of(PARTITION, Optional.empty())).all().get();
-      kafka.until("broker 1 alone has a replica again", 60, () -> ids(partition(admin).replicas()).equals(List.of(1)));
-      tell(admin);
+      kafka.until("broker 1 is the only replica again", 60, () -> ids(partition(admin).replicas()).equals(List.of(1)));
+      printState(admin);
       return restart(admin);
     }
   }
 
   private Cluster.Verdict restart(Admin admin) throws Exception {
-    Cluster.say("STEP 4. Broker 1 is started, with all that it had");
+    Cluster.print("STEP 4. Broker 1 is started with all of its data");
     if (options.contains("--stop-leader")) {
-      Cluster.say("THE WORKAROUND. Broker 2 is stopped before");
+      Cluster.print("THE WORKAROUND. Broker 2 is stopped first");
       kafka.stop(2);
     }
     kafka.start(1);
     long end = System.nanoTime() + Duration.ofMinutes(3).toNanos();
     while (System.nanoTime() < end && leader(admin) != 1 && thrown() < ENOUGH) Thread.sleep(250);
-    tell(admin);
+    printState(admin);
     for (int one : kafka.controllers()) kafka.tellLog(one, THROWN + "|Renouncing the leadership");
     if (leader(admin) == 1) return new Cluster.Verdict(0, "broker 1 is back, and leads");
-    if (thrown() == 0) return Cluster.untried("broker 1 did not get in, and no controller said why");
+    if (thrown() == 0) return Cluster.untried("broker 1 did not register, and no controller logged a reason");
     return new Cluster.Verdict(1, "broker 1 is LOCKED OUT, and its partition is offline: the active controller threw "
-        + thrown() + " times, and stepped down");
+        + thrown() + " times and resigned");
   }
 
-  // --- what there is --------------------------------------------------------------------------------
+  // --- cluster state ---
 
   private static int brokers(Admin admin) throws Exception {
     return admin.describeCluster().nodes().get().size();
@@ -128,13 +130,13 @@ public final class FormerLeader {
     return nodes == null ? List.of() : nodes.stream().map(Node::id).sorted().toList();
   }
 
-  private static void tell(Admin admin) throws Exception {
+  private static void printState(Admin admin) throws Exception {
     var now = partition(admin);
-    Cluster.say("    leader " + (leader(admin) < 0 ? "none" : leader(admin)) + ", replicas " + ids(now.replicas())
+    Cluster.print("    leader " + (leader(admin) < 0 ? "none" : leader(admin)) + ", replicas " + ids(now.replicas())
         + ", ISR " + ids(now.isr()) + ", eligible " + ids(now.elr()));
   }
 
-  /** In the logs of all controllers. */
+  /** Searches the logs of all controllers. */
   private long thrown() throws IOException {
     long count = 0;
     for (int one : kafka.controllers()) {
@@ -145,18 +147,18 @@ public final class FormerLeader {
     return count;
   }
 
-  // --- the same in every file of this folder, so that each of them runs alone -------------------------
+  // --- Shared code, repeated in every program so that each is self-contained ---
 
-  /** An unmodified Kafka on 127.0.0.1. Controllers are 101 and up, brokers 1 and up. */
+  /** An unmodified Kafka cluster on 127.0.0.1. Controller IDs start at 101, broker IDs at 1. */
   private static final class Cluster {
-    /** `code`: 0 if all is well, 1 if the bug is there, 2 if it could not be tried. */
+    /** `code` is 0 if the bug did not occur, 1 if it did, and 2 if the run was inconclusive. */
     record Verdict(int code, String text) {}
 
     interface Steps {
       Verdict run(Cluster kafka, List<String> options) throws Exception;
     }
 
-    /** Clean elections are told at TRACE only. Kafka 4 logs with log4j 2, Kafka 3.9 with log4j 1. */
+    /** Clean elections are logged only at TRACE. Kafka 4 uses log4j 2, and Kafka 3.9 uses log4j 1. */
     private static final String LOG4J_2 = """
         rootLogger.level=INFO
         rootLogger.appenderRef.out.ref=out
@@ -176,9 +178,9 @@ public final class FormerLeader {
 
     private final Path folder;
     private final Map<Integer, Integer> ports = new TreeMap<>();
-    /** Settings of a node beyond those that it needs. */
+    /** Extra settings for a node, in addition to the required ones. */
     IntFunction<List<String>> settings = node -> List.of();
-    /** Those that are meant to run. */
+    /** The nodes that should be running. */
     private final Map<Integer, Process> nodes = new LinkedHashMap<>();
     private final List<Process> started = new ArrayList<>();
     private boolean isEnding;
@@ -188,31 +190,34 @@ public final class FormerLeader {
       folder = Files.createTempDirectory(name + "-");
     }
 
-    /** Runs the steps, ends whatever was started, also after Ctrl-C, and says the verdict last. */
+    /**
+     * Runs the steps, stops every process it started (even after Ctrl-C), and prints the verdict
+     * last.
+     */
     static void main(String name, List<String> known, String[] arguments, Steps steps) {
       List<String> options = List.of(arguments);
       try {
         for (String option : options) {
           if (known.contains(option) || option.equals("--keep")) continue;
-          throw new IllegalArgumentException("no such option: " + option + "; there are " + String.join(", ", known) + ", --keep");
+          throw new IllegalArgumentException("unknown option: " + option + "; expected one of " + String.join(", ", known) + ", --keep");
         }
         var kafka = new Cluster(name);
         Runtime.getRuntime().addShutdownHook(new Thread(() -> kafka.end(options.contains("--keep"))));
-        say("files are in " + kafka.folder);
+        print("files are in " + kafka.folder);
         try {
           kafka.verdict = steps.run(kafka, options);
         } catch (Throwable failure) {
           kafka.verdict = untried(String.valueOf(failure.getMessage() == null ? failure : failure.getMessage()));
         }
       } catch (Exception failure) {
-        say("VERDICT: " + untried(failure.getMessage()).text);
+        print("VERDICT: " + untried(failure.getMessage()).text);
         System.exit(2);
       }
       System.exit(0);
     }
 
     static Verdict untried(String why) {
-      return new Verdict(2, "it could not be tried: " + why);
+      return new Verdict(2, "inconclusive: " + why);
     }
 
     private void end(boolean keep) {
@@ -226,17 +231,17 @@ public final class FormerLeader {
         try (Stream<Path> all = Files.walk(folder)) {
           for (Path one : all.sorted(Comparator.reverseOrder()).toList()) Files.delete(one);
         } catch (IOException | RuntimeException failure) {
-          say(folder + " is still there: " + failure);
+          print(folder + " could not be deleted: " + failure);
         }
       }
-      say("VERDICT: " + last.text);
+      print("VERDICT: " + last.text);
       System.out.flush();
       Runtime.getRuntime().halt(last.code);
     }
 
     // --- nodes
 
-    /** Formats and starts all; the administrator of what is there when all brokers are. */
+    /** Formats and starts all nodes. Returns an admin client once all brokers are up. */
     Admin start(int controllers, int brokers, String... format) throws Exception {
       for (int node = 101; node <= 100 + controllers; node++) ports.put(node, freePort());
       for (int node = 1; node <= brokers; node++) ports.put(node, freePort());
@@ -250,7 +255,7 @@ public final class FormerLeader {
       return admin;
     }
 
-    /** Writes the settings of a node, which count from its next start. */
+    /** Writes a node's configuration, which takes effect at its next start. */
     void configure(int node) throws IOException {
       boolean isBroker = node <= 100;
       List<String> lines = new ArrayList<>(List.of(
@@ -278,7 +283,7 @@ public final class FormerLeader {
       nodes.put(node, java(log(node), "kafka.Kafka", file(node).toString()));
     }
 
-    /** In good order. */
+    /** Shuts the node down gracefully. */
     void stop(int node) throws InterruptedException {
       beginToStop(node).waitFor();
     }
@@ -297,7 +302,7 @@ public final class FormerLeader {
       return nodes.get(node);
     }
 
-    /** A program of Kafka, with the libraries that this one has. */
+    /** Runs one of Kafka's main classes with this program's class path. */
     Process java(Path output, String... arguments) throws IOException {
       List<String> command = new ArrayList<>(List.of(Path.of(System.getProperty("java.home"), "bin", "java").toString(),
           "-Xmx256m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1",
@@ -348,9 +353,9 @@ public final class FormerLeader {
       return folder.resolve(node + ".properties");
     }
 
-    // --- what is done and said
+    // --- actions and output
 
-    /** On a busy machine a broker may miss its heartbeats, and be refused for a moment. */
+    /** On an overloaded machine a broker may miss heartbeats and be rejected briefly. */
     void create(Admin admin, NewTopic topic) throws Exception {
       until("a topic " + topic.name(), 60, () ->
           admin.listTopics().names().get().contains(topic.name()) || admin.createTopics(List.of(topic)).all().get() == null);
@@ -362,23 +367,23 @@ public final class FormerLeader {
         try {
           if (test.call()) break;
         } catch (ExecutionException later) {
-          // Asked again.
+          // Retry.
         }
         for (var node : nodes.entrySet()) if (!node.getValue().isAlive()) throw ended(node.getKey());
-        if (System.nanoTime() > end) throw new IllegalStateException("it did not come to pass: " + what);
+        if (System.nanoTime() > end) throw new IllegalStateException("timed out waiting until: " + what);
         Thread.sleep(20);
       }
-      say(what);
+      print(what);
     }
 
     private IllegalStateException ended(int node) throws IOException {
       List<String> lines = Files.readAllLines(log(node), StandardCharsets.ISO_8859_1);
       lines.subList(Math.max(0, lines.size() - 20), lines.size()).forEach(line -> System.out.println("    " + line));
-      return new IllegalStateException("node " + node + " has ended by itself; its last lines are above");
+      return new IllegalStateException("node " + node + " exited unexpectedly; its last log lines are above");
     }
 
     void tellLog(int node, String what) throws IOException {
-      say("from the log of " + (node > 100 ? "controller " : "broker ") + node + ":");
+      print("from the log of " + (node > 100 ? "controller " : "broker ") + node + ":");
       Pattern telling = Pattern.compile(what);
       try (var lines = Files.lines(log(node), StandardCharsets.ISO_8859_1)) {
         List<String> found = lines.filter(line -> telling.matcher(line).find()).toList();
@@ -387,7 +392,7 @@ public final class FormerLeader {
       }
     }
 
-    static void say(String text) {
+    static void print(String text) {
       System.out.println(LocalTime.now().toString().substring(0, 12) + " " + text);
     }
   }

@@ -41,16 +41,17 @@ import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 
 /**
- * A topic is deleted and created again while its leader lags. A producer that has heard of the new topic goes back to the
- * former one, is acknowledged, and the record is gone. KAFKA is the folder of an unpacked Kafka (3.9 or 4.x, Java 17):
+ * A topic is deleted and recreated while its leader lags. A producer that already knows the new
+ * topic reverts to the old one and receives an acknowledgment for a record that is then lost. Set
+ * KAFKA to an unpacked Kafka distribution (3.9 or 4.x, Java 17):
  *
- *   java -cp "$KAFKA/libs/*" FormerTopic.java            the loss
+ *   java -cp "$KAFKA/libs/*" FormerTopic.java            reproduces the loss
  *   java -cp "$KAFKA/libs/*" FormerTopic.java --hears    control: the leader reads the changes in time
  *
- * It starts a controller and three brokers, unmodified `kafka.Kafka` on 127.0.0.1, and ends them; `--keep` keeps the
- * folder with their data and logs. What broker 1 reads of the metadata is held up on its way, as on a slow link. It
- * takes a minute. The last line is the verdict; the exit code is 0 if the record is there, 1 if it is lost, 2 if it could
- * not be tried.
+ * The program starts a controller and three brokers (unmodified `kafka.Kafka` on 127.0.0.1) and
+ * stops them afterward. Pass `--keep` to keep their data and logs. It delays broker 1's metadata
+ * fetches to simulate a slow link, and takes a minute. The last line is the verdict. The exit code
+ * is 0 if the record survives, 1 if it is lost, and 2 if the run was inconclusive.
  */
 public final class FormerTopic {
   private static final String TOPIC = "orders";
@@ -72,7 +73,7 @@ public final class FormerTopic {
   private Cluster.Verdict run() throws Exception {
     var toController = new Gate(() -> Integer.parseInt(kafka.address(101).split(":")[1]));
     toController.passes = answer -> isReading || answer.api() != ApiKeys.FETCH;
-    // Broker 1 waits for the controller's answer for as long as this takes.
+    // Keep broker 1's request to the controller from timing out during the delay.
     kafka.settings = node -> node > 100 ? List.of("broker.session.timeout.ms=30000") : List.of(
         "controller.quorum.voters=101@" + (node == 1 ? "127.0.0.1:" + toController.port : kafka.address(101)),
         "controller.quorum.request.timeout.ms=120000",
@@ -89,22 +90,22 @@ public final class FormerTopic {
       admin.deleteTopics(List.of(TOPIC)).all().get();
       admin.createTopics(List.of(topic)).all().get();
       kafka.until("the new topic is known", 30, () -> !id(admin).equals(former));
-      Cluster.say("STEP 1. The topic is deleted and created again; its leader, broker 1, has " + (hears ? "heard of it (CONTROL)" : "heard of neither"));
+      Cluster.print("STEP 1. The topic is deleted and recreated; its leader, broker 1, has " + (hears ? "applied both changes (CONTROL)" : "applied neither change"));
       if (hears) Thread.sleep(2000);
       var sent = producer.send(new ProducerRecord<>(TOPIC, "new")).get(60, TimeUnit.SECONDS);
-      Cluster.say("STEP 2. A record is ACKNOWLEDGED, with acks=all, at offset " + sent.offset());
+      Cluster.print("STEP 2. A record is ACKNOWLEDGED, with acks=all, at offset " + sent.offset());
       isReading = true;
       String present = id(admin).toString();
       Path metadata = kafka.data(1).resolve(TOPIC + "-0").resolve("partition.metadata");
       kafka.until("broker 1 has the new topic", 60, () -> Files.exists(metadata) && Files.readString(metadata).contains(present));
       List<String> read = read();
-      Cluster.say("STEP 3. Broker 1 reads on. A consumer of the topic reads " + read);
+      Cluster.print("STEP 3. Broker 1 catches up on metadata. A consumer of the topic reads " + read);
       boolean isThere = read.contains("new");
       return new Cluster.Verdict(isThere ? 0 : 1, "the acknowledged record is " + (isThere ? "there" : "LOST"));
     }
   }
 
-  /** A broker that lags may answer. */
+  /** A lagging broker may respond. */
   private static Uuid id(Admin admin) throws Exception {
     return admin.describeTopics(List.of(TOPIC)).allTopicNames().get().get(TOPIC).topicId();
   }
@@ -123,11 +124,11 @@ public final class FormerTopic {
     return values;
   }
 
-  // --- between the nodes ----------------------------------------------------------------------------
+  // --- network ---
 
-  /** A path to a node that reads along, and holds up the answers that it is told to hold. */
+  /** A proxy in front of a node that inspects traffic and delays selected responses. */
   private static final class Gate {
-    /** `client`: how who asked names itself. */
+    /** `client` is the client ID of the request. */
     record Answer(String client, ApiKeys api, byte[] bytes) {
       boolean has(String text) {
         return new String(bytes, StandardCharsets.ISO_8859_1).contains(text);
@@ -194,7 +195,7 @@ public final class FormerTopic {
         try {
           task.call();
         } catch (Exception closed) {
-          // A broken connection, as there are many here.
+          // Broken connections are expected here.
         }
       });
       thread.setDaemon(true);
@@ -202,18 +203,18 @@ public final class FormerTopic {
     }
   }
 
-  // --- the same in every file of this folder, so that each of them runs alone -------------------------
+  // --- Shared code, repeated in every program so that each is self-contained ---
 
-  /** An unmodified Kafka on 127.0.0.1. Controllers are 101 and up, brokers 1 and up. */
+  /** An unmodified Kafka cluster on 127.0.0.1. Controller IDs start at 101, broker IDs at 1. */
   private static final class Cluster {
-    /** `code`: 0 if all is well, 1 if the bug is there, 2 if it could not be tried. */
+    /** `code` is 0 if the bug did not occur, 1 if it did, and 2 if the run was inconclusive. */
     record Verdict(int code, String text) {}
 
     interface Steps {
       Verdict run(Cluster kafka, List<String> options) throws Exception;
     }
 
-    /** Clean elections are told at TRACE only. Kafka 4 logs with log4j 2, Kafka 3.9 with log4j 1. */
+    /** Clean elections are logged only at TRACE. Kafka 4 uses log4j 2, and Kafka 3.9 uses log4j 1. */
     private static final String LOG4J_2 = """
         rootLogger.level=INFO
         rootLogger.appenderRef.out.ref=out
@@ -233,9 +234,9 @@ public final class FormerTopic {
 
     private final Path folder;
     private final Map<Integer, Integer> ports = new TreeMap<>();
-    /** Settings of a node beyond those that it needs. */
+    /** Extra settings for a node, in addition to the required ones. */
     IntFunction<List<String>> settings = node -> List.of();
-    /** Those that are meant to run. */
+    /** The nodes that should be running. */
     private final Map<Integer, Process> nodes = new LinkedHashMap<>();
     private final List<Process> started = new ArrayList<>();
     private boolean isEnding;
@@ -245,31 +246,34 @@ public final class FormerTopic {
       folder = Files.createTempDirectory(name + "-");
     }
 
-    /** Runs the steps, ends whatever was started, also after Ctrl-C, and says the verdict last. */
+    /**
+     * Runs the steps, stops every process it started (even after Ctrl-C), and prints the verdict
+     * last.
+     */
     static void main(String name, List<String> known, String[] arguments, Steps steps) {
       List<String> options = List.of(arguments);
       try {
         for (String option : options) {
           if (known.contains(option) || option.equals("--keep")) continue;
-          throw new IllegalArgumentException("no such option: " + option + "; there are " + String.join(", ", known) + ", --keep");
+          throw new IllegalArgumentException("unknown option: " + option + "; expected one of " + String.join(", ", known) + ", --keep");
         }
         var kafka = new Cluster(name);
         Runtime.getRuntime().addShutdownHook(new Thread(() -> kafka.end(options.contains("--keep"))));
-        say("files are in " + kafka.folder);
+        print("files are in " + kafka.folder);
         try {
           kafka.verdict = steps.run(kafka, options);
         } catch (Throwable failure) {
           kafka.verdict = untried(String.valueOf(failure.getMessage() == null ? failure : failure.getMessage()));
         }
       } catch (Exception failure) {
-        say("VERDICT: " + untried(failure.getMessage()).text);
+        print("VERDICT: " + untried(failure.getMessage()).text);
         System.exit(2);
       }
       System.exit(0);
     }
 
     static Verdict untried(String why) {
-      return new Verdict(2, "it could not be tried: " + why);
+      return new Verdict(2, "inconclusive: " + why);
     }
 
     private void end(boolean keep) {
@@ -283,17 +287,17 @@ public final class FormerTopic {
         try (Stream<Path> all = Files.walk(folder)) {
           for (Path one : all.sorted(Comparator.reverseOrder()).toList()) Files.delete(one);
         } catch (IOException | RuntimeException failure) {
-          say(folder + " is still there: " + failure);
+          print(folder + " could not be deleted: " + failure);
         }
       }
-      say("VERDICT: " + last.text);
+      print("VERDICT: " + last.text);
       System.out.flush();
       Runtime.getRuntime().halt(last.code);
     }
 
     // --- nodes
 
-    /** Formats and starts all; the administrator of what is there when all brokers are. */
+    /** Formats and starts all nodes. Returns an admin client once all brokers are up. */
     Admin start(int controllers, int brokers, String... format) throws Exception {
       for (int node = 101; node <= 100 + controllers; node++) ports.put(node, freePort());
       for (int node = 1; node <= brokers; node++) ports.put(node, freePort());
@@ -307,7 +311,7 @@ public final class FormerTopic {
       return admin;
     }
 
-    /** Writes the settings of a node, which count from its next start. */
+    /** Writes a node's configuration, which takes effect at its next start. */
     void configure(int node) throws IOException {
       boolean isBroker = node <= 100;
       List<String> lines = new ArrayList<>(List.of(
@@ -335,7 +339,7 @@ public final class FormerTopic {
       nodes.put(node, java(log(node), "kafka.Kafka", file(node).toString()));
     }
 
-    /** In good order. */
+    /** Shuts the node down gracefully. */
     void stop(int node) throws InterruptedException {
       beginToStop(node).waitFor();
     }
@@ -354,7 +358,7 @@ public final class FormerTopic {
       return nodes.get(node);
     }
 
-    /** A program of Kafka, with the libraries that this one has. */
+    /** Runs one of Kafka's main classes with this program's class path. */
     Process java(Path output, String... arguments) throws IOException {
       List<String> command = new ArrayList<>(List.of(Path.of(System.getProperty("java.home"), "bin", "java").toString(),
           "-Xmx256m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1",
@@ -405,9 +409,9 @@ public final class FormerTopic {
       return folder.resolve(node + ".properties");
     }
 
-    // --- what is done and said
+    // --- actions and output
 
-    /** On a busy machine a broker may miss its heartbeats, and be refused for a moment. */
+    /** On an overloaded machine a broker may miss heartbeats and be rejected briefly. */
     void create(Admin admin, NewTopic topic) throws Exception {
       until("a topic " + topic.name(), 60, () ->
           admin.listTopics().names().get().contains(topic.name()) || admin.createTopics(List.of(topic)).all().get() == null);
@@ -419,23 +423,23 @@ public final class FormerTopic {
         try {
           if (test.call()) break;
         } catch (ExecutionException later) {
-          // Asked again.
+          // Retry.
         }
         for (var node : nodes.entrySet()) if (!node.getValue().isAlive()) throw ended(node.getKey());
-        if (System.nanoTime() > end) throw new IllegalStateException("it did not come to pass: " + what);
+        if (System.nanoTime() > end) throw new IllegalStateException("timed out waiting until: " + what);
         Thread.sleep(20);
       }
-      say(what);
+      print(what);
     }
 
     private IllegalStateException ended(int node) throws IOException {
       List<String> lines = Files.readAllLines(log(node), StandardCharsets.ISO_8859_1);
       lines.subList(Math.max(0, lines.size() - 20), lines.size()).forEach(line -> System.out.println("    " + line));
-      return new IllegalStateException("node " + node + " has ended by itself; its last lines are above");
+      return new IllegalStateException("node " + node + " exited unexpectedly; its last log lines are above");
     }
 
     void tellLog(int node, String what) throws IOException {
-      say("from the log of " + (node > 100 ? "controller " : "broker ") + node + ":");
+      print("from the log of " + (node > 100 ? "controller " : "broker ") + node + ":");
       Pattern telling = Pattern.compile(what);
       try (var lines = Files.lines(log(node), StandardCharsets.ISO_8859_1)) {
         List<String> found = lines.filter(line -> telling.matcher(line).find()).toList();
@@ -444,7 +448,7 @@ public final class FormerTopic {
       }
     }
 
-    static void say(String text) {
+    static void print(String text) {
       System.out.println(LocalTime.now().toString().substring(0, 12) + " " + text);
     }
   }

@@ -31,18 +31,20 @@ import org.apache.kafka.common.TopicPartitionInfo;
 import org.apache.kafka.common.config.ConfigResource;
 
 /**
- * Kafka with eligible leader replicas, the default of new clusters since 4.1, locks a broker out for good after an
- * outage that was long over: each time it registers, the active controller throws and steps down. KAFKA is the folder
- * of an unpacked Kafka (4.1 or newer, Java 17):
+ * Long after an outage is over, a broker is locked out permanently: every time it tries to
+ * register, the active controller throws an exception and resigns. This requires eligible leader
+ * replicas (ELR), the default for new clusters since 4.1. Set KAFKA to an unpacked Kafka
+ * distribution (4.1 or newer, Java 17):
  *
- *   java -cp "$KAFKA/libs/*" LockedOutBroker.java                the broker that never gets in
- *   java -cp "$KAFKA/libs/*" LockedOutBroker.java --no-change    control: min.insync.replicas is left as it is
- *   java -cp "$KAFKA/libs/*" LockedOutBroker.java --clean-stop   control: the broker is stopped in good order, not killed
- *   java -cp "$KAFKA/libs/*" LockedOutBroker.java --downgrade    the workaround: eligible leader replicas are switched off
+ *   java -cp "$KAFKA/libs/*" LockedOutBroker.java                reproduces the bug
+ *   java -cp "$KAFKA/libs/*" LockedOutBroker.java --no-change    control: leaves min.insync.replicas unchanged
+ *   java -cp "$KAFKA/libs/*" LockedOutBroker.java --clean-stop   control: shuts the broker down gracefully
+ *   java -cp "$KAFKA/libs/*" LockedOutBroker.java --downgrade    workaround: disables eligible leader replicas
  *
- * It starts three controllers and three brokers, unmodified `kafka.Kafka` on 127.0.0.1, and ends them; `--keep` keeps
- * the folder with their data and logs. It takes two or three minutes. The last line is the verdict; the exit code is
- * 0 if the broker gets in, 1 if it is locked out, 2 if it could not be tried.
+ * The program starts three controllers and three brokers (unmodified `kafka.Kafka` on 127.0.0.1)
+ * and stops them afterward. Pass `--keep` to keep their data and logs. It takes two or three
+ * minutes. The last line is the verdict. The exit code is 0 if the broker registers, 1 if it is
+ * locked out, and 2 if the run was inconclusive.
  */
 public final class LockedOutBroker {
   private static final String TOPIC = "orders";
@@ -68,18 +70,18 @@ public final class LockedOutBroker {
   private Cluster.Verdict run() throws Exception {
     try (Admin admin = kafka.start(3, 3)) {
       var feature = admin.describeFeatures().featureMetadata().get().finalizedFeatures().get(ELR);
-      if (feature == null) return Cluster.untried("a new cluster of this Kafka has no eligible leader replicas");
+      if (feature == null) return Cluster.untried("this Kafka version does not enable eligible leader replicas in new clusters");
       for (String topic : List.of(TOPIC, OTHER)) {
         kafka.create(admin, new NewTopic(topic, Map.of(0, BROKERS)).configs(Map.of("min.insync.replicas", "2")));
       }
       kafka.until("all are in the ISR", 60, () -> isr(admin, TOPIC).equals(BROKERS) && isr(admin, OTHER).equals(BROKERS));
       outage(admin);
 
-      Cluster.say("LATER. Topic " + TOPIC + " is deleted");
+      Cluster.print("LATER. Topic " + TOPIC + " is deleted");
       admin.deleteTopics(List.of(TOPIC)).all().get();
       kafka.until("it is gone", 60, () -> !admin.listTopics().names().get().contains(TOPIC));
       boolean isClean = options.contains("--clean-stop");
-      Cluster.say("Broker 3 " + (isClean ? "is restarted in good order" : "dies, and is started again"));
+      Cluster.print("Broker 3 " + (isClean ? "is restarted gracefully" : "dies, and is started again"));
       if (isClean) kafka.stop(3);
       else kafka.kill(3);
       kafka.until("it is out of the ISR", 60, () -> isr(admin, OTHER).equals(List.of(1, 2)));
@@ -88,17 +90,17 @@ public final class LockedOutBroker {
   }
 
   private void outage(Admin admin) throws Exception {
-    Cluster.say("AN OUTAGE. Broker 2 is stopped for maintenance, and broker 3 dies");
+    Cluster.print("AN OUTAGE. Broker 2 is stopped for maintenance, and broker 3 dies");
     kafka.stop(2);
     kafka.until("broker 2 is out of the ISR", 60, () -> isr(admin, TOPIC).equals(List.of(1, 3)));
     kafka.kill(3);
     kafka.until("broker 3 is out of the ISR, and eligible", 60, () ->
         isr(admin, TOPIC).equals(List.of(1)) && ids(partition(admin, TOPIC).elr()).equals(List.of(3)));
-    tell(admin);
+    printState(admin);
     if (!options.contains("--no-change")) {
       configure(admin, "1");
-      Cluster.say("So that " + TOPIC + " can be written again, the operator sets its min.insync.replicas to 1");
-      tell(admin);
+      Cluster.print("To make " + TOPIC + " writable again, the operator sets its min.insync.replicas to 1");
+      printState(admin);
     }
     kafka.start(2);
     kafka.start(3);
@@ -106,9 +108,9 @@ public final class LockedOutBroker {
         brokers(admin) == 3 && isr(admin, TOPIC).equals(BROKERS) && isr(admin, OTHER).equals(BROKERS));
     if (!options.contains("--no-change")) {
       configure(admin, "2");
-      Cluster.say("min.insync.replicas is 2 again");
+      Cluster.print("min.insync.replicas is 2 again");
     }
-    tell(admin);
+    printState(admin);
   }
 
   private Cluster.Verdict restart(Admin admin) throws Exception {
@@ -122,15 +124,15 @@ public final class LockedOutBroker {
     if (!isIn && options.contains("--downgrade")) {
       downgrade(admin);
       isIn = watch(admin, 300);
-      Cluster.say("broker 3 " + (isIn ? "is in" : "is still out"));
+      Cluster.print("broker 3 " + (isIn ? "has registered" : "is still locked out"));
     }
-    String told = "the active controller threw " + thrown + " times, and changed " + elections + " times meanwhile";
-    if (isIn) return new Cluster.Verdict(0, "broker 3 is back; " + told);
-    if (thrown == 0) return Cluster.untried("broker 3 did not get in, and no controller said why");
-    return new Cluster.Verdict(1, "broker 3 is LOCKED OUT: " + told);
+    String summary = "the active controller threw " + thrown + " times, and changed " + elections + " times meanwhile";
+    if (isIn) return new Cluster.Verdict(0, "broker 3 is back; " + summary);
+    if (thrown == 0) return Cluster.untried("broker 3 did not register, and no controller logged a reason");
+    return new Cluster.Verdict(1, "broker 3 is LOCKED OUT: " + summary);
   }
 
-  /** Whether broker 3 gets in before it was refused often enough. */
+  /** Returns true if broker 3 registers before the limit on rejections is reached. */
   private boolean watch(Admin admin) throws Exception {
     int refused = thrown();
     long end = System.nanoTime() + Duration.ofMinutes(5).toNanos();
@@ -138,7 +140,7 @@ public final class LockedOutBroker {
     return false;
   }
 
-  /** A broker that gives up is started again, as systemd or Kubernetes does. */
+  /** Restart a broker that gives up, as systemd or Kubernetes would. */
   private boolean watch(Admin admin, int seconds) throws Exception {
     long end = System.nanoTime() + Duration.ofSeconds(seconds).toNanos();
     do {
@@ -146,7 +148,7 @@ public final class LockedOutBroker {
       try {
         if (brokers(admin) == 3) return true;
       } catch (ExecutionException later) {
-        // Asked again.
+        // Retry.
       }
       Thread.sleep(250);
     } while (System.nanoTime() < end);
@@ -154,20 +156,20 @@ public final class LockedOutBroker {
   }
 
   private void downgrade(Admin admin) throws Exception {
-    Cluster.say("THE WORKAROUND: kafka-features.sh downgrade --feature " + ELR + "=0");
+    Cluster.print("THE WORKAROUND: kafka-features.sh downgrade --feature " + ELR + "=0");
     for (int left = 10; left > 0; left--) {
       try {
         admin.updateFeatures(Map.of(ELR, new FeatureUpdate((short) 0, FeatureUpdate.UpgradeType.SAFE_DOWNGRADE)),
             new UpdateFeaturesOptions()).all().get(30, TimeUnit.SECONDS);
         return;
       } catch (ExecutionException failure) {
-        Cluster.say("it fails, and is tried again: " + failure.getCause());
+        Cluster.print("failed, retrying: " + failure.getCause());
         Thread.sleep(1000);
       }
     }
   }
 
-  // --- what there is --------------------------------------------------------------------------------
+  // --- cluster state ---
 
   private static void configure(Admin admin, String minimum) throws Exception {
     admin.incrementalAlterConfigs(Map.of(new ConfigResource(ConfigResource.Type.TOPIC, TOPIC), List.of(
@@ -190,9 +192,9 @@ public final class LockedOutBroker {
     return nodes == null ? List.of() : nodes.stream().map(Node::id).sorted().toList();
   }
 
-  private static void tell(Admin admin) throws Exception {
+  private static void printState(Admin admin) throws Exception {
     var now = partition(admin, TOPIC);
-    Cluster.say("    " + TOPIC + ": leader " + (now.leader() == null ? "none" : now.leader().id()) + ", ISR " + ids(now.isr())
+    Cluster.print("    " + TOPIC + ": leader " + (now.leader() == null ? "none" : now.leader().id()) + ", ISR " + ids(now.isr())
         + ", eligible " + ids(now.elr()));
   }
 
@@ -204,7 +206,7 @@ public final class LockedOutBroker {
     return count(THROWN);
   }
 
-  /** In the logs of all controllers. */
+  /** Searches the logs of all controllers. */
   private int count(String text) throws IOException {
     int count = 0;
     for (int one : kafka.controllers()) {
@@ -215,18 +217,18 @@ public final class LockedOutBroker {
     return count;
   }
 
-  // --- the same in every file of this folder, so that each of them runs alone -------------------------
+  // --- Shared code, repeated in every program so that each is self-contained ---
 
-  /** An unmodified Kafka on 127.0.0.1. Controllers are 101 and up, brokers 1 and up. */
+  /** An unmodified Kafka cluster on 127.0.0.1. Controller IDs start at 101, broker IDs at 1. */
   private static final class Cluster {
-    /** `code`: 0 if all is well, 1 if the bug is there, 2 if it could not be tried. */
+    /** `code` is 0 if the bug did not occur, 1 if it did, and 2 if the run was inconclusive. */
     record Verdict(int code, String text) {}
 
     interface Steps {
       Verdict run(Cluster kafka, List<String> options) throws Exception;
     }
 
-    /** Clean elections are told at TRACE only. Kafka 4 logs with log4j 2, Kafka 3.9 with log4j 1. */
+    /** Clean elections are logged only at TRACE. Kafka 4 uses log4j 2, and Kafka 3.9 uses log4j 1. */
     private static final String LOG4J_2 = """
         rootLogger.level=INFO
         rootLogger.appenderRef.out.ref=out
@@ -246,9 +248,9 @@ public final class LockedOutBroker {
 
     private final Path folder;
     private final Map<Integer, Integer> ports = new TreeMap<>();
-    /** Settings of a node beyond those that it needs. */
+    /** Extra settings for a node, in addition to the required ones. */
     IntFunction<List<String>> settings = node -> List.of();
-    /** Those that are meant to run. */
+    /** The nodes that should be running. */
     private final Map<Integer, Process> nodes = new LinkedHashMap<>();
     private final List<Process> started = new ArrayList<>();
     private boolean isEnding;
@@ -258,31 +260,34 @@ public final class LockedOutBroker {
       folder = Files.createTempDirectory(name + "-");
     }
 
-    /** Runs the steps, ends whatever was started, also after Ctrl-C, and says the verdict last. */
+    /**
+     * Runs the steps, stops every process it started (even after Ctrl-C), and prints the verdict
+     * last.
+     */
     static void main(String name, List<String> known, String[] arguments, Steps steps) {
       List<String> options = List.of(arguments);
       try {
         for (String option : options) {
           if (known.contains(option) || option.equals("--keep")) continue;
-          throw new IllegalArgumentException("no such option: " + option + "; there are " + String.join(", ", known) + ", --keep");
+          throw new IllegalArgumentException("unknown option: " + option + "; expected one of " + String.join(", ", known) + ", --keep");
         }
         var kafka = new Cluster(name);
         Runtime.getRuntime().addShutdownHook(new Thread(() -> kafka.end(options.contains("--keep"))));
-        say("files are in " + kafka.folder);
+        print("files are in " + kafka.folder);
         try {
           kafka.verdict = steps.run(kafka, options);
         } catch (Throwable failure) {
           kafka.verdict = untried(String.valueOf(failure.getMessage() == null ? failure : failure.getMessage()));
         }
       } catch (Exception failure) {
-        say("VERDICT: " + untried(failure.getMessage()).text);
+        print("VERDICT: " + untried(failure.getMessage()).text);
         System.exit(2);
       }
       System.exit(0);
     }
 
     static Verdict untried(String why) {
-      return new Verdict(2, "it could not be tried: " + why);
+      return new Verdict(2, "inconclusive: " + why);
     }
 
     private void end(boolean keep) {
@@ -296,17 +301,17 @@ public final class LockedOutBroker {
         try (Stream<Path> all = Files.walk(folder)) {
           for (Path one : all.sorted(Comparator.reverseOrder()).toList()) Files.delete(one);
         } catch (IOException | RuntimeException failure) {
-          say(folder + " is still there: " + failure);
+          print(folder + " could not be deleted: " + failure);
         }
       }
-      say("VERDICT: " + last.text);
+      print("VERDICT: " + last.text);
       System.out.flush();
       Runtime.getRuntime().halt(last.code);
     }
 
     // --- nodes
 
-    /** Formats and starts all; the administrator of what is there when all brokers are. */
+    /** Formats and starts all nodes. Returns an admin client once all brokers are up. */
     Admin start(int controllers, int brokers, String... format) throws Exception {
       for (int node = 101; node <= 100 + controllers; node++) ports.put(node, freePort());
       for (int node = 1; node <= brokers; node++) ports.put(node, freePort());
@@ -320,7 +325,7 @@ public final class LockedOutBroker {
       return admin;
     }
 
-    /** Writes the settings of a node, which count from its next start. */
+    /** Writes a node's configuration, which takes effect at its next start. */
     void configure(int node) throws IOException {
       boolean isBroker = node <= 100;
       List<String> lines = new ArrayList<>(List.of(
@@ -348,7 +353,7 @@ public final class LockedOutBroker {
       nodes.put(node, java(log(node), "kafka.Kafka", file(node).toString()));
     }
 
-    /** In good order. */
+    /** Shuts the node down gracefully. */
     void stop(int node) throws InterruptedException {
       beginToStop(node).waitFor();
     }
@@ -367,7 +372,7 @@ public final class LockedOutBroker {
       return nodes.get(node);
     }
 
-    /** A program of Kafka, with the libraries that this one has. */
+    /** Runs one of Kafka's main classes with this program's class path. */
     Process java(Path output, String... arguments) throws IOException {
       List<String> command = new ArrayList<>(List.of(Path.of(System.getProperty("java.home"), "bin", "java").toString(),
           "-Xmx256m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1",
@@ -418,9 +423,9 @@ public final class LockedOutBroker {
       return folder.resolve(node + ".properties");
     }
 
-    // --- what is done and said
+    // --- actions and output
 
-    /** On a busy machine a broker may miss its heartbeats, and be refused for a moment. */
+    /** On an overloaded machine a broker may miss heartbeats and be rejected briefly. */
     void create(Admin admin, NewTopic topic) throws Exception {
       until("a topic " + topic.name(), 60, () ->
           admin.listTopics().names().get().contains(topic.name()) || admin.createTopics(List.of(topic)).all().get() == null);
@@ -432,23 +437,23 @@ public final class LockedOutBroker {
         try {
           if (test.call()) break;
         } catch (ExecutionException later) {
-          // Asked again.
+          // Retry.
         }
         for (var node : nodes.entrySet()) if (!node.getValue().isAlive()) throw ended(node.getKey());
-        if (System.nanoTime() > end) throw new IllegalStateException("it did not come to pass: " + what);
+        if (System.nanoTime() > end) throw new IllegalStateException("timed out waiting until: " + what);
         Thread.sleep(20);
       }
-      say(what);
+      print(what);
     }
 
     private IllegalStateException ended(int node) throws IOException {
       List<String> lines = Files.readAllLines(log(node), StandardCharsets.ISO_8859_1);
       lines.subList(Math.max(0, lines.size() - 20), lines.size()).forEach(line -> System.out.println("    " + line));
-      return new IllegalStateException("node " + node + " has ended by itself; its last lines are above");
+      return new IllegalStateException("node " + node + " exited unexpectedly; its last log lines are above");
     }
 
     void tellLog(int node, String what) throws IOException {
-      say("from the log of " + (node > 100 ? "controller " : "broker ") + node + ":");
+      print("from the log of " + (node > 100 ? "controller " : "broker ") + node + ":");
       Pattern telling = Pattern.compile(what);
       try (var lines = Files.lines(log(node), StandardCharsets.ISO_8859_1)) {
         List<String> found = lines.filter(line -> telling.matcher(line).find()).toList();
@@ -457,7 +462,7 @@ public final class LockedOutBroker {
       }
     }
 
-    static void say(String text) {
+    static void print(String text) {
       System.out.println(LocalTime.now().toString().substring(0, 12) + " " + text);
     }
   }

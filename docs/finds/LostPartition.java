@@ -38,19 +38,21 @@ import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 
 /**
- * Kafka with eligible leader replicas, the default of new clusters since 4.1, loses a partition that is reduced to
- * one replica and grown again, when its leader is restarted before another replica has caught up. The records were
- * acknowledged under acks=all and min.insync.replicas=2; no disk fails, no broker dies, and every election is clean.
- * KAFKA is the folder of an unpacked Kafka (4.1 or newer, Java 17):
+ * A partition that is reduced to one replica and expanded again loses its records if the leader is
+ * restarted before another replica has caught up. The records were acknowledged with acks=all and
+ * min.insync.replicas=2. No disk fails, no broker crashes, and every election is clean. This
+ * requires eligible leader replicas (ELR), the default for new clusters since 4.1. Set KAFKA to an
+ * unpacked Kafka distribution (4.1 or newer, Java 17):
  *
- *   java -cp "$KAFKA/libs/*" LostPartition.java             the loss
- *   java -cp "$KAFKA/libs/*" LostPartition.java --no-elr    control: the same steps without eligible leader replicas
- *   java -cp "$KAFKA/libs/*" LostPartition.java --emptied   control: the list of eligible replicas is emptied before the restart
- *   java -cp "$KAFKA/libs/*" LostPartition.java --moved     another way to the same loss: a move is cancelled and begun again
+ *   java -cp "$KAFKA/libs/*" LostPartition.java             reproduces the loss
+ *   java -cp "$KAFKA/libs/*" LostPartition.java --no-elr    control: disables eligible leader replicas
+ *   java -cp "$KAFKA/libs/*" LostPartition.java --emptied   control: clears the ELR before the restart
+ *   java -cp "$KAFKA/libs/*" LostPartition.java --moved     loses the records by canceling and restarting a reassignment
  *
- * It starts a controller and three or four brokers, unmodified `kafka.Kafka` on 127.0.0.1, and ends them; `--keep`
- * keeps the folder with their data and logs. It takes a minute or two. The last line is the verdict; the exit code is
- * 0 if all records are there, 1 if some are lost, 2 if it could not be tried.
+ * The program starts a controller and three or four brokers (unmodified `kafka.Kafka` on 127.0.0.1)
+ * and stops them afterward. Pass `--keep` to keep their data and logs. It takes a minute or two.
+ * The last line is the verdict. The exit code is 0 if all records survive, 1 if any are lost, and 2
+ * if the run was inconclusive.
  */
 public final class LostPartition {
   private static final String TOPIC = "orders";
@@ -81,9 +83,9 @@ public final class LostPartition {
     try (Admin admin = kafka.start(1, moved ? 4 : 3, features)) {
       var feature = admin.describeFeatures().featureMetadata().get().finalizedFeatures().get(ELR);
       boolean eligible = feature != null && feature.maxVersionLevel() > 0;
-      Cluster.say("eligible leader replicas are " + (eligible ? "on" : "off"));
+      Cluster.print("eligible leader replicas are " + (eligible ? "on" : "off"));
       if (features.length == 0 && !eligible) {
-        return Cluster.untried("a new cluster of this Kafka has no eligible leader replicas");
+        return Cluster.untried("this Kafka version does not enable eligible leader replicas in new clusters");
       }
       limitCopying(admin);
       if (moved) moveAndCancel(admin);
@@ -98,20 +100,20 @@ public final class LostPartition {
     // Partition 0 keeps its three replicas; partition 1 is the one that is rebuilt.
     create(admin, Map.of(0, List.of(2, 3, 1), 1, List.of(1, 2, 3)));
     kafka.until("all three are in the ISR", 60, () -> isr(admin).equals(List.of(1, 2, 3)));
-    tell(admin);
+    printState(admin);
 
     reassign(admin, List.of(1));
-    Cluster.say("STEP 1. The operator reduces partition 1 to one replica, on broker 1");
+    Cluster.print("STEP 1. The operator reduces partition 1 to one replica, on broker 1");
     kafka.until("brokers 2 and 3 delete their replicas", 60, () -> !Files.exists(log(2)) && !Files.exists(log(3)));
-    tell(admin);
+    printState(admin);
 
-    // What hours of copying are in production.
+    // The throttle stands in for the hours that replication can take in production.
     throttle(admin, "1:1", "1:2,1:3");
     reassign(admin, List.of(1, 2, 3));
-    Cluster.say("STEP 2. The operator goes back to three replicas");
-    kafka.until("brokers 2 and 3 begin to copy", 60, () -> Files.exists(log(2)) && Files.exists(log(3)));
+    Cluster.print("STEP 2. The operator goes back to three replicas");
+    kafka.until("brokers 2 and 3 start replicating", 60, () -> Files.exists(log(2)) && Files.exists(log(3)));
     Thread.sleep(2000);
-    tell(admin);
+    printState(admin);
     if (options.contains("--emptied")) empty(admin);
 
     restartLeader(admin, "STEP 3", List.of());
@@ -120,28 +122,28 @@ public final class LostPartition {
 
   private void moveAndCancel(Admin admin) throws Exception {
     create(admin, Map.of(0, List.of(1, 2)));
-    tell(admin);
+    printState(admin);
     // Broker 4 is the slower one.
     throttle(admin, "", "0:4");
     reassign(admin, List.of(3, 4));
-    Cluster.say("STEP 1. The partition is to move to brokers 3 and 4");
+    Cluster.print("STEP 1. The operator reassigns the partition to brokers 3 and 4");
     kafka.until("broker 3 has caught up, broker 4 is still copying", 60, () -> isr(admin).equals(List.of(1, 2, 3)));
     kafka.kill(2);
-    Cluster.say("STEP 2. Broker 2 dies");
+    Cluster.print("STEP 2. Broker 2 dies");
     kafka.until("it is out of the ISR", 60, () -> isr(admin).equals(List.of(1, 3)));
-    tell(admin);
+    printState(admin);
 
     reassign(admin, null);
-    Cluster.say("STEP 3. The operator cancels the move");
+    Cluster.print("STEP 3. The operator cancels the move");
     kafka.until("broker 3 deletes its replica", 60, () -> isr(admin).equals(List.of(1)) && !Files.exists(log(3)));
-    tell(admin);
-    // As `kafka-reassign-partitions --throttle` sets it.
+    printState(admin);
+    // The same settings that `kafka-reassign-partitions --throttle` applies.
     throttle(admin, "0:1,0:2", "0:3,0:4");
     reassign(admin, List.of(3, 4));
-    Cluster.say("STEP 4. The operator begins it again");
+    Cluster.print("STEP 4. The operator starts it again");
     kafka.until("brokers 3 and 4 copy again", 60, () -> Files.exists(log(3)) && Files.exists(log(4)));
     Thread.sleep(2000);
-    tell(admin);
+    printState(admin);
     if (options.contains("--emptied")) empty(admin);
 
     restartLeader(admin, "STEP 5", List.of(2));
@@ -150,30 +152,30 @@ public final class LostPartition {
 
   private void restartLeader(Admin admin, String step, List<Integer> others) throws Exception {
     int next = moved ? 3 : 2;
-    Cluster.say(step + ". Broker 1 is restarted in good order. Of the records broker " + next + " has " + records(log(next))
+    Cluster.print(step + ". Broker 1 is restarted gracefully. Records replicated: broker " + next + " has " + records(log(next))
         + ", broker " + (next + 1) + " has " + records(log(next + 1)));
     kafka.stop(1);
     Thread.sleep(1000);
-    tell(admin);
+    printState(admin);
     kafka.start(1);
     for (int broker : others) kafka.start(broker);
     int all = moved ? 4 : 3;
-    kafka.until("all brokers are there", 300, () -> admin.describeCluster().nodes().get().size() == all);
+    kafka.until("all brokers are up", 300, () -> admin.describeCluster().nodes().get().size() == all);
     throttle(admin, "", "");
   }
 
   private Cluster.Verdict judge(Admin admin) throws Exception {
-    tell(admin);
+    printState(admin);
     for (int broker : kafka.brokers()) tellDisk(broker);
     int read = read();
-    Cluster.say("a consumer reads " + read + " records");
+    Cluster.print("a consumer reads " + read + " records");
     kafka.tellLog(kafka.controllers().get(0), "Setting new leader|UNCLEAN");
     kafka.tellLog(moved ? 3 : 1, partition + ".*(starts at|is renamed to|[Tt]runcat)");
     if (read == RECORDS) return new Cluster.Verdict(0, "all " + RECORDS + " acknowledged records are there");
     return new Cluster.Verdict(1, (RECORDS - read) + " of " + RECORDS + " acknowledged records are LOST");
   }
 
-  // --- what operators and clients do ----------------------------------------------------------------
+  // --- operator and client actions ---
 
   private void create(Admin admin, Map<Integer, List<Integer>> replicas) throws Exception {
     kafka.create(admin, new NewTopic(TOPIC, replicas).configs(Map.of("min.insync.replicas", "2")));
@@ -185,26 +187,26 @@ public final class LostPartition {
       }
       for (Future<?> one : sent) one.get();
     }
-    Cluster.say(RECORDS + " records of 10 KB are acknowledged, with acks=all and min.insync.replicas=2");
+    Cluster.print(RECORDS + " records of 10 KB are acknowledged, with acks=all and min.insync.replicas=2");
   }
 
-  /** null cancels what is under way. */
+  /** A null target cancels the ongoing reassignment. */
   private void reassign(Admin admin, List<Integer> replicas) throws Exception {
     var target = Optional.ofNullable(replicas).map(NewPartitionReassignment::new);
     admin.alterPartitionReassignments(Map.of(partition, target)).all().get();
   }
 
-  /** The workaround: the cluster's own min.insync.replicas is set again, to the value that it has. */
+  /** The workaround: set the cluster-level min.insync.replicas again, to its current value. */
   private void empty(Admin admin) throws Exception {
     var cluster = new ConfigResource(ConfigResource.Type.BROKER, "");
     var present = admin.describeConfigs(List.of(cluster)).all().get().get(cluster).get("min.insync.replicas");
     String value = present == null ? "1" : present.value();
     admin.incrementalAlterConfigs(Map.of(cluster, List.of(set("min.insync.replicas", value)))).all().get();
-    Cluster.say("CONTROL. The operator sets the cluster's min.insync.replicas to " + value + ", which it is already");
-    tell(admin);
+    Cluster.print("CONTROL. The operator sets the cluster's min.insync.replicas to " + value + ", its current value");
+    printState(admin);
   }
 
-  /** What a throttled replica may send or copy: 50 KB/s, or one fetch of 1 MB now and then. */
+  /** Limits throttled replicas to 50 KB/s, which amounts to an occasional 1 MB fetch. */
   private void limitCopying(Admin admin) throws Exception {
     Map<ConfigResource, Collection<AlterConfigOp>> changes = new LinkedHashMap<>();
     for (int broker : kafka.brokers()) {
@@ -215,7 +217,7 @@ public final class LostPartition {
     admin.incrementalAlterConfigs(changes).all().get();
   }
 
-  /** Which replicas are throttled, each as `partition:broker`. */
+  /** Sets the throttled replicas, each written as `partition:broker`. */
   private static void throttle(Admin admin, String leaders, String followers) throws Exception {
     admin.incrementalAlterConfigs(Map.of(new ConfigResource(ConfigResource.Type.TOPIC, TOPIC), List.of(
         set("leader.replication.throttled.replicas", leaders),
@@ -238,7 +240,7 @@ public final class LostPartition {
     return count;
   }
 
-  // --- what there is --------------------------------------------------------------------------------
+  // --- cluster state ---
 
   private TopicPartitionInfo state(Admin admin) throws Exception {
     return admin.describeTopics(List.of(TOPIC)).allTopicNames().get().get(TOPIC).partitions().get(partition.partition());
@@ -252,9 +254,9 @@ public final class LostPartition {
     return nodes == null ? List.of() : nodes.stream().map(Node::id).sorted().toList();
   }
 
-  private void tell(Admin admin) throws Exception {
+  private void printState(Admin admin) throws Exception {
     var now = state(admin);
-    Cluster.say("    leader " + (now.leader() == null ? "none" : now.leader().id()) + ", replicas " + ids(now.replicas())
+    Cluster.print("    leader " + (now.leader() == null ? "none" : now.leader().id()) + ", replicas " + ids(now.replicas())
         + ", ISR " + ids(now.isr()) + ", eligible " + ids(now.elr()));
   }
 
@@ -268,27 +270,30 @@ public final class LostPartition {
     return (int) RECORD.matcher(Files.readString(log, StandardCharsets.ISO_8859_1)).results().count();
   }
 
-  /** A broker renames a replica that it gives up: `-delete` is deleted after a minute, `-stray` stays. */
+  /**
+   * A broker renames a removed replica's directory. It deletes `-delete` after a minute and keeps
+   * `-stray`.
+   */
   private void tellDisk(int broker) throws IOException {
     List<Path> replicas;
     try (Stream<Path> all = Files.list(kafka.data(broker))) {
       replicas = all.filter(one -> one.getFileName().toString().startsWith(partition.toString())).sorted().toList();
     }
-    for (Path one : replicas) Cluster.say("disk of broker " + broker + ": " + records(one) + " records in " + one.getFileName());
+    for (Path one : replicas) Cluster.print("disk of broker " + broker + ": " + records(one) + " records in " + one.getFileName());
   }
 
-  // --- the same in every file of this folder, so that each of them runs alone -------------------------
+  // --- Shared code, repeated in every program so that each is self-contained ---
 
-  /** An unmodified Kafka on 127.0.0.1. Controllers are 101 and up, brokers 1 and up. */
+  /** An unmodified Kafka cluster on 127.0.0.1. Controller IDs start at 101, broker IDs at 1. */
   private static final class Cluster {
-    /** `code`: 0 if all is well, 1 if the bug is there, 2 if it could not be tried. */
+    /** `code` is 0 if the bug did not occur, 1 if it did, and 2 if the run was inconclusive. */
     record Verdict(int code, String text) {}
 
     interface Steps {
       Verdict run(Cluster kafka, List<String> options) throws Exception;
     }
 
-    /** Clean elections are told at TRACE only. Kafka 4 logs with log4j 2, Kafka 3.9 with log4j 1. */
+    /** Clean elections are logged only at TRACE. Kafka 4 uses log4j 2, and Kafka 3.9 uses log4j 1. */
     private static final String LOG4J_2 = """
         rootLogger.level=INFO
         rootLogger.appenderRef.out.ref=out
@@ -308,9 +313,9 @@ public final class LostPartition {
 
     private final Path folder;
     private final Map<Integer, Integer> ports = new TreeMap<>();
-    /** Settings of a node beyond those that it needs. */
+    /** Extra settings for a node, in addition to the required ones. */
     IntFunction<List<String>> settings = node -> List.of();
-    /** Those that are meant to run. */
+    /** The nodes that should be running. */
     private final Map<Integer, Process> nodes = new LinkedHashMap<>();
     private final List<Process> started = new ArrayList<>();
     private boolean isEnding;
@@ -320,31 +325,34 @@ public final class LostPartition {
       folder = Files.createTempDirectory(name + "-");
     }
 
-    /** Runs the steps, ends whatever was started, also after Ctrl-C, and says the verdict last. */
+    /**
+     * Runs the steps, stops every process it started (even after Ctrl-C), and prints the verdict
+     * last.
+     */
     static void main(String name, List<String> known, String[] arguments, Steps steps) {
       List<String> options = List.of(arguments);
       try {
         for (String option : options) {
           if (known.contains(option) || option.equals("--keep")) continue;
-          throw new IllegalArgumentException("no such option: " + option + "; there are " + String.join(", ", known) + ", --keep");
+          throw new IllegalArgumentException("unknown option: " + option + "; expected one of " + String.join(", ", known) + ", --keep");
         }
         var kafka = new Cluster(name);
         Runtime.getRuntime().addShutdownHook(new Thread(() -> kafka.end(options.contains("--keep"))));
-        say("files are in " + kafka.folder);
+        print("files are in " + kafka.folder);
         try {
           kafka.verdict = steps.run(kafka, options);
         } catch (Throwable failure) {
           kafka.verdict = untried(String.valueOf(failure.getMessage() == null ? failure : failure.getMessage()));
         }
       } catch (Exception failure) {
-        say("VERDICT: " + untried(failure.getMessage()).text);
+        print("VERDICT: " + untried(failure.getMessage()).text);
         System.exit(2);
       }
       System.exit(0);
     }
 
     static Verdict untried(String why) {
-      return new Verdict(2, "it could not be tried: " + why);
+      return new Verdict(2, "inconclusive: " + why);
     }
 
     private void end(boolean keep) {
@@ -358,17 +366,17 @@ public final class LostPartition {
         try (Stream<Path> all = Files.walk(folder)) {
           for (Path one : all.sorted(Comparator.reverseOrder()).toList()) Files.delete(one);
         } catch (IOException | RuntimeException failure) {
-          say(folder + " is still there: " + failure);
+          print(folder + " could not be deleted: " + failure);
         }
       }
-      say("VERDICT: " + last.text);
+      print("VERDICT: " + last.text);
       System.out.flush();
       Runtime.getRuntime().halt(last.code);
     }
 
     // --- nodes
 
-    /** Formats and starts all; the administrator of what is there when all brokers are. */
+    /** Formats and starts all nodes. Returns an admin client once all brokers are up. */
     Admin start(int controllers, int brokers, String... format) throws Exception {
       for (int node = 101; node <= 100 + controllers; node++) ports.put(node, freePort());
       for (int node = 1; node <= brokers; node++) ports.put(node, freePort());
@@ -382,7 +390,7 @@ public final class LostPartition {
       return admin;
     }
 
-    /** Writes the settings of a node, which count from its next start. */
+    /** Writes a node's configuration, which takes effect at its next start. */
     void configure(int node) throws IOException {
       boolean isBroker = node <= 100;
       List<String> lines = new ArrayList<>(List.of(
@@ -410,7 +418,7 @@ public final class LostPartition {
       nodes.put(node, java(log(node), "kafka.Kafka", file(node).toString()));
     }
 
-    /** In good order. */
+    /** Shuts the node down gracefully. */
     void stop(int node) throws InterruptedException {
       beginToStop(node).waitFor();
     }
@@ -429,7 +437,7 @@ public final class LostPartition {
       return nodes.get(node);
     }
 
-    /** A program of Kafka, with the libraries that this one has. */
+    /** Runs one of Kafka's main classes with this program's class path. */
     Process java(Path output, String... arguments) throws IOException {
       List<String> command = new ArrayList<>(List.of(Path.of(System.getProperty("java.home"), "bin", "java").toString(),
           "-Xmx256m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1",
@@ -480,9 +488,9 @@ public final class LostPartition {
       return folder.resolve(node + ".properties");
     }
 
-    // --- what is done and said
+    // --- actions and output
 
-    /** On a busy machine a broker may miss its heartbeats, and be refused for a moment. */
+    /** On an overloaded machine a broker may miss heartbeats and be rejected briefly. */
     void create(Admin admin, NewTopic topic) throws Exception {
       until("a topic " + topic.name(), 60, () ->
           admin.listTopics().names().get().contains(topic.name()) || admin.createTopics(List.of(topic)).all().get() == null);
@@ -494,23 +502,23 @@ public final class LostPartition {
         try {
           if (test.call()) break;
         } catch (ExecutionException later) {
-          // Asked again.
+          // Retry.
         }
         for (var node : nodes.entrySet()) if (!node.getValue().isAlive()) throw ended(node.getKey());
-        if (System.nanoTime() > end) throw new IllegalStateException("it did not come to pass: " + what);
+        if (System.nanoTime() > end) throw new IllegalStateException("timed out waiting until: " + what);
         Thread.sleep(20);
       }
-      say(what);
+      print(what);
     }
 
     private IllegalStateException ended(int node) throws IOException {
       List<String> lines = Files.readAllLines(log(node), StandardCharsets.ISO_8859_1);
       lines.subList(Math.max(0, lines.size() - 20), lines.size()).forEach(line -> System.out.println("    " + line));
-      return new IllegalStateException("node " + node + " has ended by itself; its last lines are above");
+      return new IllegalStateException("node " + node + " exited unexpectedly; its last log lines are above");
     }
 
     void tellLog(int node, String what) throws IOException {
-      say("from the log of " + (node > 100 ? "controller " : "broker ") + node + ":");
+      print("from the log of " + (node > 100 ? "controller " : "broker ") + node + ":");
       Pattern telling = Pattern.compile(what);
       try (var lines = Files.lines(log(node), StandardCharsets.ISO_8859_1)) {
         List<String> found = lines.filter(line -> telling.matcher(line).find()).toList();
@@ -519,7 +527,7 @@ public final class LostPartition {
       }
     }
 
-    static void say(String text) {
+    static void print(String text) {
       System.out.println(LocalTime.now().toString().substring(0, 12) + " " + text);
     }
   }

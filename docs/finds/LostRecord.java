@@ -43,16 +43,18 @@ import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 
 /**
- * Kafka in KRaft mode loses a record that it acknowledged under acks=all, min.insync.replicas=2 and clean election,
- * while no disk fails. KAFKA is the folder of an unpacked Kafka (3.9 or 4.x, Java 17, Linux or macOS):
+ * In KRaft mode, Kafka loses a record that it acknowledged with acks=all and min.insync.replicas=2,
+ * although all elections are clean and no disk fails. Set KAFKA to an unpacked Kafka distribution
+ * (3.9 or 4.x, Java 17, Linux or macOS):
  *
- *   java -cp "$KAFKA/libs/*" LostRecord.java            the loss
- *   java -cp "$KAFKA/libs/*" LostRecord.java --hears    control: broker 2 hears of both elections
+ *   java -cp "$KAFKA/libs/*" LostRecord.java            reproduces the loss
+ *   java -cp "$KAFKA/libs/*" LostRecord.java --hears    control: broker 2 sees both elections
  *
- * It starts a controller and three brokers, unmodified `kafka.Kafka` on 127.0.0.1, and ends them; `--keep` keeps the
- * folder with their data and logs. Between broker 1 and broker 2 is a path that it can hold up, and it stops broker 2
- * for a moment (SIGSTOP). It takes a minute or two. The last line is the verdict; the exit code is 0 if the record is
- * there, 1 if it is lost, 2 if it could not be tried.
+ * The program starts a controller and three brokers (unmodified `kafka.Kafka` on 127.0.0.1) and
+ * stops them afterward. Pass `--keep` to keep their data and logs. It delays traffic between
+ * brokers 1 and 2 with a proxy, briefly pauses broker 2 with SIGSTOP, and takes a minute or two.
+ * The last line is the verdict. The exit code is 0 if the record survives, 1 if it is lost, and 2
+ * if the run was inconclusive.
  */
 public final class LostRecord {
   private static final String TOPIC = "orders";
@@ -73,16 +75,16 @@ public final class LostRecord {
 
   private Cluster.Verdict run() throws Exception {
     int[] between = {0, Cluster.freePort(), Cluster.freePort(), Cluster.freePort()};
-    // The others find broker 2 behind the link.
+    // The other nodes reach broker 2 through the proxy.
     var link = new Link(between[2], "broker-1-fetcher");
-    // On a busy machine broker 2 would be fenced before it goes on.
+    // Otherwise, on an overloaded machine, broker 2 would be fenced before it resumes.
     kafka.settings = node -> node > 100 ? List.of("broker.session.timeout.ms=30000") : List.of(
         "listener.security.protocol.map=CONTROLLER:PLAINTEXT,PLAINTEXT:PLAINTEXT,BROKERS:PLAINTEXT",
         "inter.broker.listener.name=BROKERS",
         "listeners=PLAINTEXT://" + kafka.address(node) + ",BROKERS://127.0.0.1:" + between[node],
         "advertised.listeners=PLAINTEXT://" + kafka.address(node) + ",BROKERS://127.0.0.1:" + (node == 2 ? link.port : between[node]));
     try (Admin admin = kafka.start(1, 3);
-        // For questions that a broker which stands still leaves open: they are asked again.
+        // Uses a short timeout, so that requests sent to the paused broker are retried elsewhere.
         Admin impatient = Admin.create(Map.of("bootstrap.servers", kafka.bootstrap(), "request.timeout.ms", "500"));
         var producer = new KafkaProducer<>(Map.<String, Object>of("bootstrap.servers", kafka.bootstrap(), "acks", "all"),
             new StringSerializer(), new StringSerializer())) {
@@ -96,10 +98,11 @@ public final class LostRecord {
       Thread.sleep(2000);
 
       link.hold(true);
-      Cluster.say("STEP 1. The fetches of broker 1 are slow");
+      Cluster.print("STEP 1. The fetches of broker 1 are slow");
       Future<RecordMetadata> sent = producer.send(new ProducerRecord<>(TOPIC, 0, null, "second"));
       kafka.until("broker 3 has 'second'", 10, () -> has(3, "second"));
-      // Its next fetch tells broker 2 so. Broker 1 has not got it: 'second' is not acknowledged.
+      // Broker 3's next fetch reports its new offset. Broker 1 lacks 'second', so it is not
+      // acknowledged.
       Thread.sleep(700);
       if (sent.isDone() || has(1, "second")) return Cluster.untried("'second' reached broker 1 too early");
       elections(impatient);
@@ -110,7 +113,7 @@ public final class LostRecord {
       boolean isCopied = has(3, "second");
       kafka.kill(2);
       if (!isAcknowledged) return Cluster.untried("'second' was not acknowledged");
-      Cluster.say("STEP 5. 'second' is ACKNOWLEDGED at offset " + sent.get().offset() + "; broker 3 "
+      Cluster.print("STEP 5. 'second' is ACKNOWLEDGED at offset " + sent.get().offset() + "; broker 3 "
           + (isCopied ? "has" : "does not have") + " it. Broker 2 dies");
       link.release();
       return judge(impatient);
@@ -119,18 +122,18 @@ public final class LostRecord {
 
   private void elections(Admin impatient) throws Exception {
     if (!hears) signal("STOP");
-    Cluster.say(hears ? "CONTROL. Broker 2 goes on" : "STEP 2. Broker 2 stands still (SIGSTOP), as in a long pause of its JVM");
+    Cluster.print(hears ? "CONTROL. Broker 2 keeps running" : "STEP 2. Broker 2 is paused (SIGSTOP), as in a long GC pause");
     Thread.sleep(700);
     electPreferredLeader();
-    Cluster.say("STEP 3. Broker 1, the preferred leader, is elected");
-    kafka.until("broker 3 follows broker 1 and cuts 'second' off its log", 10, () -> !has(3, "second"));
-    // It ends when broker 2 has heard of that.
+    Cluster.print("STEP 3. Broker 1, the preferred leader, is elected");
+    kafka.until("broker 3 follows broker 1 and truncates 'second'", 10, () -> !has(3, "second"));
+    // Broker 1's shutdown finishes only after broker 2 has applied the change.
     stopping = kafka.beginToStop(1);
-    Cluster.say("STEP 4. Broker 1 is stopped in good order");
+    Cluster.print("STEP 4. Broker 1 is shut down gracefully");
     kafka.until("broker 2 is elected again", 30, () -> leader(impatient) == 2);
     if (hears) return;
     signal("CONT");
-    Cluster.say("Broker 2 goes on, and takes in both elections at once");
+    Cluster.print("Broker 2 resumes and applies both elections at once");
   }
 
   private Cluster.Verdict judge(Admin impatient) throws Exception {
@@ -140,20 +143,23 @@ public final class LostRecord {
     kafka.start(2);
     kafka.until("brokers 1 and 2 are back, all three in the ISR", 300, () -> partition(impatient).isr().size() == 3);
     List<String> read = read();
-    Cluster.say("a consumer reads " + read);
+    Cluster.print("a consumer reads " + read);
     for (int broker : List.of(2, 3)) kafka.tellLog(broker, TOPIC + "-0.*(starts at|[Tt]runcat)");
     boolean isThere = read.contains("second");
     return new Cluster.Verdict(isThere ? 0 : 1, "the acknowledged record is " + (isThere ? "there" : "LOST"));
   }
 
-  // --- what is done to brokers ----------------------------------------------------------------------
+  // --- broker control ---
 
-  /** To broker 2. */
+  /** Sends a signal to broker 2. */
   private void signal(String name) throws Exception {
     new ProcessBuilder("kill", "-" + name, String.valueOf(kafka.process(2).pid())).inheritIO().start().waitFor();
   }
 
-  /** Asks broker 3, which hands the request on to the controller. An Admin might ask broker 2, which does not answer. */
+  /**
+   * Sends the request to broker 3, which forwards it to the controller. An Admin client might pick
+   * the paused broker 2.
+   */
   private void electPreferredLeader() throws IOException {
     var request = new ElectLeadersRequest.Builder(ElectionType.PREFERRED, List.of(PARTITION), 5000).build((short) 2);
     ByteBuffer bytes = request.serializeWithHeader(new RequestHeader(request.apiKey(), request.version(), "lost-record", 1));
@@ -168,9 +174,9 @@ public final class LostRecord {
     }
   }
 
-  // --- what there is --------------------------------------------------------------------------------
+  // --- cluster state ---
 
-  /** Whether the files of a broker's replica hold a record with this value. */
+  /** Returns true if the broker's log files contain a record with this value. */
   private boolean has(int node, String value) throws IOException {
     Path log = kafka.data(node).resolve(TOPIC + "-0").resolve("00000000000000000000.log");
     return Files.exists(log) && new String(Files.readAllBytes(log), StandardCharsets.ISO_8859_1).contains(value);
@@ -199,11 +205,14 @@ public final class LostRecord {
     return values;
   }
 
-  // --- between the brokers -----------------------------------------------------------------------------
+  // --- network ---
 
-  /** A path to a node on which one client can be held up, both ways, or let through answer by answer. */
+  /**
+   * A proxy in front of a node. It can block one client's traffic in both directions, or release
+   * one response at a time.
+   */
   private static final class Link {
-    /** How the client names itself in its requests. */
+    /** The client ID in that client's requests. */
     private final String client;
     private final Semaphore answers = new Semaphore(0);
     private volatile boolean isHeld;
@@ -234,7 +243,7 @@ public final class LostRecord {
       isHeld = true;
     }
 
-    /** One answer may pass, and the requests that follow it. */
+    /** Lets one response through, along with the requests that follow it. */
     void letOneThrough() {
       requestsPass = true;
       answers.release();
@@ -261,7 +270,7 @@ public final class LostRecord {
         try {
           task.call();
         } catch (Exception closed) {
-          // A broken connection, as there are many here.
+          // Broken connections are expected here.
         }
       });
       thread.setDaemon(true);
@@ -269,18 +278,18 @@ public final class LostRecord {
     }
   }
 
-  // --- the same in every file of this folder, so that each of them runs alone -------------------------
+  // --- Shared code, repeated in every program so that each is self-contained ---
 
-  /** An unmodified Kafka on 127.0.0.1. Controllers are 101 and up, brokers 1 and up. */
+  /** An unmodified Kafka cluster on 127.0.0.1. Controller IDs start at 101, broker IDs at 1. */
   private static final class Cluster {
-    /** `code`: 0 if all is well, 1 if the bug is there, 2 if it could not be tried. */
+    /** `code` is 0 if the bug did not occur, 1 if it did, and 2 if the run was inconclusive. */
     record Verdict(int code, String text) {}
 
     interface Steps {
       Verdict run(Cluster kafka, List<String> options) throws Exception;
     }
 
-    /** Clean elections are told at TRACE only. Kafka 4 logs with log4j 2, Kafka 3.9 with log4j 1. */
+    /** Clean elections are logged only at TRACE. Kafka 4 uses log4j 2, and Kafka 3.9 uses log4j 1. */
     private static final String LOG4J_2 = """
         rootLogger.level=INFO
         rootLogger.appenderRef.out.ref=out
@@ -300,9 +309,9 @@ public final class LostRecord {
 
     private final Path folder;
     private final Map<Integer, Integer> ports = new TreeMap<>();
-    /** Settings of a node beyond those that it needs. */
+    /** Extra settings for a node, in addition to the required ones. */
     IntFunction<List<String>> settings = node -> List.of();
-    /** Those that are meant to run. */
+    /** The nodes that should be running. */
     private final Map<Integer, Process> nodes = new LinkedHashMap<>();
     private final List<Process> started = new ArrayList<>();
     private boolean isEnding;
@@ -312,31 +321,34 @@ public final class LostRecord {
       folder = Files.createTempDirectory(name + "-");
     }
 
-    /** Runs the steps, ends whatever was started, also after Ctrl-C, and says the verdict last. */
+    /**
+     * Runs the steps, stops every process it started (even after Ctrl-C), and prints the verdict
+     * last.
+     */
     static void main(String name, List<String> known, String[] arguments, Steps steps) {
       List<String> options = List.of(arguments);
       try {
         for (String option : options) {
           if (known.contains(option) || option.equals("--keep")) continue;
-          throw new IllegalArgumentException("no such option: " + option + "; there are " + String.join(", ", known) + ", --keep");
+          throw new IllegalArgumentException("unknown option: " + option + "; expected one of " + String.join(", ", known) + ", --keep");
         }
         var kafka = new Cluster(name);
         Runtime.getRuntime().addShutdownHook(new Thread(() -> kafka.end(options.contains("--keep"))));
-        say("files are in " + kafka.folder);
+        print("files are in " + kafka.folder);
         try {
           kafka.verdict = steps.run(kafka, options);
         } catch (Throwable failure) {
           kafka.verdict = untried(String.valueOf(failure.getMessage() == null ? failure : failure.getMessage()));
         }
       } catch (Exception failure) {
-        say("VERDICT: " + untried(failure.getMessage()).text);
+        print("VERDICT: " + untried(failure.getMessage()).text);
         System.exit(2);
       }
       System.exit(0);
     }
 
     static Verdict untried(String why) {
-      return new Verdict(2, "it could not be tried: " + why);
+      return new Verdict(2, "inconclusive: " + why);
     }
 
     private void end(boolean keep) {
@@ -350,17 +362,17 @@ public final class LostRecord {
         try (Stream<Path> all = Files.walk(folder)) {
           for (Path one : all.sorted(Comparator.reverseOrder()).toList()) Files.delete(one);
         } catch (IOException | RuntimeException failure) {
-          say(folder + " is still there: " + failure);
+          print(folder + " could not be deleted: " + failure);
         }
       }
-      say("VERDICT: " + last.text);
+      print("VERDICT: " + last.text);
       System.out.flush();
       Runtime.getRuntime().halt(last.code);
     }
 
     // --- nodes
 
-    /** Formats and starts all; the administrator of what is there when all brokers are. */
+    /** Formats and starts all nodes. Returns an admin client once all brokers are up. */
     Admin start(int controllers, int brokers, String... format) throws Exception {
       for (int node = 101; node <= 100 + controllers; node++) ports.put(node, freePort());
       for (int node = 1; node <= brokers; node++) ports.put(node, freePort());
@@ -374,7 +386,7 @@ public final class LostRecord {
       return admin;
     }
 
-    /** Writes the settings of a node, which count from its next start. */
+    /** Writes a node's configuration, which takes effect at its next start. */
     void configure(int node) throws IOException {
       boolean isBroker = node <= 100;
       List<String> lines = new ArrayList<>(List.of(
@@ -402,7 +414,7 @@ public final class LostRecord {
       nodes.put(node, java(log(node), "kafka.Kafka", file(node).toString()));
     }
 
-    /** In good order. */
+    /** Shuts the node down gracefully. */
     void stop(int node) throws InterruptedException {
       beginToStop(node).waitFor();
     }
@@ -421,7 +433,7 @@ public final class LostRecord {
       return nodes.get(node);
     }
 
-    /** A program of Kafka, with the libraries that this one has. */
+    /** Runs one of Kafka's main classes with this program's class path. */
     Process java(Path output, String... arguments) throws IOException {
       List<String> command = new ArrayList<>(List.of(Path.of(System.getProperty("java.home"), "bin", "java").toString(),
           "-Xmx256m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1",
@@ -472,9 +484,9 @@ public final class LostRecord {
       return folder.resolve(node + ".properties");
     }
 
-    // --- what is done and said
+    // --- actions and output
 
-    /** On a busy machine a broker may miss its heartbeats, and be refused for a moment. */
+    /** On an overloaded machine a broker may miss heartbeats and be rejected briefly. */
     void create(Admin admin, NewTopic topic) throws Exception {
       until("a topic " + topic.name(), 60, () ->
           admin.listTopics().names().get().contains(topic.name()) || admin.createTopics(List.of(topic)).all().get() == null);
@@ -486,23 +498,23 @@ public final class LostRecord {
         try {
           if (test.call()) break;
         } catch (ExecutionException later) {
-          // Asked again.
+          // Retry.
         }
         for (var node : nodes.entrySet()) if (!node.getValue().isAlive()) throw ended(node.getKey());
-        if (System.nanoTime() > end) throw new IllegalStateException("it did not come to pass: " + what);
+        if (System.nanoTime() > end) throw new IllegalStateException("timed out waiting until: " + what);
         Thread.sleep(20);
       }
-      say(what);
+      print(what);
     }
 
     private IllegalStateException ended(int node) throws IOException {
       List<String> lines = Files.readAllLines(log(node), StandardCharsets.ISO_8859_1);
       lines.subList(Math.max(0, lines.size() - 20), lines.size()).forEach(line -> System.out.println("    " + line));
-      return new IllegalStateException("node " + node + " has ended by itself; its last lines are above");
+      return new IllegalStateException("node " + node + " exited unexpectedly; its last log lines are above");
     }
 
     void tellLog(int node, String what) throws IOException {
-      say("from the log of " + (node > 100 ? "controller " : "broker ") + node + ":");
+      print("from the log of " + (node > 100 ? "controller " : "broker ") + node + ":");
       Pattern telling = Pattern.compile(what);
       try (var lines = Files.lines(log(node), StandardCharsets.ISO_8859_1)) {
         List<String> found = lines.filter(line -> telling.matcher(line).find()).toList();
@@ -511,7 +523,7 @@ public final class LostRecord {
       }
     }
 
-    static void say(String text) {
+    static void print(String text) {
       System.out.println(LocalTime.now().toString().substring(0, 12) + " " + text);
     }
   }

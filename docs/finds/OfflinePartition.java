@@ -31,16 +31,18 @@ import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.serialization.StringSerializer;
 
 /**
- * Kafka with eligible leader replicas, the default of new clusters since 4.1, keeps a partition offline for good if
- * min.insync.replicas is changed while nobody leads it: all its brokers are back, with all records, and none is
- * elected. KAFKA is the folder of an unpacked Kafka (4.1 or newer, Java 17):
+ * A partition stays offline permanently if min.insync.replicas is changed while it has no leader.
+ * All of its brokers return with all of their records, but none is elected. This requires eligible
+ * leader replicas (ELR), the default for new clusters since 4.1. Set KAFKA to an unpacked Kafka
+ * distribution (4.1 or newer, Java 17):
  *
- *   java -cp "$KAFKA/libs/*" OfflinePartition.java               offline for good
- *   java -cp "$KAFKA/libs/*" OfflinePartition.java --no-change   control: min.insync.replicas is left as it is
+ *   java -cp "$KAFKA/libs/*" OfflinePartition.java               reproduces the bug
+ *   java -cp "$KAFKA/libs/*" OfflinePartition.java --no-change   control: leaves min.insync.replicas unchanged
  *
- * It starts a controller and three brokers, unmodified `kafka.Kafka` on 127.0.0.1, and ends them; `--keep` keeps the
- * folder with their data and logs. It takes a minute or two. The last line is the verdict; the exit code is 0 if the
- * partition is led again, 1 if it is not, 2 if it could not be tried.
+ * The program starts a controller and three brokers (unmodified `kafka.Kafka` on 127.0.0.1) and
+ * stops them afterward. Pass `--keep` to keep their data and logs. It takes a minute or two. The
+ * last line is the verdict. The exit code is 0 if the partition gets a leader, 1 if it does not,
+ * and 2 if the run was inconclusive.
  */
 public final class OfflinePartition {
   private static final String TOPIC = "orders";
@@ -54,36 +56,36 @@ public final class OfflinePartition {
   private static Cluster.Verdict run(Cluster kafka, List<String> options) throws Exception {
     try (Admin admin = kafka.start(1, 3)) {
       var feature = admin.describeFeatures().featureMetadata().get().finalizedFeatures().get(ELR);
-      if (feature == null) return Cluster.untried("a new cluster of this Kafka has no eligible leader replicas");
+      if (feature == null) return Cluster.untried("this Kafka version does not enable eligible leader replicas in new clusters");
       kafka.create(admin, new NewTopic(TOPIC, Map.of(0, List.of(1, 2))).configs(Map.of("min.insync.replicas", "2")));
       try (var producer = new KafkaProducer<>(Map.<String, Object>of("bootstrap.servers", kafka.bootstrap(), "acks", "all"),
           new StringSerializer(), new StringSerializer())) {
         producer.send(new ProducerRecord<>(TOPIC, "first")).get();
       }
-      tell(admin);
+      printState(admin);
 
-      Cluster.say("AN OUTAGE. Broker 2 dies, then broker 1. Broker 3 has no replica");
+      Cluster.print("AN OUTAGE. Broker 2 dies, then broker 1. Broker 3 has no replica");
       kafka.kill(2);
       kafka.until("broker 2 is out of the ISR", 60, () -> ids(state(admin).isr()).equals(List.of(1)));
       kafka.kill(1);
-      kafka.until("nobody leads", 60, () -> leader(admin) == null);
-      tell(admin);
+      kafka.until("the partition has no leader", 60, () -> leader(admin) == null);
+      printState(admin);
       if (!options.contains("--no-change")) {
         var change = new AlterConfigOp(new ConfigEntry("min.insync.replicas", "1"), AlterConfigOp.OpType.SET);
         var topic = new ConfigResource(ConfigResource.Type.TOPIC, TOPIC);
         admin.incrementalAlterConfigs(Map.of(topic, List.of(change))).all().get();
-        Cluster.say("So that one broker is enough to go on, the operator sets min.insync.replicas to 1");
-        tell(admin);
+        Cluster.print("The operator sets min.insync.replicas to 1, so that one broker will be enough");
+        printState(admin);
       }
       kafka.start(1);
       kafka.start(2);
       kafka.until("brokers 1 and 2 are back, with all records", 400, () -> admin.describeCluster().nodes().get().size() == 3);
       long end = System.nanoTime() + Duration.ofSeconds(WAIT).toNanos();
       while (leader(admin) == null && System.nanoTime() < end) Thread.sleep(100);
-      tell(admin);
+      printState(admin);
       kafka.tellLog(101, "Setting new leader|UNCLEAN|electing the last known leader");
       if (leader(admin) != null) return new Cluster.Verdict(0, "broker " + leader(admin) + " leads");
-      return new Cluster.Verdict(1, "all brokers have been back for " + WAIT + " s, and the partition is OFFLINE: nobody may be elected");
+      return new Cluster.Verdict(1, "all brokers have been back for " + WAIT + " s, and the partition is OFFLINE: no replica can be elected");
     }
   }
 
@@ -91,7 +93,7 @@ public final class OfflinePartition {
     return admin.describeTopics(List.of(TOPIC)).allTopicNames().get().get(TOPIC).partitions().get(0);
   }
 
-  /** null: nobody. */
+  /** Returns null if there is no leader. */
   private static Integer leader(Admin admin) throws Exception {
     Node leader = state(admin).leader();
     return leader == null || leader.isEmpty() ? null : leader.id();
@@ -101,24 +103,24 @@ public final class OfflinePartition {
     return nodes == null ? List.of() : nodes.stream().map(Node::id).sorted().toList();
   }
 
-  private static void tell(Admin admin) throws Exception {
+  private static void printState(Admin admin) throws Exception {
     var now = state(admin);
-    Cluster.say("    leader " + (leader(admin) == null ? "none" : leader(admin)) + ", ISR " + ids(now.isr())
+    Cluster.print("    leader " + (leader(admin) == null ? "none" : leader(admin)) + ", ISR " + ids(now.isr())
         + ", eligible " + ids(now.elr()) + ", last known leader " + ids(now.lastKnownElr()));
   }
 
-  // --- the same in every file of this folder, so that each of them runs alone -------------------------
+  // --- Shared code, repeated in every program so that each is self-contained ---
 
-  /** An unmodified Kafka on 127.0.0.1. Controllers are 101 and up, brokers 1 and up. */
+  /** An unmodified Kafka cluster on 127.0.0.1. Controller IDs start at 101, broker IDs at 1. */
   private static final class Cluster {
-    /** `code`: 0 if all is well, 1 if the bug is there, 2 if it could not be tried. */
+    /** `code` is 0 if the bug did not occur, 1 if it did, and 2 if the run was inconclusive. */
     record Verdict(int code, String text) {}
 
     interface Steps {
       Verdict run(Cluster kafka, List<String> options) throws Exception;
     }
 
-    /** Clean elections are told at TRACE only. Kafka 4 logs with log4j 2, Kafka 3.9 with log4j 1. */
+    /** Clean elections are logged only at TRACE. Kafka 4 uses log4j 2, and Kafka 3.9 uses log4j 1. */
     private static final String LOG4J_2 = """
         rootLogger.level=INFO
         rootLogger.appenderRef.out.ref=out
@@ -138,9 +140,9 @@ public final class OfflinePartition {
 
     private final Path folder;
     private final Map<Integer, Integer> ports = new TreeMap<>();
-    /** Settings of a node beyond those that it needs. */
+    /** Extra settings for a node, in addition to the required ones. */
     IntFunction<List<String>> settings = node -> List.of();
-    /** Those that are meant to run. */
+    /** The nodes that should be running. */
     private final Map<Integer, Process> nodes = new LinkedHashMap<>();
     private final List<Process> started = new ArrayList<>();
     private boolean isEnding;
@@ -150,31 +152,34 @@ public final class OfflinePartition {
       folder = Files.createTempDirectory(name + "-");
     }
 
-    /** Runs the steps, ends whatever was started, also after Ctrl-C, and says the verdict last. */
+    /**
+     * Runs the steps, stops every process it started (even after Ctrl-C), and prints the verdict
+     * last.
+     */
     static void main(String name, List<String> known, String[] arguments, Steps steps) {
       List<String> options = List.of(arguments);
       try {
         for (String option : options) {
           if (known.contains(option) || option.equals("--keep")) continue;
-          throw new IllegalArgumentException("no such option: " + option + "; there are " + String.join(", ", known) + ", --keep");
+          throw new IllegalArgumentException("unknown option: " + option + "; expected one of " + String.join(", ", known) + ", --keep");
         }
         var kafka = new Cluster(name);
         Runtime.getRuntime().addShutdownHook(new Thread(() -> kafka.end(options.contains("--keep"))));
-        say("files are in " + kafka.folder);
+        print("files are in " + kafka.folder);
         try {
           kafka.verdict = steps.run(kafka, options);
         } catch (Throwable failure) {
           kafka.verdict = untried(String.valueOf(failure.getMessage() == null ? failure : failure.getMessage()));
         }
       } catch (Exception failure) {
-        say("VERDICT: " + untried(failure.getMessage()).text);
+        print("VERDICT: " + untried(failure.getMessage()).text);
         System.exit(2);
       }
       System.exit(0);
     }
 
     static Verdict untried(String why) {
-      return new Verdict(2, "it could not be tried: " + why);
+      return new Verdict(2, "inconclusive: " + why);
     }
 
     private void end(boolean keep) {
@@ -188,17 +193,17 @@ public final class OfflinePartition {
         try (Stream<Path> all = Files.walk(folder)) {
           for (Path one : all.sorted(Comparator.reverseOrder()).toList()) Files.delete(one);
         } catch (IOException | RuntimeException failure) {
-          say(folder + " is still there: " + failure);
+          print(folder + " could not be deleted: " + failure);
         }
       }
-      say("VERDICT: " + last.text);
+      print("VERDICT: " + last.text);
       System.out.flush();
       Runtime.getRuntime().halt(last.code);
     }
 
     // --- nodes
 
-    /** Formats and starts all; the administrator of what is there when all brokers are. */
+    /** Formats and starts all nodes. Returns an admin client once all brokers are up. */
     Admin start(int controllers, int brokers, String... format) throws Exception {
       for (int node = 101; node <= 100 + controllers; node++) ports.put(node, freePort());
       for (int node = 1; node <= brokers; node++) ports.put(node, freePort());
@@ -212,7 +217,7 @@ public final class OfflinePartition {
       return admin;
     }
 
-    /** Writes the settings of a node, which count from its next start. */
+    /** Writes a node's configuration, which takes effect at its next start. */
     void configure(int node) throws IOException {
       boolean isBroker = node <= 100;
       List<String> lines = new ArrayList<>(List.of(
@@ -240,7 +245,7 @@ public final class OfflinePartition {
       nodes.put(node, java(log(node), "kafka.Kafka", file(node).toString()));
     }
 
-    /** In good order. */
+    /** Shuts the node down gracefully. */
     void stop(int node) throws InterruptedException {
       beginToStop(node).waitFor();
     }
@@ -259,7 +264,7 @@ public final class OfflinePartition {
       return nodes.get(node);
     }
 
-    /** A program of Kafka, with the libraries that this one has. */
+    /** Runs one of Kafka's main classes with this program's class path. */
     Process java(Path output, String... arguments) throws IOException {
       List<String> command = new ArrayList<>(List.of(Path.of(System.getProperty("java.home"), "bin", "java").toString(),
           "-Xmx256m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1",
@@ -310,9 +315,9 @@ public final class OfflinePartition {
       return folder.resolve(node + ".properties");
     }
 
-    // --- what is done and said
+    // --- actions and output
 
-    /** On a busy machine a broker may miss its heartbeats, and be refused for a moment. */
+    /** On an overloaded machine a broker may miss heartbeats and be rejected briefly. */
     void create(Admin admin, NewTopic topic) throws Exception {
       until("a topic " + topic.name(), 60, () ->
           admin.listTopics().names().get().contains(topic.name()) || admin.createTopics(List.of(topic)).all().get() == null);
@@ -324,23 +329,23 @@ public final class OfflinePartition {
         try {
           if (test.call()) break;
         } catch (ExecutionException later) {
-          // Asked again.
+          // Retry.
         }
         for (var node : nodes.entrySet()) if (!node.getValue().isAlive()) throw ended(node.getKey());
-        if (System.nanoTime() > end) throw new IllegalStateException("it did not come to pass: " + what);
+        if (System.nanoTime() > end) throw new IllegalStateException("timed out waiting until: " + what);
         Thread.sleep(20);
       }
-      say(what);
+      print(what);
     }
 
     private IllegalStateException ended(int node) throws IOException {
       List<String> lines = Files.readAllLines(log(node), StandardCharsets.ISO_8859_1);
       lines.subList(Math.max(0, lines.size() - 20), lines.size()).forEach(line -> System.out.println("    " + line));
-      return new IllegalStateException("node " + node + " has ended by itself; its last lines are above");
+      return new IllegalStateException("node " + node + " exited unexpectedly; its last log lines are above");
     }
 
     void tellLog(int node, String what) throws IOException {
-      say("from the log of " + (node > 100 ? "controller " : "broker ") + node + ":");
+      print("from the log of " + (node > 100 ? "controller " : "broker ") + node + ":");
       Pattern telling = Pattern.compile(what);
       try (var lines = Files.lines(log(node), StandardCharsets.ISO_8859_1)) {
         List<String> found = lines.filter(line -> telling.matcher(line).find()).toList();
@@ -349,7 +354,7 @@ public final class OfflinePartition {
       }
     }
 
-    static void say(String text) {
+    static void print(String text) {
       System.out.println(LocalTime.now().toString().substring(0, 12) + " " + text);
     }
   }

@@ -36,17 +36,19 @@ import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 
 /**
- * Kafka with eligible leader replicas, the default of new clusters since 4.1, loses a partition when a disk is taken
- * out of a broker's `log.dirs` while another broker is away: the broker begins with an empty replica on its other
- * disk, is still eligible, and is elected. The records were acknowledged under acks=all and min.insync.replicas=2; no
- * broker dies, and the election is clean. KAFKA is the folder of an unpacked Kafka (4.1 or newer, Java 17):
+ * A partition loses its records when a disk is removed from a broker's `log.dirs` while another
+ * broker is down. The broker creates an empty replica on its other disk, remains eligible, and is
+ * elected. The records were acknowledged with acks=all and min.insync.replicas=2. No broker
+ * crashes, and the election is clean. This requires eligible leader replicas (ELR), the default for
+ * new clusters since 4.1. Set KAFKA to an unpacked Kafka distribution (4.1 or newer, Java 17):
  *
- *   java -cp "$KAFKA/libs/*" RemovedDisk.java             the loss
- *   java -cp "$KAFKA/libs/*" RemovedDisk.java --no-elr    control: the same steps without eligible leader replicas
+ *   java -cp "$KAFKA/libs/*" RemovedDisk.java             reproduces the loss
+ *   java -cp "$KAFKA/libs/*" RemovedDisk.java --no-elr    control: disables eligible leader replicas
  *
- * It starts a controller and three brokers, unmodified `kafka.Kafka` on 127.0.0.1, and ends them; `--keep` keeps the
- * folder with their data and logs. It takes a minute or two. The last line is the verdict; the exit code is 0 if all
- * records are there, 1 if some are lost, 2 if it could not be tried.
+ * The program starts a controller and three brokers (unmodified `kafka.Kafka` on 127.0.0.1) and
+ * stops them afterward. Pass `--keep` to keep their data and logs. It takes a minute or two. The
+ * last line is the verdict. The exit code is 0 if all records survive, 1 if any are lost, and 2 if
+ * the run was inconclusive.
  */
 public final class RemovedDisk {
   private static final String TOPIC = "orders";
@@ -56,7 +58,7 @@ public final class RemovedDisk {
 
   private final Cluster kafka;
   private final boolean withoutElr;
-  /** The one that broker 3 has on its second disk. */
+  /** The partition that broker 3 stores on its second disk. */
   private TopicPartition partition;
 
   private RemovedDisk(Cluster kafka, List<String> options) {
@@ -74,44 +76,44 @@ public final class RemovedDisk {
         : List.of("log.dirs=" + kafka.data(3) + "," + second, "metadata.log.dir=" + kafka.data(3));
     try (Admin admin = kafka.start(1, 3, withoutElr ? new String[] {"--feature", ELR + "=0"} : new String[0])) {
       var feature = admin.describeFeatures().featureMetadata().get().finalizedFeatures().get(ELR);
-      if (feature == null && !withoutElr) return Cluster.untried("a new cluster of this Kafka has no eligible leader replicas");
+      if (feature == null && !withoutElr) return Cluster.untried("this Kafka version does not enable eligible leader replicas in new clusters");
       var replicas = List.of(1, 2, 3);
       kafka.create(admin, new NewTopic(TOPIC, Map.of(0, replicas, 1, replicas)).configs(Map.of("min.insync.replicas", "2")));
       kafka.until("broker 3 has its replicas", 60, () -> Files.exists(second.resolve(TOPIC + "-0")) || Files.exists(second.resolve(TOPIC + "-1")));
       partition = new TopicPartition(TOPIC, Files.exists(second.resolve(TOPIC + "-0")) ? 0 : 1);
       produce();
       kafka.until("all three are in the ISR", 60, () -> ids(state(admin).isr()).equals(replicas));
-      tell(admin);
+      printState(admin);
 
       limitCopying(admin);
 
-      Cluster.say("STEP 1. Broker 2 is stopped for maintenance");
+      Cluster.print("STEP 1. Broker 2 is stopped for maintenance");
       kafka.stop(2);
       kafka.until("it is out of the ISR", 60, () -> ids(state(admin).isr()).equals(List.of(1, 3)));
-      tell(admin);
-      Cluster.say("STEP 2. Broker 3 is stopped in good order, loses its second disk, which has " + partition + ", and is started again");
+      printState(admin);
+      Cluster.print("STEP 2. Broker 3 is shut down gracefully, loses its second disk, which holds " + partition + ", and is started again");
       kafka.stop(3);
       kafka.settings = node -> List.of("metadata.log.dir=" + kafka.data(3));
       kafka.configure(3);
-      tell(admin);
+      printState(admin);
       kafka.start(3);
       Path begun = kafka.data(3).resolve(partition.toString());
-      kafka.until("it begins to copy " + partition + " to its first disk", 300, () -> Files.exists(begun));
+      kafka.until("it starts replicating " + partition + " to its first disk", 300, () -> Files.exists(begun));
       Thread.sleep(3000);
-      tell(admin);
+      printState(admin);
 
-      Cluster.say("STEP 3. Broker 1 is restarted in good order, before broker 3 has caught up");
+      Cluster.print("STEP 3. Broker 1 is restarted gracefully before broker 3 has caught up");
       kafka.stop(1);
       Thread.sleep(2000);
-      tell(admin);
+      printState(admin);
       kafka.start(1);
       kafka.start(2);
-      kafka.until("all brokers are there", 400, () -> admin.describeCluster().nodes().get().size() == 3);
+      kafka.until("all brokers are up", 400, () -> admin.describeCluster().nodes().get().size() == 3);
       throttle(admin, "", "");
       kafka.until("all three are in the ISR", 300, () -> ids(state(admin).isr()).equals(replicas));
-      tell(admin);
+      printState(admin);
       int read = read();
-      Cluster.say("a consumer reads " + read + " records of " + partition);
+      Cluster.print("a consumer reads " + read + " records of " + partition);
       kafka.tellLog(101, "Setting new leader.*using|UNCLEAN");
       kafka.tellLog(1, partition + ".*[Tt]runcat");
       if (read == RECORDS) return new Cluster.Verdict(0, "all " + RECORDS + " acknowledged records are there");
@@ -119,7 +121,7 @@ public final class RemovedDisk {
     }
   }
 
-  // --- what operators and clients do ----------------------------------------------------------------
+  // --- operator and client actions ---
 
   private void produce() throws Exception {
     List<Future<?>> sent = new ArrayList<>();
@@ -128,10 +130,10 @@ public final class RemovedDisk {
       for (int i = 0; i < RECORDS; i++) sent.add(producer.send(new ProducerRecord<>(TOPIC, partition.partition(), null, i + PADDING)));
       for (Future<?> one : sent) one.get();
     }
-    Cluster.say(RECORDS + " records of 10 KB are acknowledged in " + partition + ", with acks=all and min.insync.replicas=2");
+    Cluster.print(RECORDS + " records of 10 KB are acknowledged in " + partition + ", with acks=all and min.insync.replicas=2");
   }
 
-  /** Broker 3 copies with 50 KB/s, as if there were hours of it. */
+  /** Throttles broker 3 to 50 KB/s, standing in for hours of replication. */
   private void limitCopying(Admin admin) throws Exception {
     Map<ConfigResource, Collection<AlterConfigOp>> changes = new LinkedHashMap<>();
     for (String broker : List.of("1", "3")) {
@@ -142,7 +144,7 @@ public final class RemovedDisk {
     throttle(admin, partition.partition() + ":1", partition.partition() + ":3");
   }
 
-  /** Which replicas are throttled, each as `partition:broker`. */
+  /** Sets the throttled replicas, each written as `partition:broker`. */
   private static void throttle(Admin admin, String leaders, String followers) throws Exception {
     admin.incrementalAlterConfigs(Map.of(new ConfigResource(ConfigResource.Type.TOPIC, TOPIC), List.of(
         set("leader.replication.throttled.replicas", leaders),
@@ -165,7 +167,7 @@ public final class RemovedDisk {
     return count;
   }
 
-  // --- what there is --------------------------------------------------------------------------------
+  // --- cluster state ---
 
   private TopicPartitionInfo state(Admin admin) throws Exception {
     return admin.describeTopics(List.of(TOPIC)).allTopicNames().get().get(TOPIC).partitions().get(partition.partition());
@@ -175,24 +177,24 @@ public final class RemovedDisk {
     return nodes == null ? List.of() : nodes.stream().map(Node::id).sorted().toList();
   }
 
-  private void tell(Admin admin) throws Exception {
+  private void printState(Admin admin) throws Exception {
     var now = state(admin);
-    Cluster.say("    leader " + (now.leader() == null || now.leader().isEmpty() ? "none" : now.leader().id())
+    Cluster.print("    leader " + (now.leader() == null || now.leader().isEmpty() ? "none" : now.leader().id())
         + ", ISR " + ids(now.isr()) + ", eligible " + ids(now.elr()));
   }
 
-  // --- the same in every file of this folder, so that each of them runs alone -------------------------
+  // --- Shared code, repeated in every program so that each is self-contained ---
 
-  /** An unmodified Kafka on 127.0.0.1. Controllers are 101 and up, brokers 1 and up. */
+  /** An unmodified Kafka cluster on 127.0.0.1. Controller IDs start at 101, broker IDs at 1. */
   private static final class Cluster {
-    /** `code`: 0 if all is well, 1 if the bug is there, 2 if it could not be tried. */
+    /** `code` is 0 if the bug did not occur, 1 if it did, and 2 if the run was inconclusive. */
     record Verdict(int code, String text) {}
 
     interface Steps {
       Verdict run(Cluster kafka, List<String> options) throws Exception;
     }
 
-    /** Clean elections are told at TRACE only. Kafka 4 logs with log4j 2, Kafka 3.9 with log4j 1. */
+    /** Clean elections are logged only at TRACE. Kafka 4 uses log4j 2, and Kafka 3.9 uses log4j 1. */
     private static final String LOG4J_2 = """
         rootLogger.level=INFO
         rootLogger.appenderRef.out.ref=out
@@ -212,9 +214,9 @@ public final class RemovedDisk {
 
     private final Path folder;
     private final Map<Integer, Integer> ports = new TreeMap<>();
-    /** Settings of a node beyond those that it needs. */
+    /** Extra settings for a node, in addition to the required ones. */
     IntFunction<List<String>> settings = node -> List.of();
-    /** Those that are meant to run. */
+    /** The nodes that should be running. */
     private final Map<Integer, Process> nodes = new LinkedHashMap<>();
     private final List<Process> started = new ArrayList<>();
     private boolean isEnding;
@@ -224,31 +226,34 @@ public final class RemovedDisk {
       folder = Files.createTempDirectory(name + "-");
     }
 
-    /** Runs the steps, ends whatever was started, also after Ctrl-C, and says the verdict last. */
+    /**
+     * Runs the steps, stops every process it started (even after Ctrl-C), and prints the verdict
+     * last.
+     */
     static void main(String name, List<String> known, String[] arguments, Steps steps) {
       List<String> options = List.of(arguments);
       try {
         for (String option : options) {
           if (known.contains(option) || option.equals("--keep")) continue;
-          throw new IllegalArgumentException("no such option: " + option + "; there are " + String.join(", ", known) + ", --keep");
+          throw new IllegalArgumentException("unknown option: " + option + "; expected one of " + String.join(", ", known) + ", --keep");
         }
         var kafka = new Cluster(name);
         Runtime.getRuntime().addShutdownHook(new Thread(() -> kafka.end(options.contains("--keep"))));
-        say("files are in " + kafka.folder);
+        print("files are in " + kafka.folder);
         try {
           kafka.verdict = steps.run(kafka, options);
         } catch (Throwable failure) {
           kafka.verdict = untried(String.valueOf(failure.getMessage() == null ? failure : failure.getMessage()));
         }
       } catch (Exception failure) {
-        say("VERDICT: " + untried(failure.getMessage()).text);
+        print("VERDICT: " + untried(failure.getMessage()).text);
         System.exit(2);
       }
       System.exit(0);
     }
 
     static Verdict untried(String why) {
-      return new Verdict(2, "it could not be tried: " + why);
+      return new Verdict(2, "inconclusive: " + why);
     }
 
     private void end(boolean keep) {
@@ -262,17 +267,17 @@ public final class RemovedDisk {
         try (Stream<Path> all = Files.walk(folder)) {
           for (Path one : all.sorted(Comparator.reverseOrder()).toList()) Files.delete(one);
         } catch (IOException | RuntimeException failure) {
-          say(folder + " is still there: " + failure);
+          print(folder + " could not be deleted: " + failure);
         }
       }
-      say("VERDICT: " + last.text);
+      print("VERDICT: " + last.text);
       System.out.flush();
       Runtime.getRuntime().halt(last.code);
     }
 
     // --- nodes
 
-    /** Formats and starts all; the administrator of what is there when all brokers are. */
+    /** Formats and starts all nodes. Returns an admin client once all brokers are up. */
     Admin start(int controllers, int brokers, String... format) throws Exception {
       for (int node = 101; node <= 100 + controllers; node++) ports.put(node, freePort());
       for (int node = 1; node <= brokers; node++) ports.put(node, freePort());
@@ -286,7 +291,7 @@ public final class RemovedDisk {
       return admin;
     }
 
-    /** Writes the settings of a node, which count from its next start. */
+    /** Writes a node's configuration, which takes effect at its next start. */
     void configure(int node) throws IOException {
       boolean isBroker = node <= 100;
       List<String> lines = new ArrayList<>(List.of(
@@ -314,7 +319,7 @@ public final class RemovedDisk {
       nodes.put(node, java(log(node), "kafka.Kafka", file(node).toString()));
     }
 
-    /** In good order. */
+    /** Shuts the node down gracefully. */
     void stop(int node) throws InterruptedException {
       beginToStop(node).waitFor();
     }
@@ -333,7 +338,7 @@ public final class RemovedDisk {
       return nodes.get(node);
     }
 
-    /** A program of Kafka, with the libraries that this one has. */
+    /** Runs one of Kafka's main classes with this program's class path. */
     Process java(Path output, String... arguments) throws IOException {
       List<String> command = new ArrayList<>(List.of(Path.of(System.getProperty("java.home"), "bin", "java").toString(),
           "-Xmx256m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1",
@@ -384,9 +389,9 @@ public final class RemovedDisk {
       return folder.resolve(node + ".properties");
     }
 
-    // --- what is done and said
+    // --- actions and output
 
-    /** On a busy machine a broker may miss its heartbeats, and be refused for a moment. */
+    /** On an overloaded machine a broker may miss heartbeats and be rejected briefly. */
     void create(Admin admin, NewTopic topic) throws Exception {
       until("a topic " + topic.name(), 60, () ->
           admin.listTopics().names().get().contains(topic.name()) || admin.createTopics(List.of(topic)).all().get() == null);
@@ -398,23 +403,23 @@ public final class RemovedDisk {
         try {
           if (test.call()) break;
         } catch (ExecutionException later) {
-          // Asked again.
+          // Retry.
         }
         for (var node : nodes.entrySet()) if (!node.getValue().isAlive()) throw ended(node.getKey());
-        if (System.nanoTime() > end) throw new IllegalStateException("it did not come to pass: " + what);
+        if (System.nanoTime() > end) throw new IllegalStateException("timed out waiting until: " + what);
         Thread.sleep(20);
       }
-      say(what);
+      print(what);
     }
 
     private IllegalStateException ended(int node) throws IOException {
       List<String> lines = Files.readAllLines(log(node), StandardCharsets.ISO_8859_1);
       lines.subList(Math.max(0, lines.size() - 20), lines.size()).forEach(line -> System.out.println("    " + line));
-      return new IllegalStateException("node " + node + " has ended by itself; its last lines are above");
+      return new IllegalStateException("node " + node + " exited unexpectedly; its last log lines are above");
     }
 
     void tellLog(int node, String what) throws IOException {
-      say("from the log of " + (node > 100 ? "controller " : "broker ") + node + ":");
+      print("from the log of " + (node > 100 ? "controller " : "broker ") + node + ":");
       Pattern telling = Pattern.compile(what);
       try (var lines = Files.lines(log(node), StandardCharsets.ISO_8859_1)) {
         List<String> found = lines.filter(line -> telling.matcher(line).find()).toList();
@@ -423,7 +428,7 @@ public final class RemovedDisk {
       }
     }
 
-    static void say(String text) {
+    static void print(String text) {
       System.out.println(LocalTime.now().toString().substring(0, 12) + " " + text);
     }
   }

@@ -29,15 +29,17 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringDeserializer;
 
 /**
- * A topic is deleted and made again with fewer partitions while a group reads it. With the sticky assignors of Kafka's
- * consumer the group never reads again: the poll of its leader throws. KAFKA is the folder of an unpacked Kafka (Java 17):
+ * A topic is deleted and recreated with fewer partitions while a group consumes it. With either
+ * sticky assignor the group never consumes again, because the group leader's poll throws an
+ * exception. Set KAFKA to an unpacked Kafka distribution (Java 17):
  *
- *   java -cp "$KAFKA/libs/*" StickyGroup.java            the group that stops
- *   java -cp "$KAFKA/libs/*" StickyGroup.java --range    control: the same steps with the range assignor
+ *   java -cp "$KAFKA/libs/*" StickyGroup.java            reproduces the bug
+ *   java -cp "$KAFKA/libs/*" StickyGroup.java --range    control: uses the range assignor
  *
- * It starts a controller and a broker, unmodified `kafka.Kafka` on 127.0.0.1, and ends them; `--keep` keeps the folder
- * with their data and logs. It takes a minute. The last line is the verdict; the exit code is 0 if the group reads the
- * new topic, 1 if it does not, 2 if it could not be tried.
+ * The program starts a controller and a broker (unmodified `kafka.Kafka` on 127.0.0.1) and stops
+ * them afterward. Pass `--keep` to keep their data and logs. It takes a minute. The last line is
+ * the verdict. The exit code is 0 if the group consumes the new topic, 1 if it does not, and 2 if
+ * the run was inconclusive.
  */
 public final class StickyGroup {
   private static final String TOPIC = "orders";
@@ -46,7 +48,7 @@ public final class StickyGroup {
 
   private final Cluster kafka;
   private final String strategy;
-  /** What each consumer has, and the last error of its poll. */
+  /** Each consumer's assignment, and the last exception from its poll. */
   private final Map<String, Set<TopicPartition>> assigned = new TreeMap<>();
   private final Map<String, String> failed = new TreeMap<>();
   private int failures;
@@ -71,27 +73,27 @@ public final class StickyGroup {
         reader.start();
       }
       kafka.until("two consumers share the 6 partitions of two topics", 120, () -> count() == 6 && all().size() == 6);
-      tell();
+      printState();
 
-      Cluster.say("Topic " + TOPIC + " is deleted, and made again with one partition");
+      Cluster.print("Topic " + TOPIC + " is deleted and recreated with one partition");
       admin.deleteTopics(List.of(TOPIC)).all().get();
       create(admin, TOPIC, 1);
       long end = System.nanoTime() + Duration.ofSeconds(WAIT).toNanos();
       while (System.nanoTime() < end && !isWhole() && failures() < 10) Thread.sleep(200);
-      tell();
+      printState();
       if (isWhole()) return new Cluster.Verdict(0, "the group reads all three partitions");
-      if (failures() == 0) return new Cluster.Verdict(1, "the group has partitions that are not there: " + all());
+      if (failures() == 0) return new Cluster.Verdict(1, "the group is assigned partitions that do not exist: " + all());
       return new Cluster.Verdict(1, "the group reads NOTHING: poll threw " + failures() + " times");
     }
   }
 
   private void create(Admin admin, String topic, int partitions) throws Exception {
-    // The broker may not have forgotten the former one yet.
+    // The broker may not have applied the deletion yet.
     kafka.until("topic " + topic + ", partitions: " + partitions, 60, () ->
         admin.createTopics(List.of(new NewTopic(topic, Optional.of(partitions), Optional.of((short) 1)))).all().get() == null);
   }
 
-  /** An application that reports an error, and goes on. */
+  /** Like a typical application, log the error and keep polling. */
   private void read(String name) {
     var settings = Map.<String, Object>of("bootstrap.servers", kafka.bootstrap(), "group.id", "billing", "client.id", name,
         "enable.auto.commit", "false", "auto.offset.reset", "earliest",
@@ -112,7 +114,7 @@ public final class StickyGroup {
   }
 
   private synchronized void note(String name, String failure) {
-    if (!failure.equals(failed.put(name, failure))) Cluster.say(name + ": poll throws " + failure);
+    if (!failure.equals(failed.put(name, failure))) Cluster.print(name + ": poll throws " + failure);
     failures++;
   }
 
@@ -133,22 +135,22 @@ public final class StickyGroup {
     return count() == there.size() && all().equals(there);
   }
 
-  private synchronized void tell() {
-    Cluster.say("    " + assigned);
+  private synchronized void printState() {
+    Cluster.print("    " + assigned);
   }
 
-  // --- the same in every file of this folder, so that each of them runs alone -------------------------
+  // --- Shared code, repeated in every program so that each is self-contained ---
 
-  /** An unmodified Kafka on 127.0.0.1. Controllers are 101 and up, brokers 1 and up. */
+  /** An unmodified Kafka cluster on 127.0.0.1. Controller IDs start at 101, broker IDs at 1. */
   private static final class Cluster {
-    /** `code`: 0 if all is well, 1 if the bug is there, 2 if it could not be tried. */
+    /** `code` is 0 if the bug did not occur, 1 if it did, and 2 if the run was inconclusive. */
     record Verdict(int code, String text) {}
 
     interface Steps {
       Verdict run(Cluster kafka, List<String> options) throws Exception;
     }
 
-    /** Clean elections are told at TRACE only. Kafka 4 logs with log4j 2, Kafka 3.9 with log4j 1. */
+    /** Clean elections are logged only at TRACE. Kafka 4 uses log4j 2, and Kafka 3.9 uses log4j 1. */
     private static final String LOG4J_2 = """
         rootLogger.level=INFO
         rootLogger.appenderRef.out.ref=out
@@ -168,9 +170,9 @@ public final class StickyGroup {
 
     private final Path folder;
     private final Map<Integer, Integer> ports = new TreeMap<>();
-    /** Settings of a node beyond those that it needs. */
+    /** Extra settings for a node, in addition to the required ones. */
     IntFunction<List<String>> settings = node -> List.of();
-    /** Those that are meant to run. */
+    /** The nodes that should be running. */
     private final Map<Integer, Process> nodes = new LinkedHashMap<>();
     private final List<Process> started = new ArrayList<>();
     private boolean isEnding;
@@ -180,31 +182,34 @@ public final class StickyGroup {
       folder = Files.createTempDirectory(name + "-");
     }
 
-    /** Runs the steps, ends whatever was started, also after Ctrl-C, and says the verdict last. */
+    /**
+     * Runs the steps, stops every process it started (even after Ctrl-C), and prints the verdict
+     * last.
+     */
     static void main(String name, List<String> known, String[] arguments, Steps steps) {
       List<String> options = List.of(arguments);
       try {
         for (String option : options) {
           if (known.contains(option) || option.equals("--keep")) continue;
-          throw new IllegalArgumentException("no such option: " + option + "; there are " + String.join(", ", known) + ", --keep");
+          throw new IllegalArgumentException("unknown option: " + option + "; expected one of " + String.join(", ", known) + ", --keep");
         }
         var kafka = new Cluster(name);
         Runtime.getRuntime().addShutdownHook(new Thread(() -> kafka.end(options.contains("--keep"))));
-        say("files are in " + kafka.folder);
+        print("files are in " + kafka.folder);
         try {
           kafka.verdict = steps.run(kafka, options);
         } catch (Throwable failure) {
           kafka.verdict = untried(String.valueOf(failure.getMessage() == null ? failure : failure.getMessage()));
         }
       } catch (Exception failure) {
-        say("VERDICT: " + untried(failure.getMessage()).text);
+        print("VERDICT: " + untried(failure.getMessage()).text);
         System.exit(2);
       }
       System.exit(0);
     }
 
     static Verdict untried(String why) {
-      return new Verdict(2, "it could not be tried: " + why);
+      return new Verdict(2, "inconclusive: " + why);
     }
 
     private void end(boolean keep) {
@@ -218,17 +223,17 @@ public final class StickyGroup {
         try (Stream<Path> all = Files.walk(folder)) {
           for (Path one : all.sorted(Comparator.reverseOrder()).toList()) Files.delete(one);
         } catch (IOException | RuntimeException failure) {
-          say(folder + " is still there: " + failure);
+          print(folder + " could not be deleted: " + failure);
         }
       }
-      say("VERDICT: " + last.text);
+      print("VERDICT: " + last.text);
       System.out.flush();
       Runtime.getRuntime().halt(last.code);
     }
 
     // --- nodes
 
-    /** Formats and starts all; the administrator of what is there when all brokers are. */
+    /** Formats and starts all nodes. Returns an admin client once all brokers are up. */
     Admin start(int controllers, int brokers, String... format) throws Exception {
       for (int node = 101; node <= 100 + controllers; node++) ports.put(node, freePort());
       for (int node = 1; node <= brokers; node++) ports.put(node, freePort());
@@ -242,7 +247,7 @@ public final class StickyGroup {
       return admin;
     }
 
-    /** Writes the settings of a node, which count from its next start. */
+    /** Writes a node's configuration, which takes effect at its next start. */
     void configure(int node) throws IOException {
       boolean isBroker = node <= 100;
       List<String> lines = new ArrayList<>(List.of(
@@ -270,7 +275,7 @@ public final class StickyGroup {
       nodes.put(node, java(log(node), "kafka.Kafka", file(node).toString()));
     }
 
-    /** In good order. */
+    /** Shuts the node down gracefully. */
     void stop(int node) throws InterruptedException {
       beginToStop(node).waitFor();
     }
@@ -289,7 +294,7 @@ public final class StickyGroup {
       return nodes.get(node);
     }
 
-    /** A program of Kafka, with the libraries that this one has. */
+    /** Runs one of Kafka's main classes with this program's class path. */
     Process java(Path output, String... arguments) throws IOException {
       List<String> command = new ArrayList<>(List.of(Path.of(System.getProperty("java.home"), "bin", "java").toString(),
           "-Xmx256m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1",
@@ -340,9 +345,9 @@ public final class StickyGroup {
       return folder.resolve(node + ".properties");
     }
 
-    // --- what is done and said
+    // --- actions and output
 
-    /** On a busy machine a broker may miss its heartbeats, and be refused for a moment. */
+    /** On an overloaded machine a broker may miss heartbeats and be rejected briefly. */
     void create(Admin admin, NewTopic topic) throws Exception {
       until("a topic " + topic.name(), 60, () ->
           admin.listTopics().names().get().contains(topic.name()) || admin.createTopics(List.of(topic)).all().get() == null);
@@ -354,23 +359,23 @@ public final class StickyGroup {
         try {
           if (test.call()) break;
         } catch (ExecutionException later) {
-          // Asked again.
+          // Retry.
         }
         for (var node : nodes.entrySet()) if (!node.getValue().isAlive()) throw ended(node.getKey());
-        if (System.nanoTime() > end) throw new IllegalStateException("it did not come to pass: " + what);
+        if (System.nanoTime() > end) throw new IllegalStateException("timed out waiting until: " + what);
         Thread.sleep(20);
       }
-      say(what);
+      print(what);
     }
 
     private IllegalStateException ended(int node) throws IOException {
       List<String> lines = Files.readAllLines(log(node), StandardCharsets.ISO_8859_1);
       lines.subList(Math.max(0, lines.size() - 20), lines.size()).forEach(line -> System.out.println("    " + line));
-      return new IllegalStateException("node " + node + " has ended by itself; its last lines are above");
+      return new IllegalStateException("node " + node + " exited unexpectedly; its last log lines are above");
     }
 
     void tellLog(int node, String what) throws IOException {
-      say("from the log of " + (node > 100 ? "controller " : "broker ") + node + ":");
+      print("from the log of " + (node > 100 ? "controller " : "broker ") + node + ":");
       Pattern telling = Pattern.compile(what);
       try (var lines = Files.lines(log(node), StandardCharsets.ISO_8859_1)) {
         List<String> found = lines.filter(line -> telling.matcher(line).find()).toList();
@@ -379,7 +384,7 @@ public final class StickyGroup {
       }
     }
 
-    static void say(String text) {
+    static void print(String text) {
       System.out.println(LocalTime.now().toString().substring(0, 12) + " " + text);
     }
   }

@@ -1,5 +1,5 @@
-// `node docs/finds/jira.mjs lost-partition` prints a report as Apache's JIRA takes it: the fields of a new issue,
-// then its description in JIRA's own markup. Without a name it lists the reports.
+// `node docs/finds/jira.mjs lost-partition` prints a report for Apache's JIRA: the fields of a new
+// issue, followed by the description in JIRA markup. Without a name, it lists the reports.
 import { readdirSync, readFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 
@@ -7,14 +7,14 @@ const FOLDER = fileURLToPath(new URL(".", import.meta.url));
 const LANGUAGES = { bash: "bash", java: "java", scala: "scala", text: "none" };
 const PRIORITIES = { critical: "Critical", major: "Major", minor: "Minor" };
 
-/** JIRA reads brackets and braces everywhere, in monospace, too. */
+/** JIRA interprets brackets and braces everywhere, even in monospace text. */
 const escaped = (text) => text.replace(/[[\]{}]/g, "\\$&");
 
-/** Of another report: its page is not where the issue is read. */
+/** Returns another report's title, which replaces a relative link that would not work in JIRA. */
 const titleOf = (report) => readFileSync(`${FOLDER}${report}`, "utf8").split("\n")[0].slice(2);
 
 function inline(text) {
-  // Code, links, bold; what is in between is text.
+  // Matches code, links and bold text. Everything in between is plain text.
   const marks = /`([^`]+)`|\[([^\]]+)\]\(([^)]+)\)|\*\*([^*]+)\*\*/g;
   let result = "";
   let at = 0;
@@ -46,7 +46,10 @@ function table(rows) {
   ].join("\n");
 }
 
-/** A paragraph, or a list: JIRA keeps line breaks, so each paragraph and each item is one line. */
+/**
+ * Converts a paragraph or list. JIRA preserves line breaks, so each paragraph or item becomes one
+ * line.
+ */
 function prose(lines) {
   const items = [];
   for (const line of lines) {
@@ -59,7 +62,7 @@ function prose(lines) {
     .join("\n");
 }
 
-/** The text between two blank lines, or a block of code with all that is in it. */
+/** Matches a whole code block, or the text between two blank lines. */
 const BLOCKS = /```(\w*)\n([\s\S]*?)```|[^\n][\s\S]*?(?=\n\n|\n*$)/g;
 
 function description(text) {

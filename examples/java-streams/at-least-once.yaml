@@ -1,5 +1,6 @@
 name: streams-at-least-once
-description: "Kafka Streams with its default guarantee counts orders again after a kill."
+description: >-
+  With its default guarantee, Kafka Streams counts orders twice after a crash.
 duration: 30s
 topics:
   - { name: orders, partitions: 2 }

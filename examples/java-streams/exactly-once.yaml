@@ -1,5 +1,6 @@
 name: streams-exactly-once
-description: "Kafka Streams with exactly once counts each order once, whatever happens to its instances."
+description: >-
+  With exactly_once_v2, Kafka Streams counts each order once despite crashes and pauses.
 duration: 30s
 topics:
   - { name: orders, partitions: 2 }

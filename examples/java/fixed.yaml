@@ -1,5 +1,6 @@
 name: java-fixed
-description: "The order service in Java, fixed: whatever breaks, each order is charged once."
+description: >-
+  The fixed Java order service charges each order once despite crashes and pauses.
 duration: 30s
 topics:
   - { name: orders, partitions: 4 }

@@ -1,5 +1,7 @@
 name: compression
-description: "The log cleaner packs batches of all four codecs anew, and keeps the last record of each key. Run it with --real."
+description: >-
+  Compaction rewrites batches of all four codecs and keeps each key's last record. Run it with
+  --real.
 timeouts: fast
 duration: 20s
 cluster:

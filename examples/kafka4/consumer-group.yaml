@@ -1,5 +1,7 @@
 name: consumer-group
-description: "Members with group.protocol=consumer skip nothing, and never do again what was committed. Run it with --real."
+description: >-
+  A group with group.protocol=consumer skips nothing and never reprocesses committed records. Run it
+  with --real.
 timeouts: fast
 duration: 25s
 cluster:

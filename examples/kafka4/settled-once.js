@@ -1,7 +1,7 @@
-// An order whose commit or acknowledgement has succeeded is never settled again.
+// An order whose commit or acknowledgment succeeded is never settled again.
 import assert from "node:assert";
 
-// In a transaction, what is done is settled.
+// With transactions there is no `settled` topic, because every processed order is also settled.
 export default ({ done, settled = done }) => {
   assert(settled.length > 0, "no order was settled");
   const first = new Map();

@@ -1,5 +1,6 @@
 name: share-group
-description: "A share group delivers each record, and never again one that was accepted. Run it with --real."
+description: >-
+  A share group delivers every record and never redelivers an accepted one. Run it with --real.
 timeouts: fast
 duration: 25s
 cluster:

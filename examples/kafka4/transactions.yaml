@@ -1,5 +1,6 @@
 name: transactions
-description: "Transactions version 2 carry each record over exactly once. Run it with --real."
+description: >-
+  Version 2 transactions copy each record exactly once. Run it with --real.
 timeouts: fast
 duration: 25s
 cluster:

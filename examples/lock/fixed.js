@@ -1,2 +1,3 @@
-// Takes each number in one step, which nobody can come between: the lock is there to save work, not to be right.
+// Gets each number with an atomic increment. The lock only saves work; correctness does not depend
+// on it.
 require("./office.js").open((redis) => redis.incr("numbers"));

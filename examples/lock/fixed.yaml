@@ -1,5 +1,6 @@
 name: lock-fixed
-description: Only one office at a time writes an invoice, whatever happens to the offices.
+description: >-
+  Invoice numbers from an atomic increment stay unique when an instance pauses.
 duration: 30s
 topics:
   - { name: invoices, partitions: 1 }

@@ -1,5 +1,5 @@
-// Writes an invoice now and then. Invoices are numbered, so only one instance at a time may do it: the one that
-// has the lock, which ends by itself in case its holder dies.
+// Writes numbered invoices periodically. Only the instance that holds the lock may write one. The
+// lock expires automatically in case its holder dies.
 const Redis = require("ioredis");
 const { Kafka, logLevel } = require("kafkajs");
 

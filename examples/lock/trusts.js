@@ -1,3 +1,3 @@
-// Trusts the lock: who has it reads the last number, and takes the next one. After a long pause the lock is
-// somebody else's, and so is the number.
+// Trusts the lock: the holder reads the last number and uses the next one. After a long pause,
+// another instance has taken the lock and used the same number.
 require("./office.js").open(async (redis) => Number((await redis.get("written")) ?? 0) + 1);

@@ -1,5 +1,6 @@
 name: lock-trusted
-description: Only one office at a time writes an invoice, whatever happens to the offices.
+description: >-
+  An expiring lock lets two instances write the same invoice number after a pause.
 duration: 30s
 topics:
   - { name: invoices, partitions: 1 }

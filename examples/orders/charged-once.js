@@ -2,7 +2,7 @@
 const assert = require("node:assert");
 
 module.exports = ({ orders, charges }) => {
-  /** What the provider has booked, by idempotency key. */
+  /** The provider's charges, by idempotency key. */
   const booked = new Map();
   for (const { value } of charges) {
     const charge = JSON.parse(value);

@@ -1,4 +1,4 @@
-// An order service that commits before it has processed: "so that nobody is charged twice".
+// An order service that commits before processing, in a misguided attempt to avoid double charges.
 const { Kafka } = require("kafkajs");
 const payments = require("./payments.js");
 

@@ -1,5 +1,6 @@
 name: commits-first
-description: "An order service commits before it has processed: who dies in between forgets an order."
+description: >-
+  An order service commits before processing, so a crash in between loses an order.
 duration: 30s
 topics:
   - { name: orders, partitions: 4 }

@@ -1,4 +1,5 @@
-// The order service as it should be: it commits what is done, and an order has one idempotency key for ever.
+// The correct order service: it commits after processing and uses the order ID as the idempotency
+// key.
 const { Kafka } = require("kafkajs");
 const payments = require("./payments.js");
 

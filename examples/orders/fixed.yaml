@@ -1,5 +1,6 @@
 name: fixed
-description: "The order service, fixed: whatever breaks, each order is charged once."
+description: >-
+  The fixed order service charges each order once despite crashes and pauses.
 duration: 30s
 topics:
   - { name: orders, partitions: 4 }

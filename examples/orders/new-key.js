@@ -1,4 +1,5 @@
-// An order service that charges twice after a rebalance: each attempt has an idempotency key of its own.
+// An order service that charges twice after a rebalance, because every attempt uses a new
+// idempotency key.
 const { randomUUID } = require("node:crypto");
 const { Kafka } = require("kafkajs");
 const payments = require("./payments.js");

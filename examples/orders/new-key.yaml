@@ -1,5 +1,6 @@
 name: new-key
-description: "An order service charges twice after a rebalance, because it charges under a new key each time."
+description: >-
+  An order service charges twice after a rebalance. It uses a new idempotency key for every attempt.
 duration: 30s
 topics:
   - { name: orders, partitions: 4 }

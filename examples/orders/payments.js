@@ -1,4 +1,4 @@
-// The payment provider: it books a charge once for each idempotency key, however often it is asked.
+// The payment provider. It charges once per idempotency key, however often the request is repeated.
 const { Kafka } = require("kafkajs");
 
 const kafka = new Kafka({
@@ -10,7 +10,7 @@ const producer = kafka.producer();
 exports.connect = () => producer.connect();
 
 exports.charge = async (order, idempotencyKey) => {
-  // The way to the provider and back.
+  // Simulate the round trip to the provider.
   await new Promise((done) => setTimeout(done, 20));
   const charge = { order: order.id, cents: order.cents, idempotencyKey };
   await producer.send({

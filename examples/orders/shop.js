@@ -1,4 +1,4 @@
-// A web shop: customers order something twenty times a second.
+// A web shop that places twenty orders per second.
 const { randomUUID } = require("node:crypto");
 const { Kafka } = require("kafkajs");
 

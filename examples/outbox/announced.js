@@ -8,5 +8,6 @@ module.exports = async ({ orders }) => {
   await client.end();
   const announced = new Set(orders.map(({ key }) => key));
   const forgotten = rows.filter(({ id }) => !announced.has(id));
-  if (forgotten.length > 0) throw new Error(`${forgotten[0].id} is stored, and nobody was told`);
+  if (forgotten.length > 0)
+    throw new Error(`${forgotten[0].id} is stored, but was never announced`);
 };

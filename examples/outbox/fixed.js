@@ -1,4 +1,4 @@
-// Announces events, and takes them out of the outbox when they are. Who dies in between announces them again.
+// Publishes events and then deletes them from the outbox. A crash in between publishes them again.
 require("./shop.js").open(async (pool, send) => {
   const { rows } = await pool.query("select number, event from outbox order by number");
   if (rows.length === 0) return;

@@ -1,5 +1,6 @@
 name: outbox-fixed
-description: Each order that is stored is announced, whatever happens to the shop.
+description: >-
+  An outbox relay that deletes after publishing announces every stored order.
 duration: 20s
 topics:
   - { name: orders, partitions: 2 }

@@ -1,5 +1,6 @@
 name: outbox-forgets
-description: Each order that is stored is announced, whatever happens to the shop.
+description: >-
+  An outbox relay that deletes before publishing loses orders when it crashes.
 duration: 20s
 topics:
   - { name: orders, partitions: 2 }

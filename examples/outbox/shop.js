@@ -1,5 +1,5 @@
-// Takes orders by HTTP. Each is stored with a row in an outbox, in one transaction; what is in the outbox
-// is then announced to others.
+// Accepts orders over HTTP and stores each with an outbox row in one transaction. A relay loop
+// publishes the outbox to Kafka.
 const { createServer } = require("node:http");
 const { text } = require("node:stream/consumers");
 const { Kafka, logLevel } = require("kafkajs");
@@ -32,11 +32,11 @@ exports.open = (announce) => {
   });
 
   const relay = async () => {
-    await announce(pool, send).catch((error) => console.log("tries again:", error.message));
+    await announce(pool, send).catch((error) => console.log("retrying:", error.message));
     setTimeout(relay, 100);
   };
 
-  // Two instances that make the tables at the same time get in each other's way.
+  // Creating the tables can fail if two instances try at the same time, so retry.
   const ready = () =>
     pool.query(TABLES).catch(() => new Promise((done) => setTimeout(done, 200)).then(ready));
   Promise.all([producer.connect(), ready()]).then(() => {

@@ -1,5 +1,6 @@
 name: paid-once
-description: An order is paid once, also when the provider's answer gets lost.
+description: >-
+  With an idempotency key, an order is paid once even if the provider's response is lost.
 duration: 30s
 topics:
   - { name: paid, partitions: 2 }

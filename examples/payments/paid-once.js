@@ -6,7 +6,7 @@ module.exports = ({ paid }, { calls }) => {
   for (const { headers, body, status } of calls) {
     if (status !== 200) continue;
     const { order } = JSON.parse(body);
-    // The provider books a charge once for each key.
+    // The provider charges once per idempotency key.
     const keys = charges.get(order) ?? new Set();
     charges.set(order, keys.add(headers["idempotency-key"] ?? keys.size));
   }

@@ -1,5 +1,5 @@
-// Takes orders by HTTP, has each paid at a provider, and tells others by an event. When the provider does not
-// answer it asks again, as if nothing had happened.
+// Accepts orders over HTTP, charges each through a payment provider, and publishes an event.
+// It retries failed requests without an idempotency key.
 const { createServer } = require("node:http");
 const { Kafka, logLevel } = require("kafkajs");
 
@@ -12,15 +12,15 @@ const producer = kafka.producer();
 async function pay(order) {
   for (;;) {
     try {
-      const answer = await fetch("https://api.payments.example/v1/charges", {
+      const response = await fetch("https://api.payments.example/v1/charges", {
         method: "POST",
         headers: { "Content-Type": "application/json" },
         body: JSON.stringify({ order: order.id, amount: order.amount }),
         signal: AbortSignal.timeout(2_000),
       });
-      if (answer.ok) return await answer.json();
+      if (response.ok) return await response.json();
     } catch (error) {
-      console.log("asks again for", order.id, error.message);
+      console.log("retrying", order.id, error.message);
     }
     await new Promise((done) => setTimeout(done, 500));
   }

@@ -1,6 +1,7 @@
 name: c-10-offline
 description: >-
-  The last member of the ISR dies when the others have come back: they have no right to lead (C-10).
+  A partition goes offline when its last ISR member dies. The other replicas have restarted but are
+  not eligible to lead (C-10).
 timeouts: fast
 duration: 30s
 topics:

@@ -1,6 +1,7 @@
 name: c-10
 description: >-
-  Two of three brokers are down: with min.insync.replicas=2 the third refuses acks=all (C-10).
+  With two of three brokers down, acks=all writes are rejected. The topic has min.insync.replicas=2
+  (C-10).
 timeouts: fast
 duration: 30s
 topics:

@@ -1,7 +1,8 @@
 name: c-14
 description: >-
-  Followers are cut off: the leader appends what it cannot commit, and the producer gives up. When the network
-  is whole again the record is committed all the same (C-14).
+  A write that failed can still be committed. The leader is partitioned from its followers and
+  appends a record that it cannot commit, so the producer gives up. The record is committed once the
+  network heals (C-14).
 timeouts: fast
 duration: 30s
 topics:

@@ -1,7 +1,7 @@
 name: c-15-until-3-6
 description: >-
-  Up to 3.6: the ISR shrinks after the append, the high watermark goes on, and the answer is
-  NOT_ENOUGH_REPLICAS_AFTER_APPEND (C-15).
+  Up to 3.6, an ISR shrink after the append fails the write. The high watermark still advances, and
+  the response is NOT_ENOUGH_REPLICAS_AFTER_APPEND (C-15).
 timeouts: fast
 duration: 30s
 cluster:

@@ -1,7 +1,7 @@
 name: c-15
 description: >-
-  Since 3.7: the ISR shrinks after the append, the high watermark waits for it to grow again, and the answer is
-  REQUEST_TIMED_OUT (C-15).
+  Since 3.7, an ISR shrink after the append makes the write time out. The high watermark waits for
+  the ISR to expand, and the response is REQUEST_TIMED_OUT (C-15).
 timeouts: fast
 duration: 30s
 cluster:

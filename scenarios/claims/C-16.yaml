@@ -1,6 +1,7 @@
 # npx trial run scenarios/claims/C-16.yaml --seed 19
 name: c-16
-description: "C-16: committed records are lost after process crashes alone."
+description: >-
+  Process crashes alone lose committed records under high watermark truncation (C-16).
 timeouts: fast
 duration: 6s
 cluster:

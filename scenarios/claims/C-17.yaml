@@ -1,6 +1,7 @@
 # npx trial run scenarios/claims/C-17.yaml --seed 2
 name: c-17
-description: "C-17: two replicas differ below their high watermarks."
+description: >-
+  Two replicas diverge below their high watermarks (C-17).
 timeouts: fast
 duration: 11s
 cluster:

@@ -1,6 +1,7 @@
 # npx trial run scenarios/claims/C-19.yaml --seed 4
 name: c-19
-description: "C-19: a leader that had been replaced appended records."
+description: >-
+  A deposed leader keeps appending records (C-19).
 timeouts: fast
 duration: 30s
 topics:

@@ -1,6 +1,7 @@
 # npx trial run scenarios/claims/C-1a.yaml --seed 1
 name: c-1a
-description: "C-1a: all members of the ISR lose power together."
+description: >-
+  All ISR members lose power together (C-1a).
 timeouts: fast
 duration: 5s
 cluster:

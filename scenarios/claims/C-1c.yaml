@@ -1,6 +1,7 @@
 # npx trial run scenarios/claims/C-1c.yaml --seed 1
 name: c-1c
-description: "C-1c: a replica joins the ISR because of what it had before it lost data (KIP-903)."
+description: >-
+  A replica joins the ISR based on data that it has since lost (KIP-903, C-1c).
 timeouts: fast
 duration: 15s
 cluster:

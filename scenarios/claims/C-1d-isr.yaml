@@ -1,6 +1,7 @@
 # npx trial run scenarios/claims/C-1d-isr.yaml --seed 2
 name: c-1d-isr
-description: "C-1d: a member lost data and came back unnoticed."
+description: >-
+  An ISR member loses data and restarts unnoticed (C-1d).
 timeouts: fast
 duration: 5s
 cluster:

@@ -1,6 +1,7 @@
 # npx trial run scenarios/claims/C-1d-log-matching.yaml --seed 1
 name: c-1d-log-matching
-description: "C-1d: a leader went on in its old epoch with a shorter log."
+description: >-
+  A leader continues in its old epoch with a shorter log (C-1d).
 timeouts: fast
 duration: 6s
 cluster:

@@ -1,6 +1,7 @@
 # npx trial run scenarios/claims/C-1d.yaml --seed 3
 name: c-1d
-description: "C-1d: a broker loses data and is registered again before any controller can notice."
+description: >-
+  A broker loses data and registers again before any controller notices (C-1d).
 timeouts: fast
 duration: 6s
 cluster:

@@ -1,7 +1,7 @@
 name: c-1g
 description: >-
-  The disks of two ZooKeeper servers are lost together: with them go transactions that were
-  committed, and with these what Kafka's promises rest on (C-1g).
+  Two ZooKeeper servers lose their disks together. This loses committed ZooKeeper transactions,
+  which Kafka's guarantees depend on (C-1g).
 timeouts: fast
 duration: 30s
 topics:

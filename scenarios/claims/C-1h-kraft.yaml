@@ -1,20 +1,21 @@
 # npx trial run scenarios/claims/C-1h-kraft.yaml --seed 1
 #
-# The same in KRaft, where no controller has to change. b1 leads, and cannot answer b3: b2 copies a record, b3
-# does not, so it is not committed. Then b1 hears nothing of the controllers for a second. Leadership goes to b3,
-# whom b2 follows, and b2 cuts the record off; b3 stops in good order, and leadership comes back to b1. It learns
-# of both at once: a broker applies what it missed in one go, and sees the last state only. So it takes itself
-# for the leader that it always was, still counts the copy that b2 had, acknowledges the record, and dies before
-# b2 fetches again.
+# The KRaft version of C-1h, which needs no controller failover. Leader b1 cannot respond to b3, so
+# only b2 replicates a record and it stays uncommitted. b1 then receives no metadata for a second.
+# Leadership moves to b3, and b2 truncates the record. b3 shuts down gracefully, and leadership
+# returns to b1. b1 applies both changes in one batch and sees only the final state, so it assumes
+# that it was the leader throughout. It still counts b2's copy, acknowledges the record, and dies
+# before b2 fetches again.
 name: c-1h-kraft
-description: "C-1h: a leader whose metadata stand still misses that it was deposed, and commits what it alone has."
+description: >-
+  A leader with stale metadata misses an election and commits a record that only it has (C-1h).
 timeouts: fast
 duration: 9s
 cluster:
   controllers: 1
   brokers: 3
   config:
-    # Kafka's default: what is held back for a second still arrives.
+    # Kafka's default, which is long enough for a response delayed by one second.
     controller.quorum.request.timeout.ms: 2000
 topics:
   - name: orders

@@ -1,12 +1,14 @@
 # npx trial run scenarios/claims/C-1h.yaml --seed 1
 #
-# b1 leads, and cannot answer b3. b2 copies a record, b3 does not: it is not committed. b3, the controller,
-# makes itself the leader and cannot tell b1; b2 cuts the record off. b3 stops in good order, and b1 is
-# elected again. The next controller tells it only that: the same one would have repeated its first request
-# before, and b1 would have followed. So b1 still counts b2 as a copy, acknowledges the record, and dies
-# before b2 fetches again, which takes a second at most. b2 leads without the record.
+# Leader b1 cannot respond to b3, so only b2 replicates a record and it stays uncommitted. b3, the
+# controller, makes itself the leader but cannot notify b1. b2 truncates the record. b3 shuts down
+# gracefully, and b1 is elected again. The next controller sends b1 only this last change. (The old
+# controller would have retried its first request, making b1 a follower.) So b1 still counts b2's
+# copy, acknowledges the record, and dies in the second before b2 fetches again. b2 becomes the
+# leader without the record.
 name: c-1h
-description: "C-1h: a leader is deposed and elected again without hearing of it, and commits what it alone has."
+description: >-
+  A leader is deposed and reelected unawares, and commits a record that only it has (C-1h).
 timeouts: fast
 duration: 8s
 cluster:

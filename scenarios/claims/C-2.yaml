@@ -1,6 +1,7 @@
 # npx trial run scenarios/claims/C-2.yaml --seed 1
 name: c-2
-description: "C-2: the leader was alone in the ISR, acknowledged by itself, and lost power."
+description: >-
+  A leader that is alone in the ISR acknowledges a record and loses power (C-2).
 timeouts: fast
 duration: 5s
 cluster:

@@ -1,6 +1,7 @@
 # npx trial run scenarios/claims/C-20.yaml --seed 4
 name: c-20
-description: "C-20: a leader that had been replaced served a consumer."
+description: >-
+  A deposed leader serves a consumer (C-20).
 timeouts: fast
 duration: 30s
 topics:

@@ -1,6 +1,7 @@
 # npx trial run scenarios/claims/C-21-follower.yaml --seed 1
 name: c-21-follower
-description: "C-21: a follower's high watermark goes down."
+description: >-
+  A follower's high watermark moves backward (C-21).
 timeouts: fast
 duration: 30s
 topics:

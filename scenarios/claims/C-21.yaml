@@ -1,6 +1,7 @@
 # npx trial run scenarios/claims/C-21.yaml --seed 4
 name: c-21
-description: "C-20: a new leader knew an older high watermark than the one before it."
+description: >-
+  A new leader starts with a lower high watermark than its predecessor (C-20).
 timeouts: fast
 duration: 30s
 topics:

@@ -1,6 +1,7 @@
 # npx trial run scenarios/claims/C-23.yaml --seed 1
 name: c-23
-description: "C-23: a request that is late on its way to a leader is overtaken by one to the next leader."
+description: >-
+  A delayed request to the old leader is overtaken by a request to the new leader (C-23).
 timeouts: fast
 duration: 10s
 cluster:

@@ -1,6 +1,7 @@
 # npx trial run scenarios/claims/C-24.yaml --seed 1
 name: c-24
-description: "C-24: a retry was overtaken by the batch behind it."
+description: >-
+  A retried batch is overtaken by a later batch (C-24).
 timeouts: fast
 duration: 9083933us
 cluster:

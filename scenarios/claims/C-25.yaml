@@ -1,7 +1,7 @@
 name: c-25
 description: >-
-  The controller is paused for longer than its session lasts: another one is elected, and the first wakes up as a
-  zombie (C-25).
+  A paused controller resumes as a zombie. The pause outlasts its session, so another controller is
+  elected in the meantime (C-25).
 timeouts: fast
 duration: 30s
 topics:

@@ -1,7 +1,7 @@
 name: c-26
 description: >-
-  The controller dies: until its session has expired there is none, and writes to what others
-  lead and follow go on (C-26).
+  Writes continue while there is no controller. The controller dies and is not replaced until its
+  session expires. Partitions with no replica on that broker are unaffected (C-26).
 timeouts: fast
 duration: 30s
 topics:

@@ -1,6 +1,6 @@
 name: c-27
 description: >-
-  All ZooKeeper servers are down for many session time-outs, and writes go on (C-27).
+  Writes continue while all ZooKeeper servers are down for many session timeouts (C-27).
 timeouts: fast
 duration: 30s
 topics:

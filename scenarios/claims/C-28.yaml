@@ -1,6 +1,7 @@
 # npx trial run scenarios/claims/C-28.yaml --seed 1
 name: c-28
-description: "C-28: the epoch rose under the same leader."
+description: >-
+  The leader epoch increases without a leader change (C-28).
 timeouts: fast
 duration: 30s
 topics:

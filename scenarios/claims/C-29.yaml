@@ -1,7 +1,7 @@
 name: c-29
 description: >-
-  The leader is cut off from brokers and clients, but not from ZooKeeper, for ten session time-outs: it stays the
-  leader (C-29).
+  An unreachable leader keeps its leadership. It is partitioned from brokers and clients, but not
+  from ZooKeeper, for ten session timeouts (C-29).
 timeouts: fast
 duration: 30s
 topics:

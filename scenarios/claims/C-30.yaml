@@ -1,6 +1,7 @@
 # npx trial run scenarios/claims/C-30.yaml --seed 1
 name: c-30
-description: "C-30: a broker lived on after its session had expired."
+description: >-
+  A broker keeps running after its session expires (C-30).
 timeouts: fast
 duration: 30s
 topics:

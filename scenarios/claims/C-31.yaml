@@ -1,6 +1,7 @@
 name: c-31
 description: >-
-  A follower is cut off from its leader: it leaves the ISR between 1.0 and 1.5 times replica.lag.time.max.ms later (C-31).
+  A partitioned follower leaves the ISR. This takes between 1.0 and 1.5 times
+  replica.lag.time.max.ms (C-31).
 timeouts: fast
 duration: 30s
 topics:

@@ -1,6 +1,7 @@
 # npx trial run scenarios/claims/C-32.yaml --seed 2
 name: c-32
-description: "C-32: a member of the ISR lost power, and is a member still."
+description: >-
+  An ISR member loses power and stays in the ISR (C-32).
 timeouts: fast
 duration: 5s
 cluster:

@@ -1,7 +1,7 @@
 name: c-33
 description: >-
-  A follower comes back under load: it joins the ISR when it has reached the high watermark, behind the end of the
-  leader's log (C-33).
+  A follower rejoins the ISR before it reaches the leader's log end. Under load, reaching the high
+  watermark is enough (C-33).
 timeouts: fast
 duration: 30s
 topics:

@@ -1,6 +1,6 @@
 name: c-35
 description: >-
-  The only replica's broker stops in good order: the partition has no leader until it is back (C-35).
+  A graceful shutdown takes a single-replica partition offline until the broker returns (C-35).
 timeouts: fast
 duration: 30s
 topics:

@@ -1,6 +1,6 @@
 name: c-36
 description: >-
-  The leader is cut off until another is elected: the producer goes to the old one first (C-36).
+  A producer sends to the old leader first after an election (C-36).
 timeouts: fast
 duration: 30s
 topics:

@@ -1,7 +1,7 @@
 name: c-37
 description: >-
-  Answers of the leader do not reach the producer: it sends again what is stored already, and
-  without idempotence it is stored twice (C-37).
+  Lost responses cause duplicates without idempotence. The producer retries records that the leader
+  has already stored (C-37).
 timeouts: fast
 duration: 30s
 topics:

@@ -1,6 +1,8 @@
 # npx trial run scenarios/claims/C-38.yaml --seed 1
 name: c-38
-description: "C-38: a leader that was started again remembers one batch of the producer: what was sent before it is stored twice."
+description: >-
+  A restarted leader stores duplicates despite idempotence. It remembers only the producer's last
+  batch, so retries of earlier batches are stored again (C-38).
 timeouts: fast
 duration: 10s
 cluster:

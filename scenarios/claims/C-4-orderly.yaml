@@ -1,6 +1,7 @@
 # npx trial run scenarios/claims/C-4-orderly.yaml --seed 1
 name: c-4-orderly
-description: "C-4: acks=1 loses records at an orderly change of leader."
+description: >-
+  A graceful leader change loses records written with acks=1 (C-4).
 timeouts: fast
 duration: 4.5s
 topics:

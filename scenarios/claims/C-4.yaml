@@ -1,6 +1,7 @@
 # npx trial run scenarios/claims/C-4.yaml --seed 2
 name: c-4
-description: "C-4: acks=1 loses an acknowledged record with min.insync.replicas=2."
+description: >-
+  A record acknowledged with acks=1 is lost despite min.insync.replicas=2 (C-4).
 timeouts: fast
 duration: 3s
 cluster:

@@ -1,6 +1,7 @@
 # npx trial run scenarios/claims/C-41.yaml --seed 1
 name: c-41
-description: "C-41: partitions are added, and records of a key are read out of order."
+description: >-
+  Adding partitions makes a key's records arrive out of order (C-41).
 timeouts: fast
 duration: 20s
 topics:

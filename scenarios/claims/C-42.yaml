@@ -1,6 +1,7 @@
 # npx trial run scenarios/claims/C-42.yaml --seed 4
 name: c-42
-description: "C-42: a follower cut records from its log, whose offsets others got."
+description: >-
+  A follower truncates records, and their offsets are reused (C-42).
 timeouts: fast
 duration: 30s
 topics:

@@ -1,6 +1,7 @@
 # npx trial run scenarios/claims/C-43.yaml --seed 1
 name: c-43
-description: "C-43: a consumer reads from the start of a compacted topic, and goes over gaps."
+description: >-
+  A consumer of a compacted topic sees gaps in the offsets (C-43).
 timeouts: fast
 duration: 10s
 cluster:

@@ -1,6 +1,7 @@
 # npx trial run scenarios/claims/C-44.yaml --seed 1
 name: c-44
-description: "C-44: an acknowledged record is compacted away before anybody has read it."
+description: >-
+  An acknowledged record is compacted away before any consumer reads it (C-44).
 timeouts: fast
 duration: 10s
 cluster:

@@ -1,6 +1,7 @@
 # npx trial run scenarios/claims/C-46.yaml --seed 26
 name: c-46
-description: "C-46: a consumer goes on in a log that was replaced under it."
+description: >-
+  A consumer keeps reading after the log was replaced (C-46).
 timeouts: fast
 duration: 30s
 topics:

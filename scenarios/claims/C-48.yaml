@@ -1,6 +1,7 @@
 # npx trial run scenarios/claims/C-48.yaml --seed 1
 name: c-48
-description: "C-48: a member that stood still goes on with records that another one has by now."
+description: >-
+  A paused member resumes processing records that now belong to another member (C-48).
 timeouts: fast
 duration: 30s
 topics:

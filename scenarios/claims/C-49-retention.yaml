@@ -1,6 +1,7 @@
 # npx trial run scenarios/claims/C-49-retention.yaml --seed 1
 name: c-49-retention
-description: "C-49: retention overtakes a group."
+description: >-
+  Retention deletes records before a group reads them (C-49).
 timeouts: fast
 duration: 40s
 cluster:

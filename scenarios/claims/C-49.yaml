@@ -1,6 +1,7 @@
 # npx trial run scenarios/claims/C-49.yaml --seed 1
 name: c-49
-description: "C-49: the offsets of a group expired while it was away, and auto.offset.reset=latest skips what came meanwhile."
+description: >-
+  A stopped group's offsets expire, and auto.offset.reset=latest skips the backlog (C-49).
 timeouts: fast
 duration: 110s
 cluster:

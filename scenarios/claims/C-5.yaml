@@ -1,6 +1,7 @@
 # npx trial run scenarios/claims/C-5.yaml --seed 1
 name: c-5
-description: "C-5: a record sent with acks=0 is gone, and nobody was told."
+description: >-
+  A record sent with acks=0 is lost silently (C-5).
 timeouts: fast
 duration: 3s
 cluster:

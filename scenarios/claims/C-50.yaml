@@ -1,6 +1,7 @@
 # npx trial run scenarios/claims/C-50.yaml --seed 1
 name: c-50
-description: "C-50: a member commits, dies before it has processed, and nobody does its records."
+description: >-
+  A member commits and then dies, so its records are never processed (C-50).
 timeouts: fast
 duration: 25s
 topics:

@@ -1,6 +1,7 @@
 # npx trial run scenarios/claims/C-51.yaml --seed 4
 name: c-51
-description: "C-51: a commit that was never answered counts with the next coordinator."
+description: >-
+  An offset commit that got no response takes effect under the next coordinator (C-51).
 timeouts: fast
 duration: 30s
 topics:

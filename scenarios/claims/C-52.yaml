@@ -1,6 +1,7 @@
 # npx trial run scenarios/claims/C-52.yaml --seed 1
 name: c-52
-description: "C-52: a static member is away for longer than its session."
+description: >-
+  A static member is down for longer than its session timeout (C-52).
 timeouts: fast
 duration: 30s
 topics:

@@ -1,6 +1,7 @@
 # npx trial run scenarios/claims/C-53.yaml --seed 1
 name: c-53
-description: "C-53: a cooperative member lost its generation, and with it all partitions."
+description: >-
+  A cooperative member loses its generation, and with it all of its partitions (C-53).
 timeouts: fast
 duration: 30s
 topics:

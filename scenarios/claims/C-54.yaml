@@ -1,6 +1,7 @@
 # npx trial run scenarios/claims/C-54.yaml --seed 1
 name: c-54
-description: "C-54: a slow member keeps the others waiting for longer than the session of the one that died."
+description: >-
+  A slow member delays a rebalance for longer than the dead member's session timeout (C-54).
 timeouts: fast
 duration: 45s
 topics:

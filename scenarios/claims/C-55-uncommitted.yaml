@@ -1,6 +1,6 @@
 name: c-55-uncommitted
 description: >-
-  C-55: who reads uncommitted records gets what is aborted.
+  A read_uncommitted consumer sees aborted records (C-55).
 timeouts: fast
 duration: 15s
 cluster: { config: { transaction.state.log.num.partitions: 1 } }

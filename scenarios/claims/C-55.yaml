@@ -1,6 +1,6 @@
 name: c-55
 description: >-
-  C-55: a reader of committed records sees one side of a transaction before the other.
+  A read_committed consumer sees one half of a transaction before the other (C-55).
 timeouts: fast
 duration: 15s
 cluster: { config: { transaction.state.log.num.partitions: 1 } }

@@ -1,6 +1,6 @@
 name: c-56
 description: >-
-  C-56: the markers are late, and a record is read long after its transaction was committed.
+  Delayed markers make a record visible long after its transaction commits (C-56).
 timeouts: fast
 duration: 15s
 cluster: { config: { transaction.state.log.num.partitions: 1 } }

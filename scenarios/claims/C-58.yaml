@@ -1,6 +1,7 @@
 name: c-58
 description: >-
-  C-58: leaders ask no coordinator, as before Kafka 3.6, and a late record opens a transaction that nobody ends.
+  A delayed record opens a transaction that never ends. Leaders do not verify transactions with the
+  coordinator, as before Kafka 3.6 (C-58).
 timeouts: fast
 duration: 20s
 cluster: { config: { transaction.state.log.num.partitions: 1, transaction.partition.verification.enable: false } }
@@ -10,7 +11,7 @@ transfers:
   count: 3
   rate: 10
   aborts: 60
-  # Producers that do not wait for long.
+  # Short producer timeouts.
   config: { request.timeout.ms: 1000, delivery.timeout.ms: 1000, linger.ms: 0 }
 consumers:
   - { config: { isolation.level: read_committed } }

@@ -1,6 +1,6 @@
 name: c-59-end
 description: >-
-  C-59: a late request ends the next transaction of its producer instead of its own (KAFKA-17754).
+  A delayed EndTxn request ends the producer's next transaction (KAFKA-17754, C-59).
 timeouts: fast
 duration: 20s
 cluster: { config: { transaction.state.log.num.partitions: 1 } }
@@ -10,7 +10,7 @@ transfers:
   count: 3
   rate: 10
   aborts: 60
-  # Producers that do not wait for long.
+  # Short producer timeouts.
   config: { request.timeout.ms: 1000, delivery.timeout.ms: 1000, linger.ms: 0 }
 consumers:
   - { config: { isolation.level: read_committed } }

@@ -1,6 +1,6 @@
 name: c-59
 description: >-
-  C-59: a late record of an aborted transaction becomes part of the next one, and everybody reads it.
+  A delayed record from an aborted transaction is committed with the next one (C-59).
 timeouts: fast
 duration: 20s
 cluster: { config: { transaction.state.log.num.partitions: 1 } }
@@ -10,7 +10,7 @@ transfers:
   count: 3
   rate: 10
   aborts: 60
-  # Producers that do not wait for long.
+  # Short producer timeouts.
   config: { request.timeout.ms: 1000, delivery.timeout.ms: 1000, linger.ms: 0 }
 consumers:
   - { config: { isolation.level: read_committed } }

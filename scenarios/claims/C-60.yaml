@@ -1,6 +1,6 @@
 name: c-60
 description: >-
-  C-60: invoices and offsets are not committed in one transaction, and orders are invoiced twice when a member dies.
+  Without transactions, a member's crash makes it invoice orders twice (C-60).
 timeouts: fast
 duration: 15s
 cluster: { config: { offsets.topic.num.partitions: 1 } }

@@ -1,6 +1,7 @@
 # npx trial run scenarios/claims/C-8-rewritten.yaml --seed 1
 name: c-8-rewritten
-description: "C-8: after an unclean election an offset that was read holds another record."
+description: >-
+  After an unclean election, an offset that was already read holds a different record (C-8).
 timeouts: fast
 duration: 6s
 cluster:

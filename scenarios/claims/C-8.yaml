@@ -1,6 +1,7 @@
 # npx trial run scenarios/claims/C-8.yaml --seed 1
 name: c-8
-description: "C-8: a replica outside the ISR is elected, and what it lacks is gone."
+description: >-
+  An out-of-sync replica is elected, and the records it lacks are lost (C-8).
 timeouts: fast
 duration: 7s
 cluster:

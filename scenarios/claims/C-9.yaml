@@ -1,6 +1,7 @@
 # npx trial run scenarios/claims/C-9.yaml --seed 2
 name: c-9
-description: "C-9: the ISR shrank to one replica; that one loses power, and leads again with a shorter log."
+description: >-
+  The last ISR member loses power and is reelected with a shorter log (C-9).
 timeouts: fast
 duration: 5s
 cluster:

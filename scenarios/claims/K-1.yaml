@@ -1,6 +1,6 @@
 name: k-1
 description: >-
-  The only controller loses power right after it has answered: what it had committed is gone (K-1).
+  The only controller loses power right after responding, and loses committed metadata (K-1).
 timeouts: fast
 duration: 15s
 cluster:

@@ -1,7 +1,7 @@
 name: k-10-back
 description: >-
-  The clock of the active controller is set back: it goes on leading, and writes nothing until the clock has
-  caught up (K-10).
+  The active controller's clock is set back. It stays active but writes nothing until the clock
+  catches up (K-10).
 timeouts: fast
 duration: 20s
 cluster:

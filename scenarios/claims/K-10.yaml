@@ -1,6 +1,7 @@
 name: k-10
 description: >-
-  The clock of the active controller jumps ahead: it takes its followers for silent, and resigns (K-10).
+  The active controller's clock jumps ahead. It concludes that its followers stopped fetching, and
+  resigns (K-10).
 timeouts: fast
 duration: 15s
 cluster:

@@ -1,6 +1,7 @@
 name: k-12-alone
 description: >-
-  The leader of two voters takes itself out while the other cannot hear it. Both live, and nobody can be elected (K-12).
+  Removing one of two voters can leave the quorum leaderless. The leader removes itself while
+  partitioned from the other voter. Both are alive, but neither can be elected (K-12).
 timeouts: fast
 duration: 14s
 cluster:

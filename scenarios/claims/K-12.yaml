@@ -1,6 +1,7 @@
 name: k-12
 description: >-
-  The active controller is taken out of the voters. It stays active until that is committed, and then resigns (K-12).
+  The active controller is removed from the voters. It stays active until the change is committed,
+  and then resigns (K-12).
 timeouts: fast
 duration: 15s
 cluster:

@@ -1,6 +1,6 @@
 name: k-13
 description: >-
-  No broker lives, and controllers go on committing: brokers have no vote (K-13).
+  Controllers keep committing while all brokers are down, because brokers do not vote (K-13).
 timeouts: fast
 duration: 15s
 cluster:

@@ -1,7 +1,7 @@
 name: k-14
 description: >-
-  Most controllers are down for many sessions. Writes go on; but a partition whose leader dies meanwhile has
-  none (K-14).
+  Writes continue without a controller quorum. However, a partition whose leader dies in the
+  meantime stays leaderless (K-14).
 timeouts: fast
 duration: 25s
 cluster:

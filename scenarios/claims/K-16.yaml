@@ -1,7 +1,7 @@
 name: k-16
 description: >-
-  The leader is cut off from the controllers, but not from its clients: it is fenced, and goes on serving
-  them (K-15, K-16).
+  A fenced leader keeps serving clients. It is partitioned from the controllers but not from its
+  clients (K-15, K-16).
 timeouts: fast
 duration: 15s
 cluster:

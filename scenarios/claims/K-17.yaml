@@ -1,6 +1,7 @@
 name: k-17
 description: >-
-  A broker dies together with the active controller, whose successor gives everybody a new session (K-17).
+  A controller failover delays fencing a dead broker. The new controller starts a fresh session for
+  every broker (K-17).
 timeouts: fast
 duration: 18s
 cluster:

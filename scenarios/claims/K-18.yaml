@@ -1,6 +1,6 @@
 name: k-18
 description: >-
-  A broker gets no metadata for many sessions. Its heartbeats arrive, and it is not fenced (K-18, K-20).
+  A broker with stale metadata is not fenced as long as its heartbeats arrive (K-18, K-20).
 timeouts: fast
 duration: 18s
 cluster:

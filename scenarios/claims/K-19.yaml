@@ -1,7 +1,7 @@
 name: k-19
 description: >-
-  All brokers and the active controller die. Nobody watches sessions until the first broker is back, which
-  was never fenced (K-19).
+  Dead brokers are not fenced when the active controller dies with all of them. Sessions are not
+  checked until the first broker returns (K-19).
 timeouts: fast
 duration: 20s
 cluster:

@@ -1,6 +1,6 @@
 name: k-2
 description: >-
-  The active controller is cut off from everybody. Another one is elected before it gives up (K-2).
+  The active controller is isolated, and another is elected before it resigns (K-2).
 timeouts: fast
 duration: 15s
 cluster:

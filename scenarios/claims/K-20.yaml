@@ -1,11 +1,13 @@
 # npx trial run scenarios/claims/K-20.yaml --seed 1
 #
-# b1 leads, and is cut off from both followers until it is alone in the ISR. A record waits. b2 comes back and joins;
-# the record is on its way to it. b3 comes back, too: b1 proposes it, and the controller agrees. Before b1 hears of
-# that it reads metadata by which b2 has joined. It has known so for a second, takes it for the present state all
-# the same, and forgets b3. So it commits the record when b2 has it, and dies. b3 is elected without it.
+# Leader b1 is partitioned from both followers until it is alone in the ISR, with one uncommitted
+# record. b2 reconnects and joins the ISR while the record is in flight to it. b3 reconnects too: b1
+# proposes it, and the controller accepts. Before that response arrives, b1 reads the metadata
+# record that added b2. It has known this change for a second, but treats it as the current state
+# and forgets b3. It commits the record once b2 has it, and dies. b3 is elected without the record.
 name: k-20
-description: "K-20: a leader reads metadata that it knows, forgets whom it has proposed for the ISR, and commits without that one."
+description: >-
+  A leader forgets an in-flight ISR expansion and commits without the new member (K-20).
 duration: 32s
 cluster:
   controllers: 1

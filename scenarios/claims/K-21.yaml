@@ -1,7 +1,7 @@
 name: k-21
 description: >-
-  A topic is created while its leader reads no metadata: the operator is told that it is there, and records
-  for it are refused (K-21).
+  A newly created topic rejects records. Creation succeeds while the topic's leader is not receiving
+  metadata (K-21).
 timeouts: fast
 duration: 18s
 cluster:

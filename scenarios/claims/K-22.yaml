@@ -1,6 +1,6 @@
 name: k-22
 description: >-
-  A topic is deleted and created again while one of its brokers is down (K-22).
+  A topic is deleted and recreated while one of its brokers is down (K-22).
 timeouts: fast
 duration: 15s
 cluster:

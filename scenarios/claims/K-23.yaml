@@ -1,7 +1,6 @@
 name: k-23
 description: >-
-  A request is late on its way while its topic is deleted and created again: the record goes into the new
-  one (K-23).
+  A delayed produce request for a deleted topic is appended to the recreated topic (K-23).
 timeouts: fast
 duration: 15s
 cluster:

@@ -1,7 +1,6 @@
 name: k-24
 description: >-
-  With one replica there is nobody to take over: the partition is offline from the begin of an orderly stop
-  on (K-24).
+  A single-replica partition goes offline as soon as its broker starts a graceful shutdown (K-24).
 timeouts: fast
 duration: 15s
 cluster:

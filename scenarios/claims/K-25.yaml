@@ -1,7 +1,7 @@
 name: k-25
 description: >-
-  One partition of three is led by its second replica, and nobody would call that unbalanced: leadership
-  goes back all the same (K-25).
+  Leadership returns to the preferred replica regardless of the imbalance threshold. Only one of
+  three partitions is led by its second replica (K-25).
 timeouts: fast
 duration: 15s
 cluster:

@@ -1,7 +1,7 @@
 name: k-27
 description: >-
-  The active controller dies, and the broker in the same process with it: its partition waits for the next controller,
-  and then for a whole session (K-27).
+  Failover is slower when a combined broker and active controller dies. Its partition waits for the
+  next controller and then for a full session timeout (K-27).
 timeouts: fast
 duration: 18s
 cluster:

@@ -1,7 +1,6 @@
 name: k-28
 description: >-
-  Two of three replicas are down, and the last one acknowledges alone: no majority is needed for records
-  (K-28).
+  One of three replicas acknowledges writes alone, because records need no majority (K-28).
 timeouts: fast
 duration: 15s
 cluster:

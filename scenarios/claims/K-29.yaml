@@ -1,6 +1,6 @@
 name: k-29
 description: >-
-  The ISR shrinks to one, which loses power and leads again with less, in KRaft as with ZooKeeper (K-29).
+  In KRaft too, the last ISR member can lose power and be reelected with a shorter log (K-29).
 timeouts: fast
 duration: 20s
 cluster:

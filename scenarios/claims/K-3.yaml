@@ -1,7 +1,7 @@
 name: k-3
 description: >-
-  The active controller is cut off with what it believes: it hears of no broker, fences all of them, and
-  nobody hears of that (K-3).
+  An isolated active controller fences all brokers, with no effect. It receives no heartbeats, but
+  cannot commit its decisions either (K-3).
 timeouts: fast
 duration: 20s
 cluster:

@@ -1,7 +1,7 @@
 name: k-30
 description: >-
-  Eligible leader replicas, and all machines lose power together: nobody has flushed what was acknowledged
-  (K-30).
+  Eligible leader replicas do not help when all machines lose power together. No broker has flushed
+  the acknowledged records (K-30).
 timeouts: fast
 duration: 20s
 cluster:

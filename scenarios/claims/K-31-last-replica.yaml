@@ -1,9 +1,11 @@
 # npx trial run scenarios/claims/K-31-last-replica.yaml --seed 1
 #
-# A topic is reduced from three replicas to one. Its last broker crashes later, and is back with all records. Nobody leads
-# any more: those who were taken away are eligible still, and the last known leader is elected only where nobody is.
+# A topic is reduced from three replicas to one. The remaining broker later crashes and restarts
+# with all of its records, but no leader is elected. The removed brokers are still in the ELR, and
+# the last known leader is elected only when the ELR is empty.
 name: k-31-last-replica
-description: "K-31: a topic was reduced to one replica, whose broker crashes and comes back: it stays offline."
+description: >-
+  A topic reduced to one replica stays offline after its broker crashes and restarts (K-31).
 kafka: 4.4
 timeouts: fast
 duration: 15s

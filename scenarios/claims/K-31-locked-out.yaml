@@ -1,9 +1,12 @@
 # npx trial run scenarios/claims/K-31-locked-out.yaml --seed 1
 #
-# b2 is stopped and b3 dies: b3 is eligible as leader. An operator lowers min.insync.replicas, and all come back. Later the
-# topic is deleted, and b3 crashes. It cannot register any more, and each attempt deposes the active controller.
+# b2 is stopped and b3 dies, which puts b3 in the ELR. An operator lowers min.insync.replicas, and
+# both brokers return. Later the topic is deleted and b3 crashes. It can no longer register, and
+# every attempt makes the active controller resign.
 name: k-31-locked-out
-description: "K-31: a setting was changed in an outage, a topic was deleted later, and a broker that crashes is locked out."
+description: >-
+  A crashed broker can never register again. Earlier, min.insync.replicas was changed during an
+  outage and the topic was then deleted (K-31).
 kafka: 4.4
 timeouts: fast
 duration: 30s

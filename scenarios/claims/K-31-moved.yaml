@@ -1,10 +1,12 @@
 # npx trial run scenarios/claims/K-31-moved.yaml --seed 1
 #
-# Two replicas are to move from b1 and b2 to b3 and b4. b3 has caught up, b4 has not. b2 dies. The operator cancels:
-# b3 deletes its log, and is eligible as a leader still, because the ISR is too small without it. The move is begun
-# again, b1 is restarted in good order, and b3 is elected with nothing.
+# A partition is being reassigned from b1 and b2 to b3 and b4. b3 has caught up, but b4 has not. b2
+# dies, and the operator cancels. b3 deletes its log but stays in the ELR, because the ISR is below
+# the minimum without it. The reassignment is started again, b1 is restarted gracefully, and b3 is
+# elected with an empty log.
 name: k-31-moved
-description: "K-31: a reassignment is cancelled and begun again, and a replica without a log is elected, cleanly."
+description: >-
+  An empty replica wins a clean election after a reassignment is canceled and restarted (K-31).
 timeouts: fast
 duration: 12s
 cluster:

@@ -1,11 +1,12 @@
 # npx trial run scenarios/claims/K-31-rebuilt.yaml --seed 1
 #
-# The followers of one partition are rebuilt: it is reduced to b1, and grown again. b2 and b3 have deleted their logs, and
-# are eligible as leaders still, because one replica is fewer than min.insync.replicas. b1, which has the data, is
-# restarted in good order before they have caught up, and b2 is elected with nothing. No fault is needed; the slow link
-# stands for hours of copying.
+# An operator rebuilds a partition's followers by reducing it to b1 and expanding it again. b2 and
+# b3 delete their logs but stay in the ELR, because one replica is below min.insync.replicas. b1,
+# which has the data, is restarted gracefully before they catch up, and b2 is elected with an empty
+# log. No fault is needed: the slow link stands in for hours of replication.
 name: k-31-rebuilt
-description: "K-31: the followers of a partition are rebuilt, and one of them is elected without a record, cleanly."
+description: >-
+  An empty follower wins a clean election while a partition's followers are being rebuilt (K-31).
 kafka: 4.4
 timeouts: fast
 duration: 12s

@@ -1,10 +1,12 @@
 # npx trial run scenarios/claims/K-31-removed-disk.yaml --seed 1
 #
-# While b2 is away, b3 is stopped in good order, and one of its two disks is taken out of log.dirs. b3 begins orders-1 with
-# an empty log on the other disk, and is eligible as leader still. b1, which has the data, is restarted before b3 has
-# copied them, and b3 is elected. The slow link stands for hours of copying.
+# While b2 is down, b3 is shut down gracefully and one of its two disks is removed from log.dirs. b3
+# recreates orders-1 with an empty log on the other disk but stays in the ELR. b1, which has the
+# data, is restarted before b3 catches up, and b3 is elected. The slow link stands in for hours of
+# replication.
 name: k-31-removed-disk
-description: "K-31: a disk is taken out of a broker, which is elected for what it had there, cleanly and without a record."
+description: >-
+  A broker wins a clean election with an empty log after one of its disks is removed (K-31).
 kafka: 4.4
 timeouts: fast
 duration: 20s

@@ -1,9 +1,11 @@
 # npx trial run scenarios/claims/K-31-unregistered.yaml --seed 1
 #
-# A broker dies for good while the ISR is below its minimum, and is unregistered. It stays eligible: when the last replica
-# crashes and is back with all records, nobody is elected, until everything is healed and the dead broker is back, too.
+# A broker dies while the ISR is below the minimum, and is unregistered. It stays in the ELR. When
+# the last replica crashes and restarts with all of its records, no leader is elected until the
+# healing phase restarts the dead broker too.
 name: k-31-unregistered
-description: "K-31: a dead broker was unregistered and stays eligible: after the next crash nobody leads."
+description: >-
+  An unregistered broker stays eligible, so the next crash leaves the partition leaderless (K-31).
 kafka: 4.4
 timeouts: fast
 duration: 30s

@@ -1,7 +1,7 @@
 name: k-31
 description: >-
-  No replica is eligible any more, and the last leader is elected with less than it had, although unclean
-  election is disabled (K-31).
+  The last known leader is elected with a shorter log although unclean election is disabled. No
+  replica is eligible at that point (K-31).
 timeouts: fast
 duration: 20s
 cluster:

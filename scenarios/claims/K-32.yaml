@@ -1,7 +1,7 @@
 name: k-32
 description: >-
-  A partition has no leader, and unclean election is allowed for it at last: the controller looks at it when
-  its interval is over (K-32).
+  Enabling unclean election for a leaderless partition takes effect only at the next periodic check
+  (K-32).
 timeouts: fast
 duration: 22s
 cluster:

@@ -1,7 +1,6 @@
 name: k-33
 description: >-
-  An unclean election among two replicas of different length: the first in the assignment is taken, not the
-  longer one (K-33).
+  An unclean election picks the first assigned replica, not the one with the longest log (K-33).
 timeouts: fast
 duration: 22s
 cluster:

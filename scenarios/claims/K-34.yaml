@@ -1,7 +1,7 @@
 name: k-34
 description: >-
-  All brokers lose power, each with another part of its log. Who was fenced last leads, not who has most
-  (K-34).
+  After a full power loss, the broker fenced last becomes the leader. It may not have the longest
+  log (K-34).
 timeouts: fast
 duration: 22s
 cluster:

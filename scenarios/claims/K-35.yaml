@@ -1,6 +1,6 @@
 name: k-35
 description: >-
-  The last replica in sync gets an empty disk, and leads with that (K-35).
+  The last in-sync replica gets an empty disk and becomes the leader (K-35).
 timeouts: fast
 duration: 22s
 cluster:

@@ -1,10 +1,13 @@
 # npx trial run scenarios/claims/K-36.yaml --seed 1
 #
-# b3 is cut off from its leader b1, and leaves the ISR. It crashes and is back at once: the controller does not register it
-# yet, so it fetches without a broker epoch, and b1 proposes it without one. That request is held up. b3 loses power, and
-# what it had fetched; it is registered anew, and the late request is accepted. b1 is stopped in good order, and b3 elected.
+# b3 is partitioned from its leader b1 and leaves the ISR. It crashes and restarts immediately. The
+# controller does not register it yet, so it fetches without a broker epoch, and b1 proposes it for
+# the ISR without one. That request is delayed. b3 loses power, along with the records it had
+# fetched. It registers again, and the delayed request is accepted. b1 shuts down gracefully, and b3
+# is elected.
 name: k-36
-description: "K-36: a follower that fetched before it was registered joins the ISR in its next life, without the records."
+description: >-
+  A follower that fetched before registering joins the ISR after losing its records (K-36).
 duration: 34s
 cluster:
   controllers: 1

@@ -1,6 +1,6 @@
 name: k-37
 description: >-
-  A follower dies: the ISR shrinks, and the leader epoch stays (K-37).
+  A follower's death shrinks the ISR without changing the leader epoch (K-37).
 timeouts: fast
 duration: 15s
 cluster:

@@ -1,7 +1,6 @@
 name: k-39
 description: >-
-  A reassignment takes the leader away: it deletes its replica before its successor has heard that it leads
-  (K-39).
+  A reassigned leader deletes its replica before the new leader learns of its election (K-39).
 timeouts: fast
 duration: 15s
 cluster:

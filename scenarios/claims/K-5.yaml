@@ -1,7 +1,7 @@
 name: k-5
 description: >-
-  An answer of the controller is lost on its way to a broker, which asks again for its operator: who is told
-  that what he asked for did not work (K-4, K-5).
+  An admin request reports failure although it succeeded. The controller's response is lost, so the
+  forwarding broker retries, and the retry is rejected (K-4, K-5).
 timeouts: fast
 duration: 15s
 cluster:

@@ -1,7 +1,8 @@
 name: k-6
 description: >-
-  One controller is behind, one is down, and the disk of the third is replaced: two of three elect a leader
-  without what was committed (K-6).
+  Replacing a controller's disk can lose committed metadata. One controller lags, one is down, and
+  the third has an empty disk. The two that are running elect a leader that lacks committed records
+  (K-6).
 timeouts: fast
 duration: 25s
 cluster:

@@ -1,6 +1,7 @@
 name: k-7
 description: >-
-  A single link between two controllers is dead, all three live, and one after the other is elected (K-7).
+  One broken link between two controllers causes repeated elections. All three controllers are alive
+  (K-7).
 timeouts: fast
 duration: 28s
 cluster:

@@ -1,6 +1,6 @@
 name: k-8
 description: >-
-  The active controller is killed: the others wait until they miss it, and then elect (K-8).
+  The active controller is killed. The others start an election once their fetches time out (K-8).
 timeouts: fast
 duration: 15s
 cluster:

@@ -1,7 +1,6 @@
 name: k-9
 description: >-
-  A controller that was alone for a while comes back with a higher epoch, and deposes a healthy leader
-  (K-9).
+  An isolated controller rejoins with a higher epoch and deposes a healthy leader (K-9).
 timeouts: fast
 duration: 15s
 cluster:

@@ -1,6 +1,6 @@
 name: any-fault
 description: >-
-  All faults that a nemesis draws, power loss and lying disks included.
+  Every fault that the nemesis can generate, including power loss and disks that ignore fsync.
 timeouts: fast
 duration: 30s
 topics:

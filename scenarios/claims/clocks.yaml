@@ -1,6 +1,6 @@
 name: clocks
 description: >-
-  Wall clocks of all machines are off, drift and jump, and nothing else happens.
+  Wall clocks are offset, drift and jump, with no other faults.
 timeouts: fast
 duration: 30s
 cluster:

@@ -1,5 +1,6 @@
 name: compacted-transactions
-description: Accounts are compacted while money moves between them, and markers are removed soon after the records.
+description: >-
+  Transfers run against a compacted topic. Transaction markers are removed soon after their records.
 timeouts: fast
 duration: 15s
 cluster:

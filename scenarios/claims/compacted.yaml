@@ -1,7 +1,7 @@
 name: compacted
 description: >-
-  A compacted topic with few keys and an eager cleaner, under everything that a cluster can meet without
-  losing what a disk or page cache holds.
+  A compacted topic under all faults that lose no stored data. It has few keys and an aggressive
+  cleaner.
 timeouts: fast
 duration: 30s
 cluster:
@@ -22,7 +22,7 @@ producers:
     keys: 5
     config:
       acks: all
-      batch.size: 800 # a batch has to fit into a segment
+      batch.size: 800 # A batch must fit in one segment.
 consumers:
   - count: 1
     reassignEvery: 5s

@@ -1,6 +1,7 @@
 name: cooperative-members
 description: >-
-  Cooperative members come and go in good order; what nobody else gets is read without a pause.
+  Cooperative members restart gracefully. Partitions that do not move are consumed without
+  interruption.
 timeouts: fast
 duration: 30s
 topics:

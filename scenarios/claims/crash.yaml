@@ -1,7 +1,7 @@
 name: crash
 description: >-
-  Processes of brokers and of ZooKeeper are killed and start again: memory is lost, page cache and
-  disk are kept. The budget of faults for claims that must survive any number of process crashes.
+  Brokers and ZooKeeper servers are killed and restarted. Memory is lost, but the page cache and
+  disk survive. This is the base for claims that must hold under any number of process crashes.
 timeouts: fast
 duration: 30s
 topics:

@@ -1,6 +1,7 @@
 name: groups
 description: >-
-  Members of a group are killed, paused and cut off, as are brokers and ZooKeeper servers. No disk loses anything.
+  Group members, brokers and ZooKeeper servers are killed, paused and partitioned. No stored data is
+  lost.
 timeouts: fast
 duration: 30s
 topics:

@@ -1,7 +1,7 @@
 name: last-power-loss
 description: >-
-  The followers fall behind until their leader is alone in the ISR. Then it loses power, and comes back: one
-  machine, once, at the worst moment.
+  One power loss at the worst possible time. The followers fall behind until the leader is alone in
+  the ISR, and then the leader loses power and restarts.
 timeouts: fast
 duration: 20s
 topics:

@@ -1,6 +1,7 @@
 name: late-records
 description: >-
-  Records of transactions stay in the network for longer than their producers wait. Half of the transactions are aborted.
+  Transactional records are delayed past the producer's timeout. Half of the transactions are
+  aborted.
 timeouts: fast
 duration: 20s
 cluster: { config: { transaction.state.log.num.partitions: 1 } }

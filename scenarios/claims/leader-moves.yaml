@@ -1,6 +1,6 @@
 name: leader-moves
 description: >-
-  Leadership moves in good order: brokers stop and start, preferred leaders take over again.
+  Leadership moves gracefully. Brokers shut down and restart, and preferred leaders are reelected.
 timeouts: fast
 duration: 30s
 cluster:

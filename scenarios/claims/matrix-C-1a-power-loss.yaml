@@ -1,6 +1,8 @@
 # npx trial run scenarios/claims/matrix-C-1a-power-loss.yaml --seed 1
 name: matrix-c-1a-power-loss
-description: "C-1a: an acknowledged record is lost with acks=all rf=3 min=3 clean power-loss."
+description: >-
+  Power loss loses an acknowledged record (C-1a). Shrunk from acks=all, rf=3, min=3, clean
+  elections.
 timeouts: fast
 duration: 5s
 cluster:

@@ -1,6 +1,8 @@
 # npx trial run scenarios/claims/matrix-C-2-one-power-loss.yaml --seed 1
 name: matrix-c-2-one-power-loss
-description: "C-2: an acknowledged record is lost with acks=all rf=1 min=1 clean one-power-loss."
+description: >-
+  A single power loss loses an acknowledged record (C-2). Shrunk from acks=all, rf=1, min=1, clean
+  elections.
 timeouts: fast
 duration: 4s
 cluster:

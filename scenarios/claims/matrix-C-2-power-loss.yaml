@@ -1,6 +1,7 @@
 # npx trial run scenarios/claims/matrix-C-2-power-loss.yaml --seed 1
 name: matrix-c-2-power-loss
-description: "C-2: an acknowledged record is lost with acks=all rf=1 min=1 clean power-loss."
+description: >-
+  Power loss loses an acknowledged record (C-2). Shrunk from acks=all, rf=1, min=1, clean elections.
 timeouts: fast
 duration: 5s
 cluster:

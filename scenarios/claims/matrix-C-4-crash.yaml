@@ -1,6 +1,7 @@
 # npx trial run scenarios/claims/matrix-C-4-crash.yaml --seed 5
 name: matrix-c-4-crash
-description: "C-4: an acknowledged record is lost with acks=1 rf=3 min=3 clean crash."
+description: >-
+  Crashes lose an acknowledged record (C-4). Shrunk from acks=1, rf=3, min=3, clean elections.
 timeouts: fast
 duration: 11.5s
 topics:

@@ -1,6 +1,8 @@
 # npx trial run scenarios/claims/matrix-C-4-one-power-loss.yaml --seed 2
 name: matrix-c-4-one-power-loss
-description: "C-4: an acknowledged record is lost with acks=1 rf=3 min=3 clean one-power-loss."
+description: >-
+  A single power loss loses an acknowledged record (C-4). Shrunk from acks=1, rf=3, min=3, clean
+  elections.
 timeouts: fast
 duration: 2s
 cluster:

@@ -1,6 +1,8 @@
 # npx trial run scenarios/claims/matrix-C-4-partition.yaml --seed 1
 name: matrix-c-4-partition
-description: "C-4: an acknowledged record is lost with acks=1 rf=3 min=3 clean partition."
+description: >-
+  A network partition loses an acknowledged record (C-4). Shrunk from acks=1, rf=3, min=3, clean
+  elections.
 timeouts: fast
 duration: 4s
 cluster:

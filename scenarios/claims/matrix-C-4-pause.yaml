@@ -1,6 +1,7 @@
 # npx trial run scenarios/claims/matrix-C-4-pause.yaml --seed 1
 name: matrix-c-4-pause
-description: "C-4: an acknowledged record is lost with acks=1 rf=3 min=3 clean pause."
+description: >-
+  A pause loses an acknowledged record (C-4). Shrunk from acks=1, rf=3, min=3, clean elections.
 timeouts: fast
 duration: 4.5s
 cluster:

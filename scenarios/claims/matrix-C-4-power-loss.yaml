@@ -1,6 +1,7 @@
 # npx trial run scenarios/claims/matrix-C-4-power-loss.yaml --seed 2
 name: matrix-c-4-power-loss
-description: "C-4: an acknowledged record is lost with acks=1 rf=3 min=3 clean power-loss."
+description: >-
+  Power loss loses an acknowledged record (C-4). Shrunk from acks=1, rf=3, min=3, clean elections.
 timeouts: fast
 duration: 4s
 cluster:

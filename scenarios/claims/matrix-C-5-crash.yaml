@@ -1,6 +1,7 @@
 # npx trial run scenarios/claims/matrix-C-5-crash.yaml --seed 2
 name: matrix-c-5-crash
-description: "C-5: an acknowledged record is lost with acks=0 rf=3 min=3 clean crash."
+description: >-
+  A crash loses a sent record (C-5). Shrunk from acks=0, rf=3, min=3, clean elections.
 timeouts: fast
 duration: 4s
 cluster:

@@ -1,6 +1,7 @@
 # npx trial run scenarios/claims/matrix-C-5-one-power-loss.yaml --seed 2
 name: matrix-c-5-one-power-loss
-description: "C-5: an acknowledged record is lost with acks=0 rf=3 min=3 clean one-power-loss."
+description: >-
+  A single power loss loses a sent record (C-5). Shrunk from acks=0, rf=3, min=3, clean elections.
 timeouts: fast
 duration: 2s
 cluster:

@@ -1,6 +1,7 @@
 # npx trial run scenarios/claims/matrix-C-8-crash.yaml --seed 10
 name: matrix-c-8-crash
-description: "C-8: an acknowledged record is lost with acks=all rf=3 min=2 unclean crash."
+description: >-
+  Crashes lose an acknowledged record (C-8). Shrunk from acks=all, rf=3, min=2, unclean elections.
 timeouts: fast
 duration: 6s
 cluster:

@@ -1,6 +1,8 @@
 # npx trial run scenarios/claims/matrix-C-8-partition.yaml --seed 2
 name: matrix-c-8-partition
-description: "C-8: an acknowledged record is lost with acks=all rf=2 min=1 unclean partition."
+description: >-
+  Network partitions lose an acknowledged record (C-8). Shrunk from acks=all, rf=2, min=1, unclean
+  elections.
 timeouts: fast
 duration: 5s
 cluster:

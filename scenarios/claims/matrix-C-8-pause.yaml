@@ -1,6 +1,7 @@
 # npx trial run scenarios/claims/matrix-C-8-pause.yaml --seed 1
 name: matrix-c-8-pause
-description: "C-8: an acknowledged record is lost with acks=all rf=3 min=2 unclean pause."
+description: >-
+  Pauses lose an acknowledged record (C-8). Shrunk from acks=all, rf=3, min=2, unclean elections.
 timeouts: fast
 duration: 9s
 cluster:

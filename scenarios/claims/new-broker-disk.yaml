@@ -1,6 +1,7 @@
 name: new-broker-disk
 description: >-
-  One broker gets an empty disk while the others are in sync, and is away for long enough to be missed.
+  One broker's disk is replaced while the others are in sync. The broker is down long enough for the
+  controller to notice.
 timeouts: fast
 duration: 20s
 cluster:

@@ -1,6 +1,6 @@
 name: new-controller-disk
 description: >-
-  One controller gets an empty disk while the others are up and in step.
+  One controller's disk is replaced while the others are healthy and caught up.
 timeouts: fast
 duration: 20s
 cluster:

@@ -1,7 +1,7 @@
 name: no-data-loss
 description: >-
-  Everything that a cluster can meet without losing what a disk or page cache holds: crashes, pauses,
-  partitions, slow networks, expired sessions, clocks that go wrong.
+  All faults that lose no stored data. These are crashes, pauses, partitions, slow networks, expired
+  sessions and clock errors.
 timeouts: fast
 duration: 30s
 topics:

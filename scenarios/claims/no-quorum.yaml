@@ -1,6 +1,6 @@
 name: no-quorum
 description: >-
-  Most controllers are down for a while, and a broker fails meanwhile.
+  A broker fails while the controller quorum is down.
 timeouts: fast
 duration: 25s
 cluster:

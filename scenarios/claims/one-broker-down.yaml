@@ -1,6 +1,7 @@
 name: one-broker-down
 description: >-
-  One broker at a time is killed, and is back and in sync before the next: all writes are accepted.
+  Brokers are killed one at a time, and all writes succeed. Each broker is back in sync before the
+  next is killed.
 timeouts: fast
 duration: 45s
 topics:

@@ -1,7 +1,7 @@
 name: one-controller-down
 description: >-
-  One controller at a time is killed, loses power or is cut off, the active one too, and is back before the
-  next.
+  Controllers fail one at a time, including the active one. Each is killed, powered off or
+  partitioned, and recovers before the next fails.
 timeouts: fast
 duration: 30s
 cluster:
@@ -21,5 +21,5 @@ faults:
   - { kill: any(controllers), at: 5s, for: { pick: [500ms, 3s] } }
   - { power-off: any(controllers), at: 13s, for: { pick: [500ms, 3s] } }
   - { partition: any(controllers), at: 21s, for: { pick: [1s, 4s] } }
-  # Meanwhile there is something to decide.
+  # Give the controllers a decision to make during the outage.
   - { kill: any(brokers), at: { pick: [6s, 14s, 22s] }, for: 4s }

@@ -1,7 +1,7 @@
 name: one-power-loss
 description: >-
-  One machine loses power, once, and comes back after a while: C-1 to the letter. Brokers are 20 ms
-  apart, so that the leader is ahead of the others.
+  One machine loses power once, exactly as claim C-1 states. Brokers are 20 ms apart, so that the
+  leader is ahead of its followers.
 timeouts: fast
 duration: 20s
 topics:
@@ -16,7 +16,7 @@ consumers:
   - count: 1
 faults:
   - { latency: brokers, peers: brokers, by: 20ms, at: 0s }
-  # The leader soon after it has appended a record, or anybody.
+  # Hit either the leader, right after an append, or a random broker.
   - power-off: { pick: [leader(orders-0), leader(orders-0), any(brokers)] }
     when:
       pick:

@@ -1,6 +1,7 @@
 name: partition
 description: >-
-  The network falls apart and heals: between brokers, from ZooKeeper, from clients, one-way.
+  The network is partitioned and heals. Partitions separate brokers from each other, from ZooKeeper
+  or from clients, sometimes in one direction only.
 timeouts: fast
 duration: 30s
 topics:

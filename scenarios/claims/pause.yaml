@@ -1,6 +1,6 @@
 name: pause
 description: >-
-  Processes stand still and go on, as in a long garbage collection: they wake up as zombies.
+  Processes pause, as in a long garbage collection, and resume as zombies.
 timeouts: fast
 duration: 30s
 topics:

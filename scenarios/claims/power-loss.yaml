@@ -1,7 +1,7 @@
 name: power-loss
 description: >-
-  Machines lose power and come back: what was not flushed is lost. The budget of faults for claims
-  about durability on disks.
+  Machines lose power, along with any unflushed data. This is the base for claims about on-disk
+  durability.
 timeouts: fast
 duration: 30s
 topics:

@@ -1,6 +1,7 @@
 name: read-in-parts
 description: >-
-  Long transactions are aborted, because their producers die, and read in parts that are smaller than they are.
+  Long aborted transactions are read in small fetches. The transactions abort because their
+  producers die.
 timeouts: fast
 duration: 20s
 cluster: { config: { transaction.state.log.num.partitions: 1, offsets.topic.num.partitions: 1 } }

@@ -1,6 +1,6 @@
 name: replicas-move
 description: >-
-  Replicas move to another broker and back under load, while a broker or a controller fails.
+  Replicas are reassigned under load while a broker or controller fails.
 timeouts: fast
 duration: 30s
 cluster:

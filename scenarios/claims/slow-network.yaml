@@ -1,7 +1,7 @@
 name: slow-network
 description: >-
-  Nobody dies and no leader changes: between brokers packets are lost and late, no more. The way to
-  ZooKeeper is left alone, since an expired session would move leaders.
+  Packets between brokers are lost and delayed, with no crashes or leader changes. Links to
+  ZooKeeper are left alone, because an expired session would move leaders.
 timeouts: fast
 duration: 30s
 cluster:

@@ -1,6 +1,6 @@
 name: static-members
 description: >-
-  Static members are restarted one after the other, each for less than its session; nothing else happens.
+  Static members restart one at a time, each within its session timeout. There are no other faults.
 timeouts: fast
 duration: 30s
 topics:

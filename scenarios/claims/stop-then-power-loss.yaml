@@ -1,6 +1,6 @@
 name: stop-then-power-loss
 description: >-
-  All brokers stop in good order, one after the other; then all machines lose power (C-12).
+  All brokers shut down gracefully in turn, and then all machines lose power (C-12).
 timeouts: fast
 duration: 30s
 topics:

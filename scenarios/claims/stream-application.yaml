@@ -1,7 +1,7 @@
 name: stream-application
 description: >-
-  Invoices are written for orders, with the offsets in the same transactions, while members, brokers and ZooKeeper servers are
-  killed, paused and cut off. No disk loses anything.
+  An exactly-once application turns orders into invoices under random faults. Members, brokers and
+  ZooKeeper servers are killed, paused and partitioned. No stored data is lost.
 timeouts: fast
 duration: 30s
 cluster: { config: { transaction.state.log.num.partitions: 1, offsets.topic.num.partitions: 1 } }

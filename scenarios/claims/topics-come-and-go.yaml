@@ -1,6 +1,6 @@
 name: topics-come-and-go
 description: >-
-  A topic is deleted and created again under load, while brokers restart.
+  A topic is deleted and recreated under load while brokers restart.
 timeouts: fast
 duration: 25s
 cluster:

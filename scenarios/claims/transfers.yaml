@@ -1,7 +1,7 @@
 name: transfers
 description: >-
-  Money moves in transactions, while producers, brokers and ZooKeeper servers are killed, paused and cut off. No disk loses
-  anything.
+  Transactional money transfers run under random faults. Producers, brokers and ZooKeeper servers
+  are killed, paused and partitioned. No stored data is lost.
 timeouts: fast
 duration: 30s
 cluster: { config: { transaction.state.log.num.partitions: 1 } }
@@ -17,7 +17,7 @@ transfers:
   rate: 20
   aborts: 20
   config:
-    # Now and then the coordinator loses its patience.
+    # The short timeout makes the coordinator abort some transactions.
     transaction.timeout.ms: { pick: [60000, 60000, 3000] }
 consumers:
   - { config: { isolation.level: read_committed } }

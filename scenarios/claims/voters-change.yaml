@@ -1,6 +1,6 @@
 name: voters-change
 description: >-
-  Voters are given a vote and lose it, one after the other, while controllers fail.
+  Voters are added and removed one at a time while controllers fail.
 timeouts: fast
 duration: 22s
 cluster:

@@ -75,7 +75,7 @@ describe("explain", () => {
     const { code, out } = await folder.trial("explain", "c-46");
     expect(code).toBe(0);
     expect(out).toMatch(/^log-replaced {2}clause: .*\n {2}the log was replaced under a consumer/m);
-    expect(out).toMatch(/^C-46 {2}claim: .*\n {2}A consumer notices that the log was truncated/m);
+    expect(out).toMatch(/^C-46 {2}claim: .*\n {2}A consumer notices when the log is truncated/m);
   });
 
   test("a setting: what it does, whose it is, and its default in each release", async () => {

@@ -1,43 +1,55 @@
-/** Words of this tool on its screens and pages, as `trial explain` tells them. */
+/** Definitions of the terms used on screens and in reports, for `trial explain`. */
 
 export const GLOSSARY: { readonly [word: string]: string } = {
-  scenario: "a file that describes topology, topics, configuration, load, faults and expectation",
-  trial: "one run of one scenario under one seed; ends in a verdict",
-  seed: "a number or any text from which everything random in a trial is drawn",
-  verdict: "held, violated or unknown",
-  outside: "a finding against which Kafka promises nothing, with its clause",
-  clause: "such as C-8: why Kafka does not promise something that a trial found",
+  scenario:
+    "a file that describes the cluster, topics, configuration, workload, faults and expected result",
+  trial: "one run of one scenario with one seed; it ends in a verdict",
+  seed: "a number or string that determines every random choice in a trial",
+  verdict:
+    "the result of a trial: held (passed), violated (a check failed) or unknown (inconclusive)",
+  outside:
+    "a finding that is exempt from a check, such as data loss after an unclean election; its clause gives the reason",
+  clause:
+    "the code of an exemption, such as C-8; it identifies why a finding does not fail the trial",
   waiver:
-    "opened by a fact that breaks a premise of Kafka, such as an unclean election; findings under it are *outside*",
-  claim: "such as C-8, too: what is said about Kafka, on trial",
-  rule: "[REP-41]: how Kafka behaves in one point; which of them the model follows",
-  fingerprint: "64-bit digest of every event of a trial; equal for equal (scenario, seed, build)",
-  history: "what clients saw: ops with invoke, then ok, fail or info (outcome unknown)",
-  indeterminate: "a send of which the client cannot know whether the record is stored",
-  observation: "a fact that the model states when its state changes",
-  invariant: "a check of observations, as they happen",
-  checker: "a check of the history, at the end",
-  goal: "an interesting situation; a campaign lists those that it never reached",
+    "an exemption from a check, opened by a cause such as an unclean election; the findings it covers are reported as *outside*",
+  claim:
+    "a common statement about Kafka that `trial claims` tests; claims share their codes, such as C-8, with clauses",
+  rule: "one documented detail of Kafka's behavior, with a code such as [REP-41]; the model lists the rules it follows",
+  fingerprint:
+    "a 64-bit digest of every event in a trial; the same scenario, seed and build always give the same one",
+  history:
+    "the operations that clients performed: each has an invoke, followed by ok, fail or info (outcome unknown)",
+  indeterminate: "a send for which the client cannot know whether the record was stored",
+  observation:
+    "an event that reports a state change, such as a leader election or a log truncation",
+  invariant: "a check on observations, evaluated as they happen",
+  checker: "a check on the history, evaluated at the end of a trial",
+  goal: "a situation worth testing; a campaign lists the goals that it never reached",
   boot: "the first phase of a trial: the cluster starts, and topics are created",
-  chaos: "the phase in which clients work while faults strike",
-  heal: "the phase in which faults end, and what is broken is repaired",
+  chaos: "the phase in which clients run while faults are injected",
+  heal: "the phase in which faults end and failed nodes are restored",
   converge:
-    "the phase in which the cluster comes to rest; if it does not, the verdict says what still waits",
-  "final reads": "the last phase: everything is read once more",
-  "fault plan": "the explicit list of faults of one trial",
-  nemesis: "draws a fault plan from a seed, and may strike at dangerous moments",
-  variant: "a behaviour that is known to be wrong, and that the checks must catch",
+    "the phase in which the cluster must recover fully; if it does not, the verdict lists what is still pending",
+  "final reads": "the last phase: every partition is read back",
+  "fault plan": "the explicit list of faults in one trial",
+  nemesis:
+    "generates a fault plan from the seed, and can time faults to hit the cluster when it is most vulnerable",
+  variant: "a deliberately wrong behavior that the checks must catch",
   campaign: "many seeds of one or more scenarios",
   LEO: "log end offset: the offset that the next record will get",
   HW: "high watermark: the offset below which records are known to be committed",
   zombie: "a leader or controller that was replaced and has not noticed",
-  "controller epoch": "raised at each controller election; fences the writes of older controllers",
+  "controller epoch":
+    "increases with each controller election, and fences writes from older controllers",
   "broker epoch":
-    "identity of one registration of a broker: the czxid of its znode, or the offset of its record in the metadata log",
-  quorum: "the controllers of KRaft, or the servers of ZooKeeper: a majority must agree",
-  "active controller": "the one that leads the quorum of KRaft: it alone changes metadata",
+    "identifies one registration of a broker: the czxid of its znode, or the offset of its record in the metadata log",
+  quorum:
+    "the KRaft controllers or ZooKeeper servers, a majority of which must agree on each change",
+  "active controller":
+    "the leader of the KRaft quorum, and the only controller that changes metadata",
   fenced:
-    "KRaft: a broker that the controller does not hear, or not yet; it leads nothing, and is in no ISR that has others",
-  zxid: "ZooKeeper's transaction id: epoch and counter",
-  session: "a client's lease at ZooKeeper; its ephemeral znodes vanish when it ends",
+    "in KRaft, a broker whose heartbeats have stopped or that has not finished starting; it cannot lead, and stays in an ISR only as the last member",
+  zxid: "a ZooKeeper transaction ID, made of an epoch and a counter",
+  session: "a client's lease in ZooKeeper; the client's ephemeral znodes are deleted when it ends",
 };

@@ -1,4 +1,4 @@
-/** What Kafka's settings do, as `trial explain` tells it. The types hold it complete. */
+/** Descriptions of Kafka's settings, for `trial explain`. The types ensure that none is missing. */
 import type { AdminConfig, ConsumerConfig, ProducerConfig } from "../model/clients/config.ts";
 import type { BrokerConfigKey, TopicConfigKey } from "../model/kafka/config.ts";
 
@@ -6,130 +6,140 @@ type ClientKey = keyof ProducerConfig | keyof ConsumerConfig | keyof AdminConfig
 
 const BROKERS = {
   "zookeeper.session.timeout.ms":
-    "a broker that ZooKeeper has not heard from for this long loses its session: its partitions get other leaders",
-  "zookeeper.max.in.flight.requests": "requests that a controller has open at ZooKeeper at once",
+    "a broker's session expires after this long without contact with ZooKeeper, and its partitions get new leaders",
+  "zookeeper.max.in.flight.requests":
+    "the maximum number of requests that a controller has in flight to ZooKeeper",
   "controller.quorum.election.timeout.ms":
-    "a controller that stands for election and does not win within this time tries again",
-  "kraft.version": "with 1 controllers can be given a vote, or lose it, while the cluster runs",
+    "a candidate that does not win an election within this time starts a new one",
+  "kraft.version": "version 1 lets you add and remove voters while the cluster is running",
   "controller.quorum.election.backoff.max.ms":
-    "the longest wait before a controller stands for election again",
+    "the maximum backoff before a controller starts another election",
   "controller.quorum.fetch.timeout.ms":
     "a controller that has not reached the quorum's leader for this long starts an election",
-  "controller.quorum.request.timeout.ms": "how long a request within the quorum may take",
-  "controller.quorum.retry.backoff.ms": "the wait before such a request is repeated",
+  "controller.quorum.request.timeout.ms": "the timeout for requests within the controller quorum",
+  "controller.quorum.retry.backoff.ms": "the backoff before a quorum request is retried",
   "controller.quorum.append.linger.ms":
-    "the active controller collects changes for this long before it writes them",
+    "the active controller batches changes for this long before writing them",
   "metadata.max.idle.interval.ms":
-    "the active controller writes something at least this often, so that others see it alive",
+    "an idle active controller writes a no-op record this often, to show that it is alive",
   "metadata.log.max.record.bytes.between.snapshots":
     "after this many bytes of changes a node writes a snapshot of the metadata",
   "metadata.log.max.snapshot.interval.ms": "a snapshot is written at least this often",
-  "metadata.max.retention.bytes": "older metadata is deleted above this size, if a snapshot has it",
-  "metadata.max.retention.ms": "older metadata is deleted after this time, if a snapshot has it",
-  "broker.heartbeat.interval.ms": "how often a broker tells the active controller that it lives",
+  "metadata.max.retention.bytes":
+    "metadata covered by a snapshot is deleted once the log exceeds this size",
+  "metadata.max.retention.ms": "metadata covered by a snapshot is deleted after this time",
+  "broker.heartbeat.interval.ms": "how often a broker sends a heartbeat to the active controller",
   "broker.session.timeout.ms":
-    "a broker that the controller has not heard from for this long is fenced: its partitions get other leaders",
+    "a broker is fenced after this long without a heartbeat, and its partitions get new leaders",
   "initial.broker.registration.timeout.ms":
-    "a broker that no controller has registered by then gives up",
+    "a starting broker exits if it cannot register within this time",
   "unclean.leader.election.interval.ms":
-    "how often the controller looks for partitions that an unclean election could help",
+    "how often the controller checks for leaderless partitions that allow an unclean election",
   "eligible.leader.replicas.enable":
-    "replicas that left the ISR below min.insync.replicas may still be elected, since they have all that is committed (KIP-966)",
-  "controller.socket.timeout.ms": "how long a request of the controller to a broker may take",
+    "replicas that leave an ISR below min.insync.replicas can still be elected, because they have every committed record (KIP-966)",
+  "controller.socket.timeout.ms": "the timeout for requests from the controller to a broker",
   "controlled.shutdown.enable": "a broker hands over its partitions before it stops",
-  "controlled.shutdown.max.retries": "how often it tries to",
-  "controlled.shutdown.retry.backoff.ms": "the wait between these attempts",
+  "controlled.shutdown.max.retries": "how many times a broker attempts a controlled shutdown",
+  "controlled.shutdown.retry.backoff.ms": "the backoff between controlled shutdown attempts",
   "auto.leader.rebalance.enable":
-    "leadership goes back to the preferred leaders, the first replicas of their partitions",
-  "leader.imbalance.check.interval.seconds": "how often the controller looks for that",
+    "moves leadership back to each partition's preferred leader, which is its first replica",
+  "leader.imbalance.check.interval.seconds":
+    "how often the controller checks whether preferred leaders should be restored",
   "leader.imbalance.per.broker.percentage":
-    "it does so if more than this share of a broker's partitions is led by others",
+    "preferred leaders are restored when other brokers lead more than this percentage of a broker's partitions",
   "unclean.leader.election.enable":
-    "if no replica in sync is left, another one may lead: the partition is back sooner, and may have lost records",
-  "default.replication.factor": "copies of each partition, for topics that do not say",
-  "num.partitions": "partitions of topics that do not say",
-  "auto.create.topics.enable": "a topic is created when somebody asks for it",
+    "lets an out-of-sync replica lead when no in-sync replica is left; the partition recovers sooner but may lose records",
+  "default.replication.factor": "the replication factor of topics that do not specify one",
+  "num.partitions": "the partition count of topics that do not specify one",
+  "auto.create.topics.enable": "creates a topic automatically when a client requests its metadata",
   "delete.topic.enable": "topics can be deleted",
   "min.insync.replicas":
-    "with fewer replicas in sync, writes with acks=all are refused. 2 of 3 is usual: no single broker can lose a record, or stop the writes",
+    "acks=all writes are rejected when fewer replicas are in sync. With the usual 2 of 3, one broker failure neither loses records nor blocks writes",
   "replica.lag.time.max.ms":
     "a follower that has not caught up with its leader for this long leaves the ISR",
   "replica.fetch.wait.max.ms":
-    "how long a leader waits for new records before it answers a follower",
-  "replica.fetch.min.bytes": "it answers at once when it has this much",
-  "replica.fetch.max.bytes": "what a follower fetches of one partition at once",
-  "replica.fetch.response.max.bytes": "what a follower fetches of all partitions at once",
-  "replica.fetch.backoff.ms": "the wait of a follower after an error",
-  "replica.socket.timeout.ms": "how long a request of a follower to its leader may take",
-  "num.replica.fetchers": "connections over which a follower copies from each leader",
+    "how long a leader waits for new records before responding to a follower's fetch",
+  "replica.fetch.min.bytes":
+    "a leader responds to a follower's fetch as soon as this many bytes are available",
+  "replica.fetch.max.bytes": "the maximum bytes per partition in a follower's fetch",
+  "replica.fetch.response.max.bytes": "the maximum total bytes in a follower's fetch",
+  "replica.fetch.backoff.ms": "how long a follower backs off after a fetch error",
+  "replica.socket.timeout.ms": "the timeout for requests from a follower to its leader",
+  "num.replica.fetchers": "the number of fetchers that a follower runs for each leader broker",
   "max.incremental.fetch.session.cache.slots":
-    "fetchers that a broker remembers, so that they name only what has changed",
+    "the number of fetch sessions that a broker caches; within a session, a fetch lists only the partitions that changed",
   "replica.high.watermark.checkpoint.interval.ms":
-    "how often a broker writes down its high watermarks, which it starts from after a restart",
-  "log.dirs": "the folders of the logs, separated by commas; usually one for each disk",
+    "how often a broker checkpoints its high watermarks, which it loads after a restart",
+  "log.dirs": "a comma-separated list of log directories, usually one per disk",
   "log.dir.failure.timeout.ms":
-    "a broker ends if it can tell no controller of a failed disk for this long",
-  "log.segment.bytes": "size of the files that a log consists of; whole files are deleted",
-  "log.roll.ms": "a new file is begun at least this often",
-  "log.retention.ms": "records are deleted when they are older than this, read or not",
-  "log.retention.bytes": "the oldest records of a partition are deleted above this size; -1: never",
+    "a broker shuts down if it cannot report a failed log directory to the controller within this time",
+  "log.segment.bytes": "the maximum size of a log segment; retention deletes whole segments",
+  "log.roll.ms": "a new log segment is started at least this often",
+  "log.retention.ms": "records older than this are deleted, whether or not they have been read",
+  "log.retention.bytes":
+    "the oldest segments are deleted when a partition exceeds this size; -1 means no limit",
   "log.retention.check.interval.ms": "how often a broker looks for records to delete",
-  "log.initial.task.delay.ms": "after its start a broker waits this long before it does so",
+  "log.initial.task.delay.ms":
+    "how long a broker waits after startup before running retention and other log tasks",
   "log.flush.interval.messages":
     "a log is flushed to disk after this many records; by default the operating system decides",
   "log.flush.interval.ms":
-    "a log is flushed to disk after this time, if log.flush.scheduler.interval.ms is set, too",
+    "a log is flushed to disk after this time, provided that log.flush.scheduler.interval.ms is also set",
   "log.flush.scheduler.interval.ms": "how often a broker looks for logs to flush",
   "log.flush.offset.checkpoint.interval.ms":
-    "how often a broker writes down what is flushed; the rest is checked after a crash",
+    "how often a broker checkpoints its recovery points; records after them are validated following a crash",
   "log.flush.start.offset.checkpoint.interval.ms":
-    "how often a broker writes down where its logs start",
+    "how often a broker checkpoints its log start offsets",
   "log.cleanup.policy":
-    "delete: old records go; compact: of each key the last record stays; or both",
-  "log.cleaner.enable": "compaction runs",
-  "log.cleaner.backoff.ms": "the wait of the cleaner when it has nothing to do",
-  "log.cleaner.min.cleanable.ratio": "a log is compacted when this share of it is new",
+    "delete removes old records, and compact keeps the latest record for each key; the two can be combined",
+  "log.cleaner.enable": "enables log compaction",
+  "log.cleaner.backoff.ms": "how long the log cleaner sleeps when there is nothing to compact",
+  "log.cleaner.min.cleanable.ratio":
+    "a log is compacted once this fraction of it has not been compacted yet",
   "log.cleaner.delete.retention.ms":
-    "how long a tombstone, which deletes its key, stays for readers to see",
-  "log.cleaner.min.compaction.lag.ms": "younger records are not compacted",
-  "log.cleaner.max.compaction.lag.ms": "older records are compacted, whatever their share",
-  "message.max.bytes": "the largest batch that a broker takes",
+    "how long a tombstone (a record that deletes its key) remains visible to consumers",
+  "log.cleaner.min.compaction.lag.ms": "records younger than this are not compacted",
+  "log.cleaner.max.compaction.lag.ms":
+    "records older than this are compacted regardless of the cleanable ratio",
+  "message.max.bytes": "the largest record batch that a broker accepts",
   "log.message.timestamp.type":
-    "CreateTime: a record has the producer's time; LogAppendTime: the leader's",
-  "log.message.timestamp.before.max.ms": "records that are older than this are refused",
+    "CreateTime uses the producer's timestamp, and LogAppendTime uses the leader's",
+  "log.message.timestamp.before.max.ms":
+    "records with a timestamp further in the past than this are rejected",
   "log.message.timestamp.after.max.ms":
-    "records are refused whose time is further in the future than this",
+    "records with a timestamp further in the future than this are rejected",
   "producer.id.expiration.ms":
-    "a leader forgets an idempotent producer that has been silent for this long",
-  "producer.id.expiration.check.interval.ms": "how often it looks for such producers",
-  "offsets.topic.num.partitions": "partitions of __consumer_offsets: groups are spread over them",
-  "offsets.topic.replication.factor": "copies of each of them",
-  "offsets.topic.segment.bytes": "size of the files of their logs",
-  "offsets.commit.timeout.ms": "how long a commit of offsets may wait for its copies",
+    "a leader discards an idempotent producer's state after this long without a write",
+  "producer.id.expiration.check.interval.ms": "how often a broker checks for expired producer IDs",
+  "offsets.topic.num.partitions":
+    "the number of partitions in __consumer_offsets, over which groups are distributed",
+  "offsets.topic.replication.factor": "the replication factor of __consumer_offsets",
+  "offsets.topic.segment.bytes": "the segment size of __consumer_offsets",
+  "offsets.commit.timeout.ms": "how long an offset commit may wait for replication",
   "offsets.retention.minutes":
-    "a group's offsets are deleted when it has had no members for this long; it then starts where auto.offset.reset says",
-  "offsets.retention.check.interval.ms": "how often brokers look for such offsets",
-  "offset.metadata.max.bytes": "the longest note that a client can add to an offset",
-  "group.min.session.timeout.ms": "the shortest session.timeout.ms that a broker takes",
-  "group.max.session.timeout.ms": "the longest session.timeout.ms that a broker takes",
+    "a group's offsets are deleted after it has been empty for this long; it then starts according to auto.offset.reset",
+  "offsets.retention.check.interval.ms": "how often brokers check for expired offsets",
+  "offset.metadata.max.bytes": "the maximum size of the metadata attached to an offset commit",
+  "group.min.session.timeout.ms": "the shortest session.timeout.ms that a broker accepts",
+  "group.max.session.timeout.ms": "the longest session.timeout.ms that a broker accepts",
   "group.initial.rebalance.delay.ms":
-    "a new group waits this long for more members before it shares its partitions",
-  "group.max.size": "members that a group can have",
+    "a new group waits this long for more members before its first assignment",
+  "group.max.size": "the maximum number of members in a group",
   "transaction.state.log.num.partitions":
-    "partitions of __transaction_state: transactional ids are spread over them",
-  "transaction.state.log.replication.factor": "copies of each of them",
-  "transaction.state.log.min.isr": "their min.insync.replicas",
-  "transaction.state.log.segment.bytes": "size of the files of their logs",
-  "transaction.max.timeout.ms": "the longest transaction.timeout.ms that a broker takes",
+    "the number of partitions in __transaction_state, over which transactional IDs are distributed",
+  "transaction.state.log.replication.factor": "the replication factor of __transaction_state",
+  "transaction.state.log.min.isr": "the min.insync.replicas of __transaction_state",
+  "transaction.state.log.segment.bytes": "the segment size of __transaction_state",
+  "transaction.max.timeout.ms": "the longest transaction.timeout.ms that a broker accepts",
   "transaction.abort.timed.out.transaction.cleanup.interval.ms":
-    "how often a coordinator looks for transactions that have taken too long, and aborts them",
-  "transactional.id.expiration.ms": "a transactional id is forgotten after this time without use",
+    "how often a coordinator checks for timed-out transactions and aborts them",
+  "transactional.id.expiration.ms": "a transactional ID expires after being unused for this long",
   "transaction.remove.expired.transaction.cleanup.interval.ms":
-    "how often a coordinator looks for such ids",
+    "how often a coordinator checks for expired transactional IDs",
   "transaction.version":
-    "with 2 each end of a transaction raises its producer's epoch, so late requests cannot touch the next one (KIP-890)",
+    "version 2 bumps the producer epoch after every transaction, so delayed requests cannot affect the next one (KIP-890)",
   "transaction.partition.verification.enable":
-    "a leader asks whether a transaction is open before it takes its first record",
+    "a leader verifies with the coordinator that a transaction is open before appending its first record",
 } satisfies { readonly [K in Exclude<BrokerConfigKey, `feature.${string}` | ClientKey>]: string };
 
 const TOPICS = {
@@ -151,59 +161,61 @@ const TOPICS = {
 } satisfies { readonly [K in Exclude<TopicConfigKey, BrokerConfigKey>]: string };
 
 const CLIENTS = {
-  acks: "which copies a producer waits for: all (of those in sync), 1 (the leader's) or 0 (none)",
+  acks: "the acknowledgments that a producer waits for: all (every in-sync replica), 1 (the leader) or 0 (none)",
   "enable.idempotence":
-    "batches are numbered, so that a retry is not stored twice, and order is kept",
-  retries: "how often a request is repeated, within delivery.timeout.ms for producers",
+    "gives batches sequence numbers, so that retries neither duplicate nor reorder records",
+  retries: "how many times a request is retried; producers also stop at delivery.timeout.ms",
   "max.in.flight.requests.per.connection":
-    "requests that a producer sends before the first is answered. Without idempotence, more than 1 can change the order",
-  "batch.size": "a producer collects up to this many bytes for one partition",
+    "the maximum number of unacknowledged requests per connection. Without idempotence, more than 1 can reorder records",
+  "batch.size": "a producer batches up to this many bytes per partition",
   "linger.ms":
     "how long a producer waits for more records before it sends a batch that is not full",
-  "buffer.memory": "what a producer keeps in memory before send() blocks",
-  "max.request.size": "the largest request of a producer",
-  "max.block.ms": "how long send() may block, for memory or for metadata",
+  "buffer.memory": "how many bytes a producer buffers before send() blocks",
+  "max.request.size": "the largest request that a producer sends",
+  "max.block.ms": "how long send() may block while waiting for buffer space or metadata",
   "delivery.timeout.ms":
-    "a send fails when it has not been acknowledged by then; it may still be stored",
-  "request.timeout.ms": "how long a request may take before it is repeated, or fails",
-  "retry.backoff.ms": "the wait before the first retry",
-  "retry.backoff.max.ms": "the longest wait before a retry",
-  "reconnect.backoff.ms": "the wait before the first attempt to connect again",
-  "reconnect.backoff.max.ms": "the longest wait before such an attempt",
+    "a send fails if it is not acknowledged within this time, although the record may still be stored",
+  "request.timeout.ms": "how long a client waits for a response before it retries or fails",
+  "retry.backoff.ms": "the backoff before the first retry",
+  "retry.backoff.max.ms": "the maximum backoff between retries",
+  "reconnect.backoff.ms": "the backoff before the first reconnection attempt",
+  "reconnect.backoff.max.ms": "the maximum backoff between reconnection attempts",
   "metadata.max.age.ms":
-    "a client asks for topics and leaders at least this often: new partitions are seen then",
+    "a client refreshes its metadata at least this often, which is how it discovers new partitions",
   "metadata.recovery.rebootstrap.trigger.ms":
-    "with rebootstrap, a client that gets no metadata for this long starts again from bootstrap.servers",
+    "with the rebootstrap strategy, a client that gets no metadata for this long returns to bootstrap.servers",
   "metadata.recovery.strategy":
-    "rebootstrap: a client that knows no living broker starts again from bootstrap.servers",
-  "socket.connection.setup.timeout.ms": "how long the first attempt to connect may take",
-  "socket.connection.setup.timeout.max.ms": "how long an attempt to connect may take at most",
-  "partitioner.ignore.keys": "records with a key go to any partition, too",
+    "with rebootstrap, a client that cannot reach any known broker returns to bootstrap.servers",
+  "socket.connection.setup.timeout.ms": "the timeout for the first connection attempt",
+  "socket.connection.setup.timeout.max.ms": "the maximum timeout for a connection attempt",
+  "partitioner.ignore.keys": "ignores record keys when choosing a partition",
   "transactional.id":
-    "names a producer over its restarts: a new one ends what the old one left open, and shuts it out",
-  "transaction.timeout.ms": "a transaction that is open for longer is aborted",
-  "max.poll.records": "records that one poll() returns at most",
+    "identifies a producer across restarts; a new instance ends the old one's open transaction and fences it",
+  "transaction.timeout.ms": "a transaction that stays open for longer than this is aborted",
+  "max.poll.records": "the maximum number of records that one poll() returns",
   "auto.offset.reset":
-    "where a consumer starts if its group has no offset, or that is gone: earliest reads all, latest only what is new, by_duration:PT1H the last hour (since 4.0), none fails",
+    "where a consumer starts when it has no valid offset: earliest reads everything, latest only new records, by_duration:PT1H the last hour (since 4.0), and none fails",
   "isolation.level":
-    "read_committed: no aborted records, and none of open transactions; read_uncommitted: everything",
-  "fetch.min.bytes": "a broker answers a consumer at once when it has this much",
-  "fetch.max.wait.ms": "how long a broker waits for that",
-  "fetch.max.bytes": "what a consumer fetches at once",
-  "max.partition.fetch.bytes": "what a consumer fetches of one partition at once",
-  "default.api.timeout.ms": "how long a call of a client may take, with all its retries",
-  "allow.auto.create.topics": "a consumer may cause topics to be created",
-  "group.id": "the consumer group: its members share the partitions, and its offsets are kept",
+    "read_committed hides records of aborted and open transactions; read_uncommitted returns everything",
+  "fetch.min.bytes":
+    "a broker responds to a consumer's fetch as soon as this many bytes are available",
+  "fetch.max.wait.ms": "how long a broker waits for fetch.min.bytes to become available",
+  "fetch.max.bytes": "the maximum total bytes in a consumer's fetch",
+  "max.partition.fetch.bytes": "the maximum bytes per partition in a consumer's fetch",
+  "default.api.timeout.ms": "the timeout for a client call, including all retries",
+  "allow.auto.create.topics": "lets a consumer trigger automatic topic creation",
+  "group.id": "the consumer group, whose members share partitions and committed offsets",
   "group.instance.id":
-    "makes a static member: if it is back within session.timeout.ms, nothing is shared out again",
+    "makes the consumer a static member, which can restart within session.timeout.ms without a rebalance",
   "session.timeout.ms":
-    "a member that its group has not heard from for this long is removed; others get its partitions",
-  "heartbeat.interval.ms": "how often a member says that it lives",
+    "a member is removed after this long without a heartbeat, and its partitions are reassigned",
+  "heartbeat.interval.ms": "how often a member sends a heartbeat to its coordinator",
   "max.poll.interval.ms": "a member that does not call poll() for this long leaves its group",
   "enable.auto.commit":
-    "offsets are committed by poll() itself. After a crash, some records are processed again",
-  "auto.commit.interval.ms": "how often that happens",
-  "partition.assignment.strategy": "how a group shares its partitions, the preferred way first",
+    "poll() commits offsets automatically. After a crash, some records are processed again",
+  "auto.commit.interval.ms": "how often offsets are committed automatically",
+  "partition.assignment.strategy":
+    "the partition assignors that a member supports, in order of preference",
 } satisfies { readonly [K in Exclude<ClientKey, `feature.${string}`>]: string };
 
 export const SETTING_DESCRIPTIONS: { readonly [setting: string]: string } = {

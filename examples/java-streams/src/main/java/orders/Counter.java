@@ -6,7 +6,7 @@ import org.apache.kafka.streams.KafkaStreams;
 import org.apache.kafka.streams.StreamsBuilder;
 import org.apache.kafka.streams.kstream.Materialized;
 
-/** Counts orders by the last digit of their id, in RocksDB on the disk of its machine. */
+/** Counts orders by the last digit of their ID, in a local RocksDB store. */
 public class Counter {
   public static void main(String[] args) {
     Properties settings = new Properties();
@@ -28,7 +28,7 @@ public class Counter {
         .to("counts");
 
     KafkaStreams streams = new KafkaStreams(builder.build(), settings);
-    // The supervisor starts it again.
+    // Exit on a fatal error, so that the supervisor restarts the process.
     streams.setStateListener((state, before) -> {
       if (state == KafkaStreams.State.ERROR) Runtime.getRuntime().halt(1);
     });

@@ -9,9 +9,12 @@ import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 
-/** An order service that charges each order. Offsets are committed by the client's auto-commit, its default. */
+/** An order service that charges each order. It uses the consumer's default auto-commit. */
 public class Service {
-  /** The provider books a charge once for each key. By `attempt`, an order that is read again is charged again. */
+  /**
+   * The provider charges once per key. With a key per attempt, a redelivered order is charged
+   * again.
+   */
   private static final boolean KEY_BY_ATTEMPT = "attempt".equals(System.getenv("IDEMPOTENCY_KEY"));
 
   public static void main(String[] args) throws Exception {

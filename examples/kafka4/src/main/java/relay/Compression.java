@@ -4,7 +4,10 @@ import java.util.stream.Stream;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 
-/** Writes `orders` with each codec in turn. One key of a batch is new, so the cleaner has to pack each batch anew. */
+/**
+ * Writes to `orders` with each codec in turn. One key per batch is unique, so the cleaner must
+ * rewrite every batch.
+ */
 final class Compression {
   static void run() throws InterruptedException {
     var producers = Stream.of("gzip", "snappy", "lz4", "zstd")

@@ -6,7 +6,10 @@ import org.apache.kafka.clients.consumer.CommitFailedException;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.errors.TimeoutException;
 
-/** KIP-848: works, then commits. What the coordinator has accepted goes to `settled`. */
+/**
+ * KIP-848: processes records and then commits. Records whose commit succeeded are written to
+ * `settled`.
+ */
 final class ConsumerGroup {
   static KafkaConsumer<String, String> join() {
     var consumer = new KafkaConsumer<String, String>(Main.settings("group.id", Main.GROUP, "group.protocol", "consumer",

@@ -4,7 +4,10 @@ import java.util.Properties;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 
-/** Kafka's Java clients at work, by the protocol that the argument names. Most carry each record of `orders` over to `done`. */
+/**
+ * Runs Kafka's Java clients with the protocol named by the argument. Most modes copy each record
+ * from `orders` to `done`.
+ */
 public final class Main {
   static final String GROUP = "relay";
   static final String NAME = System.getenv("HOSTNAME");
@@ -18,16 +21,16 @@ public final class Main {
         case "transactions" -> Transactions.run();
         case "streams-group" -> StreamsGroup.run();
         case "compression" -> Compression.run();
-        default -> throw new IllegalArgumentException("no protocol " + args[0]);
+        default -> throw new IllegalArgumentException("unknown protocol " + args[0]);
       }
     } catch (Exception error) {
-      // Its supervisor starts it again.
+      // Exit, so that the supervisor restarts the process.
       error.printStackTrace();
       System.exit(1);
     }
   }
 
-  /** Of any client; `own` are keys and values in turn. */
+  /** Returns the common client settings plus `own`, which holds alternating keys and values. */
   static Properties settings(String... own) {
     var settings = new Properties();
     settings.put("bootstrap.servers", System.getenv("KAFKA_BROKERS"));

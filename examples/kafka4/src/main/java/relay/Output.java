@@ -7,7 +7,10 @@ import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 
-/** Writes down what became of records: the key says where each was read, the value who read it. */
+/**
+ * Writes one result per consumed record. The key is the record's position, and the value names the
+ * consumer.
+ */
 final class Output {
   final KafkaProducer<String, String> producer;
 
@@ -15,7 +18,7 @@ final class Output {
     producer = new KafkaProducer<>(Main.settings(settings));
   }
 
-  /** Returns when all are acknowledged. */
+  /** Blocks until all writes are acknowledged. */
   void write(String topic, Iterable<ConsumerRecord<String, String>> records) throws ExecutionException, InterruptedException {
     var sent = new ArrayList<Future<?>>();
     for (var record : records) {

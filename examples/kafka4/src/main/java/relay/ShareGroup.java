@@ -9,7 +9,10 @@ import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.consumer.KafkaShareConsumer;
 import org.apache.kafka.common.config.ConfigResource;
 
-/** KIP-932: works, then accepts. What the leader has confirmed goes to `settled`. */
+/**
+ * KIP-932: processes records and then accepts them. Records that the leader confirmed are written
+ * to `settled`.
+ */
 final class ShareGroup {
   static void run() throws Exception {
     startAtEarliest();
@@ -28,7 +31,7 @@ final class ShareGroup {
     }
   }
 
-  /** A setting of the group, not of its members. */
+  /** This is a group-level setting, so it cannot go in the consumer's configuration. */
   private static void startAtEarliest() throws Exception {
     var earliest = new AlterConfigOp(new ConfigEntry("share.auto.offset.reset", "earliest"), AlterConfigOp.OpType.SET);
     try (var admin = Admin.create(Main.settings())) {

@@ -2,7 +2,10 @@ package relay;
 
 import java.time.Duration;
 
-/** KIP-890: results and offsets in one transaction. Every fifth is aborted and done again; any error ends the process. */
+/**
+ * KIP-890: commits results and offsets in one transaction. Every fifth is aborted and retried. Any
+ * error exits the process.
+ */
 final class Transactions {
   static void run() throws Exception {
     var output = new Output("transactional.id", Main.NAME, "transaction.timeout.ms", "20000");
