@@ -218,7 +218,7 @@ export class Trial {
 
   /** Heals, converges, reads everything and judges. */
   finish(): TrialResult {
-    this.#waivers?.faultsEnded(this.world.now);
+    this.cluster.waivers?.faultsEnded(this.world.now);
     if (this.#loadFrom >= 0 && this.#why === null) {
       this.#phase("chaos", this.#loadFrom);
       if (this.options.lastPhase === "chaos") this.#stopped = true;
@@ -281,7 +281,7 @@ export class Trial {
     const { world, injector, scenario, options } = this;
     const from = world.now;
     this.#loadFrom = from;
-    this.#waivers?.faultsStarted(from);
+    this.cluster.waivers?.faultsStarted(from);
     for (const node of this.#producers.nodes) world.start(node);
     for (const node of this.#consumers.nodes) world.start(node);
     if (this.#operator !== null) world.start(this.#operator);

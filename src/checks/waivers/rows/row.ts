@@ -27,7 +27,7 @@ export type WaiverRow = Description &
     | { readonly kind: "by-design"; readonly bugs?: undefined }
     | {
         readonly kind: "known-bug";
-        /** The bugs that can open the waiver. The first applies unless the code that opens it names another. */
+        /** The bugs that can open the waiver. The first is the default. */
         readonly bugs: readonly [BugName, ...BugName[]];
       }
   );
