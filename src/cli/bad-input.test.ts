@@ -27,7 +27,7 @@ const FILES: readonly (readonly [what: string, text: string, message: string])[]
   [
     "a setting in the wrong place",
     `${HEAD}topics:\n  - name: orders\n    config:\n      replica.lag.time.max.ms: 2`,
-    'bad.yaml:6: topics[0].config["replica.lag.time.max.ms"]: not a setting of this place. It goes into cluster.config.',
+    'bad.yaml:6: topics[0].config["replica.lag.time.max.ms"]: this setting belongs in cluster.config.',
   ],
   [
     "a setting that Kafka does not have",

@@ -97,7 +97,7 @@ describe("trial claims", () => {
     [["claims", "K-1", "--planes"], "--planes: takes no claims"],
     [["claims", "C-1", "--matrix"], "--matrix: takes no claims"],
     [["claims", "--kafka", "2.8"], "--kafka 2.8: expected 3.9 or newer"],
-    [["claims", "--kafka", "4.9"], "no release of Kafka here"],
+    [["claims", "--kafka", "4.9"], "unknown Kafka release"],
     [["claims", "--matrix", "--kafka", "4.1"], "nothing was measured yet; expected --seeds"],
     [["claims", "--seeds", "x"], "--seeds x: expected a whole number from 1"],
     [["claims", "--workers", "-1"], "--workers -1: expected a whole number from 0"],

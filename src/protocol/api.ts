@@ -1,13 +1,13 @@
-/** One API of the protocol: its key, its versions, and how its messages look. */
+/** Defines one API of the protocol: its key, versions and message schemas. */
 import type { Reader } from "./reader.ts";
 import type { Partly, Type, Version } from "./schema.ts";
 import type { Writer } from "./writer.ts";
 
 export interface Numbers {
   readonly key: number;
-  /** Oldest and newest. */
+  /** The oldest and newest supported versions. */
   readonly versions: readonly [number, number];
-  /** The first flexible one. */
+  /** The first flexible version. */
   readonly flexible: number;
 }
 
@@ -16,16 +16,16 @@ export interface Api<Request, Response> extends Numbers {
   readonly response: Message<Response>;
 }
 
-/** Besides, what simulated nodes send. */
+/** The types of the request and response objects that simulated nodes exchange. */
 export interface SimulatedApi<Request, Response> {
-  /** Never set: it carries the types. */
+  /** Never set. It exists only to carry the types. */
   readonly sent?: readonly [Request, Response];
 }
 
 export interface Message<T> {
   /** Throws WireError. */
   read(reader: Reader, version: number): T;
-  /** Fields that are left out have their defaults. Throws WireError. */
+  /** Omitted fields take their defaults. Throws WireError. */
   write(writer: Writer, value: Partly<T>, version: number): void;
 }
 

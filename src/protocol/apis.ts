@@ -1,4 +1,4 @@
-/** Kafka's protocol: all messages, by name and by key. A new one begins in one of the files of `messages`. */
+/** All APIs of Kafka's protocol, by name and by key. Add a new one to a file in `messages`. */
 import type { Api, SimulatedRequest, SimulatedResponse } from "./api.ts";
 import * as admin from "./messages/admin.ts";
 import * as cluster from "./messages/cluster.ts";
@@ -11,7 +11,10 @@ import * as older from "./messages/older.ts";
 import * as quorum from "./messages/quorum.ts";
 import * as transactions from "./messages/transactions.ts";
 
-/** What clients ask brokers; the compiler wants a handler for each in `model/kafka/broker/kafka-apis.ts`. */
+/**
+ * The APIs that clients call. The compiler requires a handler for each in
+ * `model/kafka/broker/kafka-apis.ts`.
+ */
 export const CLIENT_APIS = { ...cluster, ...data, ...groups, ...transactions, ...admin, ...quorum };
 export const WIRE_APIS = { ...connection, ...credentials, ...older, ...CLIENT_APIS };
 
@@ -26,7 +29,7 @@ export type AdminApi =
   | "DescribeCluster"
   | "DescribeTopicPartitions";
 
-/** What simulated nodes send each other. */
+/** The APIs that simulated nodes use. */
 export type ApiName = ClientApi | keyof InternalBodies;
 export type RequestBody = {
   [A in ClientApi]: SimulatedRequest<(typeof CLIENT_APIS)[A]>;
@@ -35,7 +38,7 @@ export type ResponseBody = {
   [A in ClientApi]: SimulatedResponse<(typeof CLIENT_APIS)[A]>;
 } & { [A in keyof InternalBodies]: InternalBodies[A][1] };
 
-/** An API of which only the key is known. */
+/** An API whose message types are not known statically. */
 export type AnyApi = Api<never, never> & Api<unknown, unknown>;
 
 const BY_KEY = new Map(Object.values(WIRE_APIS).map((api) => [api.key, api as unknown as AnyApi]));

@@ -1,4 +1,7 @@
-/** Bytes as text whose every character is one byte, which is how the simulation has them, and back. */
+/**
+ * Converts between byte arrays and the simulation's representation: a string with one character per
+ * byte.
+ */
 import type { Bytes } from "./records.ts";
 
 const CHUNK = 8_192;
@@ -7,7 +10,7 @@ export function bytesToText(bytes: Uint8Array): Bytes {
   let text = "";
   for (let at = 0; at < bytes.length; at += CHUNK) {
     const chunk = bytes.subarray(at, at + CHUNK) as unknown as number[];
-    // Spread, it would go through an iterator, byte by byte.
+    // `apply` is faster than a spread, which would iterate byte by byte.
     text += String.fromCharCode.apply(null, chunk);
   }
   return text;

@@ -1,4 +1,4 @@
-/** Values with a meaning of their own in fields of Kafka's messages. */
+/** Named values for fields in Kafka's messages. */
 /** `electionType` of ElectLeaders. */
 export const PREFERRED_ELECTION = 0;
 export const UNCLEAN_ELECTION = 1;
@@ -8,7 +8,7 @@ export const BROKER_RESOURCE = 4;
 /** `configOperation` of IncrementalAlterConfigs. */
 export const CONFIG_SET = 0;
 export const CONFIG_DELETE = 1;
-/** To a list, and from it. */
+/** Add to or remove from a list-valued setting. */
 export const CONFIG_APPEND = 2;
 export const CONFIG_SUBTRACT = 3;
 /** `configSource` of DescribeConfigs. */
@@ -34,6 +34,6 @@ export const MAX_TIMESTAMP = -3;
 /** `keyType` of FindCoordinator. */
 export const GROUP_COORDINATOR = 0;
 export const TRANSACTION_COORDINATOR = 1;
-/** Generation and member id of who is in no group: simple consumers, administrators. */
+/** The generation and member ID sent by non-members, such as simple consumers and admin clients. */
 export const NO_GENERATION = -1;
 export const NO_MEMBER_ID = "";

@@ -1,4 +1,4 @@
-/** The checksum CRC32C (Castagnoli), as record batches carry it: eight bytes a step by eight tables. */
+/** The CRC32C (Castagnoli) checksum of record batches, computed with the slicing-by-8 algorithm. */
 
 const POLYNOMIAL = 0x82f63b78;
 type Table = Int32Array;
@@ -13,12 +13,15 @@ for (let i = 256; i < TABLES.length; i++) {
   TABLES[i] = (before >>> 8) ^ (TABLES[before & 255] as number);
 }
 
-/** One for each place in a step of eight bytes: the last byte of a step uses the first. */
+/** One table per byte of an eight-byte step. The last byte uses T0. */
 const [T0, T1, T2, T3, T4, T5, T6, T7] = Array.from({ length: 8 }, (_, i) =>
   TABLES.subarray(i * 256, i * 256 + 256),
 ) as [Table, Table, Table, Table, Table, Table, Table, Table];
 
-/** Unsigned. Written out, without functions for its steps: every byte that is served passes here. */
+/**
+ * Returns an unsigned checksum. The loop is inlined by hand because every served byte passes
+ * through it.
+ */
 export function crc32c(bytes: Uint8Array): number {
   let crc = -1;
   let at = 0;

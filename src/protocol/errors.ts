@@ -1,7 +1,7 @@
 /**
- * Kafka's error codes [CLI-10] with what a client does about each.
+ * Kafka's error codes, and how clients handle them [CLI-10].
  *
- * `retriable` and `refreshesMetadata` are the classification of the Java client of 3.9.
+ * `isRetriable` and `refreshesMetadata` follow the 3.9 Java client.
  */
 
 export const ErrorCode = {
@@ -108,7 +108,7 @@ const NAMES = new Map<number, string>(
   Object.entries(ErrorCode).map(([name, code]) => [code, name]),
 );
 
-/** `NOT_LEADER_OR_FOLLOWER` for 6. */
+/** Returns the name of an error code, such as `NOT_LEADER_OR_FOLLOWER` for 6. */
 export function errorName(code: number): string {
   return NAMES.get(code) ?? `UNKNOWN_ERROR_${code}`;
 }

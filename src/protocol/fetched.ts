@@ -1,9 +1,9 @@
 /**
- * What a consumer makes of the bytes of a Fetch response: records with their offsets.
+ * Decodes the records in a Fetch response, as a consumer does.
  *
- * A broker cuts its answer at a number of bytes, so the last batch may be a piece; it comes whole with the
- * next request. A compacted batch has gaps. Markers of transactions are no records, and at `read_committed`
- * neither is what was aborted.
+ * A broker truncates its response at a byte limit, so the last batch may be partial and is fetched
+ * again in full. Compacted batches have gaps. Transaction markers are skipped, and so are aborted
+ * records under `read_committed`.
  */
 import { Reader } from "./reader.ts";
 import {
@@ -30,11 +30,14 @@ export interface AbortedTransaction {
 
 export interface Fetched {
   readonly records: readonly FetchedRecord[];
-  /** Where to read on. */
+  /** The offset to fetch next. */
   readonly nextOffset: number;
 }
 
-/** `from`: the offset that was asked for; a batch may begin before it. Throws WireError. */
+/**
+ * `from` is the requested offset. Records before it in the first batch are skipped. Throws
+ * WireError.
+ */
 export function readFetched(
   bytes: Uint8Array,
   from: number,

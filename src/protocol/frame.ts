@@ -1,4 +1,4 @@
-/** Headers of requests and responses, and how a stream of bytes falls into frames. */
+/** Request and response headers, and the splitting of a byte stream into frames. */
 import { type AnyApi, apiOf } from "./apis.ts";
 import { Reader, WireError } from "./reader.ts";
 import type { Partly } from "./schema.ts";
@@ -11,22 +11,22 @@ export interface RequestHeader {
   readonly clientId: string | null;
 }
 
-/** Before the client's name and whatever follows it. */
+/** The size of a request header up to the client ID. */
 const SHORTEST = 8;
-/** Bytes that tell how long a frame is. */
+/** The size of a frame's length prefix. */
 const LENGTH = 4;
 const API_VERSIONS = 18;
 
 /**
- * Cuts a stream into frames. A frame above `largest` bytes, or of a negative length, is a WireError.
- * Pieces of a frame are kept as they came until it is whole.
+ * Splits a stream into frames, buffering partial ones. Throws WireError if a frame is shorter than
+ * `shortest` or longer than `largest` bytes.
  */
 export class FrameSplitter {
   readonly #largest: number;
   readonly #shortest: number;
   #pieces: Uint8Array[] = [];
   #held = 0;
-  /** Bytes without which there is nothing to do. */
+  /** The number of buffered bytes needed to make progress. */
   #wanted = LENGTH;
 
   constructor(largest: number, shortest = SHORTEST) {
@@ -34,7 +34,7 @@ export class FrameSplitter {
     this.#shortest = shortest;
   }
 
-  /** Whole frames, without their length. */
+  /** Yields each complete frame, without its length prefix. */
   *push(bytes: Uint8Array): Generator<Uint8Array> {
     this.#pieces.push(bytes);
     this.#held += bytes.length;
@@ -45,7 +45,7 @@ export class FrameSplitter {
       const length = new Reader(rest).int32();
       if (length < this.#shortest || length > this.#largest) {
         throw new WireError(
-          `a frame of ${length} bytes, where ${this.#shortest} to ${this.#largest} may be`,
+          `invalid frame size ${length}: expected ${this.#shortest} to ${this.#largest} bytes`,
         );
       }
       if (rest.length < length + LENGTH) {
@@ -76,10 +76,10 @@ export function readRequestHeader(reader: Reader): RequestHeader {
   const version = reader.int16();
   const correlationId = reader.int32();
   const length = reader.int16();
-  // Never compact, whatever the version.
+  // The client ID is never a compact string, even in flexible versions.
   const clientId = length < 0 ? null : reader.text(length);
   const api = apiOf(apiKey);
-  // An unknown version of ApiVersions is answered all the same, its body unread.
+  // An unsupported ApiVersions version still gets a response, so leave the rest unread.
   if (api !== undefined && version >= api.flexible && version <= api.versions[1]) skipTags(reader);
   return { apiKey, version, correlationId, clientId };
 }
@@ -91,7 +91,7 @@ function skipTags(reader: Reader): void {
   }
 }
 
-/** A whole frame, its length included. */
+/** Encodes a complete frame, including its length prefix. */
 export function writeResponse(
   api: AnyApi,
   version: number,
@@ -101,20 +101,21 @@ export function writeResponse(
   const writer = new Writer();
   writer.int32(0);
   writer.int32(correlationId);
-  // So that clients can read it before they know the versions.
+  // ApiVersions responses have no header tags, so that clients can read them before negotiating
+  // versions.
   if (version >= api.flexible && api.key !== API_VERSIONS) writer.varuint(0);
   api.response.write(writer, body, version);
   writer.patchInt32(0, writer.length - 4);
   return writer.written();
 }
 
-/** The other way round: reads the body of a response behind its correlation id. */
+/** Reads a response body. The reader must be positioned after the correlation ID. */
 export function readResponseBody(api: AnyApi, version: number, reader: Reader): unknown {
   if (version >= api.flexible && api.key !== API_VERSIONS) skipTags(reader);
   return api.response.read(reader, version);
 }
 
-/** As clients send it; for tools that ask a broker. */
+/** Encodes a request frame, for tools that act as a client. */
 export function writeRequest(
   api: AnyApi,
   header: Omit<RequestHeader, "apiKey">,

@@ -1,12 +1,12 @@
 /**
- * Records that are read when somebody first looks at one of them; how many there are is known before.
+ * A list of records that is decoded on first access. Its length is known up front.
  *
- * To everybody else it is a list like any other, so the model needs no second kind of batch, and its own
- * lists cost what they always did.
+ * It behaves like an ordinary array, so the model needs no second kind of batch and pays nothing
+ * for its own arrays.
  */
 import type { Record } from "./records.ts";
 
-/** `read` gives `count` records. */
+/** `read` must return exactly `count` records. */
 export function lazyRecords(count: number, read: () => readonly Record[]): readonly Record[] {
   const records = new Array<Record>(count);
   const handler: ProxyHandler<Record[]> = {
@@ -18,7 +18,7 @@ export function lazyRecords(count: number, read: () => readonly Record[]): reado
     getOwnPropertyDescriptor: (_, name) => Reflect.getOwnPropertyDescriptor(filled(), name),
   };
   const filled = () => {
-    // Without traps everything goes straight to the list, which is whole from now on.
+    // Remove the traps, so that later accesses go straight to the filled array.
     for (const trap of Object.keys(handler)) delete handler[trap as keyof typeof handler];
     for (const [i, record] of read().entries()) records[i] = record;
     return records;

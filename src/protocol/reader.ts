@@ -1,6 +1,6 @@
-/** Reads Kafka's primitive types from bytes. Whatever the bytes are, it ends in a value or a `WireError`. */
+/** Reads Kafka's primitive types from bytes. Any input produces either a value or a `WireError`. */
 
-/** Bytes that are no message of the protocol, or a value that no message can hold. */
+/** Thrown for bytes that are not a valid message, or a value that cannot be encoded. */
 export class WireError extends Error {
   constructor(message: string) {
     super(message);
@@ -31,11 +31,13 @@ export class Reader {
     return this.#end - this.#at;
   }
 
-  /** Moves on by `length` bytes and returns where they begin. */
+  /** Advances by `length` bytes and returns the previous position. */
   skip(length: number): number {
     const from = this.#at;
     if (length < 0 || length > this.#end - from) {
-      throw new WireError(`${length} bytes wanted at ${from}, ${this.#end - from} are left`);
+      throw new WireError(
+        `expected ${length} bytes at position ${from}, but only ${this.#end - from} are left`,
+      );
     }
     this.#at = from + length;
     return from;
@@ -61,13 +63,13 @@ export class Reader {
     return this.#view.getUint32(this.skip(4));
   }
 
-  /** Exact to 2^53, as offsets, times and ids are. */
+  /** Exact up to 2^53, which is enough for offsets, timestamps and IDs. */
   int64(): number {
     const from = this.skip(8);
     return this.#view.getInt32(from) * HIGH + this.#view.getUint32(from + 4);
   }
 
-  /** Unsigned, seven bits a byte, the lowest first. */
+  /** An unsigned varint: seven bits per byte, least significant first. */
   varuint(): number {
     let value = 0;
     let scale = 1;
@@ -77,10 +79,10 @@ export class Reader {
       if (byte < 0x80) return value;
       scale *= 128;
     }
-    throw new WireError(`a number without end at ${this.#at}`);
+    throw new WireError(`unterminated varint at position ${this.#at}`);
   }
 
-  /** Signed by zigzag. */
+  /** A signed, zigzag-encoded varint. */
   varint(): number {
     const value = this.varuint();
     return value % 2 === 0 ? value / 2 : -(value + 1) / 2;
@@ -95,7 +97,7 @@ export class Reader {
       if (byte < 0x80) return low % 2 === 0 ? low / 2 : -(low + 1) / 2;
       scale *= 128;
     }
-    throw new WireError(`a number without end at ${this.#at}`);
+    throw new WireError(`unterminated varlong at position ${this.#at}`);
   }
 
   /** A view, not a copy. */
@@ -110,7 +112,7 @@ export class Reader {
   }
 }
 
-/** Damaged sequences become U+FFFD, as everywhere. */
+/** Decodes UTF-8, replacing invalid sequences with U+FFFD. */
 function utf8(bytes: Uint8Array, from: number, to: number): string {
   let text = "";
   let at = from;

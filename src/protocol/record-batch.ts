@@ -1,9 +1,10 @@
 /**
- * Record batches of format v2 as bytes [LOG-1], and as the model has them.
+ * Converts v2 record batches between bytes and the model's representation [LOG-1].
  *
- * A batch that came from outside keeps its bytes: readers get them again as they were, compression
- * and headers included, but for what its leader stamps. The bytes hang on the list of records, which all
- * copies of a batch share. They are checked when they come, and become records when somebody asks for one.
+ * A batch from an external client keeps its original bytes, including compression and headers.
+ * Consumers get those bytes back, changed only in the fields that the leader assigns. The bytes are
+ * attached to the record list, which all copies of a batch share. They are validated on arrival and
+ * decoded on first access.
  */
 import { bytesToText, textToBytes } from "./bytes.ts";
 import { crc32c } from "./crc32c.ts";
@@ -12,11 +13,11 @@ import { Reader, WireError } from "./reader.ts";
 import { type Bytes, type Record, type RecordBatch, recordAt, type WholeBatch } from "./records.ts";
 import { Writer } from "./writer.ts";
 
-/** Of the attributes' lowest bits. */
+/** Indexed by the lowest three bits of a batch's attributes. */
 export const COMPRESSIONS = ["none", "gzip", "snappy", "lz4", "zstd"] as const;
 export type Compression = (typeof COMPRESSIONS)[number];
 
-/** What platforms have for the four compressions. Throws on what it cannot read. */
+/** The platform's implementation of the four codecs. Throws on invalid input. */
 export type Decompress = (
   compression: Exclude<Compression, "none">,
   bytes: Uint8Array,
@@ -25,9 +26,9 @@ export type Decompress = (
 export const LOG_APPEND_TIME = 8;
 export const TRANSACTIONAL = 16;
 export const CONTROL = 32;
-/** Base offset and length: what stands before a batch's length is counted. */
+/** Size of the base offset and length fields, which a batch's length does not include. */
 export const OVERHEAD = 12;
-/** Where the checksum begins to count, with the attributes. */
+/** Position of the attributes field, where the checksummed bytes start. */
 const CHECKED_FROM = 21;
 const MAX_TIMESTAMP_AT = 35;
 export const HEADER = 61;
@@ -35,7 +36,7 @@ const MAGIC = 2;
 
 const ORIGINALS = new WeakMap<readonly Record[], Uint8Array>();
 
-/** A damaged batch, or a format that Kafka has given up: `reason` is what a broker answers. */
+/** A corrupt batch, or one in an unsupported format. `reason` is the error that a broker returns. */
 export class BatchError extends WireError {
   readonly reason: "CORRUPT_MESSAGE" | "INVALID_RECORD" | "UNSUPPORTED_FOR_MESSAGE_FORMAT";
 
@@ -46,19 +47,20 @@ export class BatchError extends WireError {
   }
 }
 
-/** All batches in a row. Throws BatchError. */
+/** Reads consecutive batches. Throws BatchError. */
 export function readBatches(bytes: Uint8Array, decompress: Decompress): WholeBatch[] {
   const batches: WholeBatch[] = [];
   for (let at = 0; at < bytes.length; ) {
-    if (bytes.length - at < HEADER) throw new BatchError("CORRUPT_MESSAGE", "a batch is cut off");
+    if (bytes.length - at < HEADER)
+      throw new BatchError("CORRUPT_MESSAGE", "truncated batch header");
     const length = new Reader(bytes, at + 8).int32() + OVERHEAD;
     if (length < HEADER || length > bytes.length - at) {
       throw new BatchError(
         "CORRUPT_MESSAGE",
-        `a batch of ${length} bytes, ${bytes.length - at} left`,
+        `invalid batch size ${length} with ${bytes.length - at} bytes left`,
       );
     }
-    // A copy: the buffer that it came in is larger, and is used again.
+    // Copy the bytes, because the source buffer is larger and is reused.
     batches.push(readBatch(bytes.slice(at, at + length), decompress));
     at += length;
   }
@@ -76,7 +78,7 @@ function readBatch(bytes: Uint8Array, decompress: Decompress): WholeBatch {
   }
   const crc = reader.uint32();
   if (crc !== crc32c(bytes.subarray(CHECKED_FROM))) {
-    throw new BatchError("CORRUPT_MESSAGE", "the checksum does not fit");
+    throw new BatchError("CORRUPT_MESSAGE", "checksum mismatch");
   }
   const attributes = reader.int16();
   const lastOffsetDelta = reader.int32();
@@ -115,13 +117,13 @@ function readBatch(bytes: Uint8Array, decompress: Decompress): WholeBatch {
   };
 }
 
-/** Whatever passes can be read as records. Throws BatchError. */
+/** Validates the records, so that decoding them later cannot fail. Throws BatchError. */
 function checkRecords(bytes: Uint8Array, count: number): void {
   const reader = new Reader(bytes);
   try {
     for (let i = 0; i < count; i++) {
       const delta = passRecord(reader);
-      if (delta !== i) throw new WireError(`record ${i} calls itself ${delta}`);
+      if (delta !== i) throw new WireError(`record ${i} has offset delta ${delta}`);
     }
   } catch (error) {
     if (!(error instanceof WireError)) throw error;
@@ -132,7 +134,7 @@ function checkRecords(bytes: Uint8Array, count: number): void {
   }
 }
 
-/** Goes through a record as `readRecord` does, and makes nothing of it but its delta. */
+/** Skips a record, validating it like `readRecord`, and returns its offset delta. */
 function passRecord(reader: Reader): number {
   const end = reader.varint() + reader.at;
   reader.skip(1);
@@ -144,7 +146,7 @@ function passRecord(reader: Reader): number {
     reader.skip(reader.varint());
     passBytes(reader);
   }
-  if (reader.at !== end) throw new WireError(`record ${delta} has another length than it says`);
+  if (reader.at !== end) throw new WireError(`record ${delta} does not match its declared length`);
   return delta;
 }
 
@@ -158,7 +160,7 @@ function readRecords(bytes: Uint8Array, count: number, baseTimestamp: number): R
   return Array.from({ length: count }, () => readRecord(reader, baseTimestamp).record);
 }
 
-/** `delta`: how far its offset is from the batch's. */
+/** Reads one record. `delta` is its offset relative to the batch's base offset. */
 export function readRecord(
   reader: Reader,
   baseTimestamp: number,
@@ -174,7 +176,7 @@ export function readRecord(
     const name = reader.text(reader.varint());
     headers.push([name, readBytes(reader) ?? ""]);
   }
-  if (reader.at !== end) throw new WireError(`record ${delta} has another length than it says`);
+  if (reader.at !== end) throw new WireError(`record ${delta} does not match its declared length`);
   return { delta, record: { timestamp, key, value, headers } };
 }
 
@@ -183,7 +185,7 @@ function readBytes(reader: Reader): Bytes | null {
   return length < 0 ? null : bytesToText(reader.take(length));
 }
 
-/** Puts batches after each other, those from outside as they came. */
+/** Concatenates batches. Those from external clients keep their original bytes. */
 export function writeBatches(batches: readonly RecordBatch[]): Uint8Array {
   const writer = new Writer(batches.reduce((sum, { sizeInBytes }) => sum + sizeInBytes, 0));
   for (const batch of batches) writeBatch(writer, batch);
@@ -193,7 +195,7 @@ export function writeBatches(batches: readonly RecordBatch[]): Uint8Array {
 function writeBatch(writer: Writer, batch: RecordBatch): void {
   const from = writer.length;
   const original = ORIGINALS.get(batch.records);
-  // Of a compacted batch there is less than came.
+  // A compacted batch no longer matches its original bytes.
   if (original !== undefined && batch.cleaned === null) {
     writeOriginal(writer, batch, original);
     return;
@@ -229,7 +231,7 @@ function writeBatch(writer: Writer, batch: RecordBatch): void {
   writer.patchInt32(from + CHECKED_FROM - 4, crc | 0);
 }
 
-/** The same batch, its records in fewer bytes. `batch` is the only one and uncompressed. */
+/** Compresses a batch's records. `batch` must be a single uncompressed batch. */
 export function packBatch(
   batch: Uint8Array,
   compression: Compression,
@@ -246,7 +248,10 @@ export function packBatch(
   return packed;
 }
 
-/** With what the leader stamped: offset, epoch and, on LogAppendTime topics, its time [LOG-11]. */
+/**
+ * Writes the original bytes with the leader's offset and epoch, and its timestamp on LogAppendTime
+ * topics [LOG-11].
+ */
 function writeOriginal(writer: Writer, batch: RecordBatch, original: Uint8Array): void {
   const from = writer.length;
   writer.int64(batch.baseOffset);

@@ -1,16 +1,16 @@
 /**
- * Records and record batches of format v2 [LOG-1], as immutable values.
+ * Records and v2 record batches as immutable values [LOG-1].
  *
- * A batch is the unit of append, replication, sequence checking and checksum. Left out: compression,
- * headers' bytes, the byte layout. Keys and values are `Bytes`: strings whose every UTF-16 unit is
- * one byte, because strings are immutable, hash well and need no copy.
+ * A batch is the unit of appending, replication, sequence checking and checksumming. Compression
+ * and byte layout are in record-batch.ts. Keys and values are `Bytes`: strings with one byte per
+ * UTF-16 unit, because strings are immutable, hash well and need no copying.
  */
 import { finish, hashString, mix, mixLong } from "../sim/index.ts";
 
 /** Bytes as a string of units 0..255. */
 export type Bytes = string;
 
-/** Name of a partition in prose and histories: `orders-0`. */
+/** A partition's name in messages and histories, such as `orders-0`. */
 export type PartitionName = string;
 
 export interface Record {
@@ -22,13 +22,16 @@ export interface Record {
 }
 
 /**
- * What compaction took out of a batch [LOG-51]. The batch keeps its offsets and its sequences; all
- * readers treat the records that are not kept as if they had never been.
+ * The effect of compaction on a batch [LOG-51]. The batch keeps its offsets and sequence numbers,
+ * but readers see only the retained records.
  */
 export interface Cleaned {
-  /** Positions in `records` of those that remain, ascending. */
+  /** Indexes of the retained records, in ascending order. */
   readonly kept: readonly number[];
-  /** Milliseconds from which on a cleaning removes the tombstones; -1: none was seen yet [LOG-52]. */
+  /**
+   * The time in milliseconds after which tombstones can be removed, or -1 if the cleaner has seen
+   * none [LOG-52].
+   */
   readonly deleteHorizonMs: number;
 }
 
@@ -49,15 +52,15 @@ export interface RecordBatch {
   readonly records: readonly Record[];
   readonly sizeInBytes: number;
   /**
-   * Stands for the CRC and identifies the content: hash of everything the CRC covers. Of a compacted
-   * batch it is the one of the content before.
+   * A hash of the fields that Kafka's CRC covers, which identifies the content. Compaction does not
+   * change it.
    */
   readonly crc: number;
-  /** null as long as no cleaner has touched the batch. */
+  /** Null until the cleaner has processed the batch. */
   readonly cleaned: Cleaned | null;
 }
 
-/** A batch as it was written. */
+/** A batch that has not been compacted. */
 export interface WholeBatch extends RecordBatch {
   readonly cleaned: null;
 }
@@ -74,12 +77,15 @@ export interface NewBatch {
 const BATCH_OVERHEAD = 61;
 const RECORD_OVERHEAD = 9;
 
-/** Bytes that a record takes inside a batch, without compression. */
+/** Returns a record's uncompressed size within a batch. */
 export function recordSize(key: Bytes | null, value: Bytes | null): number {
   return RECORD_OVERHEAD + (key === null ? 0 : key.length) + (value === null ? 0 : value.length);
 }
 
-/** A batch as a producer builds it: base offset 0, no leader epoch. At least one record. */
+/**
+ * Builds a batch as a producer does, with base offset 0 and no leader epoch. It needs at least one
+ * record.
+ */
 export function newBatch(batch: NewBatch): WholeBatch {
   const { records } = batch;
   const producerId = batch.producerId ?? -1;
@@ -116,7 +122,7 @@ export function newBatch(batch: NewBatch): WholeBatch {
   };
 }
 
-/** The batch as the leader writes it: offsets and epoch stamped, the rest shared. */
+/** Returns a copy with the offset and epoch that the leader assigns. The records are shared. */
 export function stampBatch(
   batch: RecordBatch,
   baseOffset: number,
@@ -141,12 +147,15 @@ export function stampBatch(
   };
 }
 
-/** The batch as it arrives from a disk that rotted: its content does not fit the checksum any more. */
+/** Returns the batch as read from a corrupted disk: its content no longer matches the checksum. */
 export function damagedBatch(batch: RecordBatch): RecordBatch {
   return { ...batch, records: [] };
 }
 
-/** No other batch is without records: of a compacted one, `cleaned` tells what is left. */
+/**
+ * Only damaged batches have no records. A compacted batch keeps them and lists the retained ones in
+ * `cleaned`.
+ */
 export function isDamaged(batch: RecordBatch): boolean {
   return batch.records.length === 0;
 }
@@ -155,7 +164,7 @@ export function lastOffset(batch: RecordBatch): number {
   return batch.baseOffset + batch.lastOffsetDelta;
 }
 
-/** Whether compaction left nothing of the record at this position. */
+/** True if compaction removed the record at this position. */
 export function isRemoved(batch: RecordBatch, position: number): boolean {
   return batch.cleaned !== null && !batch.cleaned.kept.includes(position);
 }
@@ -165,7 +174,7 @@ export function recordAt(batch: RecordBatch, position: number): Record | null {
   return isRemoved(batch, position) ? null : (batch.records[position] ?? null);
 }
 
-/** The batch with what compaction left of it: its size and largest timestamp follow. */
+/** Applies compaction to a batch, updating its size and maximum timestamp. */
 export function cleanedBatch(batch: RecordBatch, cleaned: Cleaned): RecordBatch {
   const { kept } = cleaned;
   let sizeInBytes = BATCH_OVERHEAD;

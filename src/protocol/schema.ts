@@ -1,18 +1,17 @@
 /**
- * How messages are described: `struct({ acks: int16, topics: array(string).nullable(1) })`, in the
- * order of the wire, each field with the versions that have it. One description reads and writes
- * all versions, and gives the type.
+ * A schema language for messages, such as `struct({ acks: int16, topics: array(string).nullable(1)
+ * })`. Fields are listed in wire order, each with its version range. One schema reads and writes
+ * every version, and also provides the TypeScript type.
  *
- * Flexible versions have compact lengths and, at the end of each struct, tagged fields; unknown tags are
- * passed over. A field that a version lacks is read as its default, and so is one that is left out of what is
- * written.
+ * Flexible versions use compact lengths and end each struct with tagged fields. Unknown tags are
+ * skipped. A field takes its default if the version lacks it or the writer omits it.
  */
 import { bytesToText, textToBytes } from "./bytes.ts";
 import { type Reader, WireError } from "./reader.ts";
 import type { Bytes } from "./records.ts";
 import { shortLength, textLength, type Writer } from "./writer.ts";
 
-/** The version that is read or written. */
+/** The version being read or written. */
 export interface Version {
   readonly number: number;
   readonly flexible: boolean;
@@ -29,27 +28,27 @@ interface FieldVersions {
   readonly until: number;
   /** From this version on it may be null. */
   readonly nullableSince: number;
-  /** Of a tagged field. */
+  /** The tag, for a tagged field. */
   readonly tag: number | null;
 }
 
 const IN_NO_VERSION = 1000;
 const ALWAYS: FieldVersions = { since: 0, until: 99, nullableSince: 99, tag: null };
 
-/** What simulated nodes have instead of a field that only bytes have. */
+/** Marks a field that exists on the wire but not in simulated messages. */
 declare const ABSENT: unique symbol;
 type Absent = typeof ABSENT;
 
 /**
- * `T` is what the bytes hold. Simulated nodes send each other less, and some of it as objects that are never
- * written as bytes: `S` is what they have in its place.
+ * A field type. `T` is its value on the wire. `S` is its value in simulated messages, which have
+ * fewer fields and may carry objects that are never serialized.
  */
 export class Type<T, S = T> {
-  /** Never set: it carries the type. */
+  /** Never set. It exists only to carry the type. */
   declare readonly sent: S;
   readonly codec: Codec<T>;
   readonly place: FieldVersions;
-  /** What a field is that is not there. */
+  /** The default for an absent field. */
   readonly empty: T;
 
   constructor(codec: Codec<T>, place: FieldVersions = ALWAYS, empty: T = codec.empty) {
@@ -78,28 +77,31 @@ export class Type<T, S = T> {
     return new Type(this.codec, { ...this.place, tag }, this.empty);
   }
 
-  /** Another default than 0, "", false or nothing. */
+  /** Sets a default other than 0, "", false or empty. */
   or(empty: T): Type<T, S> {
     return new Type(this.codec, this.place, empty);
   }
 
-  /** What simulated nodes send for it. */
+  /** Sets the field's type in simulated messages. */
   simulated<Other>(): Type<T, Other> {
     return this as unknown as Type<T, Other>;
   }
 
-  /** Simulated nodes do without. */
+  /** Omits the field from simulated messages. */
   wireOnly(): Type<T, Absent> {
     return this.simulated();
   }
 
-  /** No version has it: simulated nodes say in it what real ones tell by the version of their request. */
+  /**
+   * Omits the field from the wire. Simulated nodes use it for information that real ones convey
+   * through the request version.
+   */
   simulatedOnly(): Type<T, S> {
     return this.since(IN_NO_VERSION);
   }
 }
 
-/** The value that a description stands for. */
+/** The wire value type of a schema. */
 export type ValueOf<D> = D extends Type<infer T, unknown> ? T : never;
 
 type Fields = { readonly [name: string]: Type<never, unknown> | Type<unknown, unknown> };
@@ -108,7 +110,7 @@ type SentStruct<F extends Fields> = {
   readonly [K in keyof F as F[K]["sent"] extends Absent ? never : K]: F[K]["sent"];
 };
 
-/** What may be written for a value: fields may be left out, at any depth. */
+/** A deep partial of a value, as accepted when writing. */
 export type Partly<T> = T extends readonly (infer Item)[]
   ? readonly Partly<Item>[]
   : T extends Uint8Array | string | number | boolean | null
@@ -157,7 +159,7 @@ export const int64 = fixed(
 const BASE64 = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_";
 export const NO_UUID = "AAAAAAAAAAAAAAAAAAAAAA";
 
-/** As Kafka prints them: 22 characters of URL-safe Base64. */
+/** A UUID in Kafka's text form: 22 characters of URL-safe Base64. */
 export const uuid = fixed(
   NO_UUID,
   (writer, value) => {
@@ -165,7 +167,7 @@ export const uuid = fixed(
     let held = 0;
     for (const character of value) {
       const digit = BASE64.indexOf(character);
-      if (digit < 0 || value.length !== 22) throw new WireError(`"${value}" is no uuid`);
+      if (digit < 0 || value.length !== 22) throw new WireError(`"${value}" is not a valid UUID`);
       bits = ((bits << 6) | digit) & 0x3fff;
       held += 6;
       if (held < 8) continue;
@@ -189,14 +191,17 @@ export const uuid = fixed(
   },
 );
 
-/** The last of 22 characters has two bits: a text made at random becomes the uuid that it stands for. */
+/**
+ * Turns 22 random characters into a canonical UUID. Only two bits of the last character are
+ * significant.
+ */
 export function wholeUuid(text: string): string {
   return text.length === 22
     ? text.slice(0, 21) + BASE64[BASE64.indexOf(text[21] as string) & 48]
     : NO_UUID;
 }
 
-/** Lengths count from 1 in flexible versions, where 0 is null; else -1 is. */
+/** Flexible versions store length + 1, with 0 for null. Older versions use -1 for null. */
 function writeLength(writer: Writer, length: number | null, at: Version, short: boolean): void {
   if (at.flexible) writer.varuint(length === null ? 0 : length + 1);
   else if (short) writer.int16(length === null ? -1 : shortLength(length));
@@ -207,13 +212,13 @@ function readLength(reader: Reader, at: Version, short: boolean): number | null 
   const length = at.flexible ? reader.varuint() - 1 : short ? reader.int16() : reader.int32();
   if (length < -1 || length > reader.remaining) {
     throw new WireError(
-      `a length of ${length} at ${reader.at}, ${reader.remaining} bytes are left`,
+      `invalid length ${length} at position ${reader.at} with ${reader.remaining} bytes left`,
     );
   }
   return length === -1 ? null : length;
 }
 
-// Null is read and written by all types with a length; whether it may be is the field's to say.
+// Every length-prefixed type can encode null. The field decides whether null is allowed.
 
 export const string = new Type<string>({
   empty: "",
@@ -227,7 +232,7 @@ export const string = new Type<string>({
   },
 });
 
-/** Bytes that are read where they lie. */
+/** Bytes that are read as a view, without copying. */
 export const blob = new Type<Uint8Array>({
   empty: new Uint8Array(0),
   write(writer, value: Uint8Array | null, at) {
@@ -240,7 +245,7 @@ export const blob = new Type<Uint8Array>({
   },
 });
 
-/** Bytes that nodes pass on. */
+/** Opaque bytes that simulated nodes pass along as a string. */
 export const bytes = new Type<Bytes>({
   empty: "",
   write(writer, value: Bytes | null, at) {
@@ -261,7 +266,8 @@ export function array<T, S>(item: Type<T, S>): Type<readonly T[], readonly S[]> 
       for (const one of value ?? []) codec.write(writer, one, at);
     },
     read(reader, at) {
-      // No item is shorter than a byte, so a length beyond the bytes ends here, before any memory is taken.
+      // Every item takes at least one byte, so an excessive length is rejected here, before any
+      // allocation.
       const length = readLength(reader, at, false);
       if (length === null) return null as unknown as readonly T[];
       const items: T[] = [];
@@ -271,7 +277,7 @@ export function array<T, S>(item: Type<T, S>): Type<readonly T[], readonly S[]> 
   });
 }
 
-/** A struct that may be null: a byte before it says so. */
+/** A nullable struct, preceded by a presence byte. */
 export function optional<T>({ codec }: Type<T>): Type<T | null> {
   const whole: Codec<T | null> = {
     empty: null,
@@ -329,12 +335,12 @@ function planFor(all: readonly Field[], version: number): Plan {
   return {
     fields: present.filter(([, { place }]) => place.tag === null),
     tagged,
-    // Tagged fields that are not sent keep their default, too.
+    // Tagged fields start with their default too, in case they are not sent.
     absent: all.filter((field) => !present.includes(field) || tagged.includes(field)),
   };
 }
 
-/** null where null was given, else the default. */
+/** Returns null for an explicit null, and otherwise the default. */
 function missing(given: { readonly [name: string]: unknown }, name: string, type: Type<unknown>) {
   return given[name] === null ? null : type.empty;
 }
@@ -395,11 +401,11 @@ function readTagged(
     }
     const [name, type] = field;
     value[name] = readField(reader, name, type, at);
-    if (reader.at !== end) throw new WireError(`${name} takes another length than it has`);
+    if (reader.at !== end) throw new WireError(`${name} does not match its declared length`);
   }
 }
 
-/** Of plain data. */
+/** Deep equality for plain data. */
 function isSame(a: unknown, b: unknown): boolean {
   if (a === b) return true;
   if (typeof a !== "object" || typeof b !== "object" || a === null || b === null) return false;

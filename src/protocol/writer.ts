@@ -1,8 +1,8 @@
-/** Writes Kafka's primitive types into a buffer that grows. */
+/** Writes Kafka's primitive types into a growable buffer. */
 import { WireError } from "./reader.ts";
 
 const HIGH = 4_294_967_296;
-/** 2^63: a number cannot hold 2^63 - 1, Kafka's "no limit", and rounds it up. */
+/** 2^63. Kafka's "no limit" is 2^63 - 1, which a JavaScript number rounds up to this. */
 const ABOVE_LONGS = 2_147_483_648 * HIGH;
 
 export class Writer {
@@ -19,12 +19,12 @@ export class Writer {
     return this.#length;
   }
 
-  /** What was written; a view that the next write may outdate. */
+  /** Returns a view of the written bytes. The next write may invalidate it. */
   written(): Uint8Array {
     return this.#bytes.subarray(0, this.#length);
   }
 
-  /** Makes room and returns where it begins; the view may be another one afterwards. */
+  /** Reserves `length` bytes and returns their position. This may replace `#view`. */
   #grow(length: number): number {
     const from = this.#length;
     const needed = from + length;
@@ -58,7 +58,7 @@ export class Writer {
     this.#view.setUint32(at, value);
   }
 
-  /** Puts a number where a first one was written before it was known. */
+  /** Overwrites a placeholder that was written earlier. */
   patchInt32(at: number, value: number): void {
     this.#view.setInt32(at, value);
   }
@@ -84,7 +84,7 @@ export class Writer {
     this.int8(rest);
   }
 
-  /** Signed by zigzag; also for 64 bits. */
+  /** Writes a signed, zigzag-encoded varint or varlong. */
   varint(value: number): void {
     this.varuint(value >= 0 ? value * 2 : -value * 2 - 1);
   }
@@ -94,7 +94,7 @@ export class Writer {
     this.#bytes.set(bytes, from);
   }
 
-  /** UTF-8; a lone half of a surrogate pair becomes U+FFFD. */
+  /** Writes UTF-8. An unpaired surrogate becomes U+FFFD. */
   text(text: string): void {
     for (const character of text) {
       const code = character.codePointAt(0) as number;
@@ -115,7 +115,7 @@ export class Writer {
   }
 }
 
-/** Bytes that a text has in UTF-8. */
+/** Returns a string's length in UTF-8 bytes. */
 export function textLength(text: string): number {
   let length = 0;
   for (const character of text) {
@@ -127,8 +127,8 @@ export function textLength(text: string): number {
 
 const LONGEST_SHORT = 32_767;
 
-/** Where a length has 16 bits. Throws WireError. */
+/** Checks that a length fits in 16 bits. Throws WireError. */
 export function shortLength(length: number): number {
   if (length <= LONGEST_SHORT) return length;
-  throw new WireError(`a text of ${length} bytes, where ${LONGEST_SHORT} are the most`);
+  throw new WireError(`a string of ${length} bytes exceeds the maximum of ${LONGEST_SHORT}`);
 }

@@ -1,4 +1,4 @@
-/** Operations of a scenario file as the operator takes them, and what is wrong with them. */
+/** Converts a scenario's `admin:` entries into operations, and validates them. */
 
 import { controllerId } from "../observe/state/roles.ts";
 import { type Micros, parseDuration } from "../sim/index.ts";
@@ -14,7 +14,7 @@ function partitionOf(name: string): { topic: string; partition: number } {
   return { topic: name.slice(0, dash), partition: Number(name.slice(dash + 1)) };
 }
 
-/** By time; those of one time stay as written. */
+/** Sorts by time. Operations at the same time keep their order. */
 export function adminOperations(entries: readonly AdminEntry[]): AdminOperation[] {
   return entries.map(operationOf).sort((a, b) => a.at - b.at);
 }
@@ -78,8 +78,8 @@ function groupOperation(entry: AdminEntry, at: Micros): AdminOperation | null {
   const of = entry.of?.map(partitionOf) ?? null;
   const deleted = entry["delete-group"];
   if (deleted !== undefined) return { at, kind: "delete-group", group: deleted };
-  const forgetful = entry["delete-offsets"];
-  if (forgetful !== undefined) return { at, kind: "delete-offsets", group: forgetful, of };
+  const offsetsOf = entry["delete-offsets"];
+  if (offsetsOf !== undefined) return { at, kind: "delete-offsets", group: offsetsOf, of };
   const group = entry["reset-offsets"];
   if (group === undefined) return null;
   const { position, shift, ago } = entry;
@@ -92,7 +92,10 @@ function groupOperation(entry: AdminEntry, at: Micros): AdminOperation | null {
   return { ...reset, to: { kind: position ?? "earliest" } };
 }
 
-/** What of an entry can never be, with its field; null if nothing. Topics come and go: any order. */
+/**
+ * Returns the problem with an entry, or null. A topic counts as existing if any entry creates it,
+ * regardless of order.
+ */
 export function impossibleOperation(
   entry: AdminEntry,
   scenario: Pick<Scenario, "topics" | "cluster" | "admin" | "consumers">,
@@ -120,22 +123,23 @@ export function impossibleOperation(
     const group = entry[field];
     if (group === undefined) continue;
     if (!groups.includes(group)) {
-      const hint = groups.length === 0 ? " No consumer has one." : suggestion(group, groups);
+      const hint =
+        groups.length === 0 ? " No consumer belongs to a group." : suggestion(group, groups);
       return { field, message: `no group "${group}".${hint}` };
     }
-    const strange = entry.of?.find((name) => !topics.includes(partitionOf(name).topic));
-    if (strange !== undefined) {
-      const { topic } = partitionOf(strange);
-      const message = `no topic "${topic}" for ${strange}.${suggestion(topic, topics)}`;
+    const unknown = entry.of?.find((name) => !topics.includes(partitionOf(name).topic));
+    if (unknown !== undefined) {
+      const { topic } = partitionOf(unknown);
+      const message = `no topic "${topic}" for ${unknown}.${suggestion(topic, topics)}`;
       return { field: "of", message };
     }
   }
   for (const field of ["add-voter", "remove-voter"] as const) {
-    const message = strangeController(entry[field], scenario.cluster);
+    const message = invalidController(entry[field], scenario.cluster);
     if (message !== null) return { field, message };
   }
   if ((entry.replicationFactor ?? 1) > brokers) {
-    const message = `replication factor ${entry.replicationFactor} above the ${brokers} brokers`;
+    const message = `replication factor ${entry.replicationFactor} exceeds the number of brokers (${brokers})`;
     return { field: "replicationFactor", message };
   }
   for (const field of ["reconfigure", "unregister"] as const) {
@@ -147,7 +151,7 @@ export function impossibleOperation(
   if (entry.unregister !== undefined && (scenario.cluster.controllers ?? 0) === 0) {
     return {
       field: "unregister",
-      message: "brokers are registered in KRaft mode: say `mode: kraft`",
+      message: "unregistering a broker requires KRaft: set `mode: kraft`",
     };
   }
   for (const id of entry.to ?? []) {
@@ -157,14 +161,15 @@ export function impossibleOperation(
   return null;
 }
 
-function strangeController(
+function invalidController(
   name: string | undefined,
   { controllers = 0, config }: Scenario["cluster"],
 ): string | null {
   if (name === undefined) return null;
-  if (controllers === 0) return "voters are of KRaft: say controllers: 3";
+  if (controllers === 0)
+    return "changing voters requires KRaft: set cluster.controllers, for example to 3";
   if (Number(name.slice(3)) > controllers)
     return `no ${name}: there are ${controllers} controllers`;
   if (config["kraft.version"] === 1) return null;
-  return "voters change only with `kraft.version: 1` in cluster.config";
+  return "changing voters requires `kraft.version: 1` in cluster.config";
 }

@@ -1,8 +1,8 @@
 /**
- * Administrative operations in a scenario file: `admin:`, a list of operations at times.
+ * The schema of `admin:`, a scenario's list of timed administrative operations.
  *
- * An operation is named by its key, as a fault is by its kind: `{ at: 5s, reassign: orders-0, to: [4, 5] }`.
- * What is parsed is what was written, with defaults: it goes into failure files and back.
+ * An operation is named by its key, like a fault: `{ at: 5s, reassign: orders-0, to: [4, 5] }`. The
+ * parsed form has the same shape as the file, so it round-trips through failure files.
  */
 import { z } from "zod";
 import { suggestion } from "../util/nearest.ts";
@@ -10,7 +10,7 @@ import { durationSchema } from "./duration-schema.ts";
 import { BROKER_SETTINGS, TOPIC_SETTINGS } from "./setting-schema.ts";
 import { topicName } from "./topic-name.ts";
 
-/** The operations, and the further fields of each. */
+/** Each operation's required and optional fields. */
 export const ADMIN_OPERATIONS: {
   readonly [operation: string]: {
     readonly needs: readonly string[];
@@ -43,48 +43,73 @@ const controller = z.string().regex(/^ctl\d+$/, "expected a controller such as c
 const groupName = z.string().min(1);
 
 const shape = {
-  at: durationSchema().describe("When, from the begin of the load"),
-  reassign: partitionName.optional().describe("Give a partition other replicas (KIP-455)"),
-  to: z.array(z.int().min(0)).min(1).optional().describe("The brokers, the preferred leader first"),
-  "cancel-reassignment": partitionName.optional().describe("Back to the replicas of before"),
+  at: durationSchema().describe("Time since the start of the workload"),
+  reassign: partitionName.optional().describe("Reassign a partition's replicas (KIP-455)"),
+  to: z
+    .array(z.int().min(0))
+    .min(1)
+    .optional()
+    .describe("The target brokers, preferred leader first"),
+  "cancel-reassignment": partitionName
+    .optional()
+    .describe("Cancel a partition's reassignment and restore its previous replicas"),
   elect: z
     .enum(["preferred", "unclean"])
     .optional()
-    .describe("Elect leaders: the first replica, or whoever lives"),
-  of: z.array(partitionName).min(1).optional().describe("Partitions; absent: all that need it"),
+    .describe("Elect leaders: the preferred replica, or any live replica (unclean)"),
+  of: z
+    .array(partitionName)
+    .min(1)
+    .optional()
+    .describe("The partitions to act on; by default, all that apply"),
   "create-topic": topicName.optional().describe("Create a topic"),
-  partitions: z.int().min(1).max(10_000).optional().describe("Of the topic created; default 1"),
-  replicationFactor: z.int().min(1).optional().describe("Of the topic created; default 3"),
-  config: settings.optional().describe("Settings of the topic created"),
+  partitions: z
+    .int()
+    .min(1)
+    .max(10_000)
+    .optional()
+    .describe("Partition count of the new topic; default 1"),
+  replicationFactor: z
+    .int()
+    .min(1)
+    .optional()
+    .describe("Replication factor of the new topic; default 3"),
+  config: settings.optional().describe("Configuration of the new topic"),
   "delete-topic": topicName.optional().describe("Delete a topic with all its records"),
   "add-partitions": topicName.optional().describe("Add partitions to a topic"),
-  count: z.int().min(2).max(10_000).optional().describe("How many there are then"),
-  configure: topicName.optional().describe("Change a topic's settings at run time"),
-  set: settings.optional().describe("New values under Kafka's keys"),
-  unset: z.array(z.string()).optional().describe("Settings to be taken away"),
+  count: z.int().min(2).max(10_000).optional().describe("The new total number of partitions"),
+  configure: topicName.optional().describe("Change a topic's configuration at runtime"),
+  set: settings.optional().describe("Settings to change, by their Kafka names"),
+  unset: z.array(z.string()).optional().describe("Settings to remove"),
   "delete-records": partitionName.optional().describe("Delete a partition's oldest records"),
-  before: z.int().min(-1).optional().describe("First offset kept; -1 (default): high watermark"),
+  before: z
+    .int()
+    .min(-1)
+    .optional()
+    .describe("The first offset to keep; the default, -1, is the high watermark"),
   "delete-group": groupName.optional().describe("Delete a consumer group that has no members"),
-  "delete-offsets": groupName.optional().describe("Delete what a group has committed"),
-  "reset-offsets": groupName.optional().describe("Send a group without members elsewhere"),
+  "delete-offsets": groupName.optional().describe("Delete a group's committed offsets"),
+  "reset-offsets": groupName
+    .optional()
+    .describe("Reset the offsets of a group that has no members"),
   position: z
     .union([z.enum(["earliest", "latest"]), z.int().min(0)])
     .optional()
-    .describe("Where the group goes on: earliest, latest or an offset"),
-  shift: z.int().optional().describe("The same, counted from the committed offset"),
-  ago: durationSchema().optional().describe("The same: the records of the last so long"),
+    .describe("Reset to earliest, latest or a specific offset"),
+  shift: z.int().optional().describe("Reset by this many records relative to the committed offset"),
+  ago: durationSchema().optional().describe("Reset to the records written this long ago"),
   reconfigure: z
     .string()
     .regex(/^b\d+$/, "expected a broker such as b1")
     .optional()
-    .describe("Change a broker's configuration file: counts from its next start"),
-  "add-voter": controller.optional().describe("KRaft: give a controller a vote (KIP-853)"),
-  "remove-voter": controller.optional().describe("KRaft: take the vote of a controller away"),
+    .describe("Change a broker's configuration file; takes effect at its next start"),
+  "add-voter": controller.optional().describe("KRaft: add a controller to the voters (KIP-853)"),
+  "remove-voter": controller.optional().describe("KRaft: remove a controller from the voters"),
   unregister: z
     .string()
     .regex(/^b\d+$/, "expected a broker such as b1")
     .optional()
-    .describe("KRaft: forget a broker that is gone for good"),
+    .describe("KRaft: unregister a broker that is permanently gone"),
 };
 
 export const adminSchema = z.strictObject(shape).superRefine((value, context) => {
@@ -98,7 +123,7 @@ export const adminSchema = z.strictObject(shape).superRefine((value, context) =>
   if (operation === undefined || operations.length > 1) {
     const found = operations.length > 1 ? operations.join(" and ") : given.join(", ") || "none";
     const known = Object.keys(ADMIN_OPERATIONS).join(", ");
-    complain([], `expected one operation of ${known}; found ${found}.`);
+    complain([], `expected exactly one of these operations: ${known}; found ${found}.`);
     return;
   }
   const { needs, may } = ADMIN_OPERATIONS[operation] as { needs: string[]; may: string[] };
@@ -134,12 +159,15 @@ export const adminSchema = z.strictObject(shape).superRefine((value, context) =>
 
 export type AdminEntry = z.output<typeof adminSchema>;
 
-/** `maintenance:`, operations drawn from the seed; `wrap` opens values to `{ pick }`. */
+/**
+ * The schema of `maintenance:`, which generates operations from the seed. `wrap` allows `{ pick }`
+ * values.
+ */
 export function maintenanceSchema(wrap: <T extends z.ZodType>(schema: T) => T) {
   return z.strictObject({
     operations: wrap(z.tuple([z.int().min(0), z.int().min(0)]))
       .default([1, 4])
-      .describe("Fewest and most operations"),
+      .describe("Minimum and maximum number of operations"),
     kinds: z
       .array(
         z.enum([

@@ -1,4 +1,4 @@
-/** Applications of a scenario: JavaScript with a Kafka client, run as it is. */
+/** The schema of `apps:` and `checks:`, which run the user's own unmodified code. */
 import { z } from "zod";
 import { durationSchema } from "./duration-schema.ts";
 
@@ -12,40 +12,44 @@ export function appsSchema(wrap: <T extends z.ZodType>(schema: T) => T) {
           .string()
           .min(1)
           .describe(
-            "What starts the application, from this file on: JavaScript, TypeScript, a jar, a .args file, a Maven or Gradle folder",
+            "The application's entry point, relative to this file: JavaScript, TypeScript, a jar, a .args file, or a Maven or Gradle folder",
           ),
         name: z
           .string()
-          .regex(WORD, "expected lower-case letters, digits and hyphens, with a letter at the end")
+          .regex(WORD, "expected lowercase letters, digits and hyphens, ending in a letter")
           .optional()
-          .describe("Of its machines, with a number behind; absent: that of the file"),
+          .describe("Name prefix of its machines, which are numbered; defaults to the file name"),
         count: wrap(z.int().min(1).max(100)).default(1).describe("Instances"),
         env: z
           .record(z.string(), z.union([z.string(), z.number(), z.boolean()]).transform(String))
           .default({})
-          .describe("Environment variables, beside KAFKA_BROKERS, HOSTNAME and NODE_ENV"),
-        args: z.array(z.string()).default([]).describe("Its command line, behind the file"),
+          .describe("Environment variables, in addition to KAFKA_BROKERS, HOSTNAME and NODE_ENV"),
+        args: z.array(z.string()).default([]).describe("Command-line arguments"),
         restart: wrap(durationSchema())
           .default("1s")
-          .describe("A supervisor starts it again so long after it failed"),
+          .describe("Delay before the supervisor restarts it after a failure"),
         load: wrap(z.boolean())
           .default(false)
-          .describe("It makes the load: it is stopped when the load ends, the others work on"),
+          .describe(
+            "Marks a load generator, which is stopped when the workload ends while other applications keep running",
+          ),
       }),
     )
     .default([])
-    .describe("Your own applications, with kafkajs or @platformatic/kafka");
+    .describe("Your own applications, which run unmodified inside the trial");
 }
 
-/** Modules that say, at the end, whether what is in the topics is right. */
+/** Modules that check the contents of the topics at the end of a trial. */
 export function checksSchema() {
   return z
     .array(z.string().min(1))
     .default([])
-    .describe("Modules whose function gets all records by topic, and throws what is wrong");
+    .describe(
+      "Modules that export a function, which receives all records by topic and throws if they are wrong",
+    );
 }
 
-/** The file's name without folder and ending, as far as it can name a machine. */
+/** Derives a valid machine name from the module's base name. */
 export function nameOfModule(module: string): string {
   const file = module.split(/[\\/]/).pop() as string;
   const word = file

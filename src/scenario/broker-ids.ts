@@ -1,4 +1,4 @@
-/** The ids of a scenario's brokers: as many as there are, from the first on. */
+/** A scenario's broker IDs, which are consecutive from `firstBroker`. */
 import type { ParsedScenario as Scenario } from "./scenario-schema.ts";
 
 type ClusterOf = Pick<Scenario["cluster"], "brokers" | "firstBroker">;
@@ -7,10 +7,10 @@ export function brokerIds({ brokers, firstBroker = 1 }: ClusterOf): number[] {
   return Array.from({ length: brokers }, (_, i) => firstBroker + i);
 }
 
-/** Why there is no broker of this id, or null. */
+/** Returns an error message if there is no broker with this ID, or null. */
 export function unknownBroker(cluster: ClusterOf, id: number): string | null {
   const ids = brokerIds(cluster);
   if (ids.includes(id)) return null;
-  const hint = id === 0 ? ". Ids from 0 on: firstBroker: 0" : "";
+  const hint = id === 0 ? ". To number them from 0, set firstBroker: 0" : "";
   return `no broker ${id}: the brokers are ${ids[0]} to ${ids.at(-1)}${hint}`;
 }

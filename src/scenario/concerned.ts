@@ -1,34 +1,37 @@
-/** Hunts for variants that concern some users only: seeds that may choose whether there are any do so. */
+/**
+ * Some variants affect only groups, transactions or streams. When testing one, this makes a
+ * randomized scenario include that kind of client.
+ */
 import { concernedBy, type Users } from "../model/variants/registry.ts";
 import { RandomStreams } from "../sim/index.ts";
 import { drawValues, isPick } from "./draw.ts";
 import { type Fields, isFields } from "./fields.ts";
 
-/** Draws until there are some; a scenario that cannot have them stays as it is. */
+/** How often to resample. A scenario that never yields those clients is left unchanged. */
 const ATTEMPTS = 60;
 
-/** `value` as it is written, before anything is drawn. */
+/** `value` is the scenario as written, before any random choices are made. */
 export function withConcerned(value: unknown, seed: string, variant: string | null): unknown {
   const users = variant === null ? null : concernedBy(variant);
   if (users === null) return value;
   for (let attempt = 0; attempt < ATTEMPTS; attempt++) {
-    const other = drawnAnew(value, attempt);
+    const other = resampled(value, attempt);
     const drawn = drawValues(other, new RandomStreams(seed), []);
     if (isFields(drawn) && has(drawn, users)) return other;
   }
   return value;
 }
 
-/** Whoever comes and goes together in a scenario is drawn `with` a word: another word is another draw. */
-function drawnAnew(value: unknown, attempt: number): unknown {
+/** Choices that share a `with` label are sampled together, so changing the label resamples them. */
+function resampled(value: unknown, attempt: number): unknown {
   if (attempt === 0) return value;
-  if (Array.isArray(value)) return value.map((item) => drawnAnew(item, attempt));
+  if (Array.isArray(value)) return value.map((item) => resampled(item, attempt));
   if (!isFields(value)) return value;
   if (isPick(value) && value.with === "transactions") {
     return { ...value, with: `transactions/${attempt}` };
   }
   return Object.fromEntries(
-    Object.entries(value).map(([key, part]) => [key, drawnAnew(part, attempt)]),
+    Object.entries(value).map(([key, part]) => [key, resampled(part, attempt)]),
   );
 }
 

@@ -1,4 +1,4 @@
-/** What the schema of a scenario cannot say: references between its fields. */
+/** Validates the references between a scenario's fields, which the schema cannot express. */
 import { partitionOfMoment } from "../faults/moments/index.ts";
 import { parseTarget, type Target } from "../faults/targets.ts";
 import { isInternal } from "../model/protocol/internal-topics.ts";
@@ -22,12 +22,13 @@ export function contradictions(scenario: Scenario): readonly Complaint[] {
   if (wrongCluster !== null) fail(["cluster", wrongCluster.field], wrongCluster.message);
   const names: string[] = [];
   scenario.topics.forEach((topic, i) => {
-    if (names.includes(topic.name)) fail(["topics", i, "name"], `topic "${topic.name}" twice`);
+    if (names.includes(topic.name))
+      fail(["topics", i, "name"], `topic "${topic.name}" is defined twice`);
     names.push(topic.name);
     if (topic.replicationFactor > scenario.cluster.brokers) {
       fail(
         ["topics", i, "replicationFactor"],
-        `replication factor ${topic.replicationFactor} above the ${scenario.cluster.brokers} brokers`,
+        `replication factor ${topic.replicationFactor} exceeds the number of brokers (${scenario.cluster.brokers})`,
       );
     }
     checkReplicas(topic, scenario.cluster, (message) => fail(["topics", i, "replicas"], message));
@@ -47,7 +48,7 @@ export function contradictions(scenario: Scenario): readonly Complaint[] {
     fail(["transfers", "topic"], `no topic "${accounts}".${suggestion(accounts, names)}`);
   }
   if (scenario.transfers !== undefined && names.length === 0) {
-    fail(["transfers"], "there is no topic that could hold the accounts");
+    fail(["transfers"], "transfers need a topic to hold the accounts");
   }
   for (const [field, message] of impossibleStreams(scenario)) fail(["streams", field], message);
   scenario.consumers.forEach((consumer, i) => {
@@ -84,13 +85,13 @@ export function contradictions(scenario: Scenario): readonly Complaint[] {
   scenario.apps.forEach((app, i) => {
     const name = app.name ?? nameOfModule(app.module);
     if (!/^(b|zk|ctl|p|c|t|s|check|http|internet)$/.test(name)) return;
-    const message = `"${name}" is what other machines are called: give it another name`;
+    const message = `the name "${name}" is reserved for other machines: choose another name`;
     fail(["apps", i, "name"], message);
   });
   const asked = [...new Set(scenario.apps.map((app) => app.name ?? nameOfModule(app.module)))];
   (scenario.http?.requests ?? []).forEach(({ to }, i) => {
     if (asked.length === 0)
-      fail(["http", "requests", i], "there is no application that could be asked");
+      fail(["http", "requests", i], "there is no application to send requests to");
     else if (to !== undefined && !asked.includes(to.replace(/\d+$/, ""))) {
       fail(["http", "requests", i, "to"], `no application "${to}".${suggestion(to, asked)}`);
     }
@@ -98,36 +99,42 @@ export function contradictions(scenario: Scenario): readonly Complaint[] {
   scenario.services.forEach((service, i) => {
     const name = machineOfService(service);
     if (nodeNames(scenario).filter((one) => one === name).length < 2) return;
-    fail(["services", i], `"${name}" is what another machine is called: give it a name`);
+    fail(["services", i], `another machine is already called "${name}": give this service a name`);
   });
-  // What follows from a wrong count or name would say the same again.
+  // Report setting conflicts only if nothing else is wrong, because they may just be a consequence.
   return found.length > 0 ? found : settingConflicts(scenario);
 }
 
-/** One control plane, with at least one server; brokers and controllers share their ids. */
+/**
+ * Requires exactly one control plane, with at least one server. Broker and controller IDs must not
+ * overlap.
+ */
 function impossibleControllers(
   cluster: Scenario["cluster"],
 ): { readonly field: string; readonly message: string } | null {
   const { zookeeper, controllers } = cluster;
   if (controllers === undefined) {
     for (const field of ["voters", "combined"] as const) {
-      const message = "it is of KRaft: say controllers: 3";
+      const message = "requires KRaft: set cluster.controllers, for example to 3";
       if (cluster[field] !== undefined) return { field, message };
     }
-    const message = "expected at least 1; without ZooKeeper, say controllers: 3 for KRaft";
+    const message = "expected at least 1; to use KRaft instead, set cluster.controllers";
     return zookeeper > 0 ? null : { field: "zookeeper", message };
   }
   if (zookeeper > 0) {
-    const message = "ZooKeeper and controllers of KRaft exclude each other: leave zookeeper out";
+    const message = "a cluster cannot have both ZooKeeper and KRaft controllers: remove zookeeper";
     return { field: "controllers", message };
   }
   const { voters = controllers, config, combined, brokers } = cluster;
   if (combined && controllers > brokers) {
-    const message = `${controllers} controllers cannot be in the processes of ${brokers} brokers`;
+    const message = `combined mode needs a broker for each of the ${controllers} controllers, but there are only ${brokers}`;
     return { field: "combined", message };
   }
   if (voters > controllers) {
-    return { field: "voters", message: `expected at most ${controllers}, as many as controllers` };
+    return {
+      field: "voters",
+      message: `expected at most ${controllers}, the number of controllers`,
+    };
   }
   if (voters < controllers && config["kraft.version"] !== 1) {
     const message = "all controllers vote, unless `config` has `kraft.version: 1`";
@@ -135,11 +142,14 @@ function impossibleControllers(
   }
   const taken = brokerIds(cluster).find((id) => id >= controllerId(1));
   if (taken === undefined) return null;
-  const message = `broker ${taken}: ids from ${controllerId(1)} on are for controllers`;
+  const message = `broker ${taken}: IDs from ${controllerId(1)} up are reserved for controllers`;
   return { field: "firstBroker", message };
 }
 
-/** An explicit assignment names, for each partition, as many brokers that exist as there are copies. */
+/**
+ * An explicit assignment must list `replicationFactor` distinct, existing brokers for each
+ * partition.
+ */
 function checkReplicas(
   topic: Scenario["topics"][number],
   cluster: Scenario["cluster"],
@@ -161,7 +171,7 @@ function checkReplicas(
   }
 }
 
-/** Why a target can never exist in this scenario, or null. */
+/** Returns an error message if the target can never exist in this scenario, or null. */
 function impossibleTarget(target: Target, scenario: Scenario): string | null {
   switch (target.type) {
     case "node": {
@@ -172,14 +182,14 @@ function impossibleTarget(target: Target, scenario: Scenario): string | null {
     case "role": {
       const name = `${target.topic}-${target.partition}`;
       const topic = scenario.topics.find((candidate) => candidate.name === target.topic);
-      // Kafka makes those itself, when somebody needs them.
+      // Kafka creates internal topics on demand.
       if (topic === undefined && isInternal(target.topic)) return null;
       if (topic === undefined) {
         const topics = scenario.topics.map((candidate) => candidate.name);
         return `no topic "${target.topic}" for ${name}.${suggestion(target.topic, topics)}`;
       }
       if (target.partition < topic.partitions) return null;
-      return `no partition ${name}: "${topic.name}" has ${topic.partitions}, from 0`;
+      return `no partition ${name}: "${topic.name}" has ${topic.partitions}, numbered from 0`;
     }
     case "rack": {
       const racks = scenario.cluster.racks ?? [];

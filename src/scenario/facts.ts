@@ -1,4 +1,4 @@
-/** What the checks may know of a scenario: guarantees depend on configuration, nothing else. */
+/** Extracts the configuration that the checks need, because it determines which guarantees apply. */
 import type { StreamFacts } from "../checks/invariants/facts.ts";
 import type { ClusterFacts } from "../checks/invariants/index.ts";
 import { PRODUCER_DEFAULTS, type ProducerConfig } from "../model/clients/config.ts";
@@ -19,7 +19,8 @@ export function clusterFacts(scenario: Scenario): ClusterFacts {
   scenario.producers.forEach((group, i) => {
     const config = { ...PRODUCER_DEFAULTS, ...(group.config as Partial<ProducerConfig>) };
     const acks = config.acks === "all" ? -1 : (Number(config.acks) as 0 | 1);
-    // Idempotence that the user did not ask for is silently disabled by settings against it [PRD-10].
+    // Conflicting settings silently disable idempotence unless the user enabled it explicitly
+    // [PRD-10].
     const idempotent =
       config["enable.idempotence"] &&
       acks === -1 &&
@@ -43,7 +44,7 @@ export function clusterFacts(scenario: Scenario): ClusterFacts {
     ...transactionFacts(scenario),
     features: {
       transactionsVerified: each.every((one) => one["transaction.partition.verification.enable"]),
-      // In a mixed cluster the weakest generation decides what can be relied on.
+      // In a mixed-version cluster, only the weakest broker's guarantees apply.
       hwGatedByMinIsr: each.every((config) => config["feature.hwGatedByMinIsr"]),
       minIsrCapped: each.every((config) => config["feature.effectiveMinIsrCapped"]),
       reassignmentAwaitsAdded: each.some((config) => config["feature.reassignmentAwaitsAdded"]),
@@ -75,17 +76,20 @@ function streamFacts(scenario: Scenario, { from, to, window, config }: Streams):
   return { from, to, window: size, changelog: changelogOf(scenario), exactlyOnce };
 }
 
-/** Clients of `streams:`, likewise. */
+/** Returns the client names for `streams:`. */
 export function streamNames({ streams }: Pick<Scenario, "streams">): string[] {
   return Array.from({ length: streams?.count ?? 0 }, (_, i) => `s${i + 1}`);
 }
 
-/** Clients of `transfers:`, each with its own transactional id. */
+/** Returns the client names for `transfers:`. Each client has a separate transactional ID. */
 export function transferNames({ transfers }: Pick<Scenario, "transfers">): string[] {
   return Array.from({ length: transfers?.count ?? 0 }, (_, i) => `t${i + 1}`);
 }
 
-/** Machines of one of the applications: its name with a number behind, from 1 over all of that name. */
+/**
+ * Returns an application's machine names. They are numbered from 1 across all applications that
+ * share a name.
+ */
 export function applicationNames({ apps }: Pick<Scenario, "apps">, place: number): string[] {
   const nameAt = (i: number) => apps[i]?.name ?? nameOfModule(apps[i]?.module ?? "");
   let before = 0;
@@ -94,7 +98,7 @@ export function applicationNames({ apps }: Pick<Scenario, "apps">, place: number
   return Array.from({ length: count }, (_, i) => `${nameAt(place)}${before + i + 1}`);
 }
 
-/** A topic with the weakest of the settings that an operator gives it in the course of the trial. */
+/** Returns a topic with the weakest settings that it has at any point in the trial. */
 function weakest(
   topic: Scenario["topics"][number],
   scenario: Scenario,
@@ -133,10 +137,7 @@ function weakest(
   };
 }
 
-/**
- * Configuration of every broker, its own settings on top of the common ones; once more for each that
- * an operator changes.
- */
+/** Returns every broker's effective configuration, plus one for each `reconfigure` operation. */
 function brokerConfigs(scenario: Scenario): BrokerConfig[] {
   const { brokers, brokerConfig: own } = scenario.cluster;
   const config = { ...TIMEOUTS[scenario.timeouts].broker, ...scenario.cluster.config };
@@ -157,7 +158,7 @@ function brokerConfigs(scenario: Scenario): BrokerConfig[] {
   return [...each, ...changed];
 }
 
-/** Topic settings as the config znode holds them: strings. */
+/** Converts topic settings to strings, as Kafka stores them. */
 export function stringify(config: object): { [key: string]: string } {
   const strings: { [key: string]: string } = {};
   for (const [key, value] of Object.entries(config)) {
@@ -166,7 +167,7 @@ export function stringify(config: object): { [key: string]: string } {
   return strings;
 }
 
-/** Names of one group of producers, numbered through all groups. */
+/** Returns the names for one `producers:` entry. Numbering continues across entries. */
 export function producerNames(scenario: Scenario, group: number): string[] {
   let before = 0;
   for (let i = 0; i < group; i++) before += scenario.producers[i]?.count ?? 0;

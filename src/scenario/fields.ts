@@ -1,7 +1,7 @@
-/** What a file says, before it is known to be valid. */
+/** The parsed contents of a file, before validation. */
 export type Fields = { readonly [field: string]: unknown };
 
-/** Neither a list nor a scalar. */
+/** True for a map, as opposed to a list or scalar. */
 export function isFields(value: unknown): value is Fields {
   return typeof value === "object" && value !== null && !Array.isArray(value);
 }

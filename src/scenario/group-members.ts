@@ -1,4 +1,4 @@
-/** What a schema cannot say about consumers in groups. */
+/** Validates consumer group fields beyond what the schema can express. */
 import { type BrokerConfig, brokerConfig } from "../model/kafka/config.ts";
 import type { ParsedScenario as Scenario } from "./scenario-schema.ts";
 import { TIMEOUTS } from "./timeouts.ts";
@@ -10,18 +10,21 @@ export interface Wrong {
 
 type Consumer = Scenario["consumers"][number];
 
-/** Why these consumers cannot be what they are said to be, or null. */
+/** Returns the problem with a `consumers:` entry, or null. */
 export function impossibleMember(consumer: Consumer, scenario: Scenario): Wrong | null {
   const { group, reassignEvery } = consumer;
   if (group === undefined) return withoutGroup(consumer);
   if (reassignEvery !== undefined) {
-    return { field: "reassignEvery", message: "the group decides what its members read" };
+    return {
+      field: "reassignEvery",
+      message: "cannot be used with a group, which assigns partitions itself",
+    };
   }
   const { brokers } = scenario.cluster;
   const factor = configOf(scenario)["offsets.topic.replication.factor"];
   if (factor > brokers) {
     const message =
-      `a group needs ${factor} brokers (offsets.topic.replication.factor), there are ${brokers}:` +
+      `a group needs ${factor} brokers (offsets.topic.replication.factor), but there are ${brokers}:` +
       " lower it in cluster.config";
     return { field: "group", message };
   }
@@ -36,14 +39,16 @@ function withoutGroup({ static: isStatic, assignor, commit, processing }: Consum
     processing: processing !== "0ms",
   };
   const field = Object.entries(given).find(([, set]) => set !== undefined && set !== false)?.[0];
-  return field === undefined ? null : { field, message: 'is for members of a group: add "group"' };
+  return field === undefined
+    ? null
+    : { field, message: 'applies only to group members: add "group"' };
 }
 
 function configOf({ timeouts, cluster }: Scenario): BrokerConfig {
   return brokerConfig({ ...TIMEOUTS[timeouts].broker, ...cluster.config } as Partial<BrokerConfig>);
 }
 
-/** The coordinator and the consumer itself refuse such time-outs [GRP-30]. */
+/** Checks the timeouts that the coordinator or the consumer itself would reject [GRP-30]. */
 function sessionRefusal({ config }: Consumer, scenario: Scenario): Wrong | null {
   const own = { ...TIMEOUTS[scenario.timeouts].consumer, ...config } as { [key: string]: number };
   const session = own["session.timeout.ms"] ?? 45_000;
@@ -56,6 +61,6 @@ function sessionRefusal({ config }: Consumer, scenario: Scenario): Wrong | null 
     return { field: "config", message };
   }
   if (session >= least && session <= most) return null;
-  const message = `session.timeout.ms is ${session}; the coordinator takes ${least} to ${most}`;
+  const message = `session.timeout.ms is ${session}; the coordinator accepts ${least} to ${most}`;
   return { field: "config", message };
 }

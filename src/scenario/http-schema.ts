@@ -1,4 +1,7 @@
-/** `http:` of a scenario: what the world outside asks applications, and what it answers them. */
+/**
+ * The schema of `http:`: incoming requests to applications, and mock responses to their outgoing
+ * requests.
+ */
 import { z } from "zod";
 import { durationSchema } from "./duration-schema.ts";
 
@@ -11,11 +14,11 @@ const body = () =>
     .union([z.string(), z.record(z.string(), z.unknown()), z.array(z.unknown())])
     .optional()
     .describe(
-      "Text, or data that become JSON; with {{id}}, {{uuid}}, {{number}} or {{any red green}} in it",
+      "A string, or data to send as JSON; may contain {{id}}, {{uuid}}, {{number}} or {{any red green}}",
     );
 
 const headers = () =>
-  z.record(z.string(), z.string()).default({}).describe("Beside those of its kind");
+  z.record(z.string(), z.string()).default({}).describe("Additional HTTP headers");
 
 const path = () => z.string().startsWith("/", "expected a path such as /orders").optional();
 
@@ -26,17 +29,22 @@ function requestSchema(wrap: Wrap) {
   return z
     .strictObject({
       ...methods,
-      to: z.string().optional().describe("Application that is asked; absent: the first one"),
-      port: z.int().min(1).max(65_535).optional().describe("Absent: the first at which it listens"),
+      to: z.string().optional().describe("The application to call; defaults to the first"),
+      port: z
+        .int()
+        .min(1)
+        .max(65_535)
+        .optional()
+        .describe("Defaults to the first port that the application listens on"),
       body: body(),
       headers: headers(),
       rate: wrap(z.number().positive().max(1_000)).default(1).describe("Requests per second"),
-      timeout: wrap(durationSchema()).default("30s").describe("Who asks waits so long"),
+      timeout: wrap(durationSchema())
+        .default("30s")
+        .describe("How long the caller waits for a response"),
       retries: wrap(z.int().min(0).max(100))
         .default(0)
-        .describe(
-          "Asks again so often, with the same body, when there is no answer or one from 500 on",
-        ),
+        .describe("How many times to retry with the same body after no response or a 5xx status"),
     })
     .refine((one) => METHODS.filter((method) => one[method] !== undefined).length === 1, {
       error: `expected one of ${METHODS.join(", ")} with its path, as in { post: /orders }`,
@@ -50,9 +58,9 @@ const longAnswer = z.strictObject({
   status: z.int().min(200).max(599).default(200),
   body: body(),
   headers: headers(),
-  after: durationSchema().default("50ms").describe("So long after the request"),
-  lost: z.int().min(0).max(100).default(0).describe("Of a hundred answers so many get lost"),
-  errors: z.int().min(0).max(100).default(0).describe("Of a hundred so many are 503"),
+  after: durationSchema().default("50ms").describe("Delay before the response"),
+  lost: z.int().min(0).max(100).default(0).describe("Percentage of responses that are lost"),
+  errors: z.int().min(0).max(100).default(0).describe("Percentage of requests that fail with 503"),
 });
 
 const answerSchema = z
@@ -69,13 +77,16 @@ const answerSchema = z
     });
   });
 
-/** Method, scheme, host with a port perhaps, and path, in which `*` stands for anything. */
+/** Matches a method and a URL with an optional port. `*` in the path is a wildcard. */
 const ADDRESS = /^(GET|POST|PUT|PATCH|DELETE|ANY) (https?):\/\/([^/\s:]+)(?::(\d+))?(\/\S*)?$/;
 
 export function httpSchema(wrap: Wrap) {
   return z
     .strictObject({
-      requests: z.array(requestSchema(wrap)).default([]).describe("What applications are asked"),
+      requests: z
+        .array(requestSchema(wrap))
+        .default([])
+        .describe("Requests sent to the applications"),
       answers: z
         .record(
           z
@@ -84,10 +95,12 @@ export function httpSchema(wrap: Wrap) {
           answerSchema,
         )
         .default({})
-        .describe("What they get from outside"),
+        .describe("Mock responses to the applications' outgoing requests, by method and URL"),
     })
     .optional()
-    .describe("The world outside: requests to applications, and answers to theirs");
+    .describe(
+      "HTTP traffic: requests to the applications, and mock responses to their outgoing requests",
+    );
 }
 
 export interface OutsideAddress {

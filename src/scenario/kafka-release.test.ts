@@ -1,4 +1,4 @@
-/** One word chooses a release of Kafka: its control plane, its levels, its defaults. */
+/** Tests that `kafka:` selects a release's control plane, feature levels and defaults. */
 import { describe, expect, test } from "vitest";
 import type { Override } from "./overrides.ts";
 import { resolveScenario } from "./scenario.ts";
@@ -20,14 +20,14 @@ test("--set nemesis.kinds takes a list with commas", () => {
 });
 
 describe("kafka: 4.4", () => {
-  test("has consumers that begin so long ago, and says how that is written", () => {
+  test("accepts by_duration, and shows its format in errors", () => {
     const reset = (word: string) =>
       resolve(`kafka: 4.4\nconsumers: [{ config: { auto.offset.reset: "${word}" } }]`).consumers[0];
     expect(reset("by_duration:PT1H")?.config["auto.offset.reset"]).toBe("by_duration:PT1H");
     expect(() => reset("by_duration:1h")).toThrow("by_duration:PT1H");
   });
 
-  test("has controllers, its own levels and defaults, below what is written", () => {
+  test("uses KRaft and the release's levels and defaults, unless the file overrides them", () => {
     const { kafka, cluster, producers } = resolve(
       "kafka: 4.4\nproducers: [{ rate: 1 }, { rate: 1, config: { linger.ms: 0 } }]",
     );
@@ -48,29 +48,29 @@ describe("kafka: 4.4", () => {
     expect(cluster.config["feature.preVote"]).toBe(true);
   });
 
-  test("YAML's 4 is 4.0, which has no eligible leader replicas yet", () => {
+  test("accepts YAML's 4 as 4.0, which has no eligible leader replicas", () => {
     const { kafka, cluster } = resolve("kafka: 4.0");
     expect(kafka).toBe("4.0");
     expect(cluster.config["eligible.leader.replicas.enable"]).toBeUndefined();
   });
 });
 
-test("3.9 has both control planes, and without a word all is as it was", () => {
+test("3.9 supports both control planes, and the release is optional", () => {
   expect(resolve("kafka: 3.9").cluster).toMatchObject({ zookeeper: 3, config: {} });
   expect(resolve("kafka: 3.9\nmode: kraft").cluster.controllers).toBe(3);
   expect(resolve("").kafka).toBeUndefined();
 });
 
-test("--kafka counts more than the file, and says what it does not know", () => {
+test("--kafka overrides the file, and unknown releases are rejected", () => {
   expect(resolve("kafka: 3.9", on("4.4")).kafka).toBe("4.4");
-  expect(() => resolve("", on("4.5"))).toThrow("--kafka: 4.5: no release of Kafka here. Did you");
-  expect(() => resolve("kafka: new")).toThrow("kafka: new: no release of Kafka here");
+  expect(() => resolve("", on("4.5"))).toThrow("--kafka: 4.5: unknown Kafka release. Did you");
+  expect(() => resolve("kafka: new")).toThrow("kafka: new: unknown Kafka release");
   expect(() => resolve("kafka: 4.4", [{ key: "mode", value: "zookeeper" }])).toThrow(
-    "--mode: zookeeper: Kafka 4.4 runs in KRaft mode only",
+    "--mode: zookeeper: Kafka 4.4 is simulated in KRaft mode only",
   );
 });
 
-test("settings of Kafka 4 choose it, unless they tell an older release", () => {
+test("a settings file selects Kafka 4 unless it indicates an older release", () => {
   const cluster = (text: string) => {
     const { overrides } = readSettingsFile(`process.roles=broker\n${text}`, "server.properties");
     return resolve("", overrides).kafka;
@@ -79,13 +79,13 @@ test("settings of Kafka 4 choose it, unless they tell an older release", () => {
   expect(cluster("inter.broker.protocol.version=3.9-IV0")).toBe("3.9");
 });
 
-test("older releases have the clients of their time", () => {
+test("older releases use their own client defaults", () => {
   const { producers, cluster } = resolve("producers: [{ rate: 1 }]", on("2.8"));
   expect(producers[0]?.config).toMatchObject({ acks: "1", "enable.idempotence": false });
   expect(cluster.config["feature.isrEligibilityByLiveness"]).toBe(false);
 });
 
-test("--kafka leaves out what the seed would have decided of generations, and keeps what the file says", () => {
+test("--kafka drops randomized feature flags but keeps explicit ones", () => {
   const text = `cluster:
   config:
     feature.alterPartition: { pick: [false] }

@@ -1,9 +1,10 @@
 /**
- * Releases of Kafka, by the word that people use: `kafka: 4.4`. A release has its control plane, its feature levels,
- * and defaults of brokers, controllers and clients; what a scenario says itself counts more.
+ * The Kafka releases that a scenario can select, as in `kafka: 4.4`. A release determines the
+ * control plane, the feature levels, and the defaults for brokers, controllers and clients. The
+ * scenario's own settings take precedence.
  *
- * The model's own defaults are those of 3.9. Levels are chosen when a cluster is formatted: one that was upgraded
- * keeps those of its first release, until somebody raises them.
+ * The model's built-in defaults are those of 3.9. Feature levels are set when a cluster is
+ * formatted, so an upgraded cluster keeps those of its original release until they are raised.
  */
 import type { ConsumerConfig, ProducerConfig } from "../model/clients/config.ts";
 import type { BrokerConfig } from "../model/kafka/config.ts";
@@ -17,14 +18,14 @@ import { ScenarioError } from "./scenario-error.ts";
 import { TIMEOUTS, type TimeoutName } from "./timeouts.ts";
 
 export interface KafkaRelease {
-  /** `4.4` */
+  /** The minor version, such as `4.4`. */
   readonly name: string;
-  /** As on Maven Central. */
+  /** The full version, as published on Maven Central. */
   readonly patch: string;
   readonly modes: readonly Mode[];
-  /** Feature levels of a cluster that it has formatted. */
+  /** The feature levels of a cluster formatted by this release. */
   readonly levels: Partial<BrokerConfig>;
-  /** What its brokers and controllers do, whoever formatted the cluster. */
+  /** Broker and controller behavior, regardless of which release formatted the cluster. */
   readonly broker: Partial<BrokerConfig>;
   readonly producer: Partial<ProducerConfig>;
   readonly consumer: Partial<ConsumerConfig>;
@@ -41,7 +42,7 @@ const BEFORE_3_7 = {
     "feature.hwGatedByMinIsr": false,
     "feature.effectiveMinIsrCapped": false,
   },
-  // Until then back-offs did not grow (KIP-580).
+  // Backoff was constant before KIP-580.
   producer: { "retry.backoff.max.ms": 100 },
   consumer: { "retry.backoff.max.ms": 100 },
 } as const;
@@ -87,7 +88,7 @@ const SINCE_4_3 = {
   },
 } as const;
 
-/** The newest first. */
+/** Newest first. */
 export const KAFKA_RELEASES: readonly KafkaRelease[] = [
   { name: "4.4", patch: "4.4.0", modes: KRAFT, ...SINCE_4_3 },
   { name: "4.3", patch: "4.3.1", modes: KRAFT, ...SINCE_4_3 },
@@ -125,29 +126,32 @@ export const KAFKA_RELEASES: readonly KafkaRelease[] = [
 
 export const NEWEST_KAFKA = KAFKA_RELEASES[0] as KafkaRelease;
 
-/** `4.4`, `4.4.0`, and `4`, which YAML makes of 4.0; undefined: none. */
+/**
+ * Accepts `4.4`, `4.4.0`, or `4` (which is how YAML reads 4.0). Returns undefined for an unknown
+ * release.
+ */
 export function findRelease(word: string): KafkaRelease | undefined {
   const name = /^\d+$/.test(word) ? `${word}.0` : word;
   return KAFKA_RELEASES.find((one) => name === one.name || name.startsWith(`${one.name}.`));
 }
 
-/** What a scenario runs on. */
+/** The release that a scenario runs on. */
 export interface ChosenKafka {
   readonly release: KafkaRelease;
-  /** The release that formatted the cluster, when it was upgraded since. */
+  /** For an upgraded cluster, the release that formatted it. */
   readonly from: KafkaRelease | null;
 }
 
 /**
- * The release that is asked for: by the last override `kafka`, else by the file; and both without it. Throws
- * ScenarioError on an unknown one.
+ * Selects the release from the last `kafka` override, or else from the file. Also returns the file
+ * and the overrides without that key. Throws ScenarioError for an unknown release.
  */
 export function kafkaOf(
   file: Fields,
   overrides: readonly Override[],
   draw: { readonly streams: RandomStreams; readonly drawn: Drawn[] },
 ): { readonly kafka: ChosenKafka | null; readonly file: Fields; readonly others: Override[] } {
-  // Whoever asks for ZooKeeper takes a file of settings without the release that it tells.
+  // With an explicit `--mode zookeeper`, ignore the release inferred from a settings file.
   const mode = overrides.findLast(({ key }) => key === "mode")?.value;
   const asked = overrides.findLast(({ key, from }) => {
     return key === "kafka" && (from === undefined || mode !== "zookeeper");
@@ -167,8 +171,9 @@ export function kafkaOf(
 }
 
 /**
- * A scenario may leave the generation of a cluster to the seed. Whoever asks for a release has chosen: those
- * draws are left out. `kraft.version` stays drawn, since with 1 operators change the voters in every trial.
+ * Removes randomized feature flags, because an explicit release already determines them.
+ * `kraft.version` stays randomized: fixing it at 1 would make operators change the voters in every
+ * trial.
  */
 function withoutGenerations(file: Fields): Fields {
   const { cluster } = file;
@@ -180,31 +185,31 @@ function withoutGenerations(file: Fields): Fields {
   return { ...file, cluster: { ...cluster, config: Object.fromEntries(kept) } };
 }
 
-/** Throws ScenarioError, which names `where`, on an unknown one. */
+/** Looks up a release. Throws a ScenarioError that points at `where` if it is unknown. */
 export function releaseNamed(word: string, where: string): KafkaRelease {
   const release = findRelease(word);
   if (release !== undefined) return release;
   const names = KAFKA_RELEASES.map(({ name }) => name);
-  throw new ScenarioError(where, null, word, `no release of Kafka here.${suggestion(word, names)}`);
+  throw new ScenarioError(where, null, word, `unknown Kafka release.${suggestion(word, names)}`);
 }
 
-/** The control plane that the release asks for; null: it has both, and the file decides. */
+/** Returns the requested or required control plane, or null if the file decides. */
 export function modeOfRelease(chosen: ChosenKafka | null, asked: Mode | null): Mode | null {
   if (chosen === null) return asked;
   const { name, modes } = chosen.release;
   if (asked !== null && !modes.includes(asked)) {
-    const message = `Kafka ${name} runs in ${modes[0] === "kraft" ? "KRaft mode" : "ZooKeeper mode here"} only`;
+    const message = `Kafka ${name} is simulated in ${modes[0] === "kraft" ? "KRaft" : "ZooKeeper"} mode only`;
     throw new ScenarioError("--mode", null, asked, message);
   }
   return asked ?? (modes.length === 1 ? (modes[0] as Mode) : null);
 }
 
-/** What the cluster's nodes have by default. */
+/** Returns the release's defaults for brokers and controllers. */
 export function brokerDefaultsOf({ release, from }: ChosenKafka): Partial<BrokerConfig> {
   return { ...(from ?? release).levels, ...release.broker };
 }
 
-/** The defaults of the release, below what the scenario says itself. */
+/** Applies the release's defaults wherever the scenario sets no value. */
 export function withReleaseDefaults(scenario: unknown, chosen: ChosenKafka | null): unknown {
   if (chosen === null || !isFields(scenario)) return scenario;
   const { release, from } = chosen;
@@ -212,7 +217,7 @@ export function withReleaseDefaults(scenario: unknown, chosen: ChosenKafka | nul
   const below = (defaults: object, quicker: object, holder: unknown): unknown => {
     if (!isFields(holder)) return holder;
     const own = isFields(holder["config"]) ? holder["config"] : {};
-    // A set of time-outs keeps its proportions.
+    // Keep the values from the timeout preset, so that their proportions are preserved.
     const kept = Object.entries(defaults).filter(([key]) => !(key in quicker));
     return { ...holder, config: { ...Object.fromEntries(kept), ...own } };
   };
@@ -232,14 +237,14 @@ export function withReleaseDefaults(scenario: unknown, chosen: ChosenKafka | nul
   };
 }
 
-/** The same for clients whose settings a scenario does not list: those of transfers and streams. */
+/** Returns the release's defaults for the clients of `transfers:` and `streams:`. */
 export function clientDefaults(
   { kafka, timeouts }: { readonly kafka?: KafkaField | undefined; readonly timeouts: TimeoutName },
   isTransactional: boolean,
 ): Pick<KafkaRelease, "producer" | "consumer"> {
   const release = findRelease((typeof kafka === "string" ? kafka : kafka?.version) ?? "");
   const { producer, consumer } = TIMEOUTS[timeouts];
-  // A transactional.id has implied them in every release.
+  // In every release, a transactional.id implies these settings.
   const implied = isTransactional && ({ acks: "all", "enable.idempotence": true } as const);
   return {
     producer: { ...release?.producer, ...implied, ...producer },
@@ -247,12 +252,12 @@ export function clientDefaults(
   };
 }
 
-/** `Kafka 4.4`, `Kafka 4.4, upgraded from 3.9`; without a release the model is of 3.9. */
+/** Formats a release as `Kafka 4.4` or `Kafka 4.4, upgraded from 3.9`. The default is 3.9. */
 export function kafkaWords(kafka: KafkaField | undefined): string {
   if (kafka === undefined) return "Kafka 3.9";
   if (typeof kafka === "string") return `Kafka ${kafka}`;
   return `Kafka ${kafka.version}, upgraded from ${kafka.from}`;
 }
 
-/** As it stands in a resolved scenario. */
+/** The `kafka` field of a resolved scenario. */
 export type KafkaField = string | { readonly version: string; readonly from: string };

@@ -1,6 +1,6 @@
 /**
- * The control plane of a scenario, and the same scenario with the other one (`--mode`): as many controllers
- * of KRaft as it has ZooKeeper servers, and faults that strike the ones instead of the others.
+ * Determines a scenario's control plane, and converts it for `--mode`. ZooKeeper servers become the
+ * same number of KRaft controllers, and faults are retargeted to match.
  */
 import { inKRaftWords, messageInKRaft, saidOfKRaft } from "../faults/kraft-words.ts";
 import { CONTROL_PLANES, type ControlPlane, controlPlaneOf } from "../model/variants/registry.ts";
@@ -14,10 +14,10 @@ import { kraftSettings } from "./settings/control-plane.ts";
 export const MODES = CONTROL_PLANES;
 export type Mode = ControlPlane;
 
-/** Overrides that a file of settings has for KRaft only. */
+/** Overrides from a settings file that apply only to KRaft. */
 const OF_KRAFT: readonly string[] = ["cluster.controllers", "cluster.combined"];
 
-/** The override that asks for a mode, apart from the others. Throws ScenarioError on an unknown one. */
+/** Separates the `mode` override from the others. Throws ScenarioError for an unknown mode. */
 export function modeOf(overrides: readonly Override[]): {
   readonly mode: Mode | null;
   readonly others: readonly Override[];
@@ -28,7 +28,7 @@ export function modeOf(overrides: readonly Override[]): {
   if (mode === undefined) {
     throw new ScenarioError("--mode", null, asked.value, `expected ${MODES.join(" or ")}`);
   }
-  // Whoever asks for ZooKeeper takes a file of settings without what it says of controllers.
+  // With an explicit `--mode zookeeper`, ignore a settings file's controller settings.
   const others = overrides.filter(({ key, from }) => {
     const isStrange = mode === "zookeeper" && from !== undefined && OF_KRAFT.includes(key);
     return key !== "mode" && !isStrange;
@@ -37,8 +37,8 @@ export function modeOf(overrides: readonly Override[]): {
 }
 
 /**
- * The scenario in its mode: what `--mode` asks for, else what the file says. Where the seed decides, a variant
- * gets the control plane that it is in.
+ * Converts the scenario to the mode from `--mode`, or else from the file. If the file randomizes
+ * the mode, a variant selects the control plane that it applies to.
  */
 export function inItsMode(
   file: Fields,
@@ -53,11 +53,11 @@ export function inItsMode(
   if (needed !== null) return inMode(scenario, needed);
   const value = drawValues(written, draw.streams, draw.drawn, "mode");
   const mode = MODES.find((one) => one === value);
-  // The schema refuses it, with its line.
+  // Leave an invalid mode for the schema, which reports it with its line number.
   return mode === undefined ? { ...scenario, mode: value } : inMode(scenario, mode);
 }
 
-/** Works on what a file says, before anything else is drawn. `asked`: null leaves it to the file. */
+/** Converts the file as written, before other random choices. If `asked` is null, the file decides. */
 function inMode(scenario: Fields, asked: Mode | null): Fields {
   const cluster = isFields(scenario["cluster"]) ? scenario["cluster"] : {};
   const { zookeeper, controllers, zookeeperConfig: _, ...others } = cluster;
@@ -69,7 +69,9 @@ function inMode(scenario: Fields, asked: Mode | null): Fields {
     const { voters: __, combined: ___, ...common } = others;
     return { ...scenario, cluster: { ...common, zookeeper: controllers } };
   }
-  const faults = Array.isArray(scenario["faults"]) ? scenario["faults"].map(struck) : undefined;
+  const faults = Array.isArray(scenario["faults"])
+    ? scenario["faults"].map(retargetFault)
+    : undefined;
   const description = scenario["description"];
   return {
     ...scenario,
@@ -83,7 +85,7 @@ function inMode(scenario: Fields, asked: Mode | null): Fields {
   };
 }
 
-/** Controllers of KRaft take the place of ZooKeeper's servers. */
+/** Defaults `zookeeper` to 0 when the cluster has KRaft controllers. */
 export function withoutZooKeeper(scenario: unknown): unknown {
   if (!isFields(scenario) || !isFields(scenario["cluster"])) return scenario;
   const { cluster } = scenario;
@@ -91,7 +93,7 @@ export function withoutZooKeeper(scenario: unknown): unknown {
   return { ...scenario, cluster: { ...cluster, zookeeper: 0 } };
 }
 
-function struck(fault: unknown): unknown {
+function retargetFault(fault: unknown): unknown {
   if (!isFields(fault)) return fault;
   const said = Object.entries(fault).map(([field, value]) => {
     if (typeof value !== "string") return [field, value];

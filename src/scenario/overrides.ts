@@ -1,4 +1,7 @@
-/** `--set`: single values of a scenario file given on the command line, by path or by Kafka's key alone. */
+/**
+ * Implements `--set`, which overrides one value in a scenario by its path or by a bare Kafka
+ * setting name.
+ */
 
 import { suggestion } from "../util/nearest.ts";
 import { isBetween, isPick } from "./draw.ts";
@@ -8,24 +11,33 @@ import { placeOf } from "./settings/places.ts";
 import { readSettings, type SettingNote } from "./settings/read-settings.ts";
 import { FOLLOWED, type Meaning, meaningOf } from "./settings/spelling.ts";
 
-/** `--set cluster.config.min.insync.replicas=2` as a path and a value. */
+/**
+ * Replaces one value in a scenario, like `--set key=value`. The key is a path such as
+ * `topics[0].partitions`, or a bare Kafka setting name. The value is parsed like a YAML scalar.
+ *
+ * @example
+ * ```ts
+ * const override: Override = { key: "min.insync.replicas", value: "1" };
+ * ```
+ */
 export interface Override {
   readonly key: string;
   readonly value: string;
-  /** The file of settings that it was read from (`--config`). */
+  /** The settings file that the override came from (`--config`), for error messages. */
   readonly from?: string | undefined;
-  /** Its line and its name there. */
+  /** Its line in that file. `name` is its spelling there. */
   readonly line?: number | undefined;
   readonly name?: string | undefined;
 }
 
-/** An element of a list: by its position, by its `name`, or each. */
+/** One step in a path: a field, or a list element by index, by `name`, or all of them. */
 type Step = string | number | typeof EACH | { readonly named: string };
 const EACH = Symbol("each");
 
 /**
- * A copy of `value` with the overrides in it. Values are YAML scalars. What a file of settings has for topics or
- * clients that the scenario lacks is left out and told in `notes`.
+ * Returns a copy of `value` with the overrides applied. Values are parsed as YAML scalars. A
+ * settings file's entries for topics or clients that the scenario lacks are skipped and added to
+ * `notes`.
  */
 export function applyOverrides(
   value: unknown,
@@ -43,12 +55,18 @@ export function applyOverrides(
       notes.push({ name, key: null, why: `the scenario has no ${missing}` });
     }
   }
-  makeRoomForControllers(root, overrides);
+  addBrokersForControllers(root, overrides);
   return root;
 }
 
-/** A file whose five voters are brokers, too, has five brokers at least, without saying so. */
-function makeRoomForControllers(root: { [key: string]: unknown }, overrides: readonly Override[]) {
+/**
+ * Raises the broker count to fit a settings file's combined controllers. Five combined voters imply
+ * at least five brokers.
+ */
+function addBrokersForControllers(
+  root: { [key: string]: unknown },
+  overrides: readonly Override[],
+) {
   if (!overrides.some(({ key, from }) => key === "cluster.combined" && from !== undefined)) return;
   if (overrideAt(["cluster", "brokers"], overrides) !== null) return;
   const cluster = root["cluster"] as { [field: string]: unknown };
@@ -56,7 +74,10 @@ function makeRoomForControllers(root: { [key: string]: unknown }, overrides: rea
   if (combined === true && Number(controllers) > Number(brokers)) cluster["brokers"] = controllers;
 }
 
-/** The override that put a value where `path` leads to: it is what is wrong there, not the file. */
+/**
+ * Returns the override that set the value at `path`, so that an error can blame it instead of the
+ * file.
+ */
 export function overrideAt(
   path: readonly PropertyKey[],
   overrides: readonly Override[],
@@ -70,7 +91,7 @@ export function overrideAt(
   return overrides.findLast(leadsTo) ?? null;
 }
 
-/** Where an override goes, under Kafka's own key and in its type. */
+/** Resolves an override to its full path, Kafka's name for the setting, and a typed value. */
 function settled({ key, value }: Override): { readonly path: readonly Step[]; value: unknown } {
   const path = tokens(expand(key));
   if (path.at(-1) === "kinds") return { path, value: value.split(",").map((kind) => kind.trim()) };
@@ -85,7 +106,10 @@ function isName(step: Step): step is string {
   return typeof step === "string";
 }
 
-/** What the path leads into and the scenario lacks: `consumers`, `topic orders`; null: nothing. */
+/**
+ * Names the part of the path that the scenario lacks, such as `consumers` or `topic orders`, or
+ * returns null.
+ */
 function missingPart(root: { readonly [key: string]: unknown }, path: readonly Step[]) {
   const [top, element] = path;
   const list = root[String(top)] ?? [];
@@ -115,10 +139,10 @@ function scalar(text: string): unknown {
   return text;
 }
 
-/** What a bare field such as `brokers` or `replicationFactor` may be a field of. */
+/** The sections in which a bare field such as `brokers` or `replicationFactor` is looked up. */
 const HOLDERS = ["cluster", "topics[*]", "producers[*]", "consumers[*]", "nemesis"];
 
-/** Short forms: a bare key of Kafka goes where such keys go, the nearest to the records first. */
+/** The sections in which a bare Kafka setting is looked up, in order of precedence. */
 const PLACES = [
   ["topic", "topics[*].config"],
   ["broker", "cluster.config"],
@@ -137,7 +161,7 @@ function expand(key: string): string {
   const [holder] = holders;
   if (holder !== undefined && holders.length === 1) return `${holder}.${key}`;
   if (PLACES.some(([place]) => meaningOf(key, place) !== null)) {
-    throw new ScenarioError("--set", null, key, "the simulation does not follow this setting");
+    throw new ScenarioError("--set", null, key, "this setting is not simulated");
   }
   const fields = HOLDERS.flatMap((path) => knownKeys(fieldsOf(path)));
   const all = [...top, ...fields, ...PLACES.flatMap(([place]) => FOLLOWED[place])];
@@ -148,7 +172,7 @@ function expand(key: string): string {
   throw new ScenarioError("--set", null, key, `unknown key.${meant}`);
 }
 
-/** `topics[*]` as the schema has it: the first stands for all. */
+/** Converts a path such as `topics[*]` to a schema path, using index 0 for any element. */
 function fieldsOf(path: string): readonly (string | number)[] {
   return tokens(path).map((step) => (isName(step) ? step : 0));
 }
@@ -200,7 +224,7 @@ function setAt(
     const item = items.find((one) => nameOf(one) === head.named);
     if (item === undefined) {
       throw fail(
-        `nothing here is named "${head.named}": there are ${items.map(nameOf).join(", ")}`,
+        `no element is named "${head.named}"; the names are ${items.map(nameOf).join(", ")}`,
       );
     }
     setAt(item, rest, value, override);

@@ -1,4 +1,4 @@
-/** How long a scenario's settings let things take, at most, that nothing disturbs. */
+/** Derives upper bounds on how long operations take without faults, from a scenario's timeouts. */
 import type { Patience } from "../checks/invariants/facts.ts";
 import type { BrokerConfig } from "../model/kafka/config.ts";
 import { zooKeeperConfig } from "../model/zookeeper/config.ts";
@@ -6,7 +6,7 @@ import { MILLISECOND, SECOND } from "../sim/index.ts";
 import type { ParsedScenario as Scenario } from "./scenario-schema.ts";
 import { TIMEOUTS } from "./timeouts.ts";
 
-/** `brokers`: the configuration of each of them. The slowest counts. */
+/** `brokers` holds each broker's configuration. The slowest value is used. */
 export function patienceOf(scenario: Scenario, brokers: readonly BrokerConfig[]): Patience {
   const { tickTime, initLimit, syncLimit, minSessionTimeoutTicks, maxSessionTimeoutTicks } =
     zooKeeperConfig({
@@ -23,17 +23,17 @@ export function patienceOf(scenario: Scenario, brokers: readonly BrokerConfig[])
   const quorumFetch = slowest("controller.quorum.fetch.timeout.ms");
   return {
     checkpoint: slowest("replica.high.watermark.checkpoint.interval.ms"),
-    // ISRs are looked through every half of the time; who is asked may have lost a session just before.
+    // ISRs are checked every half lag time, and the controller may have just lost its session.
     commit: 1.5 * slowest("replica.lag.time.max.ms") + 2 * session + SECOND,
-    // Sessions end at full ticks.
+    // Sessions expire on tick boundaries.
     election: 2 * session + 3 * tick + SECOND,
     contact: 1.5 * quorumFetch,
     heartbeat: slowest("broker.heartbeat.interval.ms"),
     session: kept,
     silence: Math.max(initLimit, syncLimit) * tick,
-    // Who joins while the first members are waited for has the group wait once more [GRP-33].
+    // A member that joins during the initial delay extends it once more [GRP-33].
     joining: 2 * slowest("group.initial.rebalance.delay.ms") + 2 * SECOND,
-    // What a controller decides goes to the others and back before anybody hears of it.
+    // A controller's decision needs a round trip to its quorum before brokers see it.
     delay: Math.floor(isKRaft ? Math.min(session / 6, quorumFetch / 8) : session / 6),
   };
 }

@@ -1,21 +1,25 @@
-/** A scenario, override or failure file that cannot be used: says where, what was expected, what is near. */
+/** The error for an invalid scenario, override or failure file. */
 
-/** One thing that is wrong in a file. */
+/** One problem in a file. */
 export interface Problem {
-  /** From 1; null when the place is not in a file. */
+  /** The line number, starting at 1, or null if it is unknown or the value did not come from a file. */
   readonly line: number | null;
   /** Path of the field, such as `topics[0].replicationFactor`. */
   readonly field: string;
   readonly message: string;
-  /** Where it stands, when that is not the file of the error: `--set`, or a file of settings. */
+  /** The source, if it is not the error's own file: `--set` or a settings file. */
   readonly file?: string | undefined;
 }
 
+/**
+ * Thrown for an invalid scenario, override or failure file. The message has one line per problem,
+ * in the form `file:line: field: message`, and `problems` has the same information as data.
+ */
 export class ScenarioError extends Error {
   readonly file: string;
   readonly line: number | null;
   readonly field: string;
-  /** All that is wrong, the first as in `line` and `field`. */
+  /** Every problem found. `line` and `field` describe the first. */
   readonly problems: readonly Problem[];
 
   constructor(
@@ -34,7 +38,7 @@ export class ScenarioError extends Error {
     this.problems = problems;
   }
 
-  /** Of at least one problem, in the order of their lines; what stands elsewhere comes last. */
+  /** Builds an error from one or more problems, sorted by line. Those from other sources come last. */
   static of(file: string, problems: readonly Problem[]): ScenarioError {
     const isElsewhere = (one: Problem) => Number(one.file !== undefined && one.file !== file);
     const sorted = [...problems].sort(
@@ -51,7 +55,7 @@ function formatProblem(whole: string, { line, field, message, file = whole }: Pr
   return `${place}: ${field === "" ? "" : `${field}: `}${message}`;
 }
 
-/** `topics[0].config["min.insync.replicas"]` for people. */
+/** Formats a path for display, such as `topics[0].config["min.insync.replicas"]`. */
 export function formatPath(path: readonly PropertyKey[]): string {
   let text = "";
   for (const part of path) {

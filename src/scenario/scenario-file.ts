@@ -1,8 +1,8 @@
 /**
- * Reads the text of a scenario file: YAML to a plain value, with the line of every field.
+ * Parses a scenario's YAML into a plain value that remembers the line of every field.
  *
- * Takes text, not paths: files are the business of the caller. Values stay as written; draws and
- * validation follow in `scenario.ts`.
+ * The caller reads the file. Values are left as written; `scenario.ts` makes the random choices and
+ * validates them.
  */
 import {
   type Document,
@@ -17,15 +17,23 @@ import {
 import { ScenarioError } from "./scenario-error.ts";
 import { yamlTrouble } from "./yaml-trouble.ts";
 
+/** A parsed but not yet validated scenario, as returned by `parseScenarioFile`. */
 export interface ScenarioFile {
-  /** Name of the file, for messages. */
+  /** The file name, for error messages. */
   readonly file: string;
   readonly value: { readonly [key: string]: unknown };
-  /** Line of the value at a path, or of the nearest parent that has one. */
+  /** Returns the line of the value at `path`, or of its nearest existing parent. */
   lineOf(path: readonly PropertyKey[]): number | null;
 }
 
-/** Throws ScenarioError on malformed YAML or when the top is not a map. */
+/**
+ * Parses a scenario's YAML without validating its fields. Pass the result to `resolveScenario`.
+ *
+ * @param text The contents of the scenario file.
+ * @param file The name to use in error messages. The file is not read.
+ * @returns The parsed value and the line number of each field.
+ * @throws ScenarioError if the YAML is malformed or its top level is not a map.
+ */
 export function parseScenarioFile(text: string, file: string): ScenarioFile {
   const lines = new LineCounter();
   const document = parseDocument(text, { lineCounter: lines, prettyErrors: false });
@@ -66,7 +74,7 @@ function plainValue(document: Document.Parsed, file: string): unknown {
   try {
     return document.toJS();
   } catch (error) {
-    // The parser refuses aliases of aliases that would grow without end, and those without an anchor.
+    // The parser rejects excessive alias expansion and aliases without an anchor.
     if (!(error instanceof ReferenceError)) throw error;
     throw new ScenarioError(file, null, "", `malformed YAML: ${error.message}`);
   }

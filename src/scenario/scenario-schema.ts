@@ -1,8 +1,9 @@
 /**
- * The schema of a scenario: what a file may say, with defaults and one sentence per field.
+ * The scenario schema, with a default and a description for each field.
  *
- * Built twice: once plain, to validate a scenario whose draws have been made, and once with every
- * value open to `{ pick }` and `{ between }`, for editors (JSON Schema). Faults have their own schema.
+ * It is built twice. The plain form validates a scenario after its random choices are made. The
+ * JSON Schema form, for editors, also allows `{ pick }` and `{ between }` for every value. Faults
+ * have a separate schema.
  */
 import { z } from "zod";
 import { FAULT_KINDS } from "../faults/plan.ts";
@@ -35,7 +36,7 @@ type Wrap = <T extends z.ZodType>(schema: T) => T;
 
 const plain: Wrap = (schema) => schema;
 
-/** For the JSON Schema: the value itself, or one of the forms that the seed decides. */
+/** For the JSON Schema: accepts either a plain value or a random choice. */
 const drawable: Wrap = (schema) =>
   z.union([
     schema,
@@ -43,7 +44,7 @@ const drawable: Wrap = (schema) =>
     z.strictObject({ between: z.tuple([z.int(), z.int()]) }),
   ]) as unknown as typeof schema;
 
-/** Partial configuration under Kafka's own keys. */
+/** A partial configuration, keyed by Kafka's setting names. */
 function configSchema(settings: SettingSchemas, wrap: Wrap) {
   const shape: { [key: string]: z.ZodType } = {};
   for (const [key, schema] of Object.entries(settings)) shape[key] = wrap(schema).optional();
@@ -52,7 +53,7 @@ function configSchema(settings: SettingSchemas, wrap: Wrap) {
 
 /** One record of an explicit schedule: `{ at: 2.5s, to: orders-0, key: k1 }`. */
 const sendSchema = z.strictObject({
-  at: durationSchema().describe("When, from the begin of the load"),
+  at: durationSchema().describe("Time since the start of the workload"),
   to: z.string().regex(/^[A-Za-z0-9._-]+-\d+$/, "expected a partition such as orders-0"),
   key: z.string().optional(),
 });
@@ -61,7 +62,7 @@ const sendSchema = z.strictObject({
 const releaseName = z
   .union([z.string(), z.number()])
   .transform(String)
-  .pipe(z.string().regex(/^\d+(\.\d+)*$/, "expected a release of Kafka such as 4.4"));
+  .pipe(z.string().regex(/^\d+(\.\d+)*$/, "expected a Kafka release such as 4.4"));
 
 const GUARANTEES = ["exactly_once_v2", "at_least_once"] as const;
 
@@ -76,7 +77,7 @@ function streamsConfig(wrap: Wrap) {
     "processing.guarantee": wrap(z.enum(GUARANTEES)).default("exactly_once_v2"),
     "commit.interval.ms": wrap(z.int().min(0))
       .optional()
-      .describe("Absent: 100 in transactions, 30000 at least once"),
+      .describe("Defaults to 100 with exactly_once_v2, and 30000 with at_least_once"),
     "producer.batch.size": wrap(z.int().min(0))
       .optional()
       .describe("`batch.size` of the producers that write the results"),
@@ -102,64 +103,65 @@ function build(wrap: Wrap, forFile: boolean) {
     .strictObject({
       name: z
         .string()
-        .regex(/^[a-z0-9][a-z0-9-]*$/, "expected lower-case words joined by hyphens")
-        .describe("Name of the scenario, as on the command line"),
+        .regex(/^[a-z0-9][a-z0-9-]*$/, "expected lowercase words joined by hyphens")
+        .describe("The scenario's name, as used on the command line"),
       description: z.string().min(1).describe("What the scenario shows, in one or two sentences"),
       timeouts: wrap(z.enum(TIMEOUT_NAMES))
         .default("default")
         .describe(
-          "Coherent set of time-outs: Kafka's defaults, or faster ones of the same proportions",
+          "A consistent set of timeouts: Kafka's defaults, or shorter ones in the same proportions",
         ),
       mode: wrap(z.enum(CONTROL_PLANES))
         .optional()
-        .describe(
-          "What the cluster keeps its metadata with, as `--mode`; absent: as `cluster` says",
-        ),
+        .describe("The control plane, like `--mode`; by default it follows from `cluster`"),
       kafka: z
         .union([wrap(releaseName), z.strictObject({ version: releaseName, from: releaseName })])
         .optional()
-        .describe("The release of Kafka, as `--kafka`; with `from` a cluster that was upgraded"),
+        .describe("The Kafka release, like `--kafka`; add `from` for a cluster that was upgraded"),
       duration: wrap(durationSchema())
         .default("60s")
-        .describe("Virtual time under load and faults"),
+        .describe("Simulated time during which the workload and faults run"),
       load: wrap(z.number().positive().max(100))
         .optional()
-        .describe("Multiplies all rates: with 0.2 a trial is shorter, and its faults are the same"),
+        .describe("Multiplies all rates; 0.2 makes a trial run faster without changing its faults"),
       converge: wrap(durationSchema())
         .default("10m")
-        .describe("Virtual time that the healed cluster has to converge"),
+        .describe("Simulated time that the cluster has to converge after healing"),
       cluster: z
         .strictObject({
-          zookeeper: wrap(z.int().min(0).max(7)).default(3).describe("ZooKeeper servers"),
+          zookeeper: wrap(z.int().min(0).max(7)).default(3).describe("Number of ZooKeeper servers"),
           controllers: wrap(z.int().min(1).max(7))
             .optional()
-            .describe("KRaft: controllers, in the place of ZooKeeper"),
+            .describe("KRaft: number of controllers, which replace ZooKeeper"),
           voters: wrap(z.int().min(1).max(7))
             .optional()
-            .describe("KRaft: so many of the controllers vote at first; absent: all"),
+            .describe("KRaft: number of controllers that are initially voters; defaults to all"),
           combined: wrap(z.boolean())
             .optional()
-            .describe("KRaft: the first brokers are the controllers, each in one process"),
+            .describe("KRaft: run the controllers in the same processes as the first brokers"),
           brokers: wrap(z.int().min(1).max(300))
             .default(DEFAULT_BROKERS)
-            .describe("Brokers, with ids in a row"),
+            .describe("Number of brokers, which get consecutive IDs"),
           firstBroker: z
             .int()
             .min(0)
             .max(1_000_000)
             .optional()
-            .describe("Id of the first broker; absent: 1"),
-          racks: z.array(z.string()).optional().describe("Racks, dealt to the brokers in turn"),
+            .describe("ID of the first broker; default 1"),
+          racks: z
+            .array(z.string())
+            .optional()
+            .describe("Rack names, assigned to the brokers round-robin"),
           config: configSchema(BROKER_SETTINGS, wrap)
             .default({})
-            .describe("Broker configuration under Kafka's keys"),
+            .describe("Broker configuration, using Kafka's setting names"),
           brokerConfig: z
             .record(z.string().regex(/^\d+$/), configSchema(BROKER_SETTINGS, wrap))
             .default({})
-            .describe("Configuration of single brokers by id, on top"),
+            .describe("Configuration overrides for individual brokers, by ID"),
           zookeeperConfig: configSchema(ZOOKEEPER_SETTINGS, wrap)
             .default({})
-            .describe("ZooKeeper configuration under its keys"),
+            .describe("ZooKeeper configuration, using its setting names"),
         })
         .prefault({}),
       topics: z
@@ -171,91 +173,105 @@ function build(wrap: Wrap, forFile: boolean) {
             replicas: z
               .array(z.array(z.int().min(0)).min(1))
               .optional()
-              .describe("Brokers of each partition, the preferred first; absent: Kafka's formula"),
+              .describe(
+                "Each partition's brokers, preferred leader first; by default Kafka assigns them",
+              ),
             config: configSchema(TOPIC_SETTINGS, wrap).default({}),
           }),
         )
-        .describe("Topics, created before the load starts"),
+        .describe("Topics to create before the workload starts"),
       producers: z
         .array(
           z.strictObject({
             count: wrap(z.int().min(1).max(100)).default(1),
-            topics: z.array(z.string()).optional().describe("Absent: all topics"),
+            topics: z.array(z.string()).optional().describe("Defaults to all topics"),
             rate: wrap(z.number().positive().max(100_000))
               .default(50)
               .describe("Records per second"),
-            keys: wrap(z.int().min(0)).default(10).describe("Distinct keys; 0: no keys"),
+            keys: wrap(z.int().min(0))
+              .default(10)
+              .describe("Number of distinct keys; 0 sends records without keys"),
             maxOpen: wrap(z.int().min(1).max(10_000))
               .default(100)
-              .describe("Sends without outcome"),
+              .describe("Maximum number of sends in flight"),
             padding: wrap(z.int().min(0)).default(0).describe("Bytes added to each value"),
             sends: z
               .array(sendSchema)
               .optional()
-              .describe("These records and no others: rate and keys do not count then"),
+              .describe("An explicit list of records to send, which replaces rate and keys"),
             config: producerConfig.default({}).describe("Producer configuration"),
           }),
         )
         .default([]),
       transfers: z
         .strictObject({
-          count: wrap(z.int().min(0).max(100)).default(2).describe("Clients that move money"),
+          count: wrap(z.int().min(0).max(100)).default(2).describe("Number of clients"),
           topic: wrap(z.string())
             .optional()
-            .describe("Holds the accounts; absent: the first topic"),
+            .describe("The topic that holds the accounts; defaults to the first"),
           accounts: wrap(z.int().min(2).max(10_000)).default(10),
           rate: wrap(z.number().positive().max(1_000))
             .default(10)
-            .describe("Transfers per second and client, one after the other"),
+            .describe("Transfers per second for each client, run sequentially"),
           aborts: wrap(z.int().min(0).max(100))
             .default(10)
-            .describe("Of a hundred transfers so many are aborted on purpose"),
+            .describe("Percentage of transfers that are aborted on purpose"),
           config: producerConfig.default({}).describe("Producer configuration"),
         })
         .optional()
-        .describe("Money moves between accounts, in transactions: its sum never changes"),
+        .describe(
+          "A workload of transactional transfers between accounts, whose total must never change",
+        ),
       streams: z
         .strictObject({
-          count: wrap(z.int().min(0).max(100)).default(2).describe("Members of one group"),
-          from: z.string().describe("Topic that they read"),
-          to: z.string().describe("Topic that they write to, a result for each record"),
+          count: wrap(z.int().min(0).max(100))
+            .default(2)
+            .describe("Number of members in the application's group"),
+          from: z.string().describe("The input topic"),
+          to: z.string().describe("The output topic, which gets one result per input record"),
           window: wrap(durationSchema())
             .optional()
-            .describe("The results are counts per key and window of this length"),
+            .describe("If set, the results are counts per key in windows of this length"),
           grace: wrap(durationSchema())
             .default("0ms")
-            .describe("A window takes late records for so long after its end"),
-          config: streamsConfig(wrap).prefault({}).describe("Configuration of Kafka Streams"),
+            .describe("How long after its end a window accepts late records"),
+          config: streamsConfig(wrap).prefault({}).describe("Kafka Streams configuration"),
         })
         .optional()
-        .describe("Consume, transform, produce: results and offsets are committed together"),
+        .describe("A consume-transform-produce workload that commits results and offsets together"),
       consumers: z
         .array(
           z.strictObject({
             count: wrap(z.int().min(0).max(100)).default(1),
-            topics: z.array(z.string()).optional().describe("Absent: all topics"),
+            topics: z.array(z.string()).optional().describe("Defaults to all topics"),
             reassignEvery: wrap(durationSchema())
               .optional()
-              .describe("Take other partitions so often; not in a group"),
+              .describe("How often to switch to other partitions; not allowed with a group"),
             group: z
               .string()
               .min(1)
               .optional()
-              .describe("They share the partitions as members of this group (`group.id`)"),
+              .describe(
+                "The consumer group in which these consumers share partitions (`group.id`)",
+              ),
             static: wrap(z.boolean())
               .default(false)
-              .describe("Static members: each has its name as `group.instance.id`"),
+              .describe(
+                "Use static membership, with each consumer's name as its `group.instance.id`",
+              ),
             assignor: wrap(z.enum(STRATEGY_NAMES))
               .optional()
-              .describe("Absent: Kafka's default, range as long as all members offer it"),
+              .describe(
+                "The partition assignor; Kafka's default is range, as long as all members support it",
+              ),
             commit: wrap(z.enum(COMMIT_POLICIES))
               .default("auto")
               .describe(
-                "Offsets are committed by the consumer, after or before processing, or never",
+                "When offsets are committed: automatically, after processing, before processing, or never",
               ),
             processing: wrap(durationSchema())
               .default("0ms")
-              .describe("What a member does with each record takes so long"),
+              .describe("Processing time per record"),
             pollTimeout: wrap(durationSchema()).default("500ms"),
             config: configSchema(CONSUMER_SETTINGS, wrap)
               .default({})
@@ -270,14 +286,16 @@ function build(wrap: Wrap, forFile: boolean) {
       faults: z
         .array(faultFileSchema)
         .default([])
-        .describe("Explicit faults, from the start of load"),
+        .describe("Explicit faults, timed from the start of the workload"),
       admin: z
         .array(adminSchema)
         .default([])
-        .describe("What an operator does, at times from the start of load"),
+        .describe("Administrative operations, timed from the start of the workload"),
       maintenance: maintenanceSchema(wrap)
         .optional()
-        .describe("Draws operations from the seed, orderly restarts of brokers among them"),
+        .describe(
+          "Generates administrative operations from the seed, including graceful broker restarts",
+        ),
       nemesis: z
         .strictObject({
           kinds: z
@@ -287,19 +305,25 @@ function build(wrap: Wrap, forFile: boolean) {
           intensity: wrap(z.enum(["low", "medium", "high"])).default("medium"),
           reactive: wrap(z.union([z.boolean(), z.literal("eager")]))
             .default(true)
-            .describe("Strike at dangerous moments too; eager: at most of them, over slow links"),
-          dataLoss: wrap(z.boolean()).default(true).describe("Power loss and lying disks allowed"),
+            .describe(
+              "Also inject faults when the cluster is most vulnerable; eager does so at most opportunities and slows the links",
+            ),
+          dataLoss: wrap(z.boolean())
+            .default(true)
+            .describe(
+              "Allow faults that lose data, such as power loss and disks that ignore fsync",
+            ),
           clients: wrap(z.union([z.boolean(), z.literal("only")]))
             .optional()
-            .describe("Strike clients and applications, too, or only those; default: false"),
+            .describe("Also target clients and applications, or only those; default false"),
           load: wrap(z.boolean())
             .optional()
             .describe(
-              "With clients: strike the applications that make the load, too; default: false",
+              "With `clients`, also target the applications that generate load; default false",
             ),
         })
         .optional()
-        .describe("Draws a plan of faults from the seed"),
+        .describe("Generates a fault plan from the seed"),
       expect: z
         .strictObject({
           verdict: z.enum(["held", "violated", "unknown"]).default("held"),
@@ -307,30 +331,34 @@ function build(wrap: Wrap, forFile: boolean) {
             .array(z.string())
             .default([])
             .describe(
-              "Clauses expected to be named in `outside`, such as `unclean-election` or `C-8`",
+              "Exemptions that the trial is expected to report in `outside`, such as `unclean-election` or `C-8`",
             ),
         })
         .prefault({}),
     })
-    .describe("A scenario of kafka-trial");
+    .describe("A kafka-trial scenario");
 }
 
 export const scenarioSchema = build(plain, false);
 export type ScenarioInput = z.input<typeof scenarioSchema>;
 export type ParsedScenario = z.output<typeof scenarioSchema>;
 
-/** JSON Schema (draft 2020-12) of scenario files, the drawn forms included. */
+/**
+ * Builds the JSON Schema for scenario files, for completion and validation in editors.
+ *
+ * @returns A draft 2020-12 schema that also accepts `{ pick }` and `{ between }` values.
+ */
 export function scenarioJsonSchema(): unknown {
   const schema = z.toJSONSchema(build(drawable, true), {
     io: "input",
     unrepresentable: "any",
-    // What no limit of a number is: files may say 9223372036854775807, as Kafka does.
+    // Drop the implicit integer bounds, because files may use Kafka's 9223372036854775807.
     override: ({ jsonSchema }) => {
       if (jsonSchema.maximum === Number.MAX_SAFE_INTEGER) delete jsonSchema.maximum;
       if (jsonSchema.minimum === Number.MIN_SAFE_INTEGER) delete jsonSchema.minimum;
     },
   });
-  // Faults and operations have schemas of their own, which know nothing of draws.
+  // Faults and admin operations have separate schemas, so add the random-choice forms to them here.
   const { faults, admin } = schema.properties as { [field: string]: { items: JsonSchema } };
   for (const { items } of [faults, admin] as { items: JsonSchema }[]) {
     for (const one of items.anyOf ?? [items]) openFields(one);
@@ -338,7 +366,7 @@ export function scenarioJsonSchema(): unknown {
   return { ...schema, ...byEitherName(schema as JsonSchema) };
 }
 
-/** `says` is the former name of `description`: one of them is needed. */
+/** Requires either `description` or its deprecated name, `says`. */
 function byEitherName({ properties = {}, required = [] }: JsonSchema) {
   const former = { ...properties["description"], deprecated: true };
   return {
@@ -363,7 +391,7 @@ function openFields({ properties = {} }: JsonSchema): void {
   }
 }
 
-/** Known keys at a path of the schema, for did-you-mean. */
+/** Returns the known keys at a schema path, for did-you-mean suggestions. */
 export function knownKeys(path: readonly PropertyKey[]): readonly string[] {
   let schema: z.ZodType = scenarioSchema;
   for (const part of path) {

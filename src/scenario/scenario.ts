@@ -1,8 +1,9 @@
 /**
- * From a scenario file and a seed to a resolved scenario: draws made, defaults in, everything checked.
+ * Resolves a scenario file with a seed: makes the random choices, fills in defaults and validates
+ * the result.
  *
- * A resolved scenario is plain data: it can be printed, stored in a failure file and run again
- * without the seed's configuration draws.
+ * A resolved scenario is plain data. It can be printed, stored in a failure file, and run again
+ * without repeating the random choices.
  */
 
 import { RandomStreams } from "../sim/index.ts";
@@ -23,24 +24,45 @@ import type { SettingNote } from "./settings/read-settings.ts";
 import { withChangelog } from "./streams.ts";
 import { withTopicDefaults } from "./topic-defaults.ts";
 
+/**
+ * A validated scenario with all defaults filled in and no random choices left. It is plain data.
+ */
 export type Scenario = WithFormerNames<ParsedScenario>;
 
+/** The result of `resolveScenario`: a runnable scenario and how it was derived from the file. */
 export interface ResolvedScenario {
   readonly scenario: Scenario;
-  /** What the seed decided, in order of the file. */
+  /** The random choices that the seed made, in file order. */
   readonly drawn: readonly Drawn[];
-  /** Settings that were written otherwise than Kafka has them, or have no effect here. */
+  /** Notes about settings that were given under another name or have no effect in the simulation. */
   readonly notes?: readonly SettingNote[];
-  /** The fields of `expect:` that were written: only those count. */
+  /** The fields of `expect:` that the file sets explicitly. Only these are enforced. */
   readonly expected?: Expected;
 }
 
 export type Expected = Partial<Scenario["expect"]>;
 
 /**
- * Draws, validates, checks. Throws ScenarioError with all that is wrong. `notes` are those of
- * settings that came as overrides; a seed that may choose the control plane, or who uses the cluster, takes
- * what `variant` is about.
+ * Turns a scenario file into a runnable scenario. It applies the overrides, makes the file's random
+ * choices with the seed, fills in defaults and validates the result. The same arguments always give
+ * the same scenario.
+ *
+ * @param file The result of `parseScenarioFile`.
+ * @param seed Decides the `{ pick }` and `{ between }` values and the generated maintenance
+ *   operations.
+ * @param overrides Values that replace those in the file, like `--set`. Later ones win.
+ * @param notes Notes from reading the overrides out of a settings file, which are passed through to
+ *   the result.
+ * @param variant The variant under test, if any. Where the file randomizes the control plane or the
+ *   kinds of clients, the choice is steered toward those that the variant affects.
+ * @returns The scenario to pass to `runTrial`.
+ * @throws ScenarioError if the scenario is invalid, listing the problems with their lines.
+ * @example
+ * ```ts
+ * const file = parseScenarioFile(readFileSync("orders.yaml", "utf8"), "orders.yaml");
+ * const scenario = resolveScenario(file, "1", [{ key: "acks", value: "1" }]);
+ * const result = runTrial({ scenario, seed: "1" });
+ * ```
  */
 export function resolveScenario(
   file: ScenarioFile,
@@ -75,19 +97,20 @@ export function resolveScenario(
   };
   const result = scenarioSchema.safeParse(resolved);
   if (!result.success) throw refuse(complaintsOf(result.error.issues, resolved));
-  const whole = withChangelog(withoutNobody(result.data));
+  const whole = withChangelog(withoutEmptyWorkloads(result.data));
   const wrong = contradictions(whole);
   if (wrong.length > 0) throw refuse(wrong);
   const scenario = withMaintenance(underLoad(withFormerNames(whole)), streams, drawn);
   const { outside, ...demands } = writtenOf(resolved, scenario.expect);
-  // The control plane decides which clause excuses a loss: what the file expects of another is no demand.
+  // Which exemption applies depends on the control plane, so drop the expected ones if the scenario
+  // was converted.
   const isOther = meant !== written || written !== own;
   const expected = outside === undefined || isOther ? demands : { ...demands, outside };
   return { scenario, drawn, notes: [...notes, ...settled.notes, ...left], expected };
 }
 
-/** Transactions by no clients are none: the seed may have decided so. */
-function withoutNobody({ transfers, streams, ...rest }: ParsedScenario): ParsedScenario {
+/** Removes `transfers` and `streams` if their count is 0, which a random choice can produce. */
+function withoutEmptyWorkloads({ transfers, streams, ...rest }: ParsedScenario): ParsedScenario {
   return {
     ...rest,
     ...(transfers === undefined || transfers.count === 0 ? {} : { transfers }),
@@ -95,13 +118,13 @@ function withoutNobody({ transfers, streams, ...rest }: ParsedScenario): ParsedS
   };
 }
 
-/** Without what the schema filled in. */
+/** Returns the fields of `expect` that the file sets, without the schema's defaults. */
 function writtenOf(written: unknown, expect: Scenario["expect"]): Expected {
   const names = Object.keys((written as { readonly expect?: object }).expect ?? {});
   return Object.fromEntries(Object.entries(expect).filter(([name]) => names.includes(name)));
 }
 
-/** The rates as they are under `load`, which is in them from then on. */
+/** Multiplies the rates by `load` and removes that field. */
 function underLoad({ load, ...scenario }: Scenario): Scenario {
   if (load === undefined) return scenario;
   const { producers, transfers } = scenario;
@@ -114,7 +137,10 @@ function underLoad({ load, ...scenario }: Scenario): Scenario {
   };
 }
 
-/** What was drawn becomes explicit, so that a failure file needs no draws and can be cut down. */
+/**
+ * Expands `maintenance` into explicit operations and faults, so that a failure file can be replayed
+ * and shrunk.
+ */
 function withMaintenance(scenario: Scenario, streams: RandomStreams, drawn: Drawn[]): Scenario {
   if (scenario.maintenance === undefined) return scenario;
   const { maintenance, ...rest } = scenario;

@@ -1,13 +1,13 @@
 /**
- * What the schema has against a scenario file, as one sentence for people: the field, what was
- * expected, what was found, and the word that was perhaps meant.
+ * Turns schema errors into readable sentences that give the expected value, the value found, and a
+ * spelling suggestion.
  */
 import { nearest, suggestion } from "../util/nearest.ts";
 import { knownKeys } from "./scenario-schema.ts";
 import { placeOf } from "./settings/places.ts";
 import { namesAt } from "./settings/spelling.ts";
 
-/** The parts of zod's issues that are looked at. */
+/** The fields of a zod issue that are used here. */
 interface Issue {
   readonly code?: string;
   readonly path: readonly PropertyKey[];
@@ -27,7 +27,7 @@ export interface Complaint {
   readonly message: string;
 }
 
-/** Everything that the schema has against `value`, in its order. */
+/** Returns one message per problem, in schema order. */
 export function complaintsOf(issues: readonly unknown[], value: unknown): Complaint[] {
   const all = issues.map((one) => deepest(one as Issue));
   const misspelt = all.filter(({ code }) => code === "unrecognized_keys");
@@ -36,7 +36,7 @@ export function complaintsOf(issues: readonly unknown[], value: unknown): Compla
     if (code === "unrecognized_keys" && keys !== undefined) {
       return keys.map((key) => ({ path: [...path, key], message: unknownKey(key, path) }));
     }
-    // A misspelt field is the cause; that the right one is missing follows from it.
+    // Do not report a missing field if a misspelled sibling is the likely cause.
     const holder = path.slice(0, -1).join("/");
     const follows = misspelt.some((other) => other.path.join("/") === holder);
     if (follows && valueAt(value, path) === undefined) return [];
@@ -62,7 +62,7 @@ function expectedAndFound(issue: Issue, value: unknown): string {
 }
 
 const TYPES: { readonly [type: string]: string } = {
-  string: "a text",
+  string: "a string",
   number: "a number",
   int: "a whole number",
   boolean: "true or false",
@@ -72,7 +72,7 @@ const TYPES: { readonly [type: string]: string } = {
   record: "a map of fields",
 };
 
-/** Words of a list that hold a comma themselves, such as `compact,delete`. */
+/** Quotes a list item that itself contains a comma, such as `compact,delete`. */
 function quoted(word: unknown): string {
   return String(word).includes(",") ? `"${word}"` : String(word);
 }
@@ -81,7 +81,7 @@ function expectation(issue: Issue): string {
   const { code, expected, values, minimum, maximum, inclusive, origin } = issue;
   const words = [...new Set((values ?? []).map(quoted))];
   const things = origin === "array" ? " in the list" : "";
-  // The schema has words of its own for some fields.
+  // Some fields have a custom message in the schema.
   if (issue.message.startsWith("expected ")) return issue.message.slice("expected ".length);
   switch (code) {
     case "invalid_type":
@@ -89,7 +89,7 @@ function expectation(issue: Issue): string {
     case "invalid_value":
       return words.length === 1 ? String(words[0]) : `one of ${words.join(", ")}`;
     case "too_small":
-      if (origin === "string") return "a text that is not empty";
+      if (origin === "string") return "a non-empty string";
       return `${inclusive === false ? "more than" : "at least"} ${minimum}${things}`;
     case "too_big":
       return `${inclusive === false ? "less than" : "at most"} ${maximum}${things}`;
@@ -98,7 +98,10 @@ function expectation(issue: Issue): string {
   }
 }
 
-/** Inside a union: the issue of the alternative that got furthest; words that would do, all of them. */
+/**
+ * For a union, picks the issue from the alternative that matched deepest, and merges the allowed
+ * values.
+ */
 function deepest(issue: Issue): Issue {
   if (issue.errors === undefined) return issue;
   const inner = issue.errors.flatMap(([first]) => (first === undefined ? [] : [deepest(first)]));
@@ -112,7 +115,7 @@ function deepest(issue: Issue): Issue {
     : { ...best, path };
 }
 
-/** Where Kafka's own keys go. */
+/** The sections that hold Kafka settings. */
 const CONFIGURATIONS: readonly (readonly PropertyKey[])[] = [
   ["topics", 0, "config"],
   ["cluster", "config"],
@@ -126,7 +129,7 @@ function unknownKey(key: string, path: readonly PropertyKey[]): string {
   if (place === null) return `unknown field.${suggestion(key, knownKeys(path))}`;
   const other = CONFIGURATIONS.find((one) => knownKeys(one).includes(key));
   if (other !== undefined) {
-    return `not a setting of this place. It goes into ${other.filter((part) => part !== 0).join(".")}.`;
+    return `this setting belongs in ${other.filter((part) => part !== 0).join(".")}.`;
   }
   const near = nearest(key, namesAt(place));
   return near === null

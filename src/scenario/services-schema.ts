@@ -1,15 +1,19 @@
-/** Services beside the applications of a scenario: databases at the addresses in their code. */
+/** The schema of `services:`, the databases that run next to a scenario's applications. */
 import { z } from "zod";
 
-/** Each with the port at which it listens, and the version that comes when none is said. */
+/** Each service's default port and version. */
 export const SERVICES = {
-  postgres: { port: 5432, version: "17", description: "Postgres, by PGlite" },
+  postgres: { port: 5432, version: "17", description: "Postgres, simulated with PGlite" },
   redis: {
     port: 6379,
     version: "7",
-    description: "Redis, as far as clients and ordinary services go",
+    description: "Redis, with the commands that typical clients and services use",
   },
-  mongodb: { port: 27017, version: "7", description: "MongoDB, likewise" },
+  mongodb: {
+    port: 27017,
+    version: "7",
+    description: "MongoDB, with the commands that typical clients and services use",
+  },
 } as const;
 
 export type ServiceKind = keyof typeof SERVICES;
@@ -20,7 +24,9 @@ const version = (kind: ServiceKind) =>
     .union([z.string(), z.number()])
     .transform(String)
     .optional()
-    .describe(`${SERVICES[kind].description}; its version, such as ${SERVICES[kind].version}`);
+    .describe(
+      `${SERVICES[kind].description}. The value is the version, such as ${SERVICES[kind].version}`,
+    );
 
 export function servicesSchema() {
   return z
@@ -30,7 +36,12 @@ export function servicesSchema() {
           postgres: version("postgres"),
           redis: version("redis"),
           mongodb: version("mongodb"),
-          port: z.int().min(1).max(65_535).optional().describe("Absent: the usual one"),
+          port: z
+            .int()
+            .min(1)
+            .max(65_535)
+            .optional()
+            .describe("Defaults to the service's standard port"),
           init: z
             .array(z.string().min(1))
             .optional()
@@ -39,11 +50,11 @@ export function servicesSchema() {
             .string()
             .regex(
               /^[a-z]([a-z0-9-]*[a-z])?$/,
-              "expected lower-case letters, digits and hyphens, with a letter at the end",
+              "expected lowercase letters, digits and hyphens, ending in a letter",
             )
             .optional()
             .describe(
-              "By which applications find it; absent: that of the service. Its machine has a 1 behind",
+              "The host name that applications use; defaults to the kind of service. Its machine is this name followed by 1",
             ),
         })
         .refine((one) => SERVICE_KINDS.filter((kind) => one[kind] !== undefined).length === 1, {
@@ -54,7 +65,7 @@ export function servicesSchema() {
         }),
     )
     .default([])
-    .describe("Databases and the like, which run beside the applications");
+    .describe("Databases that run next to the applications");
 }
 
 type Written = { readonly [field in ServiceKind | "name"]?: string | undefined };
@@ -63,7 +74,7 @@ export function kindOfService(service: Written): ServiceKind {
   return SERVICE_KINDS.find((kind) => service[kind] !== undefined) ?? "postgres";
 }
 
-/** As applications call it. */
+/** Returns the host name that applications use. */
 export function nameOfService(service: Written): string {
   return service.name ?? kindOfService(service);
 }

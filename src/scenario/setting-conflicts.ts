@@ -1,7 +1,7 @@
 /**
- * Settings that are right one by one and contradict each other: a producer, a broker or a ZooKeeper
- * server refuses to start with them, and a topic is not created. Time-outs that the scenario's set gives
- * count as well. The broker's rules are those of Kafka 3.9 at its start, the topic's those of its log.
+ * Finds settings that are valid individually but conflict, so that a producer, broker or ZooKeeper
+ * server would fail to start or a topic could not be created. Values from the timeout preset count
+ * too. The rules follow Kafka 3.9's broker and log validation.
  */
 import { KafkaClientError } from "../model/clients/api.ts";
 import { resolveProducerConfig } from "../model/clients/producer/producer-config.ts";
@@ -13,7 +13,7 @@ import type { ParsedScenario as Scenario } from "./scenario-schema.ts";
 import type { Complaint } from "./schema-message.ts";
 import { TIMEOUTS } from "./timeouts.ts";
 
-/** All contradictions among the settings of a scenario. */
+/** Returns all conflicts among a scenario's settings. */
 export function settingConflicts(scenario: Scenario): Complaint[] {
   const { cluster, topics, producers, admin, timeouts } = scenario;
   const common = { ...TIMEOUTS[timeouts].broker, ...cluster.config } as Partial<BrokerConfig>;
@@ -46,7 +46,7 @@ export function settingConflicts(scenario: Scenario): Complaint[] {
   return found.flatMap(([path, message]) => (message === null ? [] : [{ path, message }]));
 }
 
-/** Such as idempotence that was asked for with acks=1. */
+/** Finds conflicts such as explicit idempotence with acks=1. */
 function producerRefusal(config: object, timeouts: Scenario["timeouts"]): string | null {
   try {
     resolveProducerConfig({ ...TIMEOUTS[timeouts].producer, ...config });
@@ -62,7 +62,7 @@ function brokerRefusal(config: BrokerConfig): string | null {
     return "log.retention.ms must be at least 1, or -1 for no limit";
   }
   if (config["eligible.leader.replicas.enable"] && !config["feature.hwGatedByMinIsr"]) {
-    return "eligible.leader.replicas.enable needs feature.hwGatedByMinIsr, which is older";
+    return "eligible.leader.replicas.enable needs feature.hwGatedByMinIsr to be true";
   }
   return (
     atLeast(config, "replica.socket.timeout.ms", "replica.fetch.wait.max.ms") ??

@@ -1,11 +1,11 @@
 /**
- * What the numbers among the settings may be: the validators of Kafka 3.9, which its documentation
- * prints as "Valid Values" of each key (kafka.apache.org/39/documentation.html#configuration), and the
- * checks that a broker makes of single keys when it starts.
+ * Valid ranges of numeric settings. They follow Kafka 3.9's validators, which are documented as
+ * "Valid Values" (kafka.apache.org/39/documentation.html#configuration), and the broker's startup
+ * checks.
  *
- * Kafka validates some keys not at all. Where a value would be nonsense nevertheless, such as a negative
- * time-out, the least is the least that works: those are marked "unchecked". A topic's key has the range
- * of the broker's key that gives its default.
+ * Kafka does not validate the settings marked "unchecked". Their minimum here is the lowest value
+ * that makes sense, which excludes negative timeouts, for example. A topic setting has the range of
+ * the broker setting that provides its default.
  */
 import type { ConsumerConfig, ProducerConfig } from "../model/clients/config.ts";
 import { type BrokerConfig, NO_LIMIT, TOPIC_KEYS } from "../model/kafka/config.ts";
@@ -41,8 +41,8 @@ export const BROKER_RANGES: Ranges<BrokerConfig> = {
   "metadata.max.idle.interval.ms": int(0),
   "metadata.log.max.record.bytes.between.snapshots": long(1),
   "metadata.log.max.snapshot.interval.ms": long(0),
-  "metadata.max.retention.bytes": long(-1), // any negative number is no limit
-  "metadata.max.retention.ms": long(-1), // likewise
+  "metadata.max.retention.bytes": long(-1), // Kafka treats any negative number as no limit
+  "metadata.max.retention.ms": long(-1), // Kafka treats any negative number as no limit
   "broker.heartbeat.interval.ms": int(1), // unchecked
   "broker.session.timeout.ms": int(1), // unchecked
   "log.dir.failure.timeout.ms": long(1),
@@ -64,13 +64,13 @@ export const BROKER_RANGES: Ranges<BrokerConfig> = {
   "replica.fetch.response.max.bytes": int(0),
   "replica.fetch.backoff.ms": int(0),
   "replica.socket.timeout.ms": int(1), // unchecked
-  "num.replica.fetchers": int(1), // unchecked at the start, but not at run time
+  "num.replica.fetchers": int(1), // checked only on a dynamic update
   "max.incremental.fetch.session.cache.slots": int(0),
   "replica.high.watermark.checkpoint.interval.ms": long(1), // unchecked
   "log.segment.bytes": int(14),
   "log.roll.ms": long(1),
-  "log.retention.ms": long(-1), // Kafka takes any negative number for -1, "no limit"
-  "log.retention.bytes": long(-1), // likewise
+  "log.retention.ms": long(-1), // Kafka treats any negative number as no limit
+  "log.retention.bytes": long(-1), // Kafka treats any negative number as no limit
   "log.retention.check.interval.ms": long(1),
   "log.initial.task.delay.ms": long(0),
   "log.flush.interval.messages": long(1),
@@ -90,7 +90,7 @@ export const BROKER_RANGES: Ranges<BrokerConfig> = {
   "producer.id.expiration.check.interval.ms": int(1),
   "offsets.topic.num.partitions": int(1),
   "offsets.topic.replication.factor": int(1),
-  "offsets.topic.segment.bytes": int(14), // Kafka takes 1, and then no topic can be made
+  "offsets.topic.segment.bytes": int(14), // Kafka accepts 1, but then cannot create the topic
   "offsets.commit.timeout.ms": int(1),
   "offsets.retention.minutes": int(1),
   "offsets.retention.check.interval.ms": long(1),
@@ -102,7 +102,7 @@ export const BROKER_RANGES: Ranges<BrokerConfig> = {
   "transaction.state.log.num.partitions": int(1),
   "transaction.state.log.replication.factor": int(1),
   "transaction.state.log.min.isr": int(1),
-  "transaction.state.log.segment.bytes": int(14), // Kafka takes 1, and then no topic can be made
+  "transaction.state.log.segment.bytes": int(14), // Kafka accepts 1, but then cannot create the topic
   "transaction.max.timeout.ms": int(1),
   "transaction.abort.timed.out.transaction.cleanup.interval.ms": int(1),
   "transactional.id.expiration.ms": int(1),
@@ -116,7 +116,7 @@ export const TOPIC_RANGES: { readonly [key: string]: Range | undefined } = Objec
   ]),
 );
 
-/** Producers and consumers agree about the keys that both have. */
+/** Settings that producers and consumers share have the same range. */
 export const CLIENT_RANGES: Ranges<ProducerConfig & ConsumerConfig> = {
   retries: int(0),
   "max.in.flight.requests.per.connection": int(1),
@@ -142,13 +142,13 @@ export const CLIENT_RANGES: Ranges<ProducerConfig & ConsumerConfig> = {
   "metadata.recovery.rebootstrap.trigger.ms": long(0),
   "socket.connection.setup.timeout.ms": long(1), // unchecked
   "socket.connection.setup.timeout.max.ms": long(1), // unchecked
-  "session.timeout.ms": int(1), // unchecked here, but by the coordinator
+  "session.timeout.ms": int(1), // checked only by the coordinator
   "heartbeat.interval.ms": int(1), // unchecked
   "max.poll.interval.ms": int(1),
   "auto.commit.interval.ms": int(0),
 };
 
-/** ZooKeeper calls a 0 "not set"; smaller counts than these it replaces by these. */
+/** ZooKeeper treats 0 as unset, and raises counts that are below these minimums. */
 export const ZOOKEEPER_RANGES: Ranges<ZooKeeperConfig> = {
   tickTime: int(1),
   initLimit: int(1),

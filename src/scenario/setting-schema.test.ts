@@ -1,4 +1,4 @@
-/** Ranges of settings: what ships is in them, and Kafka's own "no limit" is. */
+/** Tests that the built-in defaults and Kafka's "no limit" value are within the valid ranges. */
 import { describe, expect, test } from "vitest";
 import { CONSUMER_DEFAULTS, PRODUCER_DEFAULTS } from "../model/clients/config.ts";
 import { BROKER_DEFAULTS, NO_LIMIT } from "../model/kafka/config.ts";
@@ -14,7 +14,7 @@ function resolve(text: string) {
   return resolveScenario(parseScenarioFile(HEAD + text, "t.yaml"), "1").scenario;
 }
 
-/** Numeric settings that have no range, or a value out of it. */
+/** Returns the numeric settings that have no range or are out of range. */
 function outside(settings: object, ranges: { readonly [key: string]: Range }): string[] {
   const bad = ([key, value]: [string, unknown]) => {
     const range = ranges[key];
@@ -34,7 +34,7 @@ test("every numeric default has a range and is in it", () => {
   expect(outside(ZOOKEEPER_DEFAULTS, ZOOKEEPER_RANGES)).toEqual([]);
 });
 
-test.each(TIMEOUT_NAMES)("the time-outs %s are in the ranges and agree", (name) => {
+test.each(TIMEOUT_NAMES)("the %s timeouts are in range and consistent", (name) => {
   const { broker, producer, consumer, zookeeper } = TIMEOUTS[name];
   expect(outside(broker, BROKER_RANGES)).toEqual([]);
   expect(outside({ ...producer, ...consumer }, CLIENT_RANGES)).toEqual([]);
@@ -42,7 +42,7 @@ test.each(TIMEOUT_NAMES)("the time-outs %s are in the ranges and agree", (name) 
   resolve(`timeouts: ${name}\ntopics: [{ name: orders }]\nproducers: [{}]`);
 });
 
-test("2^63 - 1, as Kafka writes it, is no limit", () => {
+test("Kafka's 2^63 - 1 is read as no limit", () => {
   const { topics } = resolve(
     "topics: [{ name: orders, config: { flush.ms: 9223372036854775807 } }]",
   );
@@ -82,7 +82,7 @@ describe("settings that contradict each other", () => {
     expect(() => resolve(`${text}\ntopics: [{ name: orders }]`)).toThrow(message);
   });
 
-  test("of a topic", () => {
+  test("in a topic's configuration", () => {
     const config = "{ min.compaction.lag.ms: 9, max.compaction.lag.ms: 8 }";
     expect(() => resolve(`topics: [{ name: orders, config: ${config} }]`)).toThrow(
       "t.yaml:3: topics[0].config: max.compaction.lag.ms (8) must be at least min.compaction.lag.ms (9)",

@@ -1,12 +1,12 @@
-/** What a setting of Kafka may be in a scenario file: of its type, in its range, one of its words. */
+/** Schemas for Kafka settings in a scenario file, which check the type, range or allowed values. */
 import { z } from "zod";
 import { BY_DURATION } from "../model/clients/consumer/reset-strategy.ts";
 import { BROKER_DEFAULTS, TOPIC_KEYS } from "../model/kafka/config.ts";
 import { BROKER_RANGES, type Range, TOPIC_RANGES } from "./setting-ranges.ts";
-import { settingWords } from "./settings/words.ts";
+import { allowedValues } from "./settings/allowed-values.ts";
 
 function settingSchema(key: string, byDefault: unknown, range: Range | undefined): z.ZodType {
-  const words = settingWords(key);
+  const words = allowedValues(key);
   if (key === "auto.offset.reset") {
     const values = [...words, "by_duration:PT1H"];
     return z.string().superRefine((input, context) => {

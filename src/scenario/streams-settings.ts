@@ -1,4 +1,4 @@
-/** Settings of `streams.config` that a stream application hands to its clients, as Kafka Streams does. */
+/** The `streams.config` settings that are passed on to the clients, as in Kafka Streams. */
 
 export const FOR_CONSUMERS = [
   "session.timeout.ms",

@@ -1,24 +1,24 @@
-/** What follows from `streams:` for the rest of a scenario: names, and the topic of the changelog. */
+/** Derives the group name and the changelog topic from `streams:`, and validates that section. */
 import { MILLISECOND, parseDuration } from "../sim/index.ts";
 import { suggestion } from "../util/nearest.ts";
 import type { ParsedScenario as Scenario } from "./scenario-schema.ts";
 
-/** `application.id` of the stream application, and so the name of its group. */
+/** The `application.id`, which is also the consumer group's name. */
 export const APPLICATION = "streams";
-/** As Kafka Streams names it: application, store, `changelog`. */
+/** Named as in Kafka Streams: application, store, `changelog`. */
 const CHANGELOG = `${APPLICATION}-counts-changelog`;
 /** `windowstore.changelog.additional.retention.ms`. */
 const KEPT_LONGER = 86_400_000;
 const REPLICAS = 3;
 
-/** Where the counts are kept; null: `streams:` keeps none. */
+/** Returns the changelog topic's name, or null if the application is stateless. */
 export function changelogOf({ streams }: Pick<Scenario, "streams">): string | null {
   return streams?.window === undefined ? null : CHANGELOG;
 }
 
 /**
- * The changelog is a topic like all others, with as many partitions as what is counted. A scenario that
- * names it itself may give it other settings.
+ * Adds the changelog as an ordinary topic, with as many partitions as the input. A scenario can
+ * define it explicitly to change its settings.
  */
 export function withChangelog(scenario: Scenario): Scenario {
   const { streams, topics, cluster } = scenario;
@@ -35,7 +35,7 @@ export function withChangelog(scenario: Scenario): Scenario {
   return { ...scenario, topics: [...topics, changelog] };
 }
 
-/** What is wrong with `streams:`, by field. */
+/** Returns the problems with `streams:`, by field. */
 export function impossibleStreams(scenario: Scenario): readonly [field: string, message: string][] {
   const { streams, topics } = scenario;
   if (streams === undefined) return [];
@@ -46,19 +46,20 @@ export function impossibleStreams(scenario: Scenario): readonly [field: string, 
     if (names.includes(topic)) continue;
     found.push([field, `no topic "${topic}".${suggestion(topic, names)}`]);
   }
-  if (from === to) found.push(["to", "another topic than `from`: it would read its own results"]);
+  if (from === to)
+    found.push(["to", "must differ from `from`, or the application would read its own results"]);
   if (window === undefined) {
-    if (parseDuration(grace) !== 0) found.push(["grace", "counts only with a `window`"]);
+    if (parseDuration(grace) !== 0) found.push(["grace", "applies only with a `window`"]);
     return found;
   }
   if ((parseDuration(window) as number) < MILLISECOND) {
-    found.push(["window", "expected at least 1ms: the time of a record is in milliseconds"]);
+    found.push(["window", "expected at least 1ms, because record timestamps are in milliseconds"]);
   }
   const changelog = topics.find(({ name }) => name === changelogOf(scenario));
   const counted = topics.find(({ name }) => name === from);
   if (changelog !== undefined && counted !== undefined) {
     const [has, needs] = [changelog.partitions, counted.partitions];
-    const message = `${changelog.name} has ${has} partitions, and needs ${needs} as ${from} has`;
+    const message = `${changelog.name} has ${has} partitions, but needs ${needs} to match ${from}`;
     if (has !== needs) found.push(["window", message]);
   }
   return found;

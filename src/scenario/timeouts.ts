@@ -1,8 +1,8 @@
 /**
- * Coherent sets of time-outs: `default` is Kafka 3.9 as shipped, the others keep its proportions.
+ * Timeout presets. `default` is Kafka 3.9 as shipped, and the others scale it down proportionally.
  *
- * Fast ones find more per second of CPU, because elections and ISR changes follow each other
- * sooner; default ones are what people run. Keys that a scenario sets itself win.
+ * Shorter timeouts find more bugs per CPU second, because elections and ISR changes happen sooner.
+ * The defaults match production. A scenario's explicit settings take precedence.
  */
 import type { ConsumerConfig, ProducerConfig } from "../model/clients/config.ts";
 import type { BrokerConfig } from "../model/kafka/config.ts";

@@ -1,11 +1,11 @@
 /**
- * Partitions and replicas of a topic that names neither: as many as an explicit assignment has, else what
- * the brokers are configured to give it. Where nothing says anything a topic has one partition on three
- * brokers, which is how people run Kafka and not what it does by default.
+ * Defaults a topic's partition count and replication factor from its explicit assignment, or else
+ * from the broker settings. Without either, a topic has one partition and three replicas, which
+ * reflects common practice and not Kafka's default.
  */
 import { isFields } from "./fields.ts";
 
-/** Works on what a file says, before it is known to be valid. */
+/** Operates on the file's contents before validation. */
 export function withTopicDefaults(scenario: unknown): unknown {
   if (!isFields(scenario) || !Array.isArray(scenario["topics"])) return scenario;
   const cluster = isFields(scenario["cluster"]) ? scenario["cluster"] : {};

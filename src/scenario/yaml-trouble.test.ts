@@ -1,17 +1,17 @@
-/** Texts pasted from elsewhere: the message names what nobody sees. */
+/** Tests that errors in pasted YAML name the invisible character at fault. */
 import { expect, test } from "vitest";
 import { parseScenarioFile } from "./scenario-file.ts";
 
 test.each([
   ["name:\u00a0pasted\ndescription: x", "no-break space"],
-  ["```yaml\nname: pasted\n```", "the fence of a Markdown block"],
-  ["name: a\ntopics:\n\t- name: b", "a tab indents"],
+  ["```yaml\nname: pasted\n```", "Markdown code fence"],
+  ["name: a\ntopics:\n\t- name: b", "indented with a tab"],
   ["name: “a”: b\ndescription: x", "curly quote"],
 ])("%j", (text, cause) => {
   expect(() => parseScenarioFile(text, "a.yaml")).toThrow(cause);
 });
 
-test("aliases of aliases are a bad file", () => {
+test("excessive alias expansion is rejected", () => {
   const level = (i: number) =>
     `a${i}: &a${i} [${Array(9)
       .fill(`*a${i - 1}`)

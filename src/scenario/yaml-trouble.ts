@@ -1,17 +1,17 @@
-/** Why a YAML text is malformed, in words that help: what comes from chats and wikis is hard to see. */
+/**
+ * Explains YAML errors caused by hard-to-see characters, which often come from pasting out of chats
+ * and wikis.
+ */
 
 const INVISIBLE: readonly (readonly [RegExp, string])[] = [
-  [/\u00a0/, "a no-break space stands where a blank should (pasted from a page or a chat?)"],
-  [
-    /\u200b|\u200c|\u200d|\u2060|\ufeff/,
-    "an invisible character stands here (pasted from a page?)",
-  ],
-  [/[\u201c\u201d\u2018\u2019]/, `a curly quote stands where " or ' should`],
-  [/^\s*(```|~~~)/, "the fence of a Markdown block is no part of the file"],
-  [/^ *\t/, "a tab indents this line: YAML wants blanks"],
+  [/\u00a0/, "found a no-break space instead of a space (pasted from a web page or chat?)"],
+  [/\u200b|\u200c|\u200d|\u2060|\ufeff/, "found an invisible character (pasted from a web page?)"],
+  [/[\u201c\u201d\u2018\u2019]/, `found a curly quote instead of " or '`],
+  [/^\s*(```|~~~)/, "remove the Markdown code fence"],
+  [/^ *\t/, "this line is indented with a tab, but YAML requires spaces"],
 ];
 
-/** `line`: where the parser gave up; the cause may stand before it. */
+/** `line` is where the parser failed. The cause may be on another line. */
 export function yamlTrouble(text: string, line: number, message: string): string {
   const lines = text.split(/\r?\n/);
   const near = [line, line - 1, ...lines.keys()].filter((one) => one >= 1 && one <= lines.length);

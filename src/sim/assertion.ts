@@ -1,11 +1,11 @@
 /**
- * What a process takes for granted, said where its state changes. Where it is not so the code is wrong, not
- * the cluster: the run ends there, and the sentence says what did not hold.
+ * Thrown when a process's internal assertion fails. This indicates a bug in the code, not a cluster
+ * failure, and ends the run.
  */
 export class AssertionFailed extends Error {
-  /** What must hold. */
+  /** The condition that should have held. */
   readonly sentence: string;
-  /** The node whose process found it otherwise; empty where none is known. */
+  /** The name of the node on which it failed, or an empty string if unknown. */
   readonly node: string;
 
   constructor(sentence: string, node = "") {

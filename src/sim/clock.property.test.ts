@@ -1,4 +1,4 @@
-/** A timer never fires before its own clock says so, whatever the drift was and when it changed. */
+/** Tests that a timer never fires early by its own clock, however the drift changes. */
 import fc from "fast-check";
 import { expect, it } from "vitest";
 import { NodeClock } from "./clock.ts";
@@ -6,7 +6,7 @@ import { NodeClock } from "./clock.ts";
 const ppm = fc.integer({ min: -200_000, max: 200_000 });
 const span = fc.integer({ min: 0, max: 100_000_000 });
 
-it("toTrue reaches the deadline, and not more than a microsecond late", () => {
+it("toTrue reaches the deadline at most a microsecond late", () => {
   fc.assert(
     fc.property(
       fc.array(fc.tuple(span, ppm), { maxLength: 4 }),

@@ -1,20 +1,20 @@
 /**
- * The clocks of one node: a monotonic clock with drift and a wall clock with offset, drift and jumps.
+ * A node's clocks: a monotonic clock with drift, and a wall clock with offset, drift and jumps.
  *
- * Timeouts use the monotonic clock, as Kafka's and ZooKeeper's do, so a wall clock that jumps never
- * fires a timer. A timer keeps the rate it was armed with when the drift changes later: the error is
- * below the drift times the delay, and no real timer re-arms itself either.
+ * Timeouts use the monotonic clock, so a wall clock jump never fires a timer. A timer keeps the
+ * rate it was armed with even if the drift changes later. The error is less than the drift times
+ * the delay, and real timers do not rearm themselves either.
  */
 import { MILLISECOND, type Micros } from "./time.ts";
 
 const PPM = 1_000_000;
 
 export class NodeClock {
-  /** What a right wall clock shows at virtual time 0, in milliseconds since 1970. */
+  /** The correct wall time at virtual time 0, in milliseconds since 1970. */
   readonly #startDate: number;
   /** Rate error of both clocks in parts per million; 200 means 0.2 ms gained per second. */
   #driftPpm = 0;
-  /** Wall minus true time. Jumps and offsets land here; drift adds to it. */
+  /** Wall time minus monotonic time. Jumps and offsets change this, while drift applies on top. */
   #wallOffset: Micros = 0;
   #anchorTrue: Micros = 0;
   #anchorMonotonic: Micros = 0;
@@ -30,14 +30,14 @@ export class NodeClock {
     return this.#anchorMonotonic + elapsed + Math.floor((elapsed * this.#driftPpm) / PPM);
   }
 
-  /** Milliseconds since 1970 as this node's wall clock shows them. */
+  /** Returns this node's wall time in milliseconds since 1970. */
   wallMillis(now: Micros): number {
     return this.#startDate + Math.floor((this.monotonic(now) + this.#wallOffset) / MILLISECOND);
   }
 
   /**
-   * True microseconds from `now` until this node's clock has counted `delay`, never too few: a timer
-   * that fired a microsecond before its own deadline would be armed again with no delay, for ever.
+   * Converts a delay on this node's clock to true microseconds, rounding up. A timer that fired a
+   * microsecond early would be rearmed with zero delay forever.
    */
   toTrue(now: Micros, delay: Micros): Micros {
     if (this.#driftPpm === 0) return delay;
@@ -55,7 +55,7 @@ export class NodeClock {
     return this.#wallOffset;
   }
 
-  /** Changes the rate from `now` on; `ppm` above -1,000,000. */
+  /** Changes the rate from `now` on. `ppm` must be greater than -1,000,000. */
   setDrift(now: Micros, ppm: number): void {
     if (!(ppm > -PPM)) throw new RangeError(`drift of ${ppm} ppm would stop the clock`);
     this.#anchorMonotonic = this.monotonic(now);
@@ -63,7 +63,7 @@ export class NodeClock {
     this.#driftPpm = ppm;
   }
 
-  /** Moves the wall clock by `by`, forwards or backwards. */
+  /** Moves the wall clock forward or backward. */
   jump(by: Micros): void {
     this.#wallOffset += by;
   }

@@ -1,21 +1,17 @@
-/**
- * Connections as their users and their surroundings see them: services, handlers, reasons of closing.
- *
- * Types only; what a connection does is in `endpoint.ts`.
- */
+/** The types for connections, services and their handlers. The implementation is in `endpoint.ts`. */
 import type { Kernel, Task } from "./kernel.ts";
 import type { Link } from "./link.ts";
 import type { ActiveRule } from "./message-rule.ts";
 import type { RandomStream } from "./random.ts";
 
-/** A protocol that nodes speak to each other: names, sizes and digests of its messages. */
+/** A protocol between nodes. It provides the name, size and digest of each message. */
 export interface Service<M> {
   readonly name: string;
-  /** Short type name, such as `Fetch.request`. */
+  /** Returns a short type name, such as `Fetch.request`. */
   typeOf(message: M): string;
-  /** Bytes on the wire; matters only where a bandwidth is set. */
+  /** Returns the size on the wire, which matters only on links with a bandwidth limit. */
   sizeOf(message: M): number;
-  /** int32 digest of the content, for the fingerprint. Must cover every field that matters. */
+  /** Returns an int32 digest for the fingerprint. It must cover every field that matters. */
   digest(message: M): number;
 }
 
@@ -23,33 +19,33 @@ export interface Service<M> {
 export type CloseReason = "closed" | "reset" | "refused" | "timeout";
 
 export interface ConnectionHandler<M> {
-  /** The handshake is done (opening side only). */
+  /** Called on the connecting side when the handshake completes. */
   onOpen?(connection: Connection<M>): void;
   onMessage(connection: Connection<M>, message: M): void;
-  /** At most once, and never after the own `close`. */
+  /** Called at most once, and never after this side has called `close`. */
   onClose(connection: Connection<M>, reason: CloseReason): void;
 }
 
-/** What a process holds of a connection. */
+/** One process's handle to a connection. */
 export interface Connection<M> {
   /** Id of the node at the other end. */
   readonly peerNode: number;
   readonly open: boolean;
-  /** Ordered and reliable as long as the connection lives; ignored when it is closed. */
+  /** Delivery is ordered and reliable while the connection lasts. Does nothing once it is closed. */
   send(message: M): void;
-  /** What was sent before still arrives; the own handler is not called any more. */
+  /** Messages already sent are still delivered. This side's handler is not called again. */
   close(): void;
 }
 
-/** One side of a connection as the kernel of its node holds it: what crashes and faults do to it. */
+/** The operating system's view of one side of a connection, on which crashes and faults act. */
 export interface ConnectionEnd {
   readonly peerNode: number;
   close(): void;
-  /** The machine is gone without a word. */
+  /** Drops this side without notifying the peer, as on power loss. */
   vanish(): void;
   /** Both sides see a reset. */
   reset(): void;
-  /** The path's state is lost: neither side hears anything any more. */
+  /** Silently drops all further traffic in both directions. */
   forgetPath(): void;
 }
 
@@ -63,7 +59,7 @@ export interface EndpointOwner {
   dispatch(task: Task, arg: number, data: unknown): void;
 }
 
-/** Decides on an incoming connection: the handler, or null to refuse it. */
+/** Returns the handler for an incoming connection, or null to refuse it. */
 export type Acceptor<M> = (connection: Connection<M>) => ConnectionHandler<M> | null;
 
 /** A process that can be connected to. */
@@ -71,17 +67,17 @@ export interface NetworkProcess extends EndpointOwner {
   acceptorOf(service: string): Acceptor<unknown> | undefined;
 }
 
-/** Hears of every message on its way: reports draw them. Never changes the world. */
+/** Observes every message, for reports. A tap must not change the world. */
 export interface MessageTap {
-  /** The sender hands the message to its connection; it may wait there, or be lost. */
+  /** Called when a message is sent. It may still be delayed or lost. */
   sent(from: number, to: number, service: Service<unknown>, message: unknown): void;
-  /** It reaches the process at the other end. */
+  /** Called when a message reaches the receiving node. */
   arrived(from: number, to: number, service: Service<unknown>, message: unknown): void;
 }
 
 /** The part of the network that an endpoint needs. */
 export interface EndpointNetwork {
-  /** null: nobody listens. */
+  /** Null if messages are not being observed. */
   readonly tap: MessageTap | null;
   readonly rules: readonly ActiveRule[];
   readonly ruleRandom: RandomStream;

@@ -1,23 +1,26 @@
 /**
- * Crash points: a process ends at its n-th write or sync, in the middle of a turn.
+ * Crash points kill a process at its nth write or sync, in the middle of a turn.
  *
- * What a process does in one turn is not one step for its disk: between two writes it can die. A
- * tripwire counts them, and at the last one unwinds the turn by an exception that nobody catches but
- * the loop of the world, which then strikes.
+ * A turn is not atomic on disk: a process can die between two writes. A tripwire counts the disk
+ * operations and throws on the last one. The exception unwinds the turn up to the world's event
+ * loop, which then injects the crash.
  */
 
 export type DiskStep = "write" | "sync";
 
 export interface Tripwire {
-  /** `write`: before it is done. `sync`: when the data are durable, before the process hears of it. */
+  /**
+   * `write` fires before the write. `sync` fires after the data is durable but before the process
+   * is notified.
+   */
   readonly step: DiskStep;
-  /** Steps to go, this one included. */
+  /** The number of steps left, including the one that fires. */
   left: number;
-  /** Kills the process, or more. Called when the turn has been unwound. */
+  /** Kills the process or its machine. Called after the turn has been unwound. */
   readonly strike: () => void;
 }
 
-/** Unwinds a turn. Never caught by the model: to it, it is death. */
+/** Unwinds a turn at a crash point. The model must never catch it. */
 export class CrashPoint extends Error {
   readonly strike: () => void;
   constructor(strike: () => void) {
@@ -27,7 +30,10 @@ export class CrashPoint extends Error {
   }
 }
 
-/** Runs `action`, again after each crash point that ended it; what was done stays done. */
+/**
+ * Runs `action`. If a crash point interrupts it, injects the crash and runs it again, keeping any
+ * effects so far.
+ */
 export function surviving<T>(action: () => T): T {
   for (;;) {
     try {

@@ -1,4 +1,4 @@
-/** The event that a queue gave out last, in words: for the comparison of two runs. */
+/** Describes the last event popped from a queue, for comparing two runs. */
 import { type Endpoint, isControlPacket } from "./endpoint.ts";
 import type { EventQueue } from "./event-queue.ts";
 import { EventKind } from "./kernel.ts";

@@ -1,4 +1,4 @@
-/** Files with written and durable parts: what a crash keeps and what a power failure takes. */
+/** Tests which written and synced data survives crashes and power loss. */
 import { describe, expect, it } from "vitest";
 import { Disk, DiskError } from "./disk.ts";
 import type { ProcessContext } from "./process.ts";
@@ -12,7 +12,7 @@ function written(disk: Disk, count: number) {
 }
 
 describe("AppendFile", () => {
-  it("keeps the durable part and a random piece of the rest over a power failure", () => {
+  it("keeps the synced entries and a random prefix of the rest after power loss", () => {
     const lengths = new Set<number>();
     for (let seed = 0; seed < 200; seed++) {
       const disk = new Disk();
@@ -27,7 +27,7 @@ describe("AppendFile", () => {
     expect([...lengths].sort((a, b) => a - b)).toEqual([4, 5, 6, 7, 8, 9, 10]);
   });
 
-  it("may leave a torn entry at the cut, found by its checksum", () => {
+  it("may leave a torn last entry, which its checksum reveals", () => {
     let torn = 0;
     for (let seed = 0; seed < 100; seed++) {
       const disk = new Disk();
@@ -43,7 +43,7 @@ describe("AppendFile", () => {
     expect(torn).toBeGreaterThan(10);
   });
 
-  it("loses more when fsync lied", () => {
+  it("loses synced entries if the disk ignored fsync", () => {
     const disk = new Disk();
     const file = written(disk, 10);
     file.markDurable(10, false);
@@ -51,7 +51,7 @@ describe("AppendFile", () => {
     expect(file.durableLength).toBe(0);
   });
 
-  it("forgets damage and durability of what is truncated", () => {
+  it("clears the damage and durability of truncated entries", () => {
     const disk = new Disk();
     const file = written(disk, 10);
     file.markDurable(10, true);
@@ -65,7 +65,7 @@ describe("AppendFile", () => {
 });
 
 describe("Disk", () => {
-  it("refuses writes when full, failing, or at its capacity", () => {
+  it("rejects writes when full, failing or at capacity", () => {
     const disk = new Disk();
     const file = disk.appendFile<number>("log");
     disk.capacity = 25;
@@ -80,7 +80,7 @@ describe("Disk", () => {
     expect(() => file.append(3, 10)).toThrow("I/O error");
   });
 
-  it("replaces cells as a whole, and loses all when wiped", () => {
+  it("replaces cells atomically and loses everything when wiped", () => {
     const disk = new Disk();
     disk.cell<string>("c").write("old");
     disk.cell<string>("c").write("new");
@@ -91,7 +91,7 @@ describe("Disk", () => {
     expect(disk.list("")).toEqual(["c"]);
   });
 
-  it("lists a directory with what lies in those below, sorted, and forgets what was removed", () => {
+  it("lists a directory recursively and sorted, without removed files", () => {
     const disk = new Disk();
     for (const path of ["d/t-1/b.log", "d/t-1/a.log", "d/t-10/c.log"]) disk.appendFile(path);
     disk.cell<string>("d/mark").write("x");
@@ -105,7 +105,7 @@ describe("Disk", () => {
     expect(disk.list("d/")).toEqual([]);
   });
 
-  it("completes a sync after its latency, a stall and nothing of a dead process", () => {
+  it("completes a sync after its latency and any stall, but not for a dead process", () => {
     const world = new World({ seed: "s" });
     let context: ProcessContext | null = null;
     world.addNode({

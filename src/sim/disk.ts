@@ -1,15 +1,16 @@
 /**
- * A node's disk: files with written and durable parts.
+ * A node's disk, which distinguishes written data from durable data.
  *
- * Two kinds of file cover what Kafka and ZooKeeper need. An `AppendFile` is a log of entries (record
- * batches, transactions): appending writes to the page cache, `sync` makes it durable, a power
- * failure loses what is not, and may tear the entry at the cut. A `Cell` is a small file that is
- * replaced as a whole by write, sync and atomic rename: after a crash it holds the old or the new
- * content. Truncation is durable at once (both systems treat it so). Reads come from the page cache
- * and take no time; what a read finds damaged it reports by `intact`, as a checksum would.
+ * Two kinds of file cover Kafka and ZooKeeper. An `AppendFile` is a log of entries, such as record
+ * batches. Appends go to the page cache, and `sync` makes them durable. Power loss drops unsynced
+ * entries and may tear the last one. A `Cell` is a small file that is replaced atomically by write,
+ * sync and rename, so after a crash it holds either the old or the new content.
  *
- * Faults: `full`, `failing` (I/O errors), `lying` (fsync answers without doing), `stall`, slow sync,
- * bit rot, wipe.
+ * Truncation is durable immediately, as both systems assume. Reads take no time, and `intact`
+ * reports damage as a checksum would.
+ *
+ * The faults are a full disk, I/O errors, an fsync that does nothing (`lying`), stalls, slow syncs,
+ * bit rot and wiping.
  */
 import { CrashPoint, type DiskStep, type Tripwire } from "./crash-point.ts";
 import type { RandomStream } from "./random.ts";
@@ -17,7 +18,7 @@ import type { Micros } from "./time.ts";
 
 export type DiskErrorCode = "full" | "io";
 
-/** Raised by a write the disk refuses; an operating error, not a bug. */
+/** Thrown when the disk rejects a write. This is an expected failure, not a bug. */
 export class DiskError extends Error {
   readonly code: DiskErrorCode;
   /** The file that could not be written. */
@@ -30,10 +31,10 @@ export class DiskError extends Error {
   }
 }
 
-/** What a power failure does to what was written and not synced: a draw, or the worst, or the best. */
-export type UnsyncedFate = "random" | "lost" | "kept";
+/** What power loss does to unsynced entries: keep a random prefix, lose all, or keep all. */
+export type UnsyncedOutcome = "random" | "lost" | "kept";
 
-/** What a power failure left of the files: for observations and for the nemesis. */
+/** The effect of a power loss on one file. */
 export interface PowerLoss {
   readonly path: string;
   readonly lostEntries: number;
@@ -49,9 +50,9 @@ export class AppendFile<T> {
   /** Indexes of entries whose checksum no longer fits. Nearly always empty. */
   #damaged: Set<number> | null = null;
   #bytes = 0;
-  /** Invariant: 0 <= durable <= length. What survives a power failure for certain. */
+  /** The number of entries guaranteed to survive power loss, from 0 to `length`. */
   #durable = 0;
-  /** What the disk claims to have made durable; above `durable` when fsync lied. */
+  /** The number of entries reported as synced. It exceeds `#durable` if the disk ignored fsync. */
   #claimed = 0;
 
   constructor(path: string, disk: Disk) {
@@ -67,12 +68,12 @@ export class AppendFile<T> {
     return this.#bytes;
   }
 
-  /** Entries that survive a power failure for certain. */
+  /** The number of entries guaranteed to survive power loss. */
   get durableLength(): number {
     return this.#durable;
   }
 
-  /** Entries for which a sync was answered. */
+  /** The number of entries that the disk has reported as synced. */
   get claimedLength(): number {
     return this.#claimed;
   }
@@ -91,18 +92,18 @@ export class AppendFile<T> {
     return entry;
   }
 
-  /** False when the entry was torn or rotted: a checksum would not fit. */
+  /** False if the entry is torn or corrupted, so that its checksum would not match. */
   intact(index: number): boolean {
     return this.#damaged === null || !this.#damaged.has(index);
   }
 
-  /** How many entries from the start are all intact. */
+  /** The length of the intact prefix. */
   get intactLength(): number {
     if (this.#damaged === null) return this.#entries.length;
     return Math.min(this.#entries.length, ...this.#damaged);
   }
 
-  /** Drops the entries from `length` on; durable at once. */
+  /** Drops the entries from `length` on. This is durable immediately. */
   truncate(length: number): void {
     if (length >= this.#entries.length) return;
     for (let i = length; i < this.#sizes.length; i++) this.#bytes -= this.#sizes[i] as number;
@@ -122,23 +123,27 @@ export class AppendFile<T> {
     if (really && reached > this.#durable) this.#durable = reached;
   }
 
-  /** Power failure: keeps the durable part and a piece of the rest, perhaps torn at its end. */
-  losePower(random: RandomStream, tearPerMille: number, fate: UnsyncedFate): PowerLoss | null {
+  /** Keeps the durable entries and a prefix of the rest, possibly followed by a torn entry. */
+  losePower(
+    random: RandomStream,
+    tearPerMille: number,
+    outcome: UnsyncedOutcome,
+  ): PowerLoss | null {
     const unsynced = this.#entries.length - this.#durable;
     if (unsynced === 0) return null;
     const drawn = random.below(unsynced + 1);
-    const kept = fate === "random" ? drawn : fate === "kept" ? unsynced : 0;
+    const kept = outcome === "random" ? drawn : outcome === "kept" ? unsynced : 0;
     const length = this.#durable + kept;
     const torn = kept < unsynced && random.chance(tearPerMille, 1000);
     this.truncate(torn ? length + 1 : length);
     if (torn) this.damage(length);
-    // What a reboot finds is on the platter.
+    // Everything that survives a reboot is on disk.
     this.#durable = this.#entries.length;
     this.#claimed = this.#durable;
     return unsynced - kept === 0 ? null : { path: this.path, lostEntries: unsynced - kept, torn };
   }
 
-  /** Bit rot or a torn write in one entry. */
+  /** Marks an entry as damaged by bit rot or a torn write. */
   damage(index: number): void {
     this.#damaged ??= new Set();
     this.#damaged.add(index);
@@ -155,7 +160,7 @@ export class Cell<T> {
     this.#disk = disk;
   }
 
-  /** null when never written. */
+  /** Returns null if the cell was never written. */
   read(): T | null {
     return this.#content;
   }
@@ -171,15 +176,15 @@ export class Cell<T> {
   }
 }
 
-/** Asks the kernel to run `done` after `delay`; given by the node so that a crash can drop it. */
+/** Schedules `done` after `delay`. The node provides it, so that a crash can cancel the callback. */
 export type DiskScheduler = (delay: Micros, done: () => void) => void;
 
 export class Disk {
   readonly #files = new Map<string, AppendFile<unknown>>();
   readonly #cells = new Map<string, Cell<unknown>>();
   /**
-   * Paths of files and cells under each directory, nested ones included; keys end in a slash. A log
-   * lists its own directory when it is opened, and a broker may hold ten thousand of them.
+   * Indexes the paths under each directory, recursively. Keys end in a slash. The index is needed
+   * because every log lists its directory when it opens, and a broker may have ten thousand logs.
    */
   readonly #directories = new Map<string, Set<string>>();
 
@@ -191,22 +196,22 @@ export class Disk {
   stalledUntil: Micros = 0;
   full = false;
   failing = false;
-  /** Writes below these prefixes fail: one of several disks that the paths stand for. */
+  /** Writes under these path prefixes fail, which simulates the failure of one of several disks. */
   failingPrefixes: readonly string[] = [];
-  /** fsync answers "done" without making anything durable. */
+  /** If true, fsync reports success without making anything durable. */
   lying = false;
-  /** What becomes of unsynced entries when the power fails. */
-  unsynced: UnsyncedFate = "random";
-  /** Ends the process at one of its next writes or syncs; null: none. */
+  /** What happens to unsynced entries on power loss. */
+  unsynced: UnsyncedOutcome = "random";
+  /** A pending crash point, or null. */
   tripwire: Tripwire | null = null;
-  /** Whether a power failure may tear the entry at the cut. */
+  /** Whether power loss can tear the last surviving entry. */
   tearing = true;
-  /** How often in a thousand it does, file by file. */
+  /** The chance of a torn entry in each file, per thousand. */
   tearPerMille = 500;
-  /** Bytes the disk can hold; Infinity is no limit. */
+  /** The capacity in bytes, or Infinity for no limit. */
   capacity = Number.POSITIVE_INFINITY;
 
-  /** Opens or creates. The same path gives the same file, in every incarnation. */
+  /** Opens or creates a file. A path refers to the same file in every incarnation. */
   appendFile<T>(path: string): AppendFile<T> {
     let file = this.#files.get(path);
     if (file === undefined) {
@@ -233,8 +238,8 @@ export class Disk {
   }
 
   /**
-   * Paths under a directory, which ends in a slash; all paths for "". Sorted: the order must not
-   * depend on history.
+   * Lists the paths under a directory, which must end in a slash, or all paths for "". The result
+   * is sorted for determinism.
    */
   list(directory: string): string[] {
     if (directory === "") return [...this.#files.keys(), ...this.#cells.keys()].sort();
@@ -261,7 +266,7 @@ export class Disk {
     }
   }
 
-  /** Gives an append file another name, over a file that has it; atomic and durable. Throws DiskError. */
+  /** Atomically and durably renames an append file, replacing any file at `to`. Throws DiskError. */
   rename(from: string, to: string): void {
     const file = this.#files.get(from);
     if (file === undefined) throw new RangeError(`no file ${from}`);
@@ -273,7 +278,7 @@ export class Disk {
     this.#index(to);
   }
 
-  /** Loses everything: a new disk in the old machine. */
+  /** Deletes everything, as if the disk were replaced. */
   wipe(): void {
     this.#files.clear();
     this.#cells.clear();
@@ -300,7 +305,7 @@ export class Disk {
     }
   }
 
-  /** Counts a step towards the crash point. Throws CrashPoint when it is reached. */
+  /** Counts a step toward the crash point, and throws CrashPoint when it is reached. */
   step(step: DiskStep): void {
     const { tripwire } = this;
     if (tripwire?.step !== step || --tripwire.left > 0) return;
@@ -308,7 +313,10 @@ export class Disk {
     throw new CrashPoint(tripwire.strike);
   }
 
-  /** Bit rot: damages one entry, drawn from all files below `prefix`; its file, null if none. */
+  /**
+   * Corrupts one random entry among the files under `prefix`. Returns that file's path, or null if
+   * there are no entries.
+   */
   rot(random: RandomStream, prefix: string): string | null {
     const candidates: AppendFile<unknown>[] = [];
     let entries = 0;
@@ -342,7 +350,7 @@ export class Disk {
     return false;
   }
 
-  /** The operating system writes its page cache to the platter, as it does now and then by itself. */
+  /** Flushes the page cache, as the operating system does periodically. */
   writeBack(): void {
     for (const file of this.#files.values()) file.markDurable(file.length, true);
   }

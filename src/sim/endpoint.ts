@@ -1,11 +1,14 @@
 /**
- * Connections as TCP gives them: ordered and reliable within a connection, nothing across.
+ * TCP-like connections: delivery is ordered and reliable within a connection, with no guarantee
+ * across connections.
  *
- * An `Endpoint` is one side. Data that meets a broken path waits at its sender and is sent again
- * with TCP's doubling time-outs, so a short partition delays messages and a long one breaks the
- * connection. A killed process's connections are closed by its operating system; a machine that
- * loses power says nothing, and its peers keep half-open connections until they notice. Left out:
- * windows, congestion, half-close, packets of acknowledgements (one open direction goes on working).
+ * An `Endpoint` is one side. If the path is broken, data waits at the sender and is retransmitted
+ * with exponential backoff. A short partition therefore delays messages, and a long one breaks the
+ * connection. The operating system closes a killed process's connections. A machine that loses
+ * power sends nothing, so its peers are left with half-open connections.
+ *
+ * Not modeled: windows, congestion, half-close and ACK packets. Without ACKs, one direction keeps
+ * working while the other is blocked.
  */
 import type {
   CloseReason,
@@ -21,19 +24,19 @@ import { deepFreeze } from "./freeze.ts";
 import { EventKind, type Task } from "./kernel.ts";
 import { LimitReached } from "./limits.ts";
 import type { HeldSender, Link } from "./link.ts";
-import { strike } from "./message-rule.ts";
+import { ruleEffect } from "./message-rule.ts";
 import { Retransmission } from "./retransmission.ts";
 import type { Micros } from "./time.ts";
 
-/** Life-cycle steps of kernel events of kind Connection. */
+/** The steps of `EventKind.Connection` events. */
 const Step = { Syn: 1, Refused: 2, Reset: 3, Retry: 4, SynTimeout: 5 } as const;
-/** Turn codes of an endpoint; positive numbers are sequence numbers of messages. */
+/** An endpoint's turn codes. Positive values are message sequence numbers. */
 const Turn = { Open: -1, Accept: -2, Close: -3 } as const;
 
 const FIN = Object.freeze({ control: "FIN" });
 const SYN_ACK = Object.freeze({ control: "SYN-ACK" });
 
-/** TCP's own packets travel as messages, so that they keep their place in the order. */
+/** TCP control packets travel as messages, so that they stay ordered with the data. */
 export function isControlPacket(message: unknown): message is { readonly control: string } {
   return message === FIN || message === SYN_ACK;
 }
@@ -49,16 +52,16 @@ export class Endpoint implements Connection<unknown>, ConnectionEnd, Task, HeldS
   #handler: ConnectionHandler<unknown> | null;
   #peer: Endpoint | null = null;
   #state: "connecting" | "open" | "closed" = "connecting";
-  /** The machine lost power, or the connection was forgotten: nobody answers for this side. */
+  /** True after power loss. This side no longer responds to anything. */
   #vanished = false;
   #pathLost = false;
   /** Sequence number of the last message sent; the receiver sees them in this order. */
   #sent = 0;
-  /** Latest arrival scheduled so far: order within the connection. */
+  /** The latest arrival time scheduled so far, which keeps delivery in order. */
   #lastArrival: Micros = 0;
   /** Messages written before the handshake was done. */
   #unsent: unknown[] | null = null;
-  /** Messages that met a broken path, in order of sequence. */
+  /** Messages waiting for a broken path, in sequence order. */
   readonly #stalled = new Retransmission();
   #retry: EventHandle = 0;
 
@@ -104,7 +107,8 @@ export class Endpoint implements Connection<unknown>, ConnectionEnd, Task, HeldS
   send(message: unknown): void {
     if (this.#state === "closed" || !this.#owner.alive) return;
     if (this.#owner.kernel.checked) deepFreeze(message);
-    // Until the own process has seen the handshake: what it wrote before must not be overtaken.
+    // Buffer until this process has seen the handshake complete, so that earlier writes are not
+    // overtaken.
     if (this.#state === "connecting") {
       this.#unsent ??= [];
       this.#unsent.push(message);
@@ -123,7 +127,7 @@ export class Endpoint implements Connection<unknown>, ConnectionEnd, Task, HeldS
     else this.#cancelRetry();
   }
 
-  /** The machine is gone without a word; nothing of this side acts any more. */
+  /** Drops this side without notifying the peer, as on power loss. */
   vanish(): void {
     this.#state = "closed";
     this.#vanished = true;
@@ -134,7 +138,7 @@ export class Endpoint implements Connection<unknown>, ConnectionEnd, Task, HeldS
     this.#owner.endpoints.delete(this);
   }
 
-  /** Both sides forget nothing but hear nothing: the path's state was lost (a firewall, a NAT). */
+  /** Silently drops all further traffic, as when a firewall or NAT loses the connection's state. */
   forgetPath(): void {
     this.#pathLost = true;
     if (this.#peer !== null) this.#peer.#pathLost = true;
@@ -183,24 +187,31 @@ export class Endpoint implements Connection<unknown>, ConnectionEnd, Task, HeldS
     kernel.queue.push(at, EventKind.Deliver, sequence, this.#peer, message);
   }
 
-  /** True when a rule took the message out of the ordinary way. */
+  /** Returns true if a message rule handled the message. */
   #applyRules(message: unknown): boolean {
     if (this.#stalled.isGone(this.#sent)) return false;
     const { rules, ruleRandom } = this.#network;
-    const blow = strike(rules, this.service.typeOf(message), this.node, this.peerNode, ruleRandom);
+    const effect = ruleEffect(
+      rules,
+      this.service.typeOf(message),
+      this.node,
+      this.peerNode,
+      ruleRandom,
+    );
     const peer = this.#peer;
-    if (blow === null || peer === null) return false;
-    if (blow.kind === "drop") return this.#stalled.lose(this.#sent);
-    if (blow.kind === "break") {
-      // An answer finds nobody any more, and nothing gets past what waits for a broken path.
+    if (effect === null || peer === null) return false;
+    if (effect.kind === "drop") return this.#stalled.lose(this.#sent);
+    if (effect.kind === "break") {
+      // Just reset if this is a response, which would have no receiver, or if it would overtake
+      // stalled messages.
       if (!this.#opener || !this.link.open || this.#stalled.length > 0) {
         this.reset();
         return true;
       }
       this.#scheduleStep(this, this.#owner.kernel.now, Step.Reset);
     }
-    this.#deliver(this.#sent, message, blow.late);
-    if (blow.kind === "break") peer.#scheduleStep(peer, this.#lastArrival, Step.Reset);
+    this.#deliver(this.#sent, message, effect.late);
+    if (effect.kind === "break") peer.#scheduleStep(peer, this.#lastArrival, Step.Reset);
     return true;
   }
 
@@ -214,7 +225,7 @@ export class Endpoint implements Connection<unknown>, ConnectionEnd, Task, HeldS
     else this.#armRetry();
   }
 
-  /** The clog is gone: what was held goes out at once. */
+  /** Sends the held messages after a clog ends. */
   release(): void {
     if (this.link.open && !this.#pathLost) this.#flush();
     else if (this.#stalled.length > 0) this.#armRetry();
@@ -223,7 +234,8 @@ export class Endpoint implements Connection<unknown>, ConnectionEnd, Task, HeldS
   #flush(): void {
     this.#cancelRetry();
     if (this.#lastArrival > this.#owner.kernel.now && this.#stalled.length > 0) {
-      // What is still in flight was sent after some of these: it joins them when it arrives.
+      // Wait for messages still in flight. They may be out of order with the held ones, and are
+      // merged on arrival.
       this.#retryAt(this.#lastArrival);
       return;
     }
@@ -260,7 +272,7 @@ export class Endpoint implements Connection<unknown>, ConnectionEnd, Task, HeldS
     } else if (!this.link.open || this.#pathLost || peer === null || !peer.#machineUp) {
       this.#armRetry();
     } else if (peer.#vanished) {
-      // The machine came back without this connection: its kernel answers with a reset.
+      // The peer rebooted and no longer knows this connection, so its kernel responds with a reset.
       this.#stalled.take();
       this.#scheduleStep(this, this.link.arrival(kernel.now, 0), Step.Reset);
     } else {
@@ -274,7 +286,7 @@ export class Endpoint implements Connection<unknown>, ConnectionEnd, Task, HeldS
 
   // --- arriving -------------------------------------------------------------------------------
 
-  /** The kernel's call when a message reaches this side. */
+  /** Called by the kernel when a message reaches this side. */
   arrive(sequence: number, message: unknown): void {
     const sender = this.#peer;
     if (sender === null || sender.#stalled.isGone(sequence)) return;
@@ -297,7 +309,7 @@ export class Endpoint implements Connection<unknown>, ConnectionEnd, Task, HeldS
     } else this.#owner.dispatch(this, sequence, message);
   }
 
-  /** A turn of the owning process. */
+  /** Runs one turn of the owning process. */
   run(turn: number, data: unknown): void {
     if (this.#state === "closed") return;
     if (turn > 0) {
@@ -342,7 +354,7 @@ export class Endpoint implements Connection<unknown>, ConnectionEnd, Task, HeldS
     this.#owner.kernel.queue.push(at, EventKind.Connection, step, target, null);
   }
 
-  /** The kernel's call for life-cycle events. */
+  /** Called by the kernel for connection lifecycle events. */
   progress(step: number): void {
     switch (step) {
       case Step.Syn:
@@ -359,7 +371,7 @@ export class Endpoint implements Connection<unknown>, ConnectionEnd, Task, HeldS
         if (this.#state !== "closed") this.#owner.dispatch(this, Turn.Close, "reset");
         return;
       default:
-        throw new Error(`unknown step ${step} of a connection`);
+        throw new Error(`unknown connection step ${step}`);
     }
   }
 
@@ -384,7 +396,7 @@ export class Endpoint implements Connection<unknown>, ConnectionEnd, Task, HeldS
     server.#peer = this;
     this.#peer = server;
     this.#stalled.endHandshake();
-    // The kernel completes the handshake even if the process is paused; it accepts later.
+    // The kernel completes the handshake even if the process is paused. The process accepts later.
     server.#transmit(SYN_ACK);
     process.dispatch(server, Turn.Accept, null);
   }

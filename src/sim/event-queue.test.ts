@@ -1,6 +1,6 @@
 /**
- * The event queue against a naive model: a sorted array. What is checked is order, staleness of
- * handles, release of references and rejection of bad times; speed is bench/phold's business.
+ * Tests the event queue against a sorted array: ordering, stale handles, release of references and
+ * rejection of invalid times. bench/phold measures its speed.
  */
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
@@ -14,7 +14,7 @@ interface ModelEvent {
   target: object;
 }
 
-/** The same queue, as plainly as it can be written. */
+/** A naive reference implementation. */
 class NaiveQueue {
   events: ModelEvent[] = [];
 
@@ -31,7 +31,7 @@ class NaiveQueue {
   }
 }
 
-/** Drives both queues alike and compares everything that can be seen. */
+/** Applies each operation to both queues and compares all observable state. */
 class Pair {
   readonly queue = new EventQueue();
   readonly naive = new NaiveQueue();
@@ -78,7 +78,7 @@ class Pair {
   }
 }
 
-/** Delays of every size a time can have, with many equal ones and borders of the wheels. */
+/** Delays of every magnitude, with many duplicates and values at wheel boundaries. */
 const delays = fc.oneof(
   { weight: 4, arbitrary: fc.constantFrom(0, 0, 1, 2) },
   { weight: 4, arbitrary: fc.nat(1200) },
@@ -136,7 +136,7 @@ describe("EventQueue", () => {
     );
   });
 
-  test("behaves like a sorted array wherever in time it starts", () => {
+  test("behaves like a sorted array from any starting time", () => {
     fc.assert(
       fc.property(fc.maxSafeNat(), steps, (start, script) => {
         const pair = new Pair();
@@ -149,11 +149,11 @@ describe("EventQueue", () => {
     );
   });
 
-  test("keeps the order of arrival among equal times, from whichever wheel they come", () => {
+  test("keeps insertion order for equal times across wheels", () => {
     const queue = new EventQueue();
     const time = 5_000_000_000;
     const order: number[] = [];
-    // The same time is pushed while it is far, near and due, with others in between.
+    // Push the same time while it is far off, near and due, with other events in between.
     for (let present = 0; present <= time; present += 50_000_000) {
       queue.push(present, 1, 0, null, null);
       queue.push(time, 0, present / 50_000_000, null, null);
@@ -163,7 +163,7 @@ describe("EventQueue", () => {
     expect(order).toEqual(Array.from({ length: 101 }, (_, index) => index));
   });
 
-  test("grows past its first size, with handles that stay good", () => {
+  test("grows past its initial size without invalidating handles", () => {
     const pair = new Pair();
     let state = 1;
     for (let count = 0; count < 3000; count++) {
@@ -189,7 +189,7 @@ describe("EventQueue", () => {
     expect(pair.queue.pop()).toBe(false);
   });
 
-  test("keeps a thousand events of one time in order, and cancels among them", () => {
+  test("keeps a thousand simultaneous events in order and can cancel them", () => {
     const pair = new Pair();
     for (let count = 0; count < 1000; count++) pair.push(7_777_777);
     for (let index = 0; index < 1000; index += 3) pair.cancel(pair.handles[index]!);
@@ -197,7 +197,7 @@ describe("EventQueue", () => {
     pair.drain();
   });
 
-  test("knows a stale handle: fired, cancelled, its slot in use again, none, or nonsense", () => {
+  test("recognizes handles that are fired, canceled, reused, zero or invalid", () => {
     const queue = new EventQueue();
     const fired = queue.push(1, 0, 0, null, null);
     queue.pop();
@@ -253,7 +253,7 @@ describe("EventQueue", () => {
     expect(queue.peekTime()).toBe(3_000_000);
   });
 
-  test("lets go of target and data after pop and cancel", () => {
+  test("releases target and data after pop and cancel", () => {
     const queue = new EventQueue();
     const handles = Array.from({ length: 600 }, (_, index) =>
       queue.push(index, 0, 0, { index }, { index }),

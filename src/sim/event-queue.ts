@@ -1,43 +1,39 @@
 /**
- * The kernel's event queue: everything that is still to happen, in the order in which it will.
+ * The kernel's queue of future events.
  *
- * Order is exactly (time, sequence number); the queue gives the sequence number at push, so events
- * of equal time come out first in, first out. Times are integer virtual microseconds.
+ * Events are ordered by (time, sequence number). The sequence number is assigned at push, so events
+ * with equal times are FIFO. Times are integer virtual microseconds. The queue does not interpret
+ * an event's kind, arg, target or data, and the caller enforces any size limit.
  *
- * It leaves out what an event means (kind, arg, target and data are carried, never looked at), a
- * limit on its size (the caller's), and any notion of real time.
+ * It is a hierarchical timing wheel, used as a radix queue. A time has six ten-bit digits, and each
+ * digit has a wheel. The bucket widths are 1 µs, 1.024 ms, 1.05 s, 18 minutes, 13 days and 36
+ * years. An event goes on the wheel of the highest digit in which its time differs from the
+ * present. When the lowest wheel is empty, the present advances to the first occupied bucket of the
+ * next wheel, whose events are redistributed to the lower wheels. As a result:
  *
- * How it works: a wheel of wheels, read as a radix queue. A time is a number of six digits of ten
- * bits (the lowest wheel has one bucket per microsecond, the next one per 1.024 ms, then 1.05 s,
- * 18 minutes, 13 days, 36 years). An event waits on the wheel of the highest digit in which its
- * time differs from the present, in the bucket of its own digit there. When the lowest wheel is
- * empty, the first bucket of the next one that is not empty becomes the present and its events are
- * dealt out to the wheels below. Hence
+ * - No tuning is needed. An event moves at most five times (typically once) for any distribution of
+ *   times, and distant timers do not slow down near ones.
+ * - Buckets are FIFO and redistribution preserves order, so sequence numbers are never compared.
+ * - A canceled event is unlinked immediately.
  *
- * - nothing is compared and nothing is tuned: an event is moved five times at the very most
- *   (typically once), however times are skewed, and far timers cost near events nothing;
- * - buckets are first in, first out, and dealing out keeps their order, so that equal times keep
- *   theirs without a look at the sequence number;
- * - a cancelled event is unlinked at once, wherever it is.
- *
- * All events live in one buffer that only grows. Nothing is allocated per event.
+ * All events are stored in one growable buffer, with no allocation per event.
  */
 
-/** Opaque; 0 means "none". A handle of an event that fired or was cancelled is stale. */
+/** An opaque handle, or 0 for none. It becomes stale when its event fires or is canceled. */
 export type EventHandle = number;
 
 /*
- * The buffer, in 32-bit words. A "pointer" is an index into it.
- * First the buckets, two words each: [next, previous], a ring that contains the bucket itself, so
- * that linking and unlinking have no special cases. Then the nodes, eight words each:
- * [next, previous, kind, arg, time (a double), sequence (a double)]. A node that is not in use has
- * sequence -1, and its `next` leads to the next one that is free.
+ * Layout of the buffer, in 32-bit words. A pointer is an index into it. The buckets come first,
+ * with two words each: [next, previous]. Each bucket is the sentinel of a circular list, so linking
+ * and unlinking have no special cases. The nodes follow, with eight words each: [next, previous,
+ * kind, arg, time (a double), sequence (a double)]. A free node has sequence -1, and its `next`
+ * points to the next free node.
  */
 const DIGIT_BITS = 10;
 const DIGIT_MASK = 1023;
 const LOW_LEVELS = 3;
 const LEVELS = 6;
-/** Three digits make an era: the part of a time that fits 32-bit integers. 2^30 µs: 18 minutes. */
+/** An era spans the lowest three digits, which fit in a 32-bit integer: 2^30 µs, or 18 minutes. */
 const ERA = 0x40000000;
 const BUCKETS = LEVELS << DIGIT_BITS;
 const FIRST_NODE = BUCKETS * 2;
@@ -48,17 +44,18 @@ const TIME = 2;
 const SEQUENCE = 3;
 const FREE = -1;
 
-/** What one step of a digit means at each level, in microseconds. */
+/** The bucket width at each level, in microseconds. */
 const WIDTHS = [1, 0x400, 0x100000, 0x40000000, 0x10000000000, 0x4000000000000];
 
 /*
- * Which buckets hold events: one bit for each, first bucket in the highest bit, 32 words per level;
- * after them one word per level that says which of its words are not zero.
+ * Offset of the summary words in the occupancy bitmap. The bitmap has one bit per bucket (32 words
+ * per level, highest bit first), followed by one summary word per level that marks its nonzero
+ * words.
  */
 const SUMMARY = BUCKETS >>> 5;
 const FIRST_BIT = -0x80000000;
 
-/** Buckets up to this length are searched for their earliest event, which then fires directly. */
+/** Buckets up to this length are scanned for their earliest event, which then fires directly. */
 const SHORT = 16;
 
 /** A handle is (30 bits of the sequence number) * HANDLE_SLOTS + (slot + 1). */
@@ -69,34 +66,29 @@ const HANDLE_SEQUENCE_MASK = 0x3fffffff;
 const INITIAL_NODES = 256;
 const MOST_NODES = HANDLE_SLOTS - 1;
 
-/** Every bucket a ring of itself: copied into each new queue. */
+/** The initial buckets, each linked to itself. Copied into each new queue. */
 const EMPTY_BUCKETS = Int32Array.from({ length: FIRST_NODE }, (_, word) => word & ~1);
 
 export class EventQueue {
-  // V8 settles a field's representation by what it first holds: a fraction makes these fields
-  // doubles from the beginning, where an integer would have them rebuilt once they leave 31 bits.
-  /** Of the event last popped. */
+  // V8 picks a field's representation from its first value. Initializing with a fraction makes
+  // these fields doubles from the start, which avoids deoptimization once they exceed 31 bits.
+  /** `time` and the next five fields describe the event last popped. */
   time = 0.5;
-  /** Of the event last popped. */
   sequence = 0.5;
-  /** Of the event last popped. */
   kind = 0;
-  /** Of the event last popped. */
   arg = 0;
-  /** Of the event last popped. */
   target: object | null = null;
-  /** Of the event last popped. */
   data: unknown = null;
 
   private count = 0;
   private nextSequence = 0.5;
-  /** Time of the last event popped: nothing may be pushed before it. */
+  /** Time of the last event popped. Earlier times cannot be pushed. */
   private now = 0.5;
-  /** The present, from which levels are reckoned: its low 32 bits, its era, and that era's end. */
+  /** The reference time for choosing a wheel: its low 32 bits, its era, and the end of that era. */
   private presentLow = 0;
   private presentEra = 0;
   private eraEnd = ERA;
-  /** The bucket that peekTime() searched, -1 when none, and the earliest time in it. */
+  /** Caches the bucket that peekTime() last scanned (-1 for none) and its earliest time. */
   private peekedRing = -1;
   private peekedTime = 0.5;
 
@@ -157,7 +149,7 @@ export class EventQueue {
     return (sequence & HANDLE_SEQUENCE_MASK) * HANDLE_SLOTS + (slot + 1);
   }
 
-  /** Removes a pending event at once, references and all; false if the handle is stale. */
+  /** Removes a pending event and releases its references. Returns false if the handle is stale. */
   cancel(handle: EventHandle): boolean {
     const slot = (handle & HANDLE_SLOT_MASK) - 1;
     const node = FIRST_NODE + slot * NODE_WORDS;
@@ -185,9 +177,9 @@ export class EventQueue {
   }
 
   /**
-   * Time of the earliest event, Infinity when there is none. It cannot move the present, because
-   * events may still be pushed before what it finds; where a bucket must be searched, the answer is
-   * remembered. Only cancelling its earliest event and peeking, in turns, searches again each time.
+   * Returns the time of the earliest event, or Infinity if there is none. It must not advance the
+   * present, because earlier events may still be pushed. A bucket scan is cached until its earliest
+   * event is canceled.
    */
   peekTime(): number {
     const occupied = this.occupied;
@@ -213,7 +205,7 @@ export class EventQueue {
     let node: number;
     const summary = occupied[SUMMARY]!;
     if (summary !== 0) {
-      // The first bucket of the lowest wheel holds events of one time, in order of arrival.
+      // The first bucket of the lowest wheel holds events with equal times, in insertion order.
       const word = Math.clz32(summary);
       const bits = occupied[word]!;
       const digit = Math.clz32(bits);
@@ -256,7 +248,7 @@ export class EventQueue {
     return true;
   }
 
-  /** Appends a node to the bucket in which its time belongs, as seen from the present. */
+  /** Appends a node to the bucket for its time, relative to the present. */
   private link(words: Int32Array, node: number, time: number): void {
     let part: number;
     let difference: number;
@@ -270,7 +262,8 @@ export class EventQueue {
       difference = part ^ this.presentEra;
       base = LOW_LEVELS;
     }
-    // The digit of the highest bit set: floor(bit / 10) by multiplication, for want of a branch.
+    // Find the digit of the highest set bit. The multiplication computes floor(bit / 10) without a
+    // branch.
     const digitIndex = ((31 - Math.clz32(difference | 1)) * 205) >> 11;
     const digit = (part >>> (digitIndex * DIGIT_BITS)) & DIGIT_MASK;
     const level = base + digitIndex;
@@ -288,8 +281,8 @@ export class EventQueue {
   }
 
   /**
-   * The lowest wheel is empty, others are not. Moves the present up to the first bucket above, deals
-   * its events out to the wheels below, and unlinks the earliest event of all.
+   * Called when the lowest wheel is empty. Advances the present to the first occupied bucket above
+   * it, redistributes that bucket's events, and unlinks the earliest one.
    */
   private takeFromUpperWheel(): number {
     const words = this.words;
@@ -311,8 +304,9 @@ export class EventQueue {
       words[ring + 1] = ring;
       this.peekedRing = -1;
 
-      // In a short bucket the earliest event is sought, and its time becomes the present: it need
-      // not be dealt out. A long bucket is not worth a second pass: its beginning is the present.
+      // Scan a short bucket for its earliest event and advance to that time, so that the event need
+      // not be redistributed. For a long bucket the extra pass does not pay off, so advance to the
+      // bucket's start.
       let earliest = first;
       let present = doubles[(first >> 1) + TIME]!;
       let length = 1;

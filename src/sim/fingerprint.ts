@@ -1,9 +1,8 @@
 /**
- * The 64-bit running digest of every event of a trial, as two 32-bit lanes.
+ * A running 64-bit digest of every event in a trial, kept as two 32-bit lanes.
  *
- * Two trials with the same (scenario, seed, build) must end with the same sixteen hex digits; a
- * difference anywhere in time, order, node, kind or content of any event changes them.
- * Not cryptographic: it detects accidents, not attacks.
+ * The same scenario, seed and build must give the same sixteen hex digits. Any difference in an
+ * event's time, order, node, kind or content changes them. The digest is not cryptographic.
  */
 
 export class Fingerprint {

@@ -1,17 +1,31 @@
 /**
- * Flows: multi-step logic as generators that yield until something settles.
+ * Flows are multi-step logic written as generators that yield while they wait.
  *
- * A flow reads top to bottom like blocking code (`const stat = yield* client.exists(path)`), runs
- * synchronously inside its process's turn, and ends silently when the process crashes: its `finally`
- * blocks do not run, as nothing runs after a crash. Flows are the only coroutine mechanism.
+ * A flow reads like blocking code (`const stat = yield* client.exists(path)`) and runs
+ * synchronously within its process's turns. If the process crashes, the flow just stops, and its
+ * `finally` blocks do not run. Flows are the simulator's only coroutine mechanism.
  */
 
-/** What a flow yields: a completion that will settle. */
+/**
+ * A generator that runs inside a simulated process and returns a `T`. It is the simulator's
+ * equivalent of an async function: use `yield*` where you would use `await`.
+ *
+ * @example
+ * ```ts
+ * function* tick(context: ProcessContext): Flow<void> {
+ *   yield* context.sleep(1_000_000); // one simulated second
+ * }
+ * ```
+ */
 export type Flow<T> = Generator<Completion<unknown>, T, void>;
 
 type Settled = (() => void) | null;
 
-/** A value that comes later, exactly once: resolved with a value or rejected with an error. */
+/**
+ * A result that becomes available later, like a promise, but with synchronous and deterministic
+ * callbacks. It settles once, with a value or an error. Inside a flow, wait for it with `yield*
+ * completion.wait()`.
+ */
 export class Completion<T> {
   #state: "pending" | "resolved" | "rejected" = "pending";
   #value: T | undefined;
@@ -23,17 +37,17 @@ export class Completion<T> {
     return this.#state !== "pending";
   }
 
-  /** The value, once resolved; undefined before and after a rejection. */
+  /** The resolved value, or undefined if pending or rejected. */
   get value(): T | undefined {
     return this.#value;
   }
 
-  /** The error, once rejected; undefined before and after a resolution. */
+  /** The rejection error, or undefined if pending or resolved. */
   get error(): unknown {
     return this.#error;
   }
 
-  /** Later calls are ignored: the first outcome stands. */
+  /** Resolves the completion. Does nothing if it has already settled. */
   resolve(value: T): void {
     if (this.#state !== "pending") return;
     this.#state = "resolved";
@@ -48,7 +62,7 @@ export class Completion<T> {
     this.#notify();
   }
 
-  /** Calls `listener` when settled, at once if it is already. */
+  /** Calls `listener` once the completion settles, or immediately if it already has. */
   onSettled(listener: () => void): void {
     if (this.#state !== "pending") listener();
     else if (this.#first === null) this.#first = listener;
@@ -58,7 +72,7 @@ export class Completion<T> {
     }
   }
 
-  /** Inside a flow: the value, or throws the error. */
+  /** Waits inside a flow. Returns the value or throws the error. */
   *wait(): Flow<T> {
     if (this.#state === "pending") yield this as Completion<unknown>;
     if (this.#state === "rejected") throw this.#error;
@@ -80,7 +94,7 @@ export class FlowRun<T> {
   readonly name: string;
   readonly done = new Completion<T>();
   readonly #flow: Flow<T>;
-  /** Made once: a flow waits many times. */
+  /** Allocated once, because a flow waits many times. */
   readonly #continue: () => void;
   #cancelled = false;
 
@@ -90,7 +104,7 @@ export class FlowRun<T> {
     this.#continue = () => schedule(this as FlowRun<unknown>);
   }
 
-  /** Stops the flow where it waits; `done` never settles. */
+  /** Stops the flow at its current wait. `done` never settles. */
   cancel(): void {
     this.#cancelled = true;
   }

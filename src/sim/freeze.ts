@@ -1,6 +1,6 @@
-/** Deep freezing of messages in checked mode: nodes share no mutable object, and this proves it. */
+/** Deep-freezes messages in checked mode, to prove that nodes share no mutable objects. */
 
-/** Freezes `value` and all that it holds; returns it. Values already frozen are not entered again. */
+/** Recursively freezes and returns `value`. Objects that are already frozen are skipped. */
 export function deepFreeze<T>(value: T): T {
   if (typeof value === "object" && value !== null && !Object.isFrozen(value)) {
     Object.freeze(value);

@@ -1,6 +1,6 @@
 /**
- * 32-bit integer hashing used by the fingerprint, by message digests and by the naming of random
- * streams. Only `Math.imul`, shifts and xor: the same in every engine. Not for security.
+ * 32-bit integer hashing for fingerprints, message digests and random stream names. It uses only
+ * `Math.imul`, shifts and xor, so results are identical in every engine. It is not cryptographic.
  */
 
 /** Folds `value` into `hash`; both are int32. One multiply and one rotation (murmur3's inner step). */
@@ -18,7 +18,7 @@ export function mixLong(hash: number, value: number): number {
   return mix(mix(hash, low), Math.floor(value / 4294967296) | 0);
 }
 
-/** Murmur3's finaliser: every input bit reaches every output bit. */
+/** Murmur3's finalizer, which makes every input bit affect every output bit. */
 export function finish(hash: number): number {
   let h = hash ^ (hash >>> 16);
   h = Math.imul(h, 0x85ebca6b);

@@ -1,4 +1,4 @@
-/** The deterministic machine: what the floors above may use of it. */
+/** The deterministic simulator's interface to the layers above it. */
 export { AssertionFailed } from "./assertion.ts";
 export { NodeClock } from "./clock.ts";
 export type {
@@ -9,7 +9,7 @@ export type {
   Service,
 } from "./connection.ts";
 export type { DiskStep, Tripwire } from "./crash-point.ts";
-export { AppendFile, Cell, Disk, DiskError, type PowerLoss, type UnsyncedFate } from "./disk.ts";
+export { AppendFile, Cell, Disk, DiskError, type PowerLoss, type UnsyncedOutcome } from "./disk.ts";
 export { isControlPacket } from "./endpoint.ts";
 export { EventQueue } from "./event-queue.ts";
 export { Fingerprint } from "./fingerprint.ts";

@@ -1,8 +1,8 @@
 /**
- * What the parts of the machine need of the world: time, the event queue, randomness, observers.
+ * The parts of the world that timers, processes and connections need: time, the event queue,
+ * randomness and observers.
  *
- * Separate from `World` so that timers, processes and connections can be written and tested without
- * importing it. Nothing here knows what runs on the machine.
+ * This is separate from `World` so that they can be written and tested without importing it.
  */
 import type { EventQueue } from "./event-queue.ts";
 import type { Limits } from "./limits.ts";
@@ -16,9 +16,9 @@ export const EventKind = {
   Timer: 1,
   /** `target` is the receiving Endpoint, `arg` the sequence number, `data` the message. */
   Deliver: 2,
-  /** `target` is an Endpoint, `arg` one of its life-cycle steps. */
+  /** `target` is an Endpoint, and `arg` is a lifecycle step. */
   Connection: 3,
-  /** `target` is a process whose backlog may be worked on. */
+  /** `target` is a process that can now work on its backlog. */
   Gate: 4,
   /** `target` is a disk operation that completes. */
   Disk: 5,
@@ -31,13 +31,13 @@ export interface Kernel {
   readonly limits: Limits;
   /** Checked mode: messages are deep-frozen when sent. */
   readonly checked: boolean;
-  /** Whether processes stop at what they take for granted and find otherwise. */
+  /** Whether a failed process assertion ends the run. */
   readonly asserts: boolean;
   observe(observation: Observation, node: number): void;
   observeStep(step: Observation, node: number): void;
 }
 
-/** A thing that a process does when its turn comes; timers, deliveries and disk completions are. */
+/** Work that a process runs as one turn, such as a timer, a delivery or a disk completion. */
 export interface Task {
   run(arg: number, data: unknown): void;
 }

@@ -1,17 +1,17 @@
 /**
- * Latency distributions from integer tables: `Math.log` may differ between engines, a table cannot.
+ * Latency distributions based on integer tables, because `Math.log` can differ between engines.
  *
- * A profile is a minimum plus a tail: most messages take little more than the minimum, some take
- * several times the mean of the tail. The table holds 64 quantiles of the exponential distribution
- * in thousandths of its mean, so a draw costs six bits of a random word and one multiplication.
+ * A latency is a fixed minimum plus an exponential tail. The table holds 64 quantiles of that
+ * distribution in thousandths of its mean, so a sample costs six random bits and one
+ * multiplication.
  */
 import type { RandomStream } from "./random.ts";
 import type { Micros } from "./time.ts";
 
 export interface LatencyProfile {
-  /** Lower bound of every draw. */
+  /** The lowest possible latency. */
   readonly minimum: Micros;
-  /** Mean of the tail that is added to the minimum; the largest draw is 4.85 times this. */
+  /** The mean of the tail added to the minimum. The tail never exceeds 4.85 times this. */
   readonly tail: Micros;
 }
 

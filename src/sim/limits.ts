@@ -1,6 +1,6 @@
 /**
- * A limit on everything: events per trial, queue length. Reaching one ends the run and is reported
- * as such (the verdict is then `unknown`), because a trial that never ends tells nothing.
+ * Resource limits that keep a trial from running forever. Reaching one ends the run with the
+ * verdict `unknown`.
  */
 
 export interface Limits {
@@ -8,7 +8,7 @@ export interface Limits {
   readonly maxEvents: number;
   /** Events pending at one time. */
   readonly maxPending: number;
-  /** Messages of one connection that wait for a broken path to heal. */
+  /** Messages on one connection that are waiting for a broken path to heal. */
   readonly maxStalledMessages: number;
 }
 

@@ -1,15 +1,15 @@
 /**
- * One direction between two nodes: its latency, its bandwidth, and what is wrong with it now.
+ * One direction between two nodes, with its latency, bandwidth and current faults.
  *
- * Blocks and clogs are counted, because faults overlap: a path is free when every fault that blocked
- * it has been taken back. Invariant: `blocks >= 0` and `clogs >= 0`.
+ * Blocks and clogs are counters, because faults overlap. A path is open once every fault on it has
+ * ended. Neither counter is ever negative.
  */
 import { drawLatency, type LatencyProfile } from "./latency.ts";
 import type { RandomStream } from "./random.ts";
 import { lossPenalty } from "./retransmission.ts";
 import type { Micros } from "./time.ts";
 
-/** A sender that holds messages back until the clog is taken away. */
+/** A sender that is holding messages until a clog ends. */
 export interface HeldSender {
   release(): void;
 }
@@ -19,11 +19,11 @@ export class Link {
   readonly to: number;
   readonly random: RandomStream;
   latency: LatencyProfile;
-  /** Faults: packets vanish (partition). */
+  /** The number of active partitions, which drop packets. */
   blocks = 0;
-  /** Faults: packets are held and later delivered (clog). */
+  /** The number of active clogs, which hold packets for later delivery. */
   clogs = 0;
-  /** Messages lost per thousand; each loss costs a retransmission time-out. */
+  /** Packet loss per thousand. Each loss costs a retransmission timeout. */
   lossPerMille = 0;
   /** Added to each message while the link is slow. */
   extraLatency: LatencyProfile | null = null;
@@ -52,12 +52,15 @@ export class Link {
     for (const sender of held) sender.release();
   }
 
-  /** Time that a message loses to retransmissions; -1 when the connection breaks of it. */
+  /** Samples a message's retransmission delay. Returns -1 if the losses break the connection. */
   drawLossPenalty(): Micros {
     return lossPenalty(() => this.random.chance(this.lossPerMille, 1000));
   }
 
-  /** Draws the time of arrival of a message that leaves at `now`; `bytes` matter with a bandwidth. */
+  /**
+   * Samples the arrival time of a message sent at `now`. `bytes` matters only with a bandwidth
+   * limit.
+   */
   arrival(now: Micros, bytes: number): Micros {
     let departure = now;
     if (this.bytesPerSecond > 0) {

@@ -1,9 +1,9 @@
 /**
- * Per-message rules for adversarial tests: drop, delay, duplicate or reorder by type of message.
+ * Rules that drop, delay, duplicate or reorder messages by type, within what TCP allows.
  *
- * All of it as TCP allows. Behind a dropped message its connection stands still, until one side gives it up;
- * a late one holds what comes behind it. Twice, or behind a later one, a message comes only over two
- * connections: the first breaks while the message is on its way, and its sender sends again over a second.
+ * A dropped message stalls its connection until one side gives up, and a delayed message holds up
+ * later ones. Duplication and reordering need two connections: the first breaks while the message
+ * is in flight, and the sender retries on a second.
  */
 import type { RandomStream } from "./random.ts";
 import type { Micros } from "./time.ts";
@@ -11,7 +11,7 @@ import type { Micros } from "./time.ts";
 export interface MessageRule {
   /** Type of message as the service names it, such as `LeaderAndIsr.request`. */
   readonly type: string;
-  /** Sender and receiver; null is any node. */
+  /** The sending and receiving node. Null matches any node. */
   readonly from: number | null;
   readonly to: number | null;
   readonly action:
@@ -19,7 +19,7 @@ export interface MessageRule {
     | { readonly kind: "delay"; readonly by: Micros }
     | { readonly kind: "duplicate"; readonly after: Micros }
     | { readonly kind: "reorder"; readonly within: Micros };
-  /** How often in a thousand it applies, and at most how many times; null is without limit. */
+  /** The chance per thousand that the rule applies. `times` caps the total, or is null for no limit. */
   readonly perMille: number;
   readonly times: number | null;
 }
@@ -28,7 +28,7 @@ export interface MessageRule {
 export class ActiveRule {
   readonly rule: MessageRule;
   applied = 0;
-  /** Pairs of nodes whose next such message is the repetition of one that was struck. */
+  /** Node pairs whose next matching message is the retry of an affected one, and is let through. */
   readonly #repeating = new Set<number>();
 
   constructor(rule: MessageRule) {
@@ -52,21 +52,21 @@ export class ActiveRule {
   }
 }
 
-/** What a rule does to a message; `late` comes on top of its latency. */
-export type Blow =
+/** A rule's effect on a message. `late` is added to its latency. */
+export type RuleEffect =
   | { readonly kind: "drop" }
   | { readonly kind: "delay"; readonly late: Micros }
-  /** Whoever opened the connection loses it while the message is on its way. */
+  /** The connecting side loses the connection while the message is in flight. */
   | { readonly kind: "break"; readonly late: Micros };
 
-/** The blow of the first rule that takes the message; null: none does. */
-export function strike(
+/** Returns the effect of the first rule that applies to the message, or null. */
+export function ruleEffect(
   rules: readonly ActiveRule[],
   type: string,
   from: number,
   to: number,
   random: RandomStream,
-): Blow | null {
+): RuleEffect | null {
   const action = rules.find((active) => active.takes(type, from, to, random))?.rule.action;
   switch (action?.kind) {
     case undefined:

@@ -1,18 +1,18 @@
-/** The network as its users see it: connections, partitions, loss, and rules for single messages. */
+/** Tests connections, partitions, packet loss and message rules. */
 import { describe, expect, it } from "vitest";
 import { ActiveRule, type MessageRule } from "./message-rule.ts";
 import { ECHO, type Text, twoNodes } from "./testing/two-nodes.ts";
 import type { World } from "./world.ts";
 
 describe("connections", () => {
-  it("delivers in order, and answers after the handshake", () => {
+  it("delivers in order and responds after the handshake", () => {
     const { world, client } = twoNodes();
     for (const text of ["a", "b", "c"]) client.connection.send({ text });
     world.runUntil(1_000_000);
-    expect(client.heard).toEqual(["open", "a!", "b!", "c!"]);
+    expect(client.received).toEqual(["open", "a!", "b!", "c!"]);
   });
 
-  it("keeps the order of what was written before the handshake was seen", () => {
+  it("keeps the order of messages written before the handshake completes", () => {
     const { world, client } = twoNodes();
     client.connection.send({ text: "a" });
     world.pause(world.node(1));
@@ -20,7 +20,7 @@ describe("connections", () => {
     client.connection.send({ text: "b" });
     world.resume(world.node(1));
     world.runUntil(200_000);
-    expect(client.heard).toEqual(["open", "a!", "b!"]);
+    expect(client.received).toEqual(["open", "a!", "b!"]);
   });
 
   it("freezes messages in checked mode", () => {
@@ -35,14 +35,14 @@ describe("connections", () => {
     world.runUntil(10_000);
     world.kill(world.node(0));
     world.runUntil(20_000);
-    expect(client.heard).toEqual(["open", "closed: closed"]);
+    expect(client.received).toEqual(["open", "closed: closed"]);
   });
 
-  it("is refused where nobody listens", () => {
+  it("is refused if no process is listening", () => {
     const { world, client } = twoNodes();
     world.kill(world.node(0));
     world.runUntil(20_000);
-    expect(client.heard).toEqual(["closed: refused"]);
+    expect(client.received).toEqual(["closed: refused"]);
   });
 
   it("stays half-open after a power failure until the machine is back", () => {
@@ -51,10 +51,10 @@ describe("connections", () => {
     world.powerOff(world.node(0));
     client.connection.send({ text: "lost" });
     world.runUntil(5_000_000);
-    expect(client.heard).toEqual(["open"]);
+    expect(client.received).toEqual(["open"]);
     world.start(world.node(0));
     world.runUntil(60_000_000);
-    expect(client.heard).toEqual(["open", "closed: reset"]);
+    expect(client.received).toEqual(["open", "closed: reset"]);
   });
 
   it("holds messages during a partition and delivers them in order after it", () => {
@@ -63,27 +63,27 @@ describe("connections", () => {
     world.network.block(1, 0);
     for (const text of ["a", "b"]) client.connection.send({ text });
     world.runUntil(1_000_000);
-    expect(client.heard).toEqual(["open"]);
+    expect(client.received).toEqual(["open"]);
     world.network.unblock(1, 0);
     client.connection.send({ text: "c" });
     world.runUntil(10_000_000);
-    expect(client.heard).toEqual(["open", "a!", "b!", "c!"]);
+    expect(client.received).toEqual(["open", "a!", "b!", "c!"]);
   });
 
-  it("loses nothing that was in flight when the partition began", () => {
+  it("loses no message that was in flight when the partition started", () => {
     const { world, client } = twoNodes();
     world.runUntil(10_000);
     client.connection.send({ text: "a" });
     world.network.block(1, 0);
     client.connection.send({ text: "b" });
     world.runUntil(500_000);
-    expect(client.heard).toEqual(["open"]);
+    expect(client.received).toEqual(["open"]);
     world.network.unblock(1, 0);
     world.runUntil(10_000_000);
-    expect(client.heard).toEqual(["open", "a!", "b!"]);
+    expect(client.received).toEqual(["open", "a!", "b!"]);
   });
 
-  it("releases a clog at once", () => {
+  it("delivers held messages as soon as a clog ends", () => {
     const { world, client } = twoNodes();
     world.runUntil(10_000);
     world.network.clog(1, 0);
@@ -91,10 +91,10 @@ describe("connections", () => {
     world.runUntil(9_000_000);
     world.network.unclog(1, 0);
     world.runUntil(9_010_000);
-    expect(client.heard).toEqual(["open", "a!"]);
+    expect(client.received).toEqual(["open", "a!"]);
   });
 
-  it("keeps the order of what a clog held and what was in flight all the time", () => {
+  it("keeps held and in-flight messages in order across a clog or block", () => {
     for (const end of ["clog", "block"] as const) {
       const { world, client } = twoNodes();
       world.runUntil(10_000);
@@ -108,17 +108,17 @@ describe("connections", () => {
       world.runUntil(1_000_000);
       world.network[end === "clog" ? "unclog" : "unblock"](1, 0);
       world.runUntil(40_000_000);
-      expect(client.heard).toEqual(["open", "a!", "b!", "c!"]);
+      expect(client.received).toEqual(["open", "a!", "b!", "c!"]);
     }
   });
 
-  it("breaks after the give-up time of a long partition", () => {
+  it("times out during a long partition", () => {
     const { world, client } = twoNodes();
     world.runUntil(10_000);
     world.network.block(1, 0);
     client.connection.send({ text: "a" });
     world.runUntil(2_000_000_000);
-    expect(client.heard).toEqual(["open", "closed: timeout"]);
+    expect(client.received).toEqual(["open", "closed: timeout"]);
   });
 
   it("resets on request, on both sides", () => {
@@ -126,31 +126,31 @@ describe("connections", () => {
     world.runUntil(10_000);
     world.reset(world.node(0), world.node(1));
     world.runUntil(20_000);
-    expect(client.heard).toEqual(["open", "closed: reset"]);
+    expect(client.received).toEqual(["open", "closed: reset"]);
     expect(world.node(0).context?.endpoints.size).toBe(0);
   });
 
-  it("hears nothing on a half-open connection", () => {
+  it("receives nothing on a half-open connection", () => {
     const { world, client } = twoNodes();
     world.runUntil(10_000);
     world.halfOpen(world.node(0), world.node(1));
     client.connection.send({ text: "a" });
     world.runUntil(60_000_000);
-    expect(client.heard).toEqual(["open"]);
+    expect(client.received).toEqual(["open"]);
   });
 
-  it("pays for loss with retransmission time-outs", () => {
+  it("delays lost packets by retransmission timeouts", () => {
     const { world, client } = twoNodes();
     world.runUntil(10_000);
     world.network.link(1, 0).lossPerMille = 900;
     client.connection.send({ text: "a" });
     world.runUntil(100_000);
-    expect(client.heard).toEqual(["open"]);
+    expect(client.received).toEqual(["open"]);
     world.runUntil(900_000_000);
-    expect(client.heard.slice(1).length).toBe(1);
+    expect(client.received.slice(1).length).toBe(1);
   });
 
-  it("sends nothing again for a machine that lost power", () => {
+  it("does not retransmit after the sender loses power", () => {
     const story = (fail: (world: World) => void) => {
       const { world, client } = twoNodes();
       world.runUntil(10_000);
@@ -161,16 +161,16 @@ describe("connections", () => {
       client.connection.send({ text: "lost" });
       link.lossPerMille = 0;
       client.connection.send({ text: "behind" });
-      const heard: string[] = [];
+      const received: string[] = [];
       world.network.tap = {
         sent: () => {},
         arrived: (_from, to, _service, message) => {
-          if (to === 0) heard.push((message as Partial<Text>).text ?? "FIN");
+          if (to === 0) received.push((message as Partial<Text>).text ?? "FIN");
         },
       };
       fail(world);
       world.runUntil(10_000_000);
-      return heard;
+      return received;
     };
     const client = (world: World) => world.node(1);
     expect(story((world) => world.kill(client(world)))).toEqual([
@@ -187,34 +187,34 @@ describe("connections", () => {
     expect(story(both)).toEqual(["through"]);
   });
 
-  it("takes time for bytes where bandwidth is limited", () => {
+  it("adds transmission time on a link with limited bandwidth", () => {
     const { world, client } = twoNodes();
     world.runUntil(10_000);
     world.network.link(1, 0).bytesPerSecond = 100;
     client.connection.send({ text: "x".repeat(100) });
     world.runUntil(900_000);
-    expect(client.heard).toEqual(["open"]);
+    expect(client.received).toEqual(["open"]);
     world.runUntil(1_100_000);
-    expect(client.heard.length).toBe(2);
+    expect(client.received.length).toBe(2);
   });
 
-  it("lets a process that is paused answer later, in order", () => {
+  it("lets a paused process respond later, in order", () => {
     const { world, client } = twoNodes();
     world.runUntil(10_000);
     world.pause(world.node(0));
     for (const text of ["a", "b"]) client.connection.send({ text });
     world.runUntil(5_000_000);
-    expect(client.heard).toEqual(["open"]);
+    expect(client.received).toEqual(["open"]);
     world.resume(world.node(0));
     world.runUntil(5_010_000);
-    expect(client.heard).toEqual(["open", "a!", "b!"]);
+    expect(client.received).toEqual(["open", "a!", "b!"]);
   });
 });
 
 describe("message rules", () => {
   const base = { from: null, to: 0, perMille: 1000, times: 1 };
 
-  function struck(type: string, action: MessageRule["action"], ...texts: string[]) {
+  function withRule(type: string, action: MessageRule["action"], ...texts: string[]) {
     const { world, client } = twoNodes();
     world.runUntil(10_000);
     world.network.rules.push(new ActiveRule({ ...base, type, action }));
@@ -222,24 +222,24 @@ describe("message rules", () => {
     return { world, client };
   }
 
-  it("hold what comes behind a late message", async () => {
+  it("hold up the messages after a delayed one", async () => {
     const late = { kind: "delay", by: 1_000_000 } as const;
-    const { world, client } = struck("late", late, "before", "late", "behind");
+    const { world, client } = withRule("late", late, "before", "late", "behind");
     world.runUntil(1_000_000);
-    expect(client.heard).toEqual(["open", "before!"]);
+    expect(client.received).toEqual(["open", "before!"]);
     world.runUntil(3_000_000);
-    expect(client.heard).toEqual(["open", "before!", "late!", "behind!"]);
+    expect(client.received).toEqual(["open", "before!", "late!", "behind!"]);
   });
 
-  it("drop a message with all that comes behind it", async () => {
-    const { world, client } = struck("drop", { kind: "drop" }, "plain", "drop", "behind");
+  it("drop a message and everything after it", async () => {
+    const { world, client } = withRule("drop", { kind: "drop" }, "plain", "drop", "behind");
     world.runUntil(3_000_000);
-    expect(client.heard).toEqual(["open", "plain!"]);
+    expect(client.received).toEqual(["open", "plain!"]);
   });
 
-  it("let a message come twice over two connections, the old one maybe last", async () => {
+  it("deliver a duplicate over a second connection, possibly before the original", async () => {
     const action = { kind: "duplicate", after: 1_000_000 } as const;
-    const { world, client } = struck("twice", action, "twice");
+    const { world, client } = withRule("twice", action, "twice");
     const arrived: string[] = [];
     world.network.tap = {
       sent: () => {},
@@ -248,11 +248,11 @@ describe("message rules", () => {
       },
     };
     world.runUntil(20_000);
-    expect(client.heard).toEqual(["open", "closed: reset"]);
+    expect(client.received).toEqual(["open", "closed: reset"]);
     const again = client.context.connect(0, ECHO, { onMessage: () => {}, onClose: () => {} });
     for (const text of ["twice", "next"]) again.send({ text });
     world.runUntil(3_000_000);
     expect(arrived).toEqual(["twice", "next", "twice"]);
-    expect(client.heard).toEqual(["open", "closed: reset"]);
+    expect(client.received).toEqual(["open", "closed: reset"]);
   });
 });

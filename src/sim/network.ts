@@ -1,8 +1,8 @@
 /**
- * The network: links between nodes, made when first used, and who answers at which node.
+ * The network: the links between nodes, which are created on first use.
  *
- * Latency is drawn per message from the stream of its direction. A node's path to itself is a
- * loopback: fast, and never partitioned.
+ * Each message's latency is sampled from its link's random stream. A node's link to itself is a
+ * fast loopback that is never partitioned.
  */
 import type { Acceptor, EndpointNetwork, MessageTap, NetworkProcess } from "./connection.ts";
 import type { Kernel } from "./kernel.ts";
@@ -11,11 +11,11 @@ import { Link } from "./link.ts";
 import type { ActiveRule } from "./message-rule.ts";
 import type { RandomStream } from "./random.ts";
 
-/** Half a millisecond in one data centre. */
+/** Latency within one data center, about half a millisecond. */
 export const DATA_CENTRE_LATENCY: LatencyProfile = { minimum: 150, tail: 250 };
 const LOOPBACK_LATENCY: LatencyProfile = { minimum: 20, tail: 0 };
 
-/** Who runs at a node, as the network sees it. */
+/** Lets the network look up each node's power state and process. */
 export interface NodeDirectory {
   isPowered(node: number): boolean;
   processAt(node: number): NetworkProcess | null;
@@ -49,7 +49,7 @@ export class Network implements EndpointNetwork {
     return link;
   }
 
-  /** Packets from one node to another vanish until `unblock`. Counted; loopback is never blocked. */
+  /** Drops packets in one direction until `unblock`. Calls nest. Loopback is never blocked. */
   block(from: number, to: number): void {
     if (from !== to) this.link(from, to).blocks++;
   }
@@ -61,7 +61,7 @@ export class Network implements EndpointNetwork {
     link.blocks--;
   }
 
-  /** Packets are held until `unclog`, then delivered. Counted. */
+  /** Holds packets in one direction until `unclog`, and then delivers them. Calls nest. */
   clog(from: number, to: number): void {
     if (from !== to) this.link(from, to).clogs++;
   }

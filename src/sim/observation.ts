@@ -1,8 +1,9 @@
 /**
- * Observations: typed facts that the model states when its state changes.
+ * Observations are typed events that the model emits when its state changes.
  *
- * They feed invariants, fingerprint, log and report. The kernel knows only that an observation has a
- * kind; each floor of the model declares its own union. Listeners never change the world.
+ * They feed the invariants, the fingerprint, the log and the report. The kernel knows only that
+ * each has a kind; each layer of the model declares its own union. Listeners must not change the
+ * world.
  */
 import { hashString } from "./hash.ts";
 import type { Micros } from "./time.ts";
@@ -11,7 +12,7 @@ export interface Observation {
   readonly kind: string;
 }
 
-/** Called synchronously; `node` is the id of the node that states the fact. */
+/** Called synchronously. `node` is the ID of the node that emitted the observation. */
 export type ObservationListener<O extends Observation> = (
   observation: O,
   node: number,
@@ -23,11 +24,22 @@ interface KindEntry {
   readonly listeners: ObservationListener<Observation>[];
 }
 
+/**
+ * Delivers a trial's observations to listeners, synchronously and in order. Custom checks subscribe
+ * here. A listener must not change the simulation.
+ *
+ * @example
+ * ```ts
+ * observers.on<LogTruncated>("LogTruncated", ({ broker, to }, node, at) => {
+ *   // `at` is the virtual time in microseconds
+ * });
+ * ```
+ */
 export class Observers {
   readonly #kinds = new Map<string, KindEntry>();
   readonly #steps = new Map<string, readonly ObservationListener<Observation>[]>();
   readonly #all: ObservationListener<Observation>[] = [];
-  /** The kind last emitted: batches, requests and polls state the same kind several times. */
+  /** Caches the last kind emitted, because the same kind is often emitted several times in a row. */
   #lastKind = "";
   #lastEntry: KindEntry = { id: 0, listeners: [] };
 
@@ -40,12 +52,12 @@ export class Observers {
     return entry;
   }
 
-  /** Listens to one kind. Order of delivery is order of registration. */
+  /** Subscribes to one kind. Listeners are called in registration order. */
   on<O extends Observation>(kind: O["kind"], listener: ObservationListener<O>): void {
     this.#entry(kind).listeners.push(listener as ObservationListener<Observation>);
   }
 
-  /** Listens to every kind, those that first occur later included. */
+  /** Subscribes to every kind, including kinds that have not been emitted yet. */
   onAny(listener: ObservationListener<Observation>): void {
     this.#all.push(listener);
     for (const entry of this.#kinds.values()) entry.listeners.push(listener);
@@ -65,14 +77,14 @@ export class Observers {
     }
   }
 
-  /** Delivers, and returns the kind's stable number for the fingerprint. */
+  /** Calls the listeners and returns the kind's stable hash for the fingerprint. */
   emit(observation: Observation, node: number, at: Micros): number {
     const { kind } = observation;
     if (kind !== this.#lastKind) {
       this.#lastEntry = this.#kinds.get(kind) ?? this.#entry(kind);
       this.#lastKind = kind;
     }
-    // Kept here: a listener may state something itself.
+    // Keep a local reference, because a listener may emit another observation.
     const entry = this.#lastEntry;
     const { listeners } = entry;
     for (let i = 0; i < listeners.length; i++) {

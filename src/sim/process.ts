@@ -1,10 +1,10 @@
 /**
- * A process: what runs on a node from one start to the next crash, and the one context object
- * through which it reaches the world.
+ * A process is one incarnation of a node's software, from start to crash. It reaches the world only
+ * through its context.
  *
- * Every entry into a process (timer, message, disk completion) is a turn that runs to its end, then
- * resumes the flows that became ready in it. A paused or slow process takes its turns later, in the
- * order in which they came. After a crash nothing of the incarnation runs again.
+ * Each timer, message or disk completion is a turn that runs to completion and then resumes the
+ * flows it made ready. A paused or slow process runs its turns later, in arrival order. Nothing
+ * from an incarnation runs after it crashes.
  */
 import { AssertionFailed } from "./assertion.ts";
 import type { NodeClock } from "./clock.ts";
@@ -25,17 +25,23 @@ import type { RandomStream } from "./random.ts";
 import type { Micros } from "./time.ts";
 import { Timer } from "./timer.ts";
 
-/** What the factory of a process returns. State lives in closures or fields of the implementer. */
+/**
+ * The lifecycle hooks that a process factory returns. The process keeps its state in closures or
+ * fields.
+ */
 export interface Process {
-  /** An orderly stop (SIGTERM). When done the process calls `context.exit()`. Absent: exits at once. */
+  /**
+   * Starts a graceful shutdown (SIGTERM), which must end with `context.exit()`. If absent, the
+   * process exits immediately.
+   */
   shutdown?(): void;
-  /** The process is over, however that came: what it has outside the world ends here. */
+  /** Called when the process ends for any reason, to release resources outside the simulation. */
   ended?(): void;
 }
 
 export type ProcessFactory = (context: ProcessContext) => Process;
 
-/** The machine under the process, as far as the process may see it. */
+/** The parts of a machine that its process can see. */
 export interface Machine {
   readonly id: number;
   readonly name: string;
@@ -54,19 +60,24 @@ interface Waiting {
   readonly since: Micros;
 }
 
+/**
+ * A process's only access to the simulation: clocks, timers, flows, randomness, the disk and the
+ * network. Each incarnation gets a new context, and its timers and flows stop when it ends. Times
+ * are in microseconds unless noted otherwise.
+ */
 export class ProcessContext {
   readonly kernel: Kernel;
   readonly machine: Machine;
   readonly network: Network;
   readonly incarnation: number;
-  /** The process's own draws; one stream per node and incarnation. */
+  /** The process's random stream, which is separate for each node and incarnation. */
   readonly random: RandomStream;
   readonly #listeners = new Map<string, Acceptor<unknown>>();
   readonly endpoints = new Set<ConnectionEnd>();
   #alive = true;
   #depth = 0;
   #ready: FlowRun<unknown>[] = [];
-  /** The other one of two lists that take turns as `#ready`. Empty between turns. */
+  /** The second buffer, which is swapped with `#ready`. Empty between turns. */
   #resuming: FlowRun<unknown>[] = [];
   /** Turns that wait because the process is paused or busy. */
   #backlog: Waiting[] = [];
@@ -75,7 +86,7 @@ export class ProcessContext {
   #turnCost: Micros = 0;
   #busyUntil: Micros = 0;
   #resumedAt: Micros = 0;
-  /** How long the present turn has waited for CPU time, behind others of the process. */
+  /** How long the current turn waited for CPU time behind earlier turns. */
   waited: Micros = 0;
   #gateScheduled = false;
 
@@ -117,7 +128,7 @@ export class ProcessContext {
     return this.machine.clock.wallMillis(this.kernel.now);
   }
 
-  /** States a fact. Must not be used to talk to other nodes. */
+  /** Emits an observation. It must not be used to communicate with other nodes. */
   observe(observation: Observation): void {
     this.kernel.observe(observation, this.machine.id);
   }
@@ -130,17 +141,17 @@ export class ProcessContext {
     this.kernel.observeStep(step, this.machine.id);
   }
 
-  /** Says what must be true here. Where it is not, AssertionFailed ends the run. */
+  /** Throws AssertionFailed, which ends the run, if `holds` is false. */
   assert(holds: boolean, sentence: string): void {
     if (!holds && this.kernel.asserts) throw new AssertionFailed(sentence, this.name);
   }
 
-  /** A reusable timer, not armed. */
+  /** Creates a reusable timer without arming it. */
   timer(callback: () => void): Timer {
     return new Timer(this, callback);
   }
 
-  /** A timer armed once; cancel it by the returned object. */
+  /** Runs `callback` after `delay`. Use the returned timer to cancel it. */
   after(delay: Micros, callback: () => void): Timer {
     const timer = new Timer(this, callback);
     timer.set(delay);
@@ -152,7 +163,7 @@ export class ProcessContext {
     this.#listeners.set(service.name, acceptor as Acceptor<unknown>);
   }
 
-  /** Stops accepting; connections that exist stay. */
+  /** Stops accepting connections. Existing ones stay open. */
   unlisten(service: Service<never>): void {
     this.#listeners.delete(service.name);
   }
@@ -161,7 +172,10 @@ export class ProcessContext {
     return this.#listeners.get(service);
   }
 
-  /** Opens a connection; it may be sent on at once, messages wait for the handshake. */
+  /**
+   * Opens a connection. Messages can be sent immediately and are buffered until the handshake
+   * completes.
+   */
   connect<M>(node: number, service: Service<M>, handler: ConnectionHandler<M>): Connection<M> {
     const endpoint = Endpoint.open(
       this.network,
@@ -173,7 +187,7 @@ export class ProcessContext {
     return endpoint as Connection<M>;
   }
 
-  /** Makes the first `length` entries of `file` durable; `done` runs when the disk says so. */
+  /** Syncs the first `length` entries of `file`, and calls `done` when the disk reports completion. */
   sync(file: AppendFile<unknown>, done: () => void, length: number = file.length): void {
     const { disk } = this.machine;
     const lying = disk.lying;
@@ -219,7 +233,7 @@ export class ProcessContext {
     this.#leave();
   }
 
-  /** Runs `action` as a turn of this process at once: for the start and for signals. */
+  /** Runs `action` immediately as a turn of this process. Used for startup and signals. */
   enter(action: () => void): void {
     if (!this.#alive) return;
     this.#depth++;
@@ -236,7 +250,7 @@ export class ProcessContext {
         for (let i = 0; i < batch.length; i++) {
           if (this.#alive) (batch[i] as FlowRun<unknown>).resume();
         }
-        // Setting the length would be a call into the runtime.
+        // Popping is faster than setting the length, which calls into the runtime.
         while (batch.length > 0) batch.pop();
       }
     }
@@ -246,13 +260,16 @@ export class ProcessContext {
   #makeReady(run: FlowRun<unknown>): void {
     if (!this.#alive) return;
     this.#ready.push(run);
-    // Settled from outside a turn (a test, a control verb): run it now.
+    // If it was settled outside a turn, such as by a test or fault, run it now.
     if (this.#depth === 0) this.enter(() => {});
   }
 
   // --- the kernel's side ------------------------------------------------------------------------
 
-  /** Pause (SIGSTOP): turns wait. The kernel below still answers for the connections. */
+  /**
+   * Pauses the process (SIGSTOP). Turns queue up, but the operating system still maintains its
+   * connections.
+   */
   pause(): void {
     this.#paused = true;
   }
@@ -310,7 +327,7 @@ export class ProcessContext {
     this.#leave();
   }
 
-  /** Ends the incarnation: memory, timers and flows are gone; connections are the network's matter. */
+  /** Ends the incarnation, discarding its timers and flows. The caller closes its connections. */
   die(): void {
     this.#alive = false;
     this.#backlog = [];
@@ -320,7 +337,7 @@ export class ProcessContext {
   }
 }
 
-/** A sync in progress. Dropped when the process that asked for it is gone. */
+/** A sync in progress. It is dropped if its process dies. */
 class DiskOperation implements Task {
   readonly #process: ProcessContext;
   readonly #done: () => void;

@@ -1,9 +1,10 @@
 /**
- * Named random streams forked from one seed (seedrandom's xor128: 2 ns a draw, 0.8 µs a stream).
+ * Named random streams derived from one seed, using seedrandom's xor128 (2 ns per value, 0.8 µs per
+ * stream).
  *
- * One stream per purpose and per pair of things, so that one more draw in one place shifts no other
- * place. The interface has no floating point. A choice with one option draws nothing. Seeds are
- * hashed before use: neighbouring integers must not give neighbouring streams.
+ * Each purpose has a separate stream, so consuming an extra value in one place affects no other.
+ * The interface uses only integers. A choice with one option consumes no randomness. Seeds are
+ * hashed first, so that consecutive seeds give unrelated streams.
  */
 import xor128 from "seedrandom/lib/xor128.js";
 import { hashString } from "./hash.ts";
@@ -38,7 +39,10 @@ export class RandomStream {
     return this.#generator.int32();
   }
 
-  /** An integer in [0, bound); bound from 1 to 2^32. A bound of 1 draws nothing. */
+  /**
+   * Returns an integer in [0, bound), for bounds from 1 to 2^32. A bound of 1 consumes no
+   * randomness.
+   */
   below(bound: number): number {
     if (bound <= 1) return 0;
     const draw = this.#generator.int32() >>> 0;
@@ -52,7 +56,7 @@ export class RandomStream {
     return low + this.below(high - low + 1);
   }
 
-  /** True with probability `numerator / denominator`; certain outcomes draw nothing. */
+  /** True with probability `numerator / denominator`. A certain outcome consumes no randomness. */
   chance(numerator: number, denominator: number): boolean {
     if (numerator <= 0) return false;
     if (numerator >= denominator) return true;
@@ -61,7 +65,8 @@ export class RandomStream {
 
   /** One element; throws on an empty list. */
   pick<T>(items: readonly T[]): T {
-    if (items.length === 0) throw new RangeError(`pick from nothing (stream ${this.name})`);
+    if (items.length === 0)
+      throw new RangeError(`cannot pick from an empty list (stream ${this.name})`);
     return items[this.below(items.length)] as T;
   }
 

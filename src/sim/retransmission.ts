@@ -1,6 +1,6 @@
 /**
- * What a sender still has to get through: messages that met a broken path, in order of sequence, and
- * the doubling time-outs after which they are sent again. One per side of a connection.
+ * The retransmission state of one side of a connection: the messages stalled by a broken path, and
+ * the exponential backoff for resending them.
  */
 import { MILLISECOND, type Micros, SECOND } from "./time.ts";
 
@@ -19,19 +19,22 @@ export interface Stalled {
 
 export class Retransmission {
   #stalled: Stalled[] = [];
-  /** When the trouble began: of the handshake, or of the first message that waits. */
+  /** When the handshake started, or when the first stalled message was held. */
   #since: Micros = 0;
   #delay: Micros = FIRST_RETRANSMISSION;
-  /** Messages lost on a path that loses some: they lie here until `at`, when they get through. */
+  /** Messages dropped by packet loss, each with the time at which its retransmission succeeds. */
   #lost: { readonly sequence: number; readonly at: Micros }[] = [];
-  /** From here on nothing reaches the receiver any more: the machine lost power, or a rule took a message. */
+  /**
+   * Messages from this sequence number on are never delivered, because of power loss or a drop
+   * rule.
+   */
   #goneFrom = Number.POSITIVE_INFINITY;
 
   get length(): number {
     return this.#stalled.length;
   }
 
-  /** The handshake begins: its own time-outs, one second doubling. */
+  /** Starts the handshake's backoff, which doubles from one second. */
   startHandshake(now: Micros): void {
     this.#since = now;
     this.#delay = FIRST_SYN_RETRY;
@@ -49,7 +52,7 @@ export class Retransmission {
     return now - this.#since > DATA_GIVE_UP;
   }
 
-  /** Messages caught in flight come after later ones have already been held: keeps the order. */
+  /** Inserts in sequence order, because an in-flight message can stall after later ones. */
   hold(sequence: number, message: unknown, now: Micros): void {
     const stalled = this.#stalled;
     let position = stalled.length;
@@ -60,21 +63,24 @@ export class Retransmission {
     this.#delay = FIRST_RETRANSMISSION;
   }
 
-  /** Takes all out, in order. */
+  /** Removes and returns all stalled messages, in order. */
   take(): readonly Stalled[] {
     const stalled = this.#stalled;
     this.#stalled = [];
     return stalled;
   }
 
-  /** A message that is lost now gets through when it is sent again at `at`. */
+  /** Records that a lost message will be retransmitted successfully at `at`. */
   sendAgain(sequence: number, at: Micros, now: Micros): void {
     if (at <= now) return;
     this.#lost = this.#lost.filter((known) => known.at > now);
     this.#lost.push({ sequence, at });
   }
 
-  /** The machine lost power: nothing is sent again, and what came behind a lost message waits for it. */
+  /**
+   * Handles power loss. Lost messages are never retransmitted, so those after them are not
+   * delivered either.
+   */
   forget(now: Micros): void {
     this.#stalled = [];
     for (const { sequence, at } of this.#lost) {
@@ -82,7 +88,7 @@ export class Retransmission {
     }
   }
 
-  /** This message never gets through, and what comes behind it waits for it in vain. Returns true. */
+  /** Drops this message permanently, along with all later ones. Returns true. */
   lose(sequence: number): true {
     if (sequence < this.#goneFrom) this.#goneFrom = sequence;
     return true;
@@ -92,7 +98,7 @@ export class Retransmission {
     return sequence >= this.#goneFrom;
   }
 
-  /** The time until the next attempt; each is twice the one before. */
+  /** Returns the delay before the next attempt, doubling it each time. */
   nextDelay(): Micros {
     const delay = this.#delay;
     this.#delay = Math.min(delay * 2, MAX_RETRANSMISSION);
@@ -100,7 +106,7 @@ export class Retransmission {
   }
 }
 
-/** Time lost to retransmissions on a path that loses messages; -1 when the connection breaks of it. */
+/** Returns the delay caused by retransmitting a lost message, or -1 if the connection breaks. */
 export function lossPenalty(isLost: () => boolean): Micros {
   let penalty = 0;
   let timeout = FIRST_RETRANSMISSION;

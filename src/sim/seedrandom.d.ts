@@ -1,4 +1,4 @@
-// The package's types cover its main entry only, which pulls in Node's crypto; we use one algorithm.
+// Types for xor128. The package's own types cover only its main entry, which imports Node's crypto.
 declare module "seedrandom/lib/xor128.js" {
   interface Xor128 {
     (): number;

@@ -1,7 +1,8 @@
 /**
- * Virtual time: an integer number of microseconds since the world began.
+ * Virtual time, as an integer number of microseconds since the start of the simulation.
  *
- * Integers below 2^53 are exact in a double, which gives 285 years. Nothing here reads a real clock.
+ * A double holds integers exactly up to 2^53, which allows 285 years. Nothing here reads a real
+ * clock.
  */
 
 /** Virtual microseconds. */
@@ -10,17 +11,17 @@ export type Micros = number;
 export const MILLISECOND: Micros = 1_000;
 export const SECOND: Micros = 1_000_000;
 
-/** Milliseconds to microseconds; fractions of a microsecond are cut off. */
+/** Converts milliseconds to microseconds, rounding down. */
 export function milliseconds(count: number): Micros {
   return Math.floor(count * MILLISECOND);
 }
 
-/** Seconds to microseconds; fractions of a microsecond are cut off. */
+/** Converts seconds to microseconds, rounding down. */
 export function seconds(count: number): Micros {
   return Math.floor(count * SECOND);
 }
 
-/** `12.482s`, or `12.482031s` when the microseconds matter. */
+/** Formats a time as `12.482s`, or as `12.482031s` with six digits. */
 export function formatTime(at: Micros, digits: 3 | 6 = 3): string {
   const whole = Math.floor(at / SECOND);
   const fraction = String(at - whole * SECOND).padStart(6, "0");
@@ -36,14 +37,17 @@ const UNITS = new Map<string, Micros>([
   ["d", 86_400 * SECOND],
 ]);
 
-/** `500ms`, `1.5s`, `2m`, `1h` to microseconds; null when it is not a duration. */
+/**
+ * Parses a duration such as `500ms`, `1.5s` or `2m` into microseconds. Returns null if it is
+ * invalid.
+ */
 export function parseDuration(text: string): Micros | null {
   const match = /^(\d+(?:\.\d+)?)\s*(us|ms|s|m|h|d)$/.exec(text.trim());
   if (match === null) return null;
   return Math.round(Number(match[1]) * (UNITS.get(match[2] as string) as Micros));
 }
 
-/** The shortest way to write a duration: `1500ms` is `1.5s`. */
+/** Formats a duration in its shortest form, such as `1.5s` for 1500 ms. */
 export function formatDuration(duration: Micros): string {
   for (const unit of ["h", "m", "s", "ms"]) {
     const size = UNITS.get(unit) as Micros;

@@ -1,8 +1,8 @@
 /**
- * A timer of one process, on its monotonic clock. Reusable: arming it again replaces the deadline.
+ * A reusable timer on a process's monotonic clock. Setting it again replaces the deadline.
  *
- * A timer that is cancelled leaves the event queue at once, also when it already expired but its
- * process was paused and has not run it yet.
+ * Canceling takes effect immediately, even if the timer has expired and is waiting in a paused
+ * process's backlog.
  */
 import type { EventHandle } from "./event-queue.ts";
 import { EventKind, type Kernel, type Task } from "./kernel.ts";
@@ -21,7 +21,10 @@ export class Timer implements Task {
   readonly #owner: TimerOwner;
   readonly #callback: () => void;
   #handle: EventHandle = 0;
-  /** Raised by every set and cancel, so that a turn that waits in a backlog knows it is stale. */
+  /**
+   * Incremented when an expired timer is canceled, so that its queued turn can detect that it is
+   * stale.
+   */
   #generation = 0;
   #expired = false;
 
@@ -39,7 +42,10 @@ export class Timer implements Task {
     return this.#handle !== 0 || this.#expired;
   }
 
-  /** (Re)arms: the callback runs `delay` microseconds of the node's clock from now, at least 0. */
+  /**
+   * Arms the timer to fire after `delay` microseconds on the node's clock. A negative delay counts
+   * as 0.
+   */
   set(delay: Micros): void {
     if (this.#handle !== 0 || this.#expired) this.cancel();
     const owner = this.#owner;
@@ -60,7 +66,7 @@ export class Timer implements Task {
     }
   }
 
-  /** The kernel's call at the deadline. */
+  /** Called by the kernel at the deadline. */
   expire(): void {
     this.#handle = 0;
     if (!this.#owner.alive) return;

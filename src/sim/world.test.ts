@@ -1,4 +1,4 @@
-/** The machine as its users see it: processes, timers, flows, crashes, determinism, limits. */
+/** Tests processes, timers, flows, crashes, determinism and limits. */
 import { describe, expect, it } from "vitest";
 import { Completion, type Flow } from "./flow.ts";
 import { LimitReached } from "./limits.ts";
@@ -31,7 +31,7 @@ describe("processes", () => {
     expect(fired).toEqual([909_091]);
   });
 
-  it("does not fire a timer by a jump of the wall clock", () => {
+  it("does not fire a timer when the wall clock jumps", () => {
     const fired: number[] = [];
     const world = alone((context) => {
       context.after(1_000_000, () => fired.push(context.wallMillis()));
@@ -47,18 +47,18 @@ describe("processes", () => {
   it("lets nothing of an old incarnation fire in a new one", () => {
     const log: string[] = [];
     const world = alone((context) => {
-      const life = context.incarnation;
-      context.after(1_000, () => log.push(`timer of ${life}`));
+      const incarnation = context.incarnation;
+      context.after(1_000, () => log.push(`timer of ${incarnation}`));
       context.spawn(
         "sleeper",
         (function* (): Flow<void> {
           yield* context.sleep(2_000);
-          log.push(`flow of ${life}`);
+          log.push(`flow of ${incarnation}`);
         })(),
       );
       const file = context.disk.appendFile<string>("f");
       file.append("x", 1);
-      context.sync(file, () => log.push(`sync of ${life}`));
+      context.sync(file, () => log.push(`sync of ${incarnation}`));
       return {};
     });
     world.kill(world.node(0));
@@ -121,7 +121,7 @@ describe("processes", () => {
     expect(log).toEqual(["open", "broken", "7"]);
   });
 
-  it("stops in good order when it can, at once when it cannot", () => {
+  it("shuts down gracefully if the process supports it, and immediately otherwise", () => {
     const log: string[] = [];
     const world = alone((context) => ({
       shutdown() {
@@ -145,13 +145,13 @@ describe("determinism and limits", () => {
     return world.fingerprint.toString();
   }
 
-  it("gives the same fingerprint for the same seed, another for another", () => {
+  it("gives equal fingerprints for equal seeds and different ones otherwise", () => {
     expect(fingerprint("1")).toBe(fingerprint("1"));
     expect(fingerprint("1")).not.toBe(fingerprint("2"));
     expect(fingerprint("1")).toMatch(/^[0-9a-f]{16}$/);
   });
 
-  it("reports a limit as such", () => {
+  it("reports when a limit is reached", () => {
     const world = new World({ seed: "s", limits: { maxEvents: 10 } });
     const again = () => world.at(world.now + 1, again);
     world.at(0, again);

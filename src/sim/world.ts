@@ -1,8 +1,9 @@
 /**
- * The world: nodes, network, clock, event queue and observers, and the verbs that break it.
+ * The simulated world: nodes, network, clock, event queue, observers, and the controls that faults
+ * use.
  *
- * Strictly sequential: `step` takes the earliest event and runs it to its end. Everything that
- * happens is a function of the configuration and the seed. Faults act through the control verbs
+ * Execution is strictly sequential: `step` takes the earliest event and runs it to completion.
+ * Everything is a function of the configuration and the seed. Faults act only through the controls
  * below and never reach into a process.
  */
 import { NodeClock } from "./clock.ts";
@@ -35,25 +36,25 @@ export interface WorldOptions {
   readonly latency?: LatencyProfile;
   /** Deep-freeze messages when sent. Costs about a third of the speed. */
   readonly checked?: boolean;
-  /** False: what processes take for granted is not looked at. For processes that are wrong on purpose. */
+  /** False disables process assertions, for variants that are deliberately wrong. */
   readonly asserts?: boolean;
-  /** What wall clocks show at virtual time 0, in milliseconds since 1970; absent: 0. */
+  /** The wall time at virtual time 0, in milliseconds since 1970. Defaults to 0. */
   readonly startDate?: number;
 }
 
 export interface NodeOptions {
   readonly name: string;
-  /** What the node is for, such as `broker`; the kernel only carries it. */
+  /** The node's role, such as `broker`. The kernel does not interpret it. */
   readonly group: string;
-  /** What else its process is, and how it is called as that. */
+  /** A second name and role, for a process that has two, such as a combined broker and controller. */
   readonly also?: { readonly name: string; readonly group: string };
   readonly rack?: string | null;
-  /** Absent: one that is simulated as a whole. */
+  /** Defaults to a fully simulated disk. */
   readonly disk?: Disk;
   readonly factory: ProcessFactory;
 }
 
-/** Facts about machines that the kernel itself states. */
+/** The observations that the simulator emits when a node's process or power state changes. */
 export type NodeObservation =
   | { readonly kind: "NodeStarted"; readonly incarnation: number }
   | { readonly kind: "NodeKilled" }
@@ -63,6 +64,10 @@ export type NodeObservation =
   | { readonly kind: "NodePaused" }
   | { readonly kind: "NodeResumed" };
 
+/**
+ * A simulated machine, such as a broker or a client. Its disk and clock outlive the processes that
+ * run on it. Pass it to the controls of `World` to inject a fault.
+ */
 export class SimNode implements Machine {
   readonly id: number;
   readonly name: string;
@@ -77,9 +82,12 @@ export class SimNode implements Machine {
   incarnation = 0;
   context: ProcessContext | null = null;
   process: Process | null = null;
-  /** Connections of the last process that ended while the machine ran: its kernel still closes them. */
+  /**
+   * Connections of the last process that exited or was killed, which the operating system is still
+   * closing.
+   */
   closing: readonly ConnectionEnd[] = [];
-  /** CPU time per turn while slow; kept over restarts of the process. */
+  /** CPU time per turn while the node is slow. It persists across restarts. */
   turnCost: Micros = 0;
   readonly #world: World;
 
@@ -109,7 +117,7 @@ export class SimNode implements Machine {
   }
 }
 
-/** Something that the trial does to the world at a time. */
+/** An action that the trial applies to the world at a given time. */
 export interface ControlAction {
   readonly at: Micros;
   readonly action: () => void;
@@ -117,6 +125,17 @@ export interface ControlAction {
 
 export type RunOutcome = "time" | "condition" | "idle";
 
+/**
+ * One simulation: its nodes, network, virtual clock and event queue. A custom fault acts through
+ * the controls (`kill`, `stop`, `powerOff`, `pause`, `start` and others) and schedules later steps
+ * with `at`. Times are in virtual microseconds.
+ *
+ * @example
+ * ```ts
+ * world.kill(node);
+ * world.at(world.now + 1_000_000, () => world.start(node));
+ * ```
+ */
 export class World implements Kernel {
   readonly queue = new EventQueue();
   readonly observers = new Observers();
@@ -132,14 +151,17 @@ export class World implements Kernel {
   /** Events dispatched so far. */
   events = 0;
   now: Micros = 0;
-  /** Control actions to come, by (time, order of scheduling). Few. */
+  /** Pending control actions, ordered by time and then by scheduling order. The list is short. */
   readonly control: ControlAction[] = [];
   nextControl: Micros = Number.POSITIVE_INFINITY;
-  /** The event last run was a control action. */
+  /** True if the last event was a control action. */
   controlled = false;
-  /** Called after each event when set: traces and comparisons of two runs. */
+  /** If set, called after each event. Used for traces and for comparing two runs. */
   afterEvent: ((world: World) => void) | null = null;
-  /** Calls `next` until it is false; for who watches over processes that may never return. */
+  /**
+   * If set, runs the event loop by calling `next` until it returns false. A watchdog uses this to
+   * interrupt processes that hang.
+   */
   keepOn: ((next: () => boolean) => void) | null = null;
 
   constructor(options: WorldOptions) {
@@ -191,7 +213,7 @@ export class World implements Kernel {
     return surviving(() => this.#stepUntil(Number.MAX_SAFE_INTEGER));
   }
 
-  /** Takes and runs the earliest event of the queue, which holds one. */
+  /** Pops and runs the earliest event. The queue must not be empty. */
   #event(): void {
     const { queue } = this;
     queue.pop();
@@ -236,7 +258,7 @@ export class World implements Kernel {
         break;
       }
       default:
-        throw new Error(`unknown kind of event ${kind}`);
+        throw new Error(`unknown event kind ${kind}`);
     }
     if (this.afterEvent !== null) this.afterEvent(this);
   }
@@ -276,9 +298,9 @@ export class World implements Kernel {
   }
 
   /**
-   * Schedules a control action (a fault). At equal times control actions come before all other
-   * events, in the order in which they were scheduled: so a fault that was decided while the trial
-   * ran strikes at the same point of the order when a replay schedules it at the start.
+   * Schedules a control action, such as a fault. Control actions run before other events at the
+   * same time, in scheduling order. A fault chosen during a run therefore fires at the same point
+   * when a replay schedules it up front.
    */
   at(time: Micros, action: () => void): void {
     const at = Math.max(time, this.now);
@@ -310,15 +332,18 @@ export class World implements Kernel {
     this.observers.emitStep(step, node, this.now);
   }
 
-  /** The event last run, in words: for the comparison of two runs. */
+  /** Describes the last event, for comparing two runs. */
   describeEvent(): string {
     if (this.controlled) return `${formatTime(this.now, 6)} control action`;
     return describeEvent(this.queue, (node) => this.node(node).name);
   }
 
-  // --- control verbs ------------------------------------------------------------------------------
+  // --- controls ---------------------------------------------------------------------------------
 
-  /** Starts the node's process with the disk that survived; nothing if it runs or has no power. */
+  /**
+   * Powers the node on and starts its process with the surviving disk. Does nothing if it is
+   * already running.
+   */
   start(node: SimNode): void {
     if (node.context !== null) return;
     node.powered = true;
@@ -335,7 +360,7 @@ export class World implements Kernel {
     surviving(() => context.enter(begin));
   }
 
-  /** SIGTERM: the process may take its time to stop in good order. */
+  /** SIGTERM: asks the process to shut down gracefully, which may take time. */
   stop(node: SimNode): void {
     const { context, process } = node;
     if (context === null) return;
@@ -352,7 +377,7 @@ export class World implements Kernel {
     this.observe({ kind: "NodeKilled" }, node.id);
   }
 
-  /** The machine loses power: what was not synced is lost, and nobody tells the peers. */
+  /** Cuts the machine's power. Unsynced data may be lost, and peers are not notified. */
   powerOff(node: SimNode): void {
     if (!node.powered) return;
     for (const endpoint of node.closing) endpoint.vanish();
@@ -380,12 +405,12 @@ export class World implements Kernel {
     node.context?.slow(turnCost);
   }
 
-  /** All connections between two nodes see a reset. */
+  /** Resets all connections between two nodes. */
   reset(a: SimNode, b: SimNode): void {
     for (const endpoint of this.#endpointsBetween(a, b)) endpoint.reset();
   }
 
-  /** All connections between two nodes become half-open: neither side hears anything any more. */
+  /** Makes all connections between two nodes half-open, so that neither side receives anything. */
   halfOpen(a: SimNode, b: SimNode): void {
     for (const endpoint of this.#endpointsBetween(a, b)) endpoint.forgetPath();
   }
@@ -395,7 +420,7 @@ export class World implements Kernel {
     return endpoints.filter((endpoint) => endpoint.peerNode === b.id);
   }
 
-  /** Nobody will run this world again: what its processes have outside of it ends. */
+  /** Releases the processes' resources outside the simulation. The world cannot run afterward. */
   close(): void {
     for (const { process } of this.nodes) process?.ended?.();
     for (const close of this.#closing.splice(0)) close();
@@ -405,7 +430,7 @@ export class World implements Kernel {
     this.#closing.push(action);
   }
 
-  /** The process ended by itself. */
+  /** Called when a process exits on its own. */
   exited(node: SimNode, context: ProcessContext): void {
     if (node.context !== context) return;
     this.#end(node, true);

@@ -7,7 +7,7 @@ import type { KafkaObservation } from "../model/kafka/observations.ts";
 import { OFFSETS_TOPIC, TRANSACTIONS_TOPIC } from "../model/protocol/internal-topics.ts";
 import type { ZooKeeperObservation } from "../model/zookeeper/observations.ts";
 import { formatZxid, type Txn, ZkCode } from "../model/zookeeper/txn.ts";
-import { quorumWords } from "../observe/state/quorum-words.ts";
+import { describeQuorumEvent } from "../observe/state/describe-quorum-event.ts";
 import type { NodeObservation, Observation, World } from "../sim/index.ts";
 import { type Arguments, noSuch } from "./arguments.ts";
 
@@ -134,7 +134,7 @@ function wordsOf(fact: Fact): string | null {
     case "BrokerFenced":
     case "BrokerUnfenced":
     case "MetadataApplied":
-      return quorumWords(fact)?.[1] ?? null;
+      return describeQuorumEvent(fact)?.[1] ?? null;
     default:
       return zooKeeperWords(fact as ZooKeeperObservation);
   }

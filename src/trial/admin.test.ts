@@ -34,18 +34,18 @@ describe("admin: in a file", () => {
     ["- { at: 1s, reassign: order-0, to: [1] }", /no topic "order" .*Did you mean "orders"/],
     ["- { at: soon, elect: preferred }", /expected a duration/],
     ["- { at: 1s, elect: preferred, count: 3 }", /"elect" has no field "count"/],
-    ["- { at: 1s }", /expected one operation of/],
+    ["- { at: 1s }", /expected exactly one of these operations/],
     ["- { at: 1s, elect: preferred, delete-topic: orders }", /elect and delete-topic/],
     ["- { at: 1s, configure: orders, set: { min.insync.replica: 1 } }", /"min.insync.replicas"/],
     ["- { at: 1s, reconfigure: b9, set: { log.dirs.count: 1 } }", /unknown key|no broker/],
     ["- { at: 1s, unregister: b9 }", /no broker/],
-    ["- { at: 1s, unregister: b1 }", /brokers are registered in KRaft mode/],
+    ["- { at: 1s, unregister: b1 }", /unregistering a broker requires KRaft/],
     ["- { at: 1s, reconfigure: b1, set: { feature.alterPartition: 1 } }", /true or false, found 1/],
     ["- { at: 1s, reconfigure: b1, set: { log.segment.bytes: 1 } }", /at least 14, found 1/],
     ["- { at: 1s, reconfigure: b1, set: { log.retention.ms: 0 } }", /at least 1, or -1/],
     ["- { at: 1s, configure: orders, set: { segment.bytes: 1 } }", /at least 14, found 1/],
     ["- { at: 1s, create-topic: n, config: { retention.ms: 1.5 } }", /a whole number, found 1.5/],
-    ["- { at: 1s, create-topic: n, replicationFactor: 5 }", /above the 4 brokers/],
+    ["- { at: 1s, create-topic: n, replicationFactor: 5 }", /exceeds the number of brokers \(4\)/],
   ])("%s", (entry, message) => {
     expect(() => resolve(`admin:\n  ${entry}\n`)).toThrow(message);
   });

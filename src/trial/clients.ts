@@ -33,8 +33,8 @@ import {
 import { adminWorkload } from "../workloads/admin.ts";
 import { consumeWorkload } from "../workloads/consume.ts";
 import { consumeInGroup } from "../workloads/consume-in-group.ts";
+import type { LastWords } from "../workloads/final-writes.ts";
 import type { HistoryRecorder } from "../workloads/history-recorder.ts";
-import type { LastWords } from "../workloads/last-words.ts";
 import { OpenSends, produceWorkload, type Schedule } from "../workloads/produce.ts";
 import type { Members } from "./group-liveness.ts";
 import { addStreams } from "./streams.ts";

@@ -53,13 +53,16 @@ function run(
 
 describe("cluster: in a file", () => {
   test.each([
-    ["{ controllers: 3, zookeeper: 3 }", /exclude each other/],
+    ["{ controllers: 3, zookeeper: 3 }", /cannot have both ZooKeeper and KRaft/],
     ["{ controllers: 0 }", /controllers/],
-    ["{ controllers: 3, brokers: 2, firstBroker: 3000 }", /ids from 3001 on are for controllers/],
+    [
+      "{ controllers: 3, brokers: 2, firstBroker: 3000 }",
+      /IDs from 3001 up are reserved for controllers/,
+    ],
     ["{ controllers: 3, voters: 2 }", /kraft.version: 1/],
     ["{ controllers: 3, voters: 4 }", /at most 3/],
-    ["{ voters: 2 }", /it is of KRaft/],
-    ["{ controllers: 3, brokers: 2, combined: true }", /3 controllers cannot be/],
+    ["{ voters: 2 }", /requires KRaft/],
+    ["{ controllers: 3, brokers: 2, combined: true }", /a broker for each of the 3 controllers/],
     ["{ controler: 3 }", /Did you mean "controllers"/],
   ])("%s", (cluster, message) => {
     expect(() => resolve(cluster)).toThrow(message);

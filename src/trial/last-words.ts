@@ -13,7 +13,7 @@ import { streamNames, transferNames } from "../scenario/facts.ts";
 import type { Scenario } from "../scenario/scenario.ts";
 import { TIMEOUTS } from "../scenario/timeouts.ts";
 import { type Micros, type ProcessContext, SECOND, type World } from "../sim/index.ts";
-import { newcomer, type Wish } from "../workloads/last-words.ts";
+import { newcomer, type Wish } from "../workloads/final-writes.ts";
 import type { BusyMembers } from "../workloads/streams/application.ts";
 import type { ClientParts } from "./clients.ts";
 

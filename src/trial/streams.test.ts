@@ -46,7 +46,7 @@ it("at least once, some count twice, and each says so", () => {
 
 it.each([
   ["window: 0ms", "streams.window", "at least 1ms"],
-  ["grace: 5s", "streams.grace", "counts only with a `window`"],
+  ["grace: 5s", "streams.grace", "applies only with a `window`"],
   ["window: 5", "streams.window", "a duration"],
   ["config: { processing.guarantee: exactly_once }", "processing.guarantee", "exactly_once_v2"],
   ["config: { commit.interval: 5 }", "streams.config", "commit.interval.ms"],
@@ -63,5 +63,5 @@ it("a changelog of one's own needs a partition for each that is counted", () => 
     "streams: { from: clicks, to: counts, window: 5s }",
   ];
   const refusal = () => resolveScenario(parseScenarioFile(lines.join("\n"), "clicks.yaml"), "1");
-  expect(refusal).toThrow("has 1 partitions, and needs 2");
+  expect(refusal).toThrow("has 1 partitions, but needs 2");
 });

@@ -32,8 +32,8 @@ import {
   type SimNode,
   type World,
 } from "../sim/index.ts";
+import { LastWords } from "../workloads/final-writes.ts";
 import { HistoryRecorder } from "../workloads/history-recorder.ts";
-import { LastWords } from "../workloads/last-words.ts";
 import {
   addAdmin,
   addConsumers,

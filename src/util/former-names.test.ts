@@ -1,4 +1,4 @@
-/** What was written for an earlier release is read, and what is handed out can be read by its programs. */
+/** Tests that renamed fields are still accepted and returned under their old names. */
 import { expect, test } from "vitest";
 import { resolveScenario } from "../scenario/scenario.ts";
 import { parseScenarioFile } from "../scenario/scenario-file.ts";
@@ -8,14 +8,14 @@ const scenarioOf = (text: string) =>
   resolveScenario(parseScenarioFile(`name: t\ntopics: [{ name: t }]\n${text}`, "t.yaml"), "1")
     .scenario;
 
-test("a scenario file may say `says` for `description`", () => {
+test("a scenario file may use `says` for `description`", () => {
   const written = scenarioOf("says: Calm.");
   expect(written).toEqual(scenarioOf("description: Calm."));
   expect(written).toMatchObject({ description: "Calm.", says: "Calm." });
   expect(() => scenarioOf("")).toThrow("description");
 });
 
-test("an object has its renamed fields by both names, and none twice when it is read", () => {
+test("results have both names for a renamed field, and inputs are normalized to the new one", () => {
   const finding = { check: "LogMatching", description: "Logs match.", observed: "They differ." };
   const both = withFormerNames(finding);
   expect(both).toEqual({ ...finding, says: "Logs match.", saw: "They differ." });

@@ -1,7 +1,4 @@
-/**
- * Fields that had another name in earlier releases. Programs and files that use it go on working:
- * what is read may have either name, and what is handed out has both.
- */
+/** Backward compatibility for renamed fields. Inputs may use either name, and outputs include both. */
 const FORMER_NAMES = { description: "says", observed: "saw" } as const;
 
 type FormerNames = typeof FORMER_NAMES;
@@ -14,7 +11,7 @@ const PAIRS = Object.entries(FORMER_NAMES);
 
 const isWord = (value: unknown) => typeof value === "string" || value === null;
 
-/** The same fields, and those that were renamed by their former name, too. */
+/** Returns the value with each renamed field also present under its old name. */
 export function withFormerNames<T extends object>(value: T): WithFormerNames<T> {
   const fields = value as { readonly [name: string]: unknown };
   const missing = PAIRS.filter(([name, former]) => isWord(fields[name]) && !(former in fields));
@@ -23,7 +20,10 @@ export function withFormerNames<T extends object>(value: T): WithFormerNames<T> 
   return { ...value, ...Object.fromEntries(former) } as WithFormerNames<T>;
 }
 
-/** What somebody has written, with the names of today; what is no object stays what it is. */
+/**
+ * Returns the value with old field names replaced by the current ones. Non-objects are returned
+ * unchanged.
+ */
 export function inPresentNames<T>(value: T): T {
   if (typeof value !== "object" || value === null || Array.isArray(value)) return value;
   const renamed = PAIRS.filter(([, former]) => former in value);

@@ -1,11 +1,11 @@
-/** Numbers, and things that are counted, as people write them. */
+/** Formats numbers and counts for display. */
 
-/** `1,234,567`. */
+/** Formats a number as `1,234,567`. */
 export function grouped(count: number): string {
   return String(Math.round(count)).replace(/\B(?=(\d{3})+$)/g, ",");
 }
 
-/** `1 trial`, `2 trials`. */
+/** Formats a count as `1 trial` or `2 trials`. */
 export function plural(count: number, noun: string, nouns = `${noun}s`): string {
   return `${grouped(count)} ${count === 1 ? noun : nouns}`;
 }

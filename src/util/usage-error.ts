@@ -1,4 +1,4 @@
-/** The user asked for something that does not exist or makes no sense: exit code 64. */
+/** Thrown for invalid command-line input. The exit code is 64. */
 export class UsageError extends Error {
   constructor(message: string) {
     super(message);

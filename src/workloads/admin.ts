@@ -1,11 +1,11 @@
 /**
- * The operator: administrative operations at given times, each through an admin client of its own
- * machine, each stated when it is asked for and when it has ended.
+ * The operator workload. It runs timed administrative operations through an admin client on a
+ * separate machine, and emits an observation when each starts and ends.
  *
- * An operation that fails is not repeated beyond what the client repeats: an operator who reads
- * "it did not work" is part of the scenario. But a deletion is asked for again until its outcome is
- * known, and a creation until enough brokers live and an older topic of that name is gone. A change
- * of a broker's own configuration file is not a request: it counts from that broker's next start.
+ * A failed operation is normally not retried beyond the client's own retries, because failure is
+ * part of the scenario. There are two exceptions: a deletion is retried until its outcome is known,
+ * and a creation until enough brokers are alive and any older topic of that name is gone.
+ * Reconfiguring a broker sends no request and takes effect at its next start.
  */
 import { createAdmin } from "../model/clients/admin/admin.ts";
 import { type ResetTarget, resetOffsets } from "../model/clients/admin/reset-offsets.ts";
@@ -28,20 +28,20 @@ import {
   SECOND,
 } from "../sim/index.ts";
 
-/** Between attempts at what is repeated. */
+/** The delay between retries. */
 const RETRY_PAUSE = SECOND;
 const PATIENCE = 180 * SECOND;
 
 type Settings = { readonly [key: string]: string };
 
-/** What an operator does; `at` counts from the begin of the load. */
+/** An administrative operation. `at` is relative to the start of the workload. */
 export type AdminOperation = { readonly at: Micros } & (
   | { readonly kind: "reassign"; readonly of: TopicPartition; readonly to: readonly number[] }
   | { readonly kind: "cancel-reassignment"; readonly of: TopicPartition }
   | {
       readonly kind: "elect";
       readonly type: "preferred" | "unclean";
-      /** null: all that need it. */
+      /** Null selects all partitions that need an election. */
       readonly of: readonly TopicPartition[] | null;
     }
   | {
@@ -56,10 +56,10 @@ export type AdminOperation = { readonly at: Micros } & (
   | {
       readonly kind: "configure";
       readonly topic: string;
-      /** null takes the topic's own setting away. */
+      /** A null value removes the topic's override. */
       readonly settings: { readonly [key: string]: string | null };
     }
-  /** `controller` is an id. */
+  /** `controller` is a node ID in the quorum. */
   | { readonly kind: "add-voter" | "remove-voter"; readonly controller: number }
   | { readonly kind: "unregister"; readonly broker: number }
   | { readonly kind: "delete-records"; readonly of: TopicPartition; readonly before: number }
@@ -67,7 +67,7 @@ export type AdminOperation = { readonly at: Micros } & (
   | {
       readonly kind: "delete-offsets";
       readonly group: string;
-      /** null: all that the group has committed. */
+      /** Null selects all partitions for which the group has offsets. */
       readonly of: readonly TopicPartition[] | null;
     }
   | {
@@ -83,13 +83,13 @@ export type AdminOperation = { readonly at: Micros } & (
     }
 );
 
-/** What the operator states. */
+/** The observations that the operator emits. */
 export type AdminObservation =
   | { readonly kind: "AdminRequested"; readonly operation: string }
   | {
       readonly kind: "AdminEnded";
       readonly operation: string;
-      /** Name of Kafka's error; null: it worked. */
+      /** The Kafka error name, or null on success. */
       readonly error: string | null;
     };
 
@@ -97,20 +97,20 @@ export interface AdminWorkloadOptions {
   readonly operations: readonly AdminOperation[];
   readonly addresses: ClusterAddresses;
   readonly config: Partial<AdminConfig>;
-  /** Shared with the trial: nothing begins when it says so. */
+  /** Shared with the trial. No operation starts once `stopped` is set. */
   readonly control: { stopped: boolean };
-  /** Operations that run, in words; shared with the trial, which waits for them. */
+  /** Descriptions of the operations in progress. The trial waits for this set to empty. */
   readonly running: Set<string>;
   /** Topics that the operator deleted and has not created again. */
   readonly deleted: Set<string>;
-  /** Whether a topic is there, and not "marked for deletion", as Kafka's refusal would say. */
+  /** True if the topic exists and is not marked for deletion. */
   readonly isLive: (topic: string) => boolean;
-  /** Operations begun already, over all lives of the operator. */
+  /** Operations already started by any incarnation of the operator. */
   readonly begun: Set<AdminOperation>;
-  /** When the operator first started; null before. */
+  /** When the operator first started, or null if it has not. */
   readonly clock: { from: Micros | null };
   readonly reconfigure: (broker: number, settings: { readonly [key: string]: unknown }) => void;
-  /** A topic has another number of partitions from now on. */
+  /** Called when a topic's partition count changes. */
   readonly resized: (topic: string, partitions: number) => void;
 }
 
@@ -157,7 +157,7 @@ function* perform(
   state(context, { kind: "AdminEnded", operation: words, error });
 }
 
-/** Repeats what an operator would not leave half done, for as long as PATIENCE. */
+/** Runs an operation, retrying topic creation and deletion for up to PATIENCE. */
 function* persist(
   context: ProcessContext,
   admin: Admin,
@@ -185,7 +185,7 @@ function* persist(
   }
 }
 
-/** A topic that is there again was created by the same request: it may be carried out twice [K-5]. */
+/** True if TOPIC_ALREADY_EXISTS was caused by this same request being executed twice [K-5]. */
 function hasCreated(
   topic: string,
   { code }: KafkaClientError,
@@ -202,7 +202,7 @@ function isWorthAnotherTry(
 ): boolean {
   if (operation.kind === "delete-topic") return !definite;
   if (operation.kind !== "create-topic") return false;
-  // A deletion may take as long as a broker is away.
+  // A deletion can stay pending for as long as a broker is down.
   if (code === "TOPIC_ALREADY_EXISTS") {
     return deleted.has(operation.topic) || running.has(`delete ${operation.topic}`);
   }
@@ -213,7 +213,10 @@ function state(context: ProcessContext, fact: AdminObservation): void {
   context.observe(fact);
 }
 
-/** Name of the error if one is a value. */
+/**
+ * Runs an operation once. Returns the error name if the API reports it as a value, and otherwise
+ * null.
+ */
 function* act(
   context: ProcessContext,
   admin: Admin,
@@ -285,12 +288,15 @@ function* act(
   }
 }
 
-/** The controller as the quorum hears of it: it has to be there before it can get a vote. */
+/**
+ * Waits until the controller appears in the quorum description, because it must be running to
+ * become a voter.
+ */
 function* observerOf(context: ProcessContext, admin: Admin, id: number): Flow<QuorumVoter> {
   const deadline = context.now() + PATIENCE;
   for (;;) {
     const { voters, observers } = yield* admin.describeQuorum();
-    // The last is the one with the newest disk.
+    // The last entry is the one with the newest disk.
     const found = observers.findLast((one) => one.id === id) ?? voters.find((one) => one.id === id);
     if (found !== undefined) return found;
     if (context.now() >= deadline) return { id, directoryId: "" };
@@ -298,7 +304,7 @@ function* observerOf(context: ProcessContext, admin: Admin, id: number): Flow<Qu
   }
 }
 
-/** One line: `reassign orders-0 to 4,5,6`. */
+/** Describes an operation in one line, such as `reassign orders-0 to 4,5,6`. */
 export function describeOperation(operation: AdminOperation): string {
   switch (operation.kind) {
     case "reassign":
@@ -342,7 +348,7 @@ function nameOf({ topic, partition }: TopicPartition): string {
   return `${topic}-${partition}`;
 }
 
-/** `billing`, `billing on orders-0`. */
+/** Returns `billing` or `billing on orders-0`. */
 function placesOf(o: {
   readonly group: string;
   readonly of: readonly TopicPartition[] | null;

@@ -1,14 +1,14 @@
-/** The workloads that scenarios can name, one sentence each: for `list` and for error messages. */
+/** One-line descriptions of the workloads, for `trial list` and error messages. */
 
 export const WORKLOADS = {
-  produce:
-    "Sends unique records at a rate, with keys or to partitions in turn; records every outcome",
-  consume: "Polls assigned partitions in a loop, perhaps another part of them now and then",
+  produce: "Sends unique records at a fixed rate, by key or round-robin, and records every outcome",
+  consume:
+    "Polls manually assigned partitions in a loop, optionally switching partitions periodically",
   transfers:
-    "Moves money between accounts in transactions over several partitions; the sum never changes",
-  streams:
-    "Makes a result of each record, or counts per key and window; exactly once or at least once",
-  "consume in a group": "Polls what its group gives it, processes each record, commits",
+    "Moves money between accounts in multi-partition transactions; the total must never change",
+  streams: "Transforms each record, or counts per key and window, exactly once or at least once",
+  "consume in a group":
+    "Polls the partitions that its group assigns, processes each record and commits",
 } as const;
 
 export type WorkloadName = keyof typeof WORKLOADS;

@@ -1,9 +1,9 @@
 /**
- * A member of a consumer group as applications are written: poll, process, commit, over and over [CON-8].
+ * A typical consumer group member, which polls, processes and commits in a loop [CON-8].
  *
- * When it commits decides what a failure does: `after` processing nothing is lost and some is done
- * twice; `before` nothing is done twice and some is lost; `auto` is Kafka's default, which commits in a
- * later poll what earlier ones returned.
+ * The commit policy determines the effect of a failure. With `after`, no record is skipped but some
+ * are processed twice. With `before`, none is processed twice but some are skipped. `auto` is
+ * Kafka's default, in which a poll commits the records returned by earlier polls.
  */
 import type {
   ClusterAddresses,
@@ -31,11 +31,11 @@ export interface GroupConsumeOptions {
   readonly group: string;
   readonly topics: readonly string[];
   readonly commit: CommitPolicy;
-  /** Of each record. */
+  /** Processing time per record. */
   readonly processing: Micros;
   readonly pollTimeoutMs: number;
   readonly config: Partial<ConsumerConfig>;
-  /** Told in the history; absent: committed records only, or there are no transactions. */
+  /** Recorded in the history. Absent for read_committed, or if there are no transactions. */
   readonly isolation?: "read_uncommitted";
   readonly addresses: ClusterAddresses;
   readonly replaced: ReplacedByVariant;
@@ -45,7 +45,7 @@ export interface GroupConsumeOptions {
 
 type Polled = ConsumerRecord<string | null, string | null>;
 
-/** After an error that poll or commit has thrown. */
+/** The backoff after poll or commit throws. */
 const PAUSE_AFTER_ERROR: Micros = 100_000;
 
 export function consumeInGroup(options: GroupConsumeOptions): ProcessFactory {
@@ -53,7 +53,8 @@ export function consumeInGroup(options: GroupConsumeOptions): ProcessFactory {
     const run = new MemberProcess(context, options);
     context.spawn(options.name, run.main());
     return {
-      // As a service is stopped: it leaves its group, and the others need not wait for its session.
+      // A graceful shutdown leaves the group, so the other members need not wait for a session
+      // timeout.
       shutdown: () => run.stop(),
     };
   };
@@ -65,7 +66,7 @@ class MemberProcess {
   readonly #process: number;
   readonly #consumer: Consumer<string | null, string | null>;
   readonly #polled: PolledRecords;
-  /** No poll began before the last change of the assignment. */
+  /** The start time recorded for the current poll. It is never before the last assignment change. */
   #began: Micros = 0;
   #stopping = false;
 
@@ -107,7 +108,7 @@ class MemberProcess {
     if (this.#stopping) this.#context.exit();
   }
 
-  /** The history has to know from where on positions may move. */
+  /** Records an assignment change, so that the checkers know that positions may jump from here on. */
   *#assigned(gone: readonly TopicPartition[]): Flow<void> {
     const keys = this.#consumer
       .assignment()
@@ -137,7 +138,10 @@ class MemberProcess {
     }
   }
 
-  /** Record by record if that takes time: a failure may come in the middle. */
+  /**
+   * If processing takes time, records are processed one by one, so that a failure can interrupt a
+   * batch.
+   */
   *#work(polled: readonly Polled[]): Flow<void> {
     const { processing } = this.#options;
     for (let i = 0; i < polled.length; ) {

@@ -1,9 +1,9 @@
 /**
- * The consuming workload: assigned partitions, polled in a loop, everything recorded.
+ * The consumer workload, which polls manually assigned partitions in a loop and records everything.
  *
- * `reassignEvery` makes the consumer take another part of the partitions now and then, keeping the
- * positions of those it keeps, as Jepsen's assign does. The same process, with
- * `final`, makes the reads at the end of a trial: from the beginning, until nothing is missing.
+ * With `reassignEvery`, it periodically switches to a random subset of the partitions and keeps its
+ * position in those it retains, like Jepsen's assign. With `final`, it performs the final reads,
+ * from the start of each log until nothing is missing.
  */
 
 import type {
@@ -28,26 +28,26 @@ export interface ConsumeOptions {
   readonly firstProcess: number;
   readonly partitions: readonly TopicPartition[];
   readonly pollTimeoutMs: number;
-  /** Virtual milliseconds between changes of the assignment; 0: all partitions, for ever. */
+  /** Virtual milliseconds between assignment changes. 0 keeps all partitions assigned. */
   readonly reassignEveryMs: number;
-  /** Reads everything from the beginning, and says so in the history. */
+  /** Reads every log from the start, and marks its ops as final. */
   readonly final: boolean;
   readonly config: Partial<ConsumerConfig>;
   readonly addresses: ClusterAddresses;
   readonly replaced: ReplacedByVariant;
   readonly recorder: HistoryRecorder;
   readonly control: { stopped: boolean };
-  /** Next offset to read per partition name, as the final reader got them. */
+  /** The next offset to read in each partition, by name. */
   readonly progress: Map<string, number>;
-  /** Told in the history; absent: committed records only, or there are no transactions. */
+  /** Recorded in the history. Absent for read_committed, or if there are no transactions. */
   readonly isolation?: "read_uncommitted";
-  /** Gets all that is polled. */
+  /** If set, collects every polled record. */
   readonly keep?: ConsumerRecord<string | null, string | null>[];
-  /** Progress counts what is never handed out, too: markers and aborted records. */
+  /** If true, progress also advances past markers and aborted records, which poll never returns. */
   readonly countsHidden?: boolean;
 }
 
-/** The value of a poll that brought nothing. */
+/** The value of a poll that returned no records. */
 const NOTHING: readonly MicroOp[] = Object.freeze([{ f: "poll", records: [] }]);
 
 export function consumeWorkload(options: ConsumeOptions): ProcessFactory {
@@ -65,7 +65,7 @@ class ConsumeProcess {
   #consumer: Consumer<string | null, string | null>;
   readonly #polled: PolledRecords;
   #reassignAt = 0;
-  /** Partitions that the final reader can go on with. */
+  /** The partitions that the final reader can still read. */
   #left: readonly TopicPartition[];
 
   constructor(context: ProcessContext, options: ConsumeOptions) {
@@ -145,7 +145,7 @@ class ConsumeProcess {
     }
   }
 
-  /** A partition that cannot be read must not keep the last reader from the others. */
+  /** Drops an unreadable partition, so that it does not block the final reads of the others. */
   #leaveOut({ topic, partition }: TopicPartition): void {
     const rest = this.#left.filter((at) => at.topic !== topic || at.partition !== partition);
     if (rest.length === 0 || rest.length === this.#left.length) return;

@@ -1,26 +1,26 @@
 /**
- * Records what clients see as ops: `invoke`, then `ok`, `fail` or `info`.
+ * Records client operations as `invoke` followed by `ok`, `fail` or `info`.
  *
- * One recorder per trial. Each op of a workload belongs to a logical process that has one op open at
- * a time. The recorder never looks into the cluster. Sends of one record and polls have ways of their
- * own, which write straight into the columns of the history; everything else goes through `record`.
+ * Each trial has one recorder, which never inspects the cluster. Every op belongs to a logical
+ * process that has at most one op in flight. Single-record sends and polls have fast paths that
+ * write directly to the history's columns. Everything else goes through `record`.
  */
 import type { MicroOp, OpFunction, OpType } from "../observe/history/history.ts";
-import { Doing, HistoryTable, type OpDetails, Type } from "../observe/history/table.ts";
+import { FunctionCode, HistoryTable, type OpDetails, Type } from "../observe/history/table.ts";
 import type { Micros } from "../sim/index.ts";
 
-/** Logical processes from a number on belong to one client, over all its restarts. */
+/** The range of logical process numbers that one client uses across all its restarts. */
 export interface ClientProcesses {
   readonly name: string;
   readonly first: number;
   readonly count: number;
-  /** Of a consumer that shares its partitions with other members. */
+  /** The consumer group, if the client is a group member. */
   readonly group?: string;
-  /** Topics that the member of a group is to read; absent: nobody here knows. */
+  /** The topics that a group member should read, if known. */
   readonly reads?: readonly string[];
-  /** It gets nothing that lies behind an open transaction. */
+  /** Set if the client cannot read past an open transaction. */
   readonly readCommitted?: true;
-  /** It reads when it likes, and nobody here knows why it does not. */
+  /** Set for a user's application, which may stop reading for reasons that are not observable. */
   readonly isApplication?: true;
 }
 
@@ -29,24 +29,24 @@ const UNKNOWN_OFFSET = -1;
 
 export class HistoryRecorder {
   readonly ops = new HistoryTable();
-  /** What clients do from now on is no part of the history. */
+  /** Once true, further operations are not recorded. */
   closed = false;
-  /** Acknowledged sends, for "nothing happened" and for the end of the final reads. */
+  /** The number of acknowledged sends. It detects an idle trial and the end of the final reads. */
   acknowledged = 0;
-  /** Sends whose outcome is open: invoked, not completed. */
+  /** The number of sends that were invoked but have not completed. */
   pending = 0;
-  /** Whose the logical processes are. */
+  /** Maps logical processes to clients. */
   readonly clients: ClientProcesses[] = [];
   readonly #brokers = new Map<string, { at: Micros; brokers: readonly number[] }[]>();
 
-  /** Brokers that a client knows, as its newest metadata names them. Cheap when they are the same. */
+  /** Records the brokers in a client's latest metadata. This is cheap if they are unchanged. */
   noteBrokers(client: string, at: Micros, brokers: readonly number[]): void {
     const known = this.#brokers.get(client);
     if (known === undefined) this.#brokers.set(client, [{ at, brokers }]);
     else if (known.at(-1)?.brokers !== brokers) known.push({ at, brokers });
   }
 
-  /** Empty: nobody noted it. */
+  /** Returns the brokers that a client knew at a given time, or an empty list if none were recorded. */
   knownBrokers(client: string, at: Micros): readonly number[] {
     return this.#brokers.get(client)?.findLast((one) => one.at <= at)?.brokers ?? [];
   }
@@ -70,7 +70,7 @@ export class HistoryRecorder {
     if (type === "ok") this.acknowledged++;
   }
 
-  /** A send of one record begins: the number of its value, for its end. */
+  /** Records the start of a single-record send. Returns the value ID to pass when it completes. */
   invokeSend(process: number, time: Micros, key: string, text: string, acks: number): number {
     const { ops } = this;
     const value = ops.values.idOf(ops.keyId(key), text);
@@ -79,7 +79,7 @@ export class HistoryRecorder {
     return value;
   }
 
-  /** It is acknowledged; `offset` is -1 where the client did not learn it. */
+  /** Records an acknowledgment. `offset` is -1 if the client does not know it. */
   acknowledgeSend(
     process: number,
     time: Micros,
@@ -92,7 +92,7 @@ export class HistoryRecorder {
     this.acknowledged++;
   }
 
-  /** It failed: `fail` when it certainly did not happen, `info` otherwise. */
+  /** Records a failed send: `fail` if it definitely had no effect, and otherwise `info`. */
   endSend(
     process: number,
     type: "fail" | "info",
@@ -104,7 +104,7 @@ export class HistoryRecorder {
     this.pending--;
   }
 
-  /** Sends by their outcome, and records polled by polls that succeeded. */
+  /** Counts the sends by outcome, and the records returned by successful polls. */
   counts(): { acknowledged: number; failed: number; indeterminate: number; polled: number } {
     const { ops, acknowledged } = this;
     let failed = 0;
@@ -113,9 +113,9 @@ export class HistoryRecorder {
     for (let position = 0; position < ops.length; position++) {
       const doing = ops.functionAt(position);
       const type = ops.typeAt(position);
-      if (doing === Doing.Send && type === Type.Fail) failed++;
-      else if (doing === Doing.Send && type === Type.Info) indeterminate++;
-      else if (doing === Doing.Poll && type === Type.Ok) {
+      if (doing === FunctionCode.Send && type === Type.Fail) failed++;
+      else if (doing === FunctionCode.Send && type === Type.Info) indeterminate++;
+      else if (doing === FunctionCode.Poll && type === Type.Ok) {
         polled += (ops.rowEnd[position] as number) - ops.rowStart(position);
       }
     }
@@ -123,12 +123,12 @@ export class HistoryRecorder {
   }
 }
 
-/** `orders-0`. */
+/** Returns a name such as `orders-0`. */
 export function partitionName(topic: string, partition: number): string {
   return `${topic}-${partition}`;
 }
 
-/** The names of partitions, each built once: a name made anew has to be hashed anew, too. */
+/** Caches partition names, because a newly built string also has to be hashed again. */
 export class PartitionNames {
   readonly #topics = new Map<string, (string | undefined)[]>();
 

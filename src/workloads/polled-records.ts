@@ -1,4 +1,4 @@
-/** Writes the outcome of a poll into the history; both kinds of consumers do it alike. */
+/** Records a poll's result in the history, for both kinds of consumer. */
 
 import type { ConsumerRecord } from "../model/clients/api.ts";
 import { Type } from "../observe/history/table.ts";
@@ -17,7 +17,7 @@ export class PolledRecords {
     this.#final = final;
   }
 
-  /** `reached` hears of the next offset of each partition. */
+  /** `reached` is called with the next offset of each partition. */
   record(
     polled: readonly ConsumerRecord<string | null, string | null>[],
     began: Micros,
@@ -31,7 +31,7 @@ export class PolledRecords {
       const { topic, partition, offset, value } = polled[i] as (typeof polled)[number];
       const key = this.#names.of(topic, partition);
       ops.addPolled(ops.keyId(key), value ?? "", offset);
-      // They come partition by partition.
+      // The records are grouped by partition.
       const next = polled[i + 1];
       if (next === undefined || next.partition !== partition || next.topic !== topic) {
         reached?.(key, offset + 1);

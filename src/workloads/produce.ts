@@ -1,9 +1,9 @@
 /**
- * The producing workload: records at a rate, with keys or without, every value unique.
+ * The producer workload, which sends unique values at a fixed rate, with or without keys.
  *
- * Open loop: a record is due whether or not the cluster answers, up to `maxOpen` sends that have no
- * outcome yet; beyond that the client is blocked as a full buffer would block it. A value names its
- * producer, its key and its number, so that whoever finds it in a log knows where it came from.
+ * It is open-loop: sends are due whether or not the cluster responds. Once `maxOpen` sends are in
+ * flight, further ones are skipped, as if a full buffer blocked the client. Each value contains its
+ * producer, key and number, so that any record in a log can be traced.
  */
 
 import type { ClusterAddresses, RecordMetadata } from "../model/clients/api.ts";
@@ -14,8 +14,8 @@ import { createProducer } from "../model/clients/producer/producer.ts";
 import { stringSerializer } from "../model/clients/serializers.ts";
 import type { ReplacedByVariant } from "../model/variants/registry.ts";
 import type { Completion, Micros, ProcessContext, ProcessFactory } from "../sim/index.ts";
+import type { LastWords } from "./final-writes.ts";
 import { type HistoryRecorder, PartitionNames } from "./history-recorder.ts";
-import type { LastWords } from "./last-words.ts";
 
 /** One record of an explicit schedule. */
 export interface PlannedSend {
@@ -26,23 +26,29 @@ export interface PlannedSend {
   readonly key: string | null;
 }
 
-/** Explicit records instead of a rate: what is left out shifts nothing else. */
+/**
+ * An explicit list of sends instead of a rate. Removing one does not affect the timing of the
+ * others.
+ */
 export interface Schedule {
-  /** By time. Those that fall due while the producer is down are left out. */
+  /** Sorted by time. Sends that fall due while the producer is down are skipped. */
   readonly sends: readonly PlannedSend[];
-  /** When the producer first started; null before. Kept over its restarts. */
+  /** When the producer first started, or null if it has not. It persists across restarts. */
   from: Micros | null;
 }
 
 export interface ProduceOptions {
   /** Name of the producer, such as `p1`; first part of every value. */
   readonly name: string;
-  /** First logical process number; each open send takes one of `maxOpen` lanes above it. */
+  /**
+   * The first logical process number. Each in-flight send uses one of the `maxOpen` numbers (lanes)
+   * from here on.
+   */
   readonly firstProcess: number;
   readonly topics: readonly { readonly name: string; readonly partitions: number }[];
   /** Records per second of virtual time. */
   readonly rate: number;
-  /** Distinct keys; 0 sends without keys to an explicit partition, in turn. */
+  /** The number of distinct keys. 0 sends records without keys, round-robin. */
   readonly keys: number;
   readonly maxOpen: number;
   /** Added to every value, in bytes. */
@@ -51,51 +57,54 @@ export interface ProduceOptions {
   readonly addresses: ClusterAddresses;
   readonly replaced: ReplacedByVariant;
   readonly recorder: HistoryRecorder;
-  /** null: records at the rate. */
+  /** Null sends at `rate` instead. */
   readonly schedule: Schedule | null;
-  /** Shared with the trial: sending stops when it says so. */
+  /** Shared with the trial. Sending stops once `stopped` is set. */
   readonly control: { stopped: boolean };
-  /** Numbers already used by earlier incarnations: values stay unique over a restart. */
+  /** The next value number. It persists across restarts, so that values stay unique. */
   readonly counter: { next: number };
   readonly open: OpenSends;
-  /** Where the producer says how to reach it when the load is over; absent: nobody asks. */
+  /** If set, the producer registers here for the final writes. */
   readonly words?: LastWords;
 }
 
-/** A send without an outcome. */
-export interface SendUnderWay {
+/** A send that is in flight. */
+export interface InFlightSend {
   readonly process: number;
   readonly acks: number;
-  /** Number of the value, as the recorder gave it. */
+  /** The value ID from the recorder. */
   readonly sent: number;
 }
 
-/** The open sends of one producer over all its lives: what a crash leaves without an outcome. */
+/**
+ * One producer's in-flight sends. They are tracked outside the process, so that they can be
+ * completed after a crash.
+ */
 export class OpenSends {
   readonly #recorder: HistoryRecorder;
-  /** In order of their begin. */
-  readonly #open: SendUnderWay[] = [];
+  /** In the order in which they started. */
+  readonly #open: InFlightSend[] = [];
 
   constructor(recorder: HistoryRecorder) {
     this.#recorder = recorder;
   }
 
-  add(send: SendUnderWay): void {
+  add(send: InFlightSend): void {
     this.#open.push(send);
   }
 
-  /** Sends end nearly in the order in which they began. */
-  remove(send: SendUnderWay): void {
+  /** A linear search is fast, because sends complete roughly in order. */
+  remove(send: InFlightSend): void {
     const open = this.#open;
     const last = open.length - 1;
     let at = 0;
     while (at <= last && open[at] !== send) at++;
     if (at > last) return;
-    for (; at < last; at++) open[at] = open[at + 1] as SendUnderWay;
+    for (; at < last; at++) open[at] = open[at + 1] as InFlightSend;
     open.pop();
   }
 
-  /** The producer is gone: nobody will ever learn how these ended. */
+  /** Records all in-flight sends as indeterminate after the producer has crashed. */
   abandon(at: Micros): void {
     for (const { process, sent, acks } of this.#open) {
       this.#recorder.endSend(process, "info", at, sent, { acks, error: "CLIENT_CRASHED" });
@@ -104,13 +113,13 @@ export class OpenSends {
   }
 }
 
-/** One lane of a producer: a logical process that has one send open at a time. */
-class OpenSend implements SendUnderWay {
+/** One of a producer's lanes: a logical process with at most one send in flight. */
+class OpenSend implements InFlightSend {
   readonly process: number;
   readonly acks: number;
-  /** Made once for all sends of the lane. */
+  /** Allocated once and reused for all of the lane's sends. */
   readonly onSettled: () => void;
-  /** Number of the value that is under way, as the recorder gave it. */
+  /** The recorder's value ID for the send in flight. */
   sent = 0;
   completion: Completion<RecordMetadata> | null = null;
 
@@ -136,9 +145,9 @@ class ProduceProcess {
   readonly #acks: number;
   readonly #padding: string;
   readonly #names = new PartitionNames();
-  /** Numbers of the lanes without an open send. */
+  /** The numbers of the idle lanes. */
   readonly #free: number[] = [];
-  /** By number; each is made when it is first taken. */
+  /** Indexed by lane number, and created on first use. */
   readonly #lanes: OpenSend[] = [];
   #turn = 0;
   #knownBrokers: readonly number[] = [];
@@ -178,7 +187,7 @@ class ProduceProcess {
     timer.set(context.random.below(this.#period) + 1);
   }
 
-  /** One more record to the partitions of its topics, when all is over. */
+  /** Registers for the final writes to this producer's topics. */
   #listen(): void {
     const { words, name, topics } = this.#options;
     const context = this.#context;
@@ -227,8 +236,9 @@ class ProduceProcess {
   }
 
   /**
-   * The client is told the partition: it chooses by the number that it knows, which changes with the topic,
-   * and is too small when a broker that has just started answers with what it has heard of.
+   * Sets the partition explicitly. The client's own choice depends on the partition count in its
+   * metadata, which changes with the topic and can be stale if it came from a broker that just
+   * started.
    */
   #send(topic: string, partition: number, key: string | null): void {
     const lane = this.#free.pop();

@@ -1,10 +1,9 @@
 /**
- * Money moves between accounts: each transfer takes an amount from one account and adds it to
- * another, in one transaction over the partitions that both lie in. Whoever reads committed records
- * only finds the sum unchanged, whatever fails.
+ * The bank transfer workload. Each transfer debits one account and credits another in a single
+ * transaction, so a read_committed consumer must always find the same total.
  *
- * As applications are written: what cannot be committed is aborted, and after an error that the
- * producer does not survive the application begins anew with the same `transactional.id`.
+ * Like a typical application, it aborts a transaction that cannot commit. After a fatal error it
+ * creates a new producer with the same `transactional.id`.
  */
 
 import {
@@ -23,8 +22,8 @@ import { stringSerializer } from "../model/clients/serializers.ts";
 import type { ReplacedByVariant } from "../model/variants/registry.ts";
 import type { MicroOp } from "../observe/history/history.ts";
 import type { Completion, Flow, ProcessContext, ProcessFactory } from "../sim/index.ts";
+import type { LastWords } from "./final-writes.ts";
 import { type HistoryRecorder, partitionName } from "./history-recorder.ts";
-import type { LastWords } from "./last-words.ts";
 
 export interface TransferOptions {
   /** Such as `t1`: client id, and first part of every value. */
@@ -34,9 +33,9 @@ export interface TransferOptions {
   readonly firstProcess: number;
   readonly topic: { readonly name: string; readonly partitions: number };
   readonly accounts: number;
-  /** Transfers per second at most: one after the other. */
+  /** The maximum number of transfers per second. They run sequentially. */
   readonly rate: number;
-  /** Of a hundred transfers, so many are aborted on purpose. */
+  /** The percentage of transfers that are aborted on purpose. */
   readonly aborts: number;
   readonly config: Partial<ProducerConfig>;
   readonly addresses: ClusterAddresses;
@@ -45,7 +44,10 @@ export interface TransferOptions {
   readonly control: { stopped: boolean };
   readonly words: LastWords;
   readonly counter: { next: number };
-  /** The transfer under way, over all lives: a crash leaves it without an outcome. */
+  /**
+   * The transfer in flight. It is tracked outside the process, so that it can be completed after a
+   * crash.
+   */
   readonly open: { transfer: OpenTransfer | null };
 }
 
@@ -63,7 +65,7 @@ interface Change {
 }
 
 const PAUSE_AFTER_ERROR = 100_000;
-/** How often an unanswered commit is asked for again before the application gives up. */
+/** How many times a commit that times out is attempted before the application gives up. */
 const COMMIT_ATTEMPTS = 3;
 
 export function transferWorkload(options: TransferOptions): ProcessFactory {
@@ -82,7 +84,7 @@ class TransferProcess {
   constructor(context: ProcessContext, options: TransferOptions) {
     this.#context = context;
     this.#options = options;
-    // The transaction of a former life is over.
+    // The previous incarnation is no longer working on its transaction.
     options.words.transacting.delete(options.transactionalId);
     this.#process = options.firstProcess + context.incarnation - 1;
   }
@@ -109,7 +111,7 @@ class TransferProcess {
     });
   }
 
-  /** False when another producer has to try. */
+  /** Returns false if initialization failed and a new producer is needed. */
   *#initialized(producer: Producer<string, string>): Flow<boolean> {
     try {
       yield* producer.initTransactions();
@@ -121,7 +123,7 @@ class TransferProcess {
     }
   }
 
-  /** Until the producer is of no use any more. */
+  /** Runs transfers until the workload stops or the producer becomes unusable. */
   *#work(producer: Producer<string, string>): Flow<void> {
     const { control, rate, open, words, transactionalId } = this.#options;
     const interval = Math.floor(1_000_000 / rate);
@@ -151,7 +153,7 @@ class TransferProcess {
     });
   }
 
-  /** One transaction; false when the producer has to be replaced. */
+  /** Runs one transaction. Returns false if the producer has to be replaced. */
   *#transfer(producer: Producer<string, string>): Flow<boolean> {
     const { recorder, open, aborts, topic } = this.#options;
     const changes = this.#changes();
@@ -192,13 +194,13 @@ class TransferProcess {
         end("unknown", value, error.code);
         return false;
       }
-      // Nobody but this producer could have committed it, and it did not.
+      // This is a definite failure: only this producer could have committed it, and it did not.
       end("failed", value, error.code);
       return yield* this.#aborted(producer);
     }
   }
 
-  /** Throws UnknownOutcome when nobody can say whether it is committed. */
+  /** Commits with retries. Throws UnknownOutcome if the result is indeterminate. */
   *#commit(producer: Producer<string, string>): Flow<void> {
     for (let attempt = 1; ; attempt++) {
       const asked = this.#context.now();
@@ -207,7 +209,8 @@ class TransferProcess {
         return;
       } catch (error) {
         if (!(error instanceof KafkaClientError)) throw error;
-        // Refused at once: a record had timed out, so that nobody was asked to commit [TXN-60].
+        // An immediate rejection means that a record timed out, so no commit request was sent
+        // [TXN-60].
         if (attempt > 1 && this.#context.now() === asked) throw error;
         const isOpen = isUnanswered(error);
         if (isOpen && (attempt < COMMIT_ATTEMPTS || this.#insists)) continue;
@@ -231,7 +234,7 @@ class TransferProcess {
     }
   }
 
-  /** Once all is healed the same producer has to get its answer: a new one would hide that it is stuck. */
+  /** After healing, keep retrying with the same producer. Replacing it would hide that it is stuck. */
   get #insists(): boolean {
     return this.#options.control.stopped;
   }
@@ -241,15 +244,15 @@ function isUnanswered({ code, definite }: KafkaClientError): boolean {
   return code === ClientErrorCode.TIMEOUT && !definite;
 }
 
-/** What the history says of it. */
+/** Maps each outcome to its type in the history. */
 const TYPES = { committed: "ok", "given up": "fail", failed: "fail", unknown: "info" } as const;
 
-/** With these codes a producer is at its end. */
+/** Errors after which a producer cannot be used again. */
 const FATAL: readonly string[] = ["PRODUCER_FENCED", "INVALID_TXN_STATE", "UNKNOWN_SERVER_ERROR"];
 
 class UnknownOutcome extends KafkaClientError {
   constructor(code: string) {
-    super(code, `the outcome of the commit is open: ${code}`, false);
+    super(code, `the outcome of the commit is unknown: ${code}`, false);
   }
 }
 

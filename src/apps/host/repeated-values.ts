@@ -7,7 +7,7 @@
  * a duplicate.
  */
 import type { MicroOp, Op } from "../../observe/history/history.ts";
-import { Doing, HistoryTable, Type } from "../../observe/history/table.ts";
+import { FunctionCode, HistoryTable, Type } from "../../observe/history/table.ts";
 
 interface SendOfValue {
   readonly name: string;
@@ -80,7 +80,7 @@ export function withDistinctValues(history: HistoryTable): HistoryTable {
 function sendsRepeat(history: HistoryTable): boolean {
   const sent = new Uint8Array(history.values.length);
   for (let position = 0; position < history.length; position++) {
-    if (history.functionAt(position) !== Doing.Send) continue;
+    if (history.functionAt(position) !== FunctionCode.Send) continue;
     if (history.typeAt(position) !== Type.Invoke) continue;
     const from = history.rowStart(position);
     for (let row = from; row < (history.rowEnd[position] as number); row++) {

@@ -90,7 +90,7 @@ describe("complaints", () => {
   it("indexes must increase, and blank lines do not count as ops", () => {
     const line = JSON.stringify(good);
     expect(() => readHistory(`${line}\n\n${line}\n`)).toThrow(
-      "line 3, field index: expected a number above 4, the index of the op before, found 4",
+      "line 3, field index: expected a number above 4, the index of the previous op, found 4",
     );
   });
 });

@@ -13,7 +13,7 @@
  */
 
 import type { Op } from "../../observe/history/history.ts";
-import { Doing, HistoryTable, Type } from "../../observe/history/table.ts";
+import { FunctionCode, HistoryTable, Type } from "../../observe/history/table.ts";
 import type { HistoryValues } from "../../observe/history/values.ts";
 
 /** An op that carries nothing to judge: an invocation that was completed, an assign, a crash. */
@@ -141,8 +141,8 @@ function outcomes(ops: HistoryTable): Uint8Array {
     const open = openOfProcess[process]!;
     if (type === Type.Invoke) openOfProcess[process] = position;
     const doing = ops.functionAt(position);
-    if (doing > Doing.Txn) {
-      if (doing === Doing.DeleteTopic) addKeys(ops, position, deleted);
+    if (doing > FunctionCode.Txn) {
+      if (doing === FunctionCode.DeleteTopic) addKeys(ops, position, deleted);
       if (type !== Type.Invoke) openOfProcess[process] = NO_OP;
       continue;
     }
@@ -155,7 +155,7 @@ function outcomes(ops: HistoryTable): Uint8Array {
       openOfProcess[process] = NO_OP;
     }
     outcome[position] = type;
-    if (deleted.size > 0 && doing === Doing.Send && type === Type.Ok) {
+    if (deleted.size > 0 && doing === FunctionCode.Send && type === Type.Ok) {
       if (sendsTo(ops, position, deleted)) outcome[position] = INFO;
     }
   }
@@ -165,7 +165,7 @@ function outcomes(ops: HistoryTable): Uint8Array {
 function deletedKeys(ops: HistoryTable): Set<number> {
   const deleted = new Set<number>();
   for (let position = 0; position < ops.length; position++) {
-    if (ops.functionAt(position) === Doing.DeleteTopic) addKeys(ops, position, deleted);
+    if (ops.functionAt(position) === FunctionCode.DeleteTopic) addKeys(ops, position, deleted);
   }
   return deleted;
 }

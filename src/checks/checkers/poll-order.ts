@@ -9,7 +9,7 @@
  * crashes, and when the key was rebalanced during the op.
  */
 
-import { Doing, Type } from "../../observe/history/table.ts";
+import { FunctionCode, Type } from "../../observe/history/table.ts";
 import { type Evidence, type FindingCollector, plural, skippedValues } from "./findings.ts";
 import { type IndexedHistory, OK } from "./indexed-history.ts";
 import { distance, isHidden } from "./reader-view.ts";
@@ -66,13 +66,13 @@ function moveConsumer(
 ): boolean {
   const { ops } = history;
   const doing = ops.functionAt(position);
-  if (doing <= Doing.Txn) return false;
+  if (doing <= FunctionCode.Txn) return false;
   const process = ops.process[position]!;
-  if (doing === Doing.Crash) {
+  if (doing === FunctionCode.Crash) {
     positionsOf.delete(process);
     return true;
   }
-  if (doing !== Doing.Assign && doing !== Doing.Subscribe) return false;
+  if (doing !== FunctionCode.Assign && doing !== FunctionCode.Subscribe) return false;
   // An assign of unknown outcome may have taken effect: only the kept keys are certain.
   const type = ops.typeAt(position);
   if (type === Type.Invoke || type === Type.Fail) return true;

@@ -9,7 +9,7 @@
  * Left out: skips between ops. Other producers write in between all the time.
  */
 
-import { Doing } from "../../observe/history/table.ts";
+import { FunctionCode } from "../../observe/history/table.ts";
 import { type Evidence, type FindingCollector, weakAcks } from "./findings.ts";
 import { INFO, OK } from "./indexed-history.ts";
 
@@ -20,7 +20,7 @@ export function findSendOrder(evidence: Evidence, collector: FindingCollector): 
   const lastRowOf = new Map<number, Map<number, number>>();
   for (let position = 0; position < ops.length; position++) {
     const process = ops.process[position]!;
-    if (ops.functionAt(position) === Doing.Crash) lastRowOf.delete(process);
+    if (ops.functionAt(position) === FunctionCode.Crash) lastRowOf.delete(process);
     if (outcome[position] !== OK && outcome[position] !== INFO) continue;
     const from = sends.start[position]!;
     const to = sends.start[position + 1]!;

@@ -1,6 +1,6 @@
 /**
- * Reads histories that Jepsen wrote: one EDN map per op, or a vector of them, in the vocabulary of
- * jepsen.tests.kafka, with or without the tag of its record type. What the nemesis did is left out.
+ * Reads histories written by Jepsen: one EDN map per op, or a vector of them, in the vocabulary of
+ * jepsen.tests.kafka. The record tag is optional. Nemesis ops are skipped.
  */
 import { type EDNVal, parseEDNString } from "edn-data";
 import { HistoryFormatError, type Op, opFrom } from "./history.ts";
@@ -10,9 +10,9 @@ const NANOS_PER_MICRO = 1000;
 
 type Fields = { readonly [field: string]: unknown };
 
-/** The ops of clients in a line, which usually has one. Throws HistoryFormatError. */
+/** Returns the client ops in one line, usually just one. Throws HistoryFormatError. */
 export function readEdnLine(text: string, line: number): Op[] {
-  // The parser stops after one value: a vector makes it read all of them.
+  // The parser stops after one value, so wrap the line in a vector to read them all.
   const parsed = parse(`[${text}\n]`, line, text);
   if (!Array.isArray(parsed)) throw notAnOp(line, text);
   return opsOf(parsed, line);
@@ -26,7 +26,7 @@ function opsOf(values: readonly unknown[], line: number): Op[] {
   });
 }
 
-/** A whole history in one vector or list. */
+/** Reads a whole history from a single vector or list. */
 export function readEdnList(text: string): Op[] {
   const parsed = parse(text, 1);
   if (!Array.isArray(parsed)) throw notAnOp(1, parsed);
@@ -66,7 +66,7 @@ function isFields(value: unknown): value is Fields {
   return typeof value === "object" && value !== null && !Array.isArray(value);
 }
 
-/** The values of others are keys, or what a test's own debugging wrote. */
+/** The functions whose value holds records. Other values hold keys or debugging output. */
 const WITH_RECORDS: readonly string[] = ["send", "poll", "txn"];
 
 function ednOp(fields: Fields, line: number): Op | null {

@@ -13,8 +13,8 @@ const op = (more: Partial<Op>): Op => ({
   ...more,
 });
 
-describe("EDN as Jepsen writes it", () => {
-  it("gives sends their offset at ok, and none at invoke", () => {
+describe("Jepsen's EDN format", () => {
+  it("writes a send's offset at ok but not at invoke", () => {
     const value = [{ f: "send", key: "orders-0", value: "v7", offset: 4 }] as const;
     expect(writeEdnOp(op({ value, acks: -1 }))).toBe(
       '{:index 3, :time 12000, :process 1, :type :ok, :f :send, :value [[:send "orders-0" [4 "v7"]]], :acks -1}',
@@ -26,7 +26,7 @@ describe("EDN as Jepsen writes it", () => {
     expect(writeEdnOp(op({ value: invoked }))).toContain('[nil "v7"]');
   });
 
-  it("groups what was polled by key, and quotes as EDN does", () => {
+  it("groups polled records by key and escapes strings", () => {
     const records = [
       { key: "a-0", offset: 0, value: 'say "x"\n' },
       { key: "b-0", offset: 5, value: "y" },
@@ -48,7 +48,7 @@ describe("EDN as Jepsen writes it", () => {
     expect(writeEdnHistory([op({}), op({})]).split("\n").length).toBe(3);
   });
 
-  it("reads what ends each of Jepsen's tests: final polls, with the partitions and crashes", () => {
+  it("reads the crash and debug ops from the final phase of a Jepsen test", () => {
     const lines = [
       "#jepsen.history.Op{:index 0, :time 5104531, :type :invoke, :process 4, :f :txn, :value [[:send 0 1] [:poll]]}",
       "#jepsen.history.Op{:index 1, :time 9104531, :type :ok, :process 4, :f :txn, :value [[:send 0 [0 1]] [:poll {0 [[0 1]]}]]}",
@@ -70,7 +70,7 @@ describe("EDN as Jepsen writes it", () => {
     expect(ops.at(-2)).toMatchObject({ process: 9, value: [], final: true });
   });
 
-  it("reads back who polls uncommitted records, and puts the steps of a transaction together", () => {
+  it("round-trips the isolation level and merges the steps of a transaction", () => {
     const polled = op({ f: "poll", isolation: "read_uncommitted" });
     expect(readEdnList(`[${writeEdnOp(polled)}]`)).toEqual([polled]);
     const step = (index: number, rest: string) =>

@@ -1,15 +1,15 @@
 /**
- * Histories as Jepsen writes them: one EDN map per op, in the vocabulary of jepsen.tests.kafka, so that
- * Jepsen's own checkers and plots can take them.
+ * Writes histories in Jepsen's format, so that Jepsen's checkers and plots can read them: one EDN
+ * map per op, in the vocabulary of jepsen.tests.kafka.
  *
- * Times are nanoseconds there. Keys and values stay strings. A poll's records are grouped by key, each
- * `[offset value]`.
+ * Times are in nanoseconds. Keys and values stay strings. A poll's records are grouped by key, each
+ * as `[offset value]`.
  */
 import type { MicroOp, Op, PolledRecord } from "./history.ts";
 
 const NANOS_PER_MICRO = 1000;
 
-/** One op, no line break. */
+/** Formats one op, without a trailing newline. */
 export function writeEdnOp(op: Op): string {
   const fields = [
     `:index ${op.index}`,
@@ -31,6 +31,12 @@ export function writeEdnOp(op: Op): string {
   return `{${fields.join(", ")}}`;
 }
 
+/**
+ * Serializes a history as EDN, for Jepsen's checkers and plots.
+ *
+ * @param history The ops, such as `result.history` from a trial.
+ * @returns One EDN map per line, each ending in a newline.
+ */
 export function writeEdnHistory(history: readonly Op[]): string {
   return history.map((op) => `${writeEdnOp(op)}\n`).join("");
 }
@@ -65,7 +71,7 @@ function vector(items: readonly string[]): string {
   return `[${items.join(" ")}]`;
 }
 
-/** EDN strings have JSON's escapes for all that a history holds. */
+/** JSON string escapes are valid EDN for every character that a history contains. */
 function text(content: string): string {
   return JSON.stringify(content);
 }

@@ -1,13 +1,13 @@
 /**
- * The history: what the clients of a cluster saw, as a list of ops, and its NDJSON form.
+ * A history is the list of operations (ops) that clients performed. This file defines it and its
+ * NDJSON format.
  *
- * The vocabulary is that of Jepsen's Kafka workload, so a recorded history of a real
- * cluster can be written in it. A key is a topic partition ("orders-0"); values are unique per key.
- * Left out: where histories come from (workloads) and what they prove (checkers). Text goes in and
- * comes out as strings; files are the business of the caller.
+ * The vocabulary follows Jepsen's Kafka workload, so histories recorded from real clusters fit too.
+ * A key is a topic partition ("orders-0"), and values are unique per key. Workloads produce
+ * histories, checkers analyze them, and callers handle file I/O.
  */
 
-/** In the order of their numbers in a table. */
+/** The order matters: HistoryTable stores each type as its index in this list. */
 export const OP_TYPES = ["invoke", "ok", "fail", "info"] as const;
 export const OP_FUNCTIONS = [
   "send",
@@ -20,10 +20,10 @@ export const OP_FUNCTIONS = [
   "delete-topic",
 ] as const;
 
-/** `ok`: it happened; `fail`: it never will have; `info`: either, the client could not know. */
+/** `ok`: the op took effect. `fail`: it never will. `info`: the client cannot know. */
 export type OpType = (typeof OP_TYPES)[number];
 
-/** `send` only sends, `poll` only polls, `txn` mixes both; the others carry no micro-ops. */
+/** `send` only sends, `poll` only polls, and `txn` mixes both. The others have no micro-ops. */
 export type OpFunction = (typeof OP_FUNCTIONS)[number];
 
 export interface PolledRecord {
@@ -37,7 +37,7 @@ export type MicroOp =
       readonly f: "send";
       readonly key: string;
       readonly value: string;
-      /** null where the client did not learn it: at invoke, with acks=0, after a timeout. */
+      /** Null if the client does not know the offset: at invoke, with acks=0, or after a timeout. */
       readonly offset: number | null;
     }
   | {
@@ -46,10 +46,14 @@ export type MicroOp =
       readonly records: readonly PolledRecord[];
     };
 
+/**
+ * One entry in a history. As in Jepsen, each client operation appears twice: as an `invoke`, and
+ * then as an `ok`, `fail` or `info`.
+ */
 export interface Op {
-  /** Place in the history; strictly increasing. Evidence names ops by it. */
+  /** Position in the history, strictly increasing. Findings refer to ops by this index. */
   readonly index: number;
-  /** One logical client: at most one op of a process is open at any time. */
+  /** The logical client. A process has at most one op in flight. */
   readonly process: number;
   readonly type: OpType;
   readonly f: OpFunction;
@@ -57,31 +61,31 @@ export interface Op {
   readonly time: number;
   readonly value: readonly MicroOp[];
   /**
-   * Of `assign` and `subscribe`: the whole new set, not an addition. Of `delete-topic`: the partitions
-   * that go, for good: those of a later topic of the same name are other keys.
+   * For `assign` and `subscribe`, the complete new set of keys. For `delete-topic`, the deleted
+   * partitions. A recreated topic with the same name has different keys.
    */
   readonly keys?: readonly string[];
-  /** Of `assign`: the consumer rewinds on purpose. */
+  /** For `assign`: the consumer rewinds on purpose. */
   readonly seekToBeginning?: boolean;
-  /** Keys that moved while the op ran, one list per rebalance. */
+  /** Keys that were reassigned while the op ran, one list per rebalance. */
   readonly rebalanceLog?: readonly (readonly string[])[];
   readonly error?: string;
-  /** Of the producer, when known: 0, 1 or -1 (all). */
+  /** The producer's acks setting, if known: 0, 1 or -1 (all). */
   readonly acks?: number;
-  /** Part of the final phase, in which everything is read once more. */
+  /** True in the final phase, when everything is read back. */
   readonly final?: boolean;
-  /** Of any op of a process: it polls what is not committed, too, and what was aborted. */
+  /** If set on any op, the whole process also polls uncommitted and aborted records. */
   readonly isolation?: "read_uncommitted";
 }
 
-/** What a line may be besides an op: one step of a transaction, which others go before or behind. */
+/** One step of a transaction that is recorded across several lines. */
 export interface Step extends Op {
   readonly transaction: string;
-  /** It polls or sends nothing; `f` is `txn` then. */
+  /** Set for steps that neither poll nor send. Their `f` is `txn`. */
   readonly control: "begin" | "commit" | "abort" | null;
 }
 
-/** A line of an NDJSON history that is not an op, with the place and what would have been right. */
+/** Thrown for a malformed line in a history. It names the line, the field and the expected value. */
 export class HistoryFormatError extends Error {
   readonly line: number;
   readonly field: string;
@@ -97,7 +101,10 @@ export class HistoryFormatError extends Error {
   }
 }
 
-/** One line, no line break. The order of the fields is fixed: equal ops give equal text. */
+/**
+ * Formats one op, without a trailing newline. The field order is fixed, so equal ops give equal
+ * text.
+ */
 export function writeOp(op: Op): string {
   return JSON.stringify({
     index: op.index,
@@ -116,11 +123,17 @@ export function writeOp(op: Op): string {
   });
 }
 
+/**
+ * Serializes a history as NDJSON, the format that `readHistory` and `trial check` read.
+ *
+ * @param history The ops, such as `result.history` from a trial.
+ * @returns One JSON object per line, each ending in a newline.
+ */
 export function writeHistory(history: readonly Op[]): string {
   return history.map((op) => `${writeOp(op)}\n`).join("");
 }
 
-/** `line` is only for the error message; fields that are not part of an op are ignored. */
+/** Parses one line, ignoring unknown fields. `line` is used only in error messages. */
 export function readOp(content: string, line = 1): Op | Step {
   let parsed: unknown;
   try {
@@ -132,7 +145,7 @@ export function readOp(content: string, line = 1): Op | Step {
   return opFrom(parsed, line);
 }
 
-/** An op from plain data of its form. Keys and values may be numbers: they count as their text. */
+/** Validates parsed data as an op. Numeric keys and values are converted to strings. */
 export function opFrom(parsed: unknown, line: number): Op | Step {
   if (isPlainOp(parsed)) return parsed;
   const op = new FieldReader(line, parsed, null, "");
@@ -147,7 +160,7 @@ function stepFrom(op: FieldReader): Op | Step {
   const word = op.field("f").oneOf([...OP_FUNCTIONS, ...CONTROLS]);
   const control = CONTROLS.find((one) => one === word) ?? null;
   const f = OP_FUNCTIONS.find((one) => one === word) ?? "txn";
-  // A whole op may name its transaction, too.
+  // A complete op may also name its transaction.
   if (control === null && f !== "send" && f !== "poll") return { ...fieldsOf(op), f };
   return { ...fieldsOf(op), f, transaction: op.field("transaction").plain(), control };
 }
@@ -183,8 +196,9 @@ const PLAIN_FIELDS: ReadonlySet<string> = new Set([
 ]);
 
 /**
- * Whether a parsed line is an op as it stands, of the frequent kind: nothing to fill in, nothing to
- * leave out. It halves the time to read a million ops; all others, and all complaints, go the long way.
+ * Fast path: true if the parsed line is already a valid op of the common kind, with no fields to
+ * add or remove. This halves the time to read a million ops. Everything else, including errors,
+ * takes the slow path.
  */
 function isPlainOp(parsed: unknown): parsed is Op {
   if (typeof parsed !== "object" || parsed === null) return false;
@@ -253,8 +267,8 @@ function orderedMicroOp(microOp: MicroOp): MicroOp {
 }
 
 /**
- * A value inside one line that knows its place, so that each complaint can name it. The path is
- * only put together when there is something to complain about: histories have millions of fields.
+ * A value within a line that knows its path, so that errors can name the field. The path is built
+ * only on error, because histories have millions of fields.
  */
 class FieldReader {
   readonly #line: number;
@@ -269,7 +283,7 @@ class FieldReader {
     this.#name = name;
   }
 
-  /** Whether the field is there; null counts as absent, as many writers emit it for "none". */
+  /** True if the field is present. Null counts as absent, because many writers emit it for "none". */
   has(name: string): boolean {
     return (this.#object()[name] ?? null) !== null;
   }
@@ -280,23 +294,23 @@ class FieldReader {
 
   list<Item>(read: (item: FieldReader) => Item): Item[] {
     const content = this.#content;
-    if (!Array.isArray(content)) return this.#complain("a list");
+    if (!Array.isArray(content)) return this.#reject("a list");
     return content.map((item: unknown, place) =>
       read(new FieldReader(this.#line, item, this, place)),
     );
   }
 
   text(): string {
-    return typeof this.#content === "string" ? this.#content : this.#complain("a string");
+    return typeof this.#content === "string" ? this.#content : this.#reject("a string");
   }
 
-  /** A string, or a number as its text. */
+  /** Accepts a string or a number, and returns a string. */
   plain(): string {
     return typeof this.#content === "number" ? String(this.#content) : this.text();
   }
 
   truth(): boolean {
-    return typeof this.#content === "boolean" ? this.#content : this.#complain("true or false");
+    return typeof this.#content === "boolean" ? this.#content : this.#reject("true or false");
   }
 
   wholeNumber(orElse = ""): number {
@@ -304,18 +318,18 @@ class FieldReader {
     if (typeof content === "number" && Number.isSafeInteger(content) && content >= 0) {
       return content;
     }
-    return this.#complain(`a whole number >= 0 ${orElse}`.trim());
+    return this.#reject(`a whole number >= 0 ${orElse}`.trim());
   }
 
   oneOf<Choice extends string | number>(choices: readonly Choice[]): Choice {
     const choice = choices.find((candidate) => candidate === this.#content);
-    return choice ?? this.#complain(`one of ${choices.join(", ")}`);
+    return choice ?? this.#reject(`one of ${choices.join(", ")}`);
   }
 
   #object(): Record<string, unknown> {
     const content = this.#content;
     if (typeof content !== "object" || content === null || Array.isArray(content)) {
-      return this.#complain("an object");
+      return this.#reject("an object");
     }
     return content as Record<string, unknown>;
   }
@@ -326,7 +340,7 @@ class FieldReader {
     return before === "" ? this.#name : `${before}.${this.#name}`;
   }
 
-  #complain(expected: string): never {
+  #reject(expected: string): never {
     const field = this.#parent === null ? "(whole line)" : this.#path();
     throw new HistoryFormatError({ line: this.#line, field, expected, found: this.#content });
   }

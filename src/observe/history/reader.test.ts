@@ -1,4 +1,4 @@
-/** Transactions whose steps stand in lines of their own. */
+/** Tests transactions that are recorded as one line per step. */
 import { describe, expect, it } from "vitest";
 import { checkHistory } from "../../checks/checkers/index.ts";
 import type { MicroOp } from "./history.ts";
@@ -13,7 +13,7 @@ interface Line {
   readonly isolation?: string;
 }
 
-/** Lines with their numbers; what is not said is an `ok` of process 0. */
+/** Builds numbered lines, which default to an `ok` from process 0. */
 function lines(...all: readonly Line[]): string {
   return all
     .map((line, index) => JSON.stringify({ index, process: 0, type: "ok", time: index, ...line }))
@@ -34,13 +34,13 @@ const poll = (key: string, value: string, offset: number): MicroOp => ({
 const sent = { f: "send", transaction: "t-1", value: [send("x", "a", 0)] };
 const sentToo = { f: "send", transaction: "t-1", value: [send("y", "b", 0)] };
 
-/** Type and content of each op that came out of it. */
+/** Returns the type and micro-op count of each resulting op. */
 function ops(...all: readonly Line[]) {
   return readHistory(lines(...all)).map(({ type, value }) => [type, value.length]);
 }
 
 describe("one transaction in several lines", () => {
-  it("is one op from where it began to where it ended", () => {
+  it("becomes one op that spans from its first step to its last", () => {
     const begun = { ...sent, type: "invoke", value: [send("x", "a")] };
     const history = readHistory(
       lines(
@@ -61,7 +61,7 @@ describe("one transaction in several lines", () => {
     expect(history[2]?.value).toEqual([send("x", "a", 0), send("y", "b", 0)]);
   });
 
-  it("ends as its commit or abort did", () => {
+  it("takes its outcome from its commit or abort", () => {
     const end = (f: string, type = "ok") => ({ f, type, transaction: "t-1" });
     expect(ops(sent, sentToo, end("commit"))).toEqual([["ok", 2]]);
     expect(ops(sent, sentToo, end("abort"))).toEqual([["fail", 2]]);
@@ -71,7 +71,7 @@ describe("one transaction in several lines", () => {
     expect(ops(sent, end("commit", "info"), end("abort", "info"))).toEqual([["info", 1]]);
   });
 
-  it("is open for good without an end, unless the history never tells one", () => {
+  it("is indeterminate without an end, unless the history records no ends at all", () => {
     const other = { process: 1, f: "commit", transaction: "t-2" };
     expect(ops(sent, sentToo)).toEqual([["ok", 2]]);
     expect(ops(sent, sentToo, other)[0]).toEqual(["info", 2]);
@@ -84,16 +84,16 @@ describe("one transaction in several lines", () => {
     );
   });
 
-  it("may be told by whole ops as well", () => {
+  it("can also be recorded as a complete op", () => {
     expect(ops({ f: "txn", transaction: 7, value: [send("x", "a", 0)] })).toEqual([["ok", 1]]);
   });
 
-  it("has words that are told when one is wrong", () => {
+  it("lists the valid functions when one is misspelled", () => {
     expect(() => ops({ f: "comit", transaction: "t-1" })).toThrow(/field f: .*commit, abort/);
   });
 });
 
-describe("the checks of transactions see it as a whole", () => {
+describe("transaction checks on merged steps", () => {
   const found = (...all: readonly Line[]) =>
     checkHistory(readHistory(lines(...all)), { subVia: ["assign"], finalPhase: false })
       .anomalies.filter(({ allowed }) => allowed === null)
@@ -101,7 +101,7 @@ describe("the checks of transactions see it as a whole", () => {
   const commit = { f: "commit", transaction: "t-1" };
   const reads = { process: 1, f: "poll", value: [poll("x", "a", 0)] };
 
-  it("G1a: a record that was sent well and aborted later", () => {
+  it("G1a: a record that was sent successfully and aborted later", () => {
     expect(found(sent, { ...commit, f: "abort" }, reads)).toEqual(["G1a"]);
     expect(found(sent, commit, reads)).toEqual([]);
   });

@@ -1,8 +1,8 @@
 /**
- * Reads a history line by line, for files that do not fit into one string.
+ * Reads a history line by line, for files that do not fit in one string.
  *
- * Who records a transaction step by step has a line for each send and poll, and one for the commit or the
- * abort. Here they become one op again, from where the first of them began to where the last one ended.
+ * A transaction may be recorded with one line per send and poll, plus one for the commit or abort.
+ * The reader merges those lines into one op that spans from the first to the last.
  */
 import {
   HistoryFormatError,
@@ -13,30 +13,41 @@ import {
   type Step,
 } from "./history.ts";
 
-/** Blank lines are skipped; everything else must be an op, and indexes must increase. */
+/**
+ * Parses an NDJSON history. Blank lines are skipped, and a transaction that is recorded as one line
+ * per step is merged into a single op.
+ *
+ * @param text One op per line, with strictly increasing indexes.
+ * @returns The ops, in order.
+ * @throws HistoryFormatError if a line is malformed. The message names the line and the field.
+ * @example
+ * ```ts
+ * const history = readHistory(readFileSync("history.ndjson", "utf8"));
+ * ```
+ */
 export function readHistory(text: string): Op[] {
   const reader = new HistoryReader();
   for (const line of text.split("\n")) reader.line(line);
   return reader.end();
 }
 
-/** Ops that stand in no lines, with their transactions put together. */
+/** Merges the transaction steps in ops that are already parsed. */
 export function joined(ops: readonly Op[]): Op[] {
   const reader = new HistoryReader();
   for (const op of ops) reader.add(op, 1);
   return reader.end();
 }
 
-/** What is known of a transaction of several lines. */
+/** The steps read so far of a multi-line transaction. */
 interface Gathered {
   readonly process: number;
   readonly steps: Step[];
-  /** Place of its last line. */
+  /** Position of its last line. */
   last: number;
 }
 
 export class HistoryReader {
-  /** null: a line whose step is told elsewhere. */
+  /** Null marks a line that is merged into another op. */
   readonly #ops: (Op | null)[] = [];
   readonly #transactions = new Map<string, Gathered>();
   #lines = 0;
@@ -50,7 +61,7 @@ export class HistoryReader {
 
   add(op: Op | Step, line: number): void {
     if (op.index <= this.#previousIndex) {
-      const expected = `a number above ${this.#previousIndex}, the index of the op before`;
+      const expected = `a number above ${this.#previousIndex}, the index of the previous op`;
       const place = { line, field: "index", expected, found: op.index };
       throw new HistoryFormatError(place);
     }
@@ -77,14 +88,14 @@ export class HistoryReader {
     known.last = this.#ops.push(null) - 1;
   }
 
-  /** All ops; nothing may be added any more. */
+  /** Returns all ops. No lines may be added afterward. */
   end(): Op[] {
     if (this.#transactions.size === 0) return this.#ops as Op[];
     const all = [...this.#transactions.values()];
-    const tells = all.some(({ steps }) => steps.some(({ control }) => isEnd(control)));
+    const recordsEnds = all.some(({ steps }) => steps.some(({ control }) => isEnd(control)));
     for (const { steps, last } of all) {
-      // A single line that only begins something stays as it is: nobody knows more.
-      if (this.#ops[last] === null) this.#ops[last] = whole(steps, tells);
+      // A lone invoke stays as it is, because its outcome was never recorded.
+      if (this.#ops[last] === null) this.#ops[last] = whole(steps, recordsEnds);
     }
     return this.#ops.filter((op) => op !== null);
   }
@@ -94,13 +105,20 @@ function isEnd(control: Step["control"]): boolean {
   return control === "commit" || control === "abort";
 }
 
-function whole(steps: readonly Step[], tells: boolean): Op {
+function whole(steps: readonly Step[], recordsEnds: boolean): Op {
   const { index, process, time } = steps[steps.length - 1] as Step;
   const [first] = steps as readonly [Step];
   const errors = steps.flatMap(({ error }) => error ?? []);
   const moved = steps.flatMap(({ rebalanceLog }) => rebalanceLog ?? []);
   return {
-    ...{ index, process, type: outcomeOf(steps, tells), f: "txn", time, value: contentOf(steps) },
+    ...{
+      index,
+      process,
+      type: outcomeOf(steps, recordsEnds),
+      f: "txn",
+      time,
+      value: contentOf(steps),
+    },
     ...(moved.length === 0 ? {} : { rebalanceLog: moved }),
     ...(errors.length === 0 ? {} : { error: errors.join(", ") }),
     ...(first.acks === undefined ? {} : { acks: first.acks }),
@@ -110,7 +128,7 @@ function whole(steps: readonly Step[], tells: boolean): Op {
   };
 }
 
-/** What was polled and sent; of a step without an end what it began with. */
+/** Collects the polls and sends. A step that never completed contributes its invocation. */
 function contentOf(steps: readonly Step[]): MicroOp[] {
   const value: MicroOp[] = [];
   steps.forEach((step, i) => {
@@ -121,16 +139,19 @@ function contentOf(steps: readonly Step[]): MicroOp[] {
   return value;
 }
 
-/** `tells`: the history says of transactions how they ended, so that one of which it does not is open. */
-function outcomeOf(steps: readonly Step[], tells: boolean): OpType {
+/**
+ * If `recordsEnds` is true, the history records commits and aborts, so a transaction without one is
+ * indeterminate.
+ */
+function outcomeOf(steps: readonly Step[], recordsEnds: boolean): OpType {
   const types = (control: Step["control"]) =>
     steps.filter((step) => step.control === control).map(({ type }) => type);
   const [commits, aborts] = [types("commit"), types("abort")];
   if (commits.includes("ok")) return "ok";
   if (aborts.includes("ok") || commits.includes("fail")) return "fail";
-  // Who asks for an abort has not asked for a commit, unless that had no answer.
+  // A requested abort means failure, unless an earlier commit has an unknown outcome.
   if (aborts.length > 0 && commits.length === 0) return "fail";
-  if (tells) return "info";
+  if (recordsEnds) return "info";
   if (steps.some(({ type }) => type === "fail")) return "fail";
   const ended = steps.filter(({ type }) => type !== "invoke");
   const isWhole = ended.length > 0 && ended.every(({ type }) => type === "ok");

@@ -1,4 +1,4 @@
-/** A history in columns gives back the ops that were put in, and judges as the list of them does. */
+/** Tests that a columnar history returns the ops it was given and is checked like a plain list. */
 import { describe, expect, it } from "vitest";
 import { checkHistory } from "../../checks/checkers/index.ts";
 import { type Op, writeOp } from "./history.ts";
@@ -70,7 +70,7 @@ function recorded(ops: readonly Op[]): HistoryTable {
 }
 
 describe("HistoryTable", () => {
-  it("gives back every op, with those fields only that it had", () => {
+  it("returns every op with exactly its original fields", () => {
     const table = recorded(OPS);
     expect([...table]).toEqual(OPS);
     expect(table.list().map(writeOp)).toEqual(OPS.map(writeOp));
@@ -79,7 +79,7 @@ describe("HistoryTable", () => {
     expect(() => table.at(8)).toThrow(RangeError);
   });
 
-  it("records sends and polls by their own ways as by the general one", () => {
+  it("records the same ops through the send and poll fast paths as through record()", () => {
     const table = new HistoryTable();
     const value = table.values.idOf(table.keyId("t-0"), "v");
     table.send(1, 0, 3, value, -1, -1);
@@ -113,7 +113,7 @@ describe("HistoryTable", () => {
     ]);
   });
 
-  it("judges as the list of its ops does, whatever their number", () => {
+  it("gives the same verdict as a list of ops, at any size", () => {
     const ops: Op[] = [];
     for (let i = 0; i < 3000; i++) {
       const value = [{ f: "send", key: `t-${i % 3}`, value: `v${i}`, offset: i } as const];
@@ -135,7 +135,7 @@ describe("HistoryTable", () => {
 });
 
 describe("HistoryValues", () => {
-  it("numbers texts per key, in order of first appearance", () => {
+  it("numbers values per key, in order of first appearance", () => {
     const values = new HistoryValues();
     const texts = ["", "a", "Ω", "é", "Ωa", "b".repeat(10_000)];
     const ids = texts.map((text) => values.idOf(0, text));
@@ -147,7 +147,7 @@ describe("HistoryValues", () => {
     expect(() => values.textOf(7)).toThrow(RangeError);
   });
 
-  it("keeps a hundred thousand apart", () => {
+  it("distinguishes 100,000 values", () => {
     const values = new HistoryValues();
     for (let i = 0; i < 100_000; i++) expect(values.idOf(i % 4, `p1:k${i % 7}:${i}`)).toBe(i);
     expect(values.idOf(3, "p1:k0:7")).toBe(7);

@@ -1,10 +1,10 @@
 /**
- * A history in columns: a few typed arrays that grow, and not an object per op.
+ * A columnar history: a few growable typed arrays instead of an object per op.
  *
- * It is what a trial records into, and what the checkers read; a history that comes as a list of ops
- * (from a file, from a test) is put into the same columns. An op, as other code knows it, is made when
- * somebody asks for one. What is rare (errors, assignments, transactions that mix sends and polls) is
- * kept beside the columns. Left out: what ops prove (checkers/indexed-history.ts).
+ * Trials record into it and checkers read from it. A list of ops from a file or test is converted
+ * to the same columns. `Op` objects are created on demand. Rare fields (errors, assignments,
+ * transactions that mix sends and polls) are stored outside the columns. See
+ * checkers/indexed-history.ts for the analysis.
  */
 import {
   type MicroOp,
@@ -17,10 +17,10 @@ import {
 } from "./history.ts";
 import { grown, HistoryValues } from "./values.ts";
 
-/** Numbers of the types: their places in OP_TYPES. */
+/** Type codes, which are indexes into OP_TYPES. */
 export const Type = { Invoke: 0, Ok: 1, Fail: 2, Info: 3 } as const;
-/** Numbers of the functions: their places in OP_FUNCTIONS. */
-export const Doing = {
+/** Function codes, which are indexes into OP_FUNCTIONS. */
+export const FunctionCode = {
   Send: 0,
   Poll: 1,
   Txn: 2,
@@ -30,21 +30,21 @@ export const Doing = {
   DeleteTopic: 7,
 } as const;
 
-/** How the micro-ops of an op follow from its rows. */
+/** How an op's rows map to its micro-ops. */
 const Shape = { None: 0, Sends: 1, OnePoll: 2, Mixed: 3 } as const;
 
-/** What `details` holds: acks in the lowest two bits, `final` in the next two, then one flag. */
+/** Layout of `details`: acks in the lowest two bits, `final` in the next two, then one flag. */
 const ACKS: readonly (number | undefined)[] = [undefined, 0, 1, -1];
 const FINAL: readonly (boolean | undefined)[] = [undefined, false, true];
 const HAS_EXTRAS = 16;
 
-/** What most ops do not have. */
+/** The fields that most ops lack. */
 export type OpDetails = Partial<
   Pick<Op, "keys" | "seekToBeginning" | "rebalanceLog" | "error" | "acks" | "final" | "isolation">
 >;
 
 interface Extras extends OpDetails {
-  /** Only of the mixed shape. */
+  /** Set only for the mixed shape. */
   readonly value?: readonly MicroOp[];
 }
 
@@ -52,31 +52,31 @@ const FIRST_OPS = 512;
 const UNKNOWN_OFFSET = -1;
 
 export class HistoryTable implements Iterable<Op> {
-  /** Ops so far. Columns below are longer than they are filled. */
+  /** The number of ops. The columns below have spare capacity. */
   length = 0;
   rows = 0;
-  /** Number of the logical process in `processes`. */
+  /** Index of the op's process in `processes`. */
   process = new Int32Array(FIRST_OPS);
   /** Virtual microseconds. */
   time = new Float64Array(FIRST_OPS);
-  /** The rows of op `p` end before `rowEnd[p]`, and begin where those of the op before end. */
+  /** The rows of op `p` run from `rowEnd[p - 1]` up to, but not including, `rowEnd[p]`. */
   rowEnd = new Int32Array(FIRST_OPS);
-  /** Id of the value that is sent, or its complement (`~id`) where it is polled. */
+  /** The ID of a sent value, or the complement (`~id`) of a polled one. */
   rowValue = new Int32Array(FIRST_OPS);
-  /** -1 where it is unknown. */
+  /** -1 if unknown. */
   rowOffset = new Float64Array(FIRST_OPS);
   readonly processes: number[] = [];
-  /** Logical processes, by their number here, that poll what is not committed, too. */
+  /** Indexes of the processes that poll with read_uncommitted. */
   readonly uncommitted = new Set<number>();
   readonly keys: string[] = [];
   readonly values = new HistoryValues();
-  /** Type in the lowest two bits, then three of the function, then two of the shape. */
+  /** The type in the lowest two bits, the function in the next three, and the shape in the next two. */
   #codes = new Uint8Array(FIRST_OPS);
   #details = new Uint8Array(FIRST_OPS);
   readonly #extras = new Map<number, Extras>();
   readonly #processIds = new Map<number, number>();
   readonly #keyIds = new Map<string, number>();
-  /** The list that it was made from. Its ops are handed out as they are. */
+  /** The list that the table was built from, if any. Its ops are returned as they are. */
   #source: readonly Op[] | null = null;
   readonly #list: Op[] = [];
 
@@ -89,7 +89,7 @@ export class HistoryTable implements Iterable<Op> {
 
   // --- recording --------------------------------------------------------------------------------
 
-  /** Any op. Throws TypeError for a function or type that no op has. */
+  /** Records any op. Throws TypeError for an unknown function or type. */
   record(
     process: number,
     type: OpType,
@@ -99,13 +99,13 @@ export class HistoryTable implements Iterable<Op> {
     details: OpDetails,
   ): void {
     const code = OP_TYPES.indexOf(type) | (OP_FUNCTIONS.indexOf(f) << 2);
-    if (code < 0) throw new TypeError(`no op: ${type} ${f}`);
+    if (code < 0) throw new TypeError(`unknown op: ${type} ${f}`);
     const shape = this.#addRows(value);
     const position = this.#begin(process, code | (shape << 5), time);
     this.#detail(position, details, shape === Shape.Mixed ? value : undefined);
   }
 
-  /** An op whose rows have been added: its position. */
+  /** Appends an op whose rows have already been added, and returns its position. */
   #begin(process: number, code: number, time: number): number {
     const position = this.length++;
     if (position === this.time.length) this.#growOps();
@@ -116,7 +116,7 @@ export class HistoryTable implements Iterable<Op> {
     return position;
   }
 
-  /** A send of one value, by its id; `acks` is 0, 1 or -1, `offset` -1 where it is unknown. */
+  /** Records a send of one value, given by ID. `acks` is 0, 1 or -1, and `offset` is -1 if unknown. */
   send(
     process: number,
     type: number,
@@ -126,11 +126,15 @@ export class HistoryTable implements Iterable<Op> {
     acks: number,
   ): void {
     this.#addRow(value, offset);
-    const position = this.#begin(process, type | (Doing.Send << 2) | (Shape.Sends << 5), time);
+    const position = this.#begin(
+      process,
+      type | (FunctionCode.Send << 2) | (Shape.Sends << 5),
+      time,
+    );
     this.#details[position] = ACKS.indexOf(acks);
   }
 
-  /** A send of one value without success, with the error's name. */
+  /** Records a failed or indeterminate send of one value. */
   failedSend(
     process: number,
     type: "fail" | "info",
@@ -142,9 +146,13 @@ export class HistoryTable implements Iterable<Op> {
     this.#detail(this.length - 1, details, undefined);
   }
 
-  /** A poll, whose rows have been added with `addPolled`; without any it brought nothing. */
+  /** Records a poll. Add its records with `addPolled` first, or none for an empty poll. */
   poll(process: number, type: number, time: number, final: boolean): void {
-    const position = this.#begin(process, type | (Doing.Poll << 2) | (Shape.OnePoll << 5), time);
+    const position = this.#begin(
+      process,
+      type | (FunctionCode.Poll << 2) | (Shape.OnePoll << 5),
+      time,
+    );
     this.#details[position] = final ? 2 << 2 : 1 << 2;
   }
 
@@ -159,7 +167,7 @@ export class HistoryTable implements Iterable<Op> {
     this.rowOffset[row] = offset >= 0 ? offset : UNKNOWN_OFFSET;
   }
 
-  /** The number of a key, a new one if need be. */
+  /** Returns the key's ID, assigning one if necessary. */
   keyId(key: string): number {
     let id = this.#keyIds.get(key);
     if (id === undefined) {
@@ -242,12 +250,12 @@ export class HistoryTable implements Iterable<Op> {
 
   // --- reading ----------------------------------------------------------------------------------
 
-  /** Place of the type in OP_TYPES. */
+  /** Returns an index into OP_TYPES. */
   typeAt(position: number): number {
     return (this.#codes[position] as number) & 3;
   }
 
-  /** One of the numbers of `Doing`, or 6: `debug-topic-partitions`. */
+  /** Returns a `FunctionCode`, or 6 for `debug-topic-partitions`. */
   functionAt(position: number): number {
     return ((this.#codes[position] as number) >> 2) & 7;
   }
@@ -257,12 +265,12 @@ export class HistoryTable implements Iterable<Op> {
     return code === 0 ? this.extrasAt(position)?.acks : ACKS[code];
   }
 
-  /** Whether it is one of the reads of everything at the end. */
+  /** True if the op belongs to the final reads. */
   isFinal(position: number): boolean {
     return FINAL[((this.#details[position] as number) >> 2) & 3] === true;
   }
 
-  /** Errors, keys and the like; null for most ops. */
+  /** Returns the rare fields, such as errors and keys. Null for most ops. */
   extrasAt(position: number): OpDetails | null {
     if (((this.#details[position] as number) & HAS_EXTRAS) === 0) return null;
     return this.#extras.get(position) ?? null;
@@ -272,7 +280,10 @@ export class HistoryTable implements Iterable<Op> {
     return position === 0 ? 0 : (this.rowEnd[position - 1] as number);
   }
 
-  /** The op's index: its position, unless the list it came from says otherwise. */
+  /**
+   * Returns the op's index, which equals its position unless the source list numbered it
+   * differently.
+   */
   indexAt(position: number): number {
     return this.#source === null ? position : (this.#source[position] as Op).index;
   }
@@ -328,7 +339,7 @@ export class HistoryTable implements Iterable<Op> {
     for (let position = 0; position < this.length; position++) yield this.at(position);
   }
 
-  /** All ops as objects: made when first asked for, kept for the next who asks. */
+  /** Returns all ops as objects, which are created on first use and cached. */
   list(): readonly Op[] {
     if (this.#source !== null) return this.#source;
     for (let position = this.#list.length; position < this.length; position++) {

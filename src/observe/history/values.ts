@@ -1,32 +1,34 @@
 /**
- * The values of a history: each distinct text of a key once, as a small integer.
+ * Interns the values of a history, giving each distinct (key, text) pair a small integer ID.
  *
- * Texts lie one behind the other in an array of bytes, found again through an open hash table; not
- * an object is kept per value, so a long history neither fills the heap nor costs the garbage
- * collector anything. The same text under two keys is two values. Left out: what values mean.
+ * Texts are packed into one byte array and looked up through an open-addressing hash table. There
+ * is no object per value, so a long history puts no load on the garbage collector.
  */
 
 const FIRST_VALUES = 256;
-/** Bytes of text that a value is expected to have; more are made room for. */
+/** Initial bytes reserved per value. The array grows as needed. */
 const FIRST_BYTES = 16;
-/** Decoded at once: an argument list must not become too long. */
+/** Bytes decoded per call, to stay below the limit on argument counts. */
 const PIECE = 4096;
 
 export class HistoryValues {
-  /** Distinct values so far. Ids count from 0 in order of first appearance. */
+  /** The number of distinct values. IDs start at 0, in order of first appearance. */
   length = 0;
   /** Key of each value. */
   keys = new Int32Array(FIRST_VALUES);
   #hashes = new Int32Array(FIRST_VALUES);
-  /** Texts lie in `bytes` from `#starts[id]` to `#starts[id + 1]`. */
+  /** A value's text runs from `#starts[id]` to `#starts[id + 1]` in `#bytes`. */
   #starts = new Float64Array(FIRST_VALUES + 1);
   #bytes = new Uint8Array(FIRST_VALUES * FIRST_BYTES);
-  /** Texts with characters beyond Latin-1. Their place in `#bytes` is empty. */
+  /** Texts with characters beyond Latin-1. Their range in `#bytes` is empty. */
   readonly #wide = new Map<number, string>();
-  /** Id + 1 by hash, 0 for none; at most half full. A power of two long. */
+  /**
+   * The hash table: ID + 1, or 0 for an empty slot. Its size is a power of two, and it is at most
+   * half full.
+   */
   #slots = new Int32Array(FIRST_VALUES * 2);
 
-  /** The value's id; a new one if the text has not been seen under the key. */
+  /** Returns the value's ID, assigning one if the text is new for this key. */
   idOf(key: number, text: string): number {
     const hash = hashOf(key, text);
     const mask = this.#slots.length - 1;
@@ -40,7 +42,7 @@ export class HistoryValues {
     return this.#add(key, text, hash, slot);
   }
 
-  /** The text of a value. Throws RangeError when there is none of this id. */
+  /** Returns a value's text. Throws RangeError for an unknown ID. */
   textOf(id: number): string {
     if (!(id >= 0 && id < this.length)) throw new RangeError(`no value ${id}`);
     const wide = this.#wide.get(id);
@@ -60,7 +62,7 @@ export class HistoryValues {
     if (length !== text.length) return length === 0 && this.#wide.get(id) === text;
     const bytes = this.#bytes;
     for (let i = 0; i < length; i++) if (bytes[start + i] !== text.charCodeAt(i)) return false;
-    // The empty place of a wide text is no empty text.
+    // A wide text has an empty range, but must not match the empty string.
     return length > 0 || !this.#wide.has(id);
   }
 
@@ -114,7 +116,7 @@ export class HistoryValues {
   }
 }
 
-/** A longer array with the contents of a shorter one. */
+/** Copies `from` into the longer array `to` and returns it. */
 export function grown<A extends Int32Array | Float64Array | Uint8Array>(from: A, to: A): A {
   to.set(from);
   return to;

@@ -1,9 +1,9 @@
 /**
- * Reads what Kafka's own `kafka-verifiable-producer` and `kafka-verifiable-consumer --verbose` print: one JSON
- * object per event, told by its `name`.
+ * Reads the output of `kafka-verifiable-producer` and `kafka-verifiable-consumer --verbose`: one
+ * JSON object per event, identified by its `name`.
  *
- * Each file is one client. Only the end of a send is printed: when it began is not known, and no op says
- * so. What was not acknowledged may have been written all the same.
+ * Each file is one client. The tools print only the completion of a send, so sends have no invoke
+ * op. An unacknowledged send may still have been written.
  */
 import { HistoryFormatError, type Op, type PolledRecord } from "./history.ts";
 
@@ -18,14 +18,14 @@ interface Partition {
   readonly partition: number;
 }
 
-/** Whether a line is of these tools and not of a history. */
+/** True if the line comes from these tools and not from a history file. */
 export function isVerifiableEvent(line: string): boolean {
   return /^\s*\{/.test(line) && /"name"\s*:\s*"[a-z_]+"/.test(line) && !/"index"\s*:/.test(line);
 }
 
 const MICROS_PER_MILLI = 1000;
 
-/** The ops of one client, in the order of its lines; their indexes count from 0. */
+/** Collects one client's ops in line order, with indexes starting at 0. */
 export class VerifiableReader {
   readonly ops: Op[] = [];
   readonly #process: number;
@@ -68,7 +68,7 @@ export class VerifiableReader {
     }
   }
 
-  /** Throws HistoryFormatError when the consumer did not print what it read. */
+  /** Throws HistoryFormatError if the consumer did not print the records that it read. */
   end(): readonly Op[] {
     if (this.#withoutValues !== null && !this.#values) {
       throw new HistoryFormatError({
@@ -90,7 +90,7 @@ export class VerifiableReader {
     }
     const { name, timestamp } = (event ?? {}) as Partial<Event>;
     if (typeof name === "string" && typeof timestamp === "number") return event as Event;
-    const expected = "an event of kafka-verifiable-producer or -consumer, with name and timestamp";
+    const expected = "a kafka-verifiable-producer or -consumer event with a name and timestamp";
     throw new HistoryFormatError({
       line: this.#lines,
       field: "(whole line)",
@@ -135,10 +135,10 @@ function partitionName({ topic, partition }: Partition): string {
   return `${topic}-${partition}`;
 }
 
-/** Several clients' ops as one history, by time. */
+/** Merges several clients' ops into one history, ordered by time. */
 export function mergedHistory(clients: readonly (readonly Op[])[]): Op[] {
   const all = clients.flat();
-  // A sort keeps the order of equal times, and with it each client's own.
+  // The sort is stable, so each client's order is preserved.
   all.sort((a, b) => a.time - b.time);
   return all.map((op, index) => ({ ...op, index }));
 }

@@ -1,6 +1,6 @@
 /**
- * What brokers and machines say of themselves: whether they run, and what each broker takes itself for.
- * A deposed leader that has not noticed is a leader here.
+ * Tracks the state that nodes report about themselves: whether they are running, and which roles
+ * each broker believes it has. A deposed leader that has not noticed still counts as a leader here.
  */
 import type {
   BecameFollower,
@@ -22,27 +22,27 @@ import type { Partitions } from "./partition-view.ts";
 
 type Of<K extends KafkaObservation["kind"]> = Extract<KafkaObservation, { kind: K }>;
 
-/** Of a machine and its process. */
+/** The state of a machine and its process. */
 export type Life = "running" | "paused" | "down" | "no power";
 
 const GAVE_UP = {
-  append: "what its leader sent does not fit behind its own log",
+  append: "the leader's records do not continue its own log",
   fenced: "FENCED_LEADER_EPOCH",
   storage: "its disk failed",
 } as const satisfies { readonly [reason in FollowerFailed["reason"]]: string };
 
 export interface BrokerView {
   readonly id: number;
-  /** The node that it runs on. */
+  /** ID of the node that the broker runs on. */
   readonly node: number;
-  /** Whether it takes itself for registered: it hears late that its session has expired. */
+  /** Whether the broker believes it is registered. It learns of a session expiry only later. */
   registered: boolean;
-  /** Epoch in which it takes itself for the controller, else null. */
+  /** The epoch in which the broker believes it is the controller, or null. */
   controllerEpoch: number | null;
 }
 
 export class Beliefs {
-  /** By node id, of every machine; undefined before its first start. */
+  /** Process state by node ID. Undefined before a node's first start. */
   readonly lives: (Life | undefined)[] = [];
   /** By broker id. */
   readonly brokers: (BrokerView | undefined)[] = [];
@@ -80,7 +80,7 @@ export class Beliefs {
     }
   }
 
-  /** The memory of a process is lost. */
+  /** Clears the state that the broker's process held in memory. */
   #forget(id: number, node: number, why: "end" | "begin"): void {
     this.brokers[id] = { id, node, registered: false, controllerEpoch: null };
     for (const { replicas } of this.#partitions.all()) replicas[id]?.[why]();
@@ -118,7 +118,7 @@ export class Beliefs {
       replica.isr = o.isr;
       replica.logEndOffset = o.logEndOffset;
       replica.highWatermark = o.highWatermark;
-      // A LeaderAndIsr may come late, of a topic that was deleted since.
+      // Ignore a late LeaderAndIsr for an older epoch or a deleted topic.
       if (o.leaderEpoch < partition.newestLeaderEpoch || partition.isFormer(o.topicId)) return;
       if (partition.isOutdated(o.leaderEpoch)) return;
       partition.newestLeader = replica;
@@ -150,17 +150,17 @@ export class Beliefs {
     });
   }
 
-  /** What keeps a follower from copying. */
+  /** Tracks the errors that stop a follower from replicating. */
   #watchRefusals(observers: Observers): void {
     const partitions = this.#partitions;
     observers.on<FetchRefused>("FetchRefused", (o) => {
       const replica = partitions.get(o.topic, o.partition).replica(o.broker);
       const { leader, leaderEpoch, errorCode } = o;
-      replica.refusal = `b${leader} refuses its fetches of epoch ${leaderEpoch}: ${errorName(errorCode)}`;
+      replica.refusal = `b${leader} rejects its fetches in epoch ${leaderEpoch}: ${errorName(errorCode)}`;
     });
     observers.on<FollowerFailed>("FollowerFailed", (o) => {
       const replica = partitions.get(o.topic, o.partition).replica(o.broker);
-      replica.refusal = `it gave up in epoch ${o.leaderEpoch}: ${GAVE_UP[o.reason]}`;
+      replica.refusal = `it stopped fetching in epoch ${o.leaderEpoch}: ${GAVE_UP[o.reason]}`;
     });
   }
 

@@ -7,7 +7,7 @@ import { Roles } from "./roles.ts";
 let world: World;
 let view: ClusterView;
 let roles: Roles;
-/** Log of the only ZooKeeper server that speaks, and the epoch in which it leads. */
+/** The log of the only ZooKeeper server in this test, and the epoch in which it leads. */
 let zxids: number[];
 let epoch: number;
 
@@ -38,7 +38,7 @@ function commit(...txns: Txn[]): void {
   }
 }
 
-/** Its disk was wiped: the ensemble goes on from the first `count` transactions. */
+/** Simulates a wiped disk: the ensemble continues from the first `count` transactions. */
 function forget(count: number): void {
   zxids.length = count;
   const lastZxid = zxids.at(-1) ?? 0;
@@ -63,8 +63,8 @@ const state = (leader: number, leaderEpoch: number, isr: readonly number[]) => {
 };
 const names = (nodes: readonly { name: string }[]) => nodes.map(({ name }) => name);
 
-describe("what is committed", () => {
-  it("names leader, ISR and replicas of a partition [ZK-20] [ZK-30]", () => {
+describe("committed state", () => {
+  it("reports a partition's leader, ISR and replicas [ZK-20] [ZK-30]", () => {
     expect(roles.leader("orders", 0)).toBeNull();
     commit({ type: "multi", txns: [create(TOPIC, topic(2, 1, 3))] });
     commit(create(STATE, state(2, 0, [2, 1, 3])));
@@ -81,7 +81,7 @@ describe("what is committed", () => {
     expect(view.partition("orders", 0).state).toBeNull();
   });
 
-  it("names the live brokers and the controller, which is active when it has heard of it", () => {
+  it("reports the live brokers, and the controller once it knows of its election", () => {
     commit(create("/brokers/ids/2", {}), create("/controller", { brokerid: 2 }));
     expect([view.controller, roles.controller(), ...view.liveBrokers]).toEqual([2, null, 2]);
     observe({ kind: "ControllerElected", broker: 2, controllerEpoch: 1 }, "b2");
@@ -95,7 +95,7 @@ describe("what is committed", () => {
     expect(roles.controller()).toBeNull();
   });
 
-  it("is what ZooKeeper has left after a loss [C-1g]", () => {
+  it("reverts when ZooKeeper loses transactions [C-1g]", () => {
     const changes: string[] = [];
     view.onState(({ state: now }, before, { restored }) => {
       changes.push(`${before?.leader} -> ${now?.leader}${restored ? " restored" : ""}`);
@@ -110,12 +110,12 @@ describe("what is committed", () => {
     expect(names(roles.isr("orders", 0))).toEqual(["b2", "b1", "b3"]);
     expect(roles.controller()?.name).toBe("b2");
     expect(changes.at(-1)).toBe("1 -> 2 restored");
-    // The epochs that were lost are given away anew.
+    // The lost epochs are reused.
     commit(write(STATE, state(3, 1, [3]), 1));
     expect(roles.leader("orders", 0)?.name).toBe("b3");
   });
 
-  it("has a leader of ZooKeeper while a server runs and leads [ZAB-23]", () => {
+  it("reports a ZooKeeper leader only while that server runs and leads [ZAB-23]", () => {
     const serving = (name: string, server: number, epoch: number) =>
       observe({ kind: "ZkLeaderServing", server, epoch, lastZxid: 0, prefixHash: 0 }, name);
     serving("zk1", 1, 1);
@@ -125,13 +125,13 @@ describe("what is committed", () => {
     serving("zk2", 2, 2);
     world.kill(world.node(1));
     expect(roles.zooKeeperLeader()).toBeNull();
-    // Wiped disks know no epoch.
+    // Epochs restart after the disks are wiped.
     serving("zk1", 1, 1);
     expect(roles.zooKeeperLeader()?.name).toBe("zk1");
   });
 });
 
-describe("what nodes believe", () => {
+describe("each node's local state", () => {
   const place = { topic: "orders", partition: 0 };
   const lead = (broker: number, leaderEpoch: number) => {
     const log = { logEndOffset: 7, highWatermark: 5 };
@@ -139,7 +139,7 @@ describe("what nodes believe", () => {
     observe(fact, `b${broker}`);
   };
 
-  it("may differ from what is committed: a deposed leader that has not noticed leads", () => {
+  it("can differ from the committed state, as for a deposed leader that has not noticed", () => {
     commit(create(TOPIC, topic(2, 1)), create(STATE, state(1, 4, [1, 2])));
     observe({ kind: "BrokerStarting", broker: 1, clean: true }, "b1");
     lead(1, 4);
@@ -152,7 +152,7 @@ describe("what nodes believe", () => {
     expect(orders.newestLeader?.broker).toBe(2);
   });
 
-  it("is lost with the process, but for the log", () => {
+  it("is lost with the process, except for the log", () => {
     observe({ kind: "BrokerStarting", broker: 1, clean: true }, "b1");
     observe({ kind: "BrokerRegistered", broker: 1, brokerEpoch: 1 }, "b1");
     lead(1, 4);

@@ -1,18 +1,19 @@
 /**
- * The cluster as it is: as committed, and as each node believes. Whoever wants to know who leads, asks here.
+ * The state of the cluster, both as committed and as each node believes it to be. Query this view
+ * to find leaders, ISRs and epochs.
  *
- *     const view = new ClusterView(world.observers);      // before anything starts
+ *     const view = new ClusterView(world.observers);      // before any node starts
  *     const orders = view.partition("orders", 0);
- *     orders.state?.leader          // who leads, as committed: a broker id, -1 for nobody
- *     orders.state?.isr             // and the epochs; `assignment` has the replicas
- *     orders.replicas[2]?.role      // what broker 2 takes itself for; its epochs, log end, high watermark
- *     view.controller               // broker id or null; `controllerEpoch`, `liveBrokers`, `topics`
- *     view.lives[node]              // whether a machine and its process run
- *     view.onState((partition, before, { at }) => ...)    // each committed change, when it is in force
+ *     orders.state?.leader          // the committed leader: a broker ID, or -1 for none
+ *     orders.state?.isr             // `state` also has the epochs; `assignment` has the replicas
+ *     orders.replicas[2]?.role      // broker 2's local role, next to its epochs and offsets
+ *     view.controller               // a broker ID or null
+ *     view.lives[node]              // whether a machine and its process are running
+ *     view.onState((partition, before, { at }) => ...)    // called after each committed change
  *
- * Everything follows from observations; nothing is asked of a process. What is committed comes through
- * metadata.ts, which a reader of each control plane calls; what nodes believe is kept by beliefs.ts. The
- * view listens before whoever asks it, so that it has an observation when they hear of it.
+ * The view is derived from observations alone and never inspects a process. Committed state arrives
+ * through metadata.ts, and local state is tracked by beliefs.ts. The view subscribes before its
+ * users do, so it is already up to date when they receive an observation.
  */
 import type { KafkaObservation } from "../../model/kafka/observations.ts";
 import type {
@@ -34,24 +35,24 @@ export type { PartitionView, ReplicaView } from "./partition-view.ts";
 
 type Of<K extends KafkaObservation["kind"]> = Extract<KafkaObservation, { kind: K }>;
 
-/** The partition has the new value already. */
+/** Called after the partition has been updated. */
 type Changed<T> = (partition: PartitionView, before: T | null, commit: Commit) => void;
 
 export class ClusterView {
-  /** ZooKeeper: its servers, and the one sequence of what they committed. */
+  /** The ZooKeeper servers and their committed transactions. */
   readonly ensemble: Ensemble;
-  /** KRaft: the controllers, and the one sequence of what they committed. */
+  /** The KRaft controllers and their committed records. */
   readonly quorum: QuorumView;
-  /** Partitions of each topic that exists, in order of creation. */
+  /** The partitions of each existing topic, in order of creation. */
   readonly topics = new Map<string, readonly PartitionView[]>();
-  /** Topics whose deletion was asked for and is not complete. */
+  /** Topics whose deletion has been requested but is not complete. */
   readonly deletions = new Set<string>();
-  /** Ids of the brokers that are registered. */
+  /** IDs of the registered brokers. */
   readonly liveBrokers = new Set<number>();
-  /** Broker id, as committed; null between two controllers. */
+  /** ID of the committed controller, or null while there is none. */
   controller: number | null = null;
   controllerEpoch: number | null = null;
-  /** The one that has heard of its election, until it resigns or its registration as such is gone. */
+  /** The controller that knows of its election. Null once it resigns or its znode is gone. */
   activeController: number | null = null;
   #activeEpoch = -1;
   readonly #partitions = new Partitions();
@@ -83,43 +84,46 @@ export class ClusterView {
     });
   }
 
-  /** Of a partition that nobody has heard of, nothing is known. */
+  /** Returns the partition's view, which is empty if nothing has been observed about it. */
   partition(topic: string, partition: number): PartitionView {
     return this.#partitions.get(topic, partition);
   }
 
-  /** Of how many partitions a broker takes itself for the leader. */
+  /** Counts the partitions that a broker believes it leads. */
   ledBy(broker: number): number {
     return this.#partitions.all().filter(({ replicas }) => replicas[broker]?.role === "leader")
       .length;
   }
 
-  /** By broker id: what each takes itself for; undefined before its first start. */
+  /** Each broker's local state, by broker ID. Undefined before its first start. */
   get brokers(): readonly (BrokerView | undefined)[] {
     return this.#beliefs.brokers;
   }
 
-  /** By node id; undefined before the first start. */
+  /** Process state by node ID. Undefined before a node's first start. */
   get lives(): readonly (Life | undefined)[] {
     return this.#beliefs.lives;
   }
 
-  /** Replicas were assigned, or taken away with the topic: then `assignment` is null. */
+  /** Reports replica assignments. `assignment` is null when the topic was deleted. */
   onAssigned(listener: Changed<ReplicaAssignment>): void {
     this.#assigned.push(listener);
   }
 
-  /** A leader, an ISR or an epoch was committed, or deleted: then `state` is null. */
+  /**
+   * Reports committed changes of leader, ISR or epoch. `state` is null when the partition was
+   * deleted.
+   */
   onState(listener: Changed<Leadership>): void {
     this.#states.push(listener);
   }
 
-  /** A broker was registered, or is so no more; in KRaft unfenced and fenced. */
+  /** Reports when a broker registers or deregisters. In KRaft, reports unfencing and fencing. */
   onRegistration(listener: (broker: number, isLive: boolean, at: Micros) => void): void {
     this.#registrations.push(listener);
   }
 
-  /** The election of a controller is committed; the winner may not know yet. */
+  /** Reports a committed controller election, possibly before the winner knows. */
   onControllerChosen(listener: (broker: number) => void): void {
     this.#elections.push(listener);
   }
@@ -142,7 +146,7 @@ export class ClusterView {
       },
       controller: (broker, { restored }) => {
         this.controller = broker;
-        // Who held it before what was lost does not say so again.
+        // A restored controller does not announce its election again.
         if (broker === null || restored) this.activeController = broker;
         else for (const listener of this.#elections) listener(broker);
       },
@@ -164,7 +168,7 @@ export class ClusterView {
       const assignment = assignments[partition.partition] ?? null;
       if (topic !== null && assignment === null && before === null) continue;
       partition.assignment = assignment;
-      // Of a deleted topic it is still known; what never was is no deleted topic.
+      // A deleted topic keeps its ID. A topic whose creation was lost is not treated as deleted.
       if (assignment !== null) partition.topicId = topic?.topicId || null;
       else if (commit.restored) partition.topicId = null;
       else partition.endTopic();
@@ -172,15 +176,15 @@ export class ClusterView {
         for (const listener of this.#assigned) listener(partition, before, commit);
       });
     }
-    // Whoever hears of a partition sees the whole topic.
-    for (const tell of changed) tell();
+    // Notify listeners only after the whole topic is updated.
+    for (const notify of changed) notify();
   }
 
   #state(partition: PartitionView, state: Leadership | null, commit: Commit): void {
     const before = partition.state;
     partition.state = state;
     if (commit.restored) {
-      // The next leader has a lower epoch than the last.
+      // The next leader may have a lower epoch than the previous one.
       const epoch = state?.leaderEpoch ?? -1;
       partition.newestLeaderEpoch = Math.min(partition.newestLeaderEpoch, epoch);
     } else if (state === null) partition.endTopic();

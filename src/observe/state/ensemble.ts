@@ -1,11 +1,10 @@
 /**
- * ZooKeeper as an all-knowing observer sees it: the one sequence of committed transactions, and what each
- * server has logged.
+ * A global view of ZooKeeper: the sequence of committed transactions, and each server's log.
  *
- * The first application of a transaction by any server is its commit. Transactions are handed on in
- * that order, once each. Where the disks of a quorum lied or were wiped, a leader may serve without the
- * end of that sequence [C-1g]: from then on the ensemble never had it, and the sequence goes on from what
- * the leader has.
+ * A transaction counts as committed when the first server applies it. Listeners receive each one
+ * once, in that order. If a quorum's disks were wiped or ignored fsync, a leader may serve without
+ * the tail of the sequence [C-1g]. The tail is then dropped, and the sequence continues from that
+ * leader's log.
  */
 import type { ZooKeeperObservation } from "../../model/zookeeper/observations.ts";
 import { epochOf, type Txn } from "../../model/zookeeper/txn.ts";
@@ -16,23 +15,26 @@ type Of<K extends ZooKeeperObservation["kind"]> = Extract<ZooKeeperObservation, 
 
 export type CommittedTxnListener = (txn: Txn, zxid: number, at: Micros) => void;
 
-/** What is known of one server's log. A log that was replaced by a snapshot begins at `base`. */
+/**
+ * The observed state of one server and its log. After a snapshot is installed, the log starts at
+ * `base`.
+ */
 export class ServerView {
   readonly id: number;
-  /** The node that it runs on; -1 until it has said something. */
+  /** ID of the server's node, or -1 until its first observation. */
   node = -1;
   state: "LOOKING" | "FOLLOWING" | "LEADING" = "LOOKING";
-  /** That it leads; 0 before it has one. */
+  /** The epoch in which it leads, or 0. */
   epoch = 0;
-  /** zxid of what it has applied since its start. */
+  /** The last zxid applied since the server started. */
   applied = 0;
   readonly zxids: number[] = [];
   readonly hashes: number[] = [];
   base = 0;
   baseHash = 0;
-  /** Whether the last truncation or load dropped a committed transaction: its zxid, or 0. */
+  /** The committed zxid that the last truncation or load dropped, or 0 if none. */
   droppedCommitted = 0;
-  /** Time of the last load from the disk; -1 before the first. */
+  /** When the log was last loaded from disk, or -1 if never. */
   loadedAt = -1;
 
   constructor(id: number) {
@@ -43,7 +45,7 @@ export class ServerView {
     return this.zxids[this.zxids.length - 1] ?? this.base;
   }
 
-  /** Running hash up to `zxid`; null when that point is not in the known part of the log. */
+  /** Returns the running hash up to `zxid`, or null if that is outside the known part of the log. */
   hashAt(zxid: number): number | null {
     if (zxid === this.base) return this.baseHash;
     const { zxids } = this;
@@ -58,7 +60,7 @@ export class ServerView {
     return zxids[low] === zxid ? (this.hashes[low] as number) : null;
   }
 
-  /** Whether the server has the transaction, as far as that can be known. */
+  /** True if the server has the transaction. Transactions covered by a snapshot are assumed present. */
   holds(zxid: number, hash: number): boolean {
     if (zxid < this.base) return true;
     const own = this.hashAt(zxid);
@@ -87,7 +89,7 @@ export class ServerView {
   }
 }
 
-/** A server's loss; what caused it came after `since`, when it was loaded before. */
+/** A server's loss of committed data. The cause lies between its previous load (`since`) and `at`. */
 export interface Drop {
   readonly server: number;
   readonly node: number;
@@ -95,37 +97,37 @@ export interface Drop {
   readonly at: Micros;
 }
 
-/** Committed transactions that the ensemble has no more: a leader serves without them. */
+/** Committed transactions that the ensemble has lost, because a leader is serving without them. */
 export interface ForgottenTxns {
   readonly server: number;
   readonly epoch: number;
   readonly at: Micros;
-  /** Last zxid of that leader. */
+  /** That leader's last zxid. */
   readonly lastZxid: number;
-  /** Index of the first one, from 0. */
+  /** Zero-based index of the first lost transaction. */
   readonly from: number;
   readonly zxids: readonly number[];
   readonly txns: readonly (Txn | null)[];
-  /** What the znodes that these had written hold again. */
+  /** The contents that the affected znodes revert to. */
   readonly restored: readonly RestoredZnode[];
 }
 
 export type ForgottenListener = (forgotten: ForgottenTxns) => void;
 
 export class Ensemble {
-  /** zxid and log hash of the committed transaction with index i + 1; NaN where none was seen. */
+  /** The zxid and log hash of committed transaction i + 1. The zxid is NaN if it was not observed. */
   readonly zxids: number[] = [];
   readonly hashes: number[] = [];
-  /** The transactions themselves; null where none was seen. */
+  /** The committed transactions, with null for any that were not observed. */
   readonly txns: (Txn | null)[] = [];
   readonly servers = new Map<number, ServerView>();
-  /** Who serves as leader; null while none does. */
+  /** The serving leader, or null if there is none. */
   leader: ServerView | null = null;
-  /** True once a commit was missed: znode contents may then be older than the truth. */
+  /** The number of commits that were not observed. If positive, znode contents may be stale. */
   gaps = 0;
-  /** Servers that came back from their disk without a committed transaction that they had. */
+  /** Servers that restarted without a committed transaction that they previously had. */
   readonly drops: Drop[] = [];
-  /** What the ensemble forgot, in order of time; listeners are called when it is in this list. */
+  /** The ensemble's losses in time order. Each is added before the listeners are called. */
   readonly forgotten: ForgottenTxns[] = [];
   readonly #listeners: CommittedTxnListener[] = [];
   readonly #forgottenListeners: ForgottenListener[] = [];
@@ -166,7 +168,7 @@ export class Ensemble {
     observers.on<Of<"ZkSnapshotInstalled">>("ZkSnapshotInstalled", (o) => {
       const server = this.server(o.server);
       server.applied = o.zxid;
-      // From the disk: ZkLogLoaded has told what is there.
+      // For a snapshot from disk, ZkLogLoaded has already reported the contents.
       if (o.source === "disk") return;
       this.#noteDrop(server, o.zxid);
       server.reset(o.zxid, o.prefixHash);
@@ -188,7 +190,7 @@ export class Ensemble {
     this.#listeners.push(listener);
   }
 
-  /** The ensemble lost committed transactions; the sequence is already without them. */
+  /** Reports lost transactions, after they have been removed from the sequence. */
   onForgotten(listener: ForgottenListener): void {
     this.#forgottenListeners.push(listener);
   }
@@ -237,7 +239,8 @@ export class Ensemble {
     let from = length;
     while (from > 0 && !log.holds(zxids[from - 1] as number, hashes[from - 1] as number)) from--;
     if (from === length) return;
-    // A leader whom nobody follows any more, or that never had its quorum: the others have it all.
+    // Nothing is lost if a majority still has everything. This leader has lost its quorum or never
+    // had one.
     if (this.holders().length > this.servers.size / 2) return;
     hashes.length = from;
     const lost = { zxids: zxids.splice(from), txns: txns.splice(from) };
@@ -247,7 +250,7 @@ export class Ensemble {
     for (const listener of this.#forgottenListeners) listener(forgotten);
   }
 
-  /** Whether a transaction is of what was forgotten: a server that has not heard of it goes on with that. */
+  /** True if the transaction belongs to the lost tail, which a stale server may still apply. */
   #isForgotten(zxid: number): boolean {
     const last = this.forgotten.at(-1);
     return last !== undefined && zxid > last.lastZxid && epochOf(zxid) < last.epoch;
@@ -257,13 +260,15 @@ export class Ensemble {
     const { zxids, hashes, txns } = this;
     if (o.index <= zxids.length) {
       if (!Number.isNaN(zxids[o.index - 1])) return;
-      // A commit that everybody had missed so far: too late for the order of the listeners.
+      // Fill in a commit that was missed earlier. It is too late to deliver it to listeners in
+      // order.
       zxids[o.index - 1] = o.zxid;
       hashes[o.index - 1] = o.prefixHash;
       txns[o.index - 1] = o.txn;
       return;
     }
-    // A transaction that is older than the newest commit is no commit: the server has gone astray.
+    // A transaction older than the latest commit is not a commit. It means that this server has
+    // diverged.
     if (o.zxid <= this.lastCommitted || this.#isForgotten(o.zxid)) return;
     while (zxids.length < o.index - 1) {
       zxids.push(Number.NaN);

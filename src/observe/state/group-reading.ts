@@ -1,6 +1,7 @@
 /**
- * Which consumer of a group reads which partition now. Who is dead or stands still reads nothing, whatever
- * its group believes; who goes on after a pause has what it had, until it hears otherwise.
+ * Tracks which group member is currently reading each partition. A dead or paused consumer reads
+ * nothing, regardless of its assignment. A resumed consumer keeps its old partitions until it
+ * learns otherwise.
  */
 import type { AssignmentChanged } from "../../model/clients/observations.ts";
 import type { Micros, Observation, Observers } from "../../sim/index.ts";
@@ -11,7 +12,7 @@ export interface ReadingChange {
   readonly consumer: string;
   readonly topic: string;
   readonly partition: number;
-  /** From now on, or not any more. */
+  /** True if the consumer starts reading the partition, false if it stops. */
   readonly reads: boolean;
 }
 
@@ -24,12 +25,12 @@ interface Reader {
 
 export function watchGroupReading(
   observers: Observers,
-  tell: (change: ReadingChange, at: Micros) => void,
+  notify: (change: ReadingChange, at: Micros) => void,
 ): void {
   const readers = new Map<number, Reader>();
-  const tellAll = ({ group, consumer, partitions }: Reader, reads: boolean, at: Micros) => {
+  const notifyAll = ({ group, consumer, partitions }: Reader, reads: boolean, at: Micros) => {
     for (const { topic, partition } of partitions.values()) {
-      tell({ group, consumer, topic, partition, reads }, at);
+      notify({ group, consumer, topic, partition, reads }, at);
     }
   };
   observers.on<AssignmentChanged>("AssignmentChanged", (o, node, at) => {
@@ -44,22 +45,22 @@ export function watchGroupReading(
       const { topic, partition } = place;
       if (reads) reader.partitions.set(`${topic}-${partition}`, place);
       else reader.partitions.delete(`${topic}-${partition}`);
-      tell({ group, consumer, topic, partition, reads }, at);
+      notify({ group, consumer, topic, partition, reads }, at);
     }
   });
   const gone = (_: Observation, node: number, at: Micros) => {
     const reader = readers.get(node);
     if (reader === undefined) return;
     readers.delete(node);
-    if (!reader.paused) tellAll(reader, false, at);
+    if (!reader.paused) notifyAll(reader, false, at);
   };
   for (const kind of ["NodeKilled", "NodeExited", "NodePoweredOff"]) observers.on(kind, gone);
-  const stand = (paused: boolean) => (_: Observation, node: number, at: Micros) => {
+  const setPaused = (paused: boolean) => (_: Observation, node: number, at: Micros) => {
     const reader = readers.get(node);
     if (reader === undefined || reader.paused === paused) return;
     reader.paused = paused;
-    tellAll(reader, !paused, at);
+    notifyAll(reader, !paused, at);
   };
-  observers.on("NodePaused", stand(true));
-  observers.on("NodeResumed", stand(false));
+  observers.on("NodePaused", setPaused(true));
+  observers.on("NodeResumed", setPaused(false));
 }

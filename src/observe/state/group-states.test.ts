@@ -1,4 +1,4 @@
-/** What a group is by its newest coordinator, from a few facts. */
+/** Tests how group state is derived from the newest coordinator's observations. */
 import { expect, test } from "vitest";
 import { type Observation, Observers } from "../../sim/index.ts";
 import { GroupStates } from "./group-states.ts";
@@ -26,7 +26,7 @@ function states(...facts: readonly { readonly kind: string }[]): GroupStates {
   return groups;
 }
 
-test("a group is at rest with its last assignment, and not while it rebalances", () => {
+test("a group reports its last assignment, except while it rebalances", () => {
   expect(states(called(0)).members("g")).toBe(null);
   const groups = states(called(0), assigned(0, "b", "a"));
   expect(groups.members("g")).toEqual(["a", "b"]);
@@ -34,11 +34,11 @@ test("a group is at rest with its last assignment, and not while it rebalances",
   expect(states(called(0), assigned(0, "a"), called(0)).members("g")).toBe(null);
 });
 
-test("a new coordinator goes on with what was stored, and its predecessor counts no more", () => {
+test("a new coordinator resumes from the stored assignment, and its predecessor is ignored", () => {
   const begun = [called(0), assigned(0, "a", "b"), called(0)];
   expect(states(...begun, loaded(1, "a", "b")).members("g")).toEqual(["a", "b"]);
   expect(states(...begun, loaded(1, "a", "b"), called(0)).members("g")).toEqual(["a", "b"]);
   expect(states(...begun, loaded(1, "a", "b"), called(1)).members("g")).toBe(null);
-  // It had written one more assignment, and not come to say so.
+  // The predecessor stored one more assignment but failed before reporting it.
   expect(states(called(0), loaded(1, "a"), assigned(0, "a")).members("g")).toEqual(["a"]);
 });

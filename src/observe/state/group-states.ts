@@ -1,8 +1,8 @@
 /**
- * Who is in each consumer group by its coordinator, and since when nothing has changed.
+ * Tracks each consumer group's members according to its coordinator, and when they last changed.
  *
- * A new coordinator goes on with the last assignment that was stored, whatever the one before had begun
- * since. What a former one does that has not heard of it counts no more [GRP-60, GRP-62].
+ * A new coordinator resumes from the last stored assignment, discarding any rebalance that its
+ * predecessor had started. Observations from a stale coordinator are ignored [GRP-60, GRP-62].
  */
 import type {
   CoordinatorLoaded,
@@ -13,7 +13,7 @@ import type {
 import type { Micros, Observers } from "../../sim/index.ts";
 
 interface GroupState {
-  /** Client ids in the last assignment, or none of an empty group. */
+  /** Client IDs in the last assignment. Empty for an empty group. */
   stored: readonly string[];
   rebalances: boolean;
   since: Micros;
@@ -23,14 +23,14 @@ export class GroupStates {
   readonly #groups = new Map<string, GroupState>();
 
   constructor(observers: Observers) {
-    /** Leader epoch of the newest coordinator, by partition of offsets. */
+    /** The newest coordinator's leader epoch for each partition of the offsets topic. */
     const epochs = new Map<number, number>();
     observers.on<CoordinatorLoaded>("CoordinatorLoaded", (o, _node, at) => {
       if (o.leaderEpoch < (epochs.get(o.partition) ?? -1)) return;
       epochs.set(o.partition, o.leaderEpoch);
       for (const [index, group] of o.groups.entries()) {
         const known = this.#groups.get(group);
-        // What its predecessor wrote last may be in the log without a word of it so far.
+        // The predecessor's last write may be in the log without ever having been observed.
         const stored = [...(o.members[index] ?? [])].sort();
         const { stored: before = [], rebalances = false } = known ?? {};
         const isSame = !rebalances && `${before}` === `${stored}`;
@@ -57,23 +57,23 @@ export class GroupStates {
     });
   }
 
-  /** Its members have to join anew, and have not got their partitions. */
+  /** True while the group's members are rejoining and have no assignment yet. */
   rebalances(group: string): boolean {
     return this.#groups.get(group)?.rebalances ?? false;
   }
 
-  /** Whether any group does. */
+  /** True if any group is rebalancing. */
   get someRebalance(): boolean {
     return [...this.#groups.values()].some(({ rebalances }) => rebalances);
   }
 
-  /** Client ids in order; null while the group rebalances, and before anybody was in it. */
+  /** Returns the sorted client IDs, or null if the group is rebalancing or has never had members. */
   members(group: string): readonly string[] | null {
     const known = this.#groups.get(group);
     return known === undefined || known.rebalances ? null : known.stored;
   }
 
-  /** When the group came to its present state. */
+  /** Returns the time of the group's last state change. */
   since(group: string): Micros {
     return this.#groups.get(group)?.since ?? 0;
   }

@@ -3,7 +3,7 @@ import type { MetadataRecord } from "../../model/protocol/metadata-records.ts";
 import { type Observation, Observers } from "../../sim/index.ts";
 import { ClusterView } from "./cluster-view.ts";
 
-it("partitions that join a topic are told of once, and those that it has are not told of again", () => {
+it("reports partitions added to a topic once, without repeating the existing ones", () => {
   const observers = new Observers();
   const view = new ClusterView(observers);
   const reported: string[] = [];

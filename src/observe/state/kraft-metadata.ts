@@ -1,6 +1,6 @@
 /**
- * The cluster's metadata as KRaft has them: committed records in, metadata.ts out, record by record: of a
- * batch with several changes of a partition each one counts.
+ * Translates committed KRaft records into calls to metadata.ts. It works record by record, so every
+ * change to a partition within a batch is reported.
  */
 import { MetadataImage, type PartitionImage } from "../../model/kafka/metadata/image.ts";
 import type { Leadership, TopicNode } from "../../model/kafka/zookeeper/znodes.ts";
@@ -16,9 +16,9 @@ import type { ForgottenMetadata, QuorumView } from "./quorum-view.ts";
 export class KRaftMetadata {
   readonly #metadata: Metadata;
   #image = new MetadataImage();
-  /** Of the quorum leader that wrote the newest record. */
+  /** Epoch of the quorum leader that wrote the latest record. */
   #epoch = 0;
-  /** Partitions of a topic that have just been made, until it is told of. */
+  /** Newly created partitions whose topic has not been reported yet. */
   #made: number[] = [];
 
   constructor(quorum: QuorumView, metadata: Metadata) {
@@ -39,11 +39,11 @@ export class KRaftMetadata {
         record.type === "RemoveTopic" ? this.#image.topics.get(record.topicId) : undefined;
       this.#image.apply(record);
       if (before !== undefined) this.#removed(before.name, before.partitions, commit);
-      else this.#tell(record, records[index + 1], commit);
+      else this.#report(record, records[index + 1], commit);
     }
   }
 
-  /** It changes those partitions of its topics that had somebody eligible. */
+  /** Applies a ClearElr record, which changes only partitions with a non-empty ELR. */
   #cleared(record: ClearElrRecord, commit: Commit): void {
     const topics = this.#image.clearedBy(record).map((topicId) => {
       const partitions = this.#image.topics.get(topicId)?.partitions ?? [];
@@ -55,7 +55,7 @@ export class KRaftMetadata {
     }
   }
 
-  #tell(record: MetadataRecord, next: MetadataRecord | undefined, commit: Commit): void {
+  #report(record: MetadataRecord, next: MetadataRecord | undefined, commit: Commit): void {
     const metadata = this.#metadata;
     switch (record.type) {
       case "LeaderChange":
@@ -64,7 +64,7 @@ export class KRaftMetadata {
         return;
       case "Partition":
         this.#made.push(record.partitionId);
-        // A topic is told of when all of its new partitions are there.
+        // Report the topic only after its last new partition.
         if (next?.type === "Partition" && next.topicId === record.topicId) return;
         this.#topic(record.topicId, commit);
         return;
@@ -90,7 +90,7 @@ export class KRaftMetadata {
     }
   }
 
-  /** First who is assigned, because the states are judged by that. */
+  /** Reports the assignment first, because partition states are checked against it. */
   #topic(topicId: string, commit: Commit): void {
     const topic = this.#image.topics.get(topicId);
     if (topic === undefined) return;
@@ -102,7 +102,7 @@ export class KRaftMetadata {
     this.#made = [];
   }
 
-  /** What differs from what was known of a topic, which may have had more partitions. */
+  /** Reports how a topic differs from its known state, which may have had more partitions. */
   #restoreTopic(
     topicId: string,
     partitions: readonly PartitionImage[],
@@ -143,7 +143,7 @@ export class KRaftMetadata {
     return { ...state, controllerEpoch: this.#epoch, ...others };
   }
 
-  /** The quorum lost what was committed, and is back at what is left of it. */
+  /** Rebuilds the metadata from the remaining log after the quorum lost committed records. */
   #restore({ kept, at }: ForgottenMetadata): void {
     const before = this.#image;
     this.#image = new MetadataImage();

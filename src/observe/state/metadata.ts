@@ -1,27 +1,27 @@
 /**
- * What a control plane commits, in words that know neither znodes nor records. Each control plane has a
- * reader that calls this, in the order of the commits; zookeeper-metadata.ts is ZooKeeper's.
+ * Committed metadata changes, independent of znodes and KRaft records. Each control plane has a
+ * reader that calls this interface in commit order: zookeeper-metadata.ts and kraft-metadata.ts.
  */
 import type { Leadership, TopicNode } from "../../model/kafka/zookeeper/znodes.ts";
 import type { Micros } from "../../sim/index.ts";
 
-/** How something came to be committed. */
+/** The circumstances of a commit. */
 export interface Commit {
   readonly at: Micros;
-  /** Under the condition that the controller who writes is still the newest [ZK-4]. */
+  /** True if the write was conditional on the writer still being the latest controller [ZK-4]. */
   readonly fenced: boolean;
-  /** Nobody wrote it: the control plane lost what was newer, and is back at this [C-1g]. */
+  /** True if this is not a write: the control plane lost newer state and reverted to this [C-1g]. */
   readonly restored: boolean;
 }
 
 export interface Metadata {
-  /** Created or changed; null: deleted. */
+  /** A topic was created or changed, or deleted if `topic` is null. */
   topic(name: string, topic: TopicNode | null, commit: Commit): void;
-  /** Leader, ISR and epochs of a partition; null: deleted. */
+  /** A partition's leader, ISR or epochs changed, or it was deleted if `state` is null. */
   state(topic: string, partition: number, state: Leadership | null, commit: Commit): void;
-  /** Somebody asked for the topic's deletion, or it is done. */
+  /** A topic's deletion was requested, or has completed. */
   deletion(topic: string, asked: boolean): void;
-  /** Broker id; null between two controllers. */
+  /** The controller changed. `broker` is null while there is none. */
   controller(broker: number | null, commit: Commit): void;
   controllerEpoch(epoch: number | null, commit: Commit): void;
   broker(id: number, live: boolean, commit: Commit): void;

@@ -1,43 +1,49 @@
 /**
- * One partition in the view: what is committed about it, and what each broker has and believes of it.
- * Data only; cluster-view.ts and beliefs.ts fill it.
+ * One partition's committed state, and each broker's local state for it. This file holds only data,
+ * which cluster-view.ts and beliefs.ts fill in.
  */
 import type { Leadership, ReplicaAssignment } from "../../model/kafka/zookeeper/znodes.ts";
 
-/** Whether a broker may be elected leader next, without being an unclean choice [ELR-4]. */
+/** True if the broker can win a clean election [ELR-4]. */
 export function isElectable({ isr, eligible = [] }: Leadership, broker: number): boolean {
   return isr.includes(broker) || eligible.includes(broker);
 }
 
-/** What one broker has of a partition, and takes itself for. */
+/** One broker's local state for a partition. */
 export class ReplicaView {
   readonly broker: number;
-  /** `none` until the controller has told the process that runs. */
+  /** `none` until the running process has received a role from the controller. */
   role: "none" | "leader" | "follower" = "none";
-  /** Whom it follows, or itself; like the epochs as told last, -1 in a process that was told nothing. */
+  /**
+   * The leader as this broker knows it, possibly itself. Like the epochs, it is -1 until a role is
+   * received.
+   */
   leader = -1;
   leaderEpoch = -1;
   partitionEpoch = -1;
-  /** As a leader: the ISR that it knows to be committed. */
+  /** On a leader, the ISR that it knows to be committed. */
   isr: readonly number[] = [];
   logStartOffset = 0;
   logEndOffset = 0;
   highWatermark = 0;
-  /** Why it gets nothing from its leader: Kafka's error, or what made it give up; null: nothing is known. */
+  /**
+   * Why this follower cannot fetch: the leader's error, or the reason it stopped. Null if none is
+   * known.
+   */
   refusal: string | null = null;
 
   constructor(broker: number) {
     this.broker = broker;
   }
 
-  /** The process has ended. Its log stays, and is told anew when it is loaded. */
+  /** Called when the process ends. The log offsets are kept until the log is loaded again. */
   end(): void {
     this.role = "none";
     this.refusal = null;
     this.isr = [];
   }
 
-  /** A process begins, and has to be told. */
+  /** Called when a new process starts, before it has a role. */
   begin(): void {
     this.end();
     this.leader = -1;
@@ -49,19 +55,19 @@ export class ReplicaView {
 export class PartitionView {
   readonly topic: string;
   readonly partition: number;
-  /** `orders-0`. */
+  /** For example, `orders-0`. */
   readonly name: string;
-  /** Of the topic of this name that was created last; null when unknown. */
+  /** ID of the most recently created topic with this name, or null if unknown. */
   topicId: string | null = null;
-  /** As committed; null while there is no such topic. */
+  /** The committed assignment, or null if the topic does not exist. */
   assignment: ReplicaAssignment | null = null;
-  /** As committed: leader (-1: none), ISR and epochs; null before the first. */
+  /** The committed leader (-1 for none), ISR and epochs. Null before the first commit. */
   state: Leadership | null = null;
   /** By broker id. */
   readonly replicas: (ReplicaView | undefined)[] = [];
   /**
-   * Who took over in the highest epoch so far, whatever it is now. A leader that was elected is this one
-   * only when it has heard of it.
+   * The replica that became leader in the highest epoch so far, whatever its role is now. An
+   * elected leader appears here only once it knows of its election.
    */
   newestLeader: ReplicaView | null = null;
   newestLeaderEpoch = -1;
@@ -76,8 +82,9 @@ export class PartitionView {
   }
 
   /**
-   * In KRaft a broker that starts takes up the roles of the metadata that it has so far, and serves nobody
-   * before it has heard of its registration [BRK-1]: who leads by older ones leads nothing.
+   * True for a leader epoch that has been superseded in KRaft. A starting broker takes on the roles
+   * in its stale metadata, but serves no clients until it sees its own registration, so those roles
+   * do not count [BRK-1].
    */
   isOutdated(leaderEpoch: number): boolean {
     return this.#owner.isKRaft && leaderEpoch < (this.state?.leaderEpoch ?? -1);
@@ -87,24 +94,27 @@ export class PartitionView {
     return (this.replicas[broker] ??= new ReplicaView(broker));
   }
 
-  /** The topic is gone, of whose brokers some may not know; one of the same name begins anew [C-28]. */
+  /**
+   * Resets the state after a topic is deleted, even if some brokers do not know yet. A recreated
+   * topic starts over [C-28].
+   */
   endTopic(): void {
     this.state = null;
     this.newestLeader = null;
     this.newestLeaderEpoch = -1;
   }
 
-  /** Whether a topic id is that of a deleted topic, whatever has become of its name. */
+  /** True if the ID belongs to a deleted topic, whether or not the name has been reused. */
   isFormer(topicId: string): boolean {
     return this.topicId !== null && (this.assignment === null || this.topicId !== topicId);
   }
 }
 
-/** All partitions that were ever heard of. */
+/** Every partition that has been observed. */
 export class Partitions {
   isKRaft = false;
   readonly #topics = new Map<string, PartitionView[]>();
-  /** The answer before, and all of its topic: most questions are about the same topic. */
+  /** Caches the last lookup and its topic, because most lookups are for the same topic. */
   #last = new PartitionView("", -1);
   #lastTopic: PartitionView[] = [];
 
@@ -118,7 +128,7 @@ export class Partitions {
     return found;
   }
 
-  /** In order of their numbers. */
+  /** Returns the topic's partitions, indexed by partition number. */
   of(topic: string): PartitionView[] {
     let known = this.#topics.get(topic);
     if (known === undefined) {
@@ -129,7 +139,7 @@ export class Partitions {
   }
 
   all(): PartitionView[] {
-    // Without the holes of a topic that is heard of from its middle.
+    // Skip the holes left by partitions that have not been observed yet.
     return [...this.#topics.values()].flatMap((partitions) => partitions.filter(Boolean));
   }
 }

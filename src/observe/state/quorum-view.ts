@@ -1,10 +1,10 @@
 /**
- * The quorum of controllers as an all-knowing observer sees it: what each voter takes itself for, and the one
- * sequence of what they committed.
+ * A global view of the KRaft quorum: each voter's local state, and the sequence of committed
+ * records.
  *
- * A record is committed when a quorum leader first knows it to be on a majority. Where the disks of a
- * majority lied or were wiped, a later leader may have others in its place: from then on the quorum never
- * had them.
+ * A record is committed when a leader first knows that a majority has it. If a majority's disks
+ * were wiped or ignored fsync, a later leader may have different records at those offsets. The lost
+ * records are then dropped from the sequence.
  */
 import type {
   MetadataAppended,
@@ -22,19 +22,19 @@ import { MILLISECOND, type Micros, type Observers } from "../../sim/index.ts";
 
 export class VoterView {
   readonly id: number;
-  /** The node that it runs on; -1 until it has said something. */
+  /** ID of the voter's node, or -1 until its first observation. */
   node = -1;
   role: QuorumRole = "unattached";
   epoch = 0;
-  /** Whom it follows, or itself; -1: nobody. */
+  /** The leader as this voter knows it, possibly itself, or -1 for none. */
   leader = -1;
-  /** With the disk that it has now. */
+  /** Whether it can vote with its current disk. */
   hasVote = true;
-  /** All that it has, as it stated it. */
+  /** Its whole log, as observed. */
   readonly log: MetadataBatch[] = [];
-  /** When its process started last; -1 before the first time. */
+  /** When its process last started, or -1 if never. */
   loadedAt = -1;
-  /** What was missing when it started last. */
+  /** The batches that were missing at its last start. */
   lost: readonly MetadataBatch[] = [];
 
   constructor(id: number) {
@@ -46,20 +46,20 @@ export class VoterView {
     return last === undefined ? 0 : endOfBatch(last);
   }
 
-  /** Cuts its log, and gives what was behind. */
+  /** Truncates the log and returns the removed batches. */
   cutTo(offset: number): MetadataBatch[] {
     const place = this.log.findIndex(({ baseOffset }) => baseOffset >= offset);
     return place < 0 ? [] : this.log.splice(place);
   }
 
-  /** Whether it has a batch, and with it all before that. */
+  /** True if the log has this batch, and therefore all earlier ones. */
   has(batch: MetadataBatch): boolean {
     const own = this.log.find(({ baseOffset }) => baseOffset === batch.baseOffset);
     return own?.prefixHash === batch.prefixHash;
   }
 }
 
-/** What the quorum forgot, and what is left of its log. */
+/** The committed records that the quorum lost, and the ones that remain. */
 export interface ForgottenMetadata {
   readonly kept: readonly MetadataBatch[];
   readonly lost: readonly MetadataBatch[];
@@ -67,13 +67,13 @@ export interface ForgottenMetadata {
 }
 
 export class QuorumView {
-  /** By id, of those that have said something. */
+  /** The observed controllers, by ID. */
   readonly voters = new Map<number, VoterView>();
-  /** Ids of the voters, as committed last; empty where they never change. */
+  /** IDs in the latest committed voter set. Empty for a static quorum. */
   voterIds: readonly number[] = [];
-  /** All that was committed, in order. */
+  /** All committed batches, in order. */
   readonly committed: MetadataBatch[] = [];
-  /** When the clocks that were set back have caught up: their timers stand still until then [KRA-8]. */
+  /** When all clocks that were set back will have caught up. Their timers stall until then [KRA-8]. */
   clocksCaughtUpAt: Micros = 0;
   readonly #committed: ((batch: MetadataBatch, at: Micros) => void)[] = [];
   readonly #forgotten: ((lost: ForgottenMetadata) => void)[] = [];
@@ -108,7 +108,7 @@ export class QuorumView {
     });
     observers.on<MetadataSnapshotFetched>("MetadataSnapshotFetched", (o) => {
       if (o.controller < 0) return;
-      // It stands for the records that its leader had.
+      // The snapshot stands in for the leader's records up to its end offset.
       const known = this.voter(o.leader).log.filter((batch) => endOfBatch(batch) <= o.endOffset);
       this.voter(o.controller).log.splice(0, Number.POSITIVE_INFINITY, ...known);
     });
@@ -126,7 +126,7 @@ export class QuorumView {
     return voter;
   }
 
-  /** Who leads in the newest epoch, as it believes; null while nobody does. */
+  /** The voter that believes it leads in the highest epoch, or null if there is none. */
   get leader(): VoterView | null {
     let newest: VoterView | null = null;
     for (const voter of this.voters.values()) {
@@ -143,13 +143,13 @@ export class QuorumView {
     this.#forgotten.push(listener);
   }
 
-  /** Where what was committed ends. */
+  /** The end offset of the committed log. */
   get endOffset(): number {
     const last = this.committed[this.committed.length - 1];
     return last === undefined ? 0 : endOfBatch(last);
   }
 
-  /** The committed batch that ends at an offset, nearly always one of the newest; null: none does. */
+  /** Returns the committed batch that ends at `offset`, or null. It is nearly always a recent one. */
   endingAt(offset: number): MetadataBatch | null {
     const last = this.committed.findLast(({ baseOffset }) => baseOffset < offset);
     return last !== undefined && endOfBatch(last) === offset ? last : null;
@@ -159,7 +159,7 @@ export class QuorumView {
     const { committed } = this;
     if (batch.baseOffset < this.endOffset) {
       const place = committed.findIndex(({ baseOffset }) => baseOffset >= batch.baseOffset);
-      // A new leader tells again what its predecessor has told.
+      // A new leader reports commits that its predecessor already reported.
       if (committed[place]?.prefixHash === batch.prefixHash) return;
       const lost = committed.splice(place);
       for (const listener of this.#forgotten) listener({ kept: committed, lost, at });

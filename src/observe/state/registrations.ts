@@ -1,4 +1,4 @@
-/** Registrations of brokers in what either control plane commits. */
+/** Extracts broker registrations from the commits of either control plane. */
 import { BROKER_IDS } from "../../model/kafka/zookeeper/paths.ts";
 import type { MetadataBatch } from "../../model/protocol/metadata-records.ts";
 import type { Txn } from "../../model/zookeeper/txn.ts";

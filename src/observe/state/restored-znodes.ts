@@ -1,23 +1,21 @@
-/**
- * What znodes hold again when the ensemble has forgotten transactions [C-1g]: no transaction says so.
- */
+/** Computes the contents that znodes revert to when the ensemble loses transactions [C-1g]. */
 import type { Txn } from "../../model/zookeeper/txn.ts";
 import { eachZnodeWrite } from "./znodes.ts";
 
 export interface Znode {
   readonly data: string;
   readonly version: number;
-  /** Session, 0 for persistent. */
+  /** The owning session, or 0 for a persistent znode. */
   readonly ephemeralOwner: number;
 }
 
 export interface RestoredZnode {
   readonly path: string;
-  /** null: it does not exist any more. */
+  /** Null if the znode no longer exists. */
   readonly znode: Znode | null;
 }
 
-/** The znodes that `lost` had written as `kept` leaves them, in the order of their last writes. */
+/** Returns each znode written by `lost`, with its contents after `kept`, in order of last write. */
 export function restoredZnodes(
   kept: readonly (Txn | null)[],
   lost: readonly (Txn | null)[],

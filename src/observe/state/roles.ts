@@ -1,8 +1,7 @@
 /**
- * Who plays which part now, as machines: the leader of a partition, the controller, ZooKeeper's leader.
- * A face of the view for whoever strikes at them; nothing is said about who *believes* to be what. By
- * convention the broker with id n is the node named `b<n>`, and the controllers `ctl1`, `ctl2` of KRaft have
- * ids from 3001 on: brokers and controllers share theirs.
+ * Maps the current roles to nodes, so that faults can target them. By convention, broker n runs on
+ * the node named `b<n>`. KRaft controllers `ctl1`, `ctl2` and so on have IDs from 3001, because
+ * brokers and controllers share one ID space.
  */
 import { javaHash, OFFSETS_TOPIC } from "../../model/protocol/internal-topics.ts";
 import type { SimNode, World } from "../../sim/index.ts";
@@ -13,29 +12,39 @@ export interface PartitionName {
   readonly partition: number;
 }
 
-/** `b<id>`. */
+/** Returns the broker's node name, `b<id>`. */
 export function brokerName(id: number): string {
   return `b${id}`;
 }
 
 const BEFORE_CONTROLLERS = 3000;
 
-/** Of the first, second ... controller of KRaft, from 1. */
+/** Returns the ID of the nth KRaft controller, counting from 1. */
 export function controllerId(number: number): number {
   return BEFORE_CONTROLLERS + number;
 }
 
-/** `ctl1`. */
+/** Returns the controller's node name, such as `ctl1`. */
 export function controllerName(id: number): string {
   return `ctl${id - BEFORE_CONTROLLERS}`;
 }
 
+/**
+ * Finds the node that currently holds a role, such as a partition's leader or the controller.
+ * Custom faults use it to pick their targets. Partition roles reflect committed metadata, not what
+ * each broker believes.
+ *
+ * @example
+ * ```ts
+ * const leader = roles.leader("orders", 0); // null while the partition is offline
+ * ```
+ */
 export class Roles {
   readonly #world: World;
   readonly #view: ClusterView;
   readonly #byName = new Map<string, SimNode>();
 
-  /** Without a view, make it before the world boots: what was stated earlier is not known. */
+  /** If you pass no view, call this before the world boots, or earlier observations are missed. */
   constructor(world: World, view: ClusterView = new ClusterView(world.observers)) {
     this.#world = world;
     this.#view = view;
@@ -59,7 +68,7 @@ export class Roles {
     return this.#brokers([this.#view.partition(topic, partition).state?.leader ?? -1])[0] ?? null;
   }
 
-  /** Leader of the partition of offsets that a group belongs to; null before there are any. */
+  /** The group's coordinator, or null before the offsets topic exists. */
   coordinator(group: string): SimNode | null {
     const count = this.#view.topics.get(OFFSETS_TOPIC)?.length ?? 0;
     return count === 0 ? null : this.leader(OFFSETS_TOPIC, javaHash(group) % count);
@@ -75,18 +84,18 @@ export class Roles {
     return this.#brokers(this.#view.partition(topic, partition).assignment?.replicas ?? []);
   }
 
-  /** The active controller, running or not; null between two controllers. */
+  /** The active controller, running or not, or null while there is none. */
   controller(): SimNode | null {
     return this.#brokers([this.#view.activeController ?? -1])[0] ?? null;
   }
 
-  /** KRaft: who leads the quorum in its newest epoch, as it believes; null while nobody does. */
+  /** In KRaft, the controller that believes it leads the quorum in the highest epoch, or null. */
   controllerLeader(): SimNode | null {
     const { leader } = this.#view.quorum;
     return leader === null ? null : this.#world.node(leader.node);
   }
 
-  /** The ZooKeeper server that serves as leader; null while none does. */
+  /** The serving ZooKeeper leader, or null if there is none. */
   zooKeeperLeader(): SimNode | null {
     const { leader } = this.#view.ensemble;
     return leader === null ? null : this.#world.node(leader.node);
@@ -100,7 +109,7 @@ export class Roles {
     );
   }
 
-  /** Of a topic that exists, by its id; null if there is none. */
+  /** Looks up an existing partition by topic ID. Returns null if there is none. */
   partitionById(topicId: string, partition: number): PartitionName | null {
     for (const partitions of this.#view.topics.values()) {
       const found = partitions[partition];

@@ -1,6 +1,6 @@
 /**
- * Kafka's znodes as they appear in committed transactions: which path is what, and what it holds
- * [ZK-20, ZK-30]. Deletions by the end of a session are writes like any other here.
+ * Decodes the paths and contents of Kafka's znodes in committed transactions [ZK-20, ZK-30].
+ * Deletions caused by a session ending are treated as ordinary writes.
  */
 import type { Txn } from "../../model/zookeeper/txn.ts";
 
@@ -11,14 +11,14 @@ export type ZnodeWrite =
       readonly op: "create" | "setData";
       readonly path: string;
       readonly data: string;
-      /** After the write; 0 for a create. */
+      /** The version after the write, which is 0 for a create. */
       readonly version: number;
-      /** Session, 0 for persistent; only known for creates. */
+      /** The owning session, or 0 for a persistent znode. Known only for creates. */
       readonly ephemeralOwner: number;
     }
   | { readonly op: "delete"; readonly path: string; readonly session: number | null };
 
-/** Calls `visit` for each znode written by `txn`, in order; for the parts of a multi one by one. */
+/** Calls `visit` for each znode that `txn` writes, in order, including each part of a multi. */
 export function eachZnodeWrite(txn: Txn, visit: (write: ZnodeWrite) => void): void {
   switch (txn.type) {
     case "create":
@@ -56,8 +56,9 @@ export function eachZnodeWrite(txn: Txn, visit: (write: ZnodeWrite) => void): vo
 }
 
 /**
- * `/brokers/topics/<t>` (partition null) or `/brokers/topics/<t>/partitions/<p>/state`; null for any
- * other path below `/brokers/topics/`.
+ * Parses `/brokers/topics/<t>` (with a null partition) or
+ * `/brokers/topics/<t>/partitions/<p>/state`. Returns null for any other path below
+ * `/brokers/topics/`.
  */
 export function topicPartitionOf(path: string): { topic: string; partition: number | null } | null {
   const parts = path.split("/");

@@ -1,6 +1,6 @@
 /**
- * The cluster's metadata as ZooKeeper has it: committed transactions in, metadata.ts out. Who asks for some of
- * it only, leaves the rest out.
+ * Translates committed ZooKeeper transactions into calls to metadata.ts. Callers may implement only
+ * the methods they need.
  */
 import {
   BROKER_IDS,
@@ -32,7 +32,7 @@ export function readTxn(txn: Txn, at: Micros, metadata: Partial<Metadata>): void
   });
 }
 
-/** First who is assigned, because the states are judged by that. */
+/** Reports assignments first, because partition states are checked against them. */
 export function readRestored(
   restored: readonly RestoredZnode[],
   at: Micros,

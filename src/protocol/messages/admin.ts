@@ -1,4 +1,4 @@
-/** What operators ask for: requests and responses, in all versions of Kafka 3.9. */
+/** Admin requests and responses, in every version that Kafka 3.9 supports. */
 import { api, type SimulatedRequest, type SimulatedResponse } from "../api.ts";
 import { array, bool, int8, int16, int32, string, struct, uuid } from "../schema.ts";
 
@@ -8,7 +8,7 @@ export const CreateTopics = api(
     topics: array(
       struct({
         name: string,
-        /** -1: broker default, or given by `assignments`. */
+        /** -1 to use the broker default or `assignments`. */
         numPartitions: int32,
         replicationFactor: int16,
         assignments: array(struct({ partitionIndex: int32, brokerIds: array(int32) })),
@@ -76,7 +76,7 @@ export const CreatePartitions = api(
         name: string,
         /** The new total. */
         count: int32,
-        /** Of the added partitions, in order; null: by the formula [CTL-73]. */
+        /** Replicas of the added partitions, in order. Null assigns them automatically [CTL-73]. */
         assignments: array(struct({ brokerIds: array(int32) })).nullable(),
       }),
     ),
@@ -98,7 +98,7 @@ export const DescribeConfigs = api(
       struct({
         resourceType: int8,
         resourceName: string,
-        /** null: all. */
+        /** Null selects all keys. */
         configurationKeys: array(string).nullable(),
       }),
     ),
@@ -166,7 +166,7 @@ export const ElectLeaders = api(
   { key: 43, versions: [0, 2], flexible: 2 },
   struct({
     electionType: int8.since(1),
-    /** null: all partitions that need it. */
+    /** Null selects all partitions that need an election. */
     topicPartitions: array(struct({ topic: string, partitions: array(int32) })).nullable(),
     timeoutMs: int32.or(60_000),
   }),
@@ -197,7 +197,8 @@ export const AlterPartitionReassignments = api(
         name: string,
         partitions: array(
           struct({
-            partitionIndex: int32 /** Target in its order; null cancels. */,
+            partitionIndex:
+              int32 /** The target replicas, in order. Null cancels the reassignment. */,
             replicas: array(int32).nullable().or(null),
           }),
         ),
@@ -227,7 +228,7 @@ export const ListPartitionReassignments = api(
   { key: 46, versions: [0, 0], flexible: 0 },
   struct({
     timeoutMs: int32.or(60_000),
-    /** null: all that are running. */
+    /** Null selects all ongoing reassignments. */
     topics: array(struct({ name: string, partitionIndexes: array(int32) }))
       .nullable()
       .or(null),
@@ -252,7 +253,7 @@ export const ListPartitionReassignments = api(
   }),
 );
 
-// What simulated nodes send.
+// Message types used by simulated nodes.
 export type CreateTopicsRequest = SimulatedRequest<typeof CreateTopics>;
 export type CreateTopicsResponse = SimulatedResponse<typeof CreateTopics>;
 export type CreatableTopic = CreateTopicsRequest["topics"][number];

@@ -1,11 +1,11 @@
-/** What a client asks first, and of the cluster: requests and responses, in all versions of Kafka 3.9. */
+/** Cluster metadata requests and responses, in every version that Kafka 3.9 supports. */
 import { api, type SimulatedRequest, type SimulatedResponse } from "../api.ts";
 import { array, bool, int8, int16, int32, optional, string, struct, uuid } from "../schema.ts";
 
 export const Metadata = api(
   { key: 3, versions: [0, 12], flexible: 9 },
   struct({
-    /** null asks for all topics. */
+    /** Null selects all topics. */
     topics: array(
       struct({ topicId: uuid.since(10).wireOnly(), name: string.nullable(10).simulated<string>() }),
     ).nullable(1),
@@ -77,7 +77,7 @@ export const DescribeCluster = api(
 export const DescribeTopicPartitions = api(
   { key: 75, versions: [0, 0], flexible: 0 },
   struct({
-    /** None: all. */
+    /** An empty list selects all topics. */
     topics: array(struct({ name: string })),
     responsePartitionLimit: int32.or(2000).wireOnly(),
     cursor: optional(struct({ topicName: string, partitionIndex: int32 })).wireOnly(),
@@ -110,7 +110,7 @@ export const DescribeTopicPartitions = api(
   }),
 );
 
-// What simulated nodes send.
+// Message types used by simulated nodes.
 export type MetadataRequest = SimulatedRequest<typeof Metadata>;
 export type MetadataResponse = SimulatedResponse<typeof Metadata>;
 export type MetadataTopic = MetadataResponse["topics"][number];

@@ -1,4 +1,7 @@
-/** How a connection begins: versions and credentials, before the cluster hears of the client. */
+/**
+ * Connection setup: version negotiation and authentication, which are handled before requests reach
+ * the cluster.
+ */
 import { api } from "../api.ts";
 import { array, blob, bool, int16, int32, int64, string, struct } from "../schema.ts";
 

@@ -8,7 +8,7 @@ export interface ControlHeader {
   readonly brokerEpoch: number;
 }
 
-/** A partition's leader, epochs, ISR and replicas, as a controller tells them [CTL-33]. */
+/** A partition's leader, epochs, ISR and replicas, as sent by the controller [CTL-33]. */
 export interface LeaderAndIsrPartitionState {
   readonly partitionIndex: number;
   readonly controllerEpoch: number;
@@ -91,7 +91,7 @@ export interface AlterPartitionRequest {
       readonly partitionIndex: number;
       readonly leaderEpoch: number;
       readonly newIsr: readonly number[];
-      /** In KRaft: the broker epoch of each member, as its last fetch had it; -1: unknown [QCT-39]. */
+      /** In KRaft, each member's broker epoch from its last fetch, or -1 if unknown [QCT-39]. */
       readonly isrEpochs?: readonly number[];
       readonly leaderRecoveryState: number;
       readonly partitionEpoch: number;
@@ -160,7 +160,10 @@ export interface WriteTxnMarkersResponse {
   }[];
 }
 
-/** Requests that only brokers and controllers send; no client ever does, so they have no bytes here. */
+/**
+ * Requests that only brokers and controllers send. They need no wire encoding, because no client
+ * uses them.
+ */
 export interface InternalBodies {
   readonly LeaderAndIsr: readonly [LeaderAndIsrRequest, LeaderAndIsrResponse];
   readonly StopReplica: readonly [StopReplicaRequest, StopReplicaResponse];

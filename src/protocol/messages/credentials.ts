@@ -1,10 +1,10 @@
-/** Who may log in by SCRAM, and what proves it (KIP-554). */
+/** Management of SCRAM credentials (KIP-554). */
 import { api } from "../api.ts";
 import { array, blob, int8, int16, int32, string, struct } from "../schema.ts";
 
 export const DescribeUserScramCredentials = api(
   { key: 50, versions: [0, 0], flexible: 0 },
-  /** null: all users. */
+  /** Null selects all users. */
   struct({ users: array(struct({ name: string })).nullable() }),
   struct({
     throttleTimeMs: int32,

@@ -1,4 +1,7 @@
-/** Records and offsets: requests and responses, in all versions of Kafka 3.9, and Produce 12. */
+/**
+ * Requests and responses for records and offsets, in every version that Kafka 3.9 supports, plus
+ * Produce v12.
+ */
 import { api, type SimulatedRequest, type SimulatedResponse } from "../api.ts";
 import type { RecordBatch } from "../records.ts";
 import {
@@ -18,7 +21,7 @@ import { transactionVersion } from "../transaction-version.ts";
 
 const leaderIdAndEpoch = struct({ leaderId: int32.or(-1), leaderEpoch: int32.or(-1) });
 const epochEndOffset = struct({ epoch: int32.or(-1), endOffset: int64.or(-1) });
-/** From `firstOffset` to its producer's next abort marker. */
+/** An aborted transaction, which runs from `firstOffset` to the producer's next abort marker. */
 const abortedRange = struct({ producerId: int64, firstOffset: int64 });
 
 export const Produce = api(
@@ -55,7 +58,7 @@ export const Produce = api(
               .since(8)
               .wireOnly(),
             errorMessage: string.since(8).nullable(8).or(null).wireOnly(),
-            /** KIP-951: where the leader is, on NOT_LEADER_OR_FOLLOWER; null when unknown. */
+            /** The current leader on NOT_LEADER_OR_FOLLOWER, or null if unknown (KIP-951). */
             currentLeader: leaderIdAndEpoch
               .since(10)
               .tagged(0)
@@ -83,22 +86,25 @@ export const Fetch = api(
     maxBytes: int32.since(3).or(2_147_483_647),
     /** 0 read_uncommitted, 1 read_committed. */
     isolationLevel: int8.since(4),
-    /** 0: none. A full request closes the session that it names (KIP-227). */
+    /** 0 for no session. A full request closes the session that it names (KIP-227). */
     sessionId: int32.since(7),
-    /** 0 opens a session, -1 does without one; else `topics` holds what changed since the last. */
+    /**
+     * 0 opens a session, and -1 uses none. Otherwise, `topics` lists only the changes since the
+     * last fetch.
+     */
     sessionEpoch: int32.since(7).or(-1),
     topics: array(
       struct({
-        /** Empty: unknown to the fetcher, and not checked. */
+        /** Empty if the fetcher does not know the ID, which skips the check. */
         topicId: uuid.since(13),
         topic: string.until(12),
         partitions: array(
           struct({
             partition: int32,
-            /** -1: no check. */
+            /** -1 skips the check. */
             currentLeaderEpoch: int32.since(9).or(-1),
             fetchOffset: int64,
-            /** -1: none, or a consumer. */
+            /** -1 for consumers, or if there is no such epoch. */
             lastFetchedEpoch: int32.since(12).or(-1),
             /** -1 for consumers. */
             logStartOffset: int64.since(5).or(-1),
@@ -108,7 +114,7 @@ export const Fetch = api(
         ),
       }),
     ),
-    /** Leave the session. */
+    /** Partitions to remove from the session. */
     forgottenTopicsData: array(
       struct({ topicId: uuid.since(13), topic: string.until(12), partitions: array(int32) }),
     ).since(7),
@@ -122,9 +128,9 @@ export const Fetch = api(
   struct({
     throttleTimeMs: int32.since(1).wireOnly(),
     errorCode: int16.since(7),
-    /** 0: the requests that follow must be full. */
+    /** 0 means that later requests must be full fetches. */
     sessionId: int32.since(7),
-    /** Of a session's later fetches: what there is something new of. */
+    /** In an incremental fetch, only the partitions that have changed. */
     responses: array(
       struct({
         topicId: uuid.since(13).wireOnly(),
@@ -136,10 +142,13 @@ export const Fetch = api(
             highWatermark: int64,
             lastStableOffset: int64.since(4).or(-1),
             logStartOffset: int64.since(5).or(-1),
-            /** Those that reach into the records, by first offset; null for read_uncommitted [TXN-41]. */
+            /**
+             * Aborted transactions that overlap the records, sorted by first offset. Null for
+             * read_uncommitted [TXN-41].
+             */
             abortedTransactions: array(abortedRange).since(4).nullable(4),
             preferredReadReplica: int32.since(11).or(-1).wireOnly(),
-            /** Whole batches; may begin before the fetch offset. */
+            /** Whole batches. The first may start before the fetch offset. */
             records: blob.nullable().or(null).simulated<readonly RecordBatch[]>(),
             snapshotId: struct({ endOffset: int64.or(-1), epoch: int32.or(-1) })
               .since(12)
@@ -203,10 +212,10 @@ export const ListOffsets = api(
   }),
 );
 
-/** What lies in the log directories of a broker. */
+/** Lists the contents of a broker's log directories. */
 export const DescribeLogDirs = api(
   { key: 35, versions: [0, 4], flexible: 2 },
-  /** null: all topics. */
+  /** Null selects all topics. */
   struct({ topics: array(struct({ topic: string, partitions: array(int32) })).nullable() }),
   struct({
     throttleTimeMs: int32.wireOnly(),
@@ -235,7 +244,7 @@ export const DescribeLogDirs = api(
   }),
 );
 
-/** Moves replicas to log directories of their broker. */
+/** Moves replicas between a broker's log directories. */
 export const AlterReplicaLogDirs = api(
   { key: 34, versions: [0, 2], flexible: 2 },
   struct({
@@ -265,7 +274,7 @@ export const DeleteRecords = api(
         name: string,
         partitions: array(
           struct({
-            partitionIndex: int32 /** First offset to be kept; -1 is the high watermark. */,
+            partitionIndex: int32 /** The first offset to keep, or -1 for the high watermark. */,
             offset: int64,
           }),
         ),
@@ -280,7 +289,8 @@ export const DeleteRecords = api(
         name: string,
         partitions: array(
           struct({
-            partitionIndex: int32 /** Smallest log start of the live replicas; -1 on an error. */,
+            partitionIndex:
+              int32 /** The lowest log start offset among the live replicas, or -1 on error. */,
             lowWatermark: int64,
             errorCode: int16,
           }),
@@ -316,9 +326,9 @@ export const OffsetForLeaderEpoch = api(
           struct({
             errorCode: int16,
             partition: int32,
-            /** -1 undefined. */
+            /** -1 if undefined. */
             leaderEpoch: int32.since(1).or(-1),
-            /** -1 undefined. */
+            /** -1 if undefined. */
             endOffset: int64.or(-1),
           }),
         ),
@@ -327,7 +337,7 @@ export const OffsetForLeaderEpoch = api(
   }),
 );
 
-// What simulated nodes send.
+// Message types used by simulated nodes.
 export type ProduceRequest = SimulatedRequest<typeof Produce>;
 export type ProduceResponse = SimulatedResponse<typeof Produce>;
 export type ProduceTopicData = ProduceRequest["topicData"][number];

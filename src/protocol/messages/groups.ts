@@ -1,4 +1,7 @@
-/** Consumer groups and their offsets: requests and responses, in all versions of Kafka 3.9. */
+/**
+ * Requests and responses for consumer groups and their offsets, in every version that Kafka 3.9
+ * supports.
+ */
 import { api, type SimulatedRequest, type SimulatedResponse } from "../api.ts";
 import { array, bool, bytes, int8, int16, int32, int64, string, struct } from "../schema.ts";
 
@@ -37,10 +40,10 @@ const joinRequest = struct({
   sessionTimeoutMs: int32,
   rebalanceTimeoutMs: int32.since(1).or(-1),
   memberId: string,
-  /** `group.instance.id`: a static member. */
+  /** The `group.instance.id` of a static member. */
   groupInstanceId: string.since(5).nullable(5).or(null),
   protocolType: string,
-  /** The preferred first. */
+  /** In order of preference. */
   protocols: array(struct({ name: string, metadata: bytes })),
   reason: string.since(8).nullable(8).or(null).wireOnly(),
 });
@@ -49,7 +52,10 @@ export const JoinGroup = api(
   { key: 11, versions: [0, 9], flexible: 6 },
   joinRequest.simulated<
     (typeof joinRequest)["sent"] & {
-      /** Of versions below 4: who has no id yet is taken in at once, and not sent back with one. */
+      /**
+       * Set for versions below 4, where a new member joins immediately instead of getting
+       * MEMBER_ID_REQUIRED.
+       */
       readonly requireKnownMemberId?: false;
     }
   >(),
@@ -60,7 +66,10 @@ export const JoinGroup = api(
     protocolType: string.since(7).nullable(7).or(null),
     protocolName: string.nullable(7),
     leader: string,
-    /** A static leader that came back: it leads, but the assignment stands [GRP-33]. */
+    /**
+     * True when a static leader rejoins: it is still the leader, but must keep the current
+     * assignment [GRP-33].
+     */
     skipAssignment: bool.since(9),
     memberId: string,
     /** For the leader only. */
@@ -81,7 +90,7 @@ export const SyncGroup = api(
     generationId: int32,
     memberId: string,
     groupInstanceId: string.since(3).nullable(3).or(null),
-    /** null is not checked; the next too. */
+    /** This field and the next are not checked if null. */
     protocolType: string.since(5).nullable(5).or(null),
     protocolName: string.since(5).nullable(5).or(null),
     /** From the leader only. */
@@ -113,7 +122,7 @@ export const LeaveGroup = api(
     groupId: string,
     members: array(
       struct({
-        /** Empty with an instance id: whoever has that one. */
+        /** May be empty if an instance ID identifies the member. */
         memberId: string,
         groupInstanceId: string.nullable().or(null),
         reason: string.since(5).nullable(5).or(null).wireOnly(),
@@ -126,7 +135,7 @@ export const LeaveGroup = api(
     errorCode: int16,
     members: array(
       struct({
-        /** Empty with an instance id: whoever has that one. */
+        /** May be empty if an instance ID identifies the member. */
         memberId: string,
         groupInstanceId: string.nullable(),
         errorCode: int16,
@@ -139,7 +148,7 @@ export const OffsetCommit = api(
   { key: 8, versions: [0, 9], flexible: 8 },
   struct({
     groupId: string,
-    /** NO_GENERATION: not as a member. */
+    /** NO_GENERATION for a commit from a non-member. */
     generationIdOrMemberEpoch: int32.since(1).or(-1),
     memberId: string.since(1),
     groupInstanceId: string.since(7).nullable(7).or(null),
@@ -151,7 +160,7 @@ export const OffsetCommit = api(
           struct({
             partitionIndex: int32,
             committedOffset: int64,
-            /** Of the last record before the offset; -1 unknown. */
+            /** Leader epoch of the last record before the offset, or -1 if unknown. */
             committedLeaderEpoch: int32.since(6).or(-1),
             commitTimestamp: int64.since(1).until(1).or(-1).wireOnly(),
             committedMetadata: string.nullable().simulated<string>(),
@@ -179,7 +188,7 @@ export const OffsetFetch = api(
         groupId: string,
         memberId: string.since(9).nullable(9).or(null),
         memberEpoch: int32.since(9).or(-1),
-        /** null: all that the group has. */
+        /** Null selects all of the group's topics. */
         topics: array(struct({ name: string, partitionIndexes: array(int32) })).nullable(),
       }),
     )
@@ -202,7 +211,7 @@ export const OffsetFetch = api(
             partitions: array(
               struct({
                 partitionIndex: int32,
-                /** -1: none. */
+                /** -1 if no offset is committed. */
                 committedOffset: int64,
                 committedLeaderEpoch: int32.or(-1),
                 metadata: string.nullable(),
@@ -265,7 +274,7 @@ export const DescribeGroups = api(
 export const ListGroups = api(
   { key: 16, versions: [0, 5], flexible: 3 },
   struct({
-    /** Names of states; empty: all. */
+    /** State names. An empty list selects all states. */
     statesFilter: array(string).since(4),
     typesFilter: array(string).since(5).wireOnly(),
   }),
@@ -310,12 +319,12 @@ export const OffsetDelete = api(
   }),
 );
 
-// What simulated nodes send.
+// Message types used by simulated nodes.
 export type FindCoordinatorRequest = SimulatedRequest<typeof FindCoordinator>;
 export type FindCoordinatorResponse = SimulatedResponse<typeof FindCoordinator>;
 export type JoinGroupRequest = SimulatedRequest<typeof JoinGroup>;
 export type JoinGroupResponse = SimulatedResponse<typeof JoinGroup>;
-/** An assignor that a member offers, with its subscription for it. */
+/** An assignor that a member supports, with the member's subscription. */
 export type GroupProtocol = JoinGroupRequest["protocols"][number];
 export type JoinGroupMember = JoinGroupResponse["members"][number];
 

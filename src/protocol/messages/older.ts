@@ -1,8 +1,8 @@
-/** What only older clients ask, and brokers answer by way of a newer request. */
+/** Legacy APIs that only older clients use. They are served by translating them to newer requests. */
 import { api } from "../api.ts";
 import { array, bool, int8, int16, int32, string, struct } from "../schema.ts";
 
-/** A resource has these settings of its own from now on, and no others. */
+/** Replaces all of a resource's dynamic settings. */
 export const AlterConfigs = api(
   { key: 33, versions: [0, 2], flexible: 2 },
   struct({

@@ -1,4 +1,4 @@
-/** The quorum of KRaft's controllers, as administrators see it: requests and responses of Kafka 3.9. */
+/** Admin requests and responses for the KRaft quorum, as of Kafka 3.9. */
 import { api } from "../api.ts";
 import {
   array,
@@ -17,16 +17,16 @@ const listeners = array(struct({ name: string, host: string, port: uint16 }));
 const replica = struct({
   replicaId: int32,
   replicaDirectoryId: uuid.since(2),
-  /** -1: the leader has not heard of it. */
+  /** -1 if the replica has not fetched from this leader. */
   logEndOffset: int64,
-  /** Wall times of the leader; -1: never. */
+  /** Timestamps from the leader's wall clock, or -1 for never. */
   lastFetchTimestamp: int64.since(1).or(-1),
   lastCaughtUpTimestamp: int64.since(1).or(-1),
 });
 const replicas = array(replica);
 export type QuorumReplica = ValueOf<typeof replica>;
 
-/** Of the one partition that the metadata log has. */
+/** The state of the metadata log's only partition. */
 export interface DescribedQuorum {
   readonly errorCode: number;
   readonly leaderId: number;
@@ -87,7 +87,7 @@ export const AddRaftVoter = api(
   outcome,
 );
 
-/** Of a broker that is gone for good. */
+/** Removes a broker that is permanently gone. */
 export const UnregisterBroker = api(
   { key: 64, versions: [0, 0], flexible: 0 },
   struct({ brokerId: int32 }),

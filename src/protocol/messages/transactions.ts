@@ -1,6 +1,6 @@
 /**
- * Producer ids and transactions: requests and responses, in all versions of Kafka 3.9, and those by which
- * transactions of version 2 are told.
+ * Requests and responses for producer IDs and transactions, in every version that Kafka 3.9
+ * supports, plus the versions needed for transaction version 2.
  */
 import { api, type SimulatedRequest, type SimulatedResponse } from "../api.ts";
 import { array, bool, int16, int32, int64, string, struct } from "../schema.ts";
@@ -19,7 +19,7 @@ export const InitProducerId = api(
     errorCode: int16,
     producerId: int64.or(-1),
     producerEpoch: int16,
-    /** The cluster's. */
+    /** The cluster's transaction version. */
     transactionVersion,
   }),
 );
@@ -27,15 +27,15 @@ export const InitProducerId = api(
 export const AddPartitionsToTxn = api(
   { key: 24, versions: [0, 5], flexible: 3 },
   struct({
-    /** A producer sends its own; a partition's leader may ask about several. */
+    /** A producer sends only its own transaction. A partition leader may send several. */
     transactions: array(
       struct({
         transactionalId: string,
         producerId: int64,
         producerEpoch: int16,
-        /** Adds nothing: are they in the transaction [TXN-16]? */
+        /** Only checks that the partitions are already in the transaction [TXN-16]. */
         verifyOnly: bool,
-        /** Of whoever adds partitions: 2 from their leaders. */
+        /** The sender's transaction version. In version 2, partition leaders add the partitions. */
         transactionVersion,
         topics: array(struct({ name: string, partitions: array(int32) })),
       }),
@@ -90,7 +90,7 @@ export const EndTxn = api(
   struct({
     throttleTimeMs: int32.wireOnly(),
     errorCode: int16,
-    /** For the next transaction; -1 by the rules of version 0. */
+    /** The ID and epoch for the next transaction, or -1 under transaction version 0. */
     producerId: int64.since(5).or(-1),
     producerEpoch: int16.since(5).or(-1),
   }),
@@ -103,7 +103,7 @@ export const TxnOffsetCommit = api(
     groupId: string,
     producerId: int64,
     producerEpoch: int16,
-    /** -1 with the two ids empty: the group does not fence the producer [TXN-62]. */
+    /** If this is -1 and both IDs below are empty, the group does not fence the producer [TXN-62]. */
     generationId: int32.since(3).or(-1),
     memberId: string.since(3),
     groupInstanceId: string.since(3).nullable(3).or(null),
@@ -153,7 +153,7 @@ export const DescribeProducers = api(
                 lastSequence: int32.or(-1),
                 lastTimestamp: int64.or(-1),
                 coordinatorEpoch: int32,
-                /** -1: no transaction of it is open here. */
+                /** -1 if the producer has no open transaction in this partition. */
                 currentTxnStartOffset: int64.or(-1),
               }),
             ),
@@ -175,7 +175,7 @@ export const DescribeTransactions = api(
         transactionalId: string,
         transactionState: string,
         transactionTimeoutMs: int32,
-        /** Milliseconds of the coordinator's clock; -1 while none is open. */
+        /** Milliseconds on the coordinator's clock, or -1 if no transaction is open. */
         transactionStartTimeMs: int64,
         producerId: int64,
         producerEpoch: int16,
@@ -188,10 +188,10 @@ export const DescribeTransactions = api(
 export const ListTransactions = api(
   { key: 66, versions: [0, 1], flexible: 0 },
   struct({
-    /** Names of states; empty: all. */
+    /** State names. An empty list selects all states. */
     stateFilters: array(string),
     producerIdFilters: array(int64),
-    /** Milliseconds that they have been open at least; -1: any. */
+    /** The minimum time open in milliseconds, or -1 for no filter. */
     durationFilter: int64.since(1).or(-1),
   }),
   struct({
@@ -204,15 +204,15 @@ export const ListTransactions = api(
   }),
 );
 
-// What simulated nodes send.
+// Message types used by simulated nodes.
 export type InitProducerIdRequest = SimulatedRequest<typeof InitProducerId>;
 export type InitProducerIdResponse = SimulatedResponse<typeof InitProducerId>;
-/** A transactional producer as it names itself to a coordinator. */
+/** The fields that identify a transactional producer to its coordinator. */
 export type OfTransaction = Omit<EndTxnRequest, "committed" | "transactionVersion">;
 
 export type AddPartitionsToTxnRequest = SimulatedRequest<typeof AddPartitionsToTxn>;
 export type AddPartitionsToTxnResponse = SimulatedResponse<typeof AddPartitionsToTxn>;
-/** A producer sends its own; a partition's leader may ask about several. */
+/** A producer sends only its own transaction. A partition leader may send several. */
 export type AddedPartitions = AddPartitionsToTxnRequest["transactions"][number];
 export type AddedResults = AddPartitionsToTxnResponse["resultsByTransaction"][number];
 /** Some partitions of one topic. */
@@ -226,7 +226,7 @@ export type TxnOffsetCommitResponse = SimulatedResponse<typeof TxnOffsetCommit>;
 
 export type DescribeProducersRequest = SimulatedRequest<typeof DescribeProducers>;
 export type DescribeProducersResponse = SimulatedResponse<typeof DescribeProducers>;
-/** What the leader of a partition knows of one producer. */
+/** A partition leader's state for one producer. */
 export type ActiveProducer =
   DescribeProducersResponse["topics"][number]["partitions"][number]["activeProducers"][number];
 export type DescribedTransaction = SimulatedResponse<

@@ -1,16 +1,16 @@
 /**
- * What other clients and frameworks call Kafka's settings: librdkafka, kafkajs, Spring. Names that differ
- * only in case or in what joins their words need no entry: see `spelling.ts`.
+ * Other names for Kafka's settings, from librdkafka, kafkajs and Spring. Names that differ only in
+ * case or separators need no entry; see `spelling.ts`.
  */
 
-/** Where a setting stands: a broker's, a topic's or a client's configuration. */
+/** The kind of configuration that a setting belongs to. */
 export type SettingOwner = "broker" | "topic" | "producer" | "consumer" | "zookeeper";
 
 export interface Alias {
   readonly key: string;
-  /** Other words for its values, in small letters. */
+  /** Alternative values, in lowercase, mapped to Kafka's. */
   readonly values?: { readonly [word: string]: string | number | boolean };
-  /** The name's unit in that of the key. */
+  /** The factor that converts the alias's unit to the Kafka setting's unit. */
   readonly times?: number;
 }
 
@@ -34,7 +34,7 @@ const BOTH_CLIENTS: { readonly [name: string]: Alias } = {
   maxRetryTime: { key: "retry.backoff.max.ms" },
 };
 
-/** By place; names as their makers write them. */
+/** Aliases by owner, spelled as in their original library. */
 export const ALIASES: { readonly [place in SettingOwner]: { readonly [name: string]: Alias } } = {
   broker: {
     "log.retention.hours": { key: "log.retention.ms", times: HOUR },
@@ -78,12 +78,12 @@ export const ALIASES: { readonly [place in SettingOwner]: { readonly [name: stri
     "fetch.max.wait": { key: "fetch.max.wait.ms" },
     "fetch.min.size": { key: "fetch.min.bytes" },
     "auto.commit.enable": { key: "enable.auto.commit" },
-    // Spring's names say no unit, as its values have one.
+    // Spring's names have no unit suffix, because its values include the unit.
     "auto.commit.interval": { key: "auto.commit.interval.ms" },
     "heartbeat.interval": { key: "heartbeat.interval.ms" },
     "max.poll.interval": { key: "max.poll.interval.ms" },
     sessionTimeout: { key: "session.timeout.ms" },
-    // JoinGroup's rebalance time-out, for which Java sends its longest time between two polls.
+    // JoinGroup's rebalance timeout, which the Java client sets to max.poll.interval.ms.
     rebalanceTimeout: { key: "max.poll.interval.ms" },
   },
   zookeeper: {},

@@ -1,41 +1,42 @@
 /**
- * Settings that tell a cluster in KRaft mode from one with ZooKeeper, as every Kafka since 4.0 has them. They
- * change nothing in the brokers of the simulation: they choose what stands behind them, as `--mode` does.
+ * Detects KRaft mode from broker settings, which every cluster since 4.0 has. These settings do not
+ * configure the simulated brokers. They select the control plane, like `--mode`.
  */
 import { meaningOf } from "./spelling.ts";
 
-/** What a setting is read as, for the user; by its name in Kafka. */
+/** Maps each Kafka setting to the option it is interpreted as, for display. */
 export const CHOOSES: { readonly [key: string]: string } = {
   "process.roles": "--mode kraft",
   "controller.quorum.voters": "cluster.controllers",
 };
 
 export interface KRaftSettings {
-  /** Null: the settings do not tell how many there are. */
+  /** Null if the settings do not specify the number. */
   readonly controllers: number | null;
-  /** Each process is broker and controller. */
+  /** True if each process is both a broker and a controller. */
   readonly combined: boolean;
 }
 
-/** Null: the broker's settings are not those of a cluster in KRaft mode. */
+/** Returns null if the broker settings do not indicate KRaft mode. */
 export function kraftSettings(config: { readonly [name: string]: unknown }): KRaftSettings | null {
-  const said = new Map<string, string>();
+  const values = new Map<string, string>();
   for (const [name, value] of Object.entries(config)) {
     const meaning = meaningOf(name, "broker");
     if (meaning !== null && "withoutEffect" in meaning) {
-      said.set(meaning.withoutEffect, String(value).trim());
+      values.set(meaning.withoutEffect, String(value).trim());
     }
   }
   const listed = (name: string) =>
-    said
+    values
       .get(name)
       ?.split(/\s*,\s*/)
       .filter(Boolean) ?? [];
   const roles = listed("process.roles");
   // `1@host:9093,2@host:9093`
   const voters = listed("controller.quorum.voters");
-  // Images have roles of their own. Brokers that are about to leave ZooKeeper name both.
-  const isQuorum = voters.length > 0 && !said.has("zookeeper.connect");
+  // Container images may not set process.roles. Brokers migrating from ZooKeeper list both voters
+  // and zookeeper.connect.
+  const isQuorum = voters.length > 0 && !values.has("zookeeper.connect");
   if (roles.length === 0 && !isQuorum) return null;
   return { controllers: voters.length === 0 ? null : voters.length, combined: roles.length > 1 };
 }

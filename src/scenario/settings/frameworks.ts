@@ -1,4 +1,4 @@
-/** Where Spring Boot, Spring Cloud Stream and Quarkus keep the settings of Kafka's clients. */
+/** Locates Kafka client settings in Spring Boot, Spring Cloud Stream and Quarkus configuration. */
 import { meaningOf } from "./spelling.ts";
 
 export const CLIENTS = ["producer", "consumer"] as const;
@@ -7,14 +7,14 @@ type Client = (typeof CLIENTS)[number];
 export interface ClientSetting {
   readonly clients: readonly Client[];
   readonly name: string;
-  /** Of two values for one setting the higher rank wins, wherever they stand in the file. */
+  /** If a setting appears twice, the higher rank wins, regardless of order in the file. */
   readonly rank: number;
 }
 
 interface Section {
-  /** Its groups: `name` of the setting, and `client` unless it is for both. */
+  /** Captures the setting's `name`, and `client` unless the section applies to both clients. */
   readonly path: RegExp;
-  /** The framework's own options stand there, too, so an unknown name is no misspelling. */
+  /** True if the section also holds framework options, so that an unknown name is not a typo. */
   readonly isMixed?: true;
 }
 
@@ -24,7 +24,7 @@ const BINDER = `${STREAM}\\.binder`;
 const BINDING = `${STREAM}\\.bindings\\.[^.]+`;
 const below = (path: string) => new RegExp(`^${path}\\.(?<name>.+)$`, "i");
 
-/** From the general to the specific. */
+/** Ordered from general to specific. */
 const SPRING: readonly Section[] = [
   { path: below("spring\\.kafka\\.properties") },
   { path: below(`spring\\.kafka\\.${CLIENT}`) },
@@ -42,21 +42,27 @@ const QUARKUS: readonly Section[] = [
   { path: below("mp\\.messaging\\.(?<client>incoming|outgoing)\\.[^.]+"), isMixed: true },
 ];
 
-/** Quarkus runs with this profile unless it is told otherwise. */
+/** Quarkus's default profile. */
 const PRODUCTION = "%prod.";
 
-/** Whether a file with this path in it configures an application. */
+/** True if this property path indicates a framework's configuration file. */
 export function isOfFramework(path: string): boolean {
   return /^(%[\w,-]+\.)?(spring|quarkus|mp\.messaging)\./.test(path);
 }
 
-/** Those of a file with these paths. In Spring, `kafka.*` means whatever the application makes of it. */
+/**
+ * Returns the sections that apply to a file. `kafka.*` counts only in Quarkus; in Spring it is
+ * application-defined.
+ */
 export function sectionsOf(paths: readonly string[]): readonly Section[] {
   const isQuarkus = paths.some((path) => isOfFramework(path) && !path.startsWith("spring."));
   return isQuarkus ? [...SPRING, ...QUARKUS] : SPRING;
 }
 
-/** `spring.kafka.consumer.properties[max.poll.interval.ms]`; null: no setting of Kafka's clients. */
+/**
+ * Parses a path such as `spring.kafka.consumer.properties[max.poll.interval.ms]`. Returns null if
+ * it is not a Kafka client setting.
+ */
 export function clientSetting(path: string, sections: readonly Section[]): ClientSetting | null {
   if (path.startsWith(PRODUCTION)) {
     const setting = clientSetting(path.slice(PRODUCTION.length), sections);
@@ -74,7 +80,10 @@ export function clientSetting(path: string, sections: readonly Section[]): Clien
   return section.isMixed ? null : { clients: named, name, rank };
 }
 
-/** What is about Kafka and reaches no simulated client: listeners, Streams, addresses, other profiles. */
+/**
+ * Returns the Kafka-related options that reach no simulated client, such as listeners, Streams,
+ * addresses and other profiles.
+ */
 export function frameworkOptions(paths: readonly string[]): string[] {
   const aboutKafka =
     /^(%[\w,-]+\.)?(mp\.messaging|(spring\.(cloud\.stream\.(.+\.)?)?|quarkus\.)?kafka(-streams)?)\./;

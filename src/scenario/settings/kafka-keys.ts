@@ -1,12 +1,12 @@
 /**
- * Kafka's keys that the simulation does not follow, so that a file pasted from a real cluster is told from
- * a misspelt one. Names of Kafka 3.9 to 4.4, with some of older versions and of what is often configured
- * beside it (authorizers, schema registries, Spring); whole families by their beginning.
+ * Valid Kafka settings that are not simulated. Listing them distinguishes a real cluster's
+ * configuration from typos. The lists cover Kafka 3.9 to 4.4, some older names, and tools that are
+ * often configured alongside it (authorizers, schema registries, Spring).
  */
 
 const words = (text: string): readonly string[] => text.trim().split(/\s+/);
 
-/** Whatever begins so has no effect here, wherever it stands. */
+/** Any setting with one of these prefixes has no effect in the simulation. */
 export const FAMILIES: readonly string[] = words(`
   alter. basic.auth. compression. confluent. connections. controller.performance. controller.quorum.
   delegation.token. errors.deadletterqueue. group.consumer. group.share. group.streams. internal.
@@ -15,7 +15,7 @@ export const FAMILIES: readonly string[] = words(`
   share. socket. specific. spring. ssl. telemetry. unstable. zookeeper.ssl.
 `);
 
-/** Names of librdkafka, which clients in C, Go, Python, .NET and Node wrap. */
+/** Settings of librdkafka, which clients in C, Go, Python, .NET and Node wrap. */
 const OF_LIBRDKAFKA = `
   api.version.fallback.ms api.version.request api.version.request.timeout.ms background_event_cb
   batch.num.messages broker.address.family broker.address.ttl broker.version.fallback
@@ -35,7 +35,7 @@ const OF_LIBRDKAFKA = `
   topic.metadata.refresh.fast.interval.ms topic.metadata.refresh.sparse
 `;
 
-/** Of Kafka's clients before 0.9. */
+/** Settings of Kafka's clients before 0.9. */
 const OF_FORMER_CLIENTS = `
   compressed.topics consumer.id consumer.timeout.ms dual.commit.enabled key.serializer.class
   offsets.storage producer.type queue.enqueue.timeout.ms queued.max.message.chunks
@@ -44,7 +44,7 @@ const OF_FORMER_CLIENTS = `
   zookeeper.sync.time.ms
 `;
 
-/** Options of kafkajs that have no setting of Kafka behind them. */
+/** kafkajs options that have no Kafka equivalent. */
 const OF_KAFKAJS = `
   authenticationTimeout autoCommit autoCommitThreshold brokers createPartitioner
   eachBatchAutoResolve enforceRequestTimeout logCreator logLevel partitionAssigners

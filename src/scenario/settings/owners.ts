@@ -1,4 +1,7 @@
-/** Whose settings the entries of a file are: told by where they stand, or by who knows most of the names. */
+/**
+ * Decides whether a file's entries configure a broker, topic, producer or consumer, from their
+ * section or their names.
+ */
 import type { SettingOwner } from "./aliases.ts";
 import { CLIENTS, clientSetting, isOfFramework, sectionsOf } from "./frameworks.ts";
 import type { Entry } from "./properties.ts";
@@ -8,15 +11,15 @@ export type SettingsPlace = Exclude<SettingOwner, "zookeeper">;
 
 export interface Placed extends Entry {
   readonly place: SettingsPlace;
-  /** The topic whose setting it is; absent: each. */
+  /** The topic that the setting applies to. If absent, it applies to all. */
   readonly topic?: string | undefined;
-  /** Only in the file of a framework: see `ClientSetting`. */
+  /** Set only for framework files. See `ClientSetting`. */
   readonly rank?: number;
 }
 
-/** `place`: the user's word; null: told by the names. */
+/** `place` is the owner that the user specified, or null to infer it from the names. */
 export function ownedBy(entries: readonly Entry[], place: SettingsPlace | null): Placed[] {
-  // `application.properties`: what is not of Kafka belongs to the application.
+  // In a file like `application.properties`, ignore the application's non-Kafka settings.
   if (place === null && isOfApplication(entries)) return ofApplication(entries);
   const owner = place ?? likeliest(entries);
   if (place !== null || owner === "broker" || owner === "topic") {
@@ -29,7 +32,7 @@ export function isOfApplication(entries: readonly Entry[]): boolean {
   return entries.some(({ name }) => isOfFramework(name));
 }
 
-/** What a framework hands to Kafka's clients. */
+/** Returns the settings that a framework passes to Kafka's clients. */
 export function ofApplication(entries: readonly Entry[]): Placed[] {
   const sections = sectionsOf(entries.map(({ name }) => name));
   return entries.flatMap((entry) => {
@@ -40,7 +43,10 @@ export function ofApplication(entries: readonly Entry[]): Placed[] {
   });
 }
 
-/** One file may serve both clients, as those of librdkafka do: then each takes what it knows. */
+/**
+ * One file may configure both clients, as with librdkafka. Each client then gets the settings it
+ * recognizes.
+ */
 function ofClients(entries: readonly Entry[], owner: SettingsPlace): Placed[] {
   const isKnown = ({ name }: Entry, place: SettingsPlace) => meaningOf(name, place) !== null;
   const other = CLIENTS.find((one) => one !== owner) as SettingsPlace;
@@ -51,7 +57,10 @@ function ofClients(entries: readonly Entry[], owner: SettingsPlace): Placed[] {
   });
 }
 
-/** Who knows most of the names; of several, for whom most have an effect; a broker before its clients. */
+/**
+ * Picks the owner that recognizes the most names. Ties go to the one with more simulated settings,
+ * and then to the broker.
+ */
 function likeliest(entries: readonly Entry[]): SettingsPlace {
   const places: readonly SettingsPlace[] = ["broker", "producer", "consumer", "topic"];
   const known = (place: SettingsPlace) => {

@@ -1,4 +1,4 @@
-/** Where settings of Kafka stand in a scenario, and whose they are there. */
+/** Finds the sections of a scenario that hold Kafka settings, and normalizes them. */
 import type { Fields } from "../fields.ts";
 import type { SettingOwner } from "./aliases.ts";
 import { type ReadSettings, readSettings, type SettingNote } from "./read-settings.ts";
@@ -6,11 +6,11 @@ import { type ReadSettings, readSettings, type SettingNote } from "./read-settin
 export interface SettledScenario {
   readonly value: Fields;
   readonly notes: readonly SettingNote[];
-  /** A path of the value as the file has it. */
+  /** Maps a normalized path back to its spelling in the file. */
   written(path: readonly PropertyKey[]): readonly PropertyKey[];
 }
 
-/** Whose settings a configuration holds, by its path; null: it is none. */
+/** Returns the owner of the configuration at `path`, or null if it is not a configuration section. */
 export function placeOf(path: readonly PropertyKey[]): SettingOwner | null {
   const [top, second, third] = path;
   if (top === "cluster") {
@@ -23,7 +23,7 @@ export function placeOf(path: readonly PropertyKey[]): SettingOwner | null {
   return places[top as keyof typeof places] ?? null;
 }
 
-/** The scenario with all its settings under Kafka's keys, in Kafka's types. */
+/** Converts all of a scenario's settings to Kafka's names and types. */
 export function settleSettings(value: Fields): SettledScenario {
   const notes: SettingNote[] = [];
   const names = new Map<string, ReadSettings["names"]>();

@@ -1,13 +1,13 @@
-/** Java's `.properties` and the `.env` files of containers: names and values with their lines. */
+/** Parses Java `.properties` and container `.env` files into names, values and line numbers. */
 
 export interface Entry {
   readonly name: string;
   readonly value: string;
-  /** From 1. */
+  /** Starts at 1. */
   readonly line: number;
 }
 
-/** Comments (`#`, `!`) and blank lines are left out; a line that ends in a backslash goes on. */
+/** Skips blank lines and comments (`#`, `!`). A trailing backslash continues a line. */
 export function readProperties(text: string, firstLine = 1): Entry[] {
   const entries: Entry[] = [];
   const lines = text.split(/\r\n?|\n/);
@@ -19,16 +19,16 @@ export function readProperties(text: string, firstLine = 1): Entry[] {
     while (/(^|[^\\])(\\\\)*\\$/.test(whole) && i + 1 < lines.length) {
       whole = whole.slice(0, -1) + (lines[++i] as string).trimStart();
     }
-    // As in a file that a shell reads.
+    // Allow a shell-style `export` prefix.
     whole = whole.replace(/^export\s+(?=[A-Za-z_]\w*=)/, "");
-    // A name ends at the first "=", ":" or blank.
+    // A name ends at the first "=", ":" or whitespace.
     const [, name = "", value = ""] = /^([^=:\s]+)\s*[=:\s]?\s*(.*)$/.exec(whole) ?? [];
     entries.push({ name, value: unquoted(name, value.replace(/(?<![\\\s])\s+$/, "")), line });
   }
   return entries;
 }
 
-/** In an environment's file a comment may stand behind a value, in Java's properties it is part of it. */
+/** A `.env` value may be followed by a comment. In Java properties, `#` is part of the value. */
 function unquoted(name: string, value: string): string {
   const isVariable = /^[A-Z][A-Z0-9_]*$/.test(name);
   const [, quote, inner] = /^(["'])(.*?)\1(\s+#.*)?$/.exec(value) ?? [];

@@ -1,4 +1,4 @@
-/** Files of settings in the forms that public projects keep them in: each is taken as it is. */
+/** Tests that settings files are accepted unmodified, in the forms that public projects use. */
 import { expect, test } from "vitest";
 import { resolveScenario } from "../scenario.ts";
 import { parseScenarioFile } from "../scenario-file.ts";
@@ -10,7 +10,7 @@ topics: [{ name: orders }]
 producers: [{ rate: 1 }]
 consumers: [{ count: 1, group: g }]`;
 
-/** The file's settings where they arrive. */
+/** Applies a settings file to a scenario and returns the resulting configuration. */
 function taken(file: string, text: string, variables: { readonly [name: string]: string } = {}) {
   const { overrides, notes } = readSettingsFile(text, file, null, variables);
   const { scenario } = resolveScenario(
@@ -40,7 +40,7 @@ test("Compose: three brokers and their ZooKeeper", () => {
   expect(taken("docker-compose.yml", text).cluster.config).toEqual({ "min.insync.replicas": 2 });
 });
 
-test("Compose: anchors, merged maps, variables without a value beside Kafka", () => {
+test("Compose: anchors, merged maps and unset variables of other services", () => {
   const text = `x-restart: &restart { restart: unless-stopped }
 services:
   web: { image: "$WEB_IMAGE", environment: { RETENTION_DAYS: } }
@@ -90,7 +90,7 @@ test("Compose: Bitnami's names in a list", () => {
   expect(config["auto.create.topics.enable"]).toBe(false);
 });
 
-test("an environment's file beside other programs", () => {
+test("a .env file shared with other programs", () => {
   const text = `# Images
 IMAGE_VERSION=1.9.0
 export TRACES=1
@@ -189,7 +189,7 @@ request.required.acks=1`;
   });
 });
 
-test("a broker's file of 0.8", () => {
+test("a Kafka 0.8 broker file", () => {
   const text = `broker.id=0
 port=9092
 log.dirs=/tmp/kafka-logs
@@ -202,7 +202,7 @@ kafka.metrics.polling.interval.secs=5`;
   expect(taken("kafka.properties", text).cluster.config["num.partitions"]).toBe(2);
 });
 
-test("Kafka's own consumer.properties: what only consumers follow is theirs", () => {
+test("Kafka's own consumer.properties is recognized as a consumer's", () => {
   const text =
     "bootstrap.servers=localhost:9092\ngroup.id=test-consumer-group\n#auto.offset.reset=\n";
   const { overrides } = readSettingsFile(text, "consumer.properties");
@@ -250,14 +250,14 @@ resource "aiven_kafka_topic" "customers" {
   expect(topics[0]?.config).not.toHaveProperty("min.insync.replicas");
 });
 
-test("Compose: five nodes of both roles are five brokers", () => {
+test("Compose: five combined nodes are five brokers", () => {
   const text = `x-node: &node
   KAFKA_CFG_PROCESS_ROLES: broker,controller
   KAFKA_CFG_CONTROLLER_QUORUM_VOTERS: 1@a:9093,2@b:9093,3@c:9093,4@d:9093,5@e:9093`;
   expect(taken("compose.yaml", text).cluster).toMatchObject({ brokers: 5, controllers: 5 });
 });
 
-test("Compose: values by alias, variables without one, brokers that differ", () => {
+test("Compose: aliased values, unset variables and brokers that differ", () => {
   const text = `x-copies: &copies 2
 services:
   a: { environment: { KAFKA_MIN_INSYNC_REPLICAS: *copies, KAFKA_LOG_RETENTION_MS: } }
@@ -272,7 +272,7 @@ services:
   });
 });
 
-test("Spring: a default of -1, lists, and the specific before the general", () => {
+test("Spring: a default of -1, lists, and specific settings overriding general ones", () => {
   const text = `spring.kafka:
   producer:
     retries: 3
@@ -289,7 +289,7 @@ test("Spring: a default of -1, lists, and the specific before the general", () =
   });
 });
 
-test("Spring: options that reach no client are told, even if there are no others", () => {
+test("Spring: options that reach no client are reported, even if there are no others", () => {
   const text = "server.port: 8080\nspring.kafka.listener.ack-mode: record\nkafka.retries: often";
   expect(taken("application.yml", text).notes).toEqual([
     { name: "spring.kafka.listener.ack-mode", key: null },
@@ -309,7 +309,7 @@ test("Spring Cloud Stream: the binder's settings and those of a binding", () => 
   expect(consumer).toMatchObject({ "max.poll.records": 20, "isolation.level": "read_committed" });
 });
 
-test("Quarkus: YAML in a ConfigMap, with the profile for production", () => {
+test("Quarkus: YAML in a ConfigMap, with the production profile", () => {
   const text = `kind: ConfigMap
 data:
   application.yaml: |
@@ -321,12 +321,12 @@ data:
   expect(notes).toContainEqual({ name: "retries=2", key: null, why: "overridden by line 4" });
 });
 
-test("a comment that ends in a backslash hides no setting", () => {
+test("a comment that ends in a backslash does not hide the next setting", () => {
   const text = "# logs were in D:\\kafka\\\nmin.insync.replicas=2\nnum.partitions=2";
   expect(taken("server.properties", text).cluster.config["min.insync.replicas"]).toBe(2);
 });
 
-test("settings for clients that the scenario lacks are told", () => {
+test("settings for clients that the scenario lacks are reported", () => {
   const { overrides } = readSettingsFile("max.poll.records=5", "consumer.properties");
   const file = parseScenarioFile(SCENARIO.replace(/^consumers.*/m, ""), "t.yaml");
   expect(resolveScenario(file, "1", overrides).notes).toEqual([

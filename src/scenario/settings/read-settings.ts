@@ -1,33 +1,33 @@
 /**
- * Settings as people paste them, under Kafka's keys and in its types: names in any spelling, quoted numbers
- * and booleans, words in any letter case, lists with blanks, hours where the key has milliseconds.
+ * Normalizes pasted settings to Kafka's names and types. It accepts any spelling of a name, quoted
+ * numbers and booleans, any letter case, spaces in lists, and other units such as hours.
  *
- * Left as they are, for the schema to complain about: names that Kafka does not know, and values that make
- * no sense. Draws (`{ pick }`, `{ between }`) keep their form.
+ * Unknown names and invalid values are left for the schema to report. Random choices (`{ pick }`,
+ * `{ between }`) keep their form.
  */
 import { CONSUMER_DEFAULTS, PRODUCER_DEFAULTS } from "../../model/clients/config.ts";
 import { BROKER_DEFAULTS, TOPIC_KEYS } from "../../model/kafka/config.ts";
 import { ZOOKEEPER_DEFAULTS } from "../../model/zookeeper/config.ts";
 import { isBetween, isPick } from "../draw.ts";
 import type { Alias, SettingOwner } from "./aliases.ts";
+import { allowedValues } from "./allowed-values.ts";
 import { CHOOSES } from "./control-plane.ts";
 import { meaningOf } from "./spelling.ts";
-import { settingWords } from "./words.ts";
 
-/** What became of a name that is not the key itself. */
+/** Explains how a setting was interpreted, if it was renamed or has no effect. */
 export interface SettingNote {
-  /** As written. */
+  /** The name as written. */
   readonly name: string;
-  /** What it was taken for; null: Kafka knows it, and it has no effect here. */
+  /** The Kafka setting it was read as, or null if it has no effect. */
   readonly key: string | null;
-  /** Why it has no effect, where that is not the simulation. */
+  /** Why it has no effect, if the reason is something other than not being simulated. */
   readonly why?: string;
 }
 
 export interface ReadSettings {
   readonly config: { readonly [key: string]: unknown };
   readonly notes: readonly SettingNote[];
-  /** The name in the file by key, where they differ. */
+  /** Maps each Kafka name to its spelling in the file, if they differ. */
   readonly names: ReadonlyMap<string, string>;
 }
 
@@ -62,7 +62,7 @@ export function readSettings(
       continue;
     }
     const { key, times = 1 } = meaning.alias;
-    // Of two names of one key the finer unit counts, as log.retention.ms before log.retention.hours.
+    // The name with the finer unit wins, so log.retention.ms overrides log.retention.hours.
     const before = units.get(key);
     if (before !== undefined && before <= times) {
       notes.push({ name, key: null });
@@ -111,7 +111,7 @@ const TIMES: { readonly [unit: string]: number } = {
   d: 86_400_000,
 };
 
-/** `604800000`, `1_048_576`; Spring's `16KB` and `500ms` where the key is a size or a time. */
+/** Parses `604800000` or `1_048_576`, and Spring's `16KB` or `500ms` for sizes and times. */
 function numberIn(text: string, key: string): number | null {
   const [, digits, unit = ""] = /^(-?\d[\d_]*(?:\.\d+)?)\s*([a-z]*)$/i.exec(text) ?? [];
   if (digits === undefined) return null;
@@ -121,8 +121,8 @@ function numberIn(text: string, key: string): number | null {
   return factor === undefined ? null : number * factor;
 }
 
-/** The word that is meant, whatever its letter case and the blanks in it. */
+/** Matches an allowed value, ignoring case and whitespace. */
 function wordIn(text: string, key: string): string | null {
   const plain = (word: string) => word.toLowerCase().replace(/\s+/g, "").replace(/-/g, "_");
-  return settingWords(key).find((word) => plain(word) === plain(text)) ?? null;
+  return allowedValues(key).find((word) => plain(word) === plain(text)) ?? null;
 }

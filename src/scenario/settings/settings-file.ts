@@ -1,6 +1,6 @@
 /**
- * Files in which people keep Kafka's settings, as changes of a scenario: `server.properties`, a
- * client's properties, Spring's, `.env`, YAML of many kinds (`yaml-settings.ts`) and Terraform's topics.
+ * Converts a settings file into scenario overrides. It supports `server.properties`, client and
+ * Spring properties, `.env` files, several kinds of YAML (`yaml-settings.ts`) and Terraform topics.
  */
 import { TOPIC_KEYS } from "../../model/kafka/config.ts";
 import { misspelt, nearest } from "../../util/nearest.ts";
@@ -21,7 +21,7 @@ export type { SettingsPlace } from "./owners.ts";
 
 export interface SettingsFile {
   readonly overrides: readonly Override[];
-  /** What has no effect here, and what is read under another name. */
+  /** Settings that have no effect or were read under another name. */
   readonly notes: readonly SettingNote[];
   readonly brokerIds: readonly number[];
 }
@@ -34,8 +34,8 @@ const PATHS: { readonly [place in SettingsPlace]: string } = {
 };
 
 /**
- * `place` is whose settings a file of properties has; null: told by its names. `variables` are those of the
- * environment, for `${MIN_ISR:-2}`. Throws ScenarioError.
+ * `place` is the owner of a properties file's settings, or null to infer it from their names.
+ * `variables` is the environment for references such as `${MIN_ISR:-2}`. Throws ScenarioError.
  */
 export function readSettingsFile(
   text: string,
@@ -46,14 +46,15 @@ export function readSettingsFile(
   const { entries: written, shape, values } = entriesOf(text, file, place);
   const options = frameworkOptions(Object.keys(values));
   if (written.length + shape.length + options.length === 0) {
-    throw new ScenarioError(file, null, "", "expected settings of Kafka, found none");
+    throw new ScenarioError(file, null, "", "found no Kafka settings in this file");
   }
-  // What the environment says counts more than what the file says of the same name.
+  // The environment takes precedence over values defined in the file.
   const plain = Object.entries(values).filter(([, value]) => !value?.includes("$"));
   const known = { ...Object.fromEntries(plain), ...variables };
   const entries = written.map((entry) => withVariables(entry, known, file));
   const unknown = entries.filter(({ name, place: owner }) => meaningOf(name, owner) === null);
-  // Kafka starts with names that it does not know. A misspelt one is refused all the same: it was meant.
+  // Kafka ignores unknown names, but reject likely typos, because the user meant them to take
+  // effect.
   const isForeign = (entry: Placed) =>
     nearestOf(entry) === null &&
     (isVariable(entry.name) || entry.rank !== undefined || unknown.length < entries.length);
@@ -85,7 +86,7 @@ export function readSettingsFile(
       ({ name, place: owner }) => owner === "broker" && /^(broker|node)\.id$/.test(settingOf(name)),
     )
     .flatMap(({ value }) => (/^\d+$/.test(value) ? [Number(value)] : []));
-  // A name may mean nothing to producers and much to consumers.
+  // Do not report a setting as ineffective if it applies to one of the two clients.
   const told = notes.filter(({ name, key }) => key !== null || !counted.has(name));
   return { overrides: [...overrides, ...shape], notes: told, brokerIds };
 }
@@ -102,7 +103,10 @@ function fromProperties(text: string, place: SettingsPlace | null): YamlSettings
   return { entries: ownedBy(entries, place), shape: [], values };
 }
 
-/** Where the entries go in a scenario: brokers first, single topics after what is for each. */
+/**
+ * Groups entries by scenario path: brokers first, and per-topic settings after those for all
+ * topics.
+ */
 function byPath(entries: readonly Placed[]): Map<string, Placed[]> {
   const groups = new Map<string, Placed[]>();
   for (const place of Object.keys(PATHS) as SettingsPlace[]) {
@@ -119,8 +123,8 @@ function byPath(entries: readonly Placed[]): Map<string, Placed[]> {
 }
 
 /**
- * Brokers, profiles and channels of one file may differ in a setting, of which a scenario has one value.
- * The most specific wins, then the last; other values are told in `notes`.
+ * Picks one value for a setting that differs between a file's brokers, profiles or channels. The
+ * most specific wins, then the last. The others are added to `notes`.
  */
 function winners(entries: readonly Placed[], notes: SettingNote[]): Placed[] {
   const ordered = entries.toSorted((a, b) => (a.rank ?? 0) - (b.rank ?? 0) || a.line - b.line);
@@ -137,7 +141,7 @@ function winners(entries: readonly Placed[], notes: SettingNote[]): Placed[] {
   });
 }
 
-/** The same for all names of one setting in one unit; null: the simulation does not follow it. */
+/** Returns a key shared by all names for one setting and unit, or null if it is not simulated. */
 function followedAs({ name, place }: Placed): string | null {
   const meaning = meaningOf(name, place);
   if (meaning === null || !("alias" in meaning)) return null;
@@ -157,12 +161,12 @@ function withVariables(entry: Placed, variables: Variables, file: string): Place
   return { ...entry, value };
 }
 
-/** A cluster in KRaft mode is run as one. */
+/** Returns the overrides that select KRaft, if the settings indicate it. */
 function controlPlane(settings: { readonly [name: string]: string }, from: string): Override[] {
   const kraft = kraftSettings(settings);
   if (kraft === null) return [];
   const { controllers, combined } = kraft;
-  // Settings of Kafka 4 unless they tell an older release.
+  // Assume the newest Kafka unless the settings indicate an older release.
   const release = /^[23]\./.test(settings["inter.broker.protocol.version"] ?? "") ? "3.9" : null;
   return [
     { key: "kafka", value: release ?? NEWEST_KAFKA.name, from },
@@ -178,11 +182,11 @@ function problemOf(entry: Placed): Problem {
   const { name, line, place } = entry;
   const near = nearestOf(entry);
   const message =
-    near === null ? `no setting of a ${place}` : `unknown setting. Did you mean "${near}"?`;
+    near === null ? `not a ${place} setting` : `unknown setting. Did you mean "${near}"?`;
   return { line, field: name, message };
 }
 
-/** The name that was meant, in the spelling of the one that stands there. */
+/** Suggests the intended name, in the same spelling style as the given one. */
 function nearestOf({ name, place }: Placed): string | null {
   const other = counterpartOf(settingOf(name), place);
   if (!isVariable(name)) return other ?? nearest(name, namesAt(place));
@@ -190,7 +194,7 @@ function nearestOf({ name, place }: Placed): string | null {
   return near === null ? null : variableOf(near);
 }
 
-/** Brokers and topics have names of their own for one setting: `log.roll.ms` is `segment.ms` of a topic. */
+/** Maps between the broker and topic names of a setting, such as `log.roll.ms` and `segment.ms`. */
 function counterpartOf(setting: string, place: SettingsPlace): string | null {
   for (const [ofTopic, ofBroker] of Object.entries(TOPIC_KEYS)) {
     if (place === "broker" && [ofTopic, `log.${ofTopic}`].includes(setting)) return ofBroker;

@@ -1,4 +1,4 @@
-/** Settings as people have them: every spelling leads to Kafka's key, its type and its unit. */
+/** Tests that every spelling of a setting is converted to Kafka's name, type and unit. */
 import { describe, expect, test } from "vitest";
 import type { Override } from "../overrides.ts";
 import { resolveScenario } from "../scenario.ts";
@@ -33,7 +33,7 @@ describe("names and values", () => {
     expect(read(name, value, place)).toEqual({ [key]: meant });
   });
 
-  test("what makes no sense stays as it is, for the schema", () => {
+  test("invalid names and values are left for the schema", () => {
     expect(read("min.insync.replicas", "two")).toEqual({ "min.insync.replicas": "two" });
     expect(read("min.insync.replica", 2)).toEqual({ "min.insync.replica": 2 });
   });
@@ -45,7 +45,7 @@ describe("names and values", () => {
     expect(readSettings(ms, "broker").config).toEqual({ "log.retention.ms": 5 });
   });
 
-  test("draws keep their form", () => {
+  test("random choices keep their form", () => {
     expect(read("log.retention.hours", { pick: ["1", 2] })).toEqual({
       "log.retention.ms": { pick: [3_600_000, 7_200_000] },
     });
@@ -64,7 +64,7 @@ const resolve = (text: string, overrides: Override[] = [], notes: readonly Setti
   );
 
 describe("in a scenario", () => {
-  test("what has no effect is told, not refused", () => {
+  test("a setting without effect is reported, not rejected", () => {
     const { scenario, notes } = resolve(
       "cluster: { config: { broker.id: 1, ssl.keystore.type: JKS, KAFKA_NUM_PARTITIONS: '6' } }\ntopics: [{ name: t }]",
     );
@@ -76,7 +76,7 @@ describe("in a scenario", () => {
     ]);
   });
 
-  test("everything that is wrong is said at once, each with its line and the nearest word", () => {
+  test("all problems are reported at once, with lines and suggestions", () => {
     const text = `cluster:
   config:
     num.partitons: 6
@@ -96,7 +96,7 @@ topics:
     );
   });
 
-  test("a topic that says nothing takes partitions and replicas from the brokers", () => {
+  test("a topic's partitions and replicas default to the broker settings", () => {
     const config = "{ num.partitions: 6, default.replication.factor: 2 }";
     const topics =
       "[{ name: a }, { name: b, partitions: 1 }, { name: c, replicas: [[3, 1], [1, 2]] }]";
@@ -108,33 +108,33 @@ topics:
     ]);
   });
 
-  test("--set replaces a setting that the file spells otherwise", () => {
+  test("--set replaces a setting that the file spells differently", () => {
     const text = "cluster: { config: { KAFKA_LOG_RETENTION_HOURS: 1 } }\ntopics: [{ name: t }]";
     const { scenario } = resolve(text, [{ key: "log.retention.minutes", value: "1" }]);
     expect(scenario.cluster.config).toEqual({ "log.retention.ms": 60_000 });
   });
 
-  test("a field of the scenario counts more than an option of kafkajs of that name", () => {
+  test("a scenario field takes precedence over a kafkajs option of the same name", () => {
     const { scenario } = resolve("topics: [{ name: t }]", [{ key: "brokers", value: "4" }]);
     expect(scenario.cluster.brokers).toBe(4);
   });
 
-  test("brokers may count from 0", () => {
+  test("broker IDs can start at 0", () => {
     const topics =
       "topics: [{ name: my-topic, replicas: [[0, 1, 2]] }]\nfaults: [{ kill: b0, at: 1s }]";
     const { scenario } = resolve(`cluster: { firstBroker: 0 }\n${topics}`);
     expect(scenario.topics[0]?.replicas).toEqual([[0, 1, 2]]);
     expect(() => resolve(topics)).toThrow(
-      "no broker 0: the brokers are 1 to 3. Ids from 0 on: firstBroker: 0",
+      "no broker 0: the brokers are 1 to 3. To number them from 0, set firstBroker: 0",
     );
   });
 });
 
-describe("files of settings", () => {
+describe("settings files", () => {
   const keys = (text: string, file: string, place: "producer" | null = null) =>
     readSettingsFile(text, file, place).overrides.map(({ key, value }) => `${key}=${value}`);
 
-  test("of a broker, as properties", () => {
+  test("reads broker properties", () => {
     const text = "# a comment\nbroker.id=1\nlog.retention.hours = 2\n\nmin.insync.replicas: 2\r\n";
     const from = "server.properties";
     expect(readSettingsFile(text, from)).toEqual({
@@ -162,7 +162,7 @@ describe("files of settings", () => {
     });
   });
 
-  test("of a client, told by its names or by the user", () => {
+  test("reads client properties, with the owner inferred or given", () => {
     const consumer = "group.id=a\nauto.offset.reset=earliest\nmax.poll.records=7";
     expect(keys(consumer, "x.properties")).toContain("consumers[*].config.max.poll.records=7");
     expect(keys("request.timeout.ms=7", "x", "producer")).toEqual([
@@ -214,7 +214,7 @@ describe("files of settings", () => {
     expect(keys(text, "settings.yaml")).toEqual(expected);
   });
 
-  test("variables of other programs in the same environment are told, misspelt ones are refused", () => {
+  test("other programs' variables are reported, and misspelled ones are rejected", () => {
     const text = "KAFKA_NUM_PARTITIONS=6\nKAFKA_CLUSTERS_0_NAME=local\nTAG=4.1";
     expect(readSettingsFile(text, ".env").notes).toContainEqual({ name: "TAG", key: null });
     expect(keys(text, ".env")).toEqual(["cluster.config.num.partitions=6"]);
@@ -223,7 +223,7 @@ describe("files of settings", () => {
     );
   });
 
-  test("misspelt names are refused, all of them; others that Kafka does not know are told", () => {
+  test("all misspelled names are rejected, and other unknown names are reported", () => {
     const text = "num.partitons=6\nmin.insync.replica=2\nfoo=1";
     expect(() => readSettingsFile(text, "server.properties")).toThrow(
       'server.properties:1: num.partitons: unknown setting. Did you mean "num.partitions"?\n' +
@@ -233,17 +233,17 @@ describe("files of settings", () => {
       { name: "foo", key: null, why: "unknown to Kafka" },
     ]);
     expect(() => readSettingsFile("foo=1\nbar=2", "server.properties")).toThrow(
-      "server.properties:1: foo: no setting of a broker",
+      "server.properties:1: foo: not a broker setting",
     );
   });
 
-  test("a topic's name for a broker's setting is answered with the broker's", () => {
+  test("a topic setting in a broker file suggests the broker's name for it", () => {
     expect(() => readSettingsFile("num.partitions=6\nlog.segment.ms=9", "a")).toThrow(
       'a:2: log.segment.ms: unknown setting. Did you mean "log.roll.ms"?',
     );
   });
 
-  test("what Kafka has given up is told, as its brokers do", () => {
+  test("settings that Kafka has removed are reported", () => {
     const text =
       "num.partitions=6\nreplica.lag.max.messages=4000\ncontroller.message.queue.size=10";
     expect(readSettingsFile(text, "a").notes.map(({ name }) => name)).toEqual([
@@ -252,7 +252,7 @@ describe("files of settings", () => {
     ]);
   });
 
-  test("one file of librdkafka serves producers and consumers", () => {
+  test("one librdkafka file configures both producers and consumers", () => {
     const text = `metadata.broker.list=broker-1:9092
 group.id=ingest
 enable.auto.offset.store=false
@@ -294,7 +294,7 @@ spring.kafka.listener.ack-mode=record`;
     ]);
   });
 
-  test("a comment may stand behind a value of an environment", () => {
+  test("a .env value may be followed by a comment", () => {
     const text = "KAFKA_NUM_PARTITIONS=3 # three\nKAFKA_MIN_INSYNC_REPLICAS='2' # two";
     expect(keys(text, ".env")).toEqual([
       "cluster.config.num.partitions=3",
@@ -302,7 +302,7 @@ spring.kafka.listener.ack-mode=record`;
     ]);
   });
 
-  test("variables have their value, else their default, else are missed by name", () => {
+  test("variables use their value or default, and missing ones are named", () => {
     const compose = (value: string) =>
       `services: { a: { environment: { KAFKA_MIN_INSYNC_REPLICAS: "${value}" } } }`;
     const read = (value: string, variables = {}) =>
@@ -327,7 +327,7 @@ describe("Strimzi's resources", () => {
     return resolve(scenario, [...overrides], notes);
   };
 
-  test("a topic's settings are of that topic only", () => {
+  test("a topic's settings apply only to that topic", () => {
     const { scenario } = run(topic("payments"));
     expect(scenario.topics.map(({ partitions, config }) => [partitions, config])).toEqual([
       [1, {}],
@@ -335,7 +335,7 @@ describe("Strimzi's resources", () => {
     ]);
   });
 
-  test("one that the scenario lacks is told", () => {
+  test("a topic that the scenario lacks is reported", () => {
     const { scenario, notes } = run(topic("customers"));
     expect(scenario.topics.every(({ config }) => Object.keys(config).length === 0)).toBe(true);
     expect(notes).toContainEqual({
@@ -345,7 +345,7 @@ describe("Strimzi's resources", () => {
     });
   });
 
-  test("node pools say how many nodes of which kind there are", () => {
+  test("node pools determine the number of brokers and controllers", () => {
     const pool = (replicas: number, roles: string) =>
       `kind: KafkaNodePool\nspec: { replicas: ${replicas}, roles: [${roles}] }\n---\n`;
     const kafka = "kind: Kafka\nspec: { kafka: { config: { min.insync.replicas: 2 } } }";
@@ -357,7 +357,7 @@ describe("Strimzi's resources", () => {
     expect(both).toMatchObject({ controllers: 3, brokers: 5, combined: true });
   });
 
-  test("the annotation for KRaft counts more than a section that is passed over", () => {
+  test("the KRaft annotation overrides a leftover zookeeper section", () => {
     const kafka = (annotation: string) =>
       `kind: Kafka\nmetadata: { annotations: { ${annotation} } }\nspec: { kafka: { replicas: 5 }, zookeeper: { replicas: 3 } }`;
     expect(run(kafka("strimzi.io/kraft: enabled")).scenario.cluster.controllers).toBe(3);
@@ -365,7 +365,7 @@ describe("Strimzi's resources", () => {
   });
 });
 
-describe("what is wrong is said of the place where it stands", () => {
+describe("errors point at the source of the value", () => {
   test("--set, a file of settings, the scenario", () => {
     const text = "topics: [{ name: t }]\nproducers: [{ rate: -1 }]";
     const { overrides } = readSettingsFile(
@@ -384,7 +384,7 @@ describe("what is wrong is said of the place where it stands", () => {
 });
 
 describe("a cluster in KRaft mode", () => {
-  // What stands in the files that come with Kafka 4, as far as 3.9 does not have it.
+  // Settings from Kafka 4's sample files that 3.9's do not have.
   const shipped = `process.roles=broker,controller
 node.id=1
 controller.quorum.bootstrap.servers=localhost:9093
@@ -398,7 +398,7 @@ log.segment.bytes=1073741824`;
     return resolve("topics: [{ name: t }]", [...overrides, ...more]).scenario.cluster;
   };
 
-  test("its settings choose KRaft, with as many controllers as they name", () => {
+  test("its settings select KRaft with the listed number of controllers", () => {
     expect(clusterOf(shipped)).toMatchObject({
       zookeeper: 0,
       controllers: 3,
@@ -408,19 +408,19 @@ log.segment.bytes=1073741824`;
     const apart = clusterOf(`process.roles=broker\n${voters}`);
     expect(apart).toMatchObject({ zookeeper: 0, controllers: 5 });
     expect(apart.combined ?? false).toBe(false);
-    // The image says the roles.
+    // The container image sets the roles.
     expect(clusterOf(voters)).toMatchObject({ zookeeper: 0, controllers: 5 });
     expect(clusterOf(`zookeeper.connect=zoo:2181\n${voters}`)).toMatchObject({ zookeeper: 3 });
   });
 
-  test("--mode zookeeper counts more", () => {
+  test("--mode zookeeper takes precedence", () => {
     const voters = `${shipped}\ncontroller.quorum.voters=1@a:9093`;
     const asked = clusterOf(voters, { key: "mode", value: "zookeeper" });
     expect(asked).toMatchObject({ zookeeper: 3 });
     expect(asked.controllers).toBeUndefined();
   });
 
-  test("also when they stand in the scenario", () => {
+  test("KRaft settings inside the scenario have the same effect", () => {
     const config = "{ KAFKA_PROCESS_ROLES: broker, KAFKA_CONTROLLER_QUORUM_VOTERS: '1@a:9093' }";
     const { scenario, notes } = resolve(`cluster: { config: ${config} }\ntopics: [{ name: t }]`);
     expect(scenario.cluster).toMatchObject({ zookeeper: 0, controllers: 1, config: {} });

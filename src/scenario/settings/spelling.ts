@@ -1,6 +1,6 @@
 /**
- * Whose setting a name is, however it is spelt: `KAFKA_MIN_INSYNC_REPLICAS` of a container's environment,
- * `min-insync-replicas`, `minInsyncReplicas`, `MIN.INSYNC.REPLICAS` and the names that other clients have.
+ * Recognizes a setting in any spelling: `KAFKA_MIN_INSYNC_REPLICAS`, `min-insync-replicas`,
+ * `minInsyncReplicas`, `MIN.INSYNC.REPLICAS`, or another client's name for it.
  */
 import { CONSUMER_DEFAULTS, PRODUCER_DEFAULTS } from "../../model/clients/config.ts";
 import { BROKER_DEFAULTS, TOPIC_KEYS } from "../../model/kafka/config.ts";
@@ -8,7 +8,7 @@ import { ZOOKEEPER_DEFAULTS } from "../../model/zookeeper/config.ts";
 import { ALIASES, type Alias, type SettingOwner } from "./aliases.ts";
 import { FAMILIES, WITHOUT_EFFECT } from "./kafka-keys.ts";
 
-/** Keys that the simulation follows. */
+/** The settings that are simulated. */
 export const FOLLOWED: { readonly [place in SettingOwner]: readonly string[] } = {
   broker: Object.keys(BROKER_DEFAULTS),
   topic: Object.keys(TOPIC_KEYS),
@@ -24,10 +24,10 @@ const UNFOLLOWED: { readonly [place in SettingOwner]: readonly string[] } = {
   zookeeper: [],
 };
 
-/** What a name means at its place; null: nothing that Kafka knows. */
+/** What a name refers to for a given owner, or null if Kafka does not know it. */
 export type Meaning = { readonly alias: Alias } | { readonly withoutEffect: string } | null;
 
-/** Small letters and digits, without what joins them. */
+/** Reduces a name to lowercase letters and digits. */
 function squashed(name: string): string {
   return name.toLowerCase().replace(/[^a-z0-9]/g, "");
 }
@@ -43,7 +43,7 @@ function tableOf(place: SettingOwner): Map<string, Meaning> {
       table.set(squashed(name), { alias });
     for (const key of FOLLOWED[place]) {
       const known = table.get(squashed(key));
-      // An entry under the key's own name has other words for its values.
+      // Keep an alias under the setting's own name, because it lists alternative values.
       if (known === null || known === undefined || !("alias" in known) || known.alias.key !== key) {
         table.set(squashed(key), { alias: { key } });
       }
@@ -53,14 +53,14 @@ function tableOf(place: SettingOwner): Map<string, Meaning> {
   return table;
 }
 
-/** Prefixes of names in environments: the images of Apache, Confluent and Bitnami. */
+/** The variable prefixes used by the Apache, Confluent and Bitnami images. */
 const ENVIRONMENT = /^KAFKA_(CFG_)?/;
 
 export function isVariable(name: string): boolean {
   return /^[A-Z][A-Z0-9_]*$/.test(name);
 }
 
-/** `KAFKA_NUM_PARTITIONS` or `num-partitions` as `num.partitions`. */
+/** Converts `KAFKA_NUM_PARTITIONS` or `num-partitions` to `num.partitions`. */
 export function settingOf(name: string): string {
   return name.trim().replace(ENVIRONMENT, "").toLowerCase().replace(/[_-]/g, ".");
 }
@@ -76,7 +76,7 @@ export function meaningOf(name: string, place: SettingOwner): Meaning {
   return FAMILIES.some((family) => dotted.startsWith(family)) ? { withoutEffect: dotted } : null;
 }
 
-/** All names at a place, for the nearest. */
+/** Returns all of an owner's setting names, for spelling suggestions. */
 export function namesAt(place: SettingOwner): readonly string[] {
   return [...FOLLOWED[place], ...Object.keys(ALIASES[place]), ...UNFOLLOWED[place]];
 }

@@ -1,4 +1,7 @@
-/** Topics in Terraform's files: `kafka_topic`, `confluent_kafka_topic`, `aiven_kafka_topic` and what else is called so. */
+/**
+ * Reads topics from Terraform: `kafka_topic`, `confluent_kafka_topic`, `aiven_kafka_topic` and
+ * similar resources.
+ */
 import type { Override } from "../overrides.ts";
 import type { Placed } from "./owners.ts";
 import type { YamlSettings } from "./yaml-settings.ts";
@@ -21,13 +24,13 @@ interface Attribute {
 }
 
 interface Block {
-  /** `resource`, `kafka_topic` and the name; of a map its name. */
+  /** A block's type and labels, such as `resource`, `kafka_topic` and the name. For a map, its name. */
   readonly words: readonly string[];
   readonly body: Body;
 }
 
 const TOPIC = /(^|_)kafka_topic$/;
-/** Fields of a topic by what the providers call them. */
+/** Maps the providers' attribute names to topic fields. */
 const SHAPE: { readonly [name: string]: string } = {
   partitions: "partitions",
   partitions_count: "partitions",
@@ -69,7 +72,7 @@ const COMMENT = /#.*|\/\/.*|\/\*[\s\S]*?\*\//;
 const STRING = /"(?:[^"\\]|\\.)*"/;
 const TOKENS = new RegExp(`${COMMENT.source}|${STRING.source}|[\\w.-]+|\\S`, "g");
 
-/** Reads what settings need of HCL: blocks, maps and plain values; other expressions stay as text. */
+/** A minimal HCL parser for blocks, maps and plain values. Other expressions are kept as text. */
 class Reader {
   readonly #tokens: readonly Token[];
   #next = 0;
@@ -103,7 +106,7 @@ class Reader {
     return { attributes, blocks };
   }
 
-  /** To the end of the line, or of the brackets that it opens. */
+  /** Reads to the end of the line, or to the closing bracket if the value opens one. */
   #value(line: number): string {
     let text = "";
     let depth = 0;

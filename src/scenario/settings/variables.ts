@@ -1,17 +1,17 @@
-/** Variables in the values of settings: `${MIN_ISR:-2}` as Compose has them, `${min.isr:2}` as Spring has them. */
+/** Expands variables in setting values: Compose's `${MIN_ISR:-2}` and Spring's `${min.isr:2}`. */
 
 export type Variables = { readonly [name: string]: string | undefined };
 
-/** The text with its variables in place; `unset` are those without a value, for which nothing stands there. */
+/** The expanded text. `unset` lists the variables that had no value and expanded to nothing. */
 export interface Interpolated {
   readonly text: string;
   readonly unset: readonly string[];
 }
 
-/** The innermost first, so that a default may hold others. */
+/** Matches the innermost reference, so that defaults can contain other variables. */
 const INNERMOST = /\$\{\s*([A-Za-z_][\w.-]*?)\s*(?:(:?[-?+]|:)([^${}]*))?\}/;
 
-/** `$$` stands for a dollar sign. `${ACKS:-1}` has the default 1 in Compose, and -1 in Spring. */
+/** `$$` is a literal dollar sign. `${ACKS:-1}` defaults to 1 in Compose, but to -1 in Spring. */
 export function interpolate(
   text: string,
   variables: Variables,

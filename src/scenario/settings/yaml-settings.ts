@@ -1,6 +1,6 @@
 /**
- * Kafka's settings in YAML: Compose files, Kubernetes' `env`, Spring's `application.yaml`, Strimzi's resources, and
- * ConfigMaps that hold any of them. Where a setting stands decides whose it is.
+ * Reads Kafka settings from YAML: Compose files, Kubernetes `env`, Spring's `application.yaml`,
+ * Strimzi resources, and ConfigMaps that embed them. A setting's location determines its owner.
  */
 import {
   type Document,
@@ -28,13 +28,13 @@ import type { Variables } from "./variables.ts";
 
 export interface YamlSettings {
   readonly entries: readonly Placed[];
-  /** How many nodes and partitions the resources ask for. */
+  /** Overrides for the node and partition counts that the resources specify. */
   readonly shape: readonly Override[];
-  /** All that the file says, by path: its values may name each other. */
+  /** Every value in the file by path, so that values can refer to each other. */
   readonly values: Variables;
 }
 
-/** Variables that the images' start scripts read, and Kafka never sees. */
+/** Variables for the images' startup scripts, which are not Kafka settings. */
 const OF_THE_IMAGE = /^KAFKA_(HEAP|OPTS|JVM|JMX|LOG4J|GC|HOME|DEBUG|ENABLE|CLUSTER_ID|VERSION)/;
 const VARIABLE = /^KAFKA_[A-Z0-9_]+$/;
 
@@ -74,7 +74,10 @@ export function fromYaml(text: string, file: string, place: SettingsPlace | null
 
 type LineOf = (node: unknown) => number;
 
-/** A value as a file of properties has it, a list with commas; null: there is none, or a map. */
+/**
+ * Returns a value in properties form, with lists comma-separated. Null for a map or a missing
+ * value.
+ */
 function textOf(node: unknown, document: Document.Parsed): string | null {
   const resolved = (one: unknown) => (isAlias(one) ? one.resolve(document) : one);
   const value = resolved(node);
@@ -83,7 +86,7 @@ function textOf(node: unknown, document: Document.Parsed): string | null {
   return texts.includes(null) ? null : texts.join(",");
 }
 
-/** A value under its whole path, joined by dots. */
+/** A value, named by its full dotted path. */
 interface Leaf extends Entry {
   /** The last part of the path. */
   readonly key: string;
@@ -138,7 +141,7 @@ function settingsIn(
     .filter(({ name }) => VARIABLE.test(name) && !OF_THE_IMAGE.test(name))
     .map((entry) => ({ ...entry, place: "broker" }));
   for (const { name: path, key, value, line } of leaves) {
-    // The text of a block begins on the line after its key.
+    // A block scalar starts on the line after its key.
     if (key.endsWith(".properties")) found.push(...ownedBy(readProperties(value, line + 1), place));
     if (key === "command" || key === "args") found.push(...overridesIn(value, line));
     const name = /^spec\.(?:kafka\.)?config\.(.+)$/.exec(path)?.[1];
@@ -148,29 +151,32 @@ function settingsIn(
       found.push({ name, value, line, place: "topic", topic: topicOf(one) });
   }
   if (found.length > 0 || kind !== "" || !isMap(one.contents)) return found;
-  // A file of nothing but settings, as `helm` and others take them.
+  // Treat it as a flat map of settings, as used by Helm and similar tools.
   const plain = leaves.filter(({ name, key }) => name === key && key.includes("."));
   return ownedBy(plain, place);
 }
 
-/** `kafka-server-start.sh server.properties --override num.partitions=6`, as a text or a list. */
+/**
+ * Reads `kafka-server-start.sh server.properties --override num.partitions=6`, as a string or a
+ * list.
+ */
 function overridesIn(command: string, line: number): Placed[] {
   if (!command.includes("kafka-server-start")) return [];
   const flags = command
     .replaceAll(/,(--override),/g, " $1 ")
     .matchAll(/--override\s+["']?([\w.]+)=["']?([^\s"']*)/g);
   return [...flags].flatMap(([, name = "", value = ""]) => {
-    // What the container's shell fills in comes from its variables, which are read on their own.
+    // Skip values that the shell expands. Their variables are read separately.
     return value.includes("$") ? [] : [{ name, value, line, place: "broker" }];
   });
 }
 
-/** The `application.yaml` that a ConfigMap holds as text. */
+/** Reads an `application.yaml` embedded in a ConfigMap. */
 function applicationsIn(leaves: readonly Leaf[], file: string): Placed[] {
   return leaves
     .filter(({ key }) => /^application.*\.ya?ml$/.test(key))
     .flatMap(({ value, line }) => {
-      // With blank lines before it, its lines have the numbers that they have in the file.
+      // Pad with blank lines so that line numbers match the enclosing file.
       return fromYaml("\n".repeat(line) + value, file, null).entries;
     });
 }
@@ -186,7 +192,7 @@ interface Resource {
   readonly pool: Pool | null;
 }
 
-/** What Strimzi's resources say besides Kafka's settings. */
+/** Reads the cluster and topic sizes from a Strimzi resource. */
 function strimzi(one: Document.Parsed, kind: string, file: string, lineOf: LineOf): Resource {
   const number = (path: readonly string[], key: string): Override[] => {
     const value = one.getIn(path);
@@ -213,7 +219,7 @@ function strimzi(one: Document.Parsed, kind: string, file: string, lineOf: LineO
   }
   if (kind !== "Kafka" || !one.hasIn(["spec", "kafka"])) return nothing;
   const asked = one.getIn(["metadata", "annotations", "strimzi.io/kraft"]);
-  // Clusters without ZooKeeper are in KRaft mode, and say so nowhere else.
+  // A cluster without a zookeeper section is implicitly in KRaft mode.
   if (asked !== "enabled" && one.hasIn(["spec", "zookeeper"])) {
     const shape = [
       ...number(["spec", "kafka", "replicas"], "cluster.brokers"),
@@ -226,7 +232,7 @@ function strimzi(one: Document.Parsed, kind: string, file: string, lineOf: LineO
   return { ...nothing, entries: [roles] };
 }
 
-/** Nodes of both roles are the first brokers. */
+/** Counts the nodes in Strimzi node pools. Combined nodes become the first brokers. */
 function nodesOf(pools: readonly Pool[], from: string): Override[] {
   const inRole = (role: string) => pools.filter(({ roles }) => roles.includes(role));
   const count = (some: readonly Pool[]) => some.reduce((sum, { replicas }) => sum + replicas, 0);

@@ -1,4 +1,4 @@
-/** A world of two nodes for tests: a server that answers, and a client that notes what it hears. */
+/** A two-node world for tests: an echo server, and a client that records what it receives. */
 import type { Connection, ConnectionHandler, Service } from "../connection.ts";
 import type { ProcessContext, ProcessFactory } from "../process.ts";
 import { World } from "../world.ts";
@@ -13,7 +13,7 @@ export const ECHO: Service<Text> = {
   digest: (message) => message.text.length,
 };
 
-/** Answers every message with the same text and a mark. */
+/** Echoes every message with "!" appended. */
 const echoServer: ProcessFactory = (context) => {
   context.listen(ECHO, () => ({
     onMessage: (connection, message) => connection.send({ text: `${message.text}!` }),
@@ -24,14 +24,14 @@ const echoServer: ProcessFactory = (context) => {
 
 interface Client {
   context: ProcessContext;
-  heard: string[];
+  received: string[];
   connection: Connection<Text>;
 }
 
 export function twoNodes(seed = "s"): { world: World; client: Client } {
   const world = new World({ seed, checked: true });
-  const heard: string[] = [];
-  const state = { heard } as unknown as Client;
+  const received: string[] = [];
+  const state = { received } as unknown as Client;
   world.addNode({ name: "server", group: "server", factory: echoServer });
   world.addNode({
     name: "client",
@@ -39,9 +39,9 @@ export function twoNodes(seed = "s"): { world: World; client: Client } {
     factory: (context) => {
       state.context = context;
       const handler: ConnectionHandler<Text> = {
-        onOpen: () => heard.push("open"),
-        onMessage: (_, message) => heard.push(message.text),
-        onClose: (_, reason) => heard.push(`closed: ${reason}`),
+        onOpen: () => received.push("open"),
+        onMessage: (_, message) => received.push(message.text),
+        onClose: (_, reason) => received.push(`closed: ${reason}`),
       };
       state.connection = context.connect(0, ECHO, handler);
       return {};

@@ -2,7 +2,7 @@
  * Goes over the history of a trial once, and makes its outcome of it: fates of records, stand stills,
  * latencies. Costs a small part of what the checkers do with the same history.
  */
-import { Doing, type HistoryTable, Type } from "../../observe/history/table.ts";
+import { FunctionCode, type HistoryTable, Type } from "../../observe/history/table.ts";
 import type { Micros } from "../../sim/index.ts";
 import type { ClientProcesses } from "../../workloads/history-recorder.ts";
 import type { FinalReads } from "../final-reads.ts";
@@ -140,22 +140,22 @@ class Tally {
     const type = ops.typeAt(position);
     const at = ops.time[position] as number;
     switch (ops.functionAt(position)) {
-      case Doing.Send:
-      case Doing.Txn:
+      case FunctionCode.Send:
+      case FunctionCode.Txn:
         if (type === Type.Invoke) this.#openedAt[process] = at;
         this.#rows(position, process, type, at);
-        if (type === Type.Ok && ops.functionAt(position) === Doing.Send) {
+        if (type === Type.Ok && ops.functionAt(position) === FunctionCode.Send) {
           this.#latencies.add(at - (this.#openedAt[process] as number));
         }
         return;
-      case Doing.Poll:
+      case FunctionCode.Poll:
         if (type === Type.Ok) this.#rows(position, process, type, at);
         else if (type === Type.Fail) this.#pollFailed(position, process, at);
         return;
-      case Doing.Assign:
+      case FunctionCode.Assign:
         if (type === Type.Ok) this.#assigned(position, process, at);
         return;
-      case Doing.DeleteTopic:
+      case FunctionCode.DeleteTopic:
         for (const key of ops.extrasAt(position)?.keys ?? []) this.#gone.add(ops.keyId(key));
         return;
       default:
@@ -193,7 +193,7 @@ class Tally {
       if (client !== NOBODY) stalled.acknowledged(client, key, at);
     } else {
       // What became of transactions their own accounts tell: one that is aborted was not refused.
-      const isAlone = this.#ops.functionAt(position) === Doing.Send;
+      const isAlone = this.#ops.functionAt(position) === FunctionCode.Send;
       if (isAlone && type === Type.Fail) this.#refused++;
       else if (isAlone) this.#indeterminate++;
       if (client === NOBODY) return;
@@ -212,7 +212,7 @@ class Tally {
   #polled(value: number, offset: number, { position, client, at }: OpOfClient): void {
     this.#fates.polled(value, offset);
     if (client === NOBODY) return;
-    const isInTransaction = this.#ops.functionAt(position) === Doing.Txn;
+    const isInTransaction = this.#ops.functionAt(position) === FunctionCode.Txn;
     const partition = this.#ops.values.keys[value] as number;
     const readable = this.#fates.acknowledgedAt[value] as number;
     const group = this.#groupOf(client);

@@ -1,11 +1,13 @@
 /**
- * A stream application, as Kafka Streams runs one: members of a group read a topic, make a result of each
- * record, and commit now and then. With windows the result is a count per key and window.
+ * A stream application modeled on Kafka Streams. Group members read a topic, produce one result per
+ * record, and commit periodically. With windows, the result is a count per key and window.
  *
- * Each partition is a task of its own, whose store follows it from member to member through a changelog
- * topic: a change of the store is sent there together with the result. After an error that
- * its clients do not survive, a member begins anew with others, at the committed offsets. Left out:
- * standby copies of stores, stores on disk, the record cache, several steps with topics between them.
+ * Each partition is a separate task. Every change to its state store is written to a changelog
+ * topic along with the result, so the store can move between members. After a fatal client error, a
+ * member restarts with new clients from the committed offsets.
+ *
+ * Not modeled: standby replicas, on-disk stores, the record cache, and topologies with intermediate
+ * topics.
  */
 import { createAdmin } from "../../model/clients/admin/admin.ts";
 import {
@@ -48,11 +50,14 @@ export interface StreamOptions {
   readonly group: string;
   readonly from: string;
   readonly to: { readonly name: string; readonly partitions: number };
-  /** null: each record has a result of its own. */
+  /** Null for a stateless application that maps each record to one result. */
   readonly count: (Windows & { readonly changelog: string }) | null;
   readonly exactlyOnce: boolean;
   readonly commitInterval: Micros;
-  /** Logical processes: of its lives, and of its sends where they are no transactions. */
+  /**
+   * The first logical process number for its incarnations. `firstSend` is the first for its
+   * non-transactional sends.
+   */
   readonly firstProcess: number;
   readonly firstSend: number;
   readonly consumer: Partial<ConsumerConfig>;
@@ -61,21 +66,21 @@ export interface StreamOptions {
   readonly replaced: ReplacedByVariant;
   readonly recorder: HistoryRecorder;
   readonly control: { readonly stopped: boolean };
-  /** Numbers already used by earlier lives. */
+  /** The next round number. It persists across restarts. */
   readonly counter: { next: number };
   readonly round: OpenRound;
   readonly sends: OpenSends;
   readonly busy: BusyMembers;
 }
 
-/** Members that have not done all there is, each with a partition that it cannot begin with, if any. */
+/** Members that still have work, each with the partition that it is blocked on, if any. */
 export type BusyMembers = Map<string, TopicPartition | null>;
 
 const PAUSE_AFTER_ERROR = 100_000;
 const POLL_MS = 100;
-/** Polls that bring nothing before a member takes itself for done. */
+/** The number of consecutive empty polls after which a member considers itself done. */
 const QUIET_POLLS = 5;
-const SENDS_PER_LIFE = 10_000;
+const SENDS_PER_INCARNATION = 10_000;
 const { REBALANCE_IN_PROGRESS } = ClientErrorCode;
 
 export function streamWorkload(options: StreamOptions): ProcessFactory {
@@ -88,7 +93,8 @@ export function streamWorkload(options: StreamOptions): ProcessFactory {
     };
     context.spawn(options.name, main(context, { ...options, control }, stop));
     return {
-      // What is done is committed; the member keeps its place in the group, as if it came back soon.
+      // Commits the finished work but does not leave the group, because the member is expected to
+      // return soon.
       shutdown: () => {
         stop.asked = true;
       },
@@ -116,17 +122,17 @@ function* main(
   if (stop.asked) context.exit();
 }
 
-/** Of a callback that takes no time. */
+/** An empty flow, for callbacks that take no time. */
 function* atOnce(): Flow<void> {}
 
-/** One set of clients, and what it has in hand. */
+/** One set of clients and its uncommitted work. */
 class Member {
   readonly #context: ProcessContext;
   readonly #options: StreamOptions;
   readonly #consumer: Consumer<string | null, string | null>;
   readonly #delivery: Delivery;
   readonly #tasks: Tasks;
-  /** Since the last commit, as it is part of every result. */
+  /** Identifies the work since the last commit. It is part of every result. */
   #round: string;
   #commitAt: Micros;
   #quiet = 0;
@@ -181,7 +187,7 @@ class Member {
     const options = this.#options;
     const { name, exactlyOnce, addresses, replaced, recorder, firstSend } = options;
     const context = this.#context;
-    const life = context.incarnation - 1;
+    const incarnation = context.incarnation - 1;
     const producer = createProducer<string, string>({
       context,
       clientId: name,
@@ -191,15 +197,15 @@ class Member {
       valueSerializer: stringSerializer,
       replaced,
     });
-    const parts = { context, producer, recorder, process: options.firstProcess + life };
+    const parts = { context, producer, recorder, process: options.firstProcess + incarnation };
     if (exactlyOnce) return new InTransactions(parts, options.round);
-    const first = firstSend + life * SENDS_PER_LIFE;
+    const first = firstSend + incarnation * SENDS_PER_INCARNATION;
     return new AtLeastOnce(parts, { open: options.sends, first });
   }
 
   // --- the loop -----------------------------------------------------------------------------------
 
-  /** Until it is to stop; throws what ends these clients. */
+  /** Runs until asked to stop. Throws on a fatal client error. */
   *run(): Flow<void> {
     const { control, from } = this.#options;
     yield* this.#delivery.begin();
@@ -220,7 +226,7 @@ class Member {
     yield* this.#commit();
   }
 
-  /** What was read while a store was not back waits for it. */
+  /** Processes the buffered records of every task whose store has been restored. */
   #work(): void {
     for (const task of this.#tasks.all) {
       if (!task.ready || task.waiting.length === 0) continue;
@@ -228,15 +234,15 @@ class Member {
       task.waiting = [];
       this.#delivery.read(records, this.#consumer.generation);
       for (const record of records) {
-        if (task.store === null) this.#answer(record);
+        if (task.store === null) this.#transform(record);
         else this.#count(record, task);
         task.reached = record;
       }
     }
   }
 
-  /** A result for the record alone. */
-  #answer(record: Input): void {
+  /** Sends a stateless result for one record. */
+  #transform(record: Input): void {
     const { to } = this.#options;
     const { topic, partition, offset, timestamp } = record;
     const value = `${this.#round}/${partitionName(topic, partition)}@${offset}`;
@@ -249,7 +255,7 @@ class Member {
     });
   }
 
-  /** The new count goes into the changelog and out as the result. Records without a key have none. */
+  /** Writes the new count to the changelog and the output topic. Records without a key are skipped. */
   #count(record: Input, { store }: Task): void {
     const { to, count, name: member } = this.#options;
     const { topic, partition, offset, timestamp, key } = record;
@@ -277,7 +283,7 @@ class Member {
     });
   }
 
-  /** Whoever runs it all may end it when every member has been quiet for a while. */
+  /** Updates `busy`, so that the trial can end once every member has been idle for a while. */
   #noteQuiet(nothing: boolean): void {
     const { busy, name } = this.#options;
     const still = nothing && !this.#tasks.restoring && this.#consumer.generation >= 0;
@@ -286,7 +292,7 @@ class Member {
       busy.set(name, null);
       return;
     }
-    // Whoever waits for its committed offset gets no records either.
+    // Empty polls do not mean idle if the member is still waiting for a committed offset.
     const waiting = this.#consumer.assignment().find((at) => this.#consumer.position(at) === null);
     if (waiting === undefined) busy.delete(name);
     else busy.set(name, waiting);
@@ -306,7 +312,7 @@ class Member {
     try {
       yield* this.#delivery.commit(offsets, this.#consumer);
     } catch (error) {
-      // The next poll completes the rebalance, and commits before it gives anything up.
+      // The next poll completes the rebalance and commits before any partition is revoked.
       const later = error instanceof KafkaClientError && error.code === REBALANCE_IN_PROGRESS;
       if (later && !this.#options.exactlyOnce) return;
       throw error;
@@ -322,24 +328,24 @@ class Member {
     return atOnce();
   }
 
-  /** All that was done is committed first: the next owner goes on there. */
+  /** Commits all finished work first, so that the next owner resumes after it. */
   *#revoked(partitions: readonly TopicPartition[]): Flow<void> {
     if (!this.#closing) yield* this.#commit();
     this.#tasks.drop(partitions, "gave it up");
   }
 
-  /** Somebody else may have them already: what was done and not committed is not to count. */
+  /** Another member may already own these partitions, so the uncommitted work must be discarded. */
   #lostTo(partitions: readonly TopicPartition[]): Flow<void> {
-    const message = "the group went on without this member";
+    const message = "this member was removed from the group";
     this.#lost = new KafkaClientError("TASK_MIGRATED", message, true);
-    this.#tasks.drop(partitions, "was no member any more");
+    this.#tasks.drop(partitions, "was removed from the group");
     return atOnce();
   }
 
   *close(why: string, leaves: boolean): Flow<void> {
     this.#closing = true;
     const own = this.#tasks.all.map(({ partition }) => ({ topic: this.#options.from, partition }));
-    this.#tasks.drop(own, why === "stopped" ? why : `began anew after ${why}`);
+    this.#tasks.drop(own, why === "stopped" ? why : `restarted after ${why}`);
     this.#delivery.close();
     this.#tasks.close();
     if (leaves) yield* this.#consumer.leave();
@@ -347,7 +353,7 @@ class Member {
   }
 }
 
-/** Of Kafka Streams: what it sets for its producers. */
+/** The producer settings that Kafka Streams overrides. */
 export const STREAMS_PRODUCER = { "linger.ms": 100 } as const;
 export const COMMIT_INTERVAL: { readonly [guarantee: string]: Micros } = {
   exactly_once_v2: 100 * MILLISECOND,

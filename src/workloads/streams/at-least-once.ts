@@ -1,6 +1,6 @@
 /**
- * At least once: results are sent as they are made, and when all of them are acknowledged the offsets of
- * what they were made of are committed. Who fails in between makes them again.
+ * At-least-once delivery. Results are sent immediately, and the input offsets are committed once
+ * all of them are acknowledged. A failure in between produces the results again.
  */
 import {
   type Consumer,
@@ -12,7 +12,7 @@ import {
 import type { Completion, Flow } from "../../sim/index.ts";
 import { partitionName } from "../history-recorder.ts";
 import { PolledRecords } from "../polled-records.ts";
-import type { OpenSends, SendUnderWay } from "../produce.ts";
+import type { InFlightSend, OpenSends } from "../produce.ts";
 import type { Delivery, DeliveryParts, Result } from "./delivery.ts";
 import type { Input } from "./tasks.ts";
 
@@ -20,7 +20,7 @@ const ACKS_ALL = -1;
 
 export interface Lanes {
   readonly open: OpenSends;
-  /** Logical processes of this life of the member, one for each send that has no outcome yet. */
+  /** The first logical process number for this incarnation. Each in-flight send uses one. */
   readonly first: number;
 }
 
@@ -28,7 +28,7 @@ export class AtLeastOnce implements Delivery {
   readonly #parts: DeliveryParts;
   readonly #lanes: Lanes;
   readonly #polled: PolledRecords;
-  /** Lanes without an open send. */
+  /** The idle lanes. */
   readonly #free: number[] = [];
   #used = 0;
   #failure: KafkaClientError | null = null;
@@ -61,7 +61,7 @@ export class AtLeastOnce implements Delivery {
     const process = first + lane;
     const key = partitionName(result.topic, result.partition);
     const sent = recorder.invokeSend(process, context.kernel.now, key, result.value, ACKS_ALL);
-    const send: SendUnderWay = { process, acks: ACKS_ALL, sent };
+    const send: InFlightSend = { process, acks: ACKS_ALL, sent };
     open.add(send);
     const completion = producer.send(result);
     completion.onSettled(() => {
@@ -71,7 +71,7 @@ export class AtLeastOnce implements Delivery {
     });
   }
 
-  #settled({ process, sent }: SendUnderWay, completion: Completion<RecordMetadata>): void {
+  #settled({ process, sent }: InFlightSend, completion: Completion<RecordMetadata>): void {
     const { recorder, context } = this.#parts;
     const { now } = context.kernel;
     const { value: metadata, error } = completion;

@@ -1,4 +1,4 @@
-/** Counts per key and window: when a window ends, when it closes, and what comes back from a changelog. */
+/** Tests window boundaries, the grace period and restoring from a changelog. */
 import { expect, it } from "vitest";
 import { CountStore } from "./count-store.ts";
 
@@ -7,7 +7,7 @@ const count = (store: CountStore, key: string, timestamp: number) => {
   return counted === null ? "late" : `${counted.name} ${counted.value}`;
 };
 
-it("counts each key by itself, and begins anew with each window", () => {
+it("counts each key separately and restarts in each window", () => {
   const store = new CountStore({ size: 10, grace: 0 });
   expect([3, 9, 10].map((at) => count(store, "a", at))).toEqual([
     "a@0 1 (@3)",
@@ -18,7 +18,7 @@ it("counts each key by itself, and begins anew with each window", () => {
   expect(store.size).toBe(3);
 });
 
-it("takes late records until the grace after the window is over", () => {
+it("accepts late records until the grace period ends", () => {
   const store = new CountStore({ size: 10, grace: 5 });
   count(store, "a", 14);
   expect(count(store, "a", 9)).toBe("a@0 1 (@9)");
@@ -27,7 +27,7 @@ it("takes late records until the grace after the window is over", () => {
   expect(count(store, "a", 10)).toBe("a@10 2 (@10)");
 });
 
-it("goes on from what a changelog has, and forgets which time was reached", () => {
+it("resumes counts from the changelog but not the stream time", () => {
   const store = new CountStore({ size: 10, grace: 0 });
   store.restore("a@0", "3 (x)");
   store.restore("a@0", "7 (y)");

@@ -1,21 +1,20 @@
 /**
- * The state of a counting task: how many records each key had in each window of time.
+ * A counting task's state: the number of records per key and time window.
  *
- * Windows are as long as one another and begin where the last one ends, by the records' own time. A
- * window takes records until the task has seen one that is later than its end and the grace after it. The
- * store is in memory: what a task takes over comes from the changelog. That the time which was
- * reached is forgotten with the task is Kafka Streams' way, too.
+ * Windows are tumbling and use event time. A window closes once the task sees a record past its end
+ * plus the grace period. The store is in memory and is restored from the changelog when a task
+ * moves. The stream time is not restored.
  */
 import type { TimeWindow } from "../../model/clients/observations.ts";
 
-/** Milliseconds. */
+/** Both values are in milliseconds. */
 export interface Windows {
   readonly size: number;
   readonly grace: number;
 }
 
 export interface Counted {
-  /** Key of the window in changelog and results, such as `k3@10000`. */
+  /** The record key in the changelog and the output, such as `k3@10000`. */
   readonly name: string;
   readonly window: TimeWindow;
   readonly number: number;
@@ -25,16 +24,16 @@ export interface Counted {
 
 export class CountStore {
   readonly #windows: Windows;
-  /** By window: its last result as it was sent. */
+  /** The last result sent for each key and window. */
   readonly #results = new Map<string, string>();
-  /** The latest time of a record so far; -1 before the first. */
+  /** The highest record timestamp seen, or -1 before the first. */
   streamTime = -1;
 
   constructor(windows: Windows) {
     this.#windows = windows;
   }
 
-  /** Windows that it knows. */
+  /** The number of stored windows. */
   get size(): number {
     return this.#results.size;
   }
@@ -45,7 +44,7 @@ export class CountStore {
     return { from, to: from + size };
   }
 
-  /** Null when the record came too late. `origin` makes the result like no other. */
+  /** Counts a record, or returns null if it is too late. `origin` makes the result unique. */
   count(key: string, timestamp: number, origin: string): Counted | null {
     this.streamTime = Math.max(this.streamTime, timestamp);
     const window = this.windowOf(timestamp);
@@ -58,7 +57,7 @@ export class CountStore {
     return { name, window, number, value, before };
   }
 
-  /** A record of the changelog: later ones replace earlier ones. */
+  /** Applies a changelog record. Later records replace earlier ones. */
   restore(name: string, value: string): void {
     this.#results.set(name, value);
   }

@@ -1,4 +1,7 @@
-/** How the results of a stream application and the offsets of its input get into Kafka. */
+/**
+ * The interface through which a stream application writes its results and commits its input
+ * offsets.
+ */
 import type {
   Consumer,
   OffsetAndMetadata,
@@ -14,19 +17,19 @@ export interface Result {
   readonly partition: number;
   readonly key: string;
   readonly value: string;
-  /** Of the record that it was made of. */
+  /** The input record's timestamp. */
   readonly timestamp: number;
 }
 
-/** Each keeps the history in its own way, too. Flows throw what ends this pair of clients. */
+/** Implementations also record the history. Their flows throw on a fatal client error. */
 export interface Delivery {
   begin(): Flow<void>;
-  /** The member reads other partitions from now on. */
+  /** Called when the member's assignment changes. */
   assigned(partitions: readonly TopicPartition[]): void;
-  /** These are processed next. */
+  /** Called with the records that are about to be processed. */
   read(records: readonly Input[], generation: number): void;
   send(result: Result): void;
-  /** All results so far, then the offsets; or both together. */
+  /** Commits the offsets after all results so far, or atomically with them. */
   commit(
     offsets: readonly OffsetAndMetadata[],
     consumer: Consumer<string | null, string | null>,
@@ -38,6 +41,6 @@ export interface DeliveryParts {
   readonly context: ProcessContext;
   readonly producer: Producer<string, string>;
   readonly recorder: HistoryRecorder;
-  /** Logical process of this life of the member. */
+  /** The logical process of this incarnation. */
   readonly process: number;
 }

@@ -1,6 +1,6 @@
 /**
- * Exactly once: the results and the offsets of what they were made of are committed in one transaction
- * [TXN-63]. For the history each transaction is one op: what it polled, and what it sent for that.
+ * Exactly-once delivery. Results and input offsets are committed in one transaction [TXN-63]. The
+ * history records each transaction as one op with its polls and sends.
  */
 
 import {
@@ -17,7 +17,10 @@ import { type HistoryRecorder, partitionName } from "../history-recorder.ts";
 import type { Delivery, DeliveryParts, Result } from "./delivery.ts";
 import type { Input } from "./tasks.ts";
 
-/** The transaction that a member has begun, over all its lives: a crash leaves it without an outcome. */
+/**
+ * A member's open transaction. It is tracked outside the process, so that it can be completed after
+ * a crash.
+ */
 export class OpenRound {
   readonly #recorder: HistoryRecorder;
   #round: Round | null = null;
@@ -35,7 +38,10 @@ export class OpenRound {
     this.#recorder.record(process, "invoke", "txn", at, [{ f: "poll", records: [] }]);
   }
 
-  /** Of a partition that is not `known` yet reading need not go on where an earlier round ended. */
+  /**
+   * A partition that is not in `known` is logged as rebalanced, because its position may have
+   * jumped.
+   */
   read(records: readonly Input[], known: Set<string>): void {
     const moved: string[] = [];
     for (const { topic, partition, offset, value } of records) {
@@ -78,9 +84,9 @@ interface Round {
 export class InTransactions implements Delivery {
   readonly #parts: DeliveryParts;
   readonly #round: OpenRound;
-  /** In which was read last; null with new clients. */
+  /** The group generation of the last read, or null for new clients. */
   #generation: number | null = null;
-  /** Partitions that were read in it. */
+  /** The partitions read in that generation. */
   readonly #known = new Set<string>();
 
   constructor(parts: DeliveryParts, round: OpenRound) {
@@ -119,7 +125,8 @@ export class InTransactions implements Delivery {
     const { producer } = this.#parts;
     let committing = false;
     try {
-      // Offsets that are pending tell who takes over that the changelog has all that belongs to them.
+      // Flush first, so that pending offsets imply to the next owner that their changelog records
+      // are written.
       yield* producer.flush();
       yield* producer.sendOffsetsToTransaction(offsets, consumer.groupMetadata);
       committing = true;
@@ -133,7 +140,7 @@ export class InTransactions implements Delivery {
   }
 
   close(): void {
-    // Nobody asked for its commit.
+    // No commit was requested, so the transaction definitely fails.
     this.#round.end("fail", this.#now, ClientErrorCode.TRANSACTION_ABORTED);
     this.#parts.producer.close();
   }

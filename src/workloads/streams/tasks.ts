@@ -1,9 +1,9 @@
 /**
- * The tasks of one member of a stream application: one for each partition that its group gives it.
+ * A stream application member's tasks, one per assigned partition.
  *
- * A task with a store begins by reading its changelog up to where that ends now. What ends there may be a
- * transaction that is still open: a reader of committed records gets past it when it is decided. Until
- * then records that were polled wait.
+ * A stateful task first restores its store by reading the changelog to its current end. If a
+ * transaction is still open there, a read_committed consumer has to wait for it. Polled input is
+ * buffered until the restore completes.
  */
 import type { Admin, Consumer, ConsumerRecord, TopicPartition } from "../../model/clients/api.ts";
 import { observe } from "../../model/clients/observe.ts";
@@ -14,11 +14,11 @@ export type Input = ConsumerRecord<string | null, string | null>;
 
 export interface Task {
   readonly partition: number;
-  /** null: it keeps no state. */
+  /** Null for a stateless task. */
   readonly store: CountStore | null;
-  /** Polled and not processed. */
+  /** Records that were polled but not yet processed. */
   waiting: Input[];
-  /** Where the changelog ended when it was asked; null before. */
+  /** The changelog's end offset at the start of the restore, or null if not fetched yet. */
   end: number | null;
   ready: boolean;
   /** The last record that was processed since the last commit. */
@@ -30,7 +30,7 @@ export interface TaskParts {
   readonly member: string;
   readonly topic: string;
   readonly windows: Windows | null;
-  /** null: there is nothing to restore. */
+  /** Null if there is nothing to restore. */
   readonly changelog: {
     readonly topic: string;
     readonly consumer: Consumer<string | null, string | null>;
@@ -52,7 +52,7 @@ export class Tasks {
     return [...this.#tasks.values()];
   }
 
-  /** Some task has not got its store back. */
+  /** True while any task is still restoring its store. */
   get restoring(): boolean {
     return this.all.some(({ ready }) => !ready);
   }
@@ -87,7 +87,7 @@ export class Tasks {
     observe(context, { kind: "TaskBegan", member, topic, partition, restored });
   }
 
-  /** One step on the way; returns with something read, or after a short while. */
+  /** Makes one step of progress on restoring. Returns after one poll. */
   *restore(): Flow<void> {
     const { changelog } = this.#parts;
     if (changelog === null) return;

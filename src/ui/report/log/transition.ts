@@ -9,7 +9,7 @@ import type { GroupObservation } from "../../../model/kafka/coordinator/observat
 import { isInternal } from "../../../model/protocol/internal-topics.ts";
 import { formatZxid } from "../../../model/zookeeper/txn.ts";
 import type { ClusterView } from "../../../observe/state/cluster-view.ts";
-import { quorumWords } from "../../../observe/state/quorum-words.ts";
+import { describeQuorumEvent } from "../../../observe/state/describe-quorum-event.ts";
 import type { Observation } from "../../../sim/index.ts";
 import { applicationWords } from "./application-words.ts";
 import type { Board, Known, TopicPartition } from "./board.ts";
@@ -93,7 +93,7 @@ export function transitionOf(observation: Observation, { view }: Board): Transit
     default: {
       const group = groupWords(fact as GroupObservation | ClientObservation);
       if (group !== null) return plain("g", group);
-      const words = quorumWords(observation) ?? applicationWords(observation);
+      const words = describeQuorumEvent(observation) ?? applicationWords(observation);
       if (words !== null) return plain(...words);
       // Partitions of offsets by the dozen: their groups are what matters.
       if ("topic" in fact && isInternal(fact.topic as string)) return null;

@@ -1,7 +1,8 @@
 /**
- * Whether everybody can go on once a cluster is whole again: each producer, those that lived through the
- * faults and one made anew, writes one more record to every partition, and whoever takes a transactional id
- * over commits under it. What cannot be done is named with the last error.
+ * The final writes, which check that clients can make progress after the cluster has healed. Every
+ * surviving producer and one new producer write a record to each partition, and a new owner of each
+ * transactional ID commits a transaction. Anything that does not complete is reported with its last
+ * error.
  */
 import type {
   ClusterAddresses,
@@ -16,24 +17,27 @@ import { stringSerializer } from "../model/clients/serializers.ts";
 import type { ReplacedByVariant } from "../model/variants/registry.ts";
 import type { Flow, Micros, ProcessContext } from "../sim/index.ts";
 
-/** What somebody wants to do; `error` is that of the last attempt, null while there is none. */
+/**
+ * A write or commit that has not succeeded yet. `error` is from the last attempt, or null if none
+ * has failed.
+ */
 export interface Wish {
   readonly who: string;
-  /** `write orders-0`, `commit`. */
+  /** For example, `write orders-0` or `commit`. */
   readonly what: string;
-  /** On which partition that depends first. */
+  /** The partition that it primarily depends on. */
   readonly place: TopicPartition;
-  /** Asked when there is no error to tell. */
+  /** Describes what it is waiting for, if there is no error to report. */
   readonly waitsFor?: () => string;
   error: string | null;
 }
 
 type Send = Producer<string, string>["send"];
 
-/** What is left to be done: a trial waits until it is empty. */
+/** Tracks the final writes. The trial waits until `open` is empty. */
 export class LastWords {
   readonly open = new Set<Wish>();
-  /** By name of a producer that lived through the faults: asks it to write to all of these. */
+  /** Callbacks that make a surviving producer write to the given partitions, by producer name. */
   readonly producers = new Map<string, (places: readonly TopicPartition[]) => void>();
   /** Transactional ids whose producer is in the middle of a transaction. */
   readonly transacting = new Set<string>();
@@ -44,7 +48,7 @@ export class LastWords {
     return open;
   }
 
-  /** One record to each, again and again until it is acknowledged. */
+  /** Writes one record to each partition, retrying until it is acknowledged. */
   write(
     context: ProcessContext,
     who: string,
@@ -74,7 +78,7 @@ export class LastWords {
   }
 }
 
-/** Between an attempt and the next. */
+/** The delay between attempts. */
 const PAUSE: Micros = 500_000;
 
 export interface NewcomerOptions {
@@ -84,15 +88,15 @@ export interface NewcomerOptions {
   readonly words: LastWords;
   /** Partitions to write to. */
   readonly places: readonly TopicPartition[];
-  /** Any, to commit an offset of it. */
+  /** Any existing partition, for which an offset is committed. */
   readonly known: TopicPartition;
-  /** With the partition of `__transaction_state` that each belongs to. */
+  /** Maps each transactional ID to its `__transaction_state` partition. */
   readonly transactionalIds: ReadonlyMap<string, TopicPartition>;
-  /** Called when a record of its own is there. */
+  /** Called when one of this client's records is acknowledged. */
   readonly written: (place: TopicPartition, offset: number) => void;
 }
 
-/** A client that comes when all is over. */
+/** Runs a new client that joins after the cluster has healed. */
 export function newcomer(context: ProcessContext, options: NewcomerOptions): void {
   const { words, places, transactionalIds } = options;
   if (places.length > 0) {
@@ -101,7 +105,7 @@ export function newcomer(context: ProcessContext, options: NewcomerOptions): voi
     words.write(context, "a new producer", places, send, options.written);
   }
   for (const [id, place] of transactionalIds) {
-    const wish = words.add({ who: `whoever takes ${id} over`, what: "commit", place });
+    const wish = words.add({ who: `the next owner of ${id}`, what: "commit", place });
     context.spawn(`last words of ${id}`, takeOver(context, options, id, wish));
   }
 }
@@ -117,7 +121,7 @@ function* takeOver(
     try {
       yield* producer.initTransactions();
       producer.beginTransaction();
-      // Offsets only: no reader finds a record that nobody meant.
+      // Commit only offsets, so that consumers see no unexpected records.
       const group = { groupId: "last words", generation: -1, memberId: "", groupInstanceId: null };
       const offset = { ...options.known, offset: 0, leaderEpoch: -1, metadata: "" };
       yield* producer.sendOffsetsToTransaction([offset], group);

@@ -1,16 +1,16 @@
-/** Transitions of KRaft in a few words: who leads the quorum, and whom the controller fences. */
+/** Short descriptions of KRaft events, such as quorum role changes and broker fencing. */
 import type { KafkaObservation } from "../../model/kafka/observations.ts";
 import type { Observation } from "../../sim/index.ts";
 import { controllerName } from "./roles.ts";
 
 const FENCED = {
-  session: "it was not heard of for its session time-out",
-  asked: "it asked for it",
-  shutdown: "it stops",
+  session: "its session timed out",
+  asked: "it requested fencing",
+  shutdown: "it is shutting down",
 } as const;
 
-/** Mark and words, or null where nothing is to be told. */
-export function quorumWords(
+/** Returns a timeline mark and a description, or null if the observation is not shown. */
+export function describeQuorumEvent(
   observation: Observation,
 ): readonly [mark: string, description: string] | null {
   const fact = observation as KafkaObservation;
@@ -23,14 +23,14 @@ export function quorumWords(
           return [
             "\\",
             `follows ${controllerName(fact.leader)} in epoch ${fact.epoch}` +
-              (fact.isObserver ? ", without a vote" : ""),
+              (fact.isObserver ? " as an observer" : ""),
           ];
         case "candidate":
-          return ["?", `stands for election in epoch ${fact.epoch}`];
+          return ["?", `starts an election in epoch ${fact.epoch}`];
         case "prospective":
-          return ["?", "asks whether it would be elected"];
+          return ["?", "starts a pre-vote"];
         case "resigned":
-          return ["o", `leads the quorum no more (epoch ${fact.epoch})`];
+          return ["o", `resigns as quorum leader (epoch ${fact.epoch})`];
         case "unattached":
           return null;
       }
@@ -45,10 +45,10 @@ export function quorumWords(
       return ["o", `writes a snapshot of the metadata up to ${fact.endOffset}`];
     case "MetadataSnapshotFetched": {
       const leader = controllerName(fact.leader);
-      return ["o", `begins anew with a snapshot of ${leader}, up to ${fact.endOffset}`];
+      return ["o", `installs a snapshot from ${leader}, up to ${fact.endOffset}`];
     }
     case "QuorumNodeHalted":
-      return ["#", `ends itself: ${fact.reason}`];
+      return ["#", `halts: ${fact.reason}`];
     case "BrokerFenced":
       return ["E", `fences b${fact.broker}: ${FENCED[fact.reason]}`];
     case "BrokerUnfenced":
@@ -57,10 +57,8 @@ export function quorumWords(
       if (fact.skipped === 0) return null;
       return [
         "o",
-        `applies metadata up to ${fact.offset}, and never sees ` +
-          (fact.skipped === 1
-            ? "the change before the last"
-            : `${fact.skipped} changes before the last`),
+        `applies metadata up to ${fact.offset}, skipping ` +
+          (fact.skipped === 1 ? "1 intermediate change" : `${fact.skipped} intermediate changes`),
       ];
     default:
       return null;

@@ -1,4 +1,4 @@
-/** The words that a setting of Kafka may be, where it is no number, truth or free text. */
+/** The allowed values of Kafka's enumerated settings. */
 
 const POLICIES = ["delete", "compact", "compact,delete", "delete,compact"] as const;
 const TIMESTAMPS = ["CreateTime", "LogAppendTime"] as const;
@@ -15,7 +15,7 @@ const WORDS: { readonly [key: string]: readonly string[] } = {
   "feature.truncation": ["epoch", "hw"],
 };
 
-/** Empty: any text. */
-export function settingWords(key: string): readonly string[] {
+/** Returns an empty list if the setting accepts any string. */
+export function allowedValues(key: string): readonly string[] {
   return WORDS[key] ?? [];
 }
