@@ -17,6 +17,7 @@ describe("stories", () => {
     const text = readFileSync(join(FOLDER, name), "utf8");
     const reported = runStory(text);
     expect(reported.blocks).toBeGreaterThan(1);
+    expect(text, "every shipped story declares its findings").toMatch(/^findings\n----\n/m);
     expect(reported.text).toBe(text);
   });
 });

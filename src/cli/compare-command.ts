@@ -6,7 +6,7 @@ import { CannotCompare } from "../real-kafka/java-helpers.ts";
 import { CannotRunKafka } from "../real-kafka/limits.ts";
 import { modeOf } from "../scenario/mode.ts";
 import { StoryError } from "../stories/arguments.ts";
-import { type Comparison, compareStory } from "../stories/real/compare.ts";
+import { type Comparison, compareStory, type Script } from "../stories/real/compare.ts";
 import { readCompared, withComparison, writeCompared } from "../stories/real/compared.ts";
 import { installStoryCode } from "../stories/real/story-code.ts";
 import {
@@ -17,7 +17,6 @@ import {
   VERSIONS,
   type WantedVersion,
 } from "../stories/real/versions.ts";
-import type { Script } from "../stories/real/words.ts";
 import { clusterOf, isToldIn, rehearse } from "../stories/script.ts";
 import { paint } from "../ui/report/terminal/text.ts";
 import { UsageError } from "../util/usage-error.ts";

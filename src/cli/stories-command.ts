@@ -1,4 +1,4 @@
-/** `trial stories`: runs the datadriven protocol stories, shows one, or rewrites what they print. */
+/** `trial stories` runs the data-driven protocol stories, shows one in full, or rewrites their expected output. */
 import { writeFileSync } from "node:fs";
 import { StoryError } from "../stories/arguments.ts";
 import { DIVIDER, parseStory, storyTitle } from "../stories/format.ts";
@@ -22,6 +22,8 @@ interface Told {
   readonly title: string;
   readonly blocks: number;
   readonly differences: readonly StoryDifference[];
+  /** The findings of a story that has no `findings` command. */
+  readonly undeclared: readonly string[];
 }
 
 /** Of the shipped stories the longest name, and two spaces. */
@@ -73,10 +75,10 @@ function tell(story: StoryFile, options: StoriesOptions, io: Io): Told {
   const say = options.json === true ? io.err : io.out;
   const colours = paint(io.colour);
   try {
-    const { differences, text, blocks } = runStory(story.text);
+    const { differences, text, blocks, undeclared } = runStory(story.text);
     const title = storyTitle(parseStory(story.text));
     if (options.show === true) say(`${proseFitted(text)}\n`);
-    else if (differences.length === 0)
+    else if (options.rewrite === true ? text === story.text : differences.length === 0)
       say(`${story.name.padEnd(NAME_WIDTH)}${wrap(title, screenWidth(), NAME_WIDTH)}\n`);
     else if (options.rewrite === true) {
       writeFileSync(story.path, text);
@@ -85,11 +87,19 @@ function tell(story: StoryFile, options: StoriesOptions, io: Io): Told {
       say(`${colours.red(story.name)}\n`);
       for (const difference of differences) say(formatDifference(difference, colours));
     }
-    return { name: story.name, title, blocks, differences };
+    if (undeclared.length > 0) io.err(formatUndeclared(story.name, undeclared));
+    return { name: story.name, title, blocks, differences, undeclared };
   } catch (error) {
     if (error instanceof StoryError) throw new UsageError(`${story.name}: ${error.message}`);
     throw error;
   }
+}
+
+function formatUndeclared(name: string, findings: readonly string[]): string {
+  const warning =
+    `warning: invariants failed in ${name}. End the story with a "findings" command to declare ` +
+    "them. From then on, any other finding fails the story.";
+  return `${[wrap(warning, screenWidth(), 0), ...findings].join("\n  ")}\n`;
 }
 
 /** Prose as wide as the screen; commands and what they print as they stand. */

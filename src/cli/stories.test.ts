@@ -27,7 +27,7 @@ describe("trial stories", () => {
       "--show",
     );
     expect(code).toBe(0);
-    expect(out).toContain("ctl1 leads them");
+    expect(out).toContain("active controller ctl1");
     expect(out).toMatch(/13-session-moved +not run on Kafka 4.4: it needs ZooKeeper/);
     expect((await folder.trial("stories", "--kafka", "4.4", "--rewrite")).code).toBe(64);
     expect((await folder.trial("stories", "--kafka", "9")).err).toContain("no such release");
@@ -36,7 +36,7 @@ describe("trial stories", () => {
   test("shows a story with what its commands print", async () => {
     const { code, out } = await folder.trial("stories", "session-moved", "--show");
     expect(code).toBe(0);
-    expect(out).toContain("refused with SESSIONMOVED");
+    expect(out).toContain("rejected with SESSIONMOVED");
   });
 
   test("tells what differs, with exit 1, and rewrites it when told to", async () => {
@@ -51,7 +51,9 @@ describe("trial stories", () => {
     const { code, out } = await folder.trial("stories", "./mine.txt", "--json");
     expect(code).toBe(0);
     expect(JSON.parse(out)).toEqual({
-      stories: [{ name: "./mine.txt", title: "A story.", blocks: 1, differences: [] }],
+      stories: [
+        { name: "./mine.txt", title: "A story.", blocks: 1, differences: [], undeclared: [] },
+      ],
     });
   });
 

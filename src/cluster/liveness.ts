@@ -127,7 +127,7 @@ export class Liveness {
   }
 }
 
-/** Why the servers are not ready, or null if all run, all brokers are registered and there is a controller. */
+/** The reason why the servers are not ready for clients, or null if they are. */
 export function unreadyServer(nodes: readonly SimNode[], view: ClusterView): string | null {
   for (const node of nodes) {
     if (!USERS.includes(node.group) && !node.running) return `${node.name} does not run`;

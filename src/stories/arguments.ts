@@ -1,14 +1,12 @@
 /** The words of a command: positions and `key=value` options, each asked for and checked. */
 
+import { ClusterError } from "../cluster/cluster.ts";
 import { type Micros, parseDuration } from "../sim/index.ts";
 import { nearest } from "../util/nearest.ts";
 
-/** Something wrong with a story's text; `line` is known to the runner. */
-export class StoryError extends Error {
-  constructor(message: string) {
-    super(message);
-    this.name = "StoryError";
-  }
+/** A mistake in a story. The interpreter adds the line number. */
+export class StoryError extends ClusterError {
+  override name = "StoryError";
 }
 
 /** `"no such x."` with the nearest known word, or all of them. */
@@ -46,6 +44,16 @@ export class Arguments {
     return this.#words.shift() ?? null;
   }
 
+  /** The next word, without consuming it. */
+  peek(): string {
+    return this.#words[0] ?? "";
+  }
+
+  /** The remaining words as text, without consuming them. */
+  remaining(): string {
+    return this.#words.join(" ");
+  }
+
   /** Takes the next word if it is this one. */
   flag(word: string): boolean {
     if (this.#words[0] !== word) return false;
@@ -61,6 +69,17 @@ export class Arguments {
   option(key: string): string | null {
     this.#asked.add(key);
     return this.#options.get(key) ?? null;
+  }
+
+  /** An option that must have one of the `known` values. */
+  choice<const Known extends string, Fallback extends Known | null>(
+    key: string,
+    known: readonly Known[],
+    fallback: Fallback,
+  ): Known | Fallback {
+    const text = this.option(key);
+    if (text === null || known.includes(text as Known)) return (text as Known | null) ?? fallback;
+    throw noSuch(`value of ${key}`, text, known);
   }
 
   number(key: string, fallback: number): number {
@@ -95,7 +114,7 @@ export class Arguments {
   /** Throws StoryError if something was not asked for. */
   finish(): void {
     const [word] = this.#words;
-    if (word !== undefined) throw new StoryError(`${this.command}: what is "${word}"?`);
+    if (word !== undefined) throw new StoryError(`${this.command}: unexpected argument "${word}"`);
     for (const key of this.#options.keys()) {
       if (!this.#asked.has(key)) throw noSuch(`option of ${this.command}`, key, [...this.#asked]);
     }

@@ -16,10 +16,10 @@ function readAgain(cluster: string): readonly string[] {
       "",
     ].join("\n"),
   );
-  return text.split("\n").filter((line) => line.includes(" reads "));
+  return text.split("\n").filter((line) => line.includes(" loads "));
 }
 
 it("a coordinator of transactions reads its partition anew in each epoch of KRaft [MET-8, REP-22]", () => {
-  expect(readAgain("controllers=1")).toEqual(["b1 reads __transaction_state-0 in epoch 1"]);
+  expect(readAgain("controllers=1")).toEqual(["b1 loads __transaction_state-0 in epoch 1"]);
   expect(readAgain("zookeeper=1")).toEqual([]);
 });

@@ -86,6 +86,16 @@ export function formatStory(
   return `${written.join("\n\n")}\n`;
 }
 
+/** Splits `cluster old: ...` and `old: kill b1` into the cluster's name, which may be empty, and the command. */
+export function splitCommand(text: string) {
+  const created = /^cluster\b(?: ([a-z][\w.-]*):)?(.*)$/.exec(text);
+  if (created !== null) {
+    return { cluster: created[1] ?? "", command: `cluster${created[2]}`, createsCluster: true };
+  }
+  const [, cluster = "", command = text] = /^([a-z][\w.-]*): (.*)$/.exec(text) ?? [];
+  return { cluster, command, createsCluster: false };
+}
+
 /** The first line of prose: what the story is about. */
 export function storyTitle(parts: readonly StoryPart[]): string {
   for (const part of parts) if (part.kind === "prose") return part.lines[0] as string;

@@ -14,7 +14,7 @@ import { type Arguments, noSuch } from "./arguments.ts";
 type Fact = KafkaObservation | ZooKeeperObservation | ClientObservation | NodeObservation;
 
 /** What can be told, by the word that asks for it. */
-export const TOPICS = {
+const TOPICS = {
   leaders: ["BecameLeader", "BecameFollower"],
   isr: ["IsrProposed", "IsrCommitted"],
   truncation: ["LogTruncated", "TruncationDetected"],
@@ -33,8 +33,6 @@ export const TOPICS = {
   coordinators: ["CoordinatorLoaded", "TransactionsLoaded"],
 } as const satisfies { readonly [word: string]: readonly string[] };
 
-export type TopicWord = keyof typeof TOPICS;
-
 export class Narrator {
   readonly #world: World;
   #kinds = new Set<string>();
@@ -46,15 +44,17 @@ export class Narrator {
     world.observers.onAny((fact, node) => this.#observed(fact as Fact & Observation, node));
   }
 
-  /** Begins to tell of these topics; `end` gives the lines. */
-  begin(topics: readonly TopicWord[]): void {
-    this.#kinds = new Set(topics.flatMap((topic) => [...TOPICS[topic]]));
+  /** Runs `action` and returns its lines, preceded by the events that `telling isr,leaders` selects. */
+  during(args: Arguments, action: () => string[]): string[] {
+    const topics = args.flag("telling") ? args.word("a list of event types").split(",") : [];
+    this.#kinds = new Set(topics.flatMap(kindsOf));
     this.#lines = [];
-  }
-
-  end(): string[] {
-    this.#kinds = new Set();
-    return this.#lines;
+    try {
+      const lines = action();
+      return [...this.#lines, ...lines];
+    } finally {
+      this.#kinds.clear();
+    }
   }
 
   #observed(fact: Fact, node: number): void {
@@ -64,35 +64,28 @@ export class Narrator {
       this.#applied = fact.index;
     }
     if (!this.#kinds.has(fact.kind)) return;
-    const words = wordsOf(fact);
+    const words = describeEvent(fact);
     if (words !== null) this.#lines.push(`${this.#world.node(node).name} ${words}`);
   }
 }
 
-/** `telling isr,leaders`: what the command is to tell of; nothing unless it says so. */
-export function readTopics(args: Arguments): TopicWord[] {
-  if (!args.flag("telling")) return [];
-  return args
-    .word("what to tell")
-    .split(",")
-    .map((word) => {
-      if (!(word in TOPICS)) throw noSuch("topic to tell", word, Object.keys(TOPICS));
-      return word as TopicWord;
-    });
+function kindsOf(topic: string): readonly string[] {
+  if (Object.hasOwn(TOPICS, topic)) return TOPICS[topic as keyof typeof TOPICS];
+  throw noSuch("event type", topic, Object.keys(TOPICS));
 }
 
 /** null: not worth a line. */
-function wordsOf(fact: Fact): string | null {
+function describeEvent(fact: Fact): string | null {
   switch (fact.kind) {
     case "BecameLeader":
       return `leads ${nameOf(fact)} in epoch ${fact.leaderEpoch}, ISR [${fact.isr.join(",")}]`;
     case "BecameFollower":
-      if (fact.leader < 0) return `has nobody to follow in ${nameOf(fact)}`;
+      if (fact.leader < 0) return `has no leader to follow in ${nameOf(fact)}`;
       return `follows b${fact.leader} in ${nameOf(fact)}, epoch ${fact.leaderEpoch}`;
     case "IsrProposed":
       return `proposes ISR [${fact.proposed.join(",")}] of ${nameOf(fact)}`;
     case "IsrCommitted":
-      return `has ISR [${fact.isr.join(",")}] of ${nameOf(fact)} committed`;
+      return `commits ISR [${fact.isr.join(",")}] of ${nameOf(fact)}`;
     case "LogTruncated":
       if (fact.from === fact.to) return null;
       return `truncates ${nameOf(fact)} from ${fact.from} to ${fact.to} (${fact.reason})`;
@@ -115,9 +108,9 @@ function wordsOf(fact: Fact): string | null {
     case "ControllerResigned":
       return `resigns as controller of epoch ${fact.controllerEpoch}`;
     case "CoordinatorLoaded":
-      return `reads the groups of ${OFFSETS_TOPIC}-${fact.partition} in epoch ${fact.leaderEpoch}`;
+      return `loads ${OFFSETS_TOPIC}-${fact.partition} in epoch ${fact.leaderEpoch}`;
     case "TransactionsLoaded":
-      return `reads ${TRANSACTIONS_TOPIC}-${fact.partition} in epoch ${fact.leaderEpoch}`;
+      return `loads ${TRANSACTIONS_TOPIC}-${fact.partition} in epoch ${fact.leaderEpoch}`;
     case "BrokerSessionExpired":
       return "learns that its session has expired";
     case "BrokerRegistered":
@@ -136,11 +129,11 @@ function wordsOf(fact: Fact): string | null {
     case "MetadataApplied":
       return describeQuorumEvent(fact)?.[1] ?? null;
     default:
-      return zooKeeperWords(fact as ZooKeeperObservation);
+      return describeZooKeeperEvent(fact as ZooKeeperObservation);
   }
 }
 
-function zooKeeperWords(fact: ZooKeeperObservation): string | null {
+function describeZooKeeperEvent(fact: ZooKeeperObservation): string | null {
   switch (fact.kind) {
     case "ZkSessionExpiring":
       return "expires a session";
@@ -149,31 +142,33 @@ function zooKeeperWords(fact: ZooKeeperObservation): string | null {
     case "ZkLeaderServing":
       return `serves as leader of epoch ${fact.epoch}`;
     case "ZkApplied":
-      return `applies ${formatZxid(fact.zxid)}: ${txnWords(fact.txn)}`;
+      return `applies ${formatZxid(fact.zxid)}: ${describeTxn(fact.txn)}`;
     case "ZkTruncated":
-      return `cuts its log to ${formatZxid(fact.to)} (TRUNC)`;
+      return `truncates its log to ${formatZxid(fact.to)} (TRUNC)`;
     case "ZkSnapshotInstalled":
       return fact.source === "leader"
-        ? `takes a snapshot at ${formatZxid(fact.zxid)} (SNAP)`
+        ? `installs a snapshot at ${formatZxid(fact.zxid)} (SNAP)`
         : null;
     default:
       return null;
   }
 }
 
-function txnWords(txn: Txn): string {
+function describeTxn(txn: Txn): string {
   switch (txn.type) {
     case "create":
     case "setData":
     case "delete":
       return `${txn.type} ${txn.path}`;
-    case "error": {
-      const name = Object.entries(ZkCode).find(([, code]) => code === txn.code)?.[0];
-      return `refused with ${name}`;
-    }
+    case "error":
+      return `rejected with ${zkCodeName(txn.code)}`;
     default:
       return txn.type;
   }
+}
+
+export function zkCodeName(code: number): string {
+  return Object.entries(ZkCode).find(([, value]) => value === code)?.[0] ?? String(code);
 }
 
 function nameOf(fact: { readonly topic: string; readonly partition: number }): string {

@@ -43,7 +43,7 @@ describe("a story for one cluster", () => {
       "cluster brokers=1 controllers=2",
       "cut b1 from controllers",
     ]);
-    expect(steps[0]?.printed).toEqual(["1 broker, 2 controllers, ctl1 leads them"]);
+    expect(steps[0]?.printed).toEqual(["1 broker, 2 controllers, active controller ctl1"]);
   });
 
   it.each([

@@ -7,15 +7,14 @@
 import { inKRaftWords } from "../faults/kraft-words.ts";
 import { BROKER_DEFAULTS, type BrokerConfigKey } from "../model/kafka/config.ts";
 import type { Mode } from "../scenario/mode.ts";
-import { Arguments, StoryError } from "./arguments.ts";
-import { parseStory, type StoryCommand } from "./format.ts";
-import { Stage } from "./story.ts";
+import { StoryError } from "./arguments.ts";
+import { parseStory, type StoryCommand, splitCommand } from "./format.ts";
+import { Interpreter } from "./story.ts";
 
 export interface ScriptStep {
   /** 1-based line in the file. */
   readonly line: number;
   readonly text: string;
-  readonly words: () => Arguments;
   readonly printed: readonly string[];
   readonly modelOnly: string | null;
 }
@@ -42,7 +41,7 @@ const OF_ZOOKEEPER = [
  * `# only with ZooKeeper: why` says that it would end otherwise.
  */
 export function isToldIn(text: string, mode: Mode): boolean {
-  const commands = commandsOf(text).map((command) => command.text.replace(/^[a-z][\w.-]*: /, ""));
+  const commands = commandsOf(text).map((command) => splitCommand(command.text).command);
   const isKRaft = commands.some((command) => /^cluster\b.* controllers=[1-9]/.test(command));
   if (mode === "zookeeper") return !isKRaft;
   if (/^\s*# only with ZooKeeper: /m.test(text)) return false;
@@ -65,22 +64,20 @@ export function rehearse(text: string, { features, producer = {}, mode }: Settin
   if (actor === null) throw new StoryError("none of its clusters is of this version of Kafka");
   // Each real one costs as much as a broker.
   const controllers = commands.some(({ text }) => OF_ONE_SERVER.test(text)) ? 3 : 1;
-  const stage = new Stage();
+  const interpreter = new Interpreter();
   const steps: ScriptStep[] = [];
   for (const { line, text: written } of commands) {
-    const cluster = /^cluster(?: ([a-z][\w.-]*):)?(.*)$/.exec(written);
-    const only = /^([a-z][\w.-]*): (.*)$/.exec(written);
-    if ((cluster?.[1] ?? only?.[1] ?? actor) !== actor) continue;
-    let command = only?.[2] ?? written;
-    if (cluster !== null)
-      command = `cluster${inMode(cluster[2] ?? "", mode, controllers)}${optionsOf(features)}`;
+    let { cluster, command, createsCluster } = splitCommand(written);
+    // The declared findings are those of the story's own clusters, and real Kafka reports none.
+    if ((cluster !== "" && cluster !== actor) || command === "findings") continue;
+    if (createsCluster) command = `${inMode(command, mode, controllers)}${optionsOf(features)}`;
     else if (mode === "kraft") command = inKRaftWords(command).replace(/\bzk(?=\d)/g, "ctl");
     if (command.startsWith("producer ")) command += optionsOf(producer);
     // What happens meanwhile only the simulator can tell.
     command = command.replace(/ telling \S+/, "");
-    const printed = stage.block({ commands: [{ line, text: command }] });
+    const printed = interpreter.run({ line, text: command });
     const modelOnly = MODEL_ONLY.exec(lines[line - 2] ?? "")?.[1] ?? null;
-    steps.push({ line, text: command, words: () => new Arguments(command), printed, modelOnly });
+    steps.push({ line, text: command, printed, modelOnly });
   }
   return steps;
 }
@@ -108,14 +105,14 @@ function commandsOf(text: string): StoryCommand[] {
  */
 export function clusterOf(story: string, features: Features): string | null {
   const clusters = commandsOf(story).flatMap(({ text }) => {
-    const match = /^cluster(?: ([a-z][\w.-]*):)?(.*)$/.exec(text);
-    if (match === null) return [];
-    const own = [...(match[2] ?? "").matchAll(/(feature\.\w+|eligible\S+|variant)=(\S+)/g)];
+    const { cluster: name, command, createsCluster } = splitCommand(text);
+    if (!createsCluster) return [];
+    const own = [...command.matchAll(/(feature\.\w+|eligible\S+|variant)=(\S+)/g)];
     const fits = own.every(
       ([, key, value]) =>
         value === String(features[key as string] ?? BROKER_DEFAULTS[key as BrokerConfigKey]),
     );
-    return [{ name: match[1] ?? "", own: own.length, fits }];
+    return [{ name, own: own.length, fits }];
   });
   const fitting = clusters.filter(({ fits }) => fits).sort((a, b) => b.own - a.own);
   return clusters.length === 0 ? "" : (fitting[0]?.name ?? null);

@@ -47,21 +47,61 @@ describe("running a story", () => {
     ["shwo log", 'line 2: no command "shwo". Did you mean "show"?'],
     ["run", "line 2: run: expected a duration"],
     ["run 5", 'line 2: expected a duration such as 500ms, not "5"'],
-    ["run 1s telling leader", 'line 2: no topic to tell "leader". Did you mean "leaders"?'],
-    ["show log orders extra", 'line 2: show: what is "extra"?'],
-    ["kill b9", "line 2: nobody is b9"],
-    ["power-off zk1 unsynced=gone", 'line 2: no fate "gone". Known: lost, kept, random.'],
+    ["run 1s telling leader", 'line 2: no event type "leader". Did you mean "leaders"?'],
+    ["show log orders extra", 'line 2: show: unexpected argument "extra"'],
+    ["kill b9", "line 2: no node matches b9"],
+    [
+      "power-off zk1 unsynced=gone",
+      'line 2: no value of unsynced "gone". Known: lost, kept, random.',
+    ],
     ["poll c1", 'line 2: no consumer "c1" in this story'],
-    ["fetch orders from=zk1", "line 2: zk1 is no broker"],
+    ["fetch orders from=zk1", "line 2: zk1 is not a broker"],
     ["old: run 1s", 'line 2: no cluster "old". Known: .'],
   ])("%s", (command, message) => {
     expect(() => runStory(`cluster brokers=0\n${command}\n----\n`)).toThrow(message);
   });
 
   it("wants a cluster first, and known settings", () => {
-    expect(() => runStory("run 1s\n----\n")).toThrow("line 1: begin with a cluster");
+    expect(() => runStory("run 1s\n----\n")).toThrow('line 1: the first command must be "cluster"');
     expect(() => runStory("cluster min.insync.replica=2\n----\n")).toThrow(
       'no setting "min.insync.replica". Did you mean "min.insync.replicas"?',
     );
+  });
+});
+
+describe("findings", () => {
+  const commands = (...lines: string[]) => `${lines.join("\n")}\n----\n`;
+  const setup = ["cluster brokers=1 zookeeper=1", "topic t replicas=1", "produce t a"];
+  const loss = ["wipe b1", "run 30s", "start b1", "run 10s"];
+  const LOST = expect.stringMatching(/^NoAcknowledgedWriteLost: waived \(/);
+  const written = (...lines: string[]) => runStory(commands(...lines)).text;
+
+  it("passes a story that declares its loss", () => {
+    const text = written(...setup, ...loss, "findings");
+    expect(text.split("\n")).toContainEqual(LOST);
+    expect(runStory(text)).toMatchObject({ differences: [], undeclared: [] });
+  });
+
+  it("fails a story with an undeclared finding", () => {
+    const text = `${written(...setup, ...loss)}\n${commands("findings")}no findings\n`;
+    expect(runStory(text).differences[0]?.got).toContainEqual(LOST);
+  });
+
+  it("fails a story whose declared finding does not occur", () => {
+    const text = written(...setup, ...loss, "findings").replace("wipe b1", "kill b1");
+    expect(runStory(text).differences[0]?.got).toContain("no findings");
+  });
+
+  it("fails on a finding after the last declaration, and adds a block when rewriting", () => {
+    const result = runStory(`${written(...setup, "findings")}\n${commands(...loss)}`);
+    expect(result.differences).toHaveLength(1);
+    expect(result.differences[0]?.got).toContainEqual(LOST);
+    expect(runStory(result.text).differences).toEqual([]);
+  });
+
+  it("only reports the findings of a story that has no findings command", () => {
+    const { differences, undeclared } = runStory(written(...setup, ...loss));
+    expect(differences).toEqual([]);
+    expect(undeclared).toContainEqual(LOST);
   });
 });

@@ -21,15 +21,10 @@ export const COPIES: Invariants = {
 function watchCopies(context: CheckContext): void {
   const { facts, kafka, observers } = context;
   const check = context.check("EnoughCopies");
-  const needed = new Map(
-    facts.topics.map(({ name, minInsyncReplicas, replicationFactor }) => [
-      name,
-      Math.min(minInsyncReplicas, replicationFactor),
-    ]),
-  );
   observers.on<ProduceAnswered>("ProduceAnswered", (o, _node, at) => {
     if (o.acks !== -1 || o.errorCode !== 0 || o.baseOffset < 0) return;
-    const least = needed.get(o.topic) ?? 1;
+    const topic = facts.topics.find(({ name }) => name === o.topic);
+    const least = topic ? Math.min(topic.minInsyncReplicas, topic.replicationFactor) : 1;
     if (least <= 1) return;
     const partition = kafka.partition(o.topic, o.partition);
     // Who was deposed answers for a log that others have cut since.

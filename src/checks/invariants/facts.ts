@@ -56,6 +56,7 @@ export interface StreamFacts {
 }
 
 export interface ClusterFacts {
+  /** In a story, `topics` and `producers` grow while the cluster runs. Do not copy them at startup. */
   readonly topics: readonly TopicFacts[];
   readonly producers: readonly ProducerFacts[];
   readonly features: {

@@ -136,9 +136,8 @@ function watchRetries(
   parts: Parts & { readonly sent: SentRecords; readonly renumberings: Renumberings },
 ): void {
   const { ghost, sent, renumberings } = parts;
-  const producers = new Map(facts.producers.map((producer) => [producer.name, producer]));
   observers.on<RecordSent>("RecordSent", (o, _node, at) => {
-    const producer = producers.get(o.producer);
+    const producer = facts.producers.find(({ name }) => name === o.producer);
     if (producer === undefined || o.value === null || o.partition < 0) return;
     if (o.attempt === 1 && (producer.idempotent || producer.maxInFlight <= 1)) return;
     const own = sent.of(ghost.partition(o.topic, o.partition), at);

@@ -21,7 +21,6 @@ export function watchTopicConfigs(
   facts: ClusterFacts,
   { ghost, ledger }: { ghost: KafkaGhost; ledger: Ledger },
 ): void {
-  const configured = new Map(facts.topics.map((topic) => [topic.name, topic.minInsyncReplicas]));
   /** By broker, then by topic. */
   const unseen = new Map<number, Map<string, Unseen>>();
   const seen = (broker: number, topic: string, at: number) => {
@@ -31,7 +30,7 @@ export function watchTopicConfigs(
   observers.on<Of<"TopicConfigUnseen">>("TopicConfigUnseen", (read, _node, at) => {
     const { broker, topic, minInsyncReplicas } = read;
     seen(broker, topic, at);
-    const asked = configured.get(topic) ?? 1;
+    const asked = facts.topics.find(({ name }) => name === topic)?.minInsyncReplicas ?? 1;
     if (minInsyncReplicas >= asked) return;
     const because =
       `at ${time(at)} the ZooKeeper server of broker ${broker} did not know the configuration of ${topic} yet: ` +

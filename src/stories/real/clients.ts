@@ -1,102 +1,134 @@
-/** Commands of Kafka's own producer and consumer. */
-import { CONSUMER_DEFAULTS, PRODUCER_DEFAULTS } from "../../model/clients/config.ts";
-import type { Stage } from "./stage.ts";
-import { attempt, partitionOf, type Words } from "./words.ts";
+/** Kafka's Java producer and consumer behind the driver's client interfaces. */
+import type * as T from "../../cluster/driver/types.ts";
+import { UnsupportedError } from "../../cluster/driver/types.ts";
+import type { TopicPartition } from "../../model/clients/api.ts";
+import { PRODUCER_DEFAULTS } from "../../model/clients/config.ts";
+import { MILLISECOND, type Micros } from "../../sim/index.ts";
+import { formatRecord } from "../notation.ts";
+import { GRACE } from "../session.ts";
+import type { InstrumentedBackend } from "./backend.ts";
 
-/** Beyond what a command says, for what the simulator had in time: clients back off by chance. */
-const PATIENCE_MS = 20_000;
-const OPEN = "no outcome yet";
-const NOTHING = "(no records)";
+type JavaOutcome = { value: string; offset: number | null; error: string | null };
 
-export function producerCommand(stage: Stage, words: Words): string[] {
-  const name = words.word("a name such as p1");
-  // As the simulator's producer in a story, whatever the release: 4.0 has changed the default.
-  const linger = { "linger.ms": PRODUCER_DEFAULTS["linger.ms"] };
-  const settings: { [key: string]: unknown } = {
-    ...linger,
-    ...words.configuration(PRODUCER_DEFAULTS),
+export class RealProducer implements T.DrivenProducer {
+  readonly type = "producer";
+  readonly #backend: InstrumentedBackend;
+  readonly #name: string;
+  readonly #hasEqualTimeouts: boolean;
+  /** The records whose outcomes have not been taken yet. */
+  readonly #records: T.OutgoingRecord[] = [];
+  #taken = 0;
+
+  constructor(backend: InstrumentedBackend, name: string, config: T.Settings) {
+    this.#backend = backend;
+    this.#name = name;
+    // Kafka 4.0 changed the default of linger.ms. Stories use the model's default on every release.
+    const settings = { "linger.ms": PRODUCER_DEFAULTS["linger.ms"], ...config };
+    backend.client("producer", { name, settings });
+    const timeout = config["delivery.timeout.ms"];
+    this.#hasEqualTimeouts = timeout !== undefined && timeout === config["request.timeout.ms"];
+  }
+
+  /** The helper sends each record's text as a value without a key, to one explicit partition. */
+  send(records: readonly T.OutgoingRecord[]): void {
+    const [first] = records;
+    if (first === undefined) return;
+    const destination = { topic: first.topic, partition: first.partition ?? 0 };
+    this.#records.push(...records.map((record) => ({ ...record, ...destination })));
+    const values = records.map(formatRecord);
+    this.#backend.client("send", { name: this.#name, ...destination, values });
+  }
+
+  transaction(step: T.TransactionStep, limit: Micros): T.Status {
+    const fields = { name: this.#name, step };
+    const call = () => this.#backend.client("transaction", fields, limit / MILLISECOND) ?? "NONE";
+    return this.#backend.attempt(call) as T.Status;
+  }
+
+  isIdle(): boolean {
+    return this.#newOutcomes().length >= this.#records.length;
+  }
+
+  takeOutcomes() {
+    const settled = this.#newOutcomes().map(({ value, offset, error }): T.SendOutcome => {
+      const index = this.#records.findIndex((record) => formatRecord(record) === value);
+      const record = this.#records.splice(index, 1)[0] as T.OutgoingRecord;
+      // Either of two equal timeouts may expire first. The application gets a TimeoutException from both.
+      const name = this.#hasEqualTimeouts && error === "REQUEST_TIMED_OUT" ? "TIMEOUT" : error;
+      return { record, error: name, partition: record.partition ?? 0, offset: offset ?? -1 };
+    });
+    this.#taken += settled.length;
+    return { settled, inFlight: [...this.#records] };
+  }
+
+  restart(): never {
+    throw new UnsupportedError("a real producer cannot change its settings");
+  }
+
+  #newOutcomes(): JavaOutcome[] {
+    const all = this.#backend.client("outcomes", { name: this.#name }) as JavaOutcome[];
+    return all.slice(this.#taken);
+  }
+}
+
+export function realConsumer(
+  backend: InstrumentedBackend,
+  name: string,
+  { topic, partition }: TopicPartition,
+  config: T.Settings,
+): T.DrivenConsumer {
+  const settings = { "auto.offset.reset": "earliest", ...config };
+  backend.client("consumer", { name, topic, partition, settings });
+  return {
+    type: "consumer",
+    poll(time) {
+      const fields = { name, ms: time / MILLISECOND };
+      const records = backend.client("poll", fields, (time + GRACE) / MILLISECOND);
+      return { records: records as { offset: number; value: string }[], error: null };
+    },
   };
-  stage.cluster.client("producer", { name, settings });
-  const limit = settings["delivery.timeout.ms"];
-  const hasOneLimit = limit !== undefined && limit === settings["request.timeout.ms"];
-  stage.producers.set(name, { sent: [], reported: 0, hasOneLimit });
-  return [];
 }
 
-export function sendCommand(stage: Stage, words: Words): string[] {
-  const name = words.word("a producer");
-  const { topic, partition } = partitionOf(words.word("a topic"));
-  const forMs = words.duration("for", 0) / 1000;
-  const values = words.rest();
-  stage.producers.get(name)?.sent.push(...values);
-  stage.cluster.client("send", { name, topic, partition, values });
-  stage.cluster.pass(forMs);
-  return [];
+/** Each member is a JVM on its own node, so that faults can hit it alone. */
+export class RealMember implements T.DrivenMember {
+  readonly type = "member";
+  readonly group: string;
+  readonly #backend: InstrumentedBackend;
+  readonly #plan: { readonly name: string } & T.Settings;
+
+  constructor(backend: InstrumentedBackend, name: string, options: T.MemberOptions) {
+    const { topics, commit, work, config } = options;
+    const assignors = config["partition.assignment.strategy"]?.split(",").map(assignorClass);
+    const settings = {
+      "auto.offset.reset": "earliest",
+      ...config,
+      ...(assignors && { "partition.assignment.strategy": assignors.join(",") }),
+      "enable.auto.commit": String(commit === "auto"),
+    };
+    this.group = config["group.id"];
+    this.#backend = backend;
+    this.#plan = { name, topics, commit, workMs: work / MILLISECOND, settings };
+    backend.addClientNode(name);
+    this.join();
+  }
+
+  /** Starts the application in a JVM that has just started. */
+  join(): void {
+    this.#backend.call(this.#plan.name, "member", this.#plan);
+  }
+
+  takeEvents(): T.MemberEvent[] {
+    const events = this.#backend.call(this.#plan.name, "news", {}) as { change: string }[];
+    return events.map(({ change, ...rest }) => {
+      const kind = change === "gives up" ? "revoked" : change === "has lost" ? "lost" : change;
+      return { kind, ...rest } as T.MemberEvent;
+    });
+  }
 }
 
-export function transactionCommand(stage: Stage, words: Words): string[] {
-  const name = words.word("a producer");
-  const step = words.word("init, begin, commit or abort");
-  const within = words.duration("within", 60_000_000) / 1000;
-  const call = () => stage.cluster.client("transaction", { name, step }, within + PATIENCE_MS);
-  const error = attempt(call, "no answer") as string | null;
-  return [`${step}: ${error ?? "done"}`];
-}
-
-interface Outcome {
-  readonly value: string;
-  readonly offset: number | null;
-  readonly error: string | null;
-}
-
-export function outcomesCommand(
-  stage: Stage,
-  words: Words,
-  simulated: readonly string[],
-): string[] {
-  const name = words.word("a producer");
-  const settled = simulated.every((line) => !line.endsWith(OPEN));
-  const limit = words.duration("within", 0) / 1000 + (settled ? PATIENCE_MS : 0);
-  const producer = stage.producers.get(name) ?? { sent: [], reported: 0, hasOneLimit: false };
-  const outcomes = () => stage.cluster.client("outcomes", { name }) as readonly Outcome[];
-  stage.cluster.comesTrue(() => outcomes().length >= producer.sent.length, limit);
-  const known = outcomes();
-  const lines = known.slice(producer.reported).map((outcome) => {
-    // Which of two equal time-outs is noticed first is chance; the application gets a TimeoutException.
-    const isEither = producer.hasOneLimit && outcome.error === "REQUEST_TIMED_OUT";
-    return formatOutcome(isEither ? { ...outcome, error: "TIMEOUT" } : outcome);
-  });
-  producer.reported = known.length;
-  const open = [...producer.sent];
-  for (const { value } of known) open.splice(open.indexOf(value), 1);
-  return [...lines, ...open.map((value) => `${value}: ${OPEN}`)];
-}
-
-function formatOutcome({ value, offset, error }: Outcome): string {
-  if (error !== null) return `${value}: ${error}`;
-  return `${value}: acknowledged${offset === null || offset < 0 ? "" : ` at offset ${offset}`}`;
-}
-
-export function consumerCommand(stage: Stage, words: Words): string[] {
-  const name = words.word("a name such as c1");
-  const { topic, partition } = partitionOf(words.word("a topic"));
-  const settings = { "auto.offset.reset": "earliest", ...words.configuration(CONSUMER_DEFAULTS) };
-  stage.consumers.add(name);
-  stage.cluster.client("consumer", { name, topic, partition, settings });
-  return [];
-}
-
-/** Polls for as long as the command says, and on until as much has come as in the simulator. */
-export function pollCommand(stage: Stage, words: Words, simulated: readonly string[]): string[] {
-  const name = words.word("a consumer");
-  const ms = words.duration("for", 1_000_000) / 1000;
-  type Polled = readonly { readonly offset: number; readonly value: string }[];
-  const poll = (time: number) =>
-    stage.cluster.client("poll", { name, ms: time }, time + PATIENCE_MS) as Polled;
-  const records = [...poll(ms)];
-  const expected = simulated[0] === NOTHING ? 0 : (simulated[0]?.split(" ").length ?? 0);
-  const end = stage.cluster.nowMs + PATIENCE_MS;
-  while (records.length < expected && stage.cluster.nowMs < end) records.push(...poll(200));
-  if (records.length === 0) return [NOTHING];
-  return [records.map(({ offset, value }) => `${offset}:${value}`).join(" ")];
+/** Kafka configures assignors by class name: `cooperative-sticky` is CooperativeStickyAssignor. */
+function assignorClass(assignor: string): string {
+  const name = assignor.trim() === "roundrobin" ? "round-robin" : assignor.trim();
+  const words = name.split("-").map((word) => word.charAt(0).toUpperCase() + word.slice(1));
+  return `org.apache.kafka.clients.consumer.${words.join("")}Assignor`;
 }

@@ -1,91 +1,30 @@
 /** Runs stories on a real Kafka, command by command, and tells where the simulator prints something else. */
 import { rmSync } from "node:fs";
 import { join } from "node:path";
-import { BROKER_DEFAULTS } from "../../model/kafka/config.ts";
+import { ClusterError } from "../../cluster/cluster.ts";
+import { UnsupportedError } from "../../cluster/driver/types.ts";
 import type { Settings } from "../../real-kafka/broker-settings.ts";
 import { archiveClasses } from "../../real-kafka/class-archive.ts";
 import { refuseWithoutMemory } from "../../real-kafka/limits.ts";
 import { temporaryFolder } from "../../real-kafka/temporary-folder.ts";
-import { TIMEOUTS, type TimeoutName } from "../../scenario/timeouts.ts";
-import { formatTime } from "../../sim/index.ts";
-import { alterCommand, unregisterCommand } from "./administration.ts";
-import {
-  consumerCommand,
-  outcomesCommand,
-  pollCommand,
-  producerCommand,
-  sendCommand,
-  transactionCommand,
-} from "./clients.ts";
-import { Cluster, type ClusterPlan } from "./cluster.ts";
+import { TIMEOUTS } from "../../scenario/timeouts.ts";
+import { formatTime, MILLISECOND, type Micros, SECOND } from "../../sim/index.ts";
+import { boot, readCluster } from "../commands/cluster.ts";
+import { execute } from "../commands/index.ts";
+import type { ScriptStep } from "../script.ts";
+import { Session } from "../session.ts";
+import type { ClusterPlan } from "./backend.ts";
 import type { ControlPlane } from "./control-plane.ts";
-import { cutCommand, healCommand, messageCommand, nodeCommand, powerOffCommand } from "./faults.ts";
+import { RealDriver } from "./driver.ts";
 import { KRaftPlane } from "./kraft-plane.ts";
-import { runCommand, showCommand, waitCommand } from "./look.ts";
-import { deleteGroupCommand, memberCommand, newsCommand, resetOffsetsCommand } from "./members.ts";
-import {
-  answersCommand,
-  deleteTopicCommand,
-  electCommand,
-  epochEndCommand,
-  fetchCommand,
-  leaderAndIsrCommand,
-  listOffsetsCommand,
-  produceCommand,
-  reassignCommand,
-  stopReplicaCommand,
-  topicCommand,
-} from "./requests.ts";
-import { Stage } from "./stage.ts";
 import type { StoryCode } from "./story-code.ts";
 import type { KafkaVersion } from "./versions.ts";
-import { NotHere, type Script, type Step, type Words } from "./words.ts";
 import { ZooKeeperPlane } from "./zookeeper-plane.ts";
 
-type Command = (stage: Stage, words: Words, simulated: readonly string[]) => string[];
-
-const COMMANDS: { readonly [name: string]: Command } = {
-  topic: topicCommand,
-  "delete-topic": deleteTopicCommand,
-  produce: produceCommand,
-  answers: answersCommand,
-  fetch: fetchCommand,
-  "epoch-end": epochEndCommand,
-  "list-offsets": listOffsetsCommand,
-  "stop-replica": stopReplicaCommand,
-  "leader-and-isr": leaderAndIsrCommand,
-  alter: alterCommand,
-  unregister: unregisterCommand,
-  elect: electCommand,
-  reassign: reassignCommand,
-  run: runCommand,
-  wait: waitCommand,
-  show: showCommand,
-  kill: nodeCommand,
-  start: nodeCommand,
-  stop: nodeCommand,
-  pause: nodeCommand,
-  resume: nodeCommand,
-  wipe: nodeCommand,
-  "write-back": nodeCommand,
-  "power-off": powerOffCommand,
-  cut: cutCommand,
-  clog: cutCommand,
-  drop: messageCommand,
-  delay: messageCommand,
-  duplicate: messageCommand,
-  heal: healCommand,
-  producer: producerCommand,
-  send: sendCommand,
-  transaction: transactionCommand,
-  outcomes: outcomesCommand,
-  consumer: consumerCommand,
-  poll: pollCommand,
-  member: memberCommand,
-  news: newsCommand,
-  "delete-group": deleteGroupCommand,
-  "reset-offsets": resetOffsetsCommand,
-};
+export interface Script {
+  readonly name: string;
+  readonly steps: readonly ScriptStep[];
+}
 
 export interface Difference {
   readonly line: number;
@@ -131,9 +70,13 @@ export function compareStory(script: Script, options: Options): Comparison {
   const folder = join(logs ?? temporary.path, script.name.replaceAll(/[^\w.-]/g, "_"));
   // Of an earlier run: servers would go on with its data.
   rmSync(folder, { recursive: true, force: true });
-  const ground = { folder, code, keepsLogs: logs !== null };
+  const environment = { folder, code, keepsLogs: logs !== null };
   try {
-    const found = runSteps(script, (step) => new Cluster(planOf(step, version), ground), say);
+    const found = runSteps(
+      script,
+      (step) => new RealDriver(planOf(step, version), environment),
+      say,
+    );
     const seconds = Math.round((performance.now() - began) / 1000);
     if (found.fingerprint !== null) archiveClasses(code, folder, say);
     const { zooKeeper } = code;
@@ -145,38 +88,39 @@ export function compareStory(script: Script, options: Options): Comparison {
 
 function runSteps(
   { steps }: Script,
-  makeCluster: (first: Step) => Cluster,
+  makeDriver: (first: ScriptStep) => RealDriver,
   say: Options["say"],
 ): Pick<Comparison, "lines" | "differences" | "modelOnly" | "fingerprint"> {
   const differences: Difference[] = [];
   const modelOnly: { line: number; command: string; why: string }[] = [];
   let lines = 0;
-  let stage: Stage | null = null;
+  let session: Session | null = null;
   try {
     for (const step of steps) {
       const { line, text: command, printed } = step;
       try {
-        if (step.modelOnly !== null) throw new NotHere(step.modelOnly);
-        stage ??= new Stage(makeCluster(step));
-        say(`${formatTime(stage.cluster.world.now, 3)} > ${command}`);
-        const real = carryOutPatiently(stage, step);
+        if (step.modelOnly !== null) throw new UnsupportedError(step.modelOnly);
+        session ??= new Session(makeDriver(step));
+        say(`${formatTime(session.driver.world.now, 3)} > ${command}`);
+        const real = executeWithRetries(session, step);
         lines += printed.length;
-        if (plain(printed) === plain(real)) continue;
-        const hasDisks = stage.cluster.isKRaft && SEVERAL_DISKS.test(steps[0]?.text ?? "");
+        if (normalize(printed) === normalize(real)) continue;
+        const hasDisks =
+          session.driver.cluster.controllers.length > 0 && SEVERAL_DISKS.test(steps[0]?.text ?? "");
         if (hasDisks && withoutPartitionEpochs(printed) === withoutPartitionEpochs(real)) {
           modelOnly.push({ line, command, why: EPOCHS_OF_DISKS });
         } else differences.push({ line, command, simulated: printed, real });
       } catch (error) {
-        if (!(error instanceof NotHere)) throw error;
+        if (!(error instanceof UnsupportedError)) throw error;
         modelOnly.push({ line, command, why: error.message });
       }
       // Without a cluster there is nothing to go on with.
-      if (stage === null) break;
+      if (session === null) break;
     }
   } finally {
-    stage?.cluster.world.close();
+    session?.driver.world.close();
   }
-  const fingerprint = stage?.cluster.world.fingerprint.toString() ?? null;
+  const fingerprint = session?.driver.world.fingerprint.toString() ?? null;
   return { lines, differences, modelOnly, fingerprint };
 }
 
@@ -185,35 +129,26 @@ const EPOCHS_OF_DISKS =
   "the partition epoch: Kafka raises it when it writes down on which disk a replica lies";
 
 function withoutPartitionEpochs(lines: readonly string[]): string {
-  return plain(lines).replaceAll(/\/\d+ \[/g, " [");
+  return normalize(lines).replaceAll(/\/\d+ \[/g, " [");
 }
 
 /** What a story's `cluster` asks for. */
-function planOf(step: Step, version: KafkaVersion): ClusterPlan {
-  const { features, protocol, mode } = version;
-  const words = step.words();
-  const seed = words.option("seed") ?? "1";
-  const variant = words.option("variant");
-  if (variant !== null && variant !== features["variant"]) {
-    throw new NotHere("a variant is wrong on purpose");
+function planOf({ text }: ScriptStep, version: KafkaVersion): ClusterPlan {
+  const { spec, seed, variant } = readCluster(text);
+  const { brokers, zookeeper, controllers = 0, combined, config } = spec.cluster;
+  if (variant !== null && variant !== version.features["variant"]) {
+    throw new UnsupportedError("a variant is wrong on purpose");
   }
-  const preset = TIMEOUTS[(words.option("timeouts") ?? "default") as TimeoutName];
-  const brokers = words.number("brokers", 3);
-  if (brokers === 0) throw new NotHere("it is about ZooKeeper alone");
-  if (words.option("combined") === "true" || words.option("voters") !== null) {
-    throw new NotHere("real controllers are processes of their own here, and each has a vote");
+  if (brokers === 0) throw new UnsupportedError("the story is about ZooKeeper alone");
+  if (combined || / (voters|spare)=/.test(text)) {
+    throw new UnsupportedError("combined, voters and spare are not supported on real Kafka");
   }
-  const servers = words.number(mode === "kraft" ? "controllers" : "zookeeper", 3);
-  const settings = realSettings({ ...preset.broker, ...words.configuration(BROKER_DEFAULTS) });
-  refuseWithoutMemory(brokers + servers + 1);
-  const plane = planeOf(version, servers, settings, preset.zookeeper.tickTime);
-  if (protocol === null) return { seed, brokers, plane, settings };
-  return {
-    seed,
-    brokers,
-    plane,
-    settings: { ...settings, "inter.broker.protocol.version": protocol },
-  };
+  const preset = TIMEOUTS[spec.timeouts];
+  const settings = realSettings({ ...preset.broker, ...config });
+  refuseWithoutMemory(brokers + zookeeper + controllers + 1);
+  const plane = planeOf(version, zookeeper + controllers, settings, preset.zookeeper.tickTime);
+  const protocol = version.protocol && { "inter.broker.protocol.version": version.protocol };
+  return { seed, spec, plane, settings: { ...settings, ...protocol } };
 }
 
 const ELIGIBLE_LEADERS = "eligible.leader.replicas";
@@ -236,60 +171,41 @@ function realSettings(settings: { [key: string]: unknown }): Settings {
   return Object.fromEntries(entries.map(([key, value]) => [key, String(value)]));
 }
 
-/** Commands that only look. */
-const LOOKS: readonly string[] = ["show", "fetch", "epoch-end", "list-offsets"];
-/** Two fetches of a follower: when they fall is chance. */
-const PATIENCE_MS = 1000;
+const QUERIES = /^(show|fetch|epoch-end|list-offsets) /;
+/** Long enough for two follower fetches, whose timing is arbitrary. */
+const RETRY_LIMIT: Micros = SECOND;
 
-/** Looks again until it is as in the simulator: the phases of timers are not to decide what differs. */
-function carryOutPatiently(stage: Stage, step: Step): string[] {
-  const end = stage.cluster.nowMs + PATIENCE_MS;
-  const before = [...stage.reported];
-  let reported = carryOut(stage, step);
-  while (
-    LOOKS.includes(step.words().command) &&
-    plain(reported) !== plain(step.printed) &&
-    stage.cluster.nowMs < end
-  ) {
-    stage.cluster.pass(50);
-    for (const [partition, states] of before) stage.reported.set(partition, states);
-    reported = carryOut(stage, step);
+/** Repeats a query until it matches the model, so that the phases of timers do not show as differences. */
+function executeWithRetries(session: Session, step: ScriptStep): string[] {
+  const { driver, statesShown } = session;
+  const end = driver.world.now + RETRY_LIMIT;
+  const shownBefore = [...statesShown];
+  session.modelOutput = step.printed;
+  if (step.text.startsWith("cluster")) return boot(session);
+  for (;;) {
+    const lines = outputOf(session, step.text);
+    const isFinal = !QUERIES.test(step.text) || driver.world.now >= end;
+    if (isFinal || normalize(lines) === normalize(step.printed)) return lines;
+    driver.advance(50 * MILLISECOND);
+    for (const [partition, count] of shownBefore) statesShown.set(partition, count);
   }
-  return reported;
 }
 
-function carryOut(stage: Stage, { words: split, printed }: Step): string[] {
-  const words = split();
-  if (words.command === "cluster") {
-    const { cluster } = stage;
-    cluster.boot();
-    const brokers = count(cluster.brokers.length, "broker");
-    const { servers } = cluster;
-    const controller = cluster.controller() ?? "nobody";
-    const place = servers.indexOf(controller) + 1;
-    return place > 0
-      ? [`${brokers}, ${count(servers.length, "controller")}, ctl${place} leads them`]
-      : [`${brokers}, ${count(servers.length, "ZooKeeper server")}, controller ${controller}`];
-  }
-  const command = COMMANDS[words.command];
-  if (command === undefined) throw new NotHere(`no way to do "${words.command}" here`);
+/** A command that fails on real Kafka prints its error, which then shows as a difference. */
+function outputOf(session: Session, text: string): string[] {
   try {
-    return command(stage, words, printed);
+    return execute(session, text);
   } catch (error) {
-    if (error instanceof NotHere) throw error;
-    return [error instanceof Error ? error.message : String(error)];
+    if (error instanceof UnsupportedError || !(error instanceof ClusterError)) throw error;
+    return [error.message];
   }
-}
-
-function count(number: number, what: string): string {
-  return `${number} ${what}${number === 1 ? "" : "s"}`;
 }
 
 /**
  * Without the width of columns, the order of an ISR, which is a set, and the high watermark of a process that
  * does not answer.
  */
-function plain(lines: readonly string[]): string {
+function normalize(lines: readonly string[]): string {
   return lines
     .map((line) => {
       const text = line

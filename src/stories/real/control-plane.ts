@@ -8,13 +8,13 @@ export const DATA = ZOOKEEPER_DATA;
 
 /** What a control plane does with the processes of its cluster. */
 export interface Processes {
-  readonly brokers: readonly string[];
+  readonly brokerNames: readonly string[];
   start(node: string): void;
   pass(ms: number): void;
   /** An operation of a server's own process; null when it does not answer. */
-  believes(node: string, op: string, question?: object): unknown;
+  query(node: string, op: string, call?: object): unknown;
   /** An operation of the clients' process. */
-  client(op: string, question: object): unknown;
+  client(op: string, call: object): unknown;
   until(what: string, test: () => boolean, limitMs: number): void;
 }
 
@@ -40,10 +40,10 @@ export const START_LIMIT_MS = 30_000;
 
 /** Starts the brokers one after the other, as the simulator does; done when all of them serve. */
 export function startBrokers(processes: Processes): void {
-  for (const node of processes.brokers) {
+  for (const node of processes.brokerNames) {
     processes.start(node);
-    const serves = () => processes.believes(node, "ready") === true;
-    processes.until(`${node} serves`, serves, START_LIMIT_MS);
+    const serves = () => processes.query(node, "ready") === true;
+    processes.until(`${node} to start`, serves, START_LIMIT_MS);
   }
 }
 

@@ -7,16 +7,16 @@ import type { SocketHandler, VirtualSocket } from "../../apps/host/application-r
 import type { ProcessContext } from "../../sim/index.ts";
 
 /** Where the process connects to get its questions. */
-export const QUESTIONS_PORT = 1;
+export const HELPER_PORT = 1;
 
-export interface Question {
+export interface Call {
   /** null until it is there. */
-  answer: { readonly value?: unknown; readonly error?: string } | null;
+  result: { readonly value?: unknown; readonly error?: string } | null;
 }
 
 export class Helper {
   readonly #context: ProcessContext;
-  readonly #open = new Map<number, Question>();
+  readonly #open = new Map<number, Call>();
   #socket: SocketHandler | null = null;
   #unsent = "";
   #last = 0;
@@ -32,18 +32,18 @@ export class Helper {
       socket.opened();
       this.#send();
     });
-    const write = (bytes: Uint8Array) => this.#answered(Buffer.from(bytes).toString());
+    const write = (bytes: Uint8Array) => this.#received(Buffer.from(bytes).toString());
     return { write, finish: () => {}, end: () => {} };
   }
 
-  ask(op: string, fields: object): Question {
-    if (!this.#context.alive) return { answer: { error: "the process has ended" } };
+  ask(op: string, fields: object): Call {
+    if (!this.#context.alive) return { result: { error: "the process has ended" } };
     const id = ++this.#last;
-    const question: Question = { answer: null };
-    this.#open.set(id, question);
+    const call: Call = { result: null };
+    this.#open.set(id, call);
     this.#unsent += `${JSON.stringify({ id, op, ...fields })}\n`;
     this.#context.after(0, () => this.#send());
-    return question;
+    return call;
   }
 
   #send(): void {
@@ -54,9 +54,9 @@ export class Helper {
   }
 
   /** Each answer is written at once. */
-  #answered(line: string): void {
-    const { id, ...answer } = JSON.parse(line) as { id: number } & Question["answer"];
-    (this.#open.get(id) as Question).answer = answer;
+  #received(line: string): void {
+    const { id, ...result } = JSON.parse(line) as { id: number } & Call["result"];
+    (this.#open.get(id) as Call).result = result;
     this.#open.delete(id);
   }
 }

@@ -70,7 +70,7 @@ export class KRaftPlane implements ControlPlane {
 
   /** Who has become active, and says so. */
   controller(processes: Processes): string | null {
-    const active = this.servers.map((node) => processes.believes(node, "active"));
+    const active = this.servers.map((node) => processes.query(node, "active"));
     return this.servers[active.indexOf(true)] ?? null;
   }
 

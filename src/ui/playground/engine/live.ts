@@ -4,9 +4,12 @@
  * It goes on from where it is; going back is a replay, never an undo. What happens in it is kept as a
  * reel, of which each answer holds what is new.
  */
-import { Arguments, StoryError } from "../../../stories/arguments.ts";
-import { carryOut, newUniverse } from "../../../stories/story.ts";
-import { readPartition, type Universe } from "../../../stories/universe.ts";
+import type { ModelDriver } from "../../../cluster/driver/model-driver.ts";
+import { Arguments } from "../../../stories/arguments.ts";
+import { modelSession } from "../../../stories/commands/cluster.ts";
+import { execute } from "../../../stories/commands/index.ts";
+import { formatRecord, readPartition } from "../../../stories/notation.ts";
+import type { Session } from "../../../stories/session.ts";
 import { drawn } from "./messages.ts";
 import { changesPicture, newsOf } from "./news.ts";
 import { Pictures } from "./picture.ts";
@@ -18,7 +21,8 @@ const AT_ONCE = 40_000;
 export class Live {
   readonly scene: Scene;
   readonly done: Action[] = [];
-  readonly #universe: Universe;
+  readonly #session: Session<ModelDriver>;
+  readonly #driver: ModelDriver;
   readonly #pictures: Pictures;
   readonly #zero: number;
   readonly #underWay = new Map<unknown, Flight[]>();
@@ -35,19 +39,18 @@ export class Live {
   constructor(scene: Scene) {
     this.scene = scene;
     const [cluster, ...commands] = scene;
-    const args = new Arguments(cluster ?? "");
-    if (args.command !== "cluster") throw new StoryError("a scene begins with a cluster");
-    this.#universe = newUniverse(args);
-    this.#pictures = new Pictures(this.#universe);
-    this.#universe.boot();
-    for (const command of commands) carryOut(this.#universe, command);
-    this.#zero = this.#universe.world.now;
+    this.#session = modelSession(cluster ?? "");
+    this.#driver = this.#session.driver;
+    this.#pictures = new Pictures(this.#driver);
+    this.#driver.boot();
+    for (const command of commands) execute(this.#session, command);
+    this.#zero = this.#driver.world.now;
     this.#watch();
     this.#keep();
   }
 
   get now(): number {
-    return this.#universe.world.now - this.#zero;
+    return this.#driver.world.now - this.#zero;
   }
 
   /** Whether these actions can follow on what was done, without going back. */
@@ -71,7 +74,7 @@ export class Live {
       this.#handedOver(command);
       // A command may take its time, and what happens meanwhile is to be seen as well.
       this.#acts = true;
-      const lines = carryOut(this.#universe, command);
+      const lines = execute(this.#session, command);
       this.#acts = false;
       if (lines.length > 0) this.#news.push({ t: this.now, kind: "printed", command, lines });
       this.#keep();
@@ -91,7 +94,7 @@ export class Live {
 
   /** Runs, and keeps a picture of each moment at which something changed. */
   run(until: number, next: boolean): void {
-    const { world } = this.#universe;
+    const { world } = this.#driver;
     const happened = () => this.#flights.length + this.#news.length;
     const before = happened();
     let end = until;
@@ -148,18 +151,18 @@ export class Live {
     readonly offset: number;
   }): string {
     const { topic, partition } = readPartition(name);
-    const { ledger, brokers } = this.#universe;
-    for (let broker = 1; broker <= brokers.length; broker++) {
+    const { ledger, cluster } = this.#driver;
+    for (let broker = 1; broker <= cluster.brokers.length; broker++) {
       const found = ledger
         .records({ topic, partition, broker })
         .find((one) => one.offset === offset);
-      if (found !== undefined) return found.value;
+      if (found !== undefined) return formatRecord(found);
     }
     return "";
   }
 
   #watch(): void {
-    const { world } = this.#universe;
+    const { world } = this.#driver;
     world.observers.onAny((fact, node) => {
       const news = newsOf(fact, world.node(node).name);
       if (news !== null || changesPicture(fact)) this.#change();
@@ -167,7 +170,7 @@ export class Live {
       const word = news.kind === "processed" ? { word: this.#wordAt(news) } : {};
       this.#news.push({ t: this.now, ...news, ...word });
     });
-    this.#universe.view.onState(() => this.#change());
+    this.#driver.cluster.view.onState(() => this.#change());
     world.network.tap = {
       sent: (from, to, _service, message) => {
         const seen = from === to ? null : drawn(message);

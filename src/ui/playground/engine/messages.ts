@@ -3,7 +3,7 @@ import { textOf } from "../../../model/clients/serializers.ts";
 import type { Frame } from "../../../model/protocol/frame.ts";
 import type { FetchMetadataResponse } from "../../../model/protocol/quorum-messages.ts";
 import type { Bytes, RecordBatch } from "../../../protocol/records.ts";
-import { wordOf } from "../../../stories/ledger.ts";
+import { formatRecord } from "../../../stories/notation.ts";
 import type { FlightKind } from "./tape.ts";
 
 export interface Drawn {
@@ -109,5 +109,5 @@ function words(batches: readonly RecordBatch[]): string {
 }
 
 export function wordOfBytes(key: Bytes | null, value: Bytes | null): string {
-  return wordOf(key === null ? null : textOf(key), value === null ? null : textOf(value));
+  return formatRecord({ key: key && textOf(key), value: value && textOf(value) });
 }

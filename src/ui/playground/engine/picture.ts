@@ -2,14 +2,16 @@
  * The cluster of a story at one moment, as data. What has not changed since the last picture is the same
  * object, so that little is copied to the page.
  */
+
+import { ModelMember } from "../../../cluster/driver/model-clients.ts";
+import type { ModelDriver } from "../../../cluster/driver/model-driver.ts";
 import type {
   GroupAssigned,
   OffsetCommitAnswered,
 } from "../../../model/kafka/coordinator/observations.ts";
 import type { PartitionView, ReplicaView } from "../../../observe/state/cluster-view.ts";
 import type { SimNode } from "../../../sim/index.ts";
-import { StoryMember } from "../../../stories/members.ts";
-import type { Universe } from "../../../stories/universe.ts";
+import { formatRecord } from "../../../stories/notation.ts";
 import { isUsers } from "./messages.ts";
 import type { Frame, Group, Life, Member, Partition, Replica } from "./tape.ts";
 
@@ -21,16 +23,16 @@ export function lifeOf({ running, paused }: SimNode): Life {
 }
 
 export class Pictures {
-  readonly #universe: Universe;
+  readonly #driver: ModelDriver;
   readonly #known = new Map<string, { readonly text: string; readonly value: unknown }>();
   readonly #groups = new Map<
     string,
     { members: readonly Member[]; committed: Map<string, number> }
   >();
 
-  constructor(universe: Universe) {
-    this.#universe = universe;
-    const { observers } = universe.world;
+  constructor(driver: ModelDriver) {
+    this.#driver = driver;
+    const { observers } = driver.world;
     observers.on<GroupAssigned>("GroupAssigned", ({ group, members }) => {
       this.#group(group).members = members
         .map(({ clientId, partitions }) => ({
@@ -55,7 +57,7 @@ export class Pictures {
   }
 
   take(t: number): Frame {
-    const { view, roles, repairs, world } = this.#universe;
+    const { view, roles, world } = this.#driver.cluster;
     const topics = [...view.topics].filter(([name]) => isUsers(name));
     const machines = world.nodes.filter(({ name }) => !/^(probe|operator)/.test(name));
     const lives = Object.fromEntries(machines.map((node) => [node.name, lifeOf(node)]));
@@ -65,7 +67,9 @@ export class Pictures {
       registered: this.#same("registered", [...view.liveBrokers].sort()),
       lives: this.#same("lives", lives),
       clients: this.#same("clients", this.#clients()),
-      cut: this.#same("cut", [...new Set(repairs.flatMap(({ whom }) => whom ?? []))]),
+      cut: this.#same("cut", [
+        ...new Set(this.#driver.networkFaults.flatMap(({ label }) => label ?? [])),
+      ]),
       partitions: this.#same(
         "partitions",
         topics.flatMap(([, partitions]) => partitions.map((one) => this.#partition(one))),
@@ -78,10 +82,10 @@ export class Pictures {
   }
 
   #clients(): Frame["clients"] {
-    const { clients } = this.#universe;
+    const { clients } = this.#driver;
     return Object.fromEntries(
       [...clients].map(([name, client]) => {
-        const group = client instanceof StoryMember ? client.group : null;
+        const group = client instanceof ModelMember ? client.group : null;
         return [name, { type: client.type, group }];
       }),
     );
@@ -102,9 +106,13 @@ export class Pictures {
     });
   }
 
-  #replica(of: { readonly topic: string; readonly partition: number }, view: ReplicaView): Replica {
-    const { broker, role, leader, leaderEpoch, isr, logStartOffset, logEndOffset } = view;
-    const records = this.#universe.ledger
+  #replica(
+    of: { readonly topic: string; readonly partition: number },
+    { broker }: ReplicaView,
+  ): Replica {
+    const view = this.#driver.ledger.replica({ ...of, broker });
+    const { role, leader, leaderEpoch, isr, logStartOffset, logEndOffset } = view;
+    const records = this.#driver.ledger
       .records({ ...of, broker })
       .filter(({ offset }) => offset >= logStartOffset);
     return this.#same(`${of.topic}-${of.partition}/${broker}`, {
@@ -112,12 +120,12 @@ export class Pictures {
       ...{ start: logStartOffset, end: logEndOffset, highWatermark: view.highWatermark },
       log: records
         .slice(-LAST_RECORDS)
-        .map(({ offset, value, epoch }) => [offset, value, epoch] as const),
+        .map((record) => [record.offset, formatRecord(record), record.epoch] as const),
     });
   }
 
   #groupPicture(name: string): Group {
-    const { groups } = this.#universe;
+    const { groups } = this.#driver;
     const { members, committed } = this.#group(name);
     // Who has left is in no assignment any more, also of an empty group.
     const present = groups.members(name);

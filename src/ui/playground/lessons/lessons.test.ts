@@ -19,7 +19,7 @@ describe("lessons", () => {
     // Nothing that a step does is refused.
     const printed = seen.at(-1)?.course.of("printed") ?? [];
     expect(printed.flatMap(({ lines }) => lines).join()).toMatch(
-      /^(asked|(init|begin|commit|abort): done|,)*$/,
+      /^(requested|(init|begin|commit|abort): done|,)*$/,
     );
   });
 

@@ -1,7 +1,18 @@
-/** Kafka's own servers and clients as JVMs in a simulated world: time passes only while a story waits. */
+/**
+ * The backend that stories use on real Kafka. Servers and clients are JVMs in virtual time, each with a
+ * helper that reports internal state, such as a follower's high watermark. Trials use the unmodified
+ * brokers of real-kafka/cluster.ts instead.
+ */
 import { appendFileSync, mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import type { Leadership } from "../../model/kafka/zookeeper/znodes.ts";
+import {
+  addressesOf,
+  brokerConfigOf,
+  type ClusterBackend,
+  type ClusterSpec,
+} from "../../cluster/backend.ts";
+import { ClusterError } from "../../cluster/cluster.ts";
+import type { TopicPartition } from "../../model/clients/api.ts";
 import {
   CLIENT_PORT,
   FEW_THREADS,
@@ -11,7 +22,6 @@ import {
 import { kafkaJvm } from "../../real-kafka/kafka-jvm.ts";
 import { kafkaNetwork } from "../../real-kafka/network.ts";
 import { isIndex, RealDisk } from "../../real-kafka/real-disk.ts";
-import { START_DATE } from "../../real-kafka/start-date.ts";
 import { STOPPED, Supervisor } from "../../real-kafka/supervisor.ts";
 import {
   formatTime,
@@ -19,14 +29,15 @@ import {
   type Process,
   type ProcessContext,
   type SimNode,
-  World,
+  type World,
 } from "../../sim/index.ts";
 import { type ControlPlane, DATA, names, type Processes } from "./control-plane.ts";
-import { Helper, QUESTIONS_PORT, type Question } from "./helper.ts";
+import { type Call, HELPER_PORT, Helper } from "./helper.ts";
+import type { JavaRequest } from "./requests.ts";
 import type { StoryCode } from "./story-code.ts";
 
 /** What a cluster stands on. */
-export interface Ground {
+export interface Environment {
   readonly folder: string;
   readonly code: StoryCode;
   /** Whether what processes print is kept in their folders. */
@@ -35,80 +46,60 @@ export interface Ground {
 
 export interface ClusterPlan {
   readonly seed: string;
-  readonly brokers: number;
+  readonly spec: ClusterSpec;
   readonly plane: ControlPlane;
   /** Broker settings; all else is Kafka's default. */
   readonly settings: Settings;
 }
 
-/** What a broker believes of a partition. */
-export interface View {
-  readonly role: "leader" | "follower" | "none";
-  readonly epoch: number;
-  readonly highWatermark: number;
-  /** -1: it has no log. */
-  readonly logEndOffset: number;
-  readonly isr?: readonly number[];
-}
-
-/** One bare request of Kafka's protocol. */
-interface Request {
-  readonly api: string;
-  readonly version: number;
-  readonly body: object;
-  readonly timeoutMs?: number;
-  /** The only one of a Produce request. */
-  readonly record?: object;
-}
-
 /** Producers, consumers and bare requests are one process, and one place in the network. */
 export const CLIENT = "client";
 /** Each look costs a turn of some JVMs: they come less often while the servers do nothing. */
-const FIRST_LOOK_MS = 2;
-const RAREST_LOOK_MS = 256;
+const MIN_POLL_MS = 2;
+const MAX_POLL_MS = 256;
 /** Of a line in a server's log that tells of a change, and not of one more attempt to reach somebody. */
-const NEWS = /^\w+ (logger|Partition|\w*Controller|\w*ControlManager|Group\w+) /;
+const STATE_CHANGE = /^\w+ (logger|Partition|\w*Controller|\w*ControlManager|Group\w+) /;
 
-export class Cluster implements Processes {
+export class InstrumentedBackend implements ClusterBackend, Processes {
   readonly world: World;
-  readonly brokers: readonly string[];
+  readonly real: string;
+  readonly plane: ControlPlane;
+  readonly brokerNames: readonly string[];
+  readonly zooKeepers: readonly SimNode[];
+  readonly controllers: readonly SimNode[];
+  readonly brokers: readonly SimNode[];
+  readonly addresses: ClusterBackend["addresses"];
+  readonly config: ClusterBackend["config"];
   readonly #plan: ClusterPlan;
-  readonly #ground: Ground;
-  /** Of the last life of each node. */
+  readonly #environment: Environment;
+  /** The helper of each node's latest incarnation. */
   readonly #helpers = new Map<string, Helper>();
-  readonly #ownSettings = new Map<string, Settings>();
+  readonly #overrides = new Map<string, Settings>();
   readonly #supervisor: Supervisor;
-  #hasNews = false;
+  #sawChange = false;
 
-  constructor(plan: ClusterPlan, ground: Ground) {
+  constructor(world: World, plan: ClusterPlan, environment: Environment) {
+    const { spec, plane } = plan;
+    this.world = world;
+    this.real = environment.code.kafka;
+    this.plane = plane;
     this.#plan = plan;
-    this.#ground = ground;
-    this.world = new World({ seed: plan.seed, startDate: START_DATE });
-    this.#supervisor = new Supervisor(this.world);
-    this.brokers = names("b", plan.brokers);
-    for (const name of this.servers) this.#add(name, "server");
-    for (const name of this.brokers) this.#add(name, "broker");
+    this.#environment = environment;
+    this.#supervisor = new Supervisor(world);
+    const servers = plane.servers.map((name) => this.#add(name, "server"));
+    this.zooKeepers = spec.cluster.zookeeper > 0 ? servers : [];
+    this.controllers = spec.cluster.zookeeper > 0 ? [] : servers;
+    this.addresses = addressesOf(spec, servers.length);
+    this.config = brokerConfigOf(spec);
+    this.brokerNames = names("b", spec.cluster.brokers);
+    this.brokers = this.brokerNames.map((name) => this.#add(name, "broker"));
     this.#add(CLIENT, "client");
-  }
-
-  /** Of ZooKeeper, or controllers of KRaft, as a story counts them. */
-  get servers(): readonly string[] {
-    return this.#plan.plane.servers;
-  }
-
-  /** Such as `4.4.0`. */
-  get release(): string {
-    return this.#ground.code.kafka;
-  }
-
-  get isKRaft(): boolean {
-    return this.servers[0]?.startsWith("ctl") === true;
   }
 
   /** Starts everything, in the order of its control plane. */
   boot(): void {
     this.start(CLIENT);
-    this.#plan.plane.boot(this);
+    this.plane.boot(this);
     this.pass(1000);
     // ZooKeeper does not sync its first snapshot, nor Kafka 3.9 all that it formats. No cluster is so young.
     for (const { disk } of this.world.nodes) disk.writeBack();
@@ -126,28 +117,28 @@ export class Cluster implements Processes {
   }
 
   /** Whether `test`, which may ask processes, comes true in time. */
-  comesTrue(test: () => boolean, limitMs: number): boolean {
+  poll(test: () => boolean, limitMs: number): boolean {
     const end = this.nowMs + limitMs;
-    for (let gap = FIRST_LOOK_MS; !test(); ) {
+    for (let gap = MIN_POLL_MS; !test(); ) {
       if (this.nowMs >= end) return false;
-      this.pass(FIRST_LOOK_MS);
-      this.pass(Math.min(gap, end - this.nowMs), () => this.#hasNews);
-      gap = this.#hasNews ? FIRST_LOOK_MS : Math.min(2 * gap, RAREST_LOOK_MS);
-      this.#hasNews = false;
+      this.pass(MIN_POLL_MS);
+      this.pass(Math.min(gap, end - this.nowMs), () => this.#sawChange);
+      gap = this.#sawChange ? MIN_POLL_MS : Math.min(2 * gap, MAX_POLL_MS);
+      this.#sawChange = false;
     }
     return true;
   }
 
   /** Throws when it does not come to pass. */
   until(what: string, test: () => boolean, limitMs: number): void {
-    if (!this.comesTrue(test, limitMs)) throw new Error(`it did not come to pass: ${what}`);
+    if (!this.poll(test, limitMs)) throw new ClusterError(`timed out waiting for ${what}`);
   }
 
   // --- processes ------------------------------------------------------------------------------------
 
   node(name: string): SimNode {
     const node = this.world.nodeNamed(name);
-    if (node === undefined) throw new Error(`no process ${name}`);
+    if (node === undefined) throw new ClusterError(`no node matches ${name}`);
     return node;
   }
 
@@ -155,27 +146,22 @@ export class Cluster implements Processes {
     this.world.start(this.node(name));
   }
 
-  condition(name: string): "up" | "paused" | "down" {
-    const { running, paused } = this.node(name);
-    return !running ? "down" : paused ? "paused" : "up";
-  }
-
   /** One more machine of clients, to be broken by itself. */
-  addMember(name: string): void {
+  addClientNode(name: string): void {
     this.#add(name, "client");
     this.start(name);
   }
 
   /** Counts from the broker's next start. */
-  reconfigure(broker: string, settings: Settings): void {
-    this.#ownSettings.set(broker, { ...this.#ownSettings.get(broker), ...settings });
+  reconfigure(id: number, settings: object): void {
+    this.#overrides.set(`b${id}`, { ...this.#overrides.get(`b${id}`), ...settings });
   }
 
   // --- questions ------------------------------------------------------------------------------------
 
   /** An operation of a process. Throws when it fails, or has no answer in time. */
   call(name: string, op: string, fields: object, limitMs = 60_000): unknown {
-    return this.#answerTo(this.#helper(name).ask(op, fields), limitMs);
+    return this.#resultOf(this.#helper(name).ask(op, fields), limitMs);
   }
 
   /** An operation of the clients' process. */
@@ -184,43 +170,31 @@ export class Cluster implements Processes {
   }
 
   /** An operation of a server's own process; null when it does not answer. */
-  believes(name: string, op: string, fields: object = {}): unknown {
-    if (this.condition(name) !== "up") return null;
-    const question = this.#helper(name).ask(op, fields);
-    this.pass(2000, () => question.answer !== null || !this.node(name).running);
-    return question.answer?.value ?? null;
+  query(name: string, op: string, fields: object = {}): unknown {
+    const { running, paused } = this.node(name);
+    if (!running || paused) return null;
+    const call = this.#helper(name).ask(op, fields);
+    this.pass(2000, () => call.result !== null || !this.node(name).running);
+    return call.result?.value ?? null;
   }
 
   /** One request to a broker, on a connection of its own; its value is null when that was lost. */
-  send(broker: string, request: Request): Question {
-    const where = { host: broker, port: CLIENT_PORT, timeoutMs: 15_000 };
-    return this.#helper(CLIENT).ask("ask", { ...where, ...request });
+  send(broker: string, request: JavaRequest): Call {
+    return this.#helper(CLIENT).ask("ask", { host: broker, port: CLIENT_PORT, ...request });
   }
 
-  /** Sends a request, and waits for its answer. */
-  ask(broker: string, api: string, version: number, body: object, timeoutMs = 15_000): unknown {
-    return this.#answerTo(this.send(broker, { api, version, body, timeoutMs }), timeoutMs + 5000);
-  }
-
-  /** null: it does not answer. */
-  view(broker: string, topic: string, partition: number): View | null {
-    return this.believes(broker, "view", { topic, partition }) as View | null;
-  }
-
-  controller(): string | null {
-    return this.#plan.plane.controller(this);
-  }
-
-  states(topic: string, partition: number): Leadership[] {
-    return this.#plan.plane.states(this, topic, partition);
-  }
-
-  isRegistered(broker: string): boolean {
-    return this.#plan.plane.isRegistered(this, broker);
+  /** The result of `action`, or null if a call in it fails. */
+  attempt<Result>(action: () => Result): Result | null {
+    try {
+      return action();
+    } catch (error) {
+      if (error instanceof ClusterError) return null;
+      throw error;
+    }
   }
 
   /** Where the clients' process may find the files of a replica. */
-  logFolders(broker: string, topic: string, partition: number): string[] {
+  logFolders(broker: string, { topic, partition }: TopicPartition): string[] {
     const directories = String(this.#brokerSettings(broker)["log.dirs"]).split(",");
     return directories.map((one) => onDiskOf(broker, join(one, `${topic}-${partition}`)));
   }
@@ -231,30 +205,35 @@ export class Cluster implements Processes {
     return this.#helpers.get(name) as Helper;
   }
 
-  #answerTo(question: Question, limitMs: number): unknown {
-    this.pass(limitMs, () => question.answer !== null);
-    const { value, error } = question.answer ?? { error: `no answer within ${limitMs} ms` };
-    if (error !== undefined) throw new Error(error);
+  #resultOf(call: Call, limitMs: number): unknown {
+    this.pass(limitMs, () => call.result !== null);
+    const { value, error } = call.result ?? { error: `no response within ${limitMs} ms` };
+    if (error !== undefined) throw new ClusterError(error);
     return value;
   }
 
-  #add(name: string, group: "server" | "broker" | "client"): void {
-    const files = join(this.#ground.folder, name, "disk");
+  #add(name: string, group: "server" | "broker" | "client"): SimNode {
+    const files = join(this.#environment.folder, name, "disk");
     mkdirSync(files, { recursive: true });
     const disk = new RealDisk(files, isIndex);
-    this.world.addNode({ name, group, disk, factory: (context) => this.#launch(context, disk) });
+    return this.world.addNode({
+      name,
+      group,
+      disk,
+      factory: (context) => this.#launch(context, disk),
+    });
   }
 
   #launch(context: ProcessContext, disk: RealDisk): Process {
     const { world } = this;
-    const { code, keepsLogs } = this.#ground;
+    const { code, keepsLogs } = this.#environment;
     const node = world.node(context.node);
-    const folder = join(this.#ground.folder, node.name);
+    const folder = join(this.#environment.folder, node.name);
     const helper = new Helper(context);
     this.#helpers.set(node.name, helper);
     const network = kafkaNetwork(world, context);
     const printed = (line: string) => {
-      this.#hasNews ||= NEWS.test(line);
+      this.#sawChange ||= STATE_CHANGE.test(line);
       if (!keepsLogs) return;
       appendFileSync(join(folder, "server.log"), `${formatTime(world.now, 6)} ${line}\n`);
     };
@@ -264,7 +243,7 @@ export class Cluster implements Processes {
       network: {
         ...network,
         connect: (host, port, socket) =>
-          port === QUESTIONS_PORT ? helper.connect(socket) : network.connect(host, port, socket),
+          port === HELPER_PORT ? helper.connect(socket) : network.connect(host, port, socket),
       },
       exited: (exitCode, reason) => {
         context.exit();
@@ -276,8 +255,8 @@ export class Cluster implements Processes {
 
   #program({ name, group }: SimNode, disk: string): readonly string[] {
     if (group === "client") {
-      const brokers = this.brokers.map((broker) => `${broker}:${CLIENT_PORT}`).join(",");
-      return ["Client", brokers, ...this.servers.map((server) => onDiskOf(server, DATA))];
+      const brokers = this.brokerNames.map((broker) => `${broker}:${CLIENT_PORT}`).join(",");
+      return ["Client", brokers, ...this.plane.servers.map((server) => onDiskOf(server, DATA))];
     }
     const { plane } = this.#plan;
     const settings = group === "server" ? plane.server(name, disk) : this.#brokerSettings(name);
@@ -292,7 +271,7 @@ export class Cluster implements Processes {
       listeners: `PLAINTEXT://${name}:${CLIENT_PORT}`,
       "log.dirs": DATA,
       ...this.#plan.settings,
-      ...this.#ownSettings.get(name),
+      ...this.#overrides.get(name),
     };
   }
 }

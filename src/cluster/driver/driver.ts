@@ -1,0 +1,333 @@
+/**
+ * A typed, synchronous API for operating a cluster one step at a time. Simulated time passes only inside
+ * its methods. The story commands parse text and call this class.
+ *
+ * The abstract methods are all that a backend implements. See `ModelDriver`, and `RealDriver` in
+ * stories/real. Methods throw a ClusterError if a target matches no node or a wait times out.
+ */
+import type { ResetTarget } from "../../model/clients/admin/reset-offsets.ts";
+import type { GroupDescription, TopicPartition } from "../../model/clients/api.ts";
+import type { Leadership } from "../../model/kafka/zookeeper/znodes.ts";
+import type { ApiName, RequestBody, ResponseBody } from "../../protocol/apis.ts";
+import { PREFERRED_ELECTION } from "../../protocol/constants.ts";
+import { errorName } from "../../protocol/errors.ts";
+import { newBatch } from "../../protocol/records.ts";
+import { stringify } from "../../scenario/facts.ts";
+import {
+  ActiveRule,
+  type MessageRule,
+  type Micros,
+  SECOND,
+  type SimNode,
+  type World,
+} from "../../sim/index.ts";
+import { type Cluster, ClusterError } from "../cluster.ts";
+import { recordsOf } from "./ledger.ts";
+import type * as T from "./types.ts";
+
+/** How long a consumer group must be unchanged to count as stable. A cooperative rebalance pauses briefly. */
+export const GROUP_QUIET_TIME: Micros = 2 * SECOND;
+
+export abstract class ClusterDriver {
+  readonly cluster: Cluster;
+  readonly world: World;
+  /** The clients that were added, by name. */
+  readonly clients = new Map<string, { readonly type: string }>();
+  /** Active network faults. `label` is the `of` list of a link fault, or null for a message rule. */
+  networkFaults: { readonly label: string | null; readonly undo: () => void }[] = [];
+
+  constructor(cluster: Cluster) {
+    this.cluster = cluster;
+    this.world = cluster.world;
+  }
+
+  // --- the backend interface ----------------------------------------------------------------------
+
+  /** Starts the servers so that b1, or ctl1 with KRaft, becomes the controller. */
+  abstract boot(): void;
+  /** Like `Cluster.advanceUntil`, for a condition that calls the queries below. */
+  abstract waitFor(condition: () => boolean, limit: Micros): boolean;
+  /** The nodes that a target matches. There is at least one. */
+  abstract nodes(target: T.Target): SimNode[];
+  /** Sends a raw request on a new connection, without metadata lookups or retries. */
+  abstract send<A extends ApiName>(
+    broker: number,
+    api: A,
+    body: RequestBody[A],
+    timeoutMs?: number,
+  ): T.Pending<ResponseBody[A]>;
+  /** The wall clock of the machine that sends raw requests. */
+  protected abstract wallMillis(): number;
+
+  /** The name of the active controller, or null. */
+  abstract controller(): string | null;
+  abstract controllerEpoch(): number | null;
+  abstract isRegistered(broker: number): boolean;
+  /** The broker epochs of all registrations of a broker, oldest first. */
+  abstract brokerEpochs(broker: number): readonly number[];
+  /** The committed leader and ISR, or null if the partition does not exist. */
+  abstract state(partition: TopicPartition): Leadership | null;
+  /** Every committed state of a partition, oldest first. */
+  abstract states(partition: TopicPartition): readonly Leadership[];
+  /** null if the broker cannot be queried. */
+  abstract replica(partition: TopicPartition, broker: number): T.ReplicaState | null;
+  /** The log on every broker that has ever had a replica, including brokers that are down. */
+  abstract logs(partition: TopicPartition): T.ReplicaLog[];
+  /** The data of a znode, or null if it does not exist. */
+  abstract znode(path: string): string | null;
+
+  abstract addProducer(name: string, config: T.Settings): T.DrivenProducer;
+  abstract addConsumer(name: string, from: TopicPartition, config: T.Settings): T.DrivenConsumer;
+  abstract addMember(name: string, options: T.MemberOptions): T.DrivenMember;
+
+  /** With `wait` set to false, these two return null immediately. */
+  abstract alterTopic(topic: string, config: T.Settings, wait?: boolean): T.Status;
+  abstract createPartitions(topic: string, count: number, wait?: boolean): T.Status;
+  /** A string is the name of an error. */
+  abstract describeGroup(group: string): GroupDescription | string;
+  abstract committedOffsets(
+    group: string,
+  ): readonly (TopicPartition & { readonly offset: number })[] | string;
+  abstract deleteGroup(group: string): T.Status;
+  abstract resetOffsets(group: string, to: ResetTarget): T.Status;
+  /** A condition for `waitFor`: the group has had exactly these members for `GROUP_QUIET_TIME`. */
+  abstract groupIsStable(group: string, members: readonly string[]): () => boolean;
+
+  // --- time and nodes -----------------------------------------------------------------------------
+
+  advance(time: Micros): void {
+    this.cluster.advance(time);
+  }
+
+  /** Like `waitFor`, but throws a ClusterError that names `what` on a timeout. */
+  until(condition: () => boolean, limit: Micros, what: string): void {
+    if (!this.waitFor(condition, limit)) throw new ClusterError(`timed out waiting for ${what}`);
+  }
+
+  brokerId(target: T.Target): number {
+    const index = this.cluster.brokers.indexOf(this.nodes(target)[0] as SimNode);
+    if (index < 0) throw new ClusterError(`${target} is not a broker`);
+    return index + 1;
+  }
+
+  /** The broker that receives admin requests: the controller, or with KRaft any running broker. */
+  adminBroker(): number {
+    const { brokers, controllers } = this.cluster;
+    if (controllers.length === 0) return this.brokerId("controller");
+    return 1 + brokers.findIndex(({ running }) => running);
+  }
+
+  protected keep<Client extends { readonly type: string }>(name: string, client: Client): Client {
+    this.clients.set(name, client);
+    return client;
+  }
+
+  // --- faults -------------------------------------------------------------------------------------
+
+  start(...targets: T.Target[]): void {
+    for (const node of this.#nodesOf(targets)) this.world.start(node);
+  }
+
+  /** Crashes the processes. The page cache survives. */
+  kill(...targets: T.Target[]): void {
+    for (const node of this.#nodesOf(targets)) this.world.kill(node);
+  }
+
+  /** Starts a graceful shutdown. */
+  stop(...targets: T.Target[]): void {
+    for (const node of this.#nodesOf(targets)) this.world.stop(node);
+  }
+
+  pause(...targets: T.Target[]): void {
+    for (const node of this.#nodesOf(targets)) this.world.pause(node);
+  }
+
+  resume(...targets: T.Target[]): void {
+    for (const node of this.#nodesOf(targets)) this.world.resume(node);
+  }
+
+  /** Flushes the page cache to disk. */
+  writeBack(...targets: T.Target[]): void {
+    for (const node of this.#nodesOf(targets)) node.disk.writeBack();
+  }
+
+  /** Powers the machines off and erases their disks. */
+  wipe(...targets: T.Target[]): void {
+    for (const node of this.#nodesOf(targets)) {
+      this.world.powerOff(node);
+      node.disk.wipe();
+    }
+  }
+
+  /** Cuts the power. `unsynced` says what happens to unsynced data. No write is torn. */
+  powerOff(targets: readonly T.Target[], unsynced: "lost" | "kept" | "random" = "lost"): void {
+    for (const node of this.#nodesOf(targets)) {
+      const before = { unsynced: node.disk.unsynced, tearing: node.disk.tearing };
+      Object.assign(node.disk, { unsynced, tearing: false });
+      this.world.powerOff(node);
+      Object.assign(node.disk, before);
+    }
+  }
+
+  /** Blocks all messages on the links until `heal`. */
+  partition(links: T.Links): void {
+    this.#breakLinks(links, "block");
+  }
+
+  /** Holds back all messages on the links until `heal`, which delivers them. */
+  clog(links: T.Links): void {
+    this.#breakLinks(links, "clog");
+  }
+
+  /** Drops, delays or duplicates one type of message until `heal`. */
+  addMessageRule(rule: Omit<MessageRule, "perMille">): void {
+    const { rules } = this.world.network;
+    const active = new ActiveRule({ ...rule, perMille: 1000 });
+    rules.push(active);
+    const undo = () => void rules.splice(rules.indexOf(active), 1);
+    this.networkFaults.push({ label: null, undo });
+  }
+
+  /** Ends all network faults, or only the link faults that were created with `of`. Starts no process. */
+  heal(of?: readonly T.Target[]): void {
+    const label = of?.join(",");
+    const healed = this.networkFaults.filter((one) => label === undefined || one.label === label);
+    if (label !== undefined && healed.length === 0) {
+      throw new ClusterError(`no link of ${label} is cut or clogged`);
+    }
+    this.networkFaults = this.networkFaults.filter((one) => !healed.includes(one));
+    for (const { undo } of healed) undo();
+  }
+
+  #breakLinks({ of, from, direction = "both" }: T.Links, verb: "block" | "clog"): void {
+    const { network, nodes } = this.world;
+    const near = this.#nodesOf(of);
+    const far = (from ? this.#nodesOf(from) : nodes).filter((node) => !near.includes(node));
+    const paths: [number, number][] = [];
+    for (const a of near) {
+      for (const b of far) {
+        if (direction !== "in") paths.push([a.id, b.id]);
+        if (direction !== "out") paths.push([b.id, a.id]);
+      }
+    }
+    for (const path of paths) network[verb](...path);
+    const undo = () => {
+      for (const path of paths) network[`un${verb}`](...path);
+    };
+    this.networkFaults.push({ label: of.join(","), undo });
+  }
+
+  #nodesOf(targets: readonly T.Target[]): SimNode[] {
+    return targets.flatMap((target) => this.nodes(target));
+  }
+
+  // --- raw requests -------------------------------------------------------------------------------
+
+  /** Sends a raw request and returns the response, or null if none arrives within `limit`. */
+  request<A extends ApiName>(
+    broker: number,
+    api: A,
+    body: RequestBody[A],
+    limit: Micros = 5 * SECOND,
+  ): ResponseBody[A] | null {
+    const pending = this.send(broker, api, body);
+    this.cluster.advanceUntil(() => pending.response !== undefined, limit);
+    return pending.response ?? null;
+  }
+
+  /** `replicas` has one list per partition, with the preferred leader first. See also `awaitReplicas`. */
+  createTopic(
+    name: string,
+    replicas: readonly (readonly number[])[],
+    config: T.Settings = {},
+  ): T.Status {
+    const assignments = replicas.map((brokerIds, partitionIndex) => ({
+      partitionIndex,
+      brokerIds,
+    }));
+    const configs = Object.entries(stringify(config)).map(([name, value]) => ({ name, value }));
+    const topic = { name, numPartitions: -1, replicationFactor: -1, assignments, configs };
+    const body = { topics: [topic], timeoutMs: 30_000, validateOnly: false };
+    return statusOf(this.request(this.adminBroker(), "CreateTopics", body, 30 * SECOND)?.topics[0]);
+  }
+
+  /** Waits until one of `brokers` leads the partition and the others follow. */
+  awaitReplicas(partition: TopicPartition, brokers: readonly number[]): void {
+    const sorted = [...brokers].sort((a, b) => a - b);
+    const isReady = () => {
+      const roles = sorted.map((broker) => this.replica(partition, broker)?.role ?? "none");
+      return roles.includes("leader") && !roles.includes("none");
+    };
+    this.until(isReady, 120 * SECOND, `the replicas of ${partition.topic}-${partition.partition}`);
+  }
+
+  deleteTopic(name: string): T.Status {
+    const body = { topics: [{ name }], timeoutMs: 30_000 };
+    const response = this.request(this.adminBroker(), "DeleteTopics", body, 35 * SECOND);
+    return statusOf(response?.responses[0]);
+  }
+
+  /** Sends a Produce request with one record. It does not wait for the response. */
+  produce(
+    { topic, partition }: TopicPartition,
+    record: T.KeyValue,
+    { broker, acks, timeoutMs, ...producer }: T.ProduceOptions,
+  ): T.Pending<ResponseBody["Produce"]> {
+    const timestamp = this.wallMillis();
+    const records = newBatch({ records: [{ timestamp, ...record, headers: [] }], ...producer });
+    const topicData = [{ name: topic, partitionData: [{ index: partition, records }] }];
+    const body = { transactionalId: null, acks, timeoutMs, transactionVersion: 0, topicData };
+    return this.send(broker, "Produce", body, timeoutMs + 10_000);
+  }
+
+  /** Sends one consumer Fetch request. Returns null if there is no response. */
+  fetch(
+    { topic, partition }: TopicPartition,
+    broker: number,
+    { fetchOffset = 0, currentLeaderEpoch = -1 } = {},
+  ): { status: T.Status; records: T.StoredRecord[]; highWatermark: number } | null {
+    const position = { partition, currentLeaderEpoch, fetchOffset, lastFetchedEpoch: -1 };
+    const partitions = [{ ...position, logStartOffset: -1, partitionMaxBytes: 1_000_000 }];
+    const result = this.request(broker, "Fetch", {
+      replicaState: { replicaId: -1, replicaEpoch: -1 },
+      maxWaitMs: 0,
+      minBytes: 1,
+      maxBytes: 1_000_000,
+      isolationLevel: 0,
+      sessionId: 0,
+      sessionEpoch: -1,
+      forgottenTopicsData: [],
+      topics: [{ topic, topicId: "", partitions }],
+    })?.responses[0]?.partitions[0];
+    if (result === undefined) return null;
+    const records = result.records.flatMap(recordsOf).filter(({ offset }) => offset >= fetchOffset);
+    return { status: statusOf(result), records, highWatermark: result.highWatermark };
+  }
+
+  /** Starts a reassignment, or cancels it if `replicas` is null. Without `wait` it returns null at once. */
+  reassign(
+    { topic, partition }: TopicPartition,
+    replicas: readonly number[] | null,
+    wait = true,
+  ): T.Status {
+    const partitions = [{ partitionIndex: partition, replicas }];
+    const body = { topics: [{ name: topic, partitions }], timeoutMs: 10_000 };
+    if (!wait) {
+      this.send(this.adminBroker(), "AlterPartitionReassignments", body);
+      return null;
+    }
+    const response = this.request(this.adminBroker(), "AlterPartitionReassignments", body);
+    return statusOf(response?.errorCode ? response : response?.responses[0]?.partitions[0]);
+  }
+
+  electPreferredLeader({ topic, partition }: TopicPartition): T.Status {
+    const topicPartitions = [{ topic, partitions: [partition] }];
+    const body = { electionType: PREFERRED_ELECTION, topicPartitions, timeoutMs: 10_000 };
+    const response = this.request(this.adminBroker(), "ElectLeaders", body, 15 * SECOND);
+    return statusOf(response?.replicaElectionResults[0]?.partitionResult[0]);
+  }
+}
+
+export function statusOf(result: { readonly errorCode: number } | null | undefined): T.Status {
+  return result === null || result === undefined ? null : errorName(result.errorCode);
+}

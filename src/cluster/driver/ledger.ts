@@ -1,0 +1,130 @@
+/**
+ * History that the cluster view does not keep and a driver can be asked for: the records of each replica
+ * (even on a broker that is down), every committed partition state, and the znodes.
+ */
+import { segmentOffsets } from "../../model/kafka/log/segment.ts";
+import type { KafkaObservation } from "../../model/kafka/observations.ts";
+import type { Leadership } from "../../model/kafka/zookeeper/znodes.ts";
+import { readMarker } from "../../model/protocol/transaction-marker.ts";
+import type { ClusterView, ReplicaView } from "../../observe/state/cluster-view.ts";
+import { eachZnodeWrite } from "../../observe/state/znodes.ts";
+import { isRemoved, lastOffset, type RecordBatch } from "../../protocol/records.ts";
+import type { NodeObservation, PowerLoss, World } from "../../sim/index.ts";
+import type { StoredRecord } from "./types.ts";
+
+/** Captures the topic, the partition and the base offset. */
+const SEGMENT_PATH = /([^/]+)-(\d+)\/(\d{20})\.log$/;
+
+type Of<K extends KafkaObservation["kind"]> = Extract<KafkaObservation, { kind: K }>;
+type Replica = { readonly broker: number; readonly topic: string; readonly partition: number };
+
+export class Ledger {
+  /** Every committed state, by partition name. [A.1] */
+  readonly states = new Map<string, Leadership[]>();
+  /** The broker epochs of each broker's registrations, oldest first. */
+  readonly brokerEpochs = new Map<number, number[]>();
+  /** The committed znodes, by path. */
+  readonly znodes = new Map<string, string>();
+  readonly #records = new Map<string, StoredRecord[]>();
+  /** Log end offsets after a power loss. The view learns them only when the broker restarts. */
+  readonly #survivingEnds = new Map<string, number>();
+  readonly #view: ClusterView;
+
+  constructor(world: World, view: ClusterView) {
+    this.#view = view;
+    const { observers } = world;
+    view.onState(({ name, state }, _before, { restored }) => {
+      if (state !== null && !restored) listIn(this.states, name).push(state);
+    });
+    view.ensemble.onCommitted((txn) =>
+      eachZnodeWrite(txn, (write) => {
+        if (write.op === "delete") this.znodes.delete(write.path);
+        else this.znodes.set(write.path, write.data);
+      }),
+    );
+    observers.on<Of<"BrokerRegistered">>("BrokerRegistered", ({ broker, brokerEpoch }) => {
+      listIn(this.brokerEpochs, broker).push(brokerEpoch);
+    });
+    observers.on<Extract<NodeObservation, { kind: "NodePoweredOff" }>>(
+      "NodePoweredOff",
+      ({ losses }, node) => this.#lostPower(world, node, losses),
+    );
+    const keep = (replica: Replica, kept: (offset: number) => boolean) => {
+      const records = this.records(replica).filter(({ offset }) => kept(offset));
+      this.#records.set(keyOf(replica), records);
+    };
+    observers.on<Of<"LogAppended">>("LogAppended", (o) => {
+      this.records(o).push(...recordsOf(o.batch));
+    });
+    observers.on<Of<"LogLoaded">>("LogLoaded", (o) => {
+      this.#survivingEnds.delete(keyOf(o));
+      keep(o, (offset) => offset < o.logEndOffset);
+    });
+    observers.on<Of<"LogTruncated">>("LogTruncated", (o) => keep(o, (offset) => offset < o.to));
+    observers.on<Of<"ReplicaStopped">>("ReplicaStopped", (o) => keep(o, () => !o.deleted));
+    observers.on<Of<"LogCleaned">>("LogCleaned", (o) => {
+      const gone = o.removed.flatMap(({ batch, positions }) =>
+        positions.map((position) => batch.baseOffset + position),
+      );
+      keep(o, (offset) => !gone.includes(offset));
+    });
+  }
+
+  /** Drops the records that a power loss removed from the disk. */
+  #lostPower(world: World, node: number, losses: readonly PowerLoss[]): void {
+    const { disk, name } = world.node(node);
+    const broker = Number(name.slice(1));
+    for (const { path } of losses) {
+      const [, topic, number, base] = SEGMENT_PATH.exec(path) ?? [];
+      if (topic === undefined) continue;
+      const file = disk.appendFile<RecordBatch>(path);
+      const { intactLength } = file;
+      const end = intactLength === 0 ? Number(base) : lastOffset(file.get(intactLength - 1)) + 1;
+      const directory = path.slice(0, path.lastIndexOf("/") + 1);
+      const next = segmentOffsets(disk, directory).find((offset) => offset > Number(base));
+      const partition = Number(number);
+      const left = this.records({ broker, topic, partition }).filter(
+        ({ offset }) => offset < end || (next !== undefined && offset >= next),
+      );
+      this.#records.set(keyOf({ broker, topic, partition }), left);
+      if (next === undefined) this.#survivingEnds.set(keyOf({ broker, topic, partition }), end);
+    }
+  }
+
+  /** The records of a replica, in offset order. */
+  records(replica: Replica): StoredRecord[] {
+    return listIn(this.#records, keyOf(replica));
+  }
+
+  /** The observed state of a replica, limited to what has survived on its disk. */
+  replica(id: Replica): Omit<ReplicaView, "begin" | "end"> {
+    const replica = this.#view.partition(id.topic, id.partition).replica(id.broker);
+    const end = this.#survivingEnds.size === 0 ? undefined : this.#survivingEnds.get(keyOf(id));
+    if (end === undefined) return replica;
+    const logEndOffset = Math.min(end, replica.logEndOffset);
+    return { ...replica, logEndOffset, highWatermark: Math.min(end, replica.highWatermark) };
+  }
+}
+
+function keyOf({ broker, topic, partition }: Replica): string {
+  return `${topic}-${partition}/${broker}`;
+}
+
+function listIn<K, V>(lists: Map<K, V[]>, key: K): V[] {
+  let list = lists.get(key);
+  if (list === undefined) {
+    list = [];
+    lists.set(key, list);
+  }
+  return list;
+}
+
+/** The records of a batch, without those that compaction removed. */
+export function recordsOf(batch: RecordBatch): StoredRecord[] {
+  return batch.records.flatMap(({ key, value }, i) => {
+    if (isRemoved(batch, i)) return [];
+    const position = { offset: batch.baseOffset + i, epoch: batch.partitionLeaderEpoch };
+    if (!batch.isControl) return { ...position, key, value };
+    return { ...position, key: null, value: readMarker(batch)?.committed ? "(commit)" : "(abort)" };
+  });
+}
