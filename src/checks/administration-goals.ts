@@ -1,8 +1,9 @@
 /**
- * Goals of administration and of disks: reassignments, deletions, elections on request, retention that
- * overtakes a replica, log directories that fail, generations side by side.
+ * Detects the goals for administration and disks: reassignments, deletions, requested elections,
+ * retention overtaking a replica, failed log directories and mixed broker versions.
  *
- * Each function listens for situations of one kind and says which it met. None of this judges anything.
+ * Each function watches for one kind of situation and reports the goals it reaches. None of them is
+ * a check.
  */
 import type { ClientObservation } from "../model/clients/observations.ts";
 import type { KafkaObservation, ReassignmentStarted } from "../model/kafka/observations.ts";
@@ -16,7 +17,10 @@ export type Reach = (name: GoalName, at: Micros) => void;
 type Of<K extends KafkaObservation["kind"]> = Extract<KafkaObservation, { kind: K }>;
 type Reset = Extract<ClientObservation, { kind: "ConsumerReset" }>;
 
-/** What an operator states of an operation that ended; only its words and its error are known here. */
+/**
+ * The operator's observation that an operation ended. Declared here because checks cannot import
+ * workloads.
+ */
 interface AdminEnded {
   readonly kind: "AdminEnded";
   readonly operation: string;
@@ -32,7 +36,7 @@ export function watchAdministration(observers: Observers, ghost: KafkaGhost, rea
 }
 
 function watchReassignments(observers: Observers, ghost: KafkaGhost, reach: Reach): void {
-  /** By partition: what runs. */
+  /** The ongoing reassignments, by partition. */
   const running = new Map<string, ReassignmentStarted>();
   observers.on<ReassignmentStarted>("ReassignmentStarted", (o, _node, at) => {
     const { addingReplicas: adding, removingReplicas: removing, replaces } = o;
@@ -81,7 +85,7 @@ function watchTopics(observers: Observers, ghost: KafkaGhost, reach: Reach): voi
 }
 
 function watchElectionsAndSettings(observers: Observers, ghost: KafkaGhost, reach: Reach): void {
-  /** Brokers whose next start counts. */
+  /** Brokers whose new configuration takes effect at their next start. */
   const reconfigured = new Set<number>();
   observers.on<AdminEnded>("AdminEnded", ({ operation, error }, _node, at) => {
     if (error === "PREFERRED_LEADER_NOT_AVAILABLE") reach("preferred election refused", at);
@@ -116,7 +120,7 @@ function watchElectionsAndSettings(observers: Observers, ghost: KafkaGhost, reac
   });
 }
 
-/** ISRs of one: who stays its last member, and what becomes of the partition [CTL-51]. */
+/** Watches single-member ISRs as their last replica fails and returns [CTL-51]. */
 function watchLastReplicas(ghost: KafkaGhost, reach: Reach): void {
   ghost.onStateWritten((_partition, { state, previous, at }) => {
     if (previous === null || previous.isr.length !== 1 || state.isr.length !== 1) return;
@@ -156,7 +160,7 @@ function watchLogs(observers: Observers, ghost: KafkaGhost, reach: Reach): void 
   });
 }
 
-/** Whether an assigned replica has not got all that is deleted. */
+/** True if an assigned replica has not yet replicated all of the deleted records. */
 function isBehind(partition: PartitionGhost, logStartOffset: number): boolean {
   return (partition.assigned ?? []).some((broker) => {
     const replica = partition.replicas[broker];

@@ -1,27 +1,31 @@
-/** The shape of an entry of the catalogue: one property that is judged, and when it is promised. */
+/** The types of catalog entries. Each describes one checked property and when Kafka guarantees it. */
 import type { VariantId } from "../model/variants/registry.ts";
 import type { WithFormerNames } from "../util/former-names.ts";
 
-/** `always`: a violation ends the case; `eventually`: must come true; `sometimes`: must be reached. */
+/**
+ * `always` must never be violated, `eventually` must become true, and `sometimes` should be reached
+ * at least once.
+ */
 export type Modality = "always" | "eventually" | "sometimes";
 
-/** What a check says of itself. */
+/** The documentation of a check. */
 export interface Guarantee {
   /** What must hold, in one sentence. */
   readonly description: string;
   /** KIP, specification, paper or Jepsen. */
   readonly source: string;
-  /** Under which conditions Kafka really promises it. */
+  /** The conditions under which Kafka guarantees it. */
   readonly promisedWhen: string;
-  /** Clauses under which it most often does not hold, such as `C-8`. What decides is the waivers. */
+  /** The exemptions that most often apply, such as `C-8`. This is informational; the waivers decide. */
   readonly clauses: readonly string[];
 }
 
 export interface Description extends Guarantee {
-  /** Variants that it must catch: those that name it in `caughtBy`. */
+  /** The variants that this check must catch, which list it in `caughtBy`. */
   readonly breaks: readonly VariantId[];
 }
 
+/** One check or goal: its name, the property it states, and when Kafka guarantees that property. */
 export interface CatalogueEntry extends WithFormerNames<Description> {
   readonly name: string;
   readonly modality: Modality;

@@ -19,19 +19,19 @@ describe("the catalogue", () => {
     }
   });
 
-  it("has all anomalies of histories, and goals enough", () => {
+  it("has every history anomaly and more than 25 goals", () => {
     for (const name of ANOMALY_NAMES) expect(catalogueEntry(name)?.modality).toBe("always");
     expect(CATALOGUE.filter(({ modality }) => modality === "sometimes").length).toBeGreaterThan(25);
     expect(CATALOGUE.some(({ modality }) => modality === "eventually")).toBe(true);
   });
 
-  it("has every check that a variant is said to be caught by", () => {
+  it("has every check that a variant lists in caughtBy", () => {
     const named = Object.values(VARIANTS).flatMap(({ caughtBy }) => caughtBy as readonly string[]);
     expect(named.filter((name) => catalogueEntry(name) === undefined)).toEqual([]);
     expect(catalogueEntry("EnoughCopies")?.breaks).toEqual(["minimum-isr-ignored"]);
   });
 
-  it("is what the attached invariants judge", () => {
+  it("matches the invariants that are attached", () => {
     const judged = new Stream().invariants.stats.map(({ name }) => name).sort();
     expect(judged).toEqual(Object.keys(INVARIANTS).sort());
   });
@@ -44,7 +44,7 @@ describe("goals", () => {
   };
   const names = (goals: GoalTracker) => goals.reached().map(({ name }) => name);
 
-  it("are all missing at first, and few are reached by a quiet cluster", () => {
+  it("are all missing at first, and a healthy cluster reaches few", () => {
     const { stream, goals } = track();
     expect(goals.missing()).toEqual(Object.keys(GOALS));
     stream.committed("a");
@@ -85,7 +85,7 @@ describe("goals", () => {
     ]);
   });
 
-  it("are reached by answers, controllers, ZooKeeper and clients", () => {
+  it("are reached by produce responses, controllers, ZooKeeper and clients", () => {
     const { stream, goals } = track();
     stream.committed().answer(1, -1, -1, 19).answer(1, -1, -1, 20).answer(1, -1, -1, 7);
     stream.write(1, "x", { sequence: 0 }).answer(1, 0, 1).fetch(2, 1).fetch(3, 1).commit(1, 1);

@@ -1,9 +1,9 @@
 /**
- * The catalogue: every property that is judged or sought, in one list.
+ * The catalog of every check and goal.
  *
- * `always`: the invariants (judged on observations) and the anomalies of a history (judged at the
- * end). `eventually`: what must come true after all faults have ended. `sometimes`: goals of a
- * campaign. Reports and documentation are made from it. What breaks an entry is known to the variants.
+ * `always` covers the invariants (checked on observations) and the history anomalies (checked at
+ * the end). `eventually` covers what must become true after all faults have ended. `sometimes`
+ * covers campaign goals. Reports and documentation are generated from this list.
  */
 import { VARIANT_IDS, VARIANTS } from "../model/variants/registry.ts";
 import { withFormerNames } from "../util/former-names.ts";
@@ -16,13 +16,13 @@ import { LIVENESS } from "./liveness.ts";
 export type { CatalogueEntry, Description, Modality } from "./catalogue-entry.ts";
 export { INVARIANTS } from "./invariants/index.ts";
 
-const SOUGHT = { promisedWhen: "not promised: a campaign seeks it", clauses: [] };
+const SOUGHT = { promisedWhen: "not a guarantee: campaigns try to reach it", clauses: [] };
 
-/** Judged by the processes of the model themselves. */
+/** Checked by the model's processes themselves. */
 const ASSERTIONS: Guarantee = {
-  description: "No broker, controller or ZooKeeper server finds its own state impossible.",
-  source: "the assertions of the model",
-  promisedWhen: "always; they are off under a variant",
+  description: "No broker, controller or ZooKeeper server fails an internal assertion.",
+  source: "the model's assertions",
+  promisedWhen: "always; assertions are disabled under a variant",
   clauses: [],
 };
 
@@ -31,7 +31,10 @@ function entry(name: string, modality: Modality, guarantee: Guarantee): Catalogu
   return withFormerNames({ name, modality, ...guarantee, breaks });
 }
 
-/** Invariants, anomalies, liveness, goals; names are unique. */
+/**
+ * Every check and goal, in this order: invariants, history anomalies, liveness properties and
+ * goals. Names are unique, and are the ones that findings use in `check`.
+ */
 export const CATALOGUE: readonly CatalogueEntry[] = [
   ...Object.entries(INVARIANTS).map(([name, one]) => entry(name, "always", one)),
   entry("protocol-assertion", "always", ASSERTIONS),
@@ -40,7 +43,12 @@ export const CATALOGUE: readonly CatalogueEntry[] = [
   ...Object.entries(GOALS).map(([name, one]) => entry(name, "sometimes", { ...one, ...SOUGHT })),
 ];
 
-/** undefined for a name that is not in the catalogue. */
+/**
+ * Looks up a check or goal.
+ *
+ * @param name Its exact name, such as `NoAcknowledgedWriteLost` or `lost-write`.
+ * @returns The entry, or undefined if there is none with this name.
+ */
 export function catalogueEntry(name: string): CatalogueEntry | undefined {
   return CATALOGUE.find((entry) => entry.name === name);
 }

@@ -1,43 +1,45 @@
 /**
- * What a check hands over when it has seen something that must not be.
+ * A finding is a check's report that a property was violated.
  *
- * A finding says what must hold and what was seen instead; whether it counts against Kafka or lies
- * outside of what Kafka promises is decided elsewhere (waivers/).
+ * It states the property and what was observed. The waivers (waivers/) decide whether it is exempt.
  */
 import type { Micros } from "../sim/index.ts";
 
 export interface Finding {
-  /** Name in the catalogue. */
+  /** The check's name in the catalog. */
   readonly check: string;
-  /** When it was seen, not when it was caused. */
+  /** When it was detected, which may be later than its cause. */
   readonly at: Micros;
-  /** What must hold, in one sentence. */
+  /** The property that must hold, in one sentence. */
   readonly description: string;
-  /** What was seen, in one sentence. */
+  /** One sentence that describes the violation. */
   readonly observed: string;
   readonly topic?: string;
   readonly partition?: number;
-  /** First offset that it is about. */
+  /** The first affected offset. */
   readonly offset?: number;
   /** Leader epoch in which the record at `offset` was written. */
   readonly writtenIn?: number;
-  /** The replicas it is about, the guilty one first; server ids for checks of ZooKeeper. */
+  /** The replicas involved, with the offender first. For ZooKeeper checks, these are server IDs. */
   readonly brokers?: readonly number[];
-  /** Value of a record that it is about. */
+  /** The value of an affected record. */
   readonly record?: string;
-  /** Values of more records that it is about. */
+  /** The values of other affected records. */
   readonly others?: readonly string[];
-  /** Where a reader went on that left out what lies between, or went back. */
+  /** The offset at which a consumer resumed after skipping or rewinding. */
   readonly wentOnAt?: number;
-  /** Another check, whose waivers excuse this finding as well. */
+  /** Another check whose waivers also apply to this finding. */
   readonly excusedAs?: string;
-  /** When there was this topic, if one of its name was deleted [C-28]; else whichever there was at `at`. */
+  /**
+   * Identifies the topic by its lifetime if the name was reused [C-28]. Defaults to the topic that
+   * existed at `at`.
+   */
   readonly life?: TopicLife;
 }
 
-/** From the first leader of a topic until there is one of the next topic of its name. */
+/** The time from a topic's first leader to the first leader of its recreated successor. */
 export interface TopicLife {
   readonly from: Micros;
-  /** null: there is no next one. */
+  /** Null if the topic was not recreated. */
   readonly until: Micros | null;
 }

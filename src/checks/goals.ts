@@ -1,9 +1,9 @@
 /**
- * Goals: situations worth reaching, each a predicate over observations. A campaign that never saw an
- * unclean election has not tested one, however many trials held.
+ * Goals are situations that a campaign should reach. A campaign that never saw an unclean election
+ * has not tested one, however many trials passed.
  *
- * `GoalTracker` notes the first time of each goal. It judges nothing. Predicates that need memory
- * share the invariants' ghost.
+ * `GoalTracker` records when each goal is first reached. It checks nothing, and reuses the
+ * invariants' shadow state.
  */
 
 import type { ClientObservation } from "../model/clients/observations.ts";
@@ -29,7 +29,10 @@ const REQUEST_TIMED_OUT = 7;
 export class GoalTracker {
   readonly #reached = new Map<GoalName, Micros>();
 
-  /** `ghost` is that of the attached invariants: it must listen before this. */
+  /**
+   * The shadow state must belong to the attached invariants, which have to subscribe before this
+   * does.
+   */
   constructor(observers: Observers, ghost: KafkaGhost) {
     this.#watchElections(ghost);
     this.#watchReplicas(observers, ghost);
@@ -43,7 +46,7 @@ export class GoalTracker {
     watchGroupGoals(observers, reach);
   }
 
-  /** Goals reached so far with the time of the first occasion, in the order of GOALS. */
+  /** Returns the goals reached so far, each with its first time, in the order of GOALS. */
   reached(): { readonly name: GoalName; readonly at: Micros }[] {
     const list: { name: GoalName; at: Micros }[] = [];
     for (const name of Object.keys(GOALS) as GoalName[]) {
@@ -143,7 +146,7 @@ export class GoalTracker {
       } else if (o.errorCode === REQUEST_TIMED_OUT) {
         this.#reach("produce timed out at the broker", at);
       } else if (o.errorCode === 0 && o.acks === -1 && o.baseOffset >= 0) {
-        // An answer for a batch that was acknowledged before: the retry was recognised [PID-2].
+        // A second acknowledgment for the same batch means that a retry was deduplicated [PID-2].
         const partition = ghost.partition(o.topic, o.partition);
         const batch = partition.replica(o.broker).log.batchAt(o.baseOffset);
         if (batch === null || batch.producerId < 0) return;

@@ -1,4 +1,4 @@
-/** Accounts of a group from a few facts: done again, skipped, unread, each with its reason. */
+/** Tests the accounting of reprocessed, skipped and unread records, and the reasons given. */
 import { expect, test } from "vitest";
 import { type Observation, Observers } from "../sim/index.ts";
 import { GroupAccounts } from "./group-accounts.ts";
@@ -25,7 +25,7 @@ const served = (client: string, offset: number) => {
   return { kind: "OffsetsServed", ...GROUP, client, ...PLACE, offset };
 };
 
-test("what a dead member had done and not committed is done again", () => {
+test("a dead member's uncommitted records are reprocessed", () => {
   const account = accounts(
     [0, 1, assigned("c1")],
     [1, 1, done("c1", 0, 9)],
@@ -38,11 +38,11 @@ test("what a dead member had done and not committed is done again", () => {
   expect(account).toMatchObject({ processed: 13, again: 6, skipped: 0, rebalances: 1 });
   expect(account?.unread).toEqual({ ...PLACE, from: 2, to: 6 });
   const description =
-    "c1 had done them; c2 began at the committed offset 4, after the session of c1 had expired";
+    "c1 had processed them; c2 started at the committed offset 4, after the session of c1 had expired";
   expect(account?.repeats).toEqual([{ ...PLACE, from: 4, to: 9, description }]);
 });
 
-test("who was sent back by an operator does again what had been done", () => {
+test("an operator's offset reset causes reprocessing", () => {
   const where = { ...GROUP, ...PLACE, errorCode: 0 };
   const commit = {
     kind: "OffsetCommitAnswered",
@@ -60,11 +60,11 @@ test("who was sent back by an operator does again what had been done", () => {
     [7, 2, done("c2", 4, 9)],
   );
   const description =
-    "c1 had done them; c2 began at offset 4, to which operator had sent the group";
+    "c1 had processed them; c2 started at offset 4, to which operator had reset the group";
   expect(account?.repeats).toEqual([{ ...PLACE, from: 4, to: 9, description }]);
 });
 
-test("what was committed and never done is skipped, and so is what a reset passes over", () => {
+test("records are skipped if they are committed unprocessed or passed over by a reset", () => {
   const reset = {
     kind: "ConsumerReset",
     consumer: "c2",
@@ -86,11 +86,11 @@ test("what was committed and never done is skipped, and so is what a reset passe
   expect(account).toMatchObject({ processed: 17, again: 0, skipped: 15 });
   expect(account?.gaps.map(({ from, to, description }) => [from, to, description])).toEqual([
     [20, 29, "c2 was reset to the latest offset, 30: nothing was committed"],
-    [5, 9, "c2 began at the committed offset 10, after the session of c1 had expired"],
+    [5, 9, "c2 started at the committed offset 10, after the session of c1 had expired"],
   ]);
 });
 
-test("a reset says that the committed offset had expired", () => {
+test("a reset is attributed to an expired offset", () => {
   const gone = { kind: "OffsetsRemoved", ...GROUP, ...PLACE, offset: 10, reason: "expired" };
   const where = { consumer: "c1", ...PLACE, from: -1, to: 0 };
   const reset = { kind: "ConsumerReset", ...where, strategy: "earliest" };
@@ -106,7 +106,7 @@ test("a reset says that the committed offset had expired", () => {
   );
 });
 
-test("a member to which nothing is assigned is named, with the numbers that explain it", () => {
+test("a member without partitions is reported with the member and partition counts", () => {
   const member = (clientId: string, ...partitions: object[]) => {
     return { memberId: clientId, groupInstanceId: null, clientId, partitions };
   };

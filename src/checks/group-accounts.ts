@@ -1,6 +1,7 @@
 /**
- * What became of the records that a group read: done once, twice or never, by whom, and because of what
- * [C-48..50]. No judgement: at-least-once means that some are done twice.
+ * Accounts for the records that a group read: which were processed once, twice or never, by which
+ * member, and why [C-48..50]. This is not a check, because at-least-once delivery allows
+ * reprocessing.
  */
 import type {
   ConsumerReset,
@@ -19,7 +20,7 @@ import { watchGroupReading } from "../observe/state/group-reading.ts";
 import { type Micros, type Observers, SECOND } from "../sim/index.ts";
 import { type LatePolls, LatePollWatch } from "./late-polls.ts";
 
-/** Offsets of one partition, both ends included, and what happened to them in one sentence. */
+/** An inclusive range of offsets in one partition, with a sentence about what happened to them. */
 export interface Episode {
   readonly topic: string;
   readonly partition: number;
@@ -28,53 +29,53 @@ export interface Episode {
   readonly description: string;
 }
 
-/** A member to which nothing was assigned: the longest such time. */
+/** The longest period in which a member had no partitions. */
 export interface Idle {
   /** Client id. */
   readonly member: string;
   readonly from: Micros;
   readonly to: Micros;
-  /** How many shared how many partitions then. */
+  /** The group's member and partition counts at that time. */
   readonly members: number;
   readonly partitions: number;
 }
 
 export interface Twins {
   readonly groupInstanceId: string;
-  /** Client ids of those that heard of it. */
+  /** The client IDs of the members that were fenced. */
   readonly members: readonly string[];
-  /** FENCED_INSTANCE_ID, all of them together. */
+  /** The total number of FENCED_INSTANCE_ID errors. */
   readonly times: number;
 }
 
 export interface GroupAccount {
   readonly group: string;
   readonly rebalances: number;
-  /** Records done at least once. */
+  /** The number of records processed at least once. */
   readonly processed: number;
-  /** Times that one was done again. */
+  /** The number of times that a record was reprocessed. */
   readonly again: number;
-  /** Records that nobody did, between others that were done. */
+  /** The number of unprocessed records that lie between processed ones. */
   readonly skipped: number;
-  /** The longest time in which a partition belonged to nobody, after the first assignment. */
+  /** The longest period after the first assignment in which a partition had no reader. */
   readonly unread: {
     readonly topic: string;
     readonly partition: number;
     readonly from: Micros;
     readonly to: Micros;
   } | null;
-  /** The largest of each kind. */
+  /** The largest reprocessed ranges. `gaps` has the largest skipped ranges. */
   readonly repeats: readonly Episode[];
   readonly gaps: readonly Episode[];
-  /** Members that exceeded `max.poll.interval.ms`, the longest poll first; absent where nobody did. */
+  /** Members that exceeded `max.poll.interval.ms`, longest first. Absent if there are none. */
   readonly late?: readonly LatePolls[];
-  /** Members that shut one another out, as they have one `group.instance.id`; absent: none did. */
+  /** Members that fenced each other by sharing a `group.instance.id`. Absent if there are none. */
   readonly twins?: readonly Twins[];
-  /** Absent where each member had something to read. */
+  /** Members that had no partitions for a while. Absent if there are none. */
   readonly idle?: readonly Idle[];
 }
 
-/** Where a member began to read. */
+/** The offset at which a member started reading, and why. */
 interface Start {
   readonly offset: number;
   readonly description: string;
@@ -83,32 +84,35 @@ interface Start {
 interface PartitionAccount {
   readonly topic: string;
   readonly partition: number;
-  /** Who did each offset first. */
+  /** The member that first processed each offset. */
   readonly doneBy: (string | undefined)[];
   first: number;
   readonly starts: Start[];
   readonly repeats: { from: number; to: number; readonly description: string }[];
   readonly holders: Set<string>;
   freeSince: Micros | null;
-  /** An administrator has set the offset since a member last began there. */
+  /** The admin client that reset the offset since a member last started reading, if any. */
   sentBy: string | null;
-  /** What became of the committed offset, in words; null: it stands, or there was none. */
+  /** Describes how the committed offset was removed. Null if it still exists or never did. */
   forgotten: string | null;
 }
 
 const SHOWN = 3;
-/** A cooperative member has nothing until the others have given something up: that is no news. */
+/**
+ * Shorter idle periods are normal, because a cooperative member waits for others to revoke
+ * partitions.
+ */
 const IDLE_FROM = 5 * SECOND;
 
 class Account {
   readonly group: string;
   readonly partitions = new Map<string, PartitionAccount>();
   rebalances = 0;
-  /** Why the members were called together last. */
+  /** The reason for the last rebalance. */
   cause = "";
   again = 0;
   unread: GroupAccount["unread"] = null;
-  /** Who was fenced, each time, by `group.instance.id`. */
+  /** The client ID of each fencing, by `group.instance.id`. */
   readonly fenced = new Map<string, string[]>();
   /** Members without partitions now, by client id. */
   readonly #idleSince = new Map<string, Omit<Idle, "to">>();
@@ -151,7 +155,7 @@ class Account {
       this.again++;
       const last = repeats.at(-1);
       const start = starts.at(-1)?.description ?? "";
-      const description = `${before} had done them; ${start}`;
+      const description = `${before} had processed them; ${start}`;
       if (last !== undefined && last.to === offset - 1 && last.description === description)
         last.to = offset;
       else repeats.push({ from: offset, to: offset, description });
@@ -181,7 +185,7 @@ class Account {
     }
   }
 
-  /** Has partitions, or is no member any more. */
+  /** Ends a member's idle period, because it got partitions or left the group. */
   busy(member: string, at: Micros): void {
     const since = this.#idleSince.get(member);
     if (since === undefined) return;
@@ -212,9 +216,10 @@ class Account {
         }
         const from = offset;
         while (doneBy[offset + 1] === undefined) offset++;
-        // Whoever went on behind the gap was sent there.
+        // Attribute the gap to the member that started reading after it.
         const start = starts.find((one) => one.offset > from && one.offset <= offset + 1);
-        const description = start?.description ?? "no records there, or they were deleted before";
+        const description =
+          start?.description ?? "these offsets hold no records, or the records were deleted first";
         gaps.push({ topic, partition, from, to: offset, description });
       }
     }
@@ -251,7 +256,7 @@ export class GroupAccounts {
     for (const group of groups) this.#accounts.set(group, new Account(group));
     this.#late = new LatePollWatch(observers);
     if (groups.length === 0) return;
-    /** Which group a client is in. */
+    /** Maps each client to its group's account. */
     const groupOf = new Map<string, Account>();
     observers.on<RebalanceBegan>("RebalanceBegan", ({ group, reason, client }) => {
       const account = this.#accounts.get(group);
@@ -275,17 +280,17 @@ export class GroupAccounts {
     this.#watchCommits(observers);
     observers.on<OffsetsServed>("OffsetsServed", ({ group, client, topic, partition, offset }) => {
       const account = this.#accounts.get(group);
-      // Administrators ask too.
+      // Ignore offset fetches from admin clients.
       if (account === undefined || offset < 0 || groupOf.get(client) !== account) return;
       const of = account.of(topic, partition);
       const { sentBy } = of;
       if (sentBy !== null) {
         of.sentBy = null;
-        const description = `${client} began at offset ${offset}, to which ${sentBy} had sent the group`;
+        const description = `${client} started at offset ${offset}, to which ${sentBy} had reset the group`;
         of.starts.push({ offset, description });
         return;
       }
-      const description = `${client} began at the committed offset ${offset}, after ${account.cause}`;
+      const description = `${client} started at the committed offset ${offset}, after ${account.cause}`;
       of.starts.push({ offset, description });
     });
     observers.on<ConsumerReset>(
@@ -311,14 +316,14 @@ export class GroupAccounts {
     });
   }
 
-  /** What is committed for a group, and what of it is gone. */
+  /** Tracks offset resets by admin clients, and offsets that expired or were deleted. */
   #watchCommits(observers: Observers): void {
     observers.on<OffsetCommitAnswered>("OffsetCommitAnswered", (o) => {
       const account = this.#accounts.get(o.group);
       if (account === undefined || o.errorCode !== 0) return;
       const of = account.of(o.topic, o.partition);
       of.forgotten = null;
-      // Only who is no member names no generation.
+      // Only non-members commit without a generation.
       if (o.memberGeneration < 0) of.sentBy = o.client;
     });
     observers.on<OffsetsRemoved>(
@@ -333,12 +338,15 @@ export class GroupAccounts {
     );
   }
 
-  /** Its work on one poll takes longer than its group allows: it is out, and does not know it. */
+  /**
+   * True if the member has exceeded max.poll.interval.ms and has not yet noticed that it left the
+   * group.
+   */
   isLate(member: string): boolean {
     return this.#late.isOut(member);
   }
 
-  /** Times that any of them did a record again. */
+  /** The number of reprocessed records across all groups. */
   get again(): number {
     return [...this.#accounts.values()].reduce((sum, { again }) => sum + again, 0);
   }

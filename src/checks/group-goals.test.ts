@@ -1,4 +1,4 @@
-/** Situations of groups and keys, each from the facts that make it. */
+/** Tests the group and key goals against hand-written observations. */
 import { expect, test } from "vitest";
 import { type Observation, Observers } from "../sim/index.ts";
 import { watchGroupGoals } from "./group-goals.ts";
@@ -20,29 +20,29 @@ const sent = (key: string, partition: number) => {
   return { kind: "RecordSent", topic: "orders", partition, key, attempt: 1 };
 };
 
-test("a key that goes to another partition", () => {
+test("notices a key that moves to another partition", () => {
   expect(reached([1, sent("a", 0)], [1, sent("b", 1)], [1, sent("a", 0)])).toEqual([]);
   expect(reached([1, sent("a", 0)], [1, sent("a", 2)])).toEqual(["key went to another partition"]);
 });
 
-test("a former owner that goes on, and an owner that does not", () => {
+test("notices processing by a previous owner, but not by the current one", () => {
   const done = { kind: "RecordsProcessed", group: "g", consumer: "c1", ...PLACE };
   expect(reached([1, changed("c1", "assigned")], [1, done])).toEqual([]);
-  const stoodStill: [number, { readonly kind: string }][] = [
+  const paused: [number, { readonly kind: string }][] = [
     [1, changed("c1", "assigned")],
     [1, { kind: "NodePaused" }],
     [2, changed("c2", "assigned")],
   ];
-  expect(reached(...stoodStill, [1, done])).toEqual(["former owner went on processing"]);
+  expect(reached(...paused, [1, done])).toEqual(["former owner went on processing"]);
 });
 
-test("a partition that is given up for nothing; a restart is another matter", () => {
+test("notices a partition that is revoked and reassigned, unless the member restarted", () => {
   const [gone, back] = [changed("c1", "revoked"), changed("c1", "assigned")];
   expect(reached([1, back], [1, gone], [1, back])).toEqual(["partition given up and taken back"]);
   expect(reached([1, back], [1, gone], [1, { kind: "NodeStarted" }], [1, back])).toEqual([]);
 });
 
-test("a static member that stays away for too long", () => {
+test("notices a static member that causes a rebalance", () => {
   const members = [{ clientId: "c1", groupInstanceId: "one" }];
   const assigned = { kind: "GroupAssigned", group: "g", members };
   const began = { kind: "RebalanceBegan", group: "g", client: "c1" };

@@ -1,6 +1,6 @@
 /**
- * Goals of consumer groups, and of the keys that their order rests on: sessions that end, coordinators that
- * move, owners that go on. None of this judges anything.
+ * Detects the goals for consumer groups and key placement, such as expired sessions, coordinator
+ * moves and zombie members. None of them is a check.
  */
 import type {
   AssignmentChanged,
@@ -28,7 +28,7 @@ export function watchGroupGoals(observers: Observers, reach: Reach): void {
   watchOwners(observers, reach);
 }
 
-/** The same key goes to another partition once a topic has more of them [C-41]. */
+/** A key can map to a different partition after partitions are added [C-41]. */
 function watchKeys(observers: Observers, reach: Reach): void {
   const topics = new Map<string, Map<string, number>>();
   let last = "";
@@ -93,7 +93,7 @@ function watchOwners(observers: Observers, reach: Reach): void {
     const owner = owners.get(placeOf(o));
     if (owner !== undefined && owner !== o.consumer) reach("former owner went on processing", at);
   });
-  /** What each consumer gave up last, by its machine. */
+  /** The partitions that each consumer last lost, by node. */
   const givenUp = new Map<number, ReadonlySet<string>>();
   observers.on("NodeStarted", (_fact, node) => {
     givenUp.delete(node);

@@ -1,6 +1,6 @@
 /**
- * Members whose work on one poll took longer than `max.poll.interval.ms`: they leave their group without
- * noticing, and what they commit afterwards is refused [GRP-82, CON-7].
+ * Tracks members that exceeded `max.poll.interval.ms`. They leave the group without noticing, and
+ * their later commits are rejected [GRP-82, CON-7].
  */
 import type {
   AssignmentChanged,
@@ -16,7 +16,7 @@ export interface LatePolls {
   /** The longest time from one poll to the next. */
   readonly longest: Micros;
   readonly maxPollIntervalMs: number;
-  /** Commits that were refused because the member was out. */
+  /** The number of commits rejected because the member had left the group. */
   readonly refusedCommits: number;
 }
 
@@ -25,7 +25,7 @@ type Counts = { -readonly [K in keyof LatePolls]: LatePolls[K] };
 export class LatePollWatch {
   /** By group, then by member. */
   readonly #groups = new Map<string, Map<string, Counts>>();
-  /** Of members that are out: when they polled last. */
+  /** The members that are currently out of their group, with the time of their last poll. */
   readonly #out = new Map<string, { readonly polledAt: Micros; readonly counts: Counts }>();
 
   constructor(observers: Observers) {
@@ -43,7 +43,7 @@ export class LatePollWatch {
       const out = this.#out.get(consumer);
       if (out !== undefined && error !== null) out.counts.refusedCommits++;
     });
-    // The next poll tells the member that it has lost what it had.
+    // The member learns at its next poll that it has lost its partitions.
     observers.on<AssignmentChanged>("AssignmentChanged", ({ consumer }, _node, at) => {
       this.#back(consumer, at);
     });
@@ -60,7 +60,7 @@ export class LatePollWatch {
     out.counts.longest = Math.max(out.counts.longest, at - out.polledAt);
   }
 
-  /** Of one group; those that are still out have been so until now. */
+  /** Returns one group's late members. A poll interval that is still open is counted up to `now`. */
   of(group: string, now: Micros): readonly LatePolls[] {
     const members = [...(this.#groups.get(group)?.values() ?? [])];
     for (const { member } of members) this.#back(member, now);

@@ -1,27 +1,27 @@
-/** What must come true when all faults have ended. */
+/** Liveness properties, which must become true after all faults have ended. */
 import type { Guarantee } from "./catalogue-entry.ts";
 
-const HEALED = "all nodes run, all links are whole, and the time that Kafka needs has passed";
+const HEALED = "all nodes are running, all links are healthy, and Kafka has had time to recover";
 
-/** What must come true after healing; judged by the trial while it converges. */
+/** The trial checks these while the cluster converges. */
 export const LIVENESS = {
   Convergence: {
-    description: "When all faults have ended, the cluster is whole again within a time.",
+    description: "After all faults have ended, the cluster recovers fully within a time limit.",
     source: "[CTL-62], [REP-53]",
     promisedWhen: HEALED,
     clauses: ["C-26", "C-27"],
   },
   EverybodyGoesOn: {
     description:
-      "In the end each producer, a new one too, writes to each of its topics, and each transactional id commits.",
+      "After recovery, every producer (including a new one) can write to its topics, and every transactional ID can commit.",
     source: "[PRD-10], [TXN-3], KIP-98",
     promisedWhen: `${HEALED}; the cluster has converged`,
     clauses: ["C-26", "C-57"],
   },
   EnsembleServes: {
-    description: "The ZooKeeper ensemble has a leader that serves.",
+    description: "The ZooKeeper ensemble has a serving leader.",
     source: "[ZFS-3], C-27",
-    promisedWhen: "a quorum of servers runs and can talk",
+    promisedWhen: "a quorum of servers is running and connected",
     clauses: ["C-27"],
   },
   BrokersRegistered: {
@@ -37,13 +37,13 @@ export const LIVENESS = {
     clauses: ["C-25", "C-26"],
   },
   PartitionsLed: {
-    description: "Every partition has a leader that knows it.",
+    description: "Every partition has a leader that knows of its election.",
     source: "[CTL-62], C-10",
-    promisedWhen: `${HEALED}; some member of the ISR runs, or unclean election is allowed`,
+    promisedWhen: `${HEALED}; an ISR member is running, or unclean election is enabled`,
     clauses: ["C-8", "C-10"],
   },
   ReplicasInSync: {
-    description: "The ISR of every partition is all of its replicas.",
+    description: "Every partition's ISR contains all of its replicas.",
     source: "[REP-53], C-33",
     promisedWhen: HEALED,
     clauses: ["C-26", "C-33"],
@@ -55,7 +55,7 @@ export const LIVENESS = {
     clauses: ["C-3", "C-26"],
   },
   SendsSettle: {
-    description: "Every send ends with success or failure.",
+    description: "Every send eventually succeeds or fails.",
     source: "[PRD-10], Vanlightly EventuallyWriteIsAcceptedOrRejected",
     promisedWhen: "delivery.timeout.ms has passed",
     clauses: ["C-14"],

@@ -1,6 +1,6 @@
 /**
- * Which findings matter most to people: what was lost comes before what foreshadowed it. For lists of
- * findings outside of the guarantee; violations keep the order of time, which is that of cause.
+ * Orders exempt findings by importance, so that data loss comes before its precursors. Violations
+ * stay in time order instead, which puts causes first.
  */
 const FIRST: readonly string[] = [
   "NoAcknowledgedWriteLost",
@@ -15,7 +15,7 @@ const FIRST: readonly string[] = [
 ];
 const RANKS: ReadonlyMap<string, number> = new Map(FIRST.map((check, rank) => [check, rank]));
 
-/** A sorted copy; equal ones keep their order. */
+/** Returns a stably sorted copy. */
 export function bySignificance<F extends { readonly check: string }>(findings: readonly F[]): F[] {
   const rank = ({ check }: F) => RANKS.get(check) ?? FIRST.length;
   return [...findings].sort((a, b) => rank(a) - rank(b));

@@ -1,28 +1,28 @@
-/** What a stream application made of its input, as who reads the results sees it in the end: plain data. */
+/** Plain-data types that describe the effect of a stream application's input on its final output. */
 
-/** Records of one partition that share a fate, and why. */
+/** Records in one partition that had the same outcome for the same reason. */
 export interface StreamEpisode {
   /**
-   * `twice`: they take effect more than once; `late`: their window was closed when they came; `again`: they
-   * were processed more than once, and take effect once.
+   * `twice`: took effect more than once. `missed`: never took effect. `late`: arrived after their
+   * window closed. `again`: were reprocessed but took effect once.
    */
   readonly fate: "twice" | "missed" | "late" | "again";
   readonly topic: string;
   readonly partition: number;
-  /** Offsets of the first and the last of them; others may lie between. */
+  /** The first and last offset. The range may include unaffected records. */
   readonly from: number;
   readonly to: number;
   readonly records: number;
   readonly description: string;
 }
 
-/** A count that is not what it should be. */
+/** A window with an incorrect count. */
 export interface WrongWindow {
   readonly key: string;
-  /** Milliseconds of the records' own time; the end is not in it. */
+  /** The window's bounds in event-time milliseconds. The end is exclusive. */
   readonly from: number;
   readonly to: number;
-  /** null: there is no result. */
+  /** The count in the output, or null if there is none. `right` is the correct count. */
   readonly shows: number | null;
   readonly right: number;
 }
@@ -30,38 +30,38 @@ export interface WrongWindow {
 export interface StreamAccount {
   readonly from: string;
   readonly to: string;
-  /** Milliseconds of a window; null: each record has a result of its own. */
+  /** The window length in milliseconds, or null for a stateless application. */
   readonly window: number | null;
   readonly exactlyOnce: boolean;
-  /** Counts of a key and window; without windows the results. */
+  /** The number of (key, window) counts, or of results if there are no windows. */
   readonly results: number;
-  /** Records that take effect. */
+  /** The number of records that took effect. */
   readonly records: number;
   readonly twice: number;
   readonly missed: number;
   readonly late: number;
-  /** Processed more than once, and in effect once. */
+  /** The number of records that were reprocessed but took effect once. */
   readonly again: number;
-  /** Counts that are wrong, the worst first; of many the first ones. */
+  /** The first few incorrect counts, worst first. */
   readonly wrong: readonly WrongWindow[];
   readonly wrongCount: number;
-  /** Most records first. */
+  /** Sorted by record count, descending. */
   readonly episodes: readonly StreamEpisode[];
 }
 
-/** What became of one record of the input. */
+/** The outcome of one input record. */
 export interface RecordEffect {
-  /** How often it takes effect. */
+  /** How many times it took effect. */
   readonly times: number;
-  /** How often a member made a result of it. */
+  /** How many times it was processed. */
   readonly processed: number;
-  /** The window that it counts in. */
+  /** The window that it belongs to. */
   readonly window: Pick<WrongWindow, "key" | "from" | "to"> | null;
-  /** Why it is not in effect once, or was processed more than once; null when both are so. */
+  /** An explanation, or null if it was processed once and took effect once. */
   readonly description: string | null;
 }
 
-/** What became of the input of a stream application; known after the end of the trial. */
+/** The outcome of a stream application's input, available after the trial ends. */
 export interface StreamsSeen {
   account(): StreamAccount;
   effectOf(partition: number, offset: number): RecordEffect | null;

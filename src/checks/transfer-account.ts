@@ -1,10 +1,10 @@
-/** What became of transfers between accounts, as readers of committed records see it: plain data. */
+/** Plain-data types that describe the outcome of transfers, as read_committed consumers see it. */
 
-/** Transfers that share a fate, and why. */
+/** Transfers that had the same outcome for the same reason. */
 export interface TransferEpisode {
   /**
-   * `never`: neither side is there; `once`: both are, and their client was not told; `half`: one side is
-   * there without the other; `twice`: both are there more than once.
+   * `never`: neither side took effect. `once`: both did, but the client did not learn that. `half`:
+   * only one side did. `twice`: both did more than once.
    */
   readonly fate: "never" | "once" | "half" | "twice";
   readonly transfers: number;
@@ -15,28 +15,31 @@ export interface TransferEpisode {
 
 export interface TransferAccount {
   readonly topic: string;
-  /** Begun, and what they came to; null where not all accounts could be read to their end. */
+  /**
+   * The number of transfers started. The counts below are null if some accounts could not be read
+   * in full.
+   */
   readonly transfers: number;
   readonly once: number;
   readonly never: number | null;
   readonly half: number | null;
   readonly twice: number;
-  /** Of those that never took effect: aborted because the application wanted it. */
+  /** The number of transfers that the application aborted on purpose. They are included in `never`. */
   readonly givenUp: number;
-  /** Over all accounts; 0: nothing was lost or made. */
+  /** The total over all accounts, which is 0 if no money was lost or created. */
   readonly sum: number | null;
-  /** What is wrong first, then what is in doubt; of each most transfers first. */
+  /** Incorrect outcomes first, then indeterminate ones, each sorted by transfer count. */
   readonly episodes: readonly TransferEpisode[];
 }
 
-/** What became of one transfer. */
+/** The outcome of one transfer. */
 export interface TransferEffect {
   readonly transfer: string;
   readonly fate: TransferEpisode["fate"];
   readonly description: string;
 }
 
-/** What became of transfers; known after the end of the trial. */
+/** The outcome of all transfers, available after the trial ends. */
 export interface TransfersSeen {
   account(): TransferAccount;
   effectOf(value: string): TransferEffect | null;

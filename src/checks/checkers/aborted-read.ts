@@ -1,8 +1,8 @@
 /**
- * `G1a`: an `ok` op polled a value whose send failed for certain.
+ * `G1a`: an `ok` op polled a value whose send definitely failed.
  *
- * One finding per value, proven by its first reader: a re-read is not another aborted read. A reader
- * of committed records comes before those who read everything.
+ * There is one finding per value, citing its first reader. A read_committed reader is preferred
+ * over a read_uncommitted one.
  */
 
 import { type Evidence, type FindingCollector, READS_UNCOMMITTED } from "./findings.ts";

@@ -1,6 +1,6 @@
 /**
- * Runs every checker over a history and collects what they find. What of it is allowed is decided
- * in verdict.ts; here everything is only stated.
+ * Runs every checker over a history and collects the findings. verdict.ts decides which are
+ * allowed.
  */
 
 import type { Op } from "../../observe/history/history.ts";
@@ -27,13 +27,16 @@ import { inferVersionOrders } from "./version-order.ts";
 
 export interface AnalysisOptions {
   /**
-   * Whether an op happens as a whole or not at all: true for transactions and for ops of a single
-   * record. False where one op sends several records without a transaction. Default true.
+   * Whether each op is atomic, as transactions and single-record sends are. Set it to false if an
+   * op sends several records without a transaction. Default true.
    */
   readonly atomicOps?: boolean;
-  /** Also look for cycles with write-write edges, which are allowed in Kafka. Default false. */
+  /** Also looks for cycles with write-write edges, which Kafka allows. Default false. */
   readonly writeDependencies?: boolean;
-  /** Findings kept per anomaly, within and outside the guarantee each. Default 64. */
+  /**
+   * The number of findings kept per anomaly, counted separately for violations and exempt findings.
+   * Default 64.
+   */
   readonly findingsAtMost?: number;
 }
 
@@ -41,7 +44,7 @@ export interface HistoryStatistics {
   readonly ops: number;
   readonly keys: number;
   readonly values: number;
-  /** Records sent, by what became of their op. */
+  /** The number of records sent, by the outcome of their op. */
   readonly sent: { readonly ok: number; readonly fail: number; readonly info: number };
   /** Records polled by `ok` ops, re-reads included. */
   readonly polled: number;
@@ -50,12 +53,12 @@ export interface HistoryStatistics {
 export interface HistoryAnalysis {
   /** Only the anomalies that were found. */
   readonly findings: ReadonlyMap<AnomalyName, FindingList>;
-  /** Why nothing that was found may be trusted: broken rules of the history, crashed checkers. */
+  /** Reasons why the findings cannot be trusted, such as a malformed history or a crashed checker. */
   readonly broken: readonly string[];
-  /** Why finding nothing would mean nothing. */
+  /** Reasons why an absence of findings would prove nothing. */
   readonly vacuous: readonly string[];
   readonly statistics: HistoryStatistics;
-  /** For reports and plots; null only when the history could not even be laid out. */
+  /** The indexed history, for reports and plots. Null only if indexing failed. */
   readonly evidence: Evidence | null;
 }
 
@@ -76,9 +79,9 @@ const CHECKERS: readonly (readonly [name: string, run: Checker])[] = [
   ["read cycles", findReadCycles],
   ["reads ahead of time", findReadsAheadOfTime],
 ];
-/** Of ops that happen as a whole or not at all. */
+/** Checkers that apply only to atomic ops. */
 const TRANSACTION_CHECKERS: typeof CHECKERS = [["intermediate-read", findIntermediateReads]];
-/** What Kafka allows: only on request. */
+/** Checkers for anomalies that Kafka allows. They run only on request. */
 const WRITE_CHECKERS: typeof CHECKERS = [
   ["write cycles", findWriteCycles],
   ["writes ahead of time", findWritesAheadOfTime],
@@ -90,7 +93,7 @@ export function analysis(
 ): HistoryAnalysis {
   const collector = new FindingCollector(options.findingsAtMost ?? 64);
   const broken: string[] = [];
-  const evidence = guarded("layout of the history", broken, () => {
+  const evidence = guarded("indexing the history", broken, () => {
     const indexed = indexHistory(history);
     const committed = mustHaveCommitted(indexed, options.atomicOps ?? true);
     const orders = inferVersionOrders(indexed, committed);
@@ -118,7 +121,7 @@ export function analysis(
   };
 }
 
-/** A checker that crashed has proven nothing, and must not pass for one that found nothing. */
+/** Records a crash in `broken`, so that it is not mistaken for a check that found nothing. */
 function guarded<Result>(what: string, broken: string[], run: () => Result): Result | null {
   try {
     return run();

@@ -1,6 +1,6 @@
 /**
- * Histories of a correct cluster show nothing; each kind of damage done to one is named by the
- * checker whose business it is.
+ * Property tests: a correct cluster's histories have no anomalies, and each kind of damage is
+ * caught by the right checker.
  */
 
 import fc from "fast-check";
@@ -28,7 +28,7 @@ const correctHistory = fc
   .array(command, { minLength: 5, maxLength: 60 })
   .map((commands) => runCorrectCluster(commands));
 
-/** A damaged copy, or null where the history has no place for this damage. */
+/** Returns a damaged copy, or null if this damage does not apply to the history. */
 type Damage = (history: readonly Op[], pick: number) => Op[] | null;
 
 const isOkPoll = (op: Op) => op.type === "ok" && op.f === "poll";
@@ -61,8 +61,8 @@ function finalRecords(history: readonly Op[]): readonly PolledRecord[] {
   return last.f === "poll" ? last.records : [];
 }
 
-/** Neighbours of one key in the final poll, so that the log is known to have them side by side. */
-function neighbours(history: readonly Op[]): [PolledRecord, PolledRecord][] {
+/** Returns pairs of records that are adjacent in the final poll, and therefore adjacent in the log. */
+function adjacentPairs(history: readonly Op[]): [PolledRecord, PolledRecord][] {
   const records = finalRecords(history);
   return records.flatMap((record, place): [PolledRecord, PolledRecord][] => {
     const next = records[place + 1];
@@ -71,7 +71,7 @@ function neighbours(history: readonly Op[]): [PolledRecord, PolledRecord][] {
 }
 
 const DAMAGES: Record<string, { caughtBy: AnomalyName; damage: Damage }> = {
-  "an acknowledged record that nobody gets, with others behind it": {
+  "an acknowledged record that is never read, although later ones are": {
     caughtBy: "lost-write",
     damage: (history, pick) => {
       const sends = sentBy(history, (op) => op.type === "ok");
@@ -83,7 +83,7 @@ const DAMAGES: Record<string, { caughtBy: AnomalyName; damage: Damage }> = {
       return mapRecords(history, (records) => records.filter(({ value }) => value !== lost.value));
     },
   },
-  "an acknowledged record that nobody gets": {
+  "an acknowledged record that is never read": {
     caughtBy: "unseen",
     damage: (history, pick) => {
       const lost = choose(
@@ -97,7 +97,7 @@ const DAMAGES: Record<string, { caughtBy: AnomalyName; damage: Damage }> = {
   "a record that one poll leaves out": {
     caughtBy: "int-poll-skip",
     damage: (history, pick) => {
-      const [left, right] = choose(neighbours(history), pick) ?? [];
+      const [left, right] = choose(adjacentPairs(history), pick) ?? [];
       if (left === undefined || right === undefined) return null;
       const process = 2000;
       const between = { ...left, offset: right.offset, value: right.value };
@@ -118,26 +118,26 @@ const DAMAGES: Record<string, { caughtBy: AnomalyName; damage: Damage }> = {
       return mapRecords(history, (records, op) => (op.final ? [...records, again] : records));
     },
   },
-  "two records that one poll gives in the wrong order": {
+  "two records that one poll returns in the wrong order": {
     caughtBy: "int-nonmonotonic-poll",
     damage: (history, pick) => {
-      const [left, right] = choose(neighbours(history), pick) ?? [];
+      const [left, right] = choose(adjacentPairs(history), pick) ?? [];
       if (left === undefined || right === undefined) return null;
       const swap = (record: PolledRecord) =>
         record.value === left.value ? right : record.value === right.value ? left : record;
       return mapRecords(history, (records, op) => (op.final ? records.map(swap) : records));
     },
   },
-  "an offset that shows one reader something else": {
+  "an offset at which one reader sees a different value": {
     caughtBy: "inconsistent-offsets",
     damage: (history, pick) => {
-      const [left, right] = choose(neighbours(history), pick) ?? [];
+      const [left, right] = choose(adjacentPairs(history), pick) ?? [];
       if (left === undefined || right === undefined) return null;
       const value = [{ f: "poll", records: [{ ...left, value: right.value }] } as const];
       return append(history, { process: 2000, type: "fail", f: "poll", value });
     },
   },
-  "a consumer that polls again what it has": {
+  "a consumer that polls a record again": {
     caughtBy: "nonmonotonic-poll",
     damage: (history, pick) => {
       const poll = choose(
@@ -153,7 +153,7 @@ const DAMAGES: Record<string, { caughtBy: AnomalyName; damage: Damage }> = {
   "a consumer that leaves a record out between two polls": {
     caughtBy: "poll-skip",
     damage: (history, pick) => {
-      const [left, middle] = choose(neighbours(history), pick) ?? [];
+      const [left, middle] = choose(adjacentPairs(history), pick) ?? [];
       const right = finalRecords(history).find(
         ({ key, offset }) => key === middle?.key && offset > middle.offset,
       );
@@ -181,7 +181,7 @@ const DAMAGES: Record<string, { caughtBy: AnomalyName; damage: Damage }> = {
       return history.map((op) => (op === writer ? { ...op, type: "fail" as const } : op));
     },
   },
-  "a value that changed on its way": {
+  "a corrupted value": {
     caughtBy: "garbage-read",
     damage: (history, pick) => {
       const record = choose(finalRecords(history), pick);
@@ -191,10 +191,11 @@ const DAMAGES: Record<string, { caughtBy: AnomalyName; damage: Damage }> = {
       );
     },
   },
-  "a process whose sends were stored the other way round": {
+  "a process whose sends were stored in reverse order": {
     caughtBy: "nonmonotonic-send",
     damage: (history, pick) => {
-      // With more than one send to the key in an op it would be its internal order that is wrong.
+      // Skip ops with several sends to the key, which would trigger the internal order check
+      // instead.
       const sends = sentBy(history, (op) => op.type === "ok").filter(
         ({ op, send }) => op.value.filter((each) => isSendTo(each, send.key)).length === 1,
       );
@@ -240,7 +241,7 @@ function append(history: readonly Op[], op: Omit<Op, "index" | "time">): Op[] {
   return [...history, { index: last.index + 1, time: last.time + 1, ...op }];
 }
 
-/** As a client writes it that has a line for each call: ops with micro-ops become transactions of several lines. */
+/** Writes the history with one line per call, so that each op becomes a multi-line transaction. */
 function stepByStep(history: readonly Op[]): string {
   const lines: object[] = [];
   const open = new Map<number, string>();
@@ -265,7 +266,7 @@ function stepByStep(history: readonly Op[]): string {
 }
 
 describe("a correct cluster", () => {
-  it("shows no anomaly but the interleaving of writes", () => {
+  it("shows no anomaly except interleaved writes", () => {
     const holds = (history: Op[]) => {
       expect(anomalyNames(history).filter((name) => name !== "int-send-skip")).toEqual([]);
       expect(checkHistory(history, { subVia: ["assign"] }).valid).not.toBe(false);
@@ -273,7 +274,7 @@ describe("a correct cluster", () => {
     fc.assert(fc.property(correctHistory, holds), { numRuns: 1000 });
   });
 
-  it("is judged the same after its history was written and read", () => {
+  it("gets the same verdict after its history is written and read back", () => {
     const holds = (history: Op[]) => {
       const again = readHistory(writeHistory(history));
       expect(checkHistory(again, { subVia: [] })).toEqual(checkHistory(history, { subVia: [] }));
@@ -287,7 +288,7 @@ describe("transactions in several lines", () => {
     [...analysis(history).findings].map(([name, { count }]) => `${name} ${count}`).sort();
   const places = Object.values(DAMAGES).map(({ damage }) => damage);
 
-  it("are judged as whole ones, damaged or not", () => {
+  it("give the same findings as single ops, damaged or not", () => {
     const holds = (history: Op[], pick: number) => {
       const damaged = places[pick % places.length]?.(history, pick) ?? history;
       for (const each of [history, damaged]) {
@@ -302,7 +303,7 @@ describe("damage", () => {
   it.each(Object.entries(DAMAGES))("%s", (_, { caughtBy, damage }) => {
     const caught = (history: Op[], pick: number) => {
       const broken = damage(history, pick);
-      // Histories without a place for the damage do not count as runs.
+      // Discard histories to which the damage does not apply.
       fc.pre(broken !== null);
       expect([...analysis(broken).findings.keys()]).toContain(caughtBy);
     };

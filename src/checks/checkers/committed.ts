@@ -1,15 +1,16 @@
 /**
- * Which sends must have committed.
+ * Determines which sends must have committed.
  *
- * `ok` says so. `fail` says no. `info` says nothing by itself; but where ops are atomic, one value
- * of it polled by an `ok` op proves all its sends: otherwise that poll was an aborted read.
+ * An `ok` send did, and a `fail` send did not. An `info` send is unknown by itself. If ops are
+ * atomic, though, one of its values being polled by an `ok` op proves that all of its sends
+ * committed.
  */
 
 import { INFO, type IndexedHistory, OK } from "./indexed-history.ts";
 
 /**
- * One flag per row of `sends`. `atomicOps` false is for producers without transactions that send
- * several records in one op: there each record stands for itself.
+ * Returns one flag per row of `sends`. If `atomicOps` is false, each record is considered
+ * separately.
  */
 export function mustHaveCommitted(history: IndexedHistory, atomicOps: boolean): Uint8Array {
   const { ops, outcome, sends, firstOkRead, firstCommittedRead } = history;
@@ -21,7 +22,7 @@ export function mustHaveCommitted(history: IndexedHistory, atomicOps: boolean): 
       committed.fill(1, from, to);
     } else if (outcome[position] === INFO) {
       let proven = false;
-      // Who reads uncommitted records proves nothing of a transaction.
+      // A read_uncommitted poll does not prove that a transaction committed.
       const reads = atomicOps ? firstCommittedRead : firstOkRead;
       for (let row = from; row < to; row++) {
         if (reads[sends.value[row]!]! < 0) continue;

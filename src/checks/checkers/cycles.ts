@@ -1,11 +1,11 @@
 /**
- * `G1c`, `G0` and `G1c-ww`: circles of ops, in which each op comes before the next for a reason.
+ * `G1c`, `G0` and `G1c-ww`: cycles in the dependency graph.
  *
- * Circles of wr alone are bad. Kafka does not isolate writes, so circles with ww edges are normal;
- * they are looked for only on request.
+ * Cycles of wr edges alone are violations. Kafka does not isolate writes, so cycles with ww edges
+ * are normal and are searched for only on request.
  *
- * One circle per group of mutually dependent ops, a shortest one through its first op. Circles that
- * only the order of time closes are the business of time-cycles.ts.
+ * Each strongly connected component yields one finding: a shortest cycle through its first op.
+ * time-cycles.ts handles cycles that need real-time order.
  */
 
 import type { AnomalyName } from "./anomaly.ts";
@@ -18,7 +18,7 @@ export function findReadCycles(evidence: Evidence, collector: FindingCollector):
   const graph = circularReads(evidence, "committed");
   reportCycles(evidence, collector, { graph, name: "G1c", reported });
   if (evidence.history.ops.uncommitted.size === 0) return;
-  // What is left needs a reader who was promised nothing.
+  // Any remaining cycle involves a read_uncommitted reader, which has no such guarantee.
   const all = circularReads(evidence, "all");
   reportCycles(evidence, collector, {
     graph: all,
@@ -35,13 +35,13 @@ export function findWriteCycles(evidence: Evidence, collector: FindingCollector)
   reportCycles(evidence, collector, { graph: both, name: "G1c-ww" });
 }
 
-/** Steps of one circle told in a finding at most. */
+/** The maximum number of a cycle's steps shown in a finding. */
 const STEPS_AT_MOST = 16;
 
 interface Search {
   readonly graph: Digraph;
   readonly name: AnomalyName;
-  /** Ops of circles that were reported before. */
+  /** The ops in cycles that have already been reported. */
   readonly reported?: Set<number>;
   readonly outside?: string;
 }
@@ -58,34 +58,35 @@ function reportCycles(
     let cycle: Edge[];
     if (name === "G1c-ww") {
       const read = graph.findEdge(component, isRead);
-      // Without a wr edge it is a G0, and without a ww edge a G1c: reported as that already.
+      // A cycle without a wr edge is G0, and one without a ww edge is G1c. Both are reported
+      // separately.
       if (read === null) continue;
-      cycle = [read, ...graph.shortestWay(component, read.to, read.from)];
+      cycle = [read, ...graph.shortestPath(component, read.to, read.from)];
       if (cycle.every((edge) => isRead(edge.label))) continue;
     } else {
-      cycle = graph.shortestWay(component, nodes[0]!, nodes[0]!);
+      cycle = graph.shortestPath(component, nodes[0]!, nodes[0]!);
     }
-    collector.report(name, () => describeWay(evidence, cycle), outside);
+    collector.report(name, () => describePath(evidence, cycle), outside);
   }
 }
 
-/** A way through the graph as a finding; `end` closes the circle where no edge does. */
-export function describeWay(evidence: Evidence, way: readonly Edge[], end: string | null = null) {
-  // A broken cluster can tie all its ops into one circle.
-  const shown = way.slice(0, STEPS_AT_MOST);
+/** Describes a path as a finding. `end` describes the step that closes the cycle, if no edge does. */
+export function describePath(evidence: Evidence, path: readonly Edge[], end: string | null = null) {
+  // A broken cluster can put all of its ops in one cycle.
+  const shown = path.slice(0, STEPS_AT_MOST);
   const steps = shown.map((edge) => describeStep(evidence, edge));
   const reported = steps.map(({ observed }) => observed);
-  if (shown.length < way.length) reported.push("...");
+  if (shown.length < path.length) reported.push("...");
   if (end !== null) reported.push(end);
   const { ops } = evidence.history;
   const nodes = shown.map((edge) => edge.from);
-  if (end !== null) nodes.push(way[way.length - 1]!.to);
+  if (end !== null) nodes.push(path[path.length - 1]!.to);
   return {
     key: steps[0]!.key,
     ops: nodes.map((position) => ops.indexAt(position)),
     offsets: steps.flatMap(({ offsets }) => offsets),
     values: steps.flatMap(({ values }) => values),
-    count: nodes.length + way.length - shown.length,
+    count: nodes.length + path.length - shown.length,
     observed: reported.join("; "),
   };
 }

@@ -1,21 +1,24 @@
 /**
- * The dependency graph: ops that must come before others for what they sent and polled.
+ * The dependency graph between ops, derived from their sends and polls.
  *
- * Two reasons count: wr (the next op polled what this one sent) and ww (the next op's value follows
- * this one's in a log). Left out: rw edges. That an op did not poll a record says nothing, as
- * consumers read a log piece by piece.
+ * A wr edge means that the next op polled a value that this one sent. A ww edge means that the next
+ * op's value follows this one's in a log. There are no rw edges: consumers read a log
+ * incrementally, so not polling a record proves nothing.
  */
 
 import type { Evidence } from "./findings.ts";
 import { Digraph, type Edge } from "./graph.ts";
 
-/** A label names a row: of `reads` for a wr edge, of `sends` (the later one) for a ww edge. */
+/**
+ * An edge label encodes a row: in `reads` for a wr edge, and the later row in `sends` for a ww
+ * edge.
+ */
 const readLabel = (row: number) => row * 2;
 const writeLabel = (row: number) => row * 2 + 1;
 const rowOf = (label: number) => Math.floor(label / 2);
 export const isRead = (label: number) => label % 2 === 0;
 
-/** Whose polls count: those of readers of committed records, or of everybody. */
+/** Which polls count: only read_committed ones, or all. */
 export type Readers = "committed" | "all";
 
 export function dependencyGraph(
@@ -29,22 +32,22 @@ export function dependencyGraph(
   return graph;
 }
 
-/** The wr edges on which a circle can run: most histories have none. */
+/** Returns only the wr edges that could be part of a cycle. Most histories have none. */
 export function circularReads(evidence: Evidence, readers: Readers): Digraph {
   const graph = new Digraph(evidence.history.ops.length);
   linkReads(evidence, graph, { dropDeadEnds: true, readers });
   return graph;
 }
 
-/** The op that sent what a row of `reads` shows, if it must have committed; else -1. */
+/** Returns the op that sent a polled value if that send must have committed, and otherwise -1. */
 export function writerOfRead({ history, committed }: Evidence, row: number): number {
   const writerRow = history.writerOf[history.reads.value[row]!]!;
   return writerRow < 0 || committed[writerRow] !== 1 ? -1 : history.sends.op[writerRow]!;
 }
 
 /**
- * Writer to reader, for values that must have committed. The reader's outcome does not matter:
- * polls are always safe, and an op whose sends did not commit leads nowhere.
+ * Adds an edge from writer to reader for each committed value. The reader's outcome does not
+ * matter: polls are always valid, and an op whose sends did not commit has no outgoing edges.
  */
 function linkReads(
   evidence: Evidence,
@@ -58,7 +61,7 @@ function linkReads(
     if (leaveOut && readsUncommitted(reader)) continue;
     const writer = writerOfRead(evidence, row);
     if (writer < 0 || writer === reader) continue;
-    // In a circle of wr edges every op both polls and sends: most histories have no such op.
+    // Every op in a wr cycle both polls and sends. Most histories have no such op.
     const readerSends = sends.start[reader]! < sends.start[reader + 1]!;
     const writerReads = reads.start[writer]! < reads.start[writer + 1]!;
     if (options.dropDeadEnds && !(readerSends && writerReads)) continue;
@@ -66,7 +69,7 @@ function linkReads(
   }
 }
 
-/** Writer to writer of the value that follows it, where both places are beyond doubt. */
+/** Adds an edge between the writers of adjacent values, if both positions are unambiguous. */
 function linkWrites(evidence: Evidence, graph: Digraph): void {
   const { history, orders } = evidence;
   const { sends } = history;
@@ -80,7 +83,7 @@ function linkWrites(evidence: Evidence, graph: Digraph): void {
   }
 }
 
-/** The row of `sends` that stands at an index of a log beyond doubt, or -1. */
+/** Returns the row of `sends` that is unambiguously at a log index, or -1. */
 export function rowAt({ history, committed, orders }: Evidence, key: number, index: number) {
   const order = orders.byKey[key]!;
   if (order.conflicts.has(index)) return -1;
@@ -89,7 +92,7 @@ export function rowAt({ history, committed, orders }: Evidence, key: number, ind
   return row;
 }
 
-/** What an edge stands for, told by names. */
+/** A readable description of an edge. */
 export interface Step {
   readonly key: string;
   readonly values: readonly string[];

@@ -1,7 +1,8 @@
 /**
  * `duplicate`: one value at more than one offset of its key.
  *
- * It is about the log: the same offset polled twice is a nonmonotonic poll, not a duplicate.
+ * This is about the log itself. Polling the same offset twice is a nonmonotonic poll, not a
+ * duplicate.
  */
 
 import { type Evidence, type FindingCollector, NAMED_AT_MOST } from "./findings.ts";
@@ -20,7 +21,7 @@ export function findDuplicates(evidence: Evidence, collector: FindingCollector):
       }
     }
   }
-  const shown = [...offsetsOf.keys()].slice(0, collector.room("duplicate"));
+  const shown = [...offsetsOf.keys()].slice(0, collector.remainingCapacity("duplicate"));
   const proofs = provingOps(evidence, shown);
   for (const [value, offsets] of offsetsOf) {
     collector.report("duplicate", () => {
@@ -33,17 +34,17 @@ export function findDuplicates(evidence: Evidence, collector: FindingCollector):
         values: [history.values.textOf(value)],
         count: offsets.length,
         observed:
-          `${key}: "${history.values.textOf(value)}" stands at ${offsets.length} offsets:` +
+          `${key}: "${history.values.textOf(value)}" appears at ${offsets.length} offsets:` +
           ` ${named.join(", ")}${named.length < offsets.length ? ", ..." : ""}`,
       };
     });
   }
 }
 
-/** Index in the version order to the position of an op that proves it. */
+/** Maps a log index to the position of an op that saw the value there. */
 type Proofs = Map<number, number>;
 
-/** One op for each place of each of these values, in one pass over the history. */
+/** Finds one op for each position of each of these values, in one pass over the history. */
 function provingOps(evidence: Evidence, shown: readonly number[]): Map<number, Proofs> {
   const { history, orders } = evidence;
   const proofs = new Map(shown.map((value): [number, Proofs] => [value, new Map()]));

@@ -1,7 +1,7 @@
 /**
- * What the checkers work on (`Evidence`) and what they hand back (`Finding`), with the collector
- * between them. All findings are counted; only the first few of each anomaly are kept, because a
- * broken cluster can produce one per op.
+ * The checkers' input (`Evidence`), their output (`Finding`), and the collector for it. All
+ * findings are counted, but only the first few of each anomaly are kept, because a broken cluster
+ * can produce one per op.
  */
 
 import type { AnomalyName } from "./anomaly.ts";
@@ -11,40 +11,40 @@ import { type KeyOrder, type VersionOrders, valuesAt } from "./version-order.ts"
 
 export interface Evidence {
   readonly history: IndexedHistory;
-  /** One flag per row of `history.sends`: it must have committed. */
+  /** One flag per row of `history.sends`, set if that send must have committed. */
   readonly committed: Uint8Array;
   readonly orders: VersionOrders;
   readonly hiddenBelow: HiddenBelow | null;
 }
 
-/** One case of an anomaly, with the ops that prove it. */
+/** One occurrence of an anomaly, with the ops that prove it. */
 export interface Finding {
   readonly key: string;
-  /** Indexes of the ops that prove it, in the order in which the sentence names them. */
+  /** Indexes of the ops that prove it, in the order in which `observed` mentions them. */
   readonly ops: readonly number[];
   readonly offsets: readonly number[];
   readonly values: readonly string[];
-  /** What was seen, in one sentence. */
+  /** One sentence that describes the occurrence. */
   readonly observed: string;
-  /** Distance in the log, in known records: 1 would have been right. */
+  /** The distance between two records, counted in known records. The correct value is 1. */
   readonly delta?: number;
-  /** Values passed over, the first few of them. */
+  /** The first few values that were skipped. */
   readonly skipped?: readonly string[];
-  /** How many values it is about, where `values` names only the first few. */
+  /** The total number of values involved, if `values` lists only the first few. */
   readonly count?: number;
-  /** Why Kafka does not promise otherwise in this very case, e.g. a producer with acks=1. */
+  /** Why Kafka's guarantee does not cover this occurrence, for example because of acks=1. */
   readonly outside?: string;
 }
 
-/** The findings of one anomaly: all counted, the first few kept. */
+/** One anomaly's finding count, and its first few findings. */
 export interface FindingList {
-  /** All findings, of which `outsideCount` are outside the guarantee. */
+  /** The total number of findings. `outsideCount` of them are exempt. */
   readonly count: number;
   readonly outsideCount: number;
   readonly kept: readonly Finding[];
 }
 
-/** Values and ops named in one finding at most. */
+/** The maximum number of values and ops listed in one finding. */
 export const NAMED_AT_MOST = 32;
 
 export class FindingCollector {
@@ -58,7 +58,7 @@ export class FindingCollector {
     this.#keptAtMost = keptAtMost;
   }
 
-  /** `describe` is called only for findings that are kept: sentences are dear. */
+  /** Records a finding. `describe` is expensive, so it is called only for findings that are kept. */
   report(
     name: AnomalyName,
     describe: () => Omit<Finding, "outside">,
@@ -69,7 +69,7 @@ export class FindingCollector {
       list = { count: 0, outsideCount: 0, kept: [] };
       this.#lists.set(name, list);
     }
-    // Two kinds share the list; neither may crowd out the other.
+    // Violations and exempt findings have separate limits, so that neither crowds out the other.
     const before = outside === null ? list.count - list.outsideCount : list.outsideCount;
     list.count++;
     if (outside !== null) list.outsideCount++;
@@ -77,8 +77,8 @@ export class FindingCollector {
     list.kept.push(outside === null ? describe() : { ...describe(), outside });
   }
 
-  /** How many more findings would be kept, for checkers that prepare their evidence in one go. */
-  room(name: AnomalyName): number {
+  /** Returns how many more findings would be kept, for checkers that gather evidence in one pass. */
+  remainingCapacity(name: AnomalyName): number {
     return this.#keptAtMost - (this.#lists.get(name)?.kept.length ?? 0);
   }
 
@@ -87,7 +87,7 @@ export class FindingCollector {
   }
 }
 
-/** The values between two indexes, both excluded, that are there for a reader; the first few. */
+/** Returns the first few values strictly between two indexes that are visible to the reader. */
 export function skippedValues(
   history: IndexedHistory,
   order: KeyOrder,
@@ -105,8 +105,8 @@ export function skippedValues(
 }
 
 /**
- * The clause under which an acknowledgement of this op is no promise. Unknown `acks` count as all:
- * a history that does not say must not be able to excuse a loss.
+ * Returns the exemption for an op sent with acks=0 or 1, or null. Unknown `acks` is treated as all,
+ * so that an incomplete history cannot exempt a loss.
  */
 export function weakAcks(history: IndexedHistory, position: number): string | null {
   const acks = history.ops.acksAt(position);
@@ -115,7 +115,7 @@ export function weakAcks(history: IndexedHistory, position: number): string | nu
   return null;
 }
 
-/** Of what only such readers have polled nothing was promised. */
+/** The exemption for anomalies that only read_uncommitted consumers saw. */
 export const READS_UNCOMMITTED = "read_uncommitted polls open and aborted transactions";
 
 /** "1 record" or "3 records". */

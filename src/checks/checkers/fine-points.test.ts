@@ -1,4 +1,4 @@
-/** Decisions of single checkers that the golden and the minimal histories do not reach. */
+/** Tests edge cases of individual checkers that the golden and minimal histories do not cover. */
 
 import { describe, expect, it } from "vitest";
 import { analysis } from "./analysis.ts";
@@ -11,7 +11,7 @@ import { unseenSeries } from "./unseen.ts";
 import { checkHistory } from "./verdict.ts";
 
 describe("lost-write", () => {
-  it("includes what stands at the very offset that was read last", () => {
+  it("includes a value at the last offset that was read", () => {
     const history = `
       0 ok send: send x a@0
       1 ok send: send x b@0
@@ -20,7 +20,7 @@ describe("lost-write", () => {
     expect(found("lost-write", history).map(({ values }) => values[0])).toEqual(["a"]);
   });
 
-  it("spares a value that also stands where nobody has been yet", () => {
+  it("ignores a value that also appears beyond the last read", () => {
     const history = `
       0 ok send: send x a@0, send x b@1
       1 ok poll: poll x b@1
@@ -29,7 +29,7 @@ describe("lost-write", () => {
     expect(found("lost-write", history)).toEqual([]);
   });
 
-  it("spares an indeterminate send that only an aborted op polled", () => {
+  it("ignores an indeterminate send that only an aborted op polled", () => {
     const history = `
       0 info send: send x a
       0 ok send: send x b@1
@@ -65,7 +65,7 @@ describe("G1b", () => {
   `;
   const ends = "ok txn: send x a@0, send y b@1";
 
-  it("names who polled what, and what was stored only later", () => {
+  it("names the reader, the polled value and the value stored later", () => {
     expect(found("G1b", open("1 ok poll: poll x a@0", ends))).toEqual([
       { key: "y", ops: [2, 5, 4], offsets: [1, 0], values: ["b", "c", "a"] },
     ]);
@@ -75,7 +75,7 @@ describe("G1b", () => {
     expect(found("G1b", open("1 fail txn: poll x a@0", ends)).length).toBe(1);
   });
 
-  it("does not follow from a poll that ends in the middle of a transaction", () => {
+  it("is not inferred from a poll that ends in the middle of a transaction", () => {
     const history = `
       0 ok txn: send x a@0, send x b@1
       1 ok poll: poll x a@0
@@ -84,30 +84,30 @@ describe("G1b", () => {
     expect(found("G1b", history)).toEqual([]);
   });
 
-  it("does not follow when the other op may have begun earlier", () => {
+  it("is not inferred if the other op may have started earlier", () => {
     const history = `2 invoke send: send y c\n${open("1 ok poll: poll x a@0", ends)}`;
     expect(found("G1b", history)).toEqual([]);
   });
 
-  it("is not sought where ops are no transactions", () => {
+  it("is not checked if ops are not atomic", () => {
     expect(found("G1b", open("1 ok poll: poll x a@0", ends), { atomicOps: false })).toEqual([]);
   });
 });
 
-describe("circles that time closes", () => {
-  it("say who was too early", () => {
+describe("real-time cycles", () => {
+  it("name the op that completed too early", () => {
     const history = story("0 ok poll: poll x a@0\n1 ok send: send x a@0");
     expect(analysis(history).findings.get("G1c-realtime")!.kept[0]!.observed).toBe(
-      'op 3 sent "a" to x, which op 1 polled; op 1 was over before op 3 began',
+      'op 3 sent "a" to x, which op 1 polled; op 1 completed before op 3 started',
     );
   });
 
-  it("need to know when the writer began", () => {
+  it("require the writer's start time", () => {
     const [pollBegins, pollEnds, , sent] = story("0 ok poll: poll x a@0\n1 ok send: send x a@0");
     expect(anomalyNames([pollBegins!, pollEnds!, sent!])).toEqual([]);
   });
 
-  it("are no business of a send that was still under way", () => {
+  it("are not inferred from a send that was still in flight", () => {
     const history = `
       1 info send: send x b
       2 ok send: send x a@0
@@ -124,14 +124,14 @@ describe("delete-topic", () => {
       1 ok poll: poll x b@1
     `;
 
-  it("nobody has to read a deleted partition to its end, or from its begin", () => {
+  it("a deleted partition need not be read in full", () => {
     const history = deleted("2 ok send: send x b@1, send y c@0\n 3 invoke delete-topic: x");
     expect(found("unseen", history).map(({ key }) => key)).toEqual(["y"]);
     expect(found("lost-write", history)).toEqual([]);
     expect(found("lost-write", deleted("2 ok send: send x b@1")).length).toBe(1);
   });
 
-  it("a send that is acknowledged meanwhile is indeterminate", () => {
+  it("a send acknowledged during the deletion is indeterminate", () => {
     const ops = (then: string) => indexHistory(story(`0 invoke delete-topic: x\n ${then}`)).outcome;
     expect([...ops("1 ok send: send x a@0")].at(-1)).toBe(INFO);
     expect([...ops("1 ok send: send y a@0")].at(-1)).toBe(OK);
@@ -139,7 +139,7 @@ describe("delete-topic", () => {
 });
 
 describe("order", () => {
-  it("a send without an offset is placed nowhere when its value stands at two", () => {
+  it("a send without an offset has no position if its value appears twice", () => {
     const history = `
       0 ok send: send x b@1, send x a
       1 fail poll: poll x a@0
@@ -159,7 +159,7 @@ describe("order", () => {
     expect(found("nonmonotonic-poll", again("1 fail assign: y")).length).toBe(1);
   });
 
-  it("a crash forgets where the consumer was", () => {
+  it("a crash clears the consumer's position", () => {
     expect(found("nonmonotonic-poll", again("1 info crash"))).toEqual([]);
   });
 
@@ -178,7 +178,7 @@ describe("cycles", () => {
     expect(found("G1c", history).map(({ ops }) => ops)).toEqual([[1, 3]]);
   });
 
-  it("an op that polls its own send is no cycle, not even as part of one", () => {
+  it("an op polling its own send does not count as a cycle edge", () => {
     const history = `
       0 ok txn: send x a@0, poll x a@0 y b@0
       1 ok txn: send y b@0, poll x a@0
@@ -202,7 +202,7 @@ it("garbage-read counts a value once, however often it is polled", () => {
   expect(analysis(history).findings.get("garbage-read")!.count).toBe(1);
 });
 
-it("a weak acknowledgement does not excuse two strong ones at the same offset", () => {
+it("a weak acknowledgment does not exempt two strong ones at the same offset", () => {
   const history = story(`
     0 ok send: send x a@0 [acks=1]
     1 ok send: send x b@0 [acks=-1]
@@ -211,7 +211,7 @@ it("a weak acknowledgement does not excuse two strong ones at the same offset", 
   const { anomalies } = checkHistory(history, { subVia: ["assign"], finalPhase: false });
   expect(anomalies.map(({ name, allowed }) => [name, allowed])).toEqual([
     ["inconsistent-offsets", null],
-    ["unseen", "the history does not end with reads of everything"],
+    ["unseen", "the history has no final reads"],
   ]);
 });
 
@@ -233,7 +233,7 @@ describe("realtime lag", () => {
     return lags.map(({ lag }) => lag);
   };
 
-  it("does not wait for what may not have been stored", () => {
+  it("ignores sends that may not have been stored", () => {
     const history = (type: string) => `
       0 ok assign: x
       1 ${type} send: send x a@0
@@ -242,7 +242,7 @@ describe("realtime lag", () => {
     expect(lagsOf(history("info"))).toEqual([0]);
   });
 
-  it.each(["0 ok subscribe: x", "0 info crash"])("knows nothing of keys after %s", (line) => {
+  it.each(["0 ok subscribe: x", "0 info crash"])("forgets the assigned keys after %s", (line) => {
     expect(lagsOf(`0 ok assign: x\n1 ok send: send x a@0\n${line}\n0 ok poll: poll`)).toEqual([]);
   });
 });

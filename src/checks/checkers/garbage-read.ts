@@ -1,9 +1,9 @@
 /**
- * `garbage-read`: a polled value that no op of the history sent.
+ * `garbage-read`: a polled value that no op in the history sent.
  *
- * Jepsen stops with an error on such a history; but a corrupted record is what it looks like, so
- * it is a finding here. It counts for polls of `info` and `fail` ops too, for the same reason as
- * in version-order.ts. A cluster with records from before the history needs this one allowed.
+ * Jepsen stops with an error on such a history. We report a finding, because this is what a
+ * corrupted record looks like. Polls in `info` and `fail` ops count too; see version-order.ts.
+ * Allow this anomaly if the cluster had records before the history started.
  */
 
 import type { Evidence, FindingCollector } from "./findings.ts";
@@ -20,7 +20,7 @@ export function findGarbageReads({ history }: Evidence, collector: FindingCollec
       const op = ops.indexAt(reads.op[row]!);
       const offset = reads.offset[row]!;
       const text = history.values.textOf(value);
-      const observed = `${key}: op ${op} polled "${text}" at offset ${offset}, which nobody had sent`;
+      const observed = `${key}: op ${op} polled "${text}" at offset ${offset}, which was never sent`;
       return { key, ops: [op], offsets: [offset], values: [text], observed };
     });
   }

@@ -1,5 +1,5 @@
 /**
- * The histories of Jepsen's own unit tests in which polls or sends skip records or go back, told as in
+ * The histories from Jepsen's unit tests in which polls or sends skip or move backward. See
  * golden.test.ts.
  */
 
@@ -7,7 +7,10 @@ import { describe, expect, it } from "vitest";
 import { anomalyNames, found } from "./testing/found.ts";
 
 describe("poll-skip", () => {
-  /** Process 0 polls 1, 2, then 4, then 7; others know of 3 and 6, while 5 may be a gap. */
+  /**
+   * Process 0 polls offsets 1 and 2, then 4, then 7. Offsets 3 and 6 are known to exist, while 5
+   * may be a gap.
+   */
   const skips = (early: string, late: string) => `
     0 ok poll: poll x a@1 b@2
     1 ok poll: poll x c@3
@@ -37,21 +40,21 @@ describe("poll-skip", () => {
     },
   ];
 
-  it("is a step over records that others know of", () => {
+  it("is a jump over known records", () => {
     expect(found("poll-skip", skips("", ""))).toEqual(expected([1, 5, 9]));
   });
 
-  it("is forgiven when the key was not assigned in between", () => {
+  it("is allowed if the key was unassigned in between", () => {
     const history = skips("0 ok subscribe: y", "0 info assign: y");
     expect(found("poll-skip", history)).toEqual([]);
   });
 
-  it("is not forgiven when the key stayed assigned", () => {
+  it("is not allowed if the key stayed assigned", () => {
     const history = skips("0 ok subscribe: x y", "0 ok assign: x y");
     expect(found("poll-skip", history)).toEqual(expected([1, 7, 13]));
   });
 
-  it("is not what a consumer does that rewinds after each transaction without commit", () => {
+  it("is not reported for a consumer that rewinds after each uncommitted transaction", () => {
     const history = `
       0 ok send: send x 0@0, send x 1@1, send x 2@2
       1 ok txn: poll x 0@0
@@ -77,7 +80,7 @@ describe("poll-skip", () => {
     skipped: ["1", "2"],
   };
 
-  it("is what a consumer does that goes on after an abort", () => {
+  it("is reported for a consumer that does not rewind after an abort", () => {
     const history = `${notRewound("fail")}1 ok txn: poll x 5@5`;
     const second = {
       key: "x",
@@ -106,15 +109,15 @@ describe("nonmonotonic-poll", () => {
     { key: "x", ops: [3, second], offsets: [3, 2], values: ["c", "b"], delta: -1 },
   ];
 
-  it("is an op that begins before the end of the one before", () => {
+  it("is an op that starts at or before the previous op's last offset", () => {
     expect(found("nonmonotonic-poll", back(""))).toEqual(expected(5));
   });
 
-  it.each(["subscribe", "assign"])("is forgiven after %s without the key", (f) => {
+  it.each(["subscribe", "assign"])("is allowed after %s without the key", (f) => {
     expect(found("nonmonotonic-poll", back(`0 ok ${f}: y`))).toEqual([]);
   });
 
-  it.each(["subscribe", "assign"])("is not forgiven after %s with the key", (f) => {
+  it.each(["subscribe", "assign"])("is not allowed after %s with the key", (f) => {
     expect(found("nonmonotonic-poll", back(`0 ok ${f}: x y`))).toEqual(expected(7));
   });
 });
@@ -133,12 +136,12 @@ describe("nonmonotonic-send", () => {
     expect(found("nonmonotonic-send", back(""))).toEqual(expected(3));
   });
 
-  it.each(["0 ok subscribe: x y", "0 ok assign: x y"])("is not forgiven after %s", (line) => {
+  it.each(["0 ok subscribe: x y", "0 ok assign: x y"])("is not allowed after %s", (line) => {
     expect(found("nonmonotonic-send", back(line))).toEqual(expected(5));
   });
 
-  // Jepsen expects nothing here. Assignments belong to consumers.
-  it.each(["0 ok subscribe: y", "0 info assign: y"])("is not forgiven after %s", (line) => {
+  // Jepsen expects no finding here. We differ, because assignments do not affect producers.
+  it.each(["0 ok subscribe: y", "0 info assign: y"])("is not allowed after %s", (line) => {
     expect(found("nonmonotonic-send", back(line))).toEqual(expected(5));
   });
 });
@@ -158,7 +161,7 @@ describe("order within one op", () => {
     ]);
   });
 
-  it("int-send-skip: a stranger between two sends, the place of one told by a poll", () => {
+  it("int-send-skip: another record between two sends, one of them located by a poll", () => {
     const history = `
       0 ok send: send x a@1, send x c
       1 info send: send x b
@@ -169,7 +172,7 @@ describe("order within one op", () => {
     ]);
   });
 
-  it("int-nonmonotonic-poll: back, or the same record twice", () => {
+  it("int-nonmonotonic-poll: moving backward, or the same record twice", () => {
     const history = `
       0 info send: send x a, send x b, send x c
       0 ok poll: poll x c@3 a@1

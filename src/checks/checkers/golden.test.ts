@@ -1,10 +1,10 @@
 /**
- * The histories that Jepsen's own unit tests judge (jepsen-io/jepsen, kafka_test.clj), told anew in
- * our notation with the outcome expected there. One test per history. Where we decided otherwise,
- * the test says so. Those about the order of polls and sends are in golden-order.test.ts.
+ * The histories from Jepsen's unit tests (jepsen-io/jepsen, kafka_test.clj) in our notation, with
+ * the results expected there. Deliberate differences are noted. The ordering tests are in
+ * golden-order.test.ts.
  *
- * Left out: its generator tests (`poll-unseen`), which are about workloads, and the two helpers
- * `log->...`, whose work is done by `firstIndex` and `lastIndex`.
+ * Omitted are the generator tests (`poll-unseen`), which concern workloads, and the two `log->...`
+ * helpers, which correspond to `firstIndex` and `lastIndex`.
  */
 
 import { describe, expect, it } from "vitest";
@@ -33,7 +33,7 @@ describe("version orders", () => {
     const { history: indexed, orders } = ordersOf(history);
     const order = orders.byKey[0]!;
     expect([...order.offsets]).toEqual([0, 1, 3, 4]);
-    // Jepsen picks c at index 1, by chance, and b at index 2; we keep what is known.
+    // Jepsen arbitrarily picks c at index 1 and b at index 2. We keep all known values.
     const texts = [0, 1, 2, 3].map((index) =>
       valuesAt(order, index).map((value) => indexed.values.textOf(value)),
     );
@@ -69,11 +69,11 @@ describe("inconsistent-offsets", () => {
     1 ok send: send x 2@0
   `;
 
-  it("does not hold an indeterminate send against an acknowledged one", () => {
+  it("does not let an indeterminate send conflict with an acknowledged one", () => {
     expect(found("inconsistent-offsets", sends)).toEqual([]);
   });
 
-  it("does so once a poll proves that the indeterminate send committed", () => {
+  it("reports the conflict once a poll proves that the indeterminate send committed", () => {
     expect(found("inconsistent-offsets", `${sends}2 ok poll: poll y 1@5`)).toEqual([
       { key: "x", ops: [1, 3], offsets: [0], values: ["1", "2"], count: 2 },
     ]);
@@ -91,7 +91,7 @@ describe("G1a", () => {
 });
 
 describe("lost-write", () => {
-  it("is what lies below a value that somebody read", () => {
+  it("is an unread value below one that was read", () => {
     const history = `
       0 ok send: send x a@0
       0 ok send: send x b@1, send x d@3
@@ -144,7 +144,7 @@ describe("duplicate", () => {
     ]);
   });
 
-  it("is found for each of many values that fight for the same two offsets", () => {
+  it("is found for each of many values at the same two offsets", () => {
     const texts = Array.from({ length: 10 }, (_, value) => String(value));
     const lines = texts.map((v) => `0 ok send: send x ${v}@0\n1 ok poll: poll x ${v}@1`);
     const history = lines.join("\n");
@@ -204,10 +204,10 @@ it("realtime lag is counted from when the next offset was proven to exist", () =
   expect(worstRealtimeLag(history, committed)).toEqual({ time: 22, process: 0, key: "x", lag: 17 });
 });
 
-it("an empty history is not valid: nothing was put to the test", () => {
+it("an empty history is inconclusive", () => {
   const verdict = checkHistory(story("0 ok assign: x"), { subVia: ["assign"] });
   expect(verdict.valid).toBe("unknown");
-  expect(verdict.reason).toBe("nothing was put to the test: no op sent a record");
+  expect(verdict.reason).toBe("nothing was tested: no op sent a record");
 });
 
 it("unseen: the backlog grows with acknowledged sends and shrinks with polls", () => {

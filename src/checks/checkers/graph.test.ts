@@ -1,4 +1,4 @@
-/** The graph against the definition: nodes are in one component when each is reached by the other. */
+/** Tests the graph against the definition: two nodes share a component if each can reach the other. */
 
 import fc from "fast-check";
 import { expect, it } from "vitest";
@@ -16,7 +16,7 @@ function graphOf(pairs: readonly (readonly [number, number])[]): Digraph {
   return graph;
 }
 
-/** By repeated widening: good enough for eight nodes. */
+/** A naive transitive closure, which is fast enough for eight nodes. */
 function reachable(pairs: readonly (readonly [number, number])[]): boolean[][] {
   const reach = Array.from({ length: NODES }, () => new Array<boolean>(NODES).fill(false));
   for (let round = 0; round < NODES; round++) {
@@ -45,22 +45,22 @@ it("components are the sets of nodes that reach each other", () => {
   );
 });
 
-it("a way runs along edges of the component, from end to end", () => {
+it("a path connects its endpoints using only edges in the component", () => {
   fc.assert(
     fc.property(edges, (pairs) => {
       const graph = graphOf(pairs);
       for (const nodes of graph.cyclicComponents()) {
         const component = new Set(nodes);
         for (const from of nodes) {
-          const way = graph.shortestWay(component, from, nodes[0]!);
-          expect(way[0]!.from).toBe(from);
-          expect(way[way.length - 1]!.to).toBe(nodes[0]);
-          for (const [place, edge] of way.entries()) {
+          const path = graph.shortestPath(component, from, nodes[0]!);
+          expect(path[0]!.from).toBe(from);
+          expect(path[path.length - 1]!.to).toBe(nodes[0]);
+          for (const [place, edge] of path.entries()) {
             expect(pairs[edge.label]).toEqual([edge.from, edge.to]);
             expect(component.has(edge.to)).toBe(true);
-            if (place > 0) expect(edge.from).toBe(way[place - 1]!.to);
+            if (place > 0) expect(edge.from).toBe(path[place - 1]!.to);
           }
-          expect(way.length).toBeLessThanOrEqual(nodes.length);
+          expect(path.length).toBeLessThanOrEqual(nodes.length);
         }
       }
     }),
@@ -68,7 +68,7 @@ it("a way runs along edges of the component, from end to end", () => {
   );
 });
 
-it("a node's source is the first in the list that reaches it, and the way leads from there", () => {
+it("a node's source is the first listed one that reaches it, and its path starts there", () => {
   const sources = fc.uniqueArray(fc.nat(NODES - 1));
   fc.assert(
     fc.property(edges, sources, (pairs, order) => {
@@ -77,12 +77,12 @@ it("a node's source is the first in the list that reaches it, and the way leads 
       for (let node = 0; node < NODES; node++) {
         const source = order.find((each) => each === node || reach[each]![node]) ?? -1;
         expect(found.of[node]).toBe(source);
-        const way = found.way(node);
-        expect([source, ...way.map(({ to }) => to)].at(-1)).toBe(source < 0 ? -1 : node);
-        way.forEach(({ from }, step) => {
-          expect(from).toBe(step === 0 ? source : way[step - 1]!.to);
+        const path = found.path(node);
+        expect([source, ...path.map(({ to }) => to)].at(-1)).toBe(source < 0 ? -1 : node);
+        path.forEach(({ from }, step) => {
+          expect(from).toBe(step === 0 ? source : path[step - 1]!.to);
         });
-        const marks = way.reduce((all, { label }) => all | (1 << (label % 2)), 0);
+        const marks = path.reduce((all, { label }) => all | (1 << (label % 2)), 0);
         expect(found.marks[node]).toBe(marks);
       }
     }),

@@ -1,13 +1,12 @@
 /**
- * A directed graph over small integers, its strongly connected components, and short cycles in
- * them. Everything is linear in nodes and edges, and nothing recurses: a component may be as long
- * as the history.
+ * A directed graph over small integers, with strongly connected components and shortest cycles. All
+ * algorithms are linear and iterative, because a component can be as long as the history.
  */
 
 export interface Edge {
   readonly from: number;
   readonly to: number;
-  /** What the edge stands for; the graph does not look at it. */
+  /** The caller's data. The graph does not interpret it. */
   readonly label: number;
 }
 
@@ -16,7 +15,7 @@ export class Digraph {
   readonly #from: number[] = [];
   readonly #to: number[] = [];
   readonly #label: number[] = [];
-  /** Edges ordered by source: those of `n` are `#start[n]` to `#start[n + 1]` of `#ordered`. */
+  /** Edges sorted by source. Node `n`'s edges are in `#ordered` from `#start[n]` to `#start[n + 1]`. */
   #start = new Int32Array(0);
   #ordered = new Int32Array(0);
 
@@ -30,7 +29,10 @@ export class Digraph {
     this.#label.push(label);
   }
 
-  /** Components in which a cycle runs, each ascending, ordered by their lowest node. */
+  /**
+   * Returns the components that contain a cycle. Each is sorted, and they are ordered by lowest
+   * node.
+   */
   cyclicComponents(): number[][] {
     if (this.#from.length === 0) return [];
     this.#orderEdges();
@@ -40,10 +42,10 @@ export class Digraph {
   }
 
   /**
-   * Edges of a shortest way `from` -> ... -> `to` inside a component, at least one edge long, so
-   * that equal ends give a cycle. Only after `cyclicComponents`.
+   * Returns a shortest path of at least one edge within a component, so equal endpoints give a
+   * cycle. Call `cyclicComponents` first.
    */
-  shortestWay(component: ReadonlySet<number>, from: number, to: number): Edge[] {
+  shortestPath(component: ReadonlySet<number>, from: number, to: number): Edge[] {
     const reachedBy = new Map<number, number>();
     const queue = [from];
     for (let head = 0; head < queue.length && !reachedBy.has(to); head++) {
@@ -56,26 +58,26 @@ export class Digraph {
         queue.push(next);
       }
     }
-    const way: Edge[] = [];
+    const path: Edge[] = [];
     let node = to;
     do {
       const edge = reachedBy.get(node);
-      if (edge === undefined) throw new Error(`no way from ${from} to ${to} in a component`);
-      way.push(this.#edge(edge));
+      if (edge === undefined) throw new Error(`no path from ${from} to ${to} within the component`);
+      path.push(this.#edge(edge));
       node = this.#from[edge]!;
     } while (node !== from);
-    return way.reverse();
+    return path.reverse();
   }
 
   /**
-   * For each node the first of these sources from which a way leads to it, or -1: a source leads to
-   * itself. `way` gives the edges from that source, and `marks` the marks of their labels, ored.
-   * Linear, however many sources there are.
+   * For each node, `of` gives the first of `sources` that reaches it, or -1. A source reaches
+   * itself. `path` returns the path from that source, and `marks` is the bitwise OR of the marks
+   * along it. The cost is linear regardless of the number of sources.
    */
   firstSources(
     sources: Iterable<number>,
     markOf: (label: number) => number,
-  ): { of: Int32Array; marks: Uint8Array; way(to: number): Edge[] } {
+  ): { of: Int32Array; marks: Uint8Array; path(to: number): Edge[] } {
     this.#orderEdges();
     const of = new Int32Array(this.nodes).fill(-1);
     const marks = new Uint8Array(this.nodes);
@@ -97,14 +99,14 @@ export class Digraph {
         }
       }
     }
-    const way = (to: number) => {
+    const path = (to: number) => {
       const edges: Edge[] = [];
       for (let node = to; reachedBy[node] !== -1; node = this.#from[reachedBy[node]!]!) {
         edges.push(this.#edge(reachedBy[node]!));
       }
       return edges.reverse();
     };
-    return { of, marks, way };
+    return { of, marks, path };
   }
 
   /** First edge between two nodes of the component that satisfies the condition. */
@@ -152,7 +154,7 @@ export class Digraph {
       stack.push(node);
     };
     for (let root = 0; root < this.nodes; root++) {
-      // A node without edges is no part of any cycle.
+      // A node without outgoing edges cannot be in a cycle.
       if (number[root] !== 0 || this.#start[root] === this.#start[root + 1]) continue;
       enter(root);
       while (path.length > 0) {

@@ -1,4 +1,4 @@
-/** The NDJSON form of a history: what is written can be read, and complaints name the place. */
+/** Tests that NDJSON histories round-trip, and that errors name the line and field. */
 
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
@@ -18,11 +18,11 @@ const history = story(`
   0 info crash
 `);
 
-it("what was written is read again", () => {
+it("a history round-trips", () => {
   expect(readHistory(writeHistory(history))).toEqual(history);
 });
 
-it("the order in which an object was built does not show in the text", () => {
+it("the output does not depend on property order", () => {
   const op: Op = { value: [], time: 7, f: "poll", type: "ok", process: 3, index: 0 };
   expect(writeHistory([op])).toBe(
     '{"index":0,"process":3,"type":"ok","f":"poll","time":7,"value":[]}\n',

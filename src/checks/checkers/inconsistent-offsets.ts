@@ -1,7 +1,7 @@
 /**
- * `inconsistent-offsets`: one offset of a key with two values or more.
+ * `inconsistent-offsets`: one offset of a key holds two or more values.
  *
- * Left out, as in Jepsen: sends whose fate is open. They may simply not have happened.
+ * As in Jepsen, indeterminate sends are ignored, because they may not have happened.
  */
 
 import type { Evidence, FindingCollector } from "./findings.ts";
@@ -33,7 +33,7 @@ export function findInconsistentOffsets(evidence: Evidence, collector: FindingCo
           observed: `${key}: offset ${offset} held ${conflict.length} values: ${list}${rest}`,
         };
       };
-      collector.report("inconsistent-offsets", describe, excuse(evidence, seen));
+      collector.report("inconsistent-offsets", describe, exemption(evidence, seen));
     }
   });
 }
@@ -43,7 +43,10 @@ interface Witness {
   readonly polled: boolean;
 }
 
-/** By key, offset and value of each conflict: the op that proves it, a poll if there is one. */
+/**
+ * For each conflict, by key, offset and value, the op that proves it. Polls are preferred over
+ * sends.
+ */
 type Witnesses = Map<number, Map<number, Witness>>[];
 
 function findWitnesses({ history, orders, committed }: Evidence): Witnesses {
@@ -68,10 +71,10 @@ function conflictOffsets(order: KeyOrder): Map<number, Map<number, Witness>> {
 }
 
 /**
- * An acknowledgement with weak acks may be lost, and its offset then be given away again. That
- * excuses every value that nobody polled; two polled values have no excuse.
+ * A write with weak acks may be lost and its offset reused, so such values are exempt if they were
+ * never polled. Two polled values are always a violation.
  */
-function excuse({ history }: Evidence, seen: readonly Witness[]): string | null {
+function exemption({ history }: Evidence, seen: readonly Witness[]): string | null {
   let solid = 0;
   let clause: string | null = null;
   for (const { op, polled } of seen) {

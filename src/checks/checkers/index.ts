@@ -1,4 +1,4 @@
-/** What the rest of the project uses of the checkers. */
+/** The checkers' interface to the rest of the project. */
 
 export type { AnalysisOptions, HistoryAnalysis, HistoryStatistics } from "./analysis.ts";
 export { analysis } from "./analysis.ts";

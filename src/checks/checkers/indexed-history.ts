@@ -1,29 +1,26 @@
 /**
- * A history laid out for judging, so that every checker is a few linear passes over typed arrays.
+ * An index over a history that lets each checker run as a few linear passes over typed arrays.
  *
- * Keys and values are small integers in order of first appearance; every send and every polled record
- * of an op that may prove something becomes one row. Rows of one op are neighbours, and rows stand in
- * the order of the history. What an op may prove is decided here once (`outcome`); what it does prove
- * is decided by the checkers.
+ * Keys and values become small integers in order of first appearance. Each send and polled record
+ * becomes a row. Rows are in history order, so one op's rows are adjacent. `outcome` records once
+ * what each op can prove. `debug-topic-partitions` and `crash` ops have no rows.
  *
- * A send that is acknowledged while its partition is being deleted is indeterminate: nobody will
- * ever read it.
- *
- * Left out: `debug-topic-partitions` and `crash`, which are never judged.
+ * A send acknowledged while its partition is being deleted is indeterminate, because it can never
+ * be read.
  */
 
 import type { Op } from "../../observe/history/history.ts";
 import { FunctionCode, HistoryTable, Type } from "../../observe/history/table.ts";
 import type { HistoryValues } from "../../observe/history/values.ts";
 
-/** An op that carries nothing to judge: an invocation that was completed, an assign, a crash. */
+/** The outcome of an op with nothing to check, such as a completed invocation, an assign or a crash. */
 export const NOTHING = 0;
-/** These three are the numbers of their types. */
+/** The other outcomes equal their type codes. */
 export const OK = Type.Ok;
 export const FAIL = Type.Fail;
 export const INFO = Type.Info;
 
-/** No invocation of the process is open. */
+/** The process has no open invocation. */
 const NO_OP = -1;
 
 export interface RowTable {
@@ -31,7 +28,7 @@ export interface RowTable {
   readonly op: Int32Array;
   readonly key: Int32Array;
   readonly value: Int32Array;
-  /** -1 where it is unknown. */
+  /** -1 if unknown. */
   readonly offset: Float64Array;
   /** The rows of op `p` are `start[p]` up to but not including `start[p + 1]`. */
   readonly start: Int32Array;
@@ -51,17 +48,20 @@ export interface IndexedHistory {
   readonly writerOf: Int32Array;
   /** Row in `reads` of the first `ok` op that polled the value, or -1. */
   readonly firstOkRead: Int32Array;
-  /** The same of readers of committed records. */
+  /** Like `firstOkRead`, but only for read_committed readers. */
   readonly firstCommittedRead: Int32Array;
-  /** Whether an op polls what is not committed, too. */
+  /** True if the op at this position polls with read_uncommitted. */
   readonly readsUncommitted: (position: number) => boolean;
-  /** Keys whose topic was deleted: nobody can read them at the end. */
+  /** Keys whose topic was deleted, so that the final reads cannot cover them. */
   readonly deleted: ReadonlySet<number>;
-  /** A value that two sends claim, as [send row, later send row]: the history breaks its rules. */
+  /**
+   * The rows of two sends of the same value, which makes the history invalid. Null if there are
+   * none.
+   */
   readonly sentTwice: readonly [number, number] | null;
 }
 
-/** The values in the order in which rows first name them: recorders number them as they begin. */
+/** The values, renumbered in row order. The recorder numbers them in invocation order instead. */
 export class IndexedValues {
   readonly length: number;
   readonly #recorded: HistoryValues;
@@ -78,7 +78,7 @@ export class IndexedValues {
   }
 }
 
-/** Throws what is wrong with ops that are none. */
+/** Builds the index. Throws if an op is malformed. */
 export function indexHistory(history: readonly Op[] | HistoryTable): IndexedHistory {
   const ops = history instanceof HistoryTable ? history : HistoryTable.from(history);
   const outcome = outcomes(ops);
@@ -127,9 +127,8 @@ export function indexHistory(history: readonly Op[] | HistoryTable): IndexedHist
 }
 
 /**
- * An invocation that nothing completes before the process goes on, or before the end, is
- * indeterminate: the request may well have arrived. Jepsen never records such an op; a simulation
- * that stops at a limit does.
+ * An invocation that is never completed is indeterminate, because the request may have arrived.
+ * Jepsen never records such an op, but a simulation that stops at a limit does.
  */
 function outcomes(ops: HistoryTable): Uint8Array {
   const outcome = new Uint8Array(ops.length);
@@ -140,9 +139,9 @@ function outcomes(ops: HistoryTable): Uint8Array {
     const type = ops.typeAt(position);
     const open = openOfProcess[process]!;
     if (type === Type.Invoke) openOfProcess[process] = position;
-    const doing = ops.functionAt(position);
-    if (doing > FunctionCode.Txn) {
-      if (doing === FunctionCode.DeleteTopic) addKeys(ops, position, deleted);
+    const code = ops.functionAt(position);
+    if (code > FunctionCode.Txn) {
+      if (code === FunctionCode.DeleteTopic) addKeys(ops, position, deleted);
       if (type !== Type.Invoke) openOfProcess[process] = NO_OP;
       continue;
     }
@@ -155,7 +154,7 @@ function outcomes(ops: HistoryTable): Uint8Array {
       openOfProcess[process] = NO_OP;
     }
     outcome[position] = type;
-    if (deleted.size > 0 && doing === FunctionCode.Send && type === Type.Ok) {
+    if (deleted.size > 0 && code === FunctionCode.Send && type === Type.Ok) {
       if (sendsTo(ops, position, deleted)) outcome[position] = INFO;
     }
   }
@@ -170,7 +169,7 @@ function deletedKeys(ops: HistoryTable): Set<number> {
   return deleted;
 }
 
-/** Adds the recorded numbers of the keys that an op names. */
+/** Adds the recorder's IDs for the keys that an op lists. */
 function addKeys(ops: HistoryTable, position: number, to: Set<number>): void {
   for (const key of ops.extrasAt(position)?.keys ?? []) to.add(ops.keyId(key));
 }
@@ -235,10 +234,10 @@ function emptyTable(rows: number, ops: number): RowTable {
   };
 }
 
-/** New numbers for old ones, in the order in which they are first asked for. */
+/** Renumbers IDs in order of first use. */
 class Ranks {
   length = 0;
-  /** Rank + 1 by old number; 0 for none yet. */
+  /** Rank + 1 for each old ID, or 0 if it has no rank yet. */
   readonly #rank: Int32Array;
   readonly #old: Int32Array;
 
@@ -259,7 +258,7 @@ class Ranks {
     return (this.#rank[old] ?? 0) > 0;
   }
 
-  /** The old numbers by rank. */
+  /** Returns the old IDs, ordered by rank. */
   recordedIds(): Int32Array {
     return this.#old.slice(0, this.length);
   }

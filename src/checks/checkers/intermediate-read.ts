@@ -1,17 +1,18 @@
 /**
- * `G1b`: an op polled a part of a transaction that was still being written.
+ * `G1b`: an op polled part of a transaction that was still being written.
  *
- * That a poll ends in the middle of a transaction proves nothing: consumers read a log piece by piece.
- * The logs prove it. When the poll was over before op C began, and C's value stands before one of the
- * transaction's own, then that one was not even stored when the other was polled.
+ * A poll that ends in the middle of a transaction proves nothing, because consumers read
+ * incrementally. The proof comes from the logs. If the poll completed before op C started, and C's
+ * value precedes one of the transaction's values, then that value was not stored yet at the time of
+ * the poll.
  *
- * One finding per transaction, proven by its first reader.
+ * There is one finding per transaction, citing its first reader.
  */
 
 import { rowAt } from "./dependencies.ts";
 import { type Evidence, type FindingCollector, READS_UNCOMMITTED } from "./findings.ts";
 import type { IndexedHistory } from "./indexed-history.ts";
-import { beginnings, isOverBefore } from "./spans.ts";
+import { beginnings, completedBefore } from "./spans.ts";
 
 const NO_ROW = -1;
 
@@ -33,10 +34,11 @@ export function findIntermediateReads(evidence: Evidence, collector: FindingColl
       if (beganOf(youngest[row]!) > beganOf(youngest[last]!)) last = row;
     }
     const between = youngest[last]!;
-    // The polled record itself must have been there: otherwise the log was written anew.
+    // The polled record itself must predate the poll. Otherwise the log was rewritten, which is a
+    // different anomaly.
     if (last === sentRow || between === NO_ROW || sends.op[between] === writer) return;
     const isLater = (row: number) =>
-      row !== NO_ROW && isOverBefore(ops, began, { first: reader, next: sends.op[row]! });
+      row !== NO_ROW && completedBefore(ops, began, { first: reader, next: sends.op[row]! });
     if (!isLater(between) || isLater(youngest[sentRow]!)) return;
     reported.add(writer);
     const outside = history.readsUncommitted(reader) ? READS_UNCOMMITTED : null;
@@ -44,7 +46,7 @@ export function findIntermediateReads(evidence: Evidence, collector: FindingColl
   });
 }
 
-/** Rows of readers of committed records, then those of the others: they prove a transaction first. */
+/** Visits read_committed rows first, so that they are preferred as evidence. */
 function eachCommittedFirst(history: IndexedHistory, visit: (row: number) => void): void {
   const { ops, reads, readsUncommitted } = history;
   const all = ops.uncommitted.size === 0;
@@ -63,7 +65,7 @@ function sendsSeveral({ history }: Evidence): boolean {
   return false;
 }
 
-/** For each send the row, among those that stand before it in its log, whose op began last. */
+/** For each send, finds the earlier row in its log whose op started last. */
 function youngestBefore(evidence: Evidence, began: Int32Array): Int32Array {
   const { history, orders } = evidence;
   const { sends } = history;
@@ -100,8 +102,8 @@ function describe(
     offsets,
     values: [missing!, earlier!, polled],
     observed:
-      `op ${reader} polled "${polled}" of op ${writer} from ${keys[reads.key[readRow]!]}, and was over` +
-      ` before op ${other} began; but ${key} has "${earlier}" of op ${other} before "${missing}" of` +
-      ` op ${writer}, which was not complete, then`,
+      `op ${reader} polled "${polled}" of op ${writer} from ${keys[reads.key[readRow]!]}, and completed` +
+      ` before op ${other} started; but ${key} has "${earlier}" of op ${other} before "${missing}" of` +
+      ` op ${writer}, which was therefore still incomplete`,
   };
 }

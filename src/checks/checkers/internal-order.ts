@@ -1,10 +1,10 @@
 /**
- * `int-poll-skip`, `int-nonmonotonic-poll`, `int-send-skip`, `int-nonmonotonic-send`: the order of
- * records of one key within one op, over all its polls or all its sends.
+ * `int-poll-skip`, `int-nonmonotonic-poll`, `int-send-skip` and `int-nonmonotonic-send`: the order
+ * of one key's records within a single op.
  *
- * Jepsen takes two neighbours to be one apart when the place of either is unknown. Here a send of
- * unknown place is passed over and its neighbours are compared with each other: they still have an
- * order. Only a skip is not concluded over it, as the record between may be that very send.
+ * Jepsen assumes that two consecutive records are adjacent if either position is unknown. We skip a
+ * send with an unknown position and compare the ones around it, which must still be in order. No
+ * skip is reported across it, because it may be the record in between.
  */
 
 import type { AnomalyName } from "./anomaly.ts";
@@ -41,7 +41,7 @@ export function findInternalSendOrder(evidence: Evidence, collector: FindingColl
 
 interface Direction {
   readonly table: RowTable;
-  /** Index in the version order by row. */
+  /** Each row's index in the version order. */
   readonly indexes: Int32Array;
   readonly verb: "polled" | "sent";
   readonly skip: AnomalyName;
@@ -55,8 +55,8 @@ function findInternalOrder(
 ): void {
   const { history } = evidence;
   const { table, indexes } = direction;
-  // By key: the last row with a known place, and whether rows without one came after it. Rows of
-  // earlier ops are recognised by their op, so nothing needs to be cleared.
+  // For each key, the last row with a known position and the last row without one. Rows from
+  // earlier ops are recognized by their op, so the arrays never need clearing.
   const lastRow = new Int32Array(history.keys.length).fill(-1);
   const unknownRow = new Int32Array(history.keys.length).fill(-1);
   let rebalanced: ReadonlySet<number> | null = null;
@@ -105,7 +105,7 @@ function report(
     const offsets = [order.offsets[indexes[before]!]!, order.offsets[indexes[row]!]!];
     const seen = verb === "polled" ? { isHidden: isHidden(evidence, row) } : {};
     const gap = { after: indexes[before]!, before: indexes[row]!, ...seen };
-    const how = delta > 1 ? `over ${plural(delta - 1, "known record")}` : "not forward";
+    const how = delta > 1 ? `skipping ${plural(delta - 1, "known record")}` : "not moving forward";
     return {
       key,
       ops: [history.ops.indexAt(position)],
@@ -118,7 +118,7 @@ function report(
         ` then "${second}" (offset ${offsets[1]}): ${how}`,
     };
   };
-  // With weak acks the first record may be lost and its successor be stored lower.
+  // With weak acks, the first record may be lost and the next one stored at a lower offset.
   const outside = delta < 1 && verb === "sent" ? weakAcks(history, position) : null;
   collector.report(delta > 1 ? direction.skip : direction.nonmonotonic, describe, outside);
 }

@@ -1,6 +1,6 @@
 /**
- * `read_uncommitted` excuses what only such readers polled, and nothing else: for each anomaly of reads one
- * history that it excuses, and the same one with a reader of committed records in its place.
+ * Tests that `read_uncommitted` exempts only what such readers polled. Each read anomaly is tested
+ * once with a read_uncommitted reader and once with a read_committed one.
  */
 import { describe, expect, it } from "vitest";
 import type { AnomalyName } from "./anomaly.ts";
@@ -9,7 +9,7 @@ import { found } from "./testing/found.ts";
 import { story } from "./testing/story.ts";
 import { checkHistory } from "./verdict.ts";
 
-/** `READER` stands for the mark, and for nothing. */
+/** `READER` is replaced by `[uncommitted]` or by nothing. */
 const HISTORIES: Partial<Record<AnomalyName, string>> = {
   G1a: `
     0 fail txn: send x a, send x b
@@ -37,20 +37,20 @@ const judged = (history: string) =>
   checkHistory(story(history), { subVia: ["assign"], finalPhase: false });
 
 describe.each(Object.entries(HISTORIES))("%s", (name, history) => {
-  it("is excused where only readers of uncommitted records saw it", () => {
+  it("is exempt if only read_uncommitted readers saw it", () => {
     const { valid, anomalies } = judged(history.replaceAll("READER", "[uncommitted]"));
     const reported = anomalies.find((anomaly) => anomaly.name === name);
     expect([valid, reported?.allowed]).toEqual([true, READS_UNCOMMITTED]);
   });
 
-  it("is a violation where a reader of committed records did", () => {
+  it("is a violation if a read_committed reader saw it", () => {
     const { valid, anomalies } = judged(history.replaceAll("READER", ""));
     const reported = anomalies.find((anomaly) => anomaly.name === name);
     expect([valid, reported?.allowed]).toEqual([false, null]);
   });
 });
 
-it("one reader's setting excuses nothing of another's", () => {
+it("one reader's isolation level does not exempt another reader", () => {
   const history = `
     0 fail txn: send x a, send x b
     1 ok poll: poll x a@0 b@1 [uncommitted]
@@ -61,7 +61,7 @@ it("one reader's setting excuses nothing of another's", () => {
   expect(aborted?.observed).toContain('"b"');
 });
 
-describe("a reader of committed records", () => {
+describe("a read_committed reader", () => {
   const log = `
     0 ok txn: send x a@0, send x b@1
     0 fail txn: send x c, send x d
@@ -69,13 +69,13 @@ describe("a reader of committed records", () => {
     1 ok poll: poll x a@0 b@1 c@2 d@3 e@5 f@6 [uncommitted]
   `;
 
-  it("skips nothing when it passes over what was aborted", () => {
+  it("may pass over aborted records", () => {
     expect(judged(`${log}\n2 ok poll: poll x a@0 b@1 e@5 f@6`).valid).toBe(true);
     const twice = "2 ok poll: poll x a@0 b@1\n2 ok poll: poll x e@5 f@6";
     expect(judged(`${log}\n${twice}`).valid).toBe(true);
   });
 
-  it("skips what is committed, and only that is named", () => {
+  it("may not skip committed records, and only those are reported", () => {
     expect(found("int-poll-skip", `${log}\n2 ok poll: poll x b@1 f@6`)).toMatchObject([
       { delta: 2, skipped: ["e"] },
     ]);
@@ -84,7 +84,7 @@ describe("a reader of committed records", () => {
     ).toMatchObject([{ delta: 2, skipped: ["e"] }]);
   });
 
-  it("is the only witness of a transaction of unknown outcome", () => {
+  it("is the only proof that an indeterminate transaction committed", () => {
     const unknown = (mark: string) => `
       0 info txn: send x a, send y b
       1 ok poll: poll x a@0 ${mark}
@@ -94,7 +94,7 @@ describe("a reader of committed records", () => {
   });
 });
 
-it("a reader of uncommitted records may pass over none", () => {
+it("a read_uncommitted reader may not skip any record", () => {
   const history = `
     0 fail txn: send x a, send x b
     1 ok poll: poll x a@0 b@1 [uncommitted]

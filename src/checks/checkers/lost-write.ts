@@ -1,14 +1,13 @@
 /**
- * `lost-write`: a committed value that nobody read, though somebody read past it.
+ * `lost-write`: a committed value that was never read, although a later one was.
  *
- * Per key: take the highest place that `ok` ops are known to have reached. Every value whose last
- * place is not above it should have been read too. First and last places matter where a value
- * stands at several offsets, or an offset holds several values: a value counts as passed only when
- * all its places were, and the reach is taken from the lowest place of what was read
- * (Jepsen kafka.clj). What no consumer went past is the business of `unseen`.
+ * For each key, find the highest position that `ok` ops reached. Every value at or below it should
+ * have been read too. If a value appears at several offsets, it counts as passed only when all of
+ * them were, and it extends the reach only to the lowest one (Jepsen kafka.clj). `unseen` covers
+ * values that no consumer passed.
  *
- * Not of deleted partitions: consumers may have begun anywhere in them, and the reads of everything at
- * the end come too late. Who skips a record there is found by `poll-skip`.
+ * Deleted partitions are excluded, because consumers may have started anywhere in them and the
+ * final reads come too late. `poll-skip` still catches skips there.
  */
 
 import { type Evidence, type FindingCollector, weakAcks } from "./findings.ts";
@@ -44,8 +43,8 @@ export function findLostWrites(evidence: Evidence, collector: FindingCollector):
             values: [values.textOf(value), values.textOf(furthestValue)],
             observed:
               `${key}: "${values.textOf(value)}" at offset ${offset}, sent by op ${writer}` +
-              ` (${history.outcome[position] === OK ? "acknowledged" : "proven committed"}), was polled by` +
-              ` nobody, but op ${reader} polled offset ${reachOffset} beyond it`,
+              ` (${history.outcome[position] === OK ? "acknowledged" : "proven committed"}), was never` +
+              ` polled, but op ${reader} polled the later offset ${reachOffset}`,
           };
         };
         collector.report("lost-write", describe, weakAcks(history, position));
@@ -54,7 +53,7 @@ export function findLostWrites(evidence: Evidence, collector: FindingCollector):
   });
 }
 
-/** Per key: the value read by an `ok` op whose first place is the highest, or -1. */
+/** For each key, returns the value with the highest first position that an `ok` op read, or -1. */
 function furthestReads(history: IndexedHistory, firstIndex: Int32Array): Int32Array {
   const furthest = new Int32Array(history.keys.length).fill(-1);
   for (let value = 0; value < history.values.length; value++) {

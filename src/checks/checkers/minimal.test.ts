@@ -1,6 +1,4 @@
-/**
- * For each checker the smallest history that shows its anomaly, and the nearest one that does not.
- */
+/** For each checker, the smallest history that shows its anomaly and a similar one that does not. */
 
 import { describe, expect, it } from "vitest";
 import type { AnalysisOptions } from "./analysis.ts";
@@ -65,7 +63,7 @@ const PAIRS: readonly Pair[] = [
   },
   {
     name: "G1b",
-    // c is sent after a was polled, and still stands before b.
+    // c is sent after a was polled, yet it is stored before b.
     shows: `
       0 invoke txn: send x a, send y b
       1 ok poll: poll x a@0
@@ -100,7 +98,7 @@ const PAIRS: readonly Pair[] = [
   },
   {
     name: "G1c-realtime",
-    // Op 1 passes on in b what it polled of a; b was known before a was sent.
+    // Op 1 polls a and sends b, but b was polled before a was sent.
     shows: `
       1 invoke txn: poll, send y b
       2 ok poll: poll y b@0
@@ -135,7 +133,7 @@ const PAIRS: readonly Pair[] = [
   },
   {
     name: "G0-process",
-    // In x the process's second op stands before op 1, and in y op 1 before its first one.
+    // In x, the process's second op precedes op 1. In y, op 1 precedes the process's first op.
     shows: `
       1 invoke send: send x b, send y b
       0 ok send: send y a@1
@@ -281,5 +279,6 @@ it("every anomaly has its pair of histories", () => {
 
 describe.each(PAIRS)("$name", ({ name, shows, doesNot, options }) => {
   it("is found", () => expect(anomalyNames(shows, options)).toContain(name));
-  it("is not found next to it", () => expect(anomalyNames(doesNot, options)).not.toContain(name));
+  it("is not found in the similar history", () =>
+    expect(anomalyNames(doesNot, options)).not.toContain(name));
 });

@@ -1,12 +1,12 @@
 /**
- * `poll-skip` and `nonmonotonic-poll`: where the polls of one process go on from op to op.
+ * `poll-skip` and `nonmonotonic-poll`: the continuity of one process's polls across ops.
  *
- * The first record of a key in an op should stand right after the last one that an earlier `ok` op
- * of the process polled. `info` and `fail` ops are judged too, but do not move the position: a
+ * An op's first record for a key should directly follow the last one that an earlier `ok` op
+ * polled. `info` and `fail` ops are checked too, but do not advance the position, because a
  * consumer rewinds when its transaction does not commit.
  *
- * The position of a key is forgotten when it is no longer assigned, when the consumer seeks or
- * crashes, and when the key was rebalanced during the op.
+ * A key's position is cleared when it is unassigned, when the consumer seeks or crashes, and when
+ * the key is rebalanced during the op.
  */
 
 import { FunctionCode, Type } from "../../observe/history/table.ts";
@@ -15,7 +15,7 @@ import { type IndexedHistory, OK } from "./indexed-history.ts";
 import { distance, isHidden } from "./reader-view.ts";
 import { rebalancedKeys } from "./rebalanced-keys.ts";
 
-/** Of one process: key to the row in `reads` that it polled last. */
+/** Maps each key to the last row in `reads` that one process polled. */
 type Positions = Map<number, number>;
 
 const NO_ROW = -1;
@@ -24,7 +24,7 @@ export function findPollOrder(evidence: Evidence, collector: FindingCollector): 
   const { history, orders } = evidence;
   const { ops, outcome, reads } = history;
   const positionsOf = new Map<number, Positions>();
-  // Of the op at hand, by key: the last row; and the keys that it has.
+  // The current op's last row for each key, and the keys that it touched.
   const lastRow = new Int32Array(history.keys.length).fill(NO_ROW);
   const touched: number[] = [];
   for (let position = 0; position < ops.length; position++) {
@@ -58,28 +58,28 @@ export function findPollOrder(evidence: Evidence, collector: FindingCollector): 
   }
 }
 
-/** Applies an op that changes what the process reads; true if it was one. */
+/** Applies an op that changes the process's assignment. Returns false for any other op. */
 function moveConsumer(
   history: IndexedHistory,
   positionsOf: Map<number, Positions>,
   position: number,
 ): boolean {
   const { ops } = history;
-  const doing = ops.functionAt(position);
-  if (doing <= FunctionCode.Txn) return false;
+  const code = ops.functionAt(position);
+  if (code <= FunctionCode.Txn) return false;
   const process = ops.process[position]!;
-  if (doing === FunctionCode.Crash) {
+  if (code === FunctionCode.Crash) {
     positionsOf.delete(process);
     return true;
   }
-  if (doing !== FunctionCode.Assign && doing !== FunctionCode.Subscribe) return false;
-  // An assign of unknown outcome may have taken effect: only the kept keys are certain.
+  if (code !== FunctionCode.Assign && code !== FunctionCode.Subscribe) return false;
+  // An indeterminate assign may have taken effect, so only the retained keys keep their positions.
   const type = ops.typeAt(position);
   if (type === Type.Invoke || type === Type.Fail) return true;
   const positions = positionsOf.get(process);
   if (positions === undefined) return true;
   const kept: Positions = new Map();
-  // Jepsen keeps positions over a seek to the beginning, as it only seeks in new processes.
+  // Unlike Jepsen, which seeks only in new processes, clear the positions on a seek.
   const { keys = [], seekToBeginning = false } = ops.extrasAt(position) ?? {};
   if (!seekToBeginning) {
     for (const key of keys) {
@@ -112,9 +112,9 @@ function report(
     };
     const after =
       `${key}: process ${later.process} polled up to offset ${offsets[0]} in op` +
-      ` ${earlier.index} and went on at offset ${offsets[1]} in op ${later.index}`;
+      ` ${earlier.index} and continued at offset ${offsets[1]} in op ${later.index}`;
     const how =
-      delta > 1 ? `over ${plural(delta - 1, "known record")}` : delta === 0 ? "again" : "back";
+      delta > 1 ? `skipping ${plural(delta - 1, "known record")}` : delta === 0 ? "again" : "back";
     return {
       key,
       ops: [earlier.index, later.index],

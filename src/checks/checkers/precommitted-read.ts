@@ -1,9 +1,9 @@
 /**
- * `precommitted-read`: an op polled what it had itself sent.
+ * `precommitted-read`: an op polled a value that it had sent itself.
  *
- * Most databases allow that. Kafka does not: the poll came before the commit, and what is not
- * committed is visible to no consumer that reads committed data, the sender's included. It counts
- * whatever became of the op, because the poll was wrong in any case.
+ * Most databases allow this, but Kafka does not. The poll came before the commit, and uncommitted
+ * records are invisible to every read_committed consumer, including the sender's. It is a violation
+ * regardless of the op's outcome.
  */
 
 import { type Evidence, type FindingCollector, READS_UNCOMMITTED } from "./findings.ts";

@@ -1,17 +1,21 @@
 /**
- * The log as its readers may see it, where they differ.
+ * The log as seen at each isolation level.
  *
- * What only readers of uncommitted records have polled may have been aborted: readers of committed
- * records pass over it, and skip nothing. So each is measured by the records that are there for it.
+ * A record that only read_uncommitted consumers polled may have been aborted, so a read_committed
+ * consumer that passes over it has not skipped anything. Distances are therefore measured in the
+ * records visible to each reader.
  */
 
 import type { IndexedHistory } from "./indexed-history.ts";
 import type { VersionOrders } from "./version-order.ts";
 
-/** By key and index: how many records below that one are not there for readers of committed records. */
+/**
+ * For each key and index, the number of earlier records that are invisible to read_committed
+ * readers.
+ */
 export type HiddenBelow = readonly Int32Array[];
 
-/** null: everybody sees everything. */
+/** Returns null if all readers see the same records. */
 export function hiddenRecords(
   history: IndexedHistory,
   committed: Uint8Array,
@@ -48,7 +52,10 @@ export interface Jump {
   readonly row: number;
 }
 
-/** How far a reader went from one record to the next, in records that are there for it: 1 is right. */
+/**
+ * Returns the distance between two polled records, counted in records visible to the reader. It
+ * should be 1.
+ */
 export function distance(logs: Logs, jump: Jump): number {
   const { readIndex } = logs.orders;
   const [from, to] = [readIndex[jump.before]!, readIndex[jump.row]!];
@@ -56,7 +63,7 @@ export function distance(logs: Logs, jump: Jump): number {
   return hidden === null ? to - from : to - from - (hidden[to]! - hidden[from]!);
 }
 
-/** The log of the key of a polled record without what is not there for its reader. */
+/** Returns a predicate for the log indexes that are invisible to the reader of `row`. */
 export function isHidden(logs: Logs, row: number): (index: number) => boolean {
   const hidden = hiddenFrom(logs, row);
   return (index) => hidden !== null && hidden[index + 1]! > hidden[index]!;

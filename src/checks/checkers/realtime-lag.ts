@@ -1,15 +1,15 @@
 /**
- * Realtime lag: how far behind the end of a log a consumer was, at least, when it polled.
+ * Real-time lag: a lower bound on how far behind a consumer was when it polled.
  *
- * If it had polled up to offset n, it was late by the time since some op proved that n + 1 existed.
- * A lower bound, and information only: never part of a verdict. The cost is one step
- * per poll and assigned key, so it is not part of the analysis; who wants it asks for it.
+ * If it had polled up to offset n, its lag is the time since some op proved that n + 1 existed. Lag
+ * is informational and never affects a verdict. It costs one step per poll and assigned key, so it
+ * is computed only on request.
  */
 
 import { type IndexedHistory, OK } from "./indexed-history.ts";
 
 export interface Lag {
-  /** When the poll began. */
+  /** When the poll started. */
   readonly time: number;
   readonly process: number;
   readonly key: string;
@@ -25,7 +25,7 @@ export function visitRealtimeLags(
   const { ops, outcome, reads } = history;
   const proofs = proveOffsets(history, committed);
   const invokedAt = new Map<number, number>();
-  /** Per process: key to the highest offset polled, -1 for none. */
+  /** For each process and key, the highest offset polled, or -1 for none. */
   const polledOf = new Map<number, Map<string, number>>();
   for (let position = 0; position < ops.length; position++) {
     const op = ops.at(position);
@@ -41,7 +41,7 @@ export function visitRealtimeLags(
       ];
       polledOf.set(op.process, new Map((op.keys ?? []).map(kept)));
     } else if (op.f === "subscribe") {
-      // What it will be given is not known: only what it then polls counts.
+      // The assignment is unknown, so count only the keys that it polls from now on.
       polledOf.set(op.process, new Map());
     } else if (outcome[position] === OK && op.f !== "send") {
       for (let row = reads.start[position]!; row < reads.start[position + 1]!; row++) {
@@ -57,7 +57,7 @@ export function visitRealtimeLags(
   }
 }
 
-/** The first of the largest lags; null without any. */
+/** Returns the largest lag (the earliest, if tied), or null if there is none. */
 export function worstRealtimeLag(history: IndexedHistory, committed: Uint8Array): Lag | null {
   let worst: Lag | null = null;
   visitRealtimeLags(history, committed, (lag) => {
@@ -66,7 +66,7 @@ export function worstRealtimeLag(history: IndexedHistory, committed: Uint8Array)
   return worst;
 }
 
-/** When the existence of each offset was first proven: by it, or by a higher one. */
+/** Tracks when each offset was first known to exist, either directly or through a higher offset. */
 class OffsetProofs {
   /** Both ascending: from `times[n]` on, everything up to `offsets[n]` was known to exist. */
   readonly #offsets: number[] = [];
@@ -96,7 +96,7 @@ function proveOffsets(history: IndexedHistory, committed: Uint8Array): Map<strin
   for (let position = 0; position < ops.length; position++) {
     const time = ops.time[position]!;
     for (let row = sends.start[position]!; row < sends.start[position + 1]!; row++) {
-      // What did not commit nobody has to poll.
+      // Consumers are not expected to poll uncommitted sends.
       if (committed[row] !== 1) continue;
       proofs.get(keys[sends.key[row]!]!)!.prove(sends.offset[row]!, time);
     }

@@ -1,11 +1,11 @@
 /**
- * The keys that were rebalanced while an op ran. Such a key may be taken away and come back at
- * another position, so nothing is expected of the order in which it was polled.
+ * Finds the keys that were rebalanced during an op. Their positions may have jumped, so their poll
+ * order is not checked.
  */
 
 import type { IndexedHistory } from "./indexed-history.ts";
 
-/** null when there were none, the usual case. */
+/** Returns null if there were none, which is the usual case. */
 export function rebalancedKeys(
   history: IndexedHistory,
   position: number,

@@ -1,12 +1,11 @@
 /**
- * `nonmonotonic-send`: the sends of one process to a key, from op to op, are stored backwards.
+ * `nonmonotonic-send`: a process's sends to a key are stored out of order across ops.
  *
- * Each op is compared with the last earlier one, `ok` or `info`, whose place is known. Jepsen
- * forgets the position of a key that is no longer assigned; that belongs to consumers and is not
- * copied: a producer knows nothing of assignments. A crash ends the
- * producer, and a new one promises nothing about the old one's sends.
+ * Each op is compared with the last `ok` or `info` op whose position is known. Unlike Jepsen, we
+ * keep the position when a key is unassigned, because assignments do not affect producers. A crash
+ * clears it, because a new producer's sends are not ordered with the old one's.
  *
- * Left out: skips between ops. Other producers write in between all the time.
+ * Skips between ops are not checked, since other producers write in between.
  */
 
 import { FunctionCode } from "../../observe/history/table.ts";
@@ -16,7 +15,7 @@ import { INFO, OK } from "./indexed-history.ts";
 export function findSendOrder(evidence: Evidence, collector: FindingCollector): void {
   const { history, orders } = evidence;
   const { ops, outcome, sends } = history;
-  /** Per process: key to the last row in `sends` whose place is known. */
+  /** For each process and key, the last row in `sends` with a known position. */
   const lastRowOf = new Map<number, Map<number, number>>();
   for (let position = 0; position < ops.length; position++) {
     const process = ops.process[position]!;
@@ -30,7 +29,7 @@ export function findSendOrder(evidence: Evidence, collector: FindingCollector): 
       if (lastRow === undefined) lastRowOf.set(process, (lastRow = new Map()));
       const before = lastRow.get(sends.key[row]!);
       lastRow.set(sends.key[row]!, row);
-      // Rows of the same op are the business of the internal order.
+      // Order within one op is checked in internal-order.ts.
       if (before === undefined || before >= from) continue;
       const delta = orders.sendIndex[row]! - orders.sendIndex[before]!;
       if (delta < 1) report(evidence, collector, { before, row, delta });
@@ -63,6 +62,6 @@ function report(
         ` and ${offsets[1]}`,
     };
   };
-  // With weak acks the earlier record may be lost with its offset.
+  // With weak acks, the earlier record may be lost and its offset reused.
   collector.report("nonmonotonic-send", describe, weakAcks(history, sends.op[before]!));
 }

@@ -1,30 +1,30 @@
 /**
- * When ops ran, in places of the history: the order of its lines is the order of real time.
+ * When each op ran, as positions in the history, whose order is real-time order.
  *
- * An op whose begin is not recorded may have begun at any time before its end, and one whose end is
- * not recorded may end at any time: neither proves that something came later or earlier.
+ * An op with no recorded invocation may have started at any earlier time, and one with no
+ * completion may end at any later time. Neither can prove an ordering.
  */
 
 import { type HistoryTable, Type } from "../../observe/history/table.ts";
 
-/** The op began at an unknown time. */
-export const UNKNOWN_BEGIN = -1;
+/** The op's start time is unknown. */
+export const UNKNOWN_START = -1;
 
 /** For each op the position of its invocation, or -1. */
 export function beginnings(ops: HistoryTable): Int32Array {
   const began = new Int32Array(ops.length);
-  const openOfProcess = new Int32Array(ops.processes.length).fill(UNKNOWN_BEGIN);
+  const openOfProcess = new Int32Array(ops.processes.length).fill(UNKNOWN_START);
   for (let position = 0; position < ops.length; position++) {
     const process = ops.process[position]!;
     const isBegin = ops.typeAt(position) === Type.Invoke;
     began[position] = isBegin ? position : openOfProcess[process]!;
-    openOfProcess[process] = isBegin ? position : UNKNOWN_BEGIN;
+    openOfProcess[process] = isBegin ? position : UNKNOWN_START;
   }
   return began;
 }
 
-/** Whether an op was over before another one began. */
-export function isOverBefore(
+/** True if `first` completed before `next` started. */
+export function completedBefore(
   ops: HistoryTable,
   began: Int32Array,
   { first, next }: { readonly first: number; readonly next: number },

@@ -1,23 +1,23 @@
 /**
- * `G1c-process`, `G1c-realtime` and their kin with ww edges: circles that the order of time closes.
+ * `G1c-process`, `G1c-realtime` and their ww variants: cycles that need process or real-time order.
  *
- * An op that was over cannot depend on one that had not begun. Any circle with edges of time has one
- * stretch that shows it: were each stretch forward in time, the whole would be, too. So it is enough to
- * look, for each op, at the youngest one that it depends on. `-process` is the narrower case, where
- * both ops are of one process. One finding for each op that others came too early for.
+ * An op cannot depend on one that started after it completed. Every such cycle contains a
+ * dependency path that runs backward in time, so it is enough to check each op against its
+ * latest-starting dependency. The `-process` suffix marks the case in which both ops belong to one
+ * process. There is one finding per op that was observed too early.
  *
- * Elle looks for these circles, too; Jepsen allows those with ww edges.
+ * Elle also looks for these cycles, and Jepsen allows those with ww edges.
  */
 
 import type { AnomalyName } from "./anomaly.ts";
-import { describeWay } from "./cycles.ts";
+import { describePath } from "./cycles.ts";
 import { dependencyGraph, isRead, writerOfRead } from "./dependencies.ts";
 import { type Evidence, type FindingCollector, READS_UNCOMMITTED } from "./findings.ts";
 import type { Digraph } from "./graph.ts";
 import { INFO } from "./indexed-history.ts";
-import { beginnings, isOverBefore } from "./spans.ts";
+import { beginnings, completedBefore } from "./spans.ts";
 
-/** Marks of edges. */
+/** Bit flags for the two kinds of edge. */
 const READ = 1;
 const WRITE = 2;
 
@@ -41,14 +41,17 @@ export function findWritesAheadOfTime(evidence: Evidence, collector: FindingColl
   reportBackwards(evidence, collector, { graph, began, kind: "G1c-ww", marks: READ | WRITE });
 }
 
-/** Spares most histories the graph: where no op both polls and sends, each way is one edge long. */
+/**
+ * A cheap test that avoids building the graph for most histories. If no op both polls and sends,
+ * every path has one edge.
+ */
 function mayRunBackwards(evidence: Evidence, began: Int32Array): boolean {
   const { ops, reads, sends } = evidence.history;
   for (let row = 0; row < reads.op.length; row++) {
     const reader = reads.op[row]!;
     if (sends.start[reader]! < sends.start[reader + 1]!) return true;
     const writer = writerOfRead(evidence, row);
-    if (writer >= 0 && isOverBefore(ops, began, { first: reader, next: writer })) return true;
+    if (writer >= 0 && completedBefore(ops, began, { first: reader, next: writer })) return true;
   }
   return false;
 }
@@ -57,9 +60,9 @@ interface Search {
   readonly graph: Digraph;
   readonly began: Int32Array;
   readonly kind: "G0" | "G1c" | "G1c-ww";
-  /** What a way must have of both kinds of edges: others are reported under another name. */
+  /** The kinds of edge that a path must have. Other paths are reported under another name. */
   readonly marks: number;
-  /** Ops that others came too early for, as far as they were reported before. */
+  /** The source ops that have already been reported. */
   readonly reported?: Set<number>;
   readonly outside?: string;
 }
@@ -75,25 +78,25 @@ function reportBackwards(
   for (let position = 0; position < ops.length; position++) {
     const source = found.of[position]!;
     if (source < 0 || found.marks[position] !== marks || reported.has(source)) continue;
-    if (!isOverBefore(ops, began, { first: position, next: source })) continue;
-    const edges = found.way(position);
-    // What an op of unknown outcome has sent may be stored after its end.
+    if (!completedBefore(ops, began, { first: position, next: source })) continue;
+    const edges = found.path(position);
+    // An indeterminate op's sends may be stored after it completes.
     if (outcome[position] === INFO && !isRead(edges[edges.length - 1]!.label)) continue;
     reported.add(source);
     const isOneProcess = ops.process[position] === ops.process[source];
     const name: AnomalyName = `${kind}-${isOneProcess ? "process" : "realtime"}`;
     const describe = () => {
       const [first, then] = [position, source].map((at) => ops.indexAt(at));
-      return describeWay(evidence, edges, `op ${first} was over before op ${then} began`);
+      return describePath(evidence, edges, `op ${first} completed before op ${then} started`);
     };
     collector.report(name, describe, outside);
   }
 }
 
-/** All ops that sent something, the one that began last first. */
+/** Yields the ops that sent something, latest start first. */
 function* youngestFirst({ history }: Evidence, began: Int32Array): Iterable<number> {
   const { ops, sends } = history;
-  /** The op that began at each position, or -1. */
+  /** The op that was invoked at each position, or -1. */
   const opOf = new Int32Array(ops.length).fill(-1);
   for (let position = 0; position < ops.length; position++) {
     if (sends.start[position] === sends.start[position + 1]) continue;

@@ -1,10 +1,11 @@
 /**
- * `unseen`: committed values that no `ok` op has polled by the end of the history. Those of a transaction
- * of unknown outcome count when another record of it was polled: all of it is committed, or none.
+ * `unseen`: committed values that no `ok` op has polled by the end of the history. An indeterminate
+ * transaction counts as committed if any of its records was polled.
  *
- * It cannot tell lost from late, so it means something only when the history ends with reads of
- * everything; and nothing for deleted partitions, which cannot be read then. One finding per key. `unseenSeries` gives the backlog over time, for drawing.
- * Jepsen's series shows values that were polled but not acknowledged for one step; that is not copied.
+ * This check cannot distinguish lost records from late ones, so it is meaningful only after final
+ * reads, and not for deleted partitions. There is one finding per key. `unseenSeries` gives the
+ * backlog over time for plots. Unlike Jepsen's series, it never counts a value that was polled
+ * before it was acknowledged.
  */
 
 import {
@@ -18,7 +19,7 @@ import { type IndexedHistory, OK } from "./indexed-history.ts";
 
 export function findUnseen({ history, committed }: Evidence, collector: FindingCollector): void {
   const { ops, outcome, sends, firstOkRead, deleted } = history;
-  /** Rows by key and by what excuses them (`null`: nothing). */
+  /** Rows by key and by exemption, with `null` for no exemption. */
   const unseen = history.keys.map(() => new Map<string | null, number[]>());
   for (let row = 0; row < sends.op.length; row++) {
     const position = sends.op[row]!;
@@ -62,7 +63,7 @@ export interface UnseenPoint {
   readonly unseen: number;
 }
 
-/** A point wherever the number of a key changed, at the completion of the op that changed it. */
+/** Returns a point for each op that changed a key's backlog, at the op's completion time. */
 export function unseenSeries(history: IndexedHistory): UnseenPoint[] {
   const { ops, outcome, sends, reads } = history;
   const points: UnseenPoint[] = [];

@@ -1,4 +1,4 @@
-/** What is allowed under which settings, and the three values of a verdict. */
+/** Tests which anomalies each setting allows, and the three possible verdicts. */
 
 import { describe, expect, it } from "vitest";
 import type { Op } from "../../observe/history/history.ts";
@@ -19,7 +19,7 @@ describe("allowed anomalies", () => {
     expect(allowedNames(assigned)).toEqual(always);
   });
 
-  it("include moves between ops when consumers subscribe", () => {
+  it("include position changes between ops when consumers subscribe", () => {
     const options: CheckOptions = { subVia: ["assign", "subscribe"] };
     expect(allowedNames(options)).toEqual([...always, "nonmonotonic-poll", "poll-skip"]);
   });
@@ -30,12 +30,12 @@ describe("allowed anomalies", () => {
     expect(allowedNames(options)).toEqual([...always, ...dirty].sort());
   });
 
-  it("include reads of ops that are not over where ops are no transactions", () => {
+  it("include reads from unfinished ops when ops are not atomic", () => {
     const names = [...always, ...order("G1c"), "precommitted-read"];
     expect(allowedNames({ ...assigned, atomicOps: false })).toEqual(names.sort());
   });
 
-  it("include duplicates and disorder without idempotence", () => {
+  it("include duplicates and reordering without idempotence", () => {
     const names = ["duplicate", "int-nonmonotonic-send", "nonmonotonic-send"];
     const options: CheckOptions = { ...assigned, idempotence: false };
     expect(allowedNames(options)).toEqual([...always, ...names].sort());
@@ -59,16 +59,16 @@ describe("verdict", () => {
     2 ok poll: poll x a@0 b@1 c@2
   `);
 
-  it("is false with the finding that says why", () => {
+  it("is false, with the finding as its reason", () => {
     const verdict = checkHistory(skipped, assigned);
     expect(verdict.valid).toBe(false);
     expect(verdict.reason).toBe(
-      "poll-skip: x: process 1 polled up to offset 0 in op 3 and went on at offset 2 in op 5:" +
-        " over 1 known record",
+      "poll-skip: x: process 1 polled up to offset 0 in op 3 and continued at offset 2 in op 5:" +
+        " skipping 1 known record",
     );
   });
 
-  it("is true when all that was found is allowed, and still states it", () => {
+  it("is true if every finding is allowed, and still lists them", () => {
     const verdict = checkHistory(skipped, { subVia: ["subscribe"] });
     expect(verdict.valid).toBe(true);
     expect(verdict.reason).toBe(
@@ -83,11 +83,11 @@ describe("verdict", () => {
     const history = story("0 info send: send x a\n1 ok poll: poll");
     expect(checkHistory(history, assigned)).toMatchObject({
       valid: "unknown",
-      reason: "nothing was put to the test: no ok op polled a record",
+      reason: "nothing was tested: no ok op polled a record",
     });
   });
 
-  it("is true when nothing was polled, and each value has its reason", () => {
+  it("is true if nothing was polled but every missing value is exempt", () => {
     const sent = (acks: string) => story(`0 ok send: send x a@0 ${acks}\n1 ok poll: poll [final]`);
     const valid = (acks: string) =>
       checkHistory(sent(acks), { ...assigned, finalPhase: true }).valid;
@@ -112,10 +112,10 @@ describe("verdict", () => {
     const history = [{ index: 0, process: 0, type: "ok", f: "poll", time: 0, value: [null] }];
     const verdict = checkHistory(history as unknown as Op[], assigned);
     expect(verdict.valid).toBe("unknown");
-    expect(verdict.reason).toContain("layout of the history crashed");
+    expect(verdict.reason).toContain("indexing the history crashed");
   });
 
-  it("judges the same analysis under several settings", () => {
+  it("can evaluate one analysis under several settings", () => {
     const result = analysis(skipped);
     expect(judge(result, assigned).valid).toBe(false);
     expect(judge(result, { subVia: ["subscribe"] }).valid).toBe(true);
@@ -129,7 +129,7 @@ describe("outside the guarantee", () => {
     2 ok poll: poll x b@1
   `;
 
-  it("a loss under acks=1 is stated, but is no violation", () => {
+  it("a loss under acks=1 is reported but is not a violation", () => {
     const verdict = checkHistory(story(loss("[acks=1]")), assigned);
     expect(verdict.valid).toBe(true);
     expect(verdict.anomalies.map(({ name, allowed }) => [name, allowed])).toEqual([
@@ -142,7 +142,7 @@ describe("outside the guarantee", () => {
     expect(checkHistory(story(loss(acks)), assigned).valid).toBe(false);
   });
 
-  it("one loss under acks=1 does not excuse another under acks=all", () => {
+  it("a loss under acks=1 does not exempt another under acks=all", () => {
     const history = `0 ok send: send x a@0 [acks=1]
       1 ok send: send x b@1 [acks=-1]
       1 ok send: send x c@2 [acks=-1]
@@ -153,7 +153,7 @@ describe("outside the guarantee", () => {
     expect(verdict.anomalies[0]!.observed).toContain('"b" at offset 1');
   });
 
-  it("a lost offset may be given away again, but not after it was polled", () => {
+  it("a lost offset may be reused, but not after it was polled", () => {
     const again = (poll: string) =>
       checkHistory(
         story(`
@@ -170,7 +170,7 @@ describe("outside the guarantee", () => {
 });
 
 describe("options and limits", () => {
-  it("without atomic ops one record of an indeterminate op proves nothing of the others", () => {
+  it("without atomic ops, one polled record does not prove that the others committed", () => {
     const history = story(`
       0 info send: send x a@0, send y b@0
       1 ok send: send y c@1
@@ -188,7 +188,7 @@ describe("options and limits", () => {
     expect(list.kept.map(({ values }) => values[0])).toEqual(["v0", "v1", "v2"]);
   });
 
-  it("a circle of thousands of ops is told by its first steps", () => {
+  it("a cycle of thousands of ops is described by its first steps", () => {
     const size = 20_000;
     const lines = Array.from({ length: size }, (_, place) => {
       const next = (place + 1) % size;
@@ -209,7 +209,7 @@ describe("options and limits", () => {
     expect([...analysis(history).findings.keys()]).toEqual(["int-nonmonotonic-send"]);
   });
 
-  it("every anomaly has a sentence that says what must hold", () => {
+  it("every anomaly has a description", () => {
     const verdict = checkHistory(story("0 ok txn: send x a@0, poll x a@0"), assigned);
     expect(verdict.anomalies[0]!.description).toMatch(/^No op polls/);
     expect(ANOMALY_NAMES.length).toBe(24);

@@ -1,8 +1,8 @@
 /**
- * The verdict on a history: which of the anomalies found are allowed, and what follows.
+ * Turns a history's anomalies into a verdict.
  *
- * Allowed is what Kafka does not promise under the given settings. A single
- * finding can be outside the guarantee on its own (a loss under acks=1); see `Finding.outside`.
+ * An anomaly is allowed if Kafka does not rule it out under the given settings. An individual
+ * finding can also be exempt, such as a loss under acks=1; see `Finding.outside`.
  */
 
 import type { Op } from "../../observe/history/history.ts";
@@ -13,15 +13,18 @@ import { ANOMALIES, ANOMALY_NAMES, type AnomalyName } from "./anomaly.ts";
 import { type Finding, READS_UNCOMMITTED } from "./findings.ts";
 
 export interface CheckOptions extends AnalysisOptions {
-  /** How consumers get their partitions. With "subscribe" a rebalance may move any position. */
+  /** How consumers get their partitions. With "subscribe", a rebalance may move any position. */
   readonly subVia: readonly ("assign" | "subscribe")[];
-  /** Default "read_committed". */
+  /** The consumers' isolation level. Default "read_committed". */
   readonly isolationLevel?: "read_committed" | "read_uncommitted";
-  /** Whether producers are idempotent, or never retry. Default true. */
+  /** Whether the producers are idempotent or never retry. Default true. */
   readonly idempotence?: boolean;
-  /** Whether the history ends with reads of everything. Default true. */
+  /** Whether the history ends by reading every partition in full. Default true. */
   readonly finalPhase?: boolean;
-  /** More that is allowed, each with its reason: retention, compaction, unclean election, ... */
+  /**
+   * Additional anomalies to allow, each with a reason such as retention, compaction or unclean
+   * election.
+   */
   readonly allow?: Readonly<Partial<Record<AnomalyName, string>>>;
 }
 
@@ -29,14 +32,14 @@ export type JudgedAnomaly = WithFormerNames<Judged>;
 
 interface Judged {
   readonly name: AnomalyName;
-  /** What must hold. */
+  /** The property that the anomaly violates. */
   readonly description: string;
   readonly source: string;
-  /** What was seen: the first finding that counts. */
+  /** A description of the first violation, or of the first finding if all are exempt. */
   readonly observed: string;
-  /** Why it is no violation; null if it is one. */
+  /** Why the anomaly is allowed, or null if it is a violation. */
   readonly allowed: string | null;
-  /** All cases found, and how many of them are outside the guarantee. */
+  /** The total number of findings. `outsideCount` of them are exempt. */
   readonly count: number;
   readonly outsideCount: number;
   readonly findings: readonly WithFormerNames<Finding>[];
@@ -44,13 +47,26 @@ interface Judged {
 
 export interface HistoryVerdict {
   readonly valid: true | false | "unknown";
-  /** Why, in one sentence. */
+  /** A summary of the reason for the verdict. */
   readonly reason: string;
-  /** Violations first, then what is allowed. */
+  /** Violations first, then allowed anomalies. */
   readonly anomalies: readonly JudgedAnomaly[];
   readonly statistics: HistoryAnalysis["statistics"];
 }
 
+/**
+ * Checks a client history for anomalies such as lost writes, duplicates and aborted reads. The
+ * history can come from a trial or from a real cluster.
+ *
+ * @param history The ops, in real-time order. Values must be unique within each partition.
+ * @param options How the clients were configured, which determines the allowed anomalies.
+ * @returns The verdict. `valid` is false if there is a violation. It is "unknown" if the history is
+ *   malformed, a checker crashed, or there was nothing to check.
+ * @example
+ * ```ts
+ * const { valid, reason } = checkHistory(readHistory(text), { subVia: ["assign"] });
+ * ```
+ */
 export function checkHistory(
   history: readonly Op[] | HistoryTable,
   options: CheckOptions,
@@ -68,7 +84,8 @@ export function judge(result: HistoryAnalysis, options: CheckOptions): HistoryVe
     anomalies,
     statistics,
   });
-  // A history that breaks its own rules makes findings of them: neither yes nor no can be trusted.
+  // A malformed history can cause spurious findings, so neither a pass nor a failure can be
+  // trusted.
   if (broken.length > 0) return verdict("unknown", broken.join("; "));
   if (violations.length > 0) {
     return verdict(
@@ -76,12 +93,13 @@ export function judge(result: HistoryAnalysis, options: CheckOptions): HistoryVe
       violations.map(({ name, observed }) => `${name}: ${observed}`).join("; "),
     );
   }
-  // Where each value that nobody polled has its reason, they have been judged.
+  // A history without polls is not vacuous if its unread values were checked and found to be
+  // exempt.
   const isReasoned = anomalies.some(
     ({ name, outsideCount }) => name === "unseen" && outsideCount > 0,
   );
   if (vacuous.length > 0 && !isReasoned) {
-    return verdict("unknown", `nothing was put to the test: ${vacuous[0]}`);
+    return verdict("unknown", `nothing was tested: ${vacuous[0]}`);
   }
   const { ok, info } = statistics.sent;
   return verdict(
@@ -100,13 +118,13 @@ const WRITE_CYCLES = [
   "G1c-ww-realtime",
 ] as const;
 
-/** What Kafka does not promise under these settings, with the reason. */
+/** Returns the anomalies that Kafka permits under these settings, each with its reason. */
 export function allowedAnomalies(options: CheckOptions): ReadonlyMap<AnomalyName, string> {
   const allowed = new Map<AnomalyName, string>();
   const allow = (reason: string, ...names: AnomalyName[]) => {
     for (const name of names) allowed.set(name, reason);
   };
-  allow("records of other producers come in between at any time", "int-send-skip");
+  allow("other producers' records can be interleaved at any time", "int-send-skip");
   allow("Kafka does not isolate writes from each other", ...WRITE_CYCLES);
   if (options.atomicOps === false) {
     const reason = "without a transaction a record may be polled before the op that sent it ends";
@@ -120,11 +138,11 @@ export function allowedAnomalies(options: CheckOptions): ReadonlyMap<AnomalyName
     allow(READS_UNCOMMITTED, "G1a", "G1b", ...CIRCULAR_READS, "precommitted-read");
   }
   if (options.idempotence === false) {
-    const reason = "a producer without idempotence may store a retry again, or later";
+    const reason = "without idempotence, a retry may be duplicated or reordered";
     allow(reason, "duplicate", "nonmonotonic-send", "int-nonmonotonic-send");
   }
   if (options.finalPhase === false) {
-    allow("the history does not end with reads of everything", "unseen");
+    allow("the history has no final reads", "unseen");
   }
   for (const name of ANOMALY_NAMES) {
     const reason = options.allow?.[name];
@@ -142,13 +160,13 @@ function judgeAnomalies(
     const list = result.findings.get(name);
     if (list === undefined) continue;
     const shown = list.kept.find((finding) => finding.outside === undefined) ?? list.kept[0];
-    const excused = list.outsideCount === list.count ? (list.kept[0]?.outside ?? null) : null;
+    const exempt = list.outsideCount === list.count ? (list.kept[0]?.outside ?? null) : null;
     const anomaly: Judged = {
       name,
       description: ANOMALIES[name].description,
       source: ANOMALIES[name].source,
       observed: shown?.observed ?? `${list.count} cases`,
-      allowed: allowed.get(name) ?? excused,
+      allowed: allowed.get(name) ?? exempt,
       count: list.count,
       outsideCount: list.outsideCount,
       findings: list.kept.map(withFormerNames),

@@ -1,34 +1,34 @@
 /**
- * The offset log of each partition, inferred from what clients reported.
+ * Infers each partition's log from what clients reported.
  *
- * Sends count once they must have committed; polls count always, also those of `info` and `fail`
- * ops, because a consumer never hands out unsafe data, whatever becomes of the transaction around
- * it. Offsets have gaps (transaction markers, compaction), so positions are compared as *indexes*:
- * dense ranks among the offsets known to hold a value.
+ * A send counts if it must have committed. A poll always counts, even in an `info` or `fail` op,
+ * because polled data is valid regardless of the surrounding transaction. Offsets have gaps
+ * (markers, compaction), so positions are compared as *indexes*: dense ranks among the offsets
+ * known to hold a value.
  *
- * Jepsen picks any one value where an offset has two, and gives each value one index. Here an
- * offset keeps all its values, and an op is placed by the offset that it saw itself: nothing
- * depends on a pick, and one contradiction does not breed others.
+ * Jepsen picks one value if an offset has several, and gives each value one index. We keep all of
+ * an offset's values and place each op at the offset that it saw. Results then depend on no
+ * arbitrary choice, and one contradiction does not cause others.
  */
 
 import type { IndexedHistory, RowTable } from "./indexed-history.ts";
 
 /** The log of one key. */
 export interface KeyOrder {
-  /** By index, ascending. */
+  /** The offset at each index, in ascending order. */
   readonly offsets: Float64Array;
-  /** By index: the value there; the first one met where there are several. */
+  /** The value at each index, or the first one seen if there are several. */
   readonly valueAt: Int32Array;
-  /** Only the indexes with more than one value, ascending, with all of them. */
+  /** All values at each index that has more than one, in ascending index order. */
   readonly conflicts: ReadonlyMap<number, readonly number[]>;
 }
 
 export interface VersionOrders {
   readonly byKey: readonly KeyOrder[];
-  /** Lowest and highest index of each value; -1 where it stands nowhere. */
+  /** Each value's lowest and highest index, or -1 if its position is unknown. */
   readonly firstIndex: Int32Array;
   readonly lastIndex: Int32Array;
-  /** Index of each send, or -1 where it is not known. */
+  /** Each send's index, or -1 if unknown. */
   readonly sendIndex: Int32Array;
   /** Index of each polled record. */
   readonly readIndex: Int32Array;
@@ -65,8 +65,8 @@ export function inferVersionOrders(history: IndexedHistory, committed: Uint8Arra
   for (let row = 0; row < sendIndex.length; row++) {
     const value = sends.value[row]!;
     if (counts(row) && sends.offset[row]! >= 0) sendIndex[row] = indexOf(sends, row);
-    // A poll tells where the value is, unless it is in two places: then one cannot know which
-    // of them this send made.
+    // Use the position from polls, unless the value appears twice and either copy could be this
+    // send's.
     else sendIndex[row] = firstIndex[value] === lastIndex[value] ? firstIndex[value]! : -1;
   }
   return { byKey, firstIndex, lastIndex, sendIndex, readIndex };
@@ -109,13 +109,16 @@ function addEntries(
   }
 }
 
-/** How much longer than its entries a table may be before a map is the smaller choice. */
+/**
+ * A map is used instead of a dense table once the table would be this many times larger than its
+ * entries.
+ */
 const TABLE_SLACK = 8;
 const TABLE_ALWAYS = 1024;
 
 /**
- * Collects (offset, value) entries of one key. Each distinct offset has a slot: its distance from
- * the lowest offset where offsets lie close together, else the order of arrival.
+ * Collects one key's (offset, value) entries. Each offset gets a slot: its distance from the lowest
+ * offset if offsets are dense, and otherwise its insertion order.
  */
 class KeyLogBuilder {
   readonly #lowest: number;
@@ -171,7 +174,7 @@ class KeyLogBuilder {
     return { offsets, valueAt, conflicts };
   }
 
-  /** After `finish`. */
+  /** Valid only after `finish`. */
   indexOf(offset: number): number {
     if (offset < 0) return -1;
     const slot = this.#sparse === null ? offset - this.#lowest : this.#sparse.get(offset);

@@ -1,6 +1,6 @@
 /**
- * The ground of a hand-written stream of observations: observers with the waivers and the
- * invariants attached, ZooKeeper's committed transactions, faults. stream.ts adds brokers and clients.
+ * The base of a hand-written observation stream for tests. It attaches the invariants and waivers,
+ * and emits ZooKeeper transactions and faults. stream.ts adds brokers and clients.
  */
 import type { ClientObservation } from "../../model/clients/observations.ts";
 import type { KafkaObservation } from "../../model/kafka/observations.ts";
@@ -26,13 +26,13 @@ interface LogEnd {
 
 const TOPIC = "orders";
 const STATE = `/brokers/topics/${TOPIC}/partitions/0/state`;
-/** The one partition of the stream. */
+/** The stream's only partition. */
 export const PLACE = { topic: TOPIC, partition: 0 };
 
 export class ClusterStream {
   readonly observers = new Observers();
   readonly findings: Finding[] = [];
-  /** Of each finding, classified in the turn in which it was found. */
+  /** Each finding's clause, as classified at the time it was reported. */
   readonly #clauses: (string | null)[] = [];
   readonly invariants: InvariantSet;
   readonly waivers: Waivers;
@@ -40,7 +40,7 @@ export class ClusterStream {
   readonly #sessions = new Map<number, number>();
   #lastSession = 100;
   #zkEpoch = 1;
-  /** By number of transactions: how the log ends. */
+  /** The end of the log after each number of transactions. */
   readonly #zkLog: LogEnd[] = [{ lastZxid: 0, prefixHash: 0 }];
   /** Version of the partition's state znode; -1 before it exists. */
   partitionEpoch = -1;
@@ -85,17 +85,17 @@ export class ClusterStream {
     this.invariants = attachInvariants(this.observers, facts, report, ghost);
   }
 
-  /** Names of the checks that found something, each once, sorted. */
+  /** The sorted, distinct names of the checks that reported findings. */
   get caught(): string[] {
     return [...new Set(this.findings.map(({ check }) => check))].sort();
   }
 
-  /** The clause under which a finding lies outside of the guarantee; null for a violation. */
+  /** Returns the clause that exempts a finding, or null for a violation. */
   clauseOf(finding: Finding): string | null {
     return this.waivers.outside(finding)?.clause ?? null;
   }
 
-  /** The same of the first finding of a check, as it was told at once. */
+  /** Returns the clause that a check's first finding had when it was reported. */
   clause(check: string): string | null {
     const index = this.findings.findIndex((known) => known.check === check);
     if (index < 0) throw new Error(`${check} found nothing`);
@@ -112,7 +112,7 @@ export class ClusterStream {
     return this;
   }
 
-  /** Any observation; `node` defaults to 0. */
+  /** Emits an observation from `node`. */
   state(
     observation: KafkaObservation | ZooKeeperObservation | ClientObservation | NodeObservation,
     node = 0,
@@ -148,12 +148,15 @@ export class ClusterStream {
     return this.state({ kind: "ZkApplied", server: 1, zxid, txn, index, prefixHash }, 1);
   }
 
-  /** The end of the committed log, as observations name it. */
+  /** The end of the committed log, in the form that observations use. */
   get zooKeeperEnd(): { readonly lastZxid: number; readonly prefixHash: number } {
     return this.#zkLog.at(-1) as LogEnd;
   }
 
-  /** A server leads with the first `count` transactions only: the ensemble goes on from there. */
+  /**
+   * Makes a server lead with only the first `count` transactions, so that the ensemble loses the
+   * rest.
+   */
   zooKeeperForgets(server: number, count = 0): this {
     const end = this.#zkLog[count] as LogEnd;
     this.state({ kind: "ZkLogLoaded", server, ...end }, server);
@@ -166,7 +169,7 @@ export class ClusterStream {
     return this.state({ kind: "ZkLeaderServing", ...leads }, server);
   }
 
-  /** The broker's znode is created in a session of its own. */
+  /** Creates the broker's znode in a new session. */
   register(broker: number): this {
     const path = `/brokers/ids/${broker}`;
     const session = ++this.#lastSession;
@@ -193,7 +196,7 @@ export class ClusterStream {
     return this.txn({ type: "create", path, data, ephemeralOwner: 0, parentCversion: 0 });
   }
 
-  /** The topic's znodes go; its replicas are for the brokers to delete. */
+  /** Deletes the topic's znodes. The brokers' replicas are deleted separately. */
   unassign(): this {
     this.txn({ type: "delete", path: STATE });
     return this.txn({ type: "delete", path: `/brokers/topics/${TOPIC}` });

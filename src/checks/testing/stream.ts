@@ -1,7 +1,7 @@
 /**
- * A stream of observations written by hand: a tiny cluster of words, with the waivers and the
- * invariants listening. It keeps log ends and high watermarks, so that a story names only
- * what matters; it enforces nothing, so that a story can go wrong.
+ * A hand-written observation stream for tests, with the invariants and waivers attached. It tracks
+ * log end offsets and high watermarks, so that tests can omit them. It enforces no rules, so that
+ * tests can describe incorrect behavior.
  */
 
 import type { TracedBatch } from "../../model/protocol/traced.ts";
@@ -38,7 +38,7 @@ export class Stream extends ClusterStream {
     return this.state({ kind: "NodeKilled" }, 10 + broker);
   }
 
-  /** The process starts and finds `end` records in its log. */
+  /** Restarts a broker, which finds `end` records in its log. */
   restart(broker: number, end: number): this {
     this.state({ kind: "BrokerStarting", broker, clean: false }, 10 + broker);
     return this.load(broker, end);
@@ -120,7 +120,7 @@ export class Stream extends ClusterStream {
     });
   }
 
-  /** One record of `value`, appended as leader; of an idempotent producer when `sequence` is given. */
+  /** Appends one record as the leader. If `sequence` is given, it comes from an idempotent producer. */
   write(
     broker: number,
     value: string,
@@ -156,7 +156,7 @@ export class Stream extends ClusterStream {
     });
   }
 
-  /** A follower takes over everything that `from` has and it lacks. */
+  /** Replicates the records that `broker` lacks from the broker `from`. */
   fetch(broker: number, from: number): this {
     const log = this.#log(from);
     for (let i = this.replica(broker).end; i < log.length; i++) {
@@ -269,7 +269,7 @@ export class Stream extends ClusterStream {
     return this.state({ kind: "ReplicaStopped", broker, ...PLACE, deleted: true });
   }
 
-  /** The topic is deleted, and created anew with nothing in it; broker 1 leads. */
+  /** Deletes the topic and recreates it empty, with broker 1 as the leader. */
   recreated(): this {
     this.state({ kind: "TopicDeletionStarted", broker: 3, topic: PLACE.topic });
     this.delete(1).delete(2).delete(3).unassign().load(1, 0).load(2, 0).load(3, 0);
@@ -289,7 +289,7 @@ export class Stream extends ClusterStream {
   }
 }
 
-/** A finding of a history checker about the partition of the stream. */
+/** Builds a history checker's finding for the stream's partition. */
 export function historyFinding(
   check: string,
   at: number,

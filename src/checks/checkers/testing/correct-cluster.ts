@@ -1,10 +1,10 @@
 /**
- * A cluster that does everything right, as small as it can be: one log per key, on which each op
- * happens at one instant. It turns a list of commands into the history that its clients see.
+ * A minimal correct cluster, with one log per key and instantaneous ops. It turns a list of
+ * commands into a history, which tests then damage.
  *
- * What makes histories hard to judge is all there: gaps in the offsets, aborted and indeterminate
- * sends (that landed, or did not), polls that fail and rewind, reassignments, completions that come
- * late. Tests damage the finished history.
+ * It includes everything that makes histories hard to check: offset gaps, aborted sends,
+ * indeterminate sends that may or may not be stored, polls that fail and rewind, reassignments, and
+ * late completions.
  */
 
 import type { MicroOp, Op, OpType, PolledRecord } from "../../../observe/history/history.ts";
@@ -12,12 +12,12 @@ import type { MicroOp, Op, OpType, PolledRecord } from "../../../observe/history
 export interface Command {
   readonly process: number;
   readonly kind: "send" | "poll" | "txn" | "assign";
-  /** Of sends: a key for each record. Of assign: the new set. */
+  /** For a send, one key per record. For an assign, the new set of keys. */
   readonly keys: readonly string[];
-  /** Records to poll at most. */
+  /** The maximum number of records to poll. */
   readonly pollAtMost: number;
   readonly outcome: "ok" | "fail" | "info-landed" | "info-not-landed";
-  /** The completion is held back until the process needs it, or this many commands later. */
+  /** The completion is delayed by this many commands, or until the process's next one. */
   readonly delay: number;
   /** Offsets left empty before the records, as transaction markers do. */
   readonly gap: number;
@@ -85,7 +85,8 @@ class CorrectCluster {
       for (let empty = 0; empty < gap; empty++) log.push(null);
       const value = `v${this.#valueCounter++}`;
       const offset = log.length;
-      // What did not land gives its offset to the next one; what was aborted keeps it.
+      // A send that was not stored leaves its offset for the next one. An aborted send keeps its
+      // offset.
       if (outcome === "fail") log.push(null);
       else if (outcome !== "info-not-landed") log.push(value);
       const reported = outcome === "ok" || outcome === "fail" || this.#valueCounter % 2 === 0;

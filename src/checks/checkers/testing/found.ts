@@ -1,4 +1,4 @@
-/** What tests ask of a history: the findings of one anomaly, without the sentences. */
+/** Test helpers that return a history's findings without their descriptions. */
 
 import type { Op } from "../../../observe/history/history.ts";
 import { type AnalysisOptions, analysis } from "../analysis.ts";

@@ -1,16 +1,15 @@
 /**
- * Histories as text, for tests: one completed op per line, read top to bottom.
+ * A text notation for histories in tests, with one completed op per line.
  *
- *     0 ok send: send x a@0, send y b          an offset after "@" where it is known
- *     1 ok poll: poll x a@0 b@1 y c@0          one poll: keys, each with its records
- *     1 info txn: send x d, poll, poll y c@0   micro-ops are parted by commas
- *     1 ok assign: x y                         also subscribe; crash and so on take nothing
+ *     0 ok send: send x a@0, send y b          "@" gives the offset, if known
+ *     1 ok poll: poll x a@0 b@1 y c@0          one poll: each key, then its records
+ *     1 info txn: send x d, poll, poll y c@0   commas separate micro-ops
+ *     1 ok assign: x y                         also subscribe; crash takes no arguments
  *
- * The invocation is put in front of each completion, so line n (from 0) completes as op 2n + 1.
- * A line of type `invoke` opens the op explicitly; its completion then gets no second one.
- * After the micro-ops may stand [acks=1], [rebalanced=x,y], [seek], [final], and [uncommitted], which
- * holds for all ops of the process.
- * Keys are single words, values are single words; time counts as the index does.
+ * An invocation is inserted before each completion, so line n (from 0) completes as op 2n + 1. An
+ * `invoke` line opens an op explicitly instead. A line may end with [acks=1], [rebalanced=x,y],
+ * [seek], [final] or [uncommitted]; the last applies to the whole process. Keys and values are
+ * single words, and an op's time equals its index.
  */
 
 import type {
@@ -47,7 +46,7 @@ function parseLine(line: string): Draft {
   const match = /^(\d+)\s+(invoke|ok|fail|info)\s+([a-z-]+):?\s*([^[]*)((?:\[[^\]]*\]\s*)*)$/.exec(
     line,
   );
-  if (match === null) throw new Error(`not a line of a story: ${line}`);
+  if (match === null) throw new Error(`invalid history line: ${line}`);
   const [, process, type, f, body, marks] = match;
   const op = {
     process: Number(process),
@@ -96,7 +95,7 @@ function parseMicroOp(text: string): MicroOp {
   return { f, records };
 }
 
-/** What the process asked for: no offsets yet, nothing polled yet. */
+/** Returns the op's invocation, which has no offsets or polled records. */
 function invocationOf(op: Draft): Draft {
   const value = op.value.map(
     (microOp): MicroOp =>
