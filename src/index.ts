@@ -1,6 +1,7 @@
 /**
- * kafka-trial as a library: the synchronous, platform-neutral part, which runs in Node, in a worker and
- * in a browser page alike. Text in, results out; files, terminals and threads are the caller's.
+ * The kafka-trial library. It is synchronous and platform-neutral, so it runs in Node, in workers
+ * and in browsers. It takes text and returns results; the caller handles files, terminals and
+ * threads.
  */
 
 import type { VariantEntry } from "./model/variants/entry.ts";
@@ -80,7 +81,7 @@ export {
 export { runTrial, Trial, type TrialOptions } from "./trial/trial.ts";
 export { type Difference, type Verification, verifyTrial } from "./trial/verify.ts";
 
-/** Behaviours that are known to be wrong, by id. */
+/** The known-wrong behaviors that can be planted in the model, by id. */
 export const VARIANTS = Object.fromEntries(
   Object.entries(ENTRIES).map(([id, entry]) => [id, withFormerNames(entry)]),
 ) as { readonly [id: string]: unknown } as {

@@ -1,6 +1,6 @@
 /**
- * For vitest and its like: trials as tests (`expectTrial`), and a cluster for your own clients that a test breaks
- * (`startCluster`). In Node only, because scenarios are found by name and path.
+ * Helpers for Vitest and other test runners: `expectTrial` runs trials as tests, and `startCluster`
+ * starts a cluster for your clients that the test can break. Requires Node.
  */
 export {
   type ExpectedTrialOptions,

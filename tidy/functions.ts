@@ -64,8 +64,8 @@ export const TOO_LONG: readonly string[] = [
   "src/campaign/expect-trial.ts expectTrial",
   // src/cli
   "src/cli/campaign-command.ts campaignCommandLine",
-  "src/cli/judge-commands.ts registerJudging",
-  "src/cli/look-commands.ts registerLooking",
+  "src/cli/validate-commands.ts registerJudging",
+  "src/cli/inspect-commands.ts registerLooking",
   "src/cli/run-command.ts runCommandLine",
   "src/cli/run-commands.ts registerRunning",
   "src/cli/sweep-command.ts sweepCommandLine",

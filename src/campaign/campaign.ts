@@ -1,9 +1,9 @@
 /**
- * The engine of a campaign: keeps the runner busy, hands every result on as it comes, stops in time.
+ * Runs a campaign: keeps the runner busy, reports each result as it arrives, and stops on time.
  *
- * A batch that fails as a whole (a worker that died) is run again seed by seed, so that one bad seed
- * costs neither the others nor their failures; the bad one itself is then reported as an internal
- * error. Knows neither files nor terminals: those listen.
+ * If a whole batch fails because its worker died, its seeds are retried one by one. The seed that
+ * killed the worker is reported as an internal error, and the other results are kept. Callers do
+ * all file and terminal output.
  */
 
 import { UsageError } from "../util/usage-error.ts";
@@ -15,14 +15,14 @@ export interface CampaignOptions {
   readonly scenarios: readonly CampaignScenario[];
   readonly schedule: Pick<Schedule, "next" | "learn">;
   readonly runner: BatchRunner;
-  /** Milliseconds after which nothing more is started; null: until the seeds are used up. */
+  /** Time limit for starting new trials, or null to run until the seeds are exhausted. */
   readonly budgetMs: number | null;
-  /** Stop after so many failures; null: never. */
+  /** Stop after this many failures, or null to keep going. */
   readonly bail: number | null;
   readonly onTrial: (trial: TrialSummary) => void;
   /** Monotonic milliseconds. */
   readonly now: () => number;
-  /** How long to wait for trials under way after a stop. */
+  /** How long to wait for running trials after the campaign stops. */
   readonly graceMs?: number;
 }
 
@@ -30,7 +30,7 @@ export type StopReason = "seeds" | "budget" | "bail" | "interrupted";
 
 export interface CampaignEnd {
   readonly reason: StopReason;
-  /** Trials under way that were given up: scenario and seed. */
+  /** Trials that were still running when the campaign ended. */
   readonly unfinished: readonly { readonly scenario: string; readonly seed: string }[];
   readonly wallMs: number;
 }
@@ -44,7 +44,7 @@ export class Campaign {
   #failures = 0;
   #reason: StopReason = "seeds";
   #stopping = false;
-  /** The summary is out: what trials given up say now has nobody to listen. */
+  /** Set once the campaign has returned. Results that arrive later are dropped. */
   #ended = false;
   #broken: Error | null = null;
   #wake: () => void = () => {};
@@ -53,12 +53,12 @@ export class Campaign {
     this.#options = options;
   }
 
-  /** Ends with what has come back; trials under way get a short grace. */
+  /** Stops the campaign, giving running trials a short grace period. */
   interrupt(): void {
     this.#stop("interrupted");
   }
 
-  /** Throws UsageError when a scenario file turns out to be unusable for some seed. */
+  /** Throws UsageError if a scenario file turns out to be invalid for some seed. */
   async run(): Promise<CampaignEnd> {
     const { runner, schedule, budgetMs, now } = this.#options;
     const from = now();
@@ -103,7 +103,7 @@ export class Campaign {
 
   async #drain(): Promise<void> {
     const grace = () => {
-      // Enough was found: whoever asked for no more need not wait for it.
+      // The caller has the failures it asked for, so do not wait for more.
       if (this.#reason === "bail") return 0;
       if (this.#reason === "interrupted") return INTERRUPT_GRACE_MS;
       return this.#options.graceMs ?? BUDGET_GRACE_MS;

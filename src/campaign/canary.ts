@@ -1,6 +1,6 @@
 /**
- * The canary of a campaign: one trial with a behaviour that is known to be wrong. While it is caught,
- * silence means something.
+ * A campaign's self-test: one extra trial with a planted bug. If the checks miss it, the campaign's
+ * passes cannot be trusted.
  */
 import { findScenario } from "./library.ts";
 import type { BatchRunner } from "./task.ts";

@@ -14,11 +14,11 @@ import { resolveScenario } from "../scenario/scenario.ts";
 import type { ScenarioFile } from "../scenario/scenario-file.ts";
 import { parseDuration } from "../sim/index.ts";
 import type { OwnParts } from "../trial/extensions.ts";
-import { brokenBy, type FailOn } from "../trial/outcome/demands.ts";
-import { headlineOf } from "../trial/outcome/headline.ts";
+import { headlineOf } from "../trial/summary/headline.ts";
 import { OUTAGE_FROM } from "../trial/outcome/outcome.ts";
-import { briefly, groupedOutages, outageWords } from "../trial/outcome/words.ts";
+import { brokenBy, type FailOn } from "../trial/outcome/requirements.ts";
 import type { TrialResult } from "../trial/result.ts";
+import { briefly, groupedOutages, outageWords } from "../trial/summary/format-outcome.ts";
 import { runTrial } from "../trial/trial.ts";
 import { suggestion } from "../util/nearest.ts";
 import { UsageError } from "../util/usage-error.ts";
@@ -142,7 +142,7 @@ export function expectTrial(
     list.map((seed) => {
       const result = run(seed);
       if (result.outcome.acknowledged === 0) throw failure("something to be written", result);
-      const broken = brokenBy(failOn, result.outcome);
+      const broken = brokenBy(failOn, result);
       if (broken !== null) throw failure(allowed(failOn), result, broken);
       return result;
     });
@@ -260,12 +260,12 @@ function describe(
   },
 ): string {
   const { verdict, violations, why, seed, scenario, variant, plan, fingerprint } = result;
-  const { text, more } = headlineOf(result);
+
   const lines = [
     found === null
       ? `${scenario.name}: expected ${expected}; seed ${seed} is ${verdict}${why === null ? "" : `: ${why}`}`
       : `${scenario.name}: ${found} under seed ${seed}, expected ${expected}`,
-    `  outcome      ${text}${more === "" ? "" : `: ${more}`}`,
+    `  outcome      ${headlineOf(result)}`,
     ...groupedOutages(result.outcome)
       .slice(0, OUTAGES_TOLD)
       .map((outage) => `  down         ${outageWords(outage)}`),

@@ -1,6 +1,7 @@
 /**
- * History files, line by line: NDJSON, Jepsen's EDN and the logs of Kafka's verifiable clients in, told
- * apart by their first line; NDJSON or EDN out, by the file's ending.
+ * Reads and writes history files. The input format (NDJSON, Jepsen's EDN, or the log of Kafka's
+ * verifiable clients) is detected from the first line. The output format follows the file
+ * extension.
  */
 import { existsSync, statSync, writeFileSync } from "node:fs";
 import { resolve } from "node:path";
@@ -16,29 +17,29 @@ import {
 import { UsageError } from "../util/usage-error.ts";
 import { eachLine } from "./text-file.ts";
 
-/** Text is written in parts: a long history is longer than a string may be. */
+/** Histories are written in chunks, because a long one exceeds the maximum string length. */
 const OPS_PER_PART = 10_000;
 
 type Lines = (line: string) => void;
 
-/** How a file's lines become ops, by what its first line is. */
+/** A parser for one history format. */
 interface Form {
   readonly line: Lines;
   end(): readonly Op[];
-  /** A client's own log: several of them make one history. */
+  /** True if the file is one client's log, to be merged with the logs of other clients. */
   readonly partial?: boolean;
 }
 
 /**
- * Reads a history; several files are the logs of several clients of Kafka's verifiable tools. Throws
- * UsageError with file, line and field when it is no history.
+ * Reads one history file, or merges several logs of Kafka's verifiable clients. Throws UsageError
+ * with the file, line and field on invalid input.
  */
 export function readHistoryFiles(files: readonly string[], cwd: string): Op[] {
   const clients = files.map((argument, process) => {
     const form = readHistoryFile(argument, cwd, process);
     if (files.length === 1 || form.partial === true) return form;
     throw new UsageError(
-      `${argument}: a whole history; several files must be logs of verifiable producers and consumers`,
+      `${argument}: is a whole history; only logs of verifiable producers and consumers can be combined`,
     );
   });
   const [only] = clients;
@@ -59,7 +60,7 @@ function readHistoryFile(argument: string, cwd: string, process: number) {
       form ??= line.trim() === "" ? null : formOf(line, process);
       form?.line(line);
     });
-    // Told to the compiler, which does not see the visits.
+    // The compiler cannot see the assignment in the callback.
     const found = form as Form | null;
     return { ops: found?.end() ?? [], partial: found?.partial };
   } catch (error) {

@@ -7,7 +7,9 @@
 import { existsSync, readdirSync, statSync } from "node:fs";
 import { join } from "node:path";
 import type { Finding } from "../checks/finding.ts";
-import { withKind } from "../checks/waivers/outside.ts";
+import { lossesOf } from "../trial/losses.ts";
+import { statusOf } from "../trial/status.ts";
+import { type Outside, withKind } from "../checks/waivers/outside.ts";
 import type { Override } from "../scenario/overrides.ts";
 import type { Verdict } from "../trial/result.ts";
 import { withFormerNames } from "../util/former-names.ts";
@@ -76,6 +78,7 @@ export function trialLine(
     scenario,
     seed,
     ...(variant === null ? {} : { variant }),
+    status: trial.status,
     verdict,
     ...(why === null ? {} : { why }),
     ...(trial.error === null ? {} : { error: trial.error }),
@@ -93,17 +96,18 @@ export function trialLine(
     ...(violations.length === 0 ? {} : { violations: firstOfEach(violations) }),
     ...(outside.length === 0 ? {} : { outside }),
     ...(goals.length === 0 ? {} : { goals }),
+    ...(trial.warnings.length === 0 ? {} : { warnings: trial.warnings }),
+    ...(trial.losses.length === 0 ? {} : { losses: trial.losses }),
+    coverage: trial.coverage,
     outcome,
   };
 }
 
 /** Of one check, and under one clause, a summary tells the first finding only. */
-function firstOfEach<One extends Finding & { readonly clause?: string }>(
-  findings: readonly One[],
-): One[] {
+function firstOfEach<One extends Finding & Partial<Outside>>(findings: readonly One[]): One[] {
   const seen = new Set<string>();
-  return findings.filter(({ clause, check }) => {
-    const key = `${clause} ${check}`;
+  return findings.filter(({ waiver, bug, check }) => {
+    const key = `${waiver} ${bug?.name} ${check}`;
     return !seen.has(key) && seen.add(key);
   });
 }
@@ -118,7 +122,7 @@ function trialOf(line: TrialLine): JournalTrial {
     withFormerNames({ check, at: 0, description: "", observed: line.why ?? "" });
   const waived = (clause: string) => ({ ...finding(""), clause, waiver: "", because: "" });
   const { file = null, scenario, seed, verdict, fingerprint, events, wallMs } = line;
-  const trial: TrialSummary = {
+  const stored = {
     scenario,
     seed,
     verdict,
@@ -136,7 +140,14 @@ function trialOf(line: TrialLine): JournalTrial {
     outside: (line.outside ?? (line.clauses ?? []).map(waived)).map((one) => withKind(one)),
     failureFile: null,
   };
-  return { trial, file };
+  // Journals of earlier releases lack these fields.
+  const {
+    status = statusOf(stored),
+    losses = lossesOf(stored),
+    coverage = null,
+    warnings = [],
+  } = line;
+  return { trial: { ...stored, status, losses, coverage, warnings }, file };
 }
 
 /** Throws UsageError when the file is no journal; `option`: by which it was named. */

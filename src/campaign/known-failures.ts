@@ -1,25 +1,25 @@
 /**
- * Failures of earlier campaigns, which run first: of each kind a few, the newest first. A kind is what
- * failed and the faults that it needs, as far as those are known. One that has been quiet for long runs no
- * more; its file stays.
+ * Selects the seeds that failed in earlier campaigns, so that they run first. Failures are grouped
+ * by check and required faults, and the newest few of each group are selected. A seed that has
+ * passed many times since is no longer selected, but its file is kept.
  */
 import { appendFileSync, existsSync, readdirSync, readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
 import type { Override } from "../scenario/overrides.ts";
 
-/** Of a scenario, at most so many run first. */
+/** Maximum number of remembered seeds per scenario. */
 const MOST = 50;
 const OF_ONE_KIND = 3;
-/** Campaigns in a row in which it held. */
+/** A seed is retired after passing in this many campaigns. */
 const QUIET_FOR_LONG = 10;
 
-/** What a failure needs, beside its file. */
+/** Stored next to a failure file. Lists the faults that the failure needs. */
 export const NEEDS_FILE = "needs.json";
 const QUIET_FILE = "quiet.ndjson";
 
 export interface Needs {
   readonly check: string;
-  /** Kinds of faults in the smallest trial that shows it. */
+  /** Fault kinds in the smallest trial that reproduces the failure. */
   readonly faults: readonly string[];
 }
 
@@ -29,7 +29,7 @@ interface Known {
   readonly since: number;
 }
 
-/** `root`: the folder of the store. Damaged files are passed over. */
+/** Returns the seeds to run first. `root` is the store's folder. Damaged files are ignored. */
 export function knownFailures(
   root: string,
   scenario: string,
@@ -58,7 +58,7 @@ export function knownFailures(
   return [...seeds];
 }
 
-/** A known one has held. */
+/** Records that a previously failing seed has passed. */
 export function noteQuiet(
   root: string,
   scenario: string,
@@ -70,7 +70,7 @@ export function noteQuiet(
   appendFileSync(join(root, QUIET_FILE), `${line}\n`);
 }
 
-/** By seed: when it held. */
+/** Returns the times at which each seed passed. */
 function quietRuns(root: string, scenario: string, variant: string | null): Map<string, number[]> {
   const runs = new Map<string, number[]>();
   const path = join(root, QUIET_FILE);
@@ -84,7 +84,10 @@ function quietRuns(root: string, scenario: string, variant: string | null): Map<
   return runs;
 }
 
-/** null: none, damaged, of another variant or other settings, or of Kafka's own code. */
+/**
+ * Returns null if the file is missing or damaged, or is for another variant, other settings or real
+ * Kafka.
+ */
 function readKnown(
   folder: string,
   variant: string | null,

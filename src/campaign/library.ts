@@ -1,4 +1,4 @@
-/** Finds scenario files: the shipped ones by name, any other by path. */
+/** Finds scenario files: shipped scenarios by name, all others by path. */
 import { existsSync, readdirSync, readFileSync, statSync } from "node:fs";
 import { basename, dirname, isAbsolute, join, relative, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
@@ -13,28 +13,28 @@ import { nearest } from "../util/nearest.ts";
 import { UsageError } from "../util/usage-error.ts";
 import { decodeText } from "./text-file.ts";
 
-// Whoever finds scenarios here can run what they name.
+// Scenarios may name applications, so their runtimes must be available.
 installApplications();
 
 export interface ScenarioSource {
-  /** As in messages and commands: a shipped name or a path. */
+  /** The shipped name or path, as it appears in messages and commands. */
   readonly argument: string;
-  /** Path for messages, relative to the working directory where that is shorter. */
+  /** Path for messages, relative to the working directory if the file is inside it. */
   readonly file: string;
   readonly text: string;
 }
 
-/** An application in the place of a scenario. */
+/** Matches an application that is given instead of a scenario. */
 const MODULE = /\.([cm]?[jt]s|jar|args)$/;
 
 /**
- * Two instances of an application that are killed, paused and cut off, on three brokers that nothing
- * happens to.
+ * Builds the default scenario for an application: two instances are killed, paused and partitioned,
+ * while three brokers stay healthy.
  */
 export function scenarioOfModule(module: string): string {
   const name = nameOfModule(module);
   return `name: ${name}
-description: ${JSON.stringify(`${basename(module)} as it is, while its instances are killed, paused and cut off`)}
+description: ${JSON.stringify(`Runs ${basename(module)} unmodified while its instances are killed, paused and partitioned`)}
 duration: 30s
 topics: []
 apps:
@@ -45,7 +45,7 @@ nemesis:
 `;
 }
 
-/** The folder that holds package.json: one above `dist`, or two above the sources. */
+/** Returns the folder that contains kafka-trial's package.json. */
 export function packageRoot(): string {
   let folder = dirname(fileURLToPath(import.meta.url));
   while (!existsSync(join(folder, "package.json"))) {
@@ -56,15 +56,15 @@ export function packageRoot(): string {
   return folder;
 }
 
-/** Shipped files that had another name in earlier releases. */
+/** Shipped files that were renamed after a release, by their old path. */
 const RENAMED: { readonly [former: string]: string } = {
   "examples/orders/mended.js": "examples/orders/fixed.js",
   "examples/orders/mended.yaml": "examples/orders/fixed.yaml",
 };
 
 /**
- * A file or folder that somebody names. What is not in the working directory may be in the package: the
- * documents name its scenarios and examples by their paths there.
+ * Resolves a path from the command line. A file that is not in the working directory is looked up
+ * in the package, because the manual refers to shipped scenarios and examples by their paths.
  */
 export function placeOfFile(argument: string, cwd: string): string {
   const own = resolve(cwd, argument);
@@ -80,7 +80,7 @@ export function shippedScenarios(): string[] {
     .sort();
 }
 
-/** Reads a scenario by shipped name or path. Throws UsageError when there is none. */
+/** Reads a scenario by shipped name or path. Throws UsageError if it does not exist. */
 export function findScenario(argument: string, cwd: string): ScenarioSource {
   const isPath = /[/\\]|\.ya?ml$/.test(argument) || MODULE.test(argument) || argument === ".";
   if (!isPath) {
@@ -108,8 +108,8 @@ export function findScenario(argument: string, cwd: string): ScenarioSource {
 }
 
 /**
- * Reads the scenarios that a pattern such as `jepsen*` names: shipped ones, or files of a folder. Anything
- * else names one. Throws UsageError when there is none.
+ * Reads all scenarios that match a pattern such as `jepsen*`, or the one scenario that `argument`
+ * names. Throws UsageError if nothing matches.
  */
 export function findScenarios(argument: string, cwd: string): ScenarioSource[] {
   if (!/[*?]/.test(argument)) return [findScenario(argument, cwd)];
@@ -124,7 +124,7 @@ export function findScenarios(argument: string, cwd: string): ScenarioSource[] {
     .replace(/\?/g, ".");
   const found = names.filter((name) => new RegExp(`^${form}$`).test(name));
   if (found.length > 0) return found.map((name) => findScenario(folder + name, cwd));
-  // The nearest by the part that is written out: `jepson*` means what begins like it.
+  // Suggest a name by the literal prefix of the pattern, so that `jepson*` finds `jepsen-2013`.
   const written = pattern.replace(/^[*?]+|[*?].*$/g, "");
   const near = nearest(
     written,
@@ -132,7 +132,7 @@ export function findScenarios(argument: string, cwd: string): ScenarioSource[] {
   );
   const name = names.find((one) => near !== null && one.startsWith(near));
   const hint =
-    name === undefined ? "See: trial list scenarios." : `The nearest is "${folder}${name}".`;
+    name === undefined ? "See: trial list scenarios." : `Did you mean "${folder}${name}"?`;
   throw new UsageError(`no scenario matches "${argument}". ${hint}`);
 }
 
@@ -158,7 +158,7 @@ function checkFile(path: string, argument: string, what: string): void {
 
 const parsed = new Map<string, ScenarioFile>();
 
-/** A campaign needs the same few scenarios again and again. */
+/** Parses a scenario, caching the result: a campaign needs the same few files repeatedly. */
 export function parseOnce(source: ScenarioSource): ScenarioFile {
   const key = `${source.file}\n${source.text}`;
   let file = parsed.get(key);
@@ -210,8 +210,8 @@ function prepare(module: string): void {
 }
 
 /**
- * Modules that a scenario names: beside its file, or from the working directory on, as failure files name
- * them.
+ * Resolves the module paths in a scenario, relative to the scenario file or else to the working
+ * directory.
  */
 class Modules {
   readonly #file: ScenarioFile;
@@ -223,12 +223,12 @@ class Modules {
     this.#folder = folder;
   }
 
-  /** Anything else than a path is left to the schema. */
+  /** Values that are not paths are returned unchanged, for the schema to reject. */
   find(module: unknown, path: readonly PropertyKey[]): unknown {
     if (typeof module !== "string" || module === "") return module;
     const beside = isAbsolute(module) ? module : join(this.#folder, module);
     const found = [beside, module].find((one) => isModule(one) || (existsSync(one) && isJava(one)));
-    // Machines are named after the last part of the path.
+    // Nodes are named after the last path segment, so `.` and `..` must be resolved.
     if (found !== undefined) return /^\.\.?$/.test(basename(found)) ? resolve(found) : found;
     const folder = dirname(beside);
     const near = nearest(basename(module), existsSync(folder) ? readdirSync(folder) : []);
@@ -238,7 +238,7 @@ class Modules {
     return module;
   }
 
-  /** Throws ScenarioError with all that are not there. */
+  /** Throws a ScenarioError that lists every missing module. */
   complain(): void {
     if (this.#missing.length > 0) throw ScenarioError.of(this.#file.file, this.#missing);
   }

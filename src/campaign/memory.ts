@@ -1,11 +1,11 @@
-/** Refuses a trial that does not fit into the memory that Node may use, before it has eaten it. */
+/** Rejects a trial that would not fit in Node's heap, before it starts. */
 import { getHeapStatistics } from "node:v8";
 import type { Scenario } from "../scenario/scenario.ts";
 import { ScenarioError } from "../scenario/scenario-error.ts";
-import { grouped, plural } from "../trial/outcome/words.ts";
 import { sizeOf } from "../trial/size.ts";
+import { grouped, plural } from "../util/numbers.ts";
 
-/** Throws ScenarioError. `file` is the scenario's, for the message; `limit` in bytes. */
+/** Throws ScenarioError if the scenario needs more than `limit` bytes. `file` is for the message. */
 export function refuseTooLarge(
   scenario: Scenario,
   file: string,
@@ -24,7 +24,7 @@ export function refuseTooLarge(
     null,
     most === "partitions" ? "topics" : "producers",
     `${what} need more than ${gigabytes(bytes)} of memory, and Node may use ${gigabytes(limit)}. ` +
-      `Take fewer, or allow more: NODE_OPTIONS=--max-old-space-size=${megabytes}`,
+      `Reduce the scenario, or raise the limit: NODE_OPTIONS=--max-old-space-size=${megabytes}`,
   );
 }
 

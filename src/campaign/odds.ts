@@ -1,14 +1,17 @@
-/** How often something shows, from how often it did, and what silence is worth. */
+/**
+ * Statistics for intermittent failures: their rate, and how many passing seeds show that one is
+ * fixed.
+ */
 
 export interface Rate {
   readonly shown: number;
   readonly seeds: number;
-  /** Between which the true rate lies, 95 times in 100 (Clopper and Pearson). */
+  /** The 95% Clopper-Pearson confidence interval of the rate. */
   readonly low: number;
   readonly high: number;
 }
 
-/** Outside of the interval, on each side. */
+/** Probability outside the interval on each side. */
 const TAIL = 0.025;
 const HALVINGS = 60;
 
@@ -18,7 +21,7 @@ export function rateOf(shown: number, seeds: number): Rate {
   return { shown, seeds, low, high };
 }
 
-/** The least probability for which it holds. */
+/** Finds the smallest probability for which `holds` is true, by bisection. */
 function solve(holds: (p: number) => boolean): number {
   let [from, to] = [0, 1];
   for (let i = 0; i < HALVINGS; i++) {
@@ -29,11 +32,11 @@ function solve(holds: (p: number) => boolean): number {
   return (from + to) / 2;
 }
 
-/** That at most `most` of `trials` show it, each with probability `p`. */
+/** The binomial probability of at most `most` successes in `trials`. */
 function atMost(most: number, trials: number, p: number): number {
   if (p <= 0) return 1;
   if (p >= 1) return most >= trials ? 1 : 0;
-  // Logarithms: the first terms of many trials are too small for numbers.
+  // Use logarithms, because the first terms underflow when there are many trials.
   let term = trials * Math.log1p(-p);
   const step = Math.log(p) - Math.log1p(-p);
   let sum = 0;
@@ -44,17 +47,20 @@ function atMost(most: number, trials: number, p: number): number {
   return Math.min(1, sum);
 }
 
-/** Seeds in a row without it, after which it is gone with so much certainty; `rate` was its rate before. */
+/**
+ * Returns how many consecutive passing seeds show, with `certainty`, that a failure with this rate
+ * is gone.
+ */
 export function quietSeeds(rate: number, certainty: number): number {
   return Math.ceil(Math.log1p(-certainty) / Math.log1p(-Math.min(rate, 1 - Number.EPSILON)));
 }
 
-/** With nothing seen in `trials`, the rate is below this 95 times in 100. */
+/** The rule of three: after n trials without an event, its rate is below 3/n with 95% confidence. */
 const NOTHING_SEEN = 3;
 
 /**
- * How likely some of the next trials find a kind of thing that none has found yet. What was seen once is as
- * likely as what was not seen at all (Good and Turing). `seen`: how often each kind was.
+ * Estimates the probability that the next `next` trials find a new kind of result (Good-Turing).
+ * `seen` has the count of each kind so far.
  */
 export function chanceOfNews(seen: readonly number[], trials: number, next: number): number {
   const once = seen.filter((count) => count === 1).length;

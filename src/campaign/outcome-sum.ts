@@ -1,4 +1,4 @@
-/** Outcomes of many trials, added up: what was lost in how many, the worst outage, all latencies in one. */
+/** Adds up the outcomes of many trials: totals, the worst outage, and one latency distribution. */
 import { Latencies } from "../trial/outcome/latencies.ts";
 import type { Latency, Outcome } from "../trial/outcome/outcome.ts";
 
@@ -21,10 +21,10 @@ export type OutcomeSummary = { readonly [count in Count]: number } & {
   /** Trials in which acknowledged records were lost. */
   readonly trialsWithLoss: number;
   readonly trialsWithDuplicates: number;
-  /** Shares of the time, over all trials; null without clients. */
+  /** Mean share of time with working writes and reads, or null if there were no such clients. */
   readonly available: Outcome["available"];
   readonly longestOutage: number;
-  /** Records that a reader was behind at most, in any trial. */
+  /** The largest consumer lag in any trial, in records. */
   readonly largestLag: number;
   readonly failover: Outcome["failover"];
   readonly latency: Latency;
@@ -45,7 +45,7 @@ export class OutcomeSum {
 
   add(outcome: Outcome): void {
     const { lost, longestOutage, failover, latency, available } = outcome;
-    // Journals of earlier releases have neither lag nor repeated records.
+    // Journals from earlier releases lack the lag and reprocessing fields.
     for (const name of COUNTS)
       this.#counts.set(name, (this.#counts.get(name) ?? 0) + (outcome[name] ?? 0));
     this.#largestLag = Math.max(this.#largestLag, outcome.lag?.records ?? 0);

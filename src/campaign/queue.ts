@@ -1,26 +1,27 @@
 /**
- * Batches over a queue in Redis, to workers on any number of machines. Retries, and the recovery of batches
- * whose worker died, are BullMQ's; a batch is a job, and its result comes back once.
+ * Distributes batches to workers on other machines through a Redis queue. Each batch is a BullMQ
+ * job, and BullMQ retries the jobs of workers that die.
  *
- * A queue belongs to a build: trials of two builds are two universes. Who leads a campaign says so in a key
- * that expires, so that a worker of another build can tell why it has nothing to do.
+ * Each build has a separate queue, because a seed may run differently in another build. A campaign
+ * announces its build in an expiring key, so that a worker of another build can explain why it is
+ * idle.
  */
 import { randomUUID } from "node:crypto";
 import { type Job, Queue, QueueEvents, Worker } from "bullmq";
 import { Redis } from "ioredis";
 import { UsageError } from "../util/usage-error.ts";
-import type { Cut, CutTask } from "./cut.ts";
+import type { Cut, CutTask } from "./shrink-job.ts";
 import type { Batch, BatchRunner, TrialSummary } from "./task.ts";
 import { TOOL } from "./version.ts";
 
-/** A worker that is silent for so long is dead, and its batch is another's. */
+/** A worker that is silent for this long is presumed dead, and its batch is reassigned. */
 const LOCK_MS = 6_000;
 const LOOKS_FOR_DEAD_MS = 2_000;
-/** A batch that takes so many workers along is run seed by seed, and its bad seed reported. */
+/** A batch that kills this many workers is rerun seed by seed to find the bad seed. */
 const WORKERS_LOST_MOST = 5;
 const PRESENCE_SECONDS = 30;
 const LOOK_MS = 2_000;
-/** Batches waiting for each thread: the next is there when one is done. */
+/** Batches queued per thread, so that no thread waits for its next batch. */
 const PIPELINE = 2;
 const RESULTS_KEPT_SECONDS = 600;
 
@@ -28,12 +29,12 @@ const queueName = (build: string) => `kafka-trial-${build.replaceAll(":", "-")}`
 const LEADS = "kafka-trial-campaign:";
 const THREADS = "kafka-trial-threads:";
 
-/** Throws UsageError when nothing answers at `url`. */
+/** Throws UsageError if no server responds at `url`. */
 export async function connect(url: string): Promise<Redis> {
   if (!/^rediss?:\/\//.test(url)) {
     throw new UsageError(`--queue ${url}: expected an address such as redis://127.0.0.1:6379`);
   }
-  // What BullMQ asks for: a worker waits for its server.
+  // BullMQ requires unlimited retries per request.
   const options = { maxRetriesPerRequest: null, lazyConnect: true, retryStrategy: () => null };
   const redis = new Redis(url, options);
   redis.on("error", () => {});
@@ -41,26 +42,26 @@ export async function connect(url: string): Promise<Redis> {
     await redis.connect();
   } catch {
     redis.disconnect();
-    throw new UsageError(`--queue ${url}: no Redis or Valkey answers there`);
+    throw new UsageError(`--queue ${url}: no Redis or Valkey server responded`);
   }
   redis.options.retryStrategy = (times: number) => Math.min(times * 200, 2_000);
   return redis;
 }
 
-/** Who works waits for a server that is gone; `tell` says why nothing goes on. */
+/** Reports when the connection to the server is lost and restored. */
 function tellSilence(redis: Redis, url: string, tell: (text: string) => void): void {
   let isSilent = false;
   redis.on("reconnecting", () => {
-    if (!isSilent) tell(`${url} does not answer any more; waiting for it\n`);
+    if (!isSilent) tell(`${url} is not responding; waiting for it\n`);
     isSilent = true;
   });
   redis.on("ready", () => {
-    if (isSilent) tell(`${url} answers again\n`);
+    if (isSilent) tell(`${url} is responding again\n`);
     isSilent = false;
   });
 }
 
-/** Tells every few seconds that it is there, until it is closed or dies. */
+/** Refreshes an expiring key every few seconds. Returns a function that removes the key. */
 function present(redis: Redis, key: string, value: string): () => Promise<unknown> {
   const tell = () => redis.set(key, value, "EX", PRESENCE_SECONDS).catch(() => {});
   void tell();
@@ -78,11 +79,11 @@ async function valuesOf(redis: Redis, prefix: string): Promise<string[]> {
 }
 
 export interface QueueRunner extends BatchRunner {
-  /** Threads of all workers that were there when somebody looked last. */
+  /** Total worker threads at the last poll. */
   readonly threads: number;
 }
 
-/** The campaign's side. */
+/** Creates the campaign's end of the queue. */
 export async function queueRunner(
   url: string,
   tell: (text: string) => void = () => {},
@@ -92,7 +93,7 @@ export async function queueRunner(
   const name = queueName(TOOL.build);
   const queue = new Queue(name, { connection });
   const events = new QueueEvents(name, { connection: connection.duplicate() });
-  // What a server that is gone means is told above.
+  // `tellSilence` already reports connection errors.
   queue.on("error", () => {});
   events.on("error", () => {});
   await events.waitUntilReady();
@@ -118,14 +119,14 @@ export async function queueRunner(
       return Math.max(1, threads) * PIPELINE;
     },
     async run(batch: Batch): Promise<readonly TrialSummary[]> {
-      // Known failures come first.
+      // Previously failing seeds run first.
       const isKnown = batch.seeds.some(({ known }) => known);
       return trialsOf((await answerTo("batch", batch, isKnown)) as Answer);
     },
     cut: (task) => answerTo("cut", { cut: task }, false) as Promise<Cut | null>,
     async close() {
       clearInterval(timer);
-      // Nobody waits for these any more; one that is being run has a lock, and ends by itself.
+      // Remove pending jobs. A running job is locked and finishes by itself.
       await jobs.removeAll();
       await leave();
       await Promise.all([queue.close(), events.close()]);
@@ -135,13 +136,13 @@ export async function queueRunner(
 }
 
 /**
- * Jobs until their answers are there. A server without a disk forgets them when it is started again, and
- * one that runs out of memory may evict them: what is gone is added anew, and its answer counts once.
+ * Tracks jobs until their results arrive. Redis can lose jobs on restart or eviction, so missing
+ * jobs are submitted again. Each result is counted once.
  */
 class Jobs {
   readonly #queue: Queue;
   readonly #events: QueueEvents;
-  /** Ids that begin anew with the server would belong to two jobs. */
+  /** Job ids must stay unique across server restarts. */
   readonly #prefix = randomUUID();
   readonly #waiting = new Map<Job, () => void>();
   #next = 1;
@@ -161,7 +162,7 @@ class Jobs {
       });
       const lost = new Promise<typeof LOST>((lose) => this.#waiting.set(job, () => lose(LOST)));
       const answer = job.waitUntilFinished(this.#events);
-      // Of a job that is lost nobody waits for it any more.
+      // The result of a lost job is never awaited.
       answer.catch(() => {});
       try {
         const first = await Promise.race([answer, lost]);
@@ -172,7 +173,7 @@ class Jobs {
     }
   }
 
-  /** Finds those that the server does not have any more. */
+  /** Resubmits the jobs that the server has lost. */
   async addLost(): Promise<void> {
     const waiting = [...this.#waiting];
     const states = await Promise.all(waiting.map(([job]) => job.getState()));
@@ -193,20 +194,20 @@ interface Answer {
 
 function trialsOf(answer: Answer): readonly TrialSummary[] {
   if (answer.trials !== undefined) return answer.trials;
-  throw new UsageError(answer.badFile?.message ?? "a worker gave no answer");
+  throw new UsageError(answer.badFile?.message ?? "a worker returned no result");
 }
 
 export interface QueueWorker {
-  /** Rejects with UsageError when only campaigns of other builds are there. */
+  /** Rejects with UsageError if all running campaigns are from other builds. */
   readonly refused: Promise<never>;
-  /** Once, when what it computes is done. */
+  /** Waits for the running jobs, then disconnects. Call it once. */
   close(): Promise<void>;
 }
 
-/** What a worker gets: seeds to run, or a failure to cut down. */
+/** A job for a remote worker: seeds to run, or a failure to shrink. */
 export type FarJob = Batch | { readonly cut: CutTask };
 
-/** The side of a machine that computes: `threads` jobs at once, by `work`. */
+/** Creates a worker's end of the queue. It runs up to `threads` jobs at a time with `work`. */
 export async function queueWorker(
   url: string,
   threads: number,
@@ -252,7 +253,7 @@ async function refuseOthers(redis: Redis, url: string): Promise<void> {
   if (builds.size === 0 || builds.has(TOOL.build)) return;
   const theirs = [...builds].join(", ");
   throw new UsageError(
-    `the campaign at ${url} is of build ${theirs}, and this worker of ${TOOL.build}: ` +
-      "another build runs other universes",
+    `the campaign at ${url} uses build ${theirs}, but this worker is build ${TOOL.build}: ` +
+      "a seed may run differently in another build",
   );
 }

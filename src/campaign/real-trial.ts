@@ -1,4 +1,4 @@
-/** A trial of Kafka's own code: everything but the cluster is as in any other. */
+/** Runs a trial on real Kafka. Only the cluster differs from a trial on the model. */
 
 import { RealCluster } from "../real-kafka/cluster.ts";
 import type { Installation } from "../real-kafka/installation.ts";
@@ -6,13 +6,13 @@ import { START_DATE } from "../real-kafka/start-date.ts";
 import type { TrialOptions } from "../trial/trial.ts";
 
 export interface RealOptions {
-  /** A folder in which the machines' files are kept; null: they go with the trial. */
+  /** Folder in which to keep the servers' files, or null to delete them after the trial. */
   readonly logs?: string | null;
-  /** Hears of what is done once for all trials to come. */
+  /** Receives progress messages about one-time setup. */
   readonly say?: (text: string) => void;
 }
 
-/** What makes a trial one of real brokers. */
+/** Returns the trial options that replace the model with real brokers. */
 export function onRealKafka(
   installation: Installation,
   { logs = null, say = () => {} }: RealOptions = {},

@@ -1,8 +1,8 @@
 /**
- * Runs a batch of seeds, one after the other. The same code runs in a worker and in the main thread.
+ * Runs a batch of seeds in sequence, in a worker or in the main thread.
  *
- * An exception of the model is a bug of the tool: it becomes a summary of its own, so that the other
- * seeds of the batch and their failures are not lost with it.
+ * An exception is a bug in kafka-trial. It is reported as that seed's result, so the rest of the
+ * batch is not lost.
  */
 import { performance } from "node:perf_hooks";
 import { CannotRunKafka } from "../real-kafka/limits.ts";
@@ -10,6 +10,7 @@ import { resolveScenario } from "../scenario/scenario.ts";
 import { ScenarioError } from "../scenario/scenario-error.ts";
 import type { ScenarioFile } from "../scenario/scenario-file.ts";
 import { failureFile, formatFailureFile } from "../trial/failure-file.ts";
+import { lossesOf } from "../trial/losses.ts";
 import type { Outcome } from "../trial/outcome/outcome.ts";
 import { runTrial, type TrialOptions } from "../trial/trial.ts";
 import { parseOnce } from "./library.ts";
@@ -17,10 +18,10 @@ import { refuseTooLarge } from "./memory.ts";
 import type { Batch, SeedTask, TrialSummary } from "./task.ts";
 import { TOOL } from "./version.ts";
 
-/** What is to be otherwise in all trials, such as the cluster. */
+/** Options that apply to every trial in the batch, such as the cluster backend. */
 type Otherwise = Partial<TrialOptions>;
 
-/** Throws ScenarioError when the file itself cannot be used. */
+/** Throws ScenarioError if the scenario file is invalid. */
 export function runBatch(batch: Batch, otherwise: Otherwise = {}): TrialSummary[] {
   const scenario = parseOnce(batch.source);
   return batch.seeds.map((task) => runSeed(scenario, batch, task, otherwise));
@@ -49,7 +50,11 @@ function runSeed(
       scenario: result.scenario.name,
       seed,
       known,
+      status: result.status,
       verdict,
+      coverage: { evaluated: result.coverage.evaluated, exposure: result.coverage.exposure },
+      warnings: result.warnings,
+      losses: endedEarly ? [] : lossesOf(result),
       why,
       outcome: endedEarly ? null : inShort(result.outcome),
       error: null,
@@ -79,7 +84,7 @@ function inShort(outcome: Outcome): Outcome {
   return { ...outcome, partitions: [], outages: longest };
 }
 
-/** A trial that ended with an exception, or took its worker with it. */
+/** Builds the summary of a trial that threw an exception or killed its worker. */
 export function crashed(
   scenario: string,
   task: SeedTask,
@@ -91,7 +96,11 @@ export function crashed(
     scenario,
     seed: task.seed,
     known: task.known,
+    status: "inconclusive",
     verdict: "unknown",
+    coverage: null,
+    warnings: [],
+    losses: [],
     why: `internal error: ${message}`,
     outcome: null,
     error: error instanceof Error ? (error.stack ?? error.message) : String(error),

@@ -1,28 +1,28 @@
-/** The ways to run batches: on worker threads over the built worker, or in this thread. */
+/** Batch runners: a pool of worker threads, or the current thread. */
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { setImmediate } from "node:timers/promises";
 import type { Piscina } from "piscina";
 import { clustersAtOnce } from "../real-kafka/limits.ts";
 import { UsageError } from "../util/usage-error.ts";
-import type { Cut } from "./cut.ts";
 import { packageRoot } from "./library.ts";
+import type { Cut } from "./shrink-job.ts";
 import type { Batch, BatchRunner, TrialSummary } from "./task.ts";
 import work, { type WorkerAnswer } from "./worker.ts";
 
-/** Batches queued per worker: the next one is there when the last is done. */
+/** Batches queued per worker, so that no worker waits for its next batch. */
 const PIPELINE = 2;
 
 export interface RunnerOptions {
-  /** Each result is waited for, because it may be the last that is wanted: nothing runs in vain. */
+  /** Do not queue batches ahead, because any result may end the campaign. */
   readonly waits?: boolean;
-  /** Somebody looks on, and may press Ctrl-C in the middle of a trial. */
+  /** A user is at the terminal and may press Ctrl-C during a trial. */
   readonly isWatched?: boolean;
 }
 
 /**
- * A thread takes a quarter of a second of CPU time to start, and then a tenth less per trial. What has
- * taken so much CPU time may well take as much again.
+ * A worker thread costs 0.25 CPU seconds to start and then saves a tenth per trial. A campaign that
+ * has already run this long is likely to repay that.
  */
 const THREAD_PAYS_AFTER_MS = 5_000;
 
@@ -32,12 +32,12 @@ function cpuMs(): number {
 }
 
 /**
- * Three semi-spaces of 64 MB. With V8's 16 MB a trial's garbage is collected while much of it still
- * lives: 15% more CPU time.
+ * Three semi-spaces of 64 MB. With V8's default of 16 MB, collections run while much of a trial's
+ * data is still reachable, which costs 15% more CPU time.
  */
 const YOUNG_GENERATION_MB = 192;
 
-/** `workers` threads that stay alive; 0 runs everything in this thread. */
+/** Creates a runner with `workers` threads. With 0, batches run in the current thread. */
 export async function createRunner(
   workers: number,
   options: RunnerOptions = {},
@@ -53,7 +53,7 @@ export function inlineRunner(): BatchRunner {
   return {
     concurrency: 1,
     async run(batch: Batch): Promise<readonly TrialSummary[]> {
-      // Lets signals and timers in between two batches.
+      // Let signals and timers run between batches.
       await setImmediate();
       return trialsOf(await work(batch));
     },
@@ -61,12 +61,15 @@ export function inlineRunner(): BatchRunner {
   };
 }
 
-/** For Kafka's own code: as many threads as the memory holds clusters, and no trial that waits for one. */
+/** Creates a runner for real Kafka, with no more threads than there is memory for clusters. */
 export function realRunner(workers: number): Promise<BatchRunner> {
   return workerRunner(clustersAtOnce(workers), builtWorker(), { waits: true });
 }
 
-/** Runs what is over soon in this thread, and the rest on the runner that `start` makes. */
+/**
+ * Runs batches in the current thread at first, and switches to the runner from `start` if the
+ * campaign runs long.
+ */
 export function beginningRunner(
   start: () => Promise<BatchRunner>,
   spentMs: () => number = cpuMs,
@@ -84,7 +87,7 @@ export function beginningRunner(
   };
 }
 
-/** Threads that stay alive. Throws UsageError when the built worker is not there. */
+/** Starts a fixed pool of worker threads. Throws UsageError if the worker has not been built. */
 export async function workerPool(workers: number, filename = builtWorker()): Promise<Piscina> {
   if (!existsSync(filename)) throw new UsageError("dist/worker.js is missing: run npm run build");
   const { Piscina } = await import("piscina");
@@ -101,7 +104,7 @@ function builtWorker(): string {
   return join(packageRoot(), "dist", "worker.js");
 }
 
-/** `filename` is the built worker. Throws UsageError when it is not there. */
+/** `filename` is the worker bundle. Throws UsageError if it has not been built. */
 export async function workerRunner(
   workers: number,
   filename?: string,

@@ -1,11 +1,17 @@
-/** Whether the process that writes a journal still runs: a second one would do the same seeds again. */
+/**
+ * Detects whether the process that writes a journal is still running, so that `--resume` does not
+ * repeat its seeds.
+ */
 import { readFileSync } from "node:fs";
 import { hostname } from "node:os";
 
 export interface ProcessMark {
   readonly host: string;
   readonly pid: number;
-  /** When it began, in the words of the system: numbers are used again. Null where it does not tell. */
+  /**
+   * The process start time as the OS reports it, or null if unavailable. It guards against pid
+   * reuse.
+   */
   readonly since: string | null;
 }
 
@@ -13,19 +19,19 @@ export function thisProcess(): ProcessMark {
   return { host: hostname(), pid: process.pid, since: sinceOf(process.pid) };
 }
 
-/** Of another machine nobody here knows: what cannot be seen is taken for dead. */
+/** A process on another host cannot be checked and is treated as dead. */
 export function isRunning({ host, pid, since }: ProcessMark): boolean {
   if (host !== hostname() || pid === process.pid) return false;
   try {
     process.kill(pid, 0);
   } catch (error) {
-    // Somebody else's process may not be signalled, and is there all the same.
+    // EPERM means that the process exists but belongs to another user.
     if ((error as NodeJS.ErrnoException).code !== "EPERM") return false;
   }
   return since === sinceOf(pid);
 }
 
-/** On Linux: field 22 of its status, behind a name that may hold anything. */
+/** Reads field 22 of /proc/PID/stat. The fields follow the command name, which may contain spaces. */
 function sinceOf(pid: number): string | null {
   try {
     const status = readFileSync(`/proc/${pid}/stat`, "utf8");

@@ -1,9 +1,10 @@
 /**
- * Decides which seeds run next: the scenarios in turn by time spent, each with its known failures first.
+ * Decides which seeds run next. Scenarios take turns, and each starts with its previously failing
+ * seeds.
  *
- * Time is shared out by weight, so that a slow scenario does not starve the others; one whose faults
- * are drawn from the seed gets more, because there every seed is another trial. Which batch runs when
- * may differ between two campaigns; the set of (scenario, seed) of a closed range does not.
+ * Time is shared by weight, so a slow scenario cannot starve the others. Scenarios with a nemesis
+ * get more, because each seed gives them different faults. The order of batches may vary between
+ * campaigns, but a closed seed range always runs the same trials.
  */
 import type { Override } from "../scenario/overrides.ts";
 import type { ScenarioSource } from "./library.ts";
@@ -17,33 +18,33 @@ export interface CampaignScenario {
   readonly weight: number;
   /** Seeds that failed before; they run first. */
   readonly knownSeeds: readonly string[];
-  /** `--set` and `--config` on top of the file. */
+  /** Values from `--set` and `--config`. */
   readonly overrides?: readonly Override[];
-  /** What ran before the campaign was interrupted. */
+  /** Seeds that ran before the campaign was interrupted. */
   readonly done?: { readonly seeds: ReadonlySet<string>; readonly wallMs: number };
 }
 
-/** Work of a batch: far above what a message costs, small enough for a steady progress line. */
+/** Target duration of a batch: long enough to amortize messaging, short enough for smooth progress. */
 const BATCH_MS = 20;
-/** Over a network a message costs more. */
+/** Target duration of a batch for remote workers, where messaging costs more. */
 export const FAR_BATCH_MS = 500;
 const BATCH_SEEDS_MAX = 200;
-/** What a trial is thought to cost before one has run. */
+/** Estimated duration of a trial before any has run. */
 const FIRST_GUESS_MS = 50;
 /**
- * One trial in so many is run twice: another in each scenario, so that the first round stays short, and never
- * the first of all, for which somebody waits.
+ * One trial in this many runs twice to verify determinism. The position differs by scenario to keep
+ * the first round short, and it is never the very first trial.
  */
 export const VERIFY_EVERY = 50;
 const FIRST_VERIFIED = 1;
 
 export interface ScheduleOptions {
-  /** Only this part. */
+  /** Run only this shard. */
   readonly shard?: Shard | null;
   readonly batchMs?: number;
-  /** Trials end at their first violation. */
+  /** End each trial at its first violation. */
   readonly verdictOnly?: boolean;
-  /** Trials run on Kafka's own code: a release, or a folder of its jars. */
+  /** The real Kafka to run on: a release, or a folder of jars. */
   readonly real?: string | null;
 }
 
@@ -51,11 +52,11 @@ interface Lane {
   readonly scenario: CampaignScenario;
   readonly index: number;
   next: number;
-  /** Known failures that are still to run. */
+  /** Previously failing seeds that have not run yet. */
   readonly known: string[];
-  /** Handed out, in estimated milliseconds by weight: the lane with the least is next. */
+  /** Estimated milliseconds scheduled so far, divided by weight. The lane with the least runs next. */
   spent: number;
-  /** Moving average; 0 when nothing has come back. */
+  /** Moving average, or 0 before the first result. */
   msPerTrial: number;
 }
 
@@ -96,7 +97,7 @@ export class Schedule {
     });
   }
 
-  /** Trials in all; null when the range is open. */
+  /** Total number of trials, or null if the range is open. */
   get total(): number | null {
     const { from, to } = this.#range;
     if (to === Number.POSITIVE_INFINITY) return null;
@@ -111,7 +112,7 @@ export class Schedule {
     return total;
   }
 
-  /** The next batch, or null when all seeds are handed out. */
+  /** Returns the next batch, or null if all seeds have been scheduled. */
   next(): Batch | null {
     let lane: Lane | null = null;
     for (const candidate of this.#lanes) {
@@ -121,7 +122,7 @@ export class Schedule {
     if (lane === null) return null;
     const known = lane.known.shift();
     if (known !== undefined) {
-      // Alone: a seed that took its worker down before must not take others with it.
+      // Run it alone, in case it crashes its worker again.
       return this.#batch(lane, [{ seed: known, verify: false, known: true }]);
     }
     const { knownSeeds, done } = lane.scenario;
@@ -132,7 +133,7 @@ export class Schedule {
     while (seeds.length < size && lane.next <= this.#range.to) {
       const seed = String(lane.next);
       const place = lane.next - this.#range.from + lane.index;
-      // Of a variant people ask whether it is caught.
+      // With a variant, the only question is whether it is caught, so skip verification.
       const verify = this.#variant === null && place % VERIFY_EVERY === FIRST_VERIFIED;
       const isMine = this.#isMine(lane.next, lane.index);
       lane.next++;
@@ -143,7 +144,7 @@ export class Schedule {
     return seeds.length === 0 ? this.next() : this.#batch(lane, seeds);
   }
 
-  /** What the trials of a batch took. */
+  /** Updates the cost estimate with the measured duration of a batch. */
   learn(batch: Batch, wallMs: number): void {
     const lane = this.#lanes[batch.scenario] as Lane;
     const each = Math.max(0.05, wallMs / batch.seeds.length);
@@ -166,12 +167,15 @@ export class Schedule {
     return /^(0|[1-9]\d*)$/.test(seed) && Number(seed) >= from && Number(seed) <= to;
   }
 
-  /** One of the range stays in its part: other machines may not know it. */
+  /**
+   * A remembered seed inside the range stays in its normal shard, since other machines may not
+   * remember it.
+   */
   #isKnownMine(seed: string, place: number, lane: number): boolean {
     return this.#isInRange(seed) ? this.#isMine(Number(seed), lane) : isInShard(this.#shard, place);
   }
 
-  /** Shards differ from scenario to scenario: each runs some of the first seeds. */
+  /** The assignment is offset by scenario, so that every shard gets some of the first seeds. */
   #isMine(seed: number, lane: number): boolean {
     return isInShard(this.#shard, seed - this.#range.from + lane);
   }

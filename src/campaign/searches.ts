@@ -1,14 +1,14 @@
-/** What is compared in the kill table: the trials of the scenario, and the same ones with blind faults. */
+/** The search strategies that `trial variants` compares. */
 import type { ResolvedScenario } from "../scenario/scenario.ts";
 
 export const SEARCHES = {
-  swarm: "strikes at dangerous moments, over links that are slow in turns (PCT)",
-  blind: "faults at random times only, whatever the cluster does",
+  swarm: "injects faults at critical protocol steps, and slows links in turn (PCT)",
+  blind: "injects faults at random times, regardless of the cluster's state",
 } as const;
 export type SearchName = keyof typeof SEARCHES;
 export const SEARCH_NAMES = Object.keys(SEARCHES) as readonly SearchName[];
 
-/** The scenario of one seed as the search has it; one without a nemesis is the same in both. */
+/** Adapts a scenario to a search strategy. A scenario without a nemesis is returned unchanged. */
 export function searchedScenario(name: SearchName, resolved: ResolvedScenario): ResolvedScenario {
   const { scenario, drawn } = resolved;
   const { nemesis } = scenario;

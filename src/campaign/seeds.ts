@@ -1,9 +1,9 @@
-/** Seeds of a campaign: `A..B`, `A..` or one number on. A seed is text; ranges are of whole numbers. */
+/** Parses a campaign's seed range: `A..B`, `A..` or a single number. */
 import { UsageError } from "../util/usage-error.ts";
 
 export interface SeedRange {
   readonly from: number;
-  /** Included; Infinity for `A..`. */
+  /** Inclusive. Infinity for `A..`. */
   readonly to: number;
 }
 

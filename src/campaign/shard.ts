@@ -1,8 +1,8 @@
-/** One of several equal parts of a campaign: every machine of a CI matrix runs its own. */
+/** Splits a campaign into equal shards, one for each machine in a CI matrix. */
 import { UsageError } from "../util/usage-error.ts";
 
 export interface Shard {
-  /** From 1. */
+  /** Starts at 1. */
   readonly number: number;
   readonly of: number;
 }
@@ -12,14 +12,14 @@ export function parseShard(text: string): Shard {
   const match = /^(\d+)\/(\d+)$/.exec(text.trim());
   const [number, of] = [Number(match?.[1]), Number(match?.[2])];
   if (match !== null && number >= 1 && number <= of) return { number, of };
-  throw new UsageError(`--shard ${text}: expected a part such as 3/10, from 1/10 to 10/10`);
+  throw new UsageError(`--shard ${text}: expected a shard such as 3/10, from 1/10 to 10/10`);
 }
 
 export function shardWords({ number, of }: Shard): string {
   return `${number}/${of}`;
 }
 
-/** How many of the places from `first` on, `count` of them, are this part's. */
+/** Counts how many of the `count` positions starting at `first` belong to the shard. */
 export function countInShard(shard: Shard | null, first: number, count: number): number {
   if (shard === null) return count;
   const { number, of } = shard;
@@ -27,7 +27,7 @@ export function countInShard(shard: Shard | null, first: number, count: number):
   return before(first + count) - before(first);
 }
 
-/** Whether what stands at this place of a list is this part's; in turn, so that all parts take equally long. */
+/** Positions are assigned round-robin, so that all shards take about the same time. */
 export function isInShard(shard: Shard | null, place: number): boolean {
   return shard === null || place % shard.of === shard.number - 1;
 }

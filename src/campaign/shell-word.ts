@@ -1,6 +1,6 @@
-/** Words of a command that people copy. */
+/** Quoting for commands that users copy and paste. */
 
-/** Quotes for a shell where that is needed. */
+/** Quotes `text` for a POSIX shell if needed. */
 export function shellWord(text: string): string {
   return /^[A-Za-z0-9_./:=@%+,-]+$/.test(text) ? text : `'${text.replaceAll("'", "'\\''")}'`;
 }

@@ -1,9 +1,9 @@
 /**
- * The store of results: `store/<scenario>/<seed>/failure.json`, `store/latest`, and the journals of
- * campaigns.
+ * The result store: `store/<scenario>/<seed>/failure.json`, the `store/latest` link, and campaign
+ * journals.
  *
- * A journal is NDJSON with one line per trial, appended when the trial ends, so that it survives the
- * death of the campaign. Everything is written synchronously, for the same reason.
+ * A journal is NDJSON with one line per trial, appended as each trial ends. All writes are
+ * synchronous, so results survive if the process is killed.
  */
 import {
   appendFileSync,
@@ -31,7 +31,7 @@ import { TOOL } from "./version.ts";
 export class Store {
   readonly #cwd: string;
   readonly #root: string;
-  /** Why something could not be written, the first time: results are told whatever happens here. */
+  /** The first write error, if any. Results are still printed when the store is not writable. */
   problem: string | null = null;
   #journal: string | null = null;
 
@@ -41,8 +41,8 @@ export class Store {
   }
 
   /**
-   * Writes a failure file and points `store/latest` at its folder; returns the path from here, or null when
-   * it cannot be written. Other settings under the same seed are another trial, with a folder of its own.
+   * Writes a failure file and points `store/latest` at its folder. Returns the relative path, or
+   * null on a write error. The same seed with different settings gets a separate folder.
    */
   writeFailure(
     scenario: string,
@@ -58,7 +58,7 @@ export class Store {
       }
       const path = join(folder, "failure.json");
       mkdirSync(folder, { recursive: true });
-      // Complete or not there: a reader never sees half a file.
+      // Write and rename, so that a reader never sees a partial file.
       writeFileSync(`${path}.new`, text);
       renameSync(`${path}.new`, path);
       this.#pointLatest(folder);
@@ -66,7 +66,7 @@ export class Store {
     });
   }
 
-  /** Writes a recording as its parts come, in a folder of its own; returns the path, or null as above. */
+  /** Streams a recording into a new folder. Returns the relative path, or null on a write error. */
   writeRecording(scenario: string, seed: string, parts: Iterable<string>): string | null {
     return this.#trying(() => {
       let folder = join(this.#root, scenario, folderName(seed, null));
@@ -89,7 +89,7 @@ export class Store {
     });
   }
 
-  /** Writes a file beside others of the store; false when it cannot be written. */
+  /** Writes an auxiliary file. Returns false on a write error. */
   write(path: string, text: string): boolean {
     return this.#trying(() => writeFileSync(path, text) ?? true) ?? false;
   }
@@ -103,7 +103,7 @@ export class Store {
     }
   }
 
-  /** Begins the journal of a campaign; returns its path from here, or null when it cannot be written. */
+  /** Starts a campaign's journal. Returns the relative path, or null on a write error. */
   beginJournal(header: JournalHeader, now: Date): string | null {
     this.#journal = this.newJournal(now);
     if (this.#journal === null) return null;
@@ -112,19 +112,19 @@ export class Store {
     return this.#journal === null ? null : relative(this.#cwd, this.#journal);
   }
 
-  /** The path of a journal that begins now; null when there is no place for it. */
+  /** Returns the path for a new journal, or null if its folder cannot be created. */
   newJournal(now: Date): string | null {
     const folder = this.journals;
     if (this.#trying(() => mkdirSync(folder, { recursive: true }) ?? folder) === null) return null;
     return join(folder, journalName(folder, now));
   }
 
-  /** The folder of the journals. */
+  /** The folder that contains the journals. */
   get journals(): string {
     return join(this.#root, "campaigns");
   }
 
-  /** Goes on with a journal; its last line may have been cut off. */
+  /** Reopens a journal for appending. Its last line may be incomplete. */
   continueJournal(path: string, now: Date): void {
     this.#journal = path;
     this.#trying(() => appendFileSync(path, "\n"));
@@ -156,7 +156,7 @@ export class Store {
     if (done === null) this.#journal = null;
   }
 
-  /** Seeds of earlier failures under this variant and these settings: known-failures.ts. */
+  /** Returns the seeds that failed before with this variant and these settings. */
   knownSeeds(
     scenario: string,
     variant: string | null,
@@ -175,12 +175,12 @@ export class Store {
       rmSync(link, { force: true });
       symlinkSync(relative(dirname(link), resolve(folder)), link);
     } catch {
-      // File systems without symbolic links: `latest` is a convenience.
+      // Some file systems have no symbolic links, and `latest` is only a convenience.
     }
   }
 }
 
-/** Names are in the order of the campaigns, also after somebody has set the clock back. */
+/** Journal names sort in creation order, even if the clock was set back. */
 function journalName(folder: string, now: Date): string {
   const nameOf = (time: Date) => `${time.toISOString().replace(/[:.]/g, "-")}.ndjson`;
   const last = readdirSync(folder)
@@ -194,7 +194,7 @@ function journalName(folder: string, now: Date): string {
 
 const JOURNAL = /^(\d{4}-\d\d-\d\d)T(\d\d)-(\d\d)-(\d\d)-(\d{3})Z\.ndjson$/;
 
-/** Whether there is a failure file of another trial: with other settings, or not on the same code. */
+/** True if `path` holds the failure file of a trial with different settings or another backend. */
 function isOfAnother(path: string, text: string): boolean {
   if (!existsSync(path)) return false;
   const trialOf = (file: string) => {
@@ -204,12 +204,15 @@ function isOfAnother(path: string, text: string): boolean {
   try {
     return trialOf(readFileSync(path, "utf8")) !== trialOf(text);
   } catch {
-    // Damaged: it may go.
+    // A damaged file may be overwritten.
     return false;
   }
 }
 
-/** A folder name for any text; what cannot be in one becomes `_` with a number that tells it apart. */
+/**
+ * Turns a seed into a safe folder name. If characters must be replaced, a hash keeps names
+ * distinct.
+ */
 export function folderName(seed: string, variant: string | null): string {
   const whole = variant === null ? seed : `${seed}+${variant}`;
   const safe = whole.replace(/[^A-Za-z0-9._+-]/g, "_").slice(0, 80);

@@ -1,9 +1,17 @@
 /**
- * What a campaign found, added up trial by trial.
- *
- * Examples are the first by (scenario, seed), not by arrival, so that two campaigns over the same seeds
- * say the same although their workers finished in another order.
+ * Accumulates a campaign's results. Example trials are chosen by scenario and seed rather than by arrival,
+ * so the summary does not depend on the order in which workers finish.
  */
+import type { KnownBug } from "../checks/waivers/known-bugs.ts";
+import type { Loss } from "../trial/losses.ts";
+import {
+  knownBugsOf,
+  noStatuses,
+  type Status,
+  type StatusCounts,
+  worstStatus,
+} from "../trial/status.ts";
+import { CoverageSum } from "./coverage-sum.ts";
 import { GOALS } from "../checks/goal-descriptions.ts";
 import { waiversOf } from "../checks/waivers/table.ts";
 import type { CampaignEnd } from "./campaign.ts";
@@ -14,7 +22,7 @@ import { isFailure, isNondeterministic, type TrialSummary } from "./task.ts";
 export interface ScenarioCounts {
   readonly name: string;
   readonly expectedOutside: readonly string[];
-  /** What became of the users' data. */
+  readonly statuses: StatusCounts;
   readonly outcomes: OutcomeSum;
   trials: number;
   held: number;
@@ -23,15 +31,24 @@ export interface ScenarioCounts {
   events: number;
   virtualMicros: number;
   wallMs: number;
-  /** Trials by clause in which something was outside the guarantee. */
+  /** Number of trials with a waived finding, by clause. */
   readonly clauses: Map<string, number>;
 }
 
-/** What was lost outside the guarantee under one clause in one scenario. */
+/** How many trials had something, and the first of them. */
+export interface Occurrences {
+  trials: number;
+  scenario: string;
+  seed: string;
+}
+
+export type LossTotal = Occurrences & Omit<Loss, "records"> & { records: number };
+
+/** The waived findings of one scenario under one clause. */
 export interface OutsideCount {
   readonly scenario: string;
   readonly clause: string;
-  /** Of the trial that it is told by. */
+  /** The waiver in the example trial, which `seed`, `observed` and `because` also describe. */
   waiver: string;
   readonly checks: Set<string>;
   trials: number;
@@ -44,25 +61,25 @@ export interface FailureEntry {
   readonly scenario: string;
   readonly seed: string;
   readonly kind: "violated" | "unknown" | "not deterministic" | "internal error";
-  /** Of the first violation; null when there is none. */
+  /** The first violated check, or null if there was no violation. */
   readonly check: string | null;
   readonly description: string | null;
   readonly observed: string;
-  /** Path of the failure file from here; null when none could be written. */
+  /** Relative path of the failure file, or null if none was written. */
   readonly file: string | null;
   readonly error: string | null;
 }
 
-/** The kinds of faults that a failure needs, and what runs the small trial that shows it. */
+/** The fault kinds that a failure needs, and the command that runs its shrunk trial. */
 export interface FailureNeeds {
   readonly faults: readonly string[];
   readonly command: string;
 }
 
 export interface FailureKind {
-  /** At least one, by seed. */
+  /** At least one trial, sorted by seed. */
   readonly trials: readonly FailureEntry[];
-  /** null: none of them was cut down. */
+  /** Null if none of the trials was shrunk. */
   readonly needs: FailureNeeds | null;
 }
 
@@ -85,10 +102,16 @@ export class CampaignSummary {
   readonly goals = new Map<string, number>();
   readonly outside = new Map<string, OutsideCount>();
   readonly outcomes = new OutcomeSum();
+  readonly statuses = noStatuses();
+  readonly coverage = new CoverageSum();
+  /** Lost records by cause. They add up to the outcome's total. */
+  readonly losses = new Map<string, LossTotal>();
+  readonly knownBugs = new Map<string, Occurrences & KnownBug>();
+  readonly warnings = new Map<string, Occurrences & { readonly warning: string }>();
   end: CampaignEnd | null = null;
-  /** null: none was sent, or the campaign ended before. */
+  /** Null if the canary did not run or did not finish. */
   canary: Canary | null = null;
-  /** By failure file: the faults that it needs, and the small trial that shows it. */
+  /** The results of shrinking, by failure file. */
   readonly needs = new Map<string, FailureNeeds>();
 
   constructor(
@@ -99,6 +122,7 @@ export class CampaignSummary {
         name,
         expectedOutside,
         outcomes: new OutcomeSum(),
+        statuses: noStatuses(),
         trials: 0,
         held: 0,
         violated: 0,
@@ -111,13 +135,21 @@ export class CampaignSummary {
     }
   }
 
-  /** `file` is where its failure file was written. */
+  /** The worst status of any trial. A campaign that cannot be trusted is at best inconclusive. */
+  get status(): Status {
+    const status = worstStatus(this.statuses);
+    const isUntrusted = this.nondeterministic > 0 || this.canary?.caught === false;
+    return isUntrusted && status !== "violated" ? "inconclusive" : status;
+  }
+
+  /** `file` is the path of the trial's failure file, if it has one. */
   add(trial: TrialSummary, file: string | null): void {
     const scenario = this.scenarios.get(trial.scenario);
     if (scenario === undefined) throw new Error(`no scenario ${trial.scenario} in this campaign`);
     for (const counts of [this, scenario]) {
       counts.trials++;
       counts[trial.verdict]++;
+      counts.statuses[trial.status]++;
       counts.events += trial.events;
       counts.virtualMicros += trial.virtualMicros;
       if (trial.outcome !== null) counts.outcomes.add(trial.outcome);
@@ -133,6 +165,33 @@ export class CampaignSummary {
     for (const goal of trial.goals) this.goals.set(goal, (this.goals.get(goal) ?? 0) + 1);
     this.#addOutside(trial, scenario);
     if (isFailure(trial)) this.#addFailure(trial, file);
+    this.coverage.add(trial.coverage);
+    for (const loss of trial.losses) {
+      this.#count(this.losses, loss.cause, { ...loss, records: 0 }, trial).records += loss.records;
+    }
+    for (const bug of knownBugsOf(trial)) this.#count(this.knownBugs, bug.name, bug, trial);
+    for (const warning of new Set(trial.warnings))
+      this.#count(this.warnings, warning, { warning }, trial);
+  }
+
+  /** Counts a trial under `key`, and makes it the example if it is the first by scenario and seed. */
+  #count<Entry>(
+    entries: Map<string, Occurrences & Entry>,
+    key: string,
+    initial: Entry,
+    { scenario, seed }: TrialSummary,
+  ): Occurrences & Entry {
+    const entry = entries.get(key) ?? { ...initial, trials: 0, scenario, seed };
+    entries.set(key, entry);
+    entry.trials++;
+    if (this.#compare({ scenario, seed }, entry) < 0) Object.assign(entry, { scenario, seed });
+    return entry;
+  }
+
+  #compare(a: Omit<Occurrences, "trials">, b: Omit<Occurrences, "trials">): number {
+    if (a.scenario === b.scenario) return compareSeeds(a.seed, b.seed);
+    const order = [...this.scenarios.keys()];
+    return order.indexOf(a.scenario) - order.indexOf(b.scenario);
   }
 
   #addOutside(trial: TrialSummary, scenario: ScenarioCounts): void {
@@ -192,14 +251,10 @@ export class CampaignSummary {
 
   /** Failures by scenario and seed. */
   sortedFailures(): FailureEntry[] {
-    const order = [...this.scenarios.keys()];
-    return [...this.failures].sort(
-      (a, b) =>
-        order.indexOf(a.scenario) - order.indexOf(b.scenario) || compareSeeds(a.seed, b.seed),
-    );
+    return [...this.failures].sort((a, b) => this.#compare(a, b));
   }
 
-  /** One for each check in each scenario. */
+  /** Groups the failures by scenario and check. */
   failureKinds(): FailureKind[] {
     const kinds = new Map<string, FailureEntry[]>();
     for (const failure of this.sortedFailures()) {
@@ -236,7 +291,7 @@ export class CampaignSummary {
     return Object.keys(GOALS).filter((name) => !this.goals.has(name));
   }
 
-  /** Clauses that a scenario expects to see outside the guarantee, and that no trial of it showed. */
+  /** Returns the clauses that a scenario's `expect:` lists but that none of its trials had. */
   expectedButNotSeen(): { readonly scenario: string; readonly clause: string }[] {
     const missing: { scenario: string; clause: string }[] = [];
     for (const { name, expectedOutside, clauses, trials } of this.scenarios.values()) {
@@ -250,7 +305,7 @@ export class CampaignSummary {
   }
 }
 
-/** Numbers by value before other text. */
+/** Orders numeric seeds by value, followed by all other seeds alphabetically. */
 export function compareSeeds(a: string, b: string): number {
   const x = /^\d+$/.test(a) ? Number(a) : Number.POSITIVE_INFINITY;
   const y = /^\d+$/.test(b) ? Number(b) : Number.POSITIVE_INFINITY;

@@ -1,6 +1,6 @@
 /**
- * The same seeds under several settings. Seeds count in rounds: what ran under some settings and not under
- * the others, when time was up, would make the figures tell of the seeds.
+ * Runs the same seeds under several settings (`--with`). A seed counts only once it has run under
+ * all of them, so that every column covers the same seeds.
  */
 import type { Override } from "../scenario/overrides.ts";
 import type { ScenarioSource } from "./library.ts";
@@ -12,18 +12,18 @@ import type { Batch, BatchRunner, TrialSummary } from "./task.ts";
 
 /** A scenario under one combination of settings. */
 export interface Alternative extends CampaignScenario {
-  /** `leader-crash acks=1`: unique in its sweep. */
+  /** Unique within the sweep, such as `leader-crash acks=1`. */
   readonly name: string;
-  /** The scenario's own name. */
+  /** The name of the underlying scenario. */
   readonly scenario: string;
   readonly source: ScenarioSource;
-  /** What distinguishes it. */
+  /** The settings that distinguish this alternative. */
   readonly settings: readonly Override[];
-  /** These and what is the same for all. */
+  /** `settings` plus the overrides that all alternatives share. */
   readonly overrides: readonly Override[];
 }
 
-/** Hands out seed by seed, each under all settings. */
+/** Schedules one seed at a time under every alternative. */
 export class SweepSchedule {
   readonly #alternatives: readonly Alternative[];
   readonly #range: SeedRange;
@@ -36,7 +36,7 @@ export class SweepSchedule {
     this.#variant = variant;
   }
 
-  /** Trials in all; null when the range is open. */
+  /** Total number of trials, or null if the range is open. */
   get total(): number | null {
     const { from, to } = this.#range;
     return to === Number.POSITIVE_INFINITY ? null : (to - from + 1) * this.#alternatives.length;
@@ -53,11 +53,11 @@ export class SweepSchedule {
     return { scenario, source, variant: this.#variant, overrides, seeds };
   }
 
-  /** The order does not depend on what trials cost. */
+  /** This schedule ignores trial costs. */
   learn(): void {}
 }
 
-/** Trials come back under the names of their alternatives. */
+/** Wraps a runner so that each result is named after its alternative. */
 export function namedRunner(
   runner: BatchRunner,
   alternatives: readonly Alternative[],
@@ -73,9 +73,9 @@ export function namedRunner(
   };
 }
 
-/** What complete rounds came to, by alternative. */
+/** Totals per alternative, over the seeds that ran under all alternatives. */
 export class SweepSums {
-  /** Seeds that ran under all settings of a scenario, by scenario. */
+  /** Number of completed seeds per scenario. */
   readonly seeds = new Map<string, number>();
   readonly #alternatives: ReadonlyMap<string, Alternative>;
   readonly #sums = new Map<string, AlternativeSum>();
@@ -115,6 +115,6 @@ export class SweepSums {
 
 export interface AlternativeSum {
   readonly outcomes: OutcomeSum;
-  /** The first seed that lost something. */
+  /** The lowest seed that lost a record. */
   lossSeed: string | null;
 }

@@ -1,20 +1,24 @@
 /**
- * What goes between the campaign and its workers: a batch of seeds out, summaries of trials back.
+ * Messages between a campaign and its workers: batches of seeds, and trial summaries.
  *
- * Plain data without the history: a message stays small whatever the trial did.
+ * Summaries omit the history, so they stay small.
  */
 import type { GroupAccount } from "../checks/group-accounts.ts";
 import type { Override } from "../scenario/overrides.ts";
 import type { Outcome } from "../trial/outcome/outcome.ts";
 import type { OutsideFinding, ReportedFinding, Verdict } from "../trial/result.ts";
-import type { Cut, CutTask } from "./cut.ts";
 import type { ScenarioSource } from "./library.ts";
+import type { Cut, CutTask } from "./shrink-job.ts";
+
+import type { Coverage } from "../trial/coverage.ts";
+import type { Loss } from "../trial/losses.ts";
+import type { Status } from "../trial/status.ts";
 
 export interface SeedTask {
   readonly seed: string;
   /** Run it twice and compare the fingerprints. */
   readonly verify: boolean;
-  /** A seed that failed before. */
+  /** True if this seed failed in an earlier campaign. */
   readonly known: boolean;
 }
 
@@ -24,11 +28,11 @@ export interface Batch {
   readonly source: ScenarioSource;
   readonly variant: string | null;
   readonly seeds: readonly SeedTask[];
-  /** `--set` on top of the file. */
+  /** Values from `--set` and `--config`. */
   readonly overrides?: readonly Override[];
-  /** Trials end at their first violation: what else would have come of them is not told. */
+  /** End each trial at its first violation, without an outcome or a failure file. */
   readonly verdictOnly?: boolean;
-  /** On Kafka's own code: a release, or a folder of its jars. */
+  /** The real Kafka to run on: a release, or a folder of jars. */
   readonly real?: string;
 }
 
@@ -36,11 +40,20 @@ export interface TrialSummary {
   readonly scenario: string;
   readonly seed: string;
   readonly known: boolean;
+  readonly status: Status;
   readonly verdict: Verdict;
+  /** Null if the trial crashed, or if it comes from the journal of an earlier release. */
+  readonly coverage: Pick<Coverage, "evaluated" | "exposure"> | null;
+  readonly warnings: readonly string[];
+  /** Lost records by cause. */
+  readonly losses: readonly Loss[];
   readonly why: string | null;
-  /** Without its lists of partitions, and with the longest outage only; null when the trial ended early. */
+  /**
+   * The outcome without per-partition details and with only the longest outage. Null if the trial
+   * ended early.
+   */
   readonly outcome: Outcome | null;
-  /** Message and stack of a bug in the tool; the verdict is then `unknown`. */
+  /** Message and stack of an internal error. The verdict is then `unknown`. */
   readonly error: string | null;
   readonly violations: readonly ReportedFinding[];
   readonly outside: readonly OutsideFinding[];
@@ -48,23 +61,23 @@ export interface TrialSummary {
   /** What consumer groups did with their records; absent without groups. */
   readonly groups?: readonly GroupAccount[];
   readonly fingerprint: string;
-  /** Of the second run; null when there was none. */
+  /** Fingerprint of the verification run, or null if there was none. */
   readonly secondFingerprint: string | null;
   readonly events: number;
   readonly virtualMicros: number;
   readonly wallMs: number;
-  /** Text of the failure file of a trial that did not hold; null also when only the verdict was wanted. */
+  /** Contents of the failure file. Null if the trial held or only the verdict was requested. */
   readonly failureFile: string | null;
 }
 
-/** Anything that can run batches: worker threads, this thread, or a test. */
+/** Runs batches in worker threads, in the current thread, or on remote workers. */
 export interface BatchRunner {
   /** Batches to keep in flight. */
   readonly concurrency: number;
-  /** Of workers on other machines, now. */
+  /** Current number of threads on remote workers. */
   readonly threads?: number;
   run(batch: Batch): Promise<readonly TrialSummary[]>;
-  /** Where there are threads for it. */
+  /** Shrinks a failure. Only runners with worker threads support this. */
   readonly cut?: (task: CutTask) => Promise<Cut | null>;
   close(): Promise<void>;
 }

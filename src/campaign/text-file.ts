@@ -1,6 +1,7 @@
 /**
- * Text as people's editors save it: UTF-8 with or without a byte-order mark, UTF-16, any line ends. Another
- * encoding is refused by name, because guessing it would garble somebody's text in silence.
+ * Decodes text files as editors save them: UTF-8 with or without a byte order mark, or UTF-16, with
+ * any line endings. Other encodings are rejected, because a wrong guess would silently corrupt the
+ * text.
  */
 import { closeSync, openSync, readSync } from "node:fs";
 import { TextDecoder } from "node:util";
@@ -10,7 +11,7 @@ const CHUNK_BYTES = 4 * 1024 * 1024;
 
 type Encoding = "utf-8" | "utf-16le" | "utf-16be";
 
-/** By the mark, else by the zero bytes that plain letters have in UTF-16. */
+/** Detects the encoding from the byte order mark, or from the zero bytes that ASCII has in UTF-16. */
 function encodingOf(head: Uint8Array): Encoding {
   const [first, second] = head;
   if (first === 0xff && second === 0xfe) return "utf-16le";
@@ -19,7 +20,7 @@ function encodingOf(head: Uint8Array): Encoding {
   return first === 0 && second !== 0 && second !== undefined ? "utf-16be" : "utf-8";
 }
 
-/** Decodes a file part by part. */
+/** Decodes a file in chunks. */
 export class TextReader {
   readonly #argument: string;
   #decoder: TextDecoder | null = null;
@@ -30,11 +31,12 @@ export class TextReader {
     this.#argument = argument;
   }
 
-  /** Throws UsageError where the bytes are no text. */
+  /** Throws UsageError if the bytes are not valid text. */
   read(bytes: Uint8Array, last: boolean): string {
     this.#decoder ??= new TextDecoder(encodingOf(bytes), { fatal: true });
     try {
-      // A carriage return alone ends a line, too. One that ends a part may yet get its line feed.
+      // A lone carriage return also ends a line, unless it ends the chunk, where a line feed may
+      // follow.
       const text = this.#decoder.decode(bytes, { stream: !last }).replace(/\r(?=[^\n])/g, "\n");
       for (let at = text.indexOf("\n"); at >= 0; at = text.indexOf("\n", at + 1)) this.#lines++;
       return text;
@@ -50,15 +52,15 @@ export class TextReader {
     let line = this.#lines;
     for (let i = 0; i < place; i++) if (bytes[i] === 10) line++;
     const byte = (bytes[place] ?? 0).toString(16).padStart(2, "0");
-    return `:${line}: expected UTF-8, found the byte 0x${byte}, as Windows-1252 and Latin-1 have it. Save the file as UTF-8.`;
+    return `:${line}: expected UTF-8, found the byte 0x${byte}, which suggests Windows-1252 or Latin-1. Save the file as UTF-8.`;
   }
 }
 
-/** Place of the first byte that begins no character of UTF-8. */
+/** Returns the index of the first byte that is not valid UTF-8. */
 function firstForeign(bytes: Uint8Array): number {
   let good = 0;
   let bad = bytes.length;
-  // The longest beginning that can be decoded, found by halves.
+  // Binary search for the longest prefix that decodes.
   while (bad - good > 1) {
     const middle = (good + bad) >> 1;
     try {
@@ -76,8 +78,8 @@ export function decodeText(bytes: Uint8Array, argument: string): string {
 }
 
 /**
- * Visits the lines of a file that may be longer than a string can be, until a visit returns false. Throws
- * UsageError where it is no text.
+ * Calls `visit` with each line until it returns false. Handles files larger than the maximum string
+ * length. Throws UsageError if the file is not text.
  */
 export function eachLine(path: string, argument: string, visit: (line: string) => unknown): void {
   const file = openSync(path, "r");

@@ -1,4 +1,7 @@
-/** Version and build of the tool: baked in when the command is built, named as such from sources. */
+/**
+ * The version and commit of kafka-trial. The build fills them in; running from source uses
+ * placeholders.
+ */
 import type { ToolVersion } from "../trial/failure-file.ts";
 
 declare const __TRIAL_VERSION__: string | undefined;

@@ -1,12 +1,12 @@
-/** Entry of a worker thread: piscina calls the default export with each batch, hunt or failure. */
+/** The entry point of worker threads. Piscina calls the default export with each job. */
 import { ScenarioError } from "../scenario/scenario-error.ts";
 import type { TrialOptions } from "../trial/trial.ts";
-import { type Cut, type CutTask, cutDown } from "./cut.ts";
 import { type HuntResult, type HuntTask, hunt } from "./hunt.ts";
 import { runBatch } from "./run-batch.ts";
+import { type Cut, type CutTask, cutDown } from "./shrink-job.ts";
 import type { Batch, TrialSummary } from "./task.ts";
 
-/** Errors lose their class on the way between threads: a bad file comes back as data. */
+/** Errors lose their class when they cross threads, so an invalid file is returned as data. */
 export type WorkerAnswer =
   | { readonly trials: readonly TrialSummary[] }
   | {
@@ -29,7 +29,7 @@ export default function work(
   return job.real === undefined ? answer(job) : onRealCode(job, job.real);
 }
 
-/** The command that gave the batch to this thread has installed the code, and told what was missing. */
+/** The command has already installed Kafka and reported any missing tools. */
 async function onRealCode(batch: Batch, code: string): Promise<WorkerAnswer> {
   const { installKafka } = await import("../real-kafka/installation.ts");
   const { onRealKafka } = await import("./real-trial.ts");

@@ -1,7 +1,7 @@
 /**
- * `trial bisect`: the commit that brought a failure. Each commit is checked out in a folder of its own,
- * built there, and asked by its own command: another build is another universe, so the seed of the failure
- * alone says little, and the seeds after it are tried, too.
+ * `trial bisect`: finds the commit that introduced a failure. Each commit is checked out into a
+ * temporary worktree, built, and tested with its own `trial` command. A seed can run differently in
+ * another build, so the following seeds are tried too.
  */
 import { execFileSync, spawnSync } from "node:child_process";
 import { mkdtempSync, rmSync } from "node:fs";
@@ -52,7 +52,7 @@ export async function bisectCommandLine(
       check,
       seeds,
       failure: file,
-      // A path is one of here, not of the commit.
+      // The path refers to the current directory, not to the checked-out commit.
       scenario: [
         scenario.endsWith(".yaml") ? resolve(io.cwd, scenario) : scenario,
         ...overrides.flatMap(({ key, value }) => ["--set", `${key}=${value}`]),
@@ -70,16 +70,16 @@ export async function bisectCommandLine(
     const last = commits.at(-1) as Commit;
     if (test(last) !== true) {
       io.out(
-        `\n${options.bad} does not show ${check}: more --seeds may help (trial odds tells how many)\n`,
+        `\n${options.bad} does not fail ${check}: more --seeds may help (trial odds estimates how many)\n`,
       );
       return ExitCode.UNKNOWN;
     }
     const first = search(commits, test);
     const missed = rateOf(0, seeds).high;
-    io.out(`\nFIRST WITH ${check}\n  ${first.id} ${first.subject}\n`);
+    io.out(`\nFIRST COMMIT THAT FAILS ${check}\n  ${first.id} ${first.subject}\n`);
     if (seeds > 1)
       io.out(
-        `  a commit that was quiet may still show it in up to ${Math.round(missed * 100)} % of all seeds\n`,
+        `  a commit that passed may still fail with up to ${Math.round(missed * 100)} % of seeds\n`,
       );
     return ExitCode.HELD;
   } finally {
@@ -103,7 +103,7 @@ function gitOf(cwd: string) {
   };
 }
 
-/** After the good one up to the bad one, oldest first. */
+/** Returns the commits after `good` up to and including `bad`, oldest first. */
 function between(git: ReturnType<typeof gitOf>, { good, bad }: BisectOptions): Commit[] {
   const listed = git(
     "log",
@@ -118,7 +118,7 @@ function between(git: ReturnType<typeof gitOf>, { good, bad }: BisectOptions): C
   return commits.map((line) => ({ id: line.slice(0, 40), subject: line.slice(41) }));
 }
 
-/** The last one shows it. Those that cannot be built are left out. */
+/** Binary search, given that the last commit fails. Commits that cannot be built are skipped. */
 function search(commits: readonly Commit[], test: (commit: Commit) => boolean | null): Commit {
   let [quiet, shows] = [-1, commits.length - 1];
   const broken = new Set<number>();
@@ -133,7 +133,7 @@ function search(commits: readonly Commit[], test: (commit: Commit) => boolean | 
   }
 }
 
-/** null: nothing can be run there. */
+/** Returns true if the failure occurs in this checkout, or null if it cannot be built or run. */
 function shows(of: {
   readonly tree: string;
   readonly file: string;
@@ -168,7 +168,7 @@ function shows(of: {
   return found(campaign) ?? replayed;
 }
 
-/** Whether a result has the check among its violations or failures, wherever that build puts them. */
+/** True if a run or campaign result, from any release, reports the check. */
 function mentions(result: unknown, check: string): boolean {
   const { violations = [], failures = [] } = result as {
     readonly violations?: readonly { readonly check?: string }[] | number;

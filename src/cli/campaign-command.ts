@@ -7,228 +7,284 @@ import { FAR_BATCH_MS, Schedule } from "../campaign/schedule.ts";
 import { shardWords } from "../campaign/shard.ts";
 import { Store } from "../campaign/store.ts";
 import { CampaignSummary } from "../campaign/summary.ts";
-import { type BatchRunner, isFailure } from "../campaign/task.ts";
+import { type BatchRunner, isFailure, type TrialSummary } from "../campaign/task.ts";
 import { TOOL } from "../campaign/version.ts";
 import { type CampaignTrial, campaignTrial } from "../ui/report/files/campaign-report.ts";
 import { campaignJson } from "../ui/report/files/json.ts";
-import { overrideWords } from "../ui/report/terminal/commands.ts";
-import { formatTool } from "../ui/report/terminal/run-screen.ts";
+import { commandLines, overrideWords } from "../ui/report/terminal/commands.ts";
 import { settingLines } from "../ui/report/terminal/setting-lines.ts";
-import { grouped, paint, plural, screenWidth, wrap } from "../ui/report/terminal/text.ts";
+import { plural, screenWidth, wrap } from "../ui/report/terminal/text.ts";
 import { UsageError } from "../util/usage-error.ts";
-import { Attendants } from "./campaign-attendants.ts";
-import { CampaignDemands } from "./campaign-demands.ts";
+import { Attendants } from "./background-jobs.ts";
 import { type CampaignPlan, type PlanOptions, planCampaign, rangeWords } from "./campaign-plan.ts";
+import { CampaignDemands } from "./campaign-requirements.ts";
+import { failedLines, readFailOn, reportFailures } from "./ci-output.ts";
 import { Confirmation } from "./confirm.ts";
 import { ExitCode } from "./exit-code.ts";
 import type { Io } from "./io.ts";
 import { jsonLine } from "./json.ts";
 import { readCount, readWorkers } from "./options.ts";
-import { failedLines, readFailOn, reportFailures } from "./pipeline.ts";
 import { Progress } from "./progress.ts";
 import { forRealCode, type RealOptions, realCode, realWords } from "./real-option.ts";
-import { speaker, tellProblem } from "./run-command.ts";
+import { type Output, outputOf, warnAboutStore } from "./output.ts";
 
 export interface CampaignCommandOptions extends PlanOptions, RealOptions {
-  /** Tries on Kafka's own code what the model lost. */
+  /** Rerun the model's losses on real Kafka. */
   readonly confirm?: boolean;
   readonly workers?: string;
   readonly bail?: string;
   readonly verdictOnly?: boolean;
-  /** Of a Redis, through which workers on other machines compute. */
+  /** Redis URL for distributing trials to remote workers. */
   readonly queue?: string;
-  /** False: only tells what is in the journal. */
+  /** If false, only summarize the journal. */
   readonly runs?: boolean;
-  /** Settings to hold against each other: sweep-command.ts. */
+  /** Settings to compare. See sweep-command.ts. */
   readonly with?: readonly string[];
   readonly json?: boolean;
   readonly verbose?: boolean;
   readonly junit?: string;
-  /** Write a page; true: beside the journal. */
+  /** Path of the HTML report, or true to write it next to the journal. */
   readonly report?: string | true;
 }
 
-/** The page of a campaign that runs is written anew so often. */
+/** How often the report is refreshed while the campaign runs. */
 const PAGE_MS = 15_000;
-/** Two interrupts within so many milliseconds are one. */
+/** Two interrupts within this time count as one. */
 const ECHO_MS = 400;
+
+/** A campaign's plan, and everything that accumulates its results. */
+interface Session {
+  readonly plan: CampaignPlan;
+  readonly options: CampaignCommandOptions;
+  readonly store: Store;
+  readonly summary: CampaignSummary;
+  readonly demands: CampaignDemands;
+  readonly confirmation: Confirmation | null;
+  /** Only collected for `--report`. */
+  readonly trials: CampaignTrial[];
+}
 
 export async function campaignCommandLine(
   names: readonly string[],
   options: CampaignCommandOptions,
   io: Io,
 ): Promise<ExitCode> {
-  const bail = readCount("--bail", options.bail, 1);
-  const workers = readWorkers(options.workers) ?? availableParallelism();
+  const limits = {
+    bail: readCount("--bail", options.bail, 1),
+    workers: readWorkers(options.workers) ?? availableParallelism(),
+  };
   readFailOn(options.failOn);
   const store = new Store(io.cwd);
-  const confirmation = options.confirm === true ? new Confirmation() : null;
   const plan = planCampaign(names, settingsOf(options, io), store, io);
-  const { scenarios, range, variant, overrides, budgetMs, resumed } = plan;
-  const code = plan.header.real ?? null;
-  const onCode = confirmation === null ? code : (realCode({ ...options, real: true }, io) ?? code);
+  const { scenarios, variant, resumed } = plan;
+  const session: Session = {
+    plan,
+    options,
+    store,
+    summary: new CampaignSummary(scenarios),
+    demands: new CampaignDemands(readFailOn(plan.failOn), scenarios, variant),
+    confirmation: options.confirm === true ? new Confirmation() : null,
+    trials: [],
+  };
+  const { real = null } = plan.header;
+  const kafka =
+    session.confirmation === null ? real : (realCode({ ...options, real: true }, io) ?? real);
+  if (kafka !== null) await provide(kafka, real !== null && options.queue !== undefined, io);
+  if (resumed !== null) {
+    readJournalTrials(resumed.path, resumed.shown, (trial, at) => count(session, trial, at));
+  }
+  const journal = await runTrials(session, limits, io);
+  await print(session, journal, kafka, outputOf(options, io));
+  return exitCodeOf(session.summary, session.demands);
+}
+
+function count(session: Session, { trial, file }: JournalTrial, elapsedMs: number): void {
+  if (session.options.report !== undefined) session.trials.push(campaignTrial(trial, elapsedMs));
+  session.summary.add(trial, file);
+  session.demands.add(trial);
+  session.confirmation?.add(trial);
+}
+
+/** Returns the path of the journal, or null if it could not be written. */
+async function runTrials(
+  session: Session,
+  { bail, workers }: { readonly bail: number | null; readonly workers: number },
+  io: Io,
+): Promise<string | null> {
+  const { plan, options, store, summary } = session;
+  const { scenarios, range, variant, shard, budgetMs, resumed } = plan;
+  const { real = null } = plan.header;
   const { queue, runs = true, verdictOnly = false } = options;
-  if (onCode !== null) await provide(onCode, code !== null && queue !== undefined, io);
   const batchMs = queue === undefined ? {} : { batchMs: FAR_BATCH_MS };
   const schedule = new Schedule(scenarios, range, variant, {
-    shard: plan.shard,
+    shard,
     verdictOnly,
-    real: code,
+    real,
     ...batchMs,
   });
-  const summary = new CampaignSummary(scenarios);
-  const say = speaker(io, options.json === true);
-  const trials: CampaignTrial[] = [];
-  const demands = new CampaignDemands(readFailOn(plan.failOn), scenarios, variant);
   const before = resumed?.elapsedMs ?? 0;
   const began = io.now() - before;
-  const count = ({ trial, file }: JournalTrial, elapsedMs: number) => {
-    if (options.report !== undefined) trials.push(campaignTrial(trial, elapsedMs));
-    summary.add(trial, file);
-    demands.add(trial);
-    confirmation?.add(trial);
-  };
-  if (resumed !== null) readJournalTrials(resumed.path, resumed.shown, count);
-  say(introduction(plan, summary, schedule.total, runs));
+  const title = titleOf(session);
+  // The result has the title too. It must come first in a log, so only a terminal gets this line.
+  if (io.terminal && runs) io.err(`${wrap(`Running ${title}`, screenWidth(), 2)}\n\n`);
   const threads = runs ? Math.min(workers, schedule.total ?? workers) : 0;
   const runner = await (queue !== undefined
     ? farRunner(queue, io)
-    : code !== null
+    : real !== null
       ? realRunner(threads)
       : createRunner(threads, { waits: bail === 1, isWatched: io.terminal }));
   const journal = resumed?.shown ?? store.beginJournal(plan.header, new Date());
   if (resumed !== null) store.continueJournal(resumed.path, new Date());
-  const attendants = new Attendants(runner, summary, store, io);
-  if (runs && variant === null && code === null) attendants.startCanary();
+  const jobs = new Attendants(runner, summary, store, io);
+  const isUnmodifiedModel = variant === null && real === null;
+  if (runs && isUnmodifiedModel) jobs.startCanary();
+  const onTrial = (trial: TrialSummary) => {
+    const { scenario, seed, failureFile: text } = trial;
+    const file = text === null ? null : store.writeFailure(scenario, seed, variant, text);
+    const elapsedMs = io.now() - began;
+    store.journal(trial, variant, file, elapsedMs);
+    if (trial.known && !isFailure(trial)) store.noteQuiet(scenario, seed, variant, new Date());
+    if (bail === null && isUnmodifiedModel) jobs.found(trial, file);
+    count(session, { trial, file }, elapsedMs);
+  };
+  const { now } = io;
   const campaign = new Campaign({
     scenarios,
     schedule,
     runner,
     budgetMs: runs ? budgetMs : 0,
     bail,
-    onTrial: (trial) => {
-      const { scenario, seed, failureFile: text } = trial;
-      const file = text === null ? null : store.writeFailure(scenario, seed, variant, text);
-      const elapsedMs = io.now() - began;
-      store.journal(trial, variant, file, elapsedMs);
-      if (trial.known && !isFailure(trial)) store.noteQuiet(scenario, seed, variant, new Date());
-      if (bail === null && variant === null && code === null) attendants.found(trial, file);
-      count({ trial, file }, elapsedMs);
-    },
-    now: io.now,
+    onTrial,
+    now,
   });
   const progress = new Progress({ io, summary, total: schedule.total, budgetMs, runner });
-  const title = `seeds ${rangeWords(range)}${variant === null ? "" : `, variant ${variant}`}`;
-  const pages = options.report === undefined ? null : await import("./report-option.ts");
-  const page = (isRunning: boolean) =>
-    pages?.writeCampaignReport(
-      options.report ?? true,
-      { title, summary, trials, journal, runs: isRunning },
-      io,
-    ) ?? null;
-  const growing = pages === null ? undefined : setInterval(() => page(true), PAGE_MS);
+  const writePage = await pageWriter(session, journal, io);
+  const refresh = setInterval(() => writePage(true), PAGE_MS);
   try {
-    const settled = () => (bail === null ? attendants.settled() : Promise.resolve());
+    const settled = () => (bail === null ? jobs.settled() : Promise.resolve());
     await conduct(campaign, summary, progress, runner, io, settled);
   } finally {
-    clearInterval(growing);
+    clearInterval(refresh);
   }
-  if (summary.end !== null) {
-    summary.end = { ...summary.end, wallMs: summary.end.wallMs + before };
-  }
+  if (summary.end !== null) summary.end = { ...summary.end, wallMs: summary.end.wallMs + before };
   store.endJournal({ reason: summary.end?.reason, trials: summary.trials });
-  tellProblem(store, io);
+  warnAboutStore(store, io);
+  return journal;
+}
+
+/** Returns a function that writes the `--report` page and returns its path, or null without that option. */
+async function pageWriter(
+  session: Session,
+  journal: string | null,
+  io: Io,
+): Promise<(isRunning: boolean) => string | null> {
+  const { options, summary, trials } = session;
+  const { report } = options;
+  if (report === undefined) return () => null;
+  const { writeCampaignReport } = await import("./report-option.ts");
+  const title = titleOf(session);
+  return (runs) => writeCampaignReport(report, { title, summary, trials, journal, runs }, io);
+}
+
+/** `kafka` is the real Kafka that `--confirm` runs on. */
+async function print(
+  session: Session,
+  journal: string | null,
+  kafka: string | null,
+  output: Output,
+): Promise<void> {
+  const { plan, options, summary, demands, confirmation } = session;
+  const { scenarios, variant, overrides } = plan;
+  const { io, say, colors, verbose } = output;
   const { campaignLines } = await import("../ui/report/terminal/campaign-screen.ts");
-  const argumentOf = (name: string) =>
-    scenarios.find((scenario) => scenario.name === name)?.source.argument ?? name;
-  const colours = paint(io.colour && options.json !== true);
-  const { verbose = false } = options;
-  say(
-    campaignLines(
-      {
-        summary,
-        variant,
-        overrides: [...overrides, ...realWords(code)],
-        argumentOf,
-        journal,
-        verbose,
-      },
-      colours,
-    ),
-  );
-  if (confirmation !== null && onCode !== null && summary.end?.reason !== "interrupted") {
-    const real = await realRunner(1);
-    const origin = { scenarios, overrides, code: onCode };
-    await confirmation.run(real, origin, say).finally(() => real.close());
-  }
   const failures = demands.broken();
-  say(failedLines(failures, colours));
+  const screen = {
+    summary,
+    variant,
+    overrides: [...overrides, ...realWords(plan.header.real)],
+    argumentOf: (name: string) =>
+      scenarios.find((one) => one.name === name)?.source.argument ?? name,
+    title: titleOf(session),
+    settings: settingLines(plan.notes),
+    journal,
+    verbose,
+  };
+  say([...failedLines(failures, colors), ...campaignLines(screen, colors)]);
+  if (confirmation !== null && kafka !== null && summary.end?.reason !== "interrupted") {
+    const runner = await realRunner(1);
+    await confirmation
+      .run(runner, { scenarios, overrides, code: kafka }, say)
+      .finally(() => runner.close());
+  }
   reportFailures(demands.cases, options.junit, say, io);
-  const report = page(false);
-  if (report !== null) say([`  ${"Report".padEnd(10)} ${report}`]);
+  const report = (await pageWriter(session, journal, io))(false);
+  if (report !== null) say(commandLines([["Report", report]]));
   if (options.json === true) {
     const json = { ...campaignJson(summary, TOOL), demandsNotMet: failures };
     io.out(jsonLine(report === null ? json : { ...json, report }));
   }
-  return exitCodeOf(summary, demands);
 }
 
-/** With `--real` and `--confirm` as Kafka's own code can have them. Throws UsageError. */
+/** Applies and validates `--real` and `--confirm`. Throws UsageError. */
 function settingsOf(options: CampaignCommandOptions, io: Io): PlanOptions {
   const { real, confirm = false, variant, resume } = options;
   if (real === undefined && !confirm) return options;
   if (resume !== undefined) {
     if (real === undefined) return options;
-    throw new UsageError("--real: a campaign that goes on has its own; leave it out");
+    throw new UsageError("--real: cannot be changed when resuming a campaign");
   }
   if (real !== undefined && confirm) {
     throw new UsageError(
-      "--confirm: tries on Kafka's own code what the model lost, without --real",
+      "--confirm: reruns the model's losses on real Kafka, so it cannot be combined with --real",
     );
   }
   if (variant !== undefined) {
-    throw new UsageError(`--variant ${variant}: changes the model, not Kafka's own code`);
+    throw new UsageError(`--variant ${variant}: changes the model, so it cannot run on real Kafka`);
   }
   return { ...forRealCode(options), code: realCode(options, io) };
 }
 
-/** `isFar`: workers of a queue run it, and each fetches it for itself. Throws UsageError. */
+/** Installs Kafka, unless remote workers (`isFar`) will each install it. Throws UsageError. */
 async function provide(code: string, isFar: boolean, io: Io): Promise<void> {
-  if (!isFar) await (await import("./real-ground.ts")).installReal(code, io);
+  if (!isFar) await (await import("./real-setup.ts")).installReal(code, io);
   else if (code.includes("/")) {
     throw new UsageError(
-      `--queue: workers fetch a release of Kafka, and have no ${code}. Share the seeds out with --shard`,
+      `--queue: workers download a Kafka release and cannot use ${code}. Use --shard instead`,
     );
   }
 }
 
-/** Its libraries take a while to load. */
+/** Imported on demand, because the queue's libraries are slow to load. */
 async function farRunner(url: string, io: Io): Promise<BatchRunner> {
   const { queueRunner } = await import("../campaign/queue.ts");
   const runner = await queueRunner(url, io.err);
-  if (runner.threads === 0) io.err(`no worker is there yet: npx trial worker --queue ${url}\n`);
+  if (runner.threads === 0)
+    io.err(`no workers are connected yet: npx trial worker --queue ${url}\n`);
   return runner;
 }
 
-/** Runs to the end; Ctrl-C ends early with what there is, a second one at once. */
+/**
+ * Runs the campaign. Ctrl-C stops it and keeps the results so far; a second Ctrl-C exits
+ * immediately.
+ */
 export async function conduct(
   campaign: Campaign,
   summary: CampaignSummary,
   progress: Progress,
   runner: BatchRunner,
   io: Io,
-  /** What else has to be done before the workers may go. */
+  /** Resolves when the background jobs no longer need the workers. */
   settled: () => Promise<void> = async () => {},
 ): Promise<void> {
   let interruptedAt: number | null = null;
   const release = io.onInterrupt(() => {
     if (interruptedAt !== null) {
-      // npm passes a Ctrl-C on that the terminal has delivered already: that is no second one.
+      // npm forwards a Ctrl-C that the terminal has already delivered, so ignore that echo.
       if (io.now() - interruptedAt > ECHO_MS) process.exit(ExitCode.INTERRUPTED);
       return;
     }
     interruptedAt = io.now();
-    io.err("\ninterrupted: waiting for trials under way (Ctrl-C again to quit at once)\n");
+    io.err("\ninterrupted: waiting for running trials (press Ctrl-C again to quit now)\n");
     campaign.interrupt();
   });
   try {
@@ -242,37 +298,25 @@ export async function conduct(
   }
 }
 
-/** Of more scenarios than these only the number is said. */
-const SCENARIOS_NAMED = 6;
+/** A title counts the scenarios instead of naming them if there are more than this. */
+const SCENARIOS_NAMED = 3;
 
-function introduction(
-  plan: CampaignPlan,
-  summary: CampaignSummary,
-  total: number | null,
-  runs: boolean,
-): string[] {
-  const { scenarios, range, variant, overrides, notes, resumed } = plan;
-  const words = plural(scenarios.length, "scenario");
-  const names = scenarios.map(({ name }) => name).join(", ");
-  const about = `${words}${scenarios.length > SCENARIOS_NAMED ? "" : `: ${names}`}`;
-  const settings = overrideWords(overrides).join(" ");
-  const part = plan.shard === null ? "" : `, part ${shardWords(plan.shard)}`;
-  const lines = [
-    `SEEDS ${rangeWords(range)}${part}   ${formatTool(TOOL)}`,
-    `  ${wrap(`${about}${variant === null ? "" : `; variant ${variant}`}`, screenWidth(), 2)}`,
-    ...(settings === "" ? [] : [`  ${wrap(`with ${settings}`, screenWidth(), 2)}`]),
-    ...(plan.header.real === undefined ? [] : [`  Apache Kafka itself: ${plan.header.real}`]),
-    ...settingLines(notes),
-  ];
-  if (resumed === null) return lines;
-  const { shown, header } = resumed;
-  const of = total === null ? "" : ` of ${grouped(total)}`;
-  const failures = summary.failures.length;
-  const found = failures === 0 ? "no failures" : plural(failures, "failure");
-  const other = header.tool.build === TOOL.build ? "" : `; begun by build ${header.tool.build}`;
-  const far = `${grouped(summary.trials)}${of} trials${runs ? " done before" : ""}, ${found}${other}`;
-  const where = runs ? `goes on from ${shown}:` : `put together in ${shown}:`;
-  return [...lines, `  ${where}`, `  ${wrap(far, screenWidth(), 2)}`];
+function titleOf({ plan, options }: Session): string {
+  const { scenarios, range, variant, overrides, shard, resumed, header } = plan;
+  const names = scenarios.map(({ name }) => name);
+  const build = resumed?.header.tool.build ?? TOOL.build;
+  return [
+    names.length > SCENARIOS_NAMED ? plural(names.length, "scenario") : names.join(", "),
+    `seeds ${rangeWords(range)}`,
+    shard === null ? "" : `shard ${shardWords(shard)}`,
+    variant === null ? "" : `planted bug ${variant}`,
+    header.real === undefined ? "" : `real Kafka ${header.real}`,
+    overrideWords(overrides).join(" "),
+    resumed === null || options.runs === false ? "" : `resumed from ${resumed.shown}`,
+    build === TOOL.build ? "" : `started by build ${build}`,
+  ]
+    .filter((part) => part !== "")
+    .join("; ");
 }
 
 export function exitCodeOf(summary: CampaignSummary, demands: CampaignDemands): ExitCode {

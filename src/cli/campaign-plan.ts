@@ -1,7 +1,6 @@
-/** What a campaign is to do, from the words of the command or from the journal of one that was cut short. */
+/** Builds a campaign's plan from the command line, or from the journal of an interrupted campaign. */
 import { createHash } from "node:crypto";
 import { relative, resolve } from "node:path";
-import { costOf, inOrderOfWorth, loadWithin } from "../campaign/first-looks.ts";
 import {
   type JournalHeader,
   readJournalHeader,
@@ -16,6 +15,7 @@ import {
   type ScenarioSource,
   shippedScenarios,
 } from "../campaign/library.ts";
+import { costOf, inOrderOfWorth, loadWithin } from "../campaign/quick-campaign.ts";
 import type { CampaignScenario } from "../campaign/schedule.ts";
 import { parseSeedRange, type SeedRange } from "../campaign/seeds.ts";
 import { parseShard, type Shard, shardWords } from "../campaign/shard.ts";
@@ -33,18 +33,18 @@ export interface PlanOptions extends SettingsOptions {
   readonly budget?: string;
   readonly variant?: string;
   readonly failOn?: readonly string[];
-  /** Fewer records, so that every scenario has its turn within the budget. */
+  /** Reduce the load, so that every scenario runs within the budget. */
   readonly brief?: boolean;
-  /** A part of it, such as `3/10`. */
+  /** The shard to run, such as `3/10`. */
   readonly shard?: string;
-  /** The journal to go on with; true: the newest that was cut short. */
+  /** The journal to resume, or true for the newest unfinished one. */
   readonly resume?: string | true;
-  /** Kafka's own code: a release or a folder; absent: the model. */
+  /** The real Kafka to run on (a release or a folder). Absent for the model. */
   readonly code?: string | null;
 }
 
 export interface LoadedScenario extends CampaignScenario {
-  /** Of one trial: first-looks.ts. */
+  /** Estimated cost of one trial. See `costOf`. */
   readonly cost: number;
   readonly expectedOutside: readonly string[];
   readonly expected: Expected;
@@ -57,26 +57,26 @@ export interface CampaignPlan {
   readonly overrides: readonly Override[];
   readonly notes: readonly SettingNote[];
   readonly failOn: readonly string[];
-  /** Milliseconds; null: until the seeds are used up. */
+  /** Time limit, or null to run until the seeds are exhausted. */
   readonly budgetMs: number | null;
-  /** null: all of it. */
+  /** Null if the campaign is not sharded. */
   readonly shard: Shard | null;
-  /** Goes on with this journal. */
+  /** The journal being resumed, if any. */
   readonly resumed: ResumedJournal | null;
-  /** What the journal says of it. */
+  /** The plan as the journal records it. */
   readonly header: JournalHeader;
 }
 
 export interface ResumedJournal {
   readonly path: string;
-  /** From here, as people read it. */
+  /** The path to print. */
   readonly shown: string;
   readonly header: WrittenHeader;
-  /** What the trials in it took. */
+  /** Wall time spent on the trials in the journal. */
   readonly elapsedMs: number;
 }
 
-/** Of a scenario whose faults are drawn: every seed is another trial there. */
+/** Scenarios with a nemesis get more time, because each seed gives them different faults. */
 const NEMESIS_WEIGHT = 4;
 const DEFAULT_BUDGET_MS = 60_000;
 
@@ -93,14 +93,14 @@ export function planCampaign(
   const { failOn = [] } = options;
   const shard = options.shard === undefined ? null : parseShard(options.shard);
   if (shard !== null && options.seeds === undefined) {
-    throw new UsageError("--shard: needs --seeds, so that all parts are of the same seeds");
+    throw new UsageError("--shard: needs --seeds, so that all shards use the same range");
   }
   const budgetMs = readBudget(options.budget);
   const seeds = options.seeds ?? `${drawSeed()}..`;
   const range = parseSeedRange(seeds);
   const isOpen = range.to === Number.POSITIVE_INFINITY;
   if (options.seeds !== undefined && isOpen && budgetMs === null) {
-    throw new UsageError(`--seeds ${seeds}: a range without end needs --budget`);
+    throw new UsageError(`--seeds ${seeds}: an open range needs --budget`);
   }
   const sources = findAll(names.length === 0 ? shippedScenarios() : names, io.cwd);
   const overrides = options.brief === true ? [loadFor(sources, budgetMs), ...settings] : settings;
@@ -150,7 +150,7 @@ function digest(text: string): string {
   return createHash("sha256").update(text).digest("hex").slice(0, 16);
 }
 
-/** Several words may name one scenario; two scenarios of one name would be taken for one. */
+/** Removes duplicates, since several arguments may match the same file. */
 function findAll(names: readonly string[], cwd: string): ScenarioSource[] {
   const found = new Map<string, ScenarioSource>();
   for (const name of names) {
@@ -161,11 +161,14 @@ function findAll(names: readonly string[], cwd: string): ScenarioSource[] {
   return [...found.values()];
 }
 
-/** Every file is resolved once here, so that a bad one is reported before anything runs. */
+/** Resolves every file once, so that errors are reported before anything runs. */
 function load(
   sources: readonly ScenarioSource[],
   under: Pick<CampaignPlan, "range" | "variant" | "overrides"> & {
-    /** Of failures that may show again; null: the model's, which say nothing of Kafka's own code. */
+    /**
+     * The source of previously failing seeds. Null on real Kafka, where the model's seeds do not
+     * apply.
+     */
     readonly store: Store | null;
   },
 ): LoadedScenario[] {
@@ -177,7 +180,7 @@ function load(
     const { scenario, expected = {} } = resolveScenario(file, seed, overrides, [], variant);
     const { name, expect, nemesis } = scenario;
     if (scenarios.some((other) => other.name === name)) {
-      throw new UsageError(`two scenarios by the name "${name}": the second is ${source.file}`);
+      throw new UsageError(`two scenarios are named "${name}": the second is ${source.file}`);
     }
     scenarios.push({
       name,

@@ -1,4 +1,4 @@
-/** `trial check`: judges a recorded history, of this simulator or of a real cluster. */
+/** `trial check`: checks a recorded history from this simulator or from a real cluster. */
 import { readHistoryFiles } from "../campaign/history-file.ts";
 import {
   ANOMALY_NAMES,
@@ -39,7 +39,7 @@ export interface CheckCommandOptions {
 
 const SUB_VIA = ["assign", "subscribe"] as const;
 const ISOLATION = ["read_committed", "read_uncommitted"] as const;
-/** Cases of an anomaly, and ops of a case, that the screen shows. */
+/** Maximum cases shown per anomaly, and operations shown per case. */
 const SHOWN = 2;
 const OPS_SHOWN = 4;
 const INDENT = 13;
@@ -86,7 +86,7 @@ function oneOf<Name extends string>(flag: string, given: string, names: readonly
   if (found !== undefined) return found;
   const near = nearest(given, [...names]);
   const hint = near === null ? `Expected one of ${names.join(", ")}.` : `Did you mean "${near}"?`;
-  throw new UsageError(`${flag} ${given}: no such word. ${hint}`);
+  throw new UsageError(`${flag} ${given}: unknown value. ${hint}`);
 }
 
 function asJson(file: string, verdict: HistoryVerdict, wallMs: { read: number; check: number }) {

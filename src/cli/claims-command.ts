@@ -1,6 +1,6 @@
 /**
- * `trial claims`: what is said about Kafka, searched for counterexamples, with a scenario for every
- * exception; and the durability matrix.
+ * `trial claims`: searches for counterexamples to common claims about Kafka, and shows a scenario
+ * for each exception.
  */
 import { availableParallelism } from "node:os";
 import { basename } from "node:path";
@@ -9,8 +9,8 @@ import type { OutcomeSummary } from "../campaign/outcome-sum.ts";
 import { TOOL } from "../campaign/version.ts";
 import { NEWEST_KAFKA, releaseNamed } from "../scenario/kafka-release.ts";
 import { type AllCompared, readCompared } from "../stories/real/compared.ts";
-import { briefly } from "../trial/outcome/words.ts";
-import { formatTool } from "../ui/report/terminal/run-screen.ts";
+import { briefly } from "../trial/summary/format-outcome.ts";
+import { formatTool } from "../ui/report/terminal/setup-lines.ts";
 import {
   grouped,
   type Paint,
@@ -32,7 +32,7 @@ import type { Io } from "./io.ts";
 import { jsonLine } from "./json.ts";
 import { showMatrix, showPlanes } from "./matrix-command.ts";
 import { readCount, readWorkers } from "./options.ts";
-import { speaker } from "./run-command.ts";
+import { printerOf } from "./output.ts";
 
 export interface ClaimsCommandOptions {
   readonly kafka?: string;
@@ -67,7 +67,9 @@ export async function claimsCommandLine(
   if (ids.length > 0) throw new UsageError(`${table}: takes no claims`);
   if (table === "--matrix") return showMatrix(seeds, workers, { ...options, kafka }, io);
   if (options.kafka !== undefined) {
-    throw new UsageError("--planes: takes no --kafka; only 3.9 has both control planes");
+    throw new UsageError(
+      "--planes: cannot be combined with --kafka, because only 3.9 has both control planes",
+    );
   }
   return showPlanes(seeds, workers, options, io);
 }
@@ -94,7 +96,7 @@ async function trialOfClaims(
   io: Io,
 ): Promise<ExitCode> {
   const { kafka } = options;
-  const say = speaker(io, options.json === true);
+  const say = printerOf(io, options.json === true);
   const searches = claims.reduce((sum, claim) => sum + claim.searches.length, 0);
   say([
     `CLAIMS ${plural(claims.length, "claim")}, ${plural(searches, "search", "searches")}, ${plural(seeds, "seed")} each   ${formatTool(TOOL)}`,
@@ -109,7 +111,7 @@ async function trialOfClaims(
   const compared = readCompared(packageRoot());
   for (const one of judged) say(claimLines(one, compared, colours));
   if (judged.length < claims.length) {
-    say([`${plural(claims.length - judged.length, "claim")} not judged: interrupted`]);
+    say([`${plural(claims.length - judged.length, "claim")} not checked: interrupted`]);
   }
   if (options.json === true) io.out(jsonLine({ tool: TOOL, kafka, claims: judged.map(claimJson) }));
   if (interrupted) return ExitCode.INTERRUPTED;
@@ -188,11 +190,11 @@ function claimLines(judged: JudgedClaim, compared: AllCompared, colours: Paint):
     const words = `explored ${one.protocol}: ${found}: ${one.description}`;
     lines.push(`      ${wrap(words, screenWidth(), 8)}`);
   }
-  for (const error of errors) lines.push(`      ${colours.red(`error of the tool: ${error}`)}`);
+  for (const error of errors) lines.push(`      ${colours.red(`internal error: ${error}`)}`);
   return [...lines, ""];
 }
 
-/** What the search did to the data: a claim may hold while records are lost. */
+/** Summarizes the effect on the data, since a claim can hold even when records are lost. */
 function outcomeWords({ lost, duplicated, longestOutage }: OutcomeSummary): string {
   return [
     lost === 0 ? "nothing lost" : `${plural(lost, "acknowledged record")} lost`,

@@ -1,4 +1,4 @@
-/** The searches behind the claims and the matrices: workers, progress, Ctrl-C. */
+/** Runs the searches for `trial claims`, with workers, progress output and Ctrl-C handling. */
 
 import { createRunner } from "../campaign/runners.ts";
 import { grouped } from "../ui/report/terminal/text.ts";
@@ -8,7 +8,7 @@ import type { Io } from "./io.ts";
 
 const PROGRESS_MS = 10_000;
 
-/** Runs with workers, progress and Ctrl-C: that one ends with what there is. */
+/** Ctrl-C ends the search and returns the results so far. */
 export async function conducted<Result>(
   workers: number,
   total: number | null,
@@ -23,7 +23,7 @@ export async function conducted<Result>(
   const release = io.onInterrupt(() => {
     if (interrupted) process.exit(ExitCode.INTERRUPTED);
     interrupted = true;
-    io.err("\ninterrupted: waiting for trials under way (Ctrl-C again to quit at once)\n");
+    io.err("\ninterrupted: waiting for running trials (press Ctrl-C again to quit now)\n");
   });
   const onTrial = () => {
     trials++;

@@ -1,23 +1,23 @@
 /**
- * The command `trial`: arguments in, exit code out. Everything that is written goes through `io`.
+ * The `trial` command: takes arguments and returns an exit code. All output goes through `io`.
  *
- * Commands that need more than a single run are loaded when they are called: a run must answer fast.
+ * Commands other than `run` are imported on demand, so that a single run starts quickly.
  */
 import { Command, CommanderError } from "commander";
 import { TOOL } from "../campaign/version.ts";
 import { ScenarioError } from "../scenario/scenario-error.ts";
-import { formatTool } from "../ui/report/terminal/run-screen.ts";
+import { formatTool } from "../ui/report/terminal/setup-lines.ts";
 import { UsageError } from "../util/usage-error.ts";
 import { EXIT_CODES_HELP, ExitCode } from "./exit-code.ts";
+import { registerLooking } from "./inspect-commands.ts";
 import type { Io } from "./io.ts";
-import { registerJudging } from "./judge-commands.ts";
 import { registerKafkaTools } from "./kafka-commands.ts";
-import { registerLooking } from "./look-commands.ts";
 import { examplesText } from "./registrar.ts";
 import { registerRunning } from "./run-commands.ts";
 import { registerServing } from "./serve-commands.ts";
+import { registerJudging } from "./validate-commands.ts";
 
-/** `argv` without node and script. Never throws. */
+/** `argv` excludes the Node executable and the script. Never throws. */
 export async function runCli(argv: readonly string[], io: Io): Promise<ExitCode> {
   let code: ExitCode = ExitCode.HELD;
   const program = buildProgram(io, (result) => {
@@ -34,10 +34,12 @@ export async function runCli(argv: readonly string[], io: Io): Promise<ExitCode>
 function buildProgram(io: Io, end: (code: ExitCode) => void): Command {
   const program = new Command("trial");
   program
-    .description("Runs a whole Kafka cluster in one deterministic simulation, and breaks it")
+    .description(
+      "Runs a Kafka cluster in a deterministic simulation, injects faults and checks its guarantees",
+    )
     .version(formatTool(TOOL), "-v, --version", "print the version")
     .helpOption("-h, --help", "print help")
-    .option("--no-color", "no colours (also: NO_COLOR)")
+    .option("--no-color", "disable colors (or set NO_COLOR)")
     .exitOverride()
     .configureOutput({ writeOut: io.out, writeErr: io.err })
     .showSuggestionAfterError(true)
@@ -56,11 +58,11 @@ function buildProgram(io: Io, end: (code: ExitCode) => void): Command {
   program.commandsGroup("Serve real clients:");
   registerServing({ command, end, io });
   registerKafkaTools({ command, end, io });
-  program.commandsGroup("Look:");
+  program.commandsGroup("Inspect:");
   registerLooking({ command, end, io });
-  program.commandsGroup("Judge:");
+  program.commandsGroup("Validate:");
   registerJudging({ command, end, io });
-  program.commandsGroup("Help:").helpCommand("help [command]", "print the help of a command");
+  program.commandsGroup("Help:").helpCommand("help [command]", "print help for a command");
   command("completion <shell>", "print the completion script for bash, zsh or fish", [
     "source <(trial completion bash)            in ~/.bashrc",
     "source <(trial completion zsh)             in ~/.zshrc, after compinit",
@@ -73,13 +75,16 @@ function buildProgram(io: Io, end: (code: ExitCode) => void): Command {
 }
 
 const PROGRAM_EXAMPLES = [
-  "trial run jepsen-2013                      one trial under a drawn seed",
-  "trial run swarm --seed 42 --log short      a line per state transition",
-  "trial campaign swarm --seeds 1..1000       many seeds on all cores",
-  "trial replay store/latest/failure.json     what failed last, again",
+  "trial run jepsen-2013                      run one trial with a random seed",
+  "trial run swarm --seed 42 --log short      print each state transition",
+  "trial campaign swarm --seeds 1..1000       run many seeds on all cores",
+  "trial replay store/latest/failure.json     repeat the latest failure",
 ];
 
-/** Says what went wrong; with --json an object on stdout says it too. */
+/**
+ * Prints an error and returns its exit code. With --json, the error also goes to stdout as an
+ * object.
+ */
 function report(error: unknown, argv: readonly string[], io: Io): ExitCode {
   const json = argv.includes("--json");
   if (error instanceof CommanderError) {

@@ -1,4 +1,4 @@
-/** `trial completion bash`: what a shell needs to complete commands, options and names. */
+/** `trial completion`: prints a shell completion script for commands, options and names. */
 import type { Command, Option } from "commander";
 import { SEARCH_NAMES } from "../campaign/searches.ts";
 import { MODES } from "../scenario/mode.ts";
@@ -30,7 +30,7 @@ export function completionCommandLine(shell: string, program: Command, io: Io): 
 
 type Words = { readonly [of: string]: readonly string[] | undefined };
 
-/** By the name of an argument or an option. */
+/** Returns the possible values, by argument or option name. */
 function knownWords(cwd: string): Words {
   const names = (section: string) =>
     (NAMED[section]?.(cwd) ?? []).map(({ name }) => name).filter((name) => !/\s/.test(name));

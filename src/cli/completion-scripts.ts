@@ -1,11 +1,14 @@
-/** Scripts by which bash, zsh and fish complete `trial`: all words stand in them, so that a Tab starts nothing. */
+/**
+ * Generates completion scripts for bash, zsh and fish. They embed all values, so pressing Tab
+ * starts no process.
+ */
 
 export interface CompletedOption {
-  /** `--seed`. */
+  /** The long flag, such as `--seed`. */
   readonly flag: string;
   readonly description: string;
   readonly value: "none" | "text" | "file" | "words";
-  /** What the value may be. */
+  /** The option's possible values. */
   readonly words: readonly string[];
 }
 
@@ -13,7 +16,7 @@ export interface CompletedCommand {
   readonly name: string;
   readonly description: string;
   readonly options: readonly CompletedOption[];
-  /** What the arguments may be, next to files. */
+  /** The possible arguments, in addition to files. */
   readonly words: readonly string[];
 }
 
@@ -29,7 +32,7 @@ function quoted(text: string): string {
   return `'${text.replaceAll("'", "'\\''")}'`;
 }
 
-/** Options by what their value may be; one flag means the same in every command, or its words add up. */
+/** Merges options that take a value across commands, combining their possible values. */
 function byValue(commands: readonly CompletedCommand[]): ReadonlyMap<string, CompletedOption> {
   const found = new Map<string, CompletedOption>();
   for (const option of commands.flatMap(({ options }) => options)) {

@@ -1,6 +1,6 @@
 /**
- * `trial campaign --confirm`: what the model lost, tried on Kafka's own code. For each reason the first
- * trial that lost something runs again there, with the same cluster, load and faults.
+ * `trial campaign --confirm`: reruns the model's losses on real Kafka. For each cause, the first
+ * trial that lost records runs again with the same cluster, load and faults.
  */
 import type { ScenarioSource } from "../campaign/library.ts";
 import type { BatchRunner, TrialSummary } from "../campaign/task.ts";
@@ -9,23 +9,23 @@ import { runCommand } from "../ui/report/terminal/commands.ts";
 import { field } from "../ui/report/terminal/fields.ts";
 import { plural } from "../ui/report/terminal/text.ts";
 
-/** Checks that say that records are gone: other findings may have as many reasons as trials. */
+/** Only losses are confirmed, since other findings can have a different cause in every trial. */
 const LOSSES = ["NoAcknowledgedWriteLost", "lost-write", "unseen"];
-/** What `--real` brings along. */
+/** Overrides that `--real` implies. */
 const IMPLIED = ["mode=kraft", "kraft.version=0"];
-/** Each takes as long as hundreds of the model's. */
+/** Maximum number of reruns. Each takes as long as hundreds of model trials. */
 const MOST = 5;
 
-/** Where the trials came from. */
+/** The campaign that the trials came from. */
 interface Origin {
   readonly scenarios: readonly { readonly name: string; readonly source: ScenarioSource }[];
   readonly overrides: readonly Override[];
-  /** The release of Kafka that they are tried on. */
+  /** The Kafka release to run on. */
   readonly code: string;
 }
 
 interface Loss {
-  /** The clause that excuses it, or the check that does not. */
+  /** The waiver's clause, or the name of the violated check. */
   readonly reason: string;
   readonly trial: TrialSummary;
 }
@@ -39,14 +39,14 @@ export class Confirmation {
     }
   }
 
-  /** Runs what is to be confirmed, one after the other, and tells each as it is known. */
+  /** Runs the trials in sequence, printing each result as it arrives. */
   async run(
     runner: BatchRunner,
     { scenarios, overrides, code }: Origin,
     say: (lines: readonly string[]) => void,
   ): Promise<void> {
     const losses = [...this.#losses.values()];
-    say(["", `${plural(losses.length, "reason")} for losses in the model, on Kafka's own code:`]);
+    say(["", `Rerunning ${plural(losses.length, "cause")} of loss on real Kafka:`]);
     for (const { reason, trial } of losses.slice(0, MOST)) {
       const { scenario, seed } = trial;
       const source = scenarios.find(({ name }) => name === scenario)?.source;
@@ -64,7 +64,7 @@ export class Confirmation {
       say([field(reason, verdictOn(reason, real)), `  ${command}`]);
     }
     const left = losses.length - MOST;
-    if (left > 0) say([field("", `${plural(left, "other reason")}, not tried`)]);
+    if (left > 0) say([field("", `${plural(left, "other cause")}, not tried`)]);
   }
 }
 
@@ -79,8 +79,10 @@ function reasonsOf({ violations, outside }: TrialSummary): string[] {
 function verdictOn(reason: string, real: TrialSummary | undefined): string {
   if (real === undefined) return "not run";
   const reasons = reasonsOf(real);
-  if (reasons.includes(reason)) return "lost there, too, for the same reason";
+  if (reasons.includes(reason)) return "confirmed: real Kafka lost records for the same reason";
   if (reasons.length > 0)
-    return `lost there for another reason, ${[...new Set(reasons)].join(", ")}`;
-  return real.verdict === "unknown" ? `unknown there: ${real.why}` : "not lost there";
+    return `real Kafka lost records for another reason: ${[...new Set(reasons)].join(", ")}`;
+  return real.verdict === "unknown"
+    ? `inconclusive on real Kafka: ${real.why}`
+    : "not reproduced on real Kafka";
 }

@@ -1,4 +1,4 @@
-/** Exit codes of the command, also printed in its help. */
+/** The command's exit codes, and their help text. */
 
 export const ExitCode = {
   HELD: 0,
@@ -12,10 +12,10 @@ export const ExitCode = {
 export type ExitCode = (typeof ExitCode)[keyof typeof ExitCode];
 
 export const EXIT_CODES_HELP = `Exit codes:
-  0    all held
-  1    a check was violated, or what --fail-on or expect: demands was not met
-  2    unknown: a limit was reached, nothing happened, or a check is undecided
+  0    passed, expected or known-bug (see --fail-on known-bug)
+  1    violated, or a --fail-on condition or expect: failed
+  2    inconclusive: a limit was reached, nothing was written, or a check crashed
   3    two runs of the same trial differed
-  64   wrong usage, or a file that cannot be used
+  64   invalid arguments or input file
   70   internal error
   130  interrupted`;

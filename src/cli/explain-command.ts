@@ -1,4 +1,4 @@
-/** `trial explain`: what a name means; the lives of a record and of a group, one moment of a trial. */
+/** `trial explain`: defines a name, or describes a record, a group or a point in time in a trial. */
 
 import { TOOL } from "../campaign/version.ts";
 import type { Scenario } from "../scenario/scenario.ts";
@@ -8,7 +8,7 @@ import { type GroupLife, groupLifeOf } from "../trial/biography/group-life.ts";
 import { type Moment, momentOf } from "../trial/biography/moment.ts";
 import type { TrialOptions } from "../trial/trial.ts";
 import { biographyLines, momentLines } from "../ui/report/terminal/explain-lines.ts";
-import { groupLifeLines } from "../ui/report/terminal/group-life-lines.ts";
+import { groupLifeLines } from "../ui/report/terminal/generation-lines.ts";
 import { grouped, paint } from "../ui/report/terminal/text.ts";
 import { nearest } from "../util/nearest.ts";
 import { UsageError } from "../util/usage-error.ts";
@@ -18,7 +18,7 @@ import { jsonLine } from "./json.ts";
 import { lookUp } from "./lookup.ts";
 import { readTrialArgument } from "./named-trial.ts";
 import type { RealOptions } from "./real-option.ts";
-import { speaker } from "./run-command.ts";
+import { printerOf } from "./output.ts";
 
 export interface ExplainOptions extends RealOptions {
   readonly record?: string;
@@ -70,7 +70,7 @@ function tell(
 ): void {
   const json = options.json === true;
   const colours = paint(io.colour && !json);
-  const say = speaker(io, json);
+  const say = printerOf(io, json);
   const parts = [
     ...(biography === null ? [] : [biographyLines(biography, colours)]),
     ...(group === null ? [] : [groupLifeLines(group, colours)]),
@@ -98,7 +98,7 @@ function readTime(text: string): Micros {
   return at;
 }
 
-/** `orders-0@17` of this scenario. */
+/** Parses a record reference such as `orders-0@17`. */
 function readRecord(text: string, scenario: Scenario): RecordName {
   const match = /^(.+)-(\d+)@(\d+)$/.exec(text);
   if (match === null) {
@@ -107,7 +107,7 @@ function readRecord(text: string, scenario: Scenario): RecordName {
   const [, topic, partition, offset] = match as unknown as [string, string, string, string];
   const names = scenario.topics.map(({ name }) => name);
   const known = scenario.topics.find(({ name }) => name === topic);
-  // Kafka's own topics, such as that of the offsets, are not in the scenario.
+  // Internal topics such as __consumer_offsets are not listed in the scenario.
   if (known === undefined && !topic.startsWith("__")) {
     const near = nearest(topic, names);
     const hint = near === null ? `Topics: ${names.join(", ")}.` : `Did you mean "${near}"?`;
@@ -120,8 +120,8 @@ function checkGroup(name: string, { consumers }: Scenario): void {
   const known = [...new Set(consumers.flatMap(({ group }) => group ?? []))];
   if (known.includes(name)) return;
   const near = nearest(name, known);
-  const all = known.length === 0 ? "no consumer has one" : `groups: ${known.join(", ")}`;
-  const hint = near === null ? `This scenario: ${all}.` : `Did you mean "${near}"?`;
+  const all = known.length === 0 ? "no consumer has a group" : `the groups are ${known.join(", ")}`;
+  const hint = near === null ? `In this scenario, ${all}.` : `Did you mean "${near}"?`;
   throw new UsageError(`--group ${name}: no group "${name}". ${hint}`);
 }
 

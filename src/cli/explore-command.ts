@@ -1,6 +1,7 @@
 /**
- * `trial explore`: all states that a protocol can reach within small sizes, and the shortest way to a
- * violation, by the model's own decisions. Figures of the replication protocol can be compared with TLC's.
+ * `trial explore`: enumerates all reachable states of a small protocol model and prints the
+ * shortest path to a violation. The state counts for the replication protocol can be compared with
+ * TLC's.
  */
 
 import { TOOL } from "../campaign/version.ts";
@@ -20,7 +21,7 @@ import type { Sizes } from "../validate/model-checker/state.ts";
 import { ExitCode } from "./exit-code.ts";
 import type { Io } from "./io.ts";
 import { jsonLine } from "./json.ts";
-import { speaker } from "./run-command.ts";
+import { printerOf } from "./output.ts";
 
 export interface ExploreCommandOptions {
   readonly sizes?: string;
@@ -30,24 +31,24 @@ export interface ExploreCommandOptions {
   readonly json?: boolean;
 }
 
-/** Something to be explored, with all that was asked for read already. */
+/** A protocol to explore, with its options already validated. */
 interface Subject {
   readonly name: string;
   readonly description: string;
-  /** In words. */
+  /** A description of the bounds. */
   readonly size: string;
   /** For `--json`. */
   readonly sizes: object;
-  /** What counts as one state. */
+  /** Describes the symmetry reduction, if any. */
   readonly upTo: string;
   readonly properties: { readonly [name: string]: string };
-  /** Ends with the first violation of a property; null: visits all states. */
+  /** Explores until `property` is violated. With null, visits all states. */
   readonly explore: (property: string | null) => Exploration;
 }
 
 const PROPERTY_WORDS: { readonly [property: string]: string } = {
-  weakIsr: "what a leader calls committed is on every member of its own ISR",
-  strongIsr: "it is on every member of the ISR in ZooKeeper, too",
+  weakIsr: "every record that a leader has committed is on all members of its ISR",
+  strongIsr: "every committed record is also on all members of the ISR in ZooKeeper",
 };
 
 const LIMITS = { replicas: 4, logSize: 4, maxRecords: 4, maxLeaderEpoch: 4 };
@@ -58,7 +59,7 @@ export function exploreCommandLine(
   io: Io,
 ): ExitCode {
   const subjects = (names.length === 0 ? ["Kip320"] : names).map((name) => read(name, options));
-  const say = speaker(io, options.json === true);
+  const say = printerOf(io, options.json === true);
   const only = options.property;
   for (const { name, properties } of subjects) checkProperty(name, properties, only);
   const rows = subjects.map((subject) => {
@@ -108,7 +109,7 @@ function lines(
   return [...out.map(fitted), ""];
 }
 
-// --- what was asked for -----------------------------------------------------------------------------------
+// --- options ---
 
 function read(name: string, options: ExploreCommandOptions): Subject {
   const by = readBy(options.by);
@@ -143,7 +144,7 @@ function replication(
   const { name, description } = entry;
   if (variant !== undefined) {
     const others = DECISIONS.map((one) => one.name).join(", ");
-    throw new UsageError(`--variant ${variant}: ${name} has none, only ${others}`);
+    throw new UsageError(`--variant ${variant}: ${name} has no variants; only ${others} do`);
   }
   const sizes = readSizes(text);
   const protocol = decisions(entry, by);
@@ -168,12 +169,12 @@ function replication(
   };
 }
 
-/** The model's decisions where it has them, unless the module's are asked for. */
+/** Prefers the model's decisions, unless `--by module` selects the TLA+ module's. */
 function decisions(entry: ExplorableProtocol, by: By): Protocol {
   const protocol = by === null ? (entry.model ?? entry.module) : entry[by];
   if (protocol !== null) return protocol;
   throw new UsageError(
-    `${entry.name}: not there by ${by}, only by ${by === "model" ? "module" : "model"}`,
+    `${entry.name}: not available with --by ${by}; use --by ${by === "model" ? "module" : "model"}`,
   );
 }
 
@@ -193,13 +194,16 @@ function readSizes(text: string): Sizes {
 
 function ofKRaft(entry: ExplorableDecisions, options: ExploreCommandOptions, by: By): Subject {
   const { name, description, properties } = entry;
-  if (by === "module") throw new UsageError(`${name}: not there by module, only by model`);
+  if (by === "module")
+    throw new UsageError(`${name}: not available with --by module; use --by model`);
   const sizes = readKRaftSizes(entry, options.sizes);
   const variant = options.variant === undefined ? undefined : readVariant(options.variant);
   return {
     name,
     description:
-      variant === undefined ? description : `${description}; but: ${VARIANTS[variant].description}`,
+      variant === undefined
+        ? description
+        : `${description}; variant: ${VARIANTS[variant].description}`,
     sizes,
     size: entry.sizes.map((one, i) => `${one.description}: ${sizes[i]}`).join(", "),
     upTo: entry.symmetry === undefined ? "" : ` up to the names of ${entry.symmetry}`,
@@ -238,5 +242,5 @@ function readVariant(text: string): VariantId {
   if (Object.hasOwn(VARIANTS, text)) return text as VariantId;
   const near = nearest(text, Object.keys(VARIANTS));
   const hint = near === null ? "See: trial list variants." : `Did you mean "${near}"?`;
-  throw new UsageError(`--variant ${text}: there is none of this name. ${hint}`);
+  throw new UsageError(`--variant ${text}: no such variant. ${hint}`);
 }

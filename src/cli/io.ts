@@ -1,17 +1,17 @@
-/** What the command line needs of its surroundings, so that tests can stand in for a terminal. */
-import { leaving } from "../ui/report/terminal/own-text.ts";
+/** The command's interface to its environment. Tests replace it with a fake terminal. */
+import { leaving } from "../ui/report/terminal/safe-output.ts";
 
 export interface Io {
-  /** Results: what another program may read. */
+  /** Writes results to stdout. */
   readonly out: (text: string) => void;
-  /** Data as they are, such as the values of records: nothing is made visible in them. */
+  /** Writes raw data, such as record values, without escaping control characters. */
   readonly data?: (text: string) => void;
-  /** Progress, errors, and with --json all text for people. */
+  /** Writes progress and errors to stderr. With --json, all human-readable text goes here. */
   readonly err: (text: string) => void;
-  /** Whether stderr is a terminal: progress is drawn in place. */
+  /** True if stderr is a terminal, where progress is updated in place. */
   readonly terminal: boolean;
   readonly colour: boolean;
-  /** Of a GitHub workflow, which shows annotations: the folder that their paths begin at. */
+  /** In a GitHub workflow, the folder that annotation paths are relative to. */
   readonly github?: string;
   readonly cwd: string;
   /** Calls back at each Ctrl-C until the returned function is called. */
@@ -34,13 +34,13 @@ export function processIo(): Io {
     ...(isGitHub ? { github: env["GITHUB_WORKSPACE"] ?? "." } : {}),
     cwd: process.cwd(),
     onInterrupt: (listener) => {
-      // The second one is how containers and services are stopped.
+      // Containers and services are stopped with SIGTERM.
       for (const signal of ["SIGINT", "SIGTERM"]) process.on(signal, listener);
       return () => {
         for (const signal of ["SIGINT", "SIGTERM"]) process.off(signal, listener);
       };
     },
-    // Not performance.now(): reaching for it loads a module that nothing else needs.
+    // Avoid performance.now(), which would load an extra module.
     now: () => Number(process.hrtime.bigint()) / 1e6,
   };
 }

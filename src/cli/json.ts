@@ -1,4 +1,4 @@
-/** What `--json` prints: one object on one line, with renamed fields by their former name, too. */
+/** Formats `--json` output as one line. Renamed fields also appear under their released names. */
 import { withFormerNames } from "../util/former-names.ts";
 
 export function jsonLine(value: unknown): string {

@@ -1,4 +1,7 @@
-/** Finds the tool that is meant, and gives it its words; or puts all of them into a folder of programs. */
+/**
+ * `trial kafka`: runs one of Kafka's command-line tools, or installs wrapper scripts for all of
+ * them.
+ */
 import { chmodSync, existsSync, mkdirSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { createInterface } from "node:readline";
@@ -15,14 +18,14 @@ export async function kafkaCommandLine(args: readonly string[], io: Io): Promise
     return ExitCode.HELD;
   }
   if (name === "install") return install(words, io);
-  // Scripts know them by their whole names.
+  // Also accept Kafka's full script names.
   const short = name.replace(/^kafka-/, "").replace(/\.sh$/, "");
   const found = TOOLS.find((tool) => tool.name === short);
   if (found === undefined) {
     const names = TOOLS.map((tool) => tool.name);
     throw new UsageError(`no tool "${name}"; did you mean ${closest(short, names)}?`);
   }
-  // The tools end with 0 or 1, as the originals do.
+  // Like the originals, the tools exit with 0 or 1.
   return (await found.run(words, terminalOf(io))) === 0 ? ExitCode.HELD : ExitCode.VIOLATED;
 }
 
@@ -52,14 +55,14 @@ function terminalOf(io: Io): Terminal {
   };
 }
 
-/** Small programs that call this one; what is there under such a name stays. */
+/** Writes a wrapper script for each tool. Existing files are never overwritten. */
 function install([folder]: readonly string[], { cwd, out }: Io): ExitCode {
   if (folder === undefined) throw new UsageError("expected a folder: trial kafka install ~/bin");
   const target = resolve(cwd, folder);
   const program = process.argv[1] ?? "trial";
   const names = TOOLS.flatMap(({ name }) => [`kafka-${name}`, `kafka-${name}.sh`]);
   const taken = names.find((name) => existsSync(join(target, name)));
-  if (taken !== undefined) throw new UsageError(`${join(target, taken)} is there already`);
+  if (taken !== undefined) throw new UsageError(`${join(target, taken)} already exists`);
   mkdirSync(target, { recursive: true });
   const quoted = (path: string) => `'${path.replaceAll("'", "'\\''")}'`;
   for (const name of names) {
@@ -67,6 +70,6 @@ function install([folder]: readonly string[], { cwd, out }: Io): ExitCode {
     writeFileSync(join(target, name), script);
     chmodSync(join(target, name), 0o755);
   }
-  out(`${names.length} programs in ${target}\n`);
+  out(`installed ${names.length} scripts in ${target}\n`);
   return ExitCode.HELD;
 }

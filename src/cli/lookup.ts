@@ -1,4 +1,4 @@
-/** `trial explain C-46`: whatever has that name, with what is worth knowing next. */
+/** `trial explain NAME`: looks up a name or code and suggests where to go next. */
 
 import { presentWaiver } from "../checks/waivers/table.ts";
 import { SEEN_IN } from "../ui/playground/lessons/words.ts";
@@ -10,13 +10,13 @@ import type { Io } from "./io.ts";
 import { jsonLine } from "./json.ts";
 import { type Item, NAMED } from "./names.ts";
 
-/** Fields that are told, by how they are told. */
+/** The fields to print, with their labels. */
 const TOLD: { readonly [field: string]: string } = {
   clause: "clause",
   fact: "in fact",
   reach: "reaches",
-  leftOut: "left out",
-  clauses: "except under",
+  leftOut: "not modeled",
+  clauses: "waived under",
   breaks: "broken by",
   caughtBy: "caught by",
   needs: "needs",
@@ -25,16 +25,16 @@ const TOLD: { readonly [field: string]: string } = {
   default: "default",
 };
 
-/** What each kind is, where its word alone does not say it. */
+/** Headings for the sections whose name is not self-explanatory. */
 const KINDS: { readonly [section: string]: string } = {
-  clauses: "clause: what Kafka does not promise",
-  claims: "claim: what is said about Kafka",
-  settings: "setting of Kafka",
-  rules: "rule of Kafka",
-  errors: "error code of Kafka",
+  clauses: "waiver: an exception to a guarantee",
+  claims: "a common claim about Kafka",
+  settings: "Kafka setting",
+  rules: "Kafka protocol rule",
+  errors: "Kafka error code",
 };
 
-/** Where each kind leads. */
+/** The suggested next step for each section. */
 const NEXT: { readonly [section: string]: (name: string) => string } = {
   scenarios: (name) => `npx trial run ${name}`,
   workloads: () => "docs/scenarios.md",
@@ -45,7 +45,7 @@ const NEXT: { readonly [section: string]: (name: string) => string } = {
   variants: (name) => `npx trial run swarm --variant ${name}`,
   clauses: () => "docs/promises.md",
   claims: (name) => `npx trial claims ${name}`,
-  rules: (name) => `the source, which cites it as [${name}] where it follows it`,
+  rules: (name) => `search the source for [${name}]`,
   settings: (name) => `npx trial run leader-crash --seed 1 --set ${name}=...`,
   errors: () => "npx trial list rules",
   words: (name) => (name in SEEN_IN ? `npx trial play ${SEEN_IN[name]}` : "docs/start.md"),
@@ -55,18 +55,18 @@ export function lookUp(word: string, options: { readonly json?: boolean }, io: I
   const known = Object.entries(NAMED).flatMap(([section, items]) =>
     items(io.cwd).map((item) => ({ section, item })),
   );
-  // `high-watermark` saves the quotes.
+  // Accept `high-watermark` for "high watermark", so that no quotes are needed.
   const plain = (name: string) => name.toLowerCase().replaceAll("-", " ");
   const wanted = plain(presentWaiver(word));
   const named = (is: (name: string) => boolean) =>
     known.filter(({ item }) => namesOf(item).some((name) => is(plain(name))));
   const exact = named((name) => name === wanted);
-  // `group` is a consumer group, and there are several epochs.
+  // Fall back to the last word, so that `epoch` finds every kind of epoch.
   const found = exact.length > 0 ? exact : named((name) => name.endsWith(` ${wanted}`));
   if (found.length === 0) {
     const near = nearest(word, [...new Set(known.flatMap(({ item }) => namesOf(item)))]);
     const hint = near === null ? "See: trial list." : `Did you mean "${near}"?`;
-    throw new UsageError(`nothing has the name "${word}". ${hint}`);
+    throw new UsageError(`unknown name "${word}". ${hint}`);
   }
   if (options.json === true) {
     const items = found.map(({ section, item }) => ({ kind: singular(section), ...item }));

@@ -1,4 +1,4 @@
-/** Entry of the built command. */
+/** The entry point of the bundled command. */
 import { setScreenWidth } from "../ui/report/terminal/text.ts";
 import { runCli } from "./cli.ts";
 import { ExitCode } from "./exit-code.ts";
@@ -8,7 +8,7 @@ export { runCli } from "./cli.ts";
 
 /** Runs the command line of this process. */
 export function main(): Promise<ExitCode> {
-  // A reader that stops reading, such as `head`, changes nothing of what the exit code says.
+  // A closed pipe, as with `| head`, must not change the exit code.
   process.stdout.on("error", (error: NodeJS.ErrnoException) => {
     if (error.code === "EPIPE") return;
     process.stderr.write(`error: the output cannot be written: ${error.message}\n`);
@@ -16,7 +16,7 @@ export function main(): Promise<ExitCode> {
       if (!process.exitCode) process.exitCode = ExitCode.INTERNAL;
     });
   });
-  // Progress and warnings that nobody can read change no result.
+  // A failure to write progress or warnings does not affect the result.
   process.stderr.on("error", () => {});
   if (process.stdout.isTTY) setScreenWidth(process.stdout.columns);
   return runCli(process.argv.slice(2), processIo());

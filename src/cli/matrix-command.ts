@@ -25,21 +25,21 @@ import { PLANE_ROWS, PLANES, planeCellsOf } from "../validate/claims/planes.ts";
 import { conducted } from "./claims-search.ts";
 import { ExitCode } from "./exit-code.ts";
 import type { Io } from "./io.ts";
-import { speaker } from "./run-command.ts";
+import { printerOf } from "./output.ts";
 
 interface MatrixOptions {
   readonly write?: boolean;
   readonly json?: boolean;
 }
 
-/** Without --seeds, what was measured when the tool was built. */
+/** Prints the shipped measurements, or measures again if `seeds` is given. */
 export async function showMatrix(
   seeds: number | null,
   workers: number,
   options: MatrixOptions & { readonly kafka: string },
   io: Io,
 ): Promise<ExitCode> {
-  const say = speaker(io, options.json === true);
+  const say = printerOf(io, options.json === true);
   const kept = readMeasured();
   const { kafka } = options;
   let matrix = kept.matrices[kafka];
@@ -81,14 +81,14 @@ function matrixLines(matrix: MeasuredCells, kafka: string, colours: Paint): stri
 
 // --- by control plane -----------------------------------------------------------------------------------
 
-/** The same for a few settings under ZooKeeper and KRaft. */
+/** Compares a few settings under ZooKeeper and KRaft. */
 export async function showPlanes(
   seeds: number | null,
   workers: number,
   options: MatrixOptions,
   io: Io,
 ): Promise<ExitCode> {
-  const say = speaker(io, options.json === true);
+  const say = printerOf(io, options.json === true);
   const kept = readMeasured();
   let { planes } = kept;
   const cells = PLANE_ROWS.flatMap(planeCellsOf);
@@ -128,7 +128,9 @@ function planesLines(planes: Measured["planes"], colours: Paint): string[] {
 
 function checkMeasured(measured: MeasuredCells | undefined, option: string): asserts measured {
   if (Object.keys(measured?.cells ?? {}).length > 0) return;
-  throw new UsageError(`${option}: nothing was measured yet; expected --seeds, as in --seeds 20`);
+  throw new UsageError(
+    `${option}: there are no stored measurements; add --seeds, as in --seeds 20`,
+  );
 }
 
 function tableOf(head: string[]): Table.Table {

@@ -1,7 +1,4 @@
-/**
- * The trial that a command is about: a failure file is whole and has its own seed; a scenario is named with
- * one. Left out: what the trial found, which commands that need it read or run for themselves.
- */
+/** Resolves a command's argument to a trial: either a failure file, or a scenario with a seed. */
 import { realpathSync } from "node:fs";
 import { dirname, join, relative, resolve } from "node:path";
 import { findScenario, parseSource, readText, shippedScenarios } from "../campaign/library.ts";
@@ -24,7 +21,10 @@ export interface NamingOptions extends SettingsOptions {
   readonly variant?: string;
 }
 
-/** The failure file that the argument names; null when it names a scenario. Throws UsageError. */
+/**
+ * Reads the failure file that the argument names, or returns null if it names a scenario. Throws
+ * UsageError.
+ */
 export function readFailureArgument(
   argument: string,
   options: NamingOptions & RealOptions,
@@ -33,26 +33,31 @@ export function readFailureArgument(
   if (!argument.endsWith(".json")) return null;
   for (const name of ["seed", "variant", "real"] as const) {
     if (options[name] === undefined) continue;
-    throw new UsageError(`--${name}: a failure file has its own; give it with a scenario only`);
+    throw new UsageError(
+      `--${name}: only applies to a scenario; a failure file already specifies it`,
+    );
   }
   for (const name of ["set", "config"] as const) {
     if ((options[name] ?? []).length === 0) continue;
-    throw new UsageError(`--${name}: a failure file is whole; give it with a scenario only`);
+    throw new UsageError(`--${name}: only applies to a scenario; a failure file cannot be changed`);
   }
   return parseFailureFile(readText(resolve(io.cwd, argument), argument, "failure file"), argument);
 }
 
-/** The trial of a failure file, on the code that it ran on. Throws UsageError where that cannot run. */
+/**
+ * Returns a failure file's trial, on its original backend. Throws UsageError if that is
+ * unavailable.
+ */
 export async function trialOfFile(file: FailureFile, io: Io): Promise<TrialOptions> {
   const trial = recordedTrial(file);
   if (file.real === undefined) return trial;
-  const { realGround } = await import("./real-ground.ts");
+  const { realGround } = await import("./real-setup.ts");
   return { ...trial, ...(await realGround(file.real, io)) };
 }
 
 /**
- * The trial that the argument names, as a failure file or as a scenario with a seed; `which` says of what.
- * Throws UsageError.
+ * Returns the trial that the argument names. `which` completes the error message for a missing
+ * seed. Throws UsageError.
  */
 export async function readTrialArgument(
   argument: string,
@@ -65,13 +70,13 @@ export async function readTrialArgument(
   const code = realCode(options, io);
   if (code === null) return readScenarioArgument(argument, options, which, io);
   const trial = readScenarioArgument(argument, forRealCode(options), which, io);
-  const { realGround } = await import("./real-ground.ts");
+  const { realGround } = await import("./real-setup.ts");
   return { ...trial, ...(await realGround(code, io)) };
 }
 
 /**
- * The failure file that the argument names, for a search through many trials; null when it names a scenario.
- * Throws UsageError, also on a trial of Kafka's own code, which takes too long for that.
+ * Like `readFailureArgument`, for commands that run many trials. Throws UsageError for a failure on
+ * real Kafka, which is too slow for them.
  */
 export function readSearchedFailure(
   argument: string,
@@ -81,14 +86,14 @@ export function readSearchedFailure(
   const file = readFailureArgument(argument, options, io);
   if (file?.real === undefined) return file;
   throw new UsageError(
-    `${argument}: ran on Kafka's own code, where this would take hours. See whether the model shows ` +
-      "the same (the command without --real), and go on with its failure file",
+    `${argument}: this trial ran on real Kafka, where this command would take hours. If the model ` +
+      "fails the same way (run without --real), use its failure file instead",
   );
 }
 
 /**
- * What to call the scenario of a failure file, so that it runs under other seeds: the shipped one by its
- * name, another by a scenario file that this writes beside the failure's. Throws UsageError.
+ * Returns a scenario argument for running a failure's scenario with other seeds. If the scenario is
+ * not shipped, it is written next to the failure file. Throws UsageError.
  */
 export function scenarioOfFailure(
   file: FailureFile,
@@ -104,7 +109,10 @@ export function scenarioOfFailure(
   throw new UsageError(`${argument}: its scenario cannot be written to ${path}`);
 }
 
-/** The scenario with its seed, which must be given; `which` says of what. Throws UsageError. */
+/**
+ * Resolves a scenario with its required seed. `which` completes the error message for a missing
+ * seed. Throws UsageError.
+ */
 export function readScenarioArgument(
   argument: string,
   options: NamingOptions,

@@ -1,4 +1,4 @@
-/** Everything on a screen that has a name: what `trial list` lists, and `trial explain` looks up. */
+/** The index of names that `trial list` prints and `trial explain` looks up. */
 import { findScenario, parseSource, shippedScenarios } from "../campaign/library.ts";
 import { CATALOGUE } from "../checks/catalogue.ts";
 import { WAIVERS } from "../checks/waivers/table.ts";
@@ -33,10 +33,10 @@ export const LISTED: { readonly [section: string]: Section } = {
     MOMENTS.flatMap(({ when, danger }) => [
       ...(when === undefined
         ? []
-        : [{ name: when.form, description: `for a fault's when: ${when.description}` }]),
+        : [{ name: when.form, description: `trigger for a fault's when: ${when.description}` }]),
       ...(danger === undefined
         ? []
-        : [{ name: danger.name, description: `of the nemesis: ${danger.description}` }]),
+        : [{ name: danger.name, description: `nemesis trigger: ${danger.description}` }]),
     ]),
   invariants: () => catalogue("always").concat(catalogue("eventually")),
   goals: () => catalogue("sometimes"),
@@ -68,7 +68,7 @@ export const LISTED: { readonly [section: string]: Section } = {
     })),
 };
 
-/** Looked up as well, but no use as a list. */
+/** Adds the sections that can be looked up but are not worth listing. */
 export const NAMED: { readonly [section: string]: Section } = {
   ...LISTED,
   errors: () =>

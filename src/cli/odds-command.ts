@@ -1,6 +1,6 @@
 /**
- * `trial odds`: how many seeds until a failure shows, how many quiet ones make it sure that it is gone, and
- * how likely a campaign still finds something new.
+ * `trial odds`: estimates how often a failure occurs, how many passing seeds show that it is fixed,
+ * and how likely a campaign is to find something new.
  */
 import { availableParallelism } from "node:os";
 import { resolve } from "node:path";
@@ -27,7 +27,7 @@ import {
   scenarioOfFailure,
 } from "./named-trial.ts";
 import { readBudget, readWorkers } from "./options.ts";
-import { speaker } from "./run-command.ts";
+import { printerOf } from "./output.ts";
 import { readSettingsOptions } from "./settings-option.ts";
 
 export interface OddsOptions extends NamingOptions {
@@ -42,7 +42,7 @@ const DEFAULT_BUDGET_MS = 60_000;
 const CERTAINTIES = [0.9, 0.95, 0.99];
 const HOUR_MS = 3_600_000;
 
-/** Which failure, and in what it is to be looked for. */
+/** The check to look for, and the scenario to run. */
 interface Subject {
   readonly argument: string;
   readonly variant: string | null;
@@ -55,7 +55,7 @@ export async function oddsCommandLine(
   options: OddsOptions,
   io: Io,
 ): Promise<ExitCode> {
-  const say = speaker(io, options.json === true);
+  const say = printerOf(io, options.json === true);
   if (argument.endsWith(".ndjson")) return ofJournal(argument, options, say, io);
   const subject = await subjectOf(argument, options, io);
   const { rate, wallMs, reason } = await measure(subject, options, io);
@@ -85,11 +85,11 @@ async function subjectOf(argument: string, options: OddsOptions, io: Io): Promis
   const [first] = runTrial({ ...trial, variant }).violations;
   if (first !== undefined) return { argument, variant, overrides, check: first.check };
   throw new UsageError(
-    `${argument}: nothing failed under seed ${trial.seed}; --check names a check`,
+    `${argument}: nothing failed with seed ${trial.seed}; name a check with --check`,
   );
 }
 
-/** Runs seeds of the scenario until the time is up. */
+/** Runs the scenario until the seeds or the budget run out. */
 async function measure(
   { argument, variant, overrides, check }: Subject,
   options: OddsOptions,
@@ -128,12 +128,12 @@ async function measure(
   }
 }
 
-/** A careful guess of how often it shows: silence has to outlast that. */
+/** A conservative estimate of the failure rate. */
 function soonest({ low, high }: Rate): number {
   return low > 0 ? low : high;
 }
 
-/** `1 of 90 to 400 seeds`, `74 to 100 % of all seeds`; from 0 on, the upper end alone. */
+/** Formats a confidence interval, as in `1 of 90 to 400 seeds` or `74 to 100 % of all seeds`. */
 function often(low: number, high: number): string {
   if (high < 0.1) {
     const [most, least] = [high, low].map((rate) => grouped(Math.round(1 / rate)));
@@ -149,24 +149,24 @@ function lines(subject: Subject, rate: Rate, wallMs: number, io: Io): string[] {
   const colours = paint(io.colour);
   const about = `  ${check}, ${argument}${variant === null ? "" : `, variant ${variant}`}`;
   if (shown === 0) {
-    const most = `with 95 % certainty it shows in less than ${often(0, high)}`;
+    const most = `with 95 % confidence it occurs in fewer than ${often(0, high)}`;
     return [
-      wrap(`${colours.bold("NOT SHOWN")} in ${plural(seeds, "seed")}: ${most}`, screenWidth(), 2),
+      wrap(`${colours.bold("NOT SEEN")} in ${plural(seeds, "seed")}: ${most}`, screenWidth(), 2),
       about,
     ];
   }
-  const between = `with 95 % certainty it shows in ${often(low, high)}`;
+  const between = `with 95 % confidence it occurs in ${often(low, high)}`;
   const most = quietSeeds(low, 0.95);
   const command = runCommand({ scenario: argument, seed: "1", variant: null, overrides });
   return [
     wrap(
-      `${colours.bold("SHOWS")} in ${shown} of ${plural(seeds, "seed")}: ${between}`,
+      `${colours.bold("FAILS")} in ${shown} of ${plural(seeds, "seed")}: ${between}`,
       screenWidth(),
       2,
     ),
     about,
     "",
-    "After a fix, so many seeds without it make it so certain that it is gone:",
+    "Passing seeds needed to confirm a fix, by confidence level:",
     ...CERTAINTIES.map((sure) => {
       const count = quietSeeds(low, sure);
       const time = `${elapsed(((wallMs / seeds) * count + 1) * 1000).replace(/\.\d+s/, "s")} on this machine`;
@@ -177,7 +177,7 @@ function lines(subject: Subject, rate: Rate, wallMs: number, io: Io): string[] {
   ];
 }
 
-/** Kinds of failures, and clauses outside of the guarantee, in each scenario. */
+/** Estimates the chance of a new result from the failures and waived clauses in a journal. */
 function ofJournal(
   argument: string,
   options: OddsOptions,
@@ -203,17 +203,17 @@ function ofJournal(
     io.out(jsonLine({ trials, kinds: kinds.size, once, nextHour, chance, tool: TOOL }));
   }
   if (kinds.size === 0) {
-    const rest = `what there may be shows in less than ${often(0, rateOf(0, trials).high)}`;
-    const words = `Nothing was found in ${plural(trials, "trial")}: with 95 % certainty ${rest}`;
+    const rest = `any failure occurs in fewer than ${often(0, rateOf(0, trials).high)}`;
+    const words = `Nothing was found in ${plural(trials, "trial")}: with 95 % confidence ${rest}`;
     say([colours.bold(wrap(words, screenWidth(), 2))]);
     return ExitCode.HELD;
   }
   const percent = `${(chance * 100).toFixed(chance < 0.1 ? 1 : 0)} %`;
-  const news = `Another hour finds a new kind of failure or exception with a chance of ${percent}`;
+  const news = `The chance that another hour finds a new kind of failure or waived finding is ${percent}`;
   const sofar = `${plural(trials, "trial")} found ${plural(kinds.size, "kind")}, ${once} of them only once`;
   say([
     colours.bold(wrap(news, screenWidth(), 2)),
-    `  ${wrap(`${sofar}; an hour is ${plural(nextHour, "trial")} at their pace`, screenWidth(), 2)}`,
+    `  ${wrap(`${sofar}; at this pace an hour is ${plural(nextHour, "trial")}`, screenWidth(), 2)}`,
   ]);
   return ExitCode.HELD;
 }

@@ -1,11 +1,11 @@
-/** Reads option values; every complaint says what was expected. */
+/** Parses option values. Every error message states what was expected. */
 import { SEARCH_NAMES, type SearchName } from "../campaign/searches.ts";
 import { VARIANTS } from "../model/variants/registry.ts";
 import { parseDuration } from "../sim/index.ts";
 import { nearest } from "../util/nearest.ts";
 import { UsageError } from "../util/usage-error.ts";
 
-/** Any text is a seed: a number, a word, a commit. Throws UsageError on an empty one. */
+/** Accepts any non-empty text as a seed, and generates one if none is given. Throws UsageError. */
 export function readSeed(seed: string | undefined): {
   readonly seed: string;
   readonly drawn: boolean;
@@ -15,9 +15,9 @@ export function readSeed(seed: string | undefined): {
   return { seed: seed.trim(), drawn: false };
 }
 
-/** A fresh seed, short enough to be read out. */
+/** Generates a random seed of at most ten digits. */
 export function drawSeed(): number {
-  // Here, because loading it would be a good part of the time of a short command.
+  // Load the module on demand, because it is slow to load.
   return process.getBuiltinModule("node:crypto").randomInt(1, 4_294_967_296);
 }
 
@@ -39,7 +39,7 @@ export function readSearch(name: string): SearchName {
   throw new UsageError(`--search ${name}: no such search. ${hint}`);
 }
 
-/** Milliseconds. */
+/** Returns the budget in milliseconds. */
 export function readBudget(budget: string | undefined): number | null {
   if (budget === undefined) return null;
   const micros = parseDuration(budget);
@@ -49,10 +49,10 @@ export function readBudget(budget: string | undefined): number | null {
   return micros / 1000;
 }
 
-/** More threads than this help nobody, and each takes 80 MB. */
+/** Each thread takes 80 MB. */
 const MOST_WORKERS = 256;
 
-/** `--workers`; null: as many as there are cores. Throws UsageError. */
+/** Parses `--workers`. Returns null if it is absent. Throws UsageError. */
 export function readWorkers(value: string | undefined, least = 0): number | null {
   const workers = readCount("--workers", value, least);
   if (workers === null || workers <= MOST_WORKERS) return workers;
@@ -63,7 +63,7 @@ export function readCount(option: string, value: string | undefined, least: numb
   if (value === undefined) return null;
   const count = /^\d+$/.test(value) ? Number(value) : -1;
   if (count < least || !Number.isSafeInteger(count)) {
-    throw new UsageError(`${option} ${value}: expected a whole number from ${least}`);
+    throw new UsageError(`${option} ${value}: expected a whole number, at least ${least}`);
   }
   return count;
 }

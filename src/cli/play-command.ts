@@ -48,8 +48,8 @@ export async function playCommandLine(
   }
   io.err(
     [
-      `Learn Kafka by breaking it: ${LESSONS.length} questions, ${STORIES.length} stories, and a cluster of your own.`,
-      `  ${grouped(bytes / 1024)} KiB, to be opened in a browser; it needs no network:`,
+      `Learn Kafka by breaking it: ${LESSONS.length} lessons, ${STORIES.length} stories and a sandbox cluster.`,
+      `  Open this ${grouped(bytes / 1024)} KiB file in a browser. It works offline:`,
       "",
     ].join("\n"),
   );
@@ -57,7 +57,7 @@ export async function playCommandLine(
   return ExitCode.HELD;
 }
 
-/** Beside the page, under the names that it links. */
+/** Writes the linked reports next to the page. */
 async function writeReports(folder: string, io: Io): Promise<void> {
   const scenarios = new Set(LESSONS.flatMap(({ scenario }) => scenario ?? []));
   const silent = { ...io, out: () => {}, err: () => {} };
@@ -72,5 +72,5 @@ function checkQuestion(question: string): void {
   if (names.includes(question)) return;
   const near = nearest(question, names);
   const hint = near === null ? "See: trial play --list." : `Did you mean "${near}"?`;
-  throw new UsageError(`no question "${question}". ${hint}`);
+  throw new UsageError(`no lesson "${question}". ${hint}`);
 }

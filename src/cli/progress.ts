@@ -1,6 +1,6 @@
 /**
- * Progress of a campaign on stderr: one line drawn in place on a terminal, else a plain line every
- * ten seconds.
+ * Shows a campaign's progress on stderr: a progress bar on a terminal, otherwise a line every ten
+ * seconds.
  */
 import type { SingleBar } from "cli-progress";
 import type { CampaignSummary } from "../campaign/summary.ts";
@@ -13,7 +13,7 @@ const PLAIN_LINE_MS = 10_000;
 export interface ProgressOptions {
   readonly io: Io;
   readonly summary: CampaignSummary;
-  /** Trials in all; null when only the budget ends the campaign. */
+  /** Total number of trials, or null if only the budget ends the campaign. */
   readonly total: number | null;
   readonly budgetMs: number | null;
   readonly runner?: { readonly threads?: number };
@@ -22,7 +22,7 @@ export interface ProgressOptions {
 export class Progress {
   readonly #options: ProgressOptions;
   readonly #from: number;
-  /** Trials and events of a campaign that goes on, from before. */
+  /** Counts from before a resume, which are excluded from the rates. */
   readonly #before: { readonly trials: number; readonly events: number };
   #bar: SingleBar | null = null;
   #timer: NodeJS.Timeout | null = null;
@@ -48,7 +48,7 @@ export class Progress {
       hideCursor: true,
       clearOnComplete: true,
       stopOnComplete: false,
-      // Ctrl-C is the campaign's.
+      // The campaign handles Ctrl-C.
       gracefulExit: false,
     });
     this.#bar.start(1000, 0, { words: this.#words() });
@@ -65,7 +65,7 @@ export class Progress {
     this.#bar?.update(Math.floor(this.#share() * 1000), { words: this.#words() });
   }
 
-  /** Done of all, 0 to 1: by time where there is a budget, else by trials. */
+  /** Returns the progress from 0 to 1, by time or by trials, whichever is further along. */
   #share(): number {
     const { total, budgetMs, summary } = this.#options;
     const byTime = budgetMs === null ? 0 : (this.#options.io.now() - this.#from) / budgetMs;
@@ -90,7 +90,7 @@ export class Progress {
       `${compact((summary.events - before.events) / seconds)} events/s`,
       left === null ? "ETA -" : `ETA ${left}s`,
       failures === 0 ? "no failures" : plural(failures, "failure"),
-      ...(runner?.threads === undefined ? [] : [plural(runner.threads, "far thread")]),
+      ...(runner?.threads === undefined ? [] : [plural(runner.threads, "remote thread")]),
     ].join("  ");
   }
 }

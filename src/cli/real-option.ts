@@ -1,4 +1,4 @@
-/** `--real` and `--kafka`: Kafka's own code in the place of the model, in words. */
+/** Parses `--real` and `--kafka`. */
 import { existsSync } from "node:fs";
 import { resolve } from "node:path";
 import { CannotRunKafka } from "../real-kafka/limits.ts";
@@ -10,14 +10,14 @@ import type { Io } from "./io.ts";
 import type { SettingsOptions } from "./settings-option.ts";
 
 export interface RealOptions {
-  /** Kafka's own code; text: a folder of its jars. */
+  /** True to run a Kafka release, or the path of a folder of jars. */
   readonly real?: string | true;
-  /** The release of it. */
+  /** The Kafka release. */
   readonly kafka?: string;
   readonly mode?: string;
 }
 
-/** The release or the folder that is asked for; null: the model. Throws UsageError. */
+/** Returns the requested release or folder, or null for the model. Throws UsageError. */
 export function realCode(
   { real, kafka, mode }: RealOptions,
   { cwd }: Pick<Io, "cwd">,
@@ -26,21 +26,21 @@ export function realCode(
   if (real === true) return fixable(() => releaseNamed(kafka ?? defaultRelease(mode)));
   const folder = resolve(cwd, real);
   if (existsSync(folder)) return folder;
-  throw new UsageError(`--real ${real}: there is no such folder. Without one it runs a release`);
+  throw new UsageError(`--real ${real}: no such folder. Omit the folder to run a Kafka release`);
 }
 
-/** The newest release that has the control plane. */
+/** Returns the newest release that supports the metadata mode. */
 function defaultRelease(mode: string | undefined): string {
   return mode === "zookeeper" ? "3.9" : NEWEST_KAFKA.name;
 }
 
-/** In KRaft mode unless ZooKeeper is asked for; all controllers vote there, and go on voting. */
+/** Real Kafka defaults to KRaft, with a static quorum. */
 export function forRealCode<O extends SettingsOptions>(options: O): O {
   const { mode = "kraft", kafka = defaultRelease(mode) } = options;
   return { ...options, mode, kafka, set: ["kraft.version=0", ...(options.set ?? [])] };
 }
 
-/** Throws UsageError for what the user can fix. */
+/** Converts setup errors that the user can fix into UsageError. */
 export function fixable<Result>(action: () => Result): Result {
   try {
     return action();
@@ -49,7 +49,7 @@ export function fixable<Result>(action: () => Result): Result {
   }
 }
 
-/** For commands to paste: `code` as of a result. */
+/** Returns the override that puts `--real` into printed commands. */
 export function realWords(code: string | null | undefined): Override[] {
   if (code === null || code === undefined) return [];
   return [{ key: "real", value: code.includes("/") ? code : "" }];

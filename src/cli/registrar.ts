@@ -1,21 +1,25 @@
-/** What a file of commands is given to put them on the program. */
+/** Shared definitions for the modules that register commands. */
 import { type Command, Option } from "commander";
 import type { ExitCode } from "./exit-code.ts";
 import type { Io } from "./io.ts";
 
 export interface Registrar {
-  /** A command with its arguments, one line of what it does, and examples above its help. */
+  /** Registers a command with its usage, a one-line description and examples. */
   readonly command: (usage: string, description: string, examples: readonly string[]) => Command;
-  /** Called by every command with what it ended as. */
+  /** Every command calls this with its exit code. */
   readonly end: (code: ExitCode) => void;
   readonly io: Io;
 }
 
-export const KAFKA_HELP = "Kafka's release, such as 4.4 or 3.9, with its defaults";
-export const REAL_HELP = "on Kafka's own code, as released or of a folder of its jars";
+export const KAFKA_HELP = "Kafka release, such as 4.4 or 3.9, with its default settings";
+export const REAL_HELP = "run real Kafka: a release, or a folder of jars";
+export const JSON_HELP = "print JSON to stdout, and the text output to stderr";
+export const SET_HELP = "override a scenario field or Kafka setting; may be repeated";
+export const CONFIG_HELP = "apply a settings file: server.properties, Compose or Spring";
+export const VARIANT_HELP = "plant a known bug in the model (see trial list variants)";
 export const MODE_HELP = "kraft or zookeeper; overrides the scenario";
 
-/** An option that may be given more than once; its values are a list. `without`: what none means. */
+/** Creates a repeatable option whose value is a list. `without` describes the default in the help. */
 export function repeated(flags: string, description: string, without = "none"): Option {
   return new Option(flags, description)
     .argParser((value: string, before: readonly string[]) => [...before, value])

@@ -1,4 +1,4 @@
-/** `--report` of run and campaign: pages beside the files that they leave. */
+/** Writes the HTML pages for `--report`. */
 import { dirname, join, relative, resolve } from "node:path";
 import { folderName } from "../campaign/store.ts";
 import type { CampaignSummary, FailureEntry } from "../campaign/summary.ts";
@@ -21,7 +21,7 @@ export interface ReportedTrial {
   readonly result: TrialResult;
 }
 
-/** Writes the report of a trial and returns its path as people read it. */
+/** Writes a trial's report and returns the path to print. */
 export function writeTrialReport(where: string | true, trial: ReportedTrial, io: Io): string {
   const { options, overrides, commands, file, result } = trial;
   const beside =
@@ -33,12 +33,12 @@ export function writeTrialReport(where: string | true, trial: ReportedTrial, io:
   return path;
 }
 
-/** Of a campaign's failures, so many get a report of their own; the page tells how to write the rest. */
+/** Maximum number of failure reports per campaign. The page has commands for the rest. */
 const REPORTS_MAX = 20;
 
 /**
- * Writes the page of a campaign and the reports of its failures; returns the page's path. While it runs,
- * the page has to do without the reports: each is a trial run again.
+ * Writes a campaign's page and returns its path. Failure reports are only written once the campaign
+ * has ended, because each one reruns a trial.
  */
 export function writeCampaignReport(
   where: string | true,
@@ -46,7 +46,7 @@ export function writeCampaignReport(
     readonly title: string;
     readonly summary: CampaignSummary;
     readonly trials: readonly CampaignTrial[];
-    /** The journal: the page goes beside it; null when there is none. */
+    /** The journal's path, or null. By default the page is written next to it. */
     readonly journal: string | null;
     readonly runs?: boolean;
   },
@@ -73,7 +73,7 @@ export function writeCampaignReport(
   return path;
 }
 
-/** The first of each kind of failure, then the second of each, and so on. */
+/** Orders failures so that every kind appears before any kind repeats. */
 function oneOfEachFirst(summary: CampaignSummary): FailureEntry[] {
   const placed = summary
     .failureKinds()
@@ -81,7 +81,7 @@ function oneOfEachFirst(summary: CampaignSummary): FailureEntry[] {
   return placed.sort((a, b) => a.place - b.place).map(({ trial }) => trial);
 }
 
-/** Writes the page of settings side by side; returns its path. */
+/** Writes the page that compares settings and returns its path. */
 export function writeSweepReport(
   where: string | true,
   { title, tables }: Omit<SweepReport, "tool">,

@@ -1,4 +1,4 @@
-/** `trial rest`: serves Kafka over HTTP until Ctrl-C. */
+/** `trial rest`: runs the REST proxy until Ctrl-C. */
 
 import { readServers } from "../serve/client/client.ts";
 import { startRest } from "../serve/rest/server.ts";
@@ -27,12 +27,12 @@ export async function restCommandLine(options: RestCommandOptions, io: Io): Prom
   } catch (error) {
     const { code, message } = error as NodeJS.ErrnoException;
     if (code === "EADDRINUSE")
-      throw new UsageError(`port ${port} is taken; --port 0 takes a free one`);
+      throw new UsageError(`port ${port} is in use; --port 0 picks a free one`);
     if (code === "EADDRNOTAVAIL" || code === "ENOTFOUND")
       throw new UsageError(`--host: ${message}`);
     throw error;
   }
-  io.out(`http://${host}:${server.port} for ${bootstrapServers}; Ctrl-C ends it\n`);
+  io.out(`http://${host}:${server.port} for ${bootstrapServers}; press Ctrl-C to stop\n`);
   await new Promise<void>((ended) => {
     const release = io.onInterrupt(() => {
       release();

@@ -1,59 +1,67 @@
 /**
- * Commands that run trials: run, campaign, replay, shrink. A run must answer fast: the others
- * are loaded when they are called.
+ * Registers the commands that run trials. All except `run` are imported on demand, so that `run`
+ * starts quickly.
  */
 import type { Command } from "commander";
-import { FAIL_ON_FORMS } from "../trial/outcome/demands.ts";
+import { FAIL_ON_FORMS } from "../trial/outcome/requirements.ts";
 import { UsageError } from "../util/usage-error.ts";
 import type { BisectOptions } from "./bisect-command.ts";
 import type { CampaignCommandOptions } from "./campaign-command.ts";
 import type { MergeOptions } from "./merge-command.ts";
 import type { OddsOptions } from "./odds-command.ts";
-import { KAFKA_HELP, MODE_HELP, REAL_HELP, type Registrar, repeated } from "./registrar.ts";
+import {
+  CONFIG_HELP,
+  JSON_HELP,
+  KAFKA_HELP,
+  MODE_HELP,
+  REAL_HELP,
+  type Registrar,
+  repeated,
+  SET_HELP,
+  VARIANT_HELP,
+} from "./registrar.ts";
 import type { ReplayOptions } from "./replay-command.ts";
 import { type RunOptions, runCommandLine } from "./run-command.ts";
 import type { ShrinkCommandOptions } from "./shrink-command.ts";
 import type { WorkerCommandOptions } from "./worker-command.ts";
 
-const FAIL_ON_HELP = `exit with 1 on: ${FAIL_ON_FORMS}`;
+const FAIL_ON_HELP = `also exit with 1 on: ${FAIL_ON_FORMS}`;
 
-const CONFIG_HELP = "your settings file: server.properties, Compose, Spring";
-
-/** Options that count where a scenario is named, and not a failure file. */
+/** Adds the options that apply to a scenario but not to a failure file. */
 function ofScenario(command: Command): Command {
   return command
     .option("--kafka <release>", KAFKA_HELP)
     .option("--mode <mode>", MODE_HELP)
-    .addOption(repeated("--set <key=value>", "of a scenario: as in trial run; may be repeated"))
+    .addOption(repeated("--set <key=value>", SET_HELP))
     .addOption(repeated("--config <file>", CONFIG_HELP))
-    .option("--variant <name>", "of a scenario: the behaviour that is known to be wrong");
+    .option("--variant <name>", VARIANT_HELP);
 }
 
 export function registerRunning({ command, end, io }: Registrar): void {
-  command("run <scenario>", "run one scenario (shipped name or path) under one seed", [
+  command("run <scenario>", "run one scenario (a shipped name or a path) with one seed", [
     "trial run healthy",
     "trial run jepsen-2013 --seed 7 --set min.insync.replicas=2",
     "trial run swarm --seed $(git rev-parse HEAD) --verify",
     "trial run ./my-scenario.yaml --variant no-truncation --json",
   ])
-    .option("--seed <seed>", "a number or any text, such as a commit (default: drawn and printed)")
+    .option("--seed <seed>", "a number or any text, such as a commit id (default: random)")
     .option("--kafka <release>", KAFKA_HELP)
     .option("--mode <mode>", MODE_HELP)
-    .addOption(repeated("--set <key=value>", "change a field or a Kafka setting; may be repeated"))
+    .addOption(repeated("--set <key=value>", SET_HELP))
     .addOption(repeated("--config <file>", CONFIG_HELP))
-    .option("--variant <name>", "run a behaviour that is known to be wrong (trial list variants)")
-    .option("--log [form]", "short: a line per state transition; full: every observation")
-    .option("--verbose", "every draw, goal and fault, findings with their reasons")
-    .option("--verify", "run twice and name the first event that differs")
-    .option("--json", "one object on stdout, text for people on stderr")
-    .option("--out <file>", "write the failure file here, whatever the verdict")
-    .option("--report [file]", "write a report that opens in a browser (see trial view)")
-    .option("--history <file>", "write what the clients saw: NDJSON, or Jepsen's EDN for *.edn")
+    .option("--variant <name>", VARIANT_HELP)
+    .option("--log [form]", "short: one line per state transition; full: every observation")
+    .option("--verbose", "show every setting, fault, finding and check")
+    .option("--verify", "run twice and report the first event that differs")
+    .option("--json", JSON_HELP)
+    .option("--out <file>", "write the failure file here, even if the trial passes")
+    .option("--report [file]", "write an HTML report")
+    .option("--history <file>", "write the client history as NDJSON, or as Jepsen's EDN for *.edn")
     .addOption(repeated("--fail-on <what>", FAIL_ON_HELP))
     .option("--junit <file>", "write the result as JUnit XML")
-    .option("--watch", "run again whenever the file changes")
+    .option("--watch", "rerun whenever the scenario file changes")
     .option("--real [folder]", REAL_HELP)
-    .option("--logs <folder>", "with --real: keep what brokers and controllers wrote")
+    .option("--logs <folder>", "with --real: keep the servers' logs and files in this folder")
     .action(async (scenario: string, options: RunOptions & { readonly watch?: boolean }) => {
       if (options.watch !== true) end(await runCommandLine(scenario, options, io));
       else {
@@ -64,47 +72,56 @@ export function registerRunning({ command, end, io }: Registrar): void {
 
   command(
     "campaign [scenario...]",
-    "run many seeds (default: all shipped scenarios; also by pattern)",
+    "run many seeds of scenarios or patterns (default: all shipped scenarios)",
     [
       "trial campaign --budget 60s",
       "trial campaign swarm --seeds 1..1000 --bail 1",
       "trial campaign 'jepsen*' --seeds 1..20 --set min.insync.replicas=2",
       "trial campaign leader-crash --seeds 1..20 --with min.insync.replicas=1,2",
-      "trial campaign --resume                     goes on after a crash or Ctrl-C",
+      "trial campaign --resume                     continue after a crash or Ctrl-C",
     ],
   )
-    .option("--seeds <range>", "A..B, or A.. with a budget (default: from a drawn seed on)")
-    .option("--budget <duration>", "such as 60s or 10m (default: 60s without --seeds)")
-    .option("--brief", "fewer records, so that each scenario has its turn within the budget")
-    .option("--workers <count>", "worker threads; 0: in the main thread (default: one per core)")
-    .option("--shard <part>", "such as 3/10: this machine's part of the seeds (see trial merge)")
-    .option("--queue <url>", "a Redis: trial worker computes, on any number of machines")
-    .option("--real [folder]", "on Kafka's own code: see trial run --help")
-    .option("--confirm", "then try on Kafka's own code what the model lost, once for each reason")
+    .option("--seeds <range>", "A..B, or A.. with a budget (default: start at a random seed)")
+    .option("--budget <duration>", "time limit, such as 60s or 10m (default: 60s without --seeds)")
+    .option("--brief", "reduce the load, so that every scenario runs within the budget")
+    .option(
+      "--workers <count>",
+      "worker threads, or 0 to use the main thread (default: one per core)",
+    )
+    .option("--shard <part>", "run one shard of the seeds, such as 3/10 (see trial merge)")
+    .option("--queue <url>", "Redis URL for distributing trials to workers (see trial worker)")
+    .option("--real [folder]", REAL_HELP)
+    .option("--confirm", "rerun one trial on real Kafka for each cause of loss in the model")
     .option("--bail <count>", "stop after this many failures")
-    .option("--verdict-only", "end each trial at its first violation; leaves no failure files")
-    .option("--resume [journal]", "go on with a campaign that was cut short (default: the newest)")
+    .option("--verdict-only", "end each trial at its first violation, and write no failure files")
+    .option("--resume [journal]", "continue an interrupted campaign (default: the newest)")
     .option("--kafka <release>", KAFKA_HELP)
     .option("--mode <mode>", MODE_HELP)
-    .addOption(repeated("--set <key=value>", "in every scenario: as in trial run; may be repeated"))
+    .addOption(repeated("--set <key=value>", SET_HELP))
     .addOption(repeated("--config <file>", CONFIG_HELP))
-    .option("--variant <name>", "run a behaviour that is known to be wrong")
-    .option("--verbose", "every scenario, clause and goal")
-    .addOption(repeated("--with <key=a,b>", "run the same seeds under each value, side by side"))
-    .option("--json", "one object on stdout, text for people on stderr")
-    .option("--report [file]", "write a page of the campaign, and reports of its failures")
+    .option("--variant <name>", VARIANT_HELP)
+    .option("--verbose", "show every scenario, waiver, check and goal")
+    .addOption(
+      repeated("--with <key=a,b>", "run the same seeds with each value and compare the results"),
+    )
+    .option("--json", JSON_HELP)
+    .option("--report [file]", "write HTML reports for the campaign and its failures")
     .addOption(repeated("--fail-on <what>", FAIL_ON_HELP))
     .option("--junit <file>", "write the results as JUnit XML")
     .action(async (scenarios: string[], options: CampaignCommandOptions) => {
       if ((options.with?.length ?? 0) > 0) {
         if (options.resume !== undefined) {
-          throw new UsageError("--resume: settings side by side (--with) start again each time");
+          throw new UsageError("--resume: a comparison of settings (--with) cannot be resumed");
         }
         if (options.verdictOnly === true) {
-          throw new UsageError("--verdict-only: settings side by side (--with) need whole trials");
+          throw new UsageError(
+            "--verdict-only: a comparison of settings (--with) needs complete trials",
+          );
         }
         if (options.real !== undefined || options.confirm === true) {
-          throw new UsageError("--with: settings side by side run in the model, without --real");
+          throw new UsageError(
+            "--with: a comparison of settings runs on the model only, without --real",
+          );
         }
         const { sweepCommandLine } = await import("./sweep-command.ts");
         end(await sweepCommandLine(scenarios, options, io));
@@ -114,12 +131,12 @@ export function registerRunning({ command, end, io }: Registrar): void {
       end(await campaignCommandLine(scenarios, options, io));
     });
 
-  command("merge <journal...>", "put the parts of a campaign together", [
+  command("merge <journal...>", "combine the journals of a sharded campaign", [
     "trial merge parts/*/campaigns/*.ndjson",
   ])
-    .option("--verbose", "every scenario, clause and goal")
-    .option("--json", "one object on stdout, text for people on stderr")
-    .option("--report [file]", "write a page of the campaign, and reports of its failures")
+    .option("--verbose", "show every scenario, waiver, check and goal")
+    .option("--json", JSON_HELP)
+    .option("--report [file]", "write HTML reports for the campaign and its failures")
     .option("--junit <file>", "write the results as JUnit XML")
     .action(async (journals: string[], options: MergeOptions) => {
       const { mergeCommandLine } = await import("./merge-command.ts");
@@ -129,7 +146,7 @@ export function registerRunning({ command, end, io }: Registrar): void {
   command("worker", "run trials for campaigns that were started with --queue", [
     "trial worker --queue redis://127.0.0.1:6379",
   ])
-    .requiredOption("--queue <url>", "the Redis or Valkey of the campaign")
+    .requiredOption("--queue <url>", "the campaign's Redis or Valkey URL")
     .option("--workers <count>", "worker threads (default: one per core)")
     .action(async (options: WorkerCommandOptions) => {
       const { workerCommandLine } = await import("./worker-command.ts");
@@ -137,18 +154,18 @@ export function registerRunning({ command, end, io }: Registrar): void {
     });
 
   ofScenario(
-    command("odds <what>", "how often a failure shows, and how sure it is that it is gone", [
+    command("odds <what>", "estimate a failure's rate, and the seeds needed to confirm a fix", [
       "trial odds store/latest/failure.json",
       "trial odds swarm --seed 2 --variant no-truncation --budget 30s",
       "trial odds store/campaigns/2026-12-19T18-40-42-728Z.ndjson",
     ]),
   )
-    .option("--seed <seed>", "of a scenario: one under which it fails")
-    .option("--check <name>", "which check (default: the first that failed)")
-    .option("--seeds <range>", "A..B to try (default: from 1 until the time is up)")
-    .option("--budget <duration>", "such as 30s or 10m (default: 60s)")
+    .option("--seed <seed>", "a failing seed, if <what> is a scenario")
+    .option("--check <name>", "the check to look for (default: the first that failed)")
+    .option("--seeds <range>", "seeds to try (default: from 1 until the budget runs out)")
+    .option("--budget <duration>", "time limit, such as 30s or 10m (default: 60s)")
     .option("--workers <count>", "worker threads (default: one per core)")
-    .option("--json", "one object on stdout, text for people on stderr")
+    .option("--json", JSON_HELP)
     .action(async (what: string, options: OddsOptions) => {
       const { oddsCommandLine } = await import("./odds-command.ts");
       end(await oddsCommandLine(what, options, io));
@@ -158,47 +175,47 @@ export function registerRunning({ command, end, io }: Registrar): void {
     "trial bisect store/latest/failure.json --good v1.4.0",
     'trial bisect store/latest/failure.json --good HEAD~40 --prepare "npm ci"',
   ])
-    .requiredOption("--good <revision>", "where it did not show yet")
-    .option("--bad <revision>", "where it shows", "HEAD")
-    .option("--seeds <count>", "seeds to try in each commit, from the failure's on", "20")
+    .requiredOption("--good <revision>", "a revision without the failure")
+    .option("--bad <revision>", "a revision with the failure", "HEAD")
+    .option("--seeds <count>", "seeds to try per commit, starting at the failure's seed", "20")
     .option(
       "--prepare <command>",
-      "makes a checked out commit ready",
+      "command that builds a checked-out commit",
       "npm ci && npm run build --if-present",
     )
-    .option("--trial <command>", "how to call trial there", "npx trial")
+    .option("--trial <command>", "command that runs trial in the checkout", "npx trial")
     .action(async (failure: string, options: BisectOptions) => {
       const { bisectCommandLine } = await import("./bisect-command.ts");
       end(await bisectCommandLine(failure, options, io));
     });
 
-  command("replay <file>", "repeat the trial of a failure file", [
+  command("replay <file>", "repeat the trial in a failure file", [
     "trial replay store/latest/failure.json",
     "trial replay store/swarm/42/failure.json --log full",
   ])
-    .option("--log [form]", "short: a line per state transition; full: every observation")
-    .option("--verbose", "every draw, goal and fault, findings with their reasons")
-    .option("--json", "one object on stdout, text for people on stderr")
+    .option("--log [form]", "short: one line per state transition; full: every observation")
+    .option("--verbose", "show every setting, fault, finding and check")
+    .option("--json", JSON_HELP)
     .action(async (file: string, options: ReplayOptions) => {
       const { replayCommandLine } = await import("./replay-command.ts");
       end(await replayCommandLine(file, options, io));
     });
 
   ofScenario(
-    command("shrink <file-or-scenario>", "cut a failing trial down to what it needs", [
+    command("shrink <file-or-scenario>", "minimize a failing trial", [
       "trial shrink store/latest/failure.json",
       "trial shrink swarm --seed 2 --variant unclean-election-always",
       "trial shrink jepsen-2013 --seed 1 --clause C-8 --json",
     ]),
   )
-    .option("--seed <seed>", "of a scenario: the seed that failed")
-    .option("--check <name>", "which check must go on failing (default: the first that failed)")
+    .option("--seed <seed>", "the failing seed, if the argument is a scenario")
+    .option("--check <name>", "the check that must keep failing (default: the first that failed)")
     .option(
       "--clause <claim>",
-      "a finding outside of the guarantee under this clause, such as unclean-election or C-8",
+      "minimize a waived finding instead, such as unclean-election or C-8",
     )
     .option("--budget <duration>", "time limit (default: 60s)")
-    .option("--json", "one object on stdout, text for people on stderr")
+    .option("--json", JSON_HELP)
     .action(async (argument: string, options: ShrinkCommandOptions) => {
       const { shrinkCommandLine } = await import("./shrink-command.ts");
       end(await shrinkCommandLine(argument, options, io));

@@ -1,4 +1,7 @@
-/** `trial serve`: a simulated cluster for real clients; `trial fault`: breaks it while it runs. */
+/**
+ * `trial serve` exposes a simulated cluster to real clients, and `trial fault` injects faults into
+ * it.
+ */
 import { isIP } from "node:net";
 import { findScenario, parseSource } from "../campaign/library.ts";
 import { Store } from "../campaign/store.ts";
@@ -12,16 +15,18 @@ import { FaultTextError, readFaultText } from "../serve/server/fault-text.ts";
 import { MOST_RECORDED, ServedCluster } from "../serve/server/served-cluster.ts";
 import { failureFile, failureFileParts } from "../trial/failure-file.ts";
 import type { TrialResult } from "../trial/result.ts";
-import { replayCommand } from "../ui/report/terminal/commands.ts";
+import { commandLines, replayCommand } from "../ui/report/terminal/commands.ts";
 import { field } from "../ui/report/terminal/fields.ts";
 import { planLines } from "../ui/report/terminal/plan-lines.ts";
-import { openingLines, verdictLines } from "../ui/report/terminal/run-screen.ts";
+import { runLines } from "../ui/report/terminal/run-screen.ts";
+import { settingLines } from "../ui/report/terminal/setting-lines.ts";
+import { setupLines } from "../ui/report/terminal/setup-lines.ts";
 import { paint } from "../ui/report/terminal/text.ts";
 import { UsageError } from "../util/usage-error.ts";
 import { ExitCode } from "./exit-code.ts";
 import type { Io } from "./io.ts";
 import { readCount, readSeed, readVariant } from "./options.ts";
-import { tellProblem } from "./run-command.ts";
+import { warnAboutStore } from "./output.ts";
 import { readSettingsOptions, type SettingsOptions } from "./settings-option.ts";
 
 export interface ServeCommandOptions extends SettingsOptions {
@@ -45,7 +50,7 @@ export async function serveCommandLine(
 ): Promise<ExitCode> {
   const { overrides, notes, brokerIds } = readSettingsOptions(options, io.cwd);
   const variant = readVariant(options.variant);
-  const { seed, drawn } = readSeed(options.seed);
+  const { seed } = readSeed(options.seed);
   const file =
     argument === undefined ? developmentScenario() : parseSource(findScenario(argument, io.cwd));
   const own = argument === undefined ? developmentSettings(overrides, brokerIds) : [];
@@ -75,29 +80,32 @@ export async function serveCommandLine(
   const say = (lines: readonly string[]) => io.out(`${lines.join("\n")}\n`);
   const colours = paint(io.colour);
   const address = control.address() as { readonly port: number };
-  const opening = { tool: TOOL, resolved, seed, variant, seedDrawn: drawn, verbose: false };
+
   say([
-    ...openingLines(opening, colours),
-    ...planLines(resolved.scenario, cluster.trial.nemesis, false),
+    ...settingLines(resolved.notes ?? []),
+    ...setupLines({ resolved, seed, variant, real: null }, false),
+    ...planLines(resolved.scenario, cluster.trial.nemesis),
     "",
-    `${colours.green("READY")}  after ${Math.round(io.now() - from)} ms; Ctrl-C ends and judges`,
-    field("bootstrap", colours.bold(cluster.bootstrapServers)),
+    `${colours.green("READY")}  after ${Math.round(io.now() - from)} ms; press Ctrl-C to stop and run the checks`,
+    field("Bootstrap", colours.bold(cluster.bootstrapServers)),
     ...(accounts.length === 0
       ? []
-      : [field("log in", "SASL_PLAINTEXT with PLAIN, SCRAM-SHA-256 or SCRAM-SHA-512")]),
-    ...(cluster.saslServers === "" ? [] : [field("log in at", cluster.saslServers)]),
-    field("control", `http://${cluster.advertisedHost}:${address.port}`),
-    field("break it", 'npx trial fault "kill controller" --for 10s'),
+      : [field("Login", "SASL_PLAINTEXT with PLAIN, SCRAM-SHA-256 or SCRAM-SHA-512")]),
+    ...(cluster.saslServers === "" ? [] : [field("SASL ports", cluster.saslServers)]),
+    field("Control", `http://${cluster.advertisedHost}:${address.port}`),
+    field("Try a fault", 'npx trial fault "kill controller" --for 10s'),
   ]);
   if (!LOOPBACK.test(host)) {
-    io.err(`warning: ${host} is not loopback: whoever reaches it can use and break this cluster\n`);
+    io.err(
+      `warning: ${host} is not a loopback address: anyone who can reach it can use and break this cluster\n`,
+    );
   }
   await interrupted(io);
   control.close();
   const result = await cluster.finish();
   const recorded = record(cluster, result, overrides, io);
-  say(verdictLines({ result, wallMs: io.now() - from, picture: [], verbose: false }, colours));
-  if (recorded !== null) say(["", `  ${"Replay".padEnd(10)} ${replayCommand(recorded)}`]);
+  say(["", ...runLines({ result, resolved, details: null }, colours)]);
+  if (recorded !== null) say(["", ...commandLines([["Replay", replayCommand(recorded)]])]);
   return result.verdict === "violated" ? ExitCode.VIOLATED : ExitCode.HELD;
 }
 
@@ -110,7 +118,7 @@ function interrupted(io: Io): Promise<void> {
   });
 }
 
-/** Stores what is needed to run it again; null: nothing could be stored, which is told. */
+/** Stores the recording for replay. Returns its path, or prints a warning and returns null. */
 function record(
   cluster: ServedCluster,
   result: TrialResult,
@@ -119,7 +127,7 @@ function record(
 ): string | null {
   if (!cluster.isRecorded) {
     const most = Math.round(MOST_RECORDED / 1_048_576);
-    io.err(`not recorded: clients have sent more than ${most} MiB, so nothing can run it again\n`);
+    io.err(`not recorded: clients sent more than ${most} MiB, so this run cannot be replayed\n`);
     return null;
   }
   const { scenario, seed, variant } = result;
@@ -127,7 +135,7 @@ function record(
   const name = variant === null ? seed : `${seed}+${variant}`;
   const parts = failureFileParts(failureFile(result, TOOL, overrides));
   const recorded = store.writeRecording(scenario.name, name, parts);
-  tellProblem(store, io);
+  warnAboutStore(store, io);
   return recorded;
 }
 
@@ -138,7 +146,7 @@ function readListeners({ port, saslPort, user = [] }: ServeCommandOptions, broke
     throw new UsageError(`${option} ${text}: more ports than brokers (${brokers})`);
   };
   if (saslPort === undefined) return { port: read("--port", port) };
-  if (user.length === 0) throw new UsageError("--sasl-port: needs a --user who can log in");
+  if (user.length === 0) throw new UsageError("--sasl-port: needs at least one --user");
   return { port: read("--port", port), saslPort: read("--sasl-port", saslPort) };
 }
 
@@ -148,17 +156,19 @@ function readAccount(text: string): [name: string, password: string] {
   return [text.slice(0, colon), text.slice(colon + 1)];
 }
 
-/** Waits for what listens at a port; a port that is taken is the user's to solve. */
+/** Starts a listener, converting port and address errors into UsageError. */
 async function listening<T>(port: string, begin: () => Promise<T>): Promise<T> {
   try {
     return await begin();
   } catch (error) {
     const { code, message } = error as NodeJS.ErrnoException;
     if (code === "EADDRINUSE") {
-      throw new UsageError(`port ${port} or one after it is taken; port 0 stands for a free one`);
+      throw new UsageError(
+        `port ${port} or one of the following ports is in use; port 0 picks a free one`,
+      );
     }
     if (code === "ERR_SOCKET_BAD_PORT")
-      throw new UsageError(`port ${port}: the last port is 65535`);
+      throw new UsageError(`port ${port}: expected at most 65535`);
     if (code === "EADDRNOTAVAIL" || code === "ENOTFOUND")
       throw new UsageError(`--host: ${message}`);
     throw error;
@@ -188,7 +198,7 @@ export async function faultCommandLine(
   try {
     response = await fetch(url, { method: "POST", body });
   } catch {
-    throw new UsageError(`no cluster answers at ${options.control}: start one with trial serve`);
+    throw new UsageError(`no cluster is running at ${options.control}: start one with trial serve`);
   }
   const answer = (await response.json()) as { readonly error?: string; readonly fault?: string };
   if (answer.error !== undefined) throw new UsageError(answer.error);

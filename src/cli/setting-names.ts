@@ -1,4 +1,7 @@
-/** Kafka's settings that count in a trial: what they do, whose they are, and their defaults by release. */
+/**
+ * Lists the Kafka settings that the simulation honors, with their descriptions and defaults by
+ * release.
+ */
 import { ADMIN_DEFAULTS, CONSUMER_DEFAULTS, PRODUCER_DEFAULTS } from "../model/clients/config.ts";
 import { BROKER_DEFAULTS, NO_LIMIT, TOPIC_KEYS } from "../model/kafka/config.ts";
 import { KAFKA_RELEASES, type KafkaRelease } from "../scenario/kafka-release.ts";
@@ -7,7 +10,7 @@ import { SETTING_DESCRIPTIONS } from "./setting-descriptions.ts";
 export interface Setting {
   readonly name: string;
   readonly description: string;
-  /** Whose it is. */
+  /** The components that have this setting, such as brokers or producers. */
   readonly of: readonly string[];
   readonly default: string;
 }
@@ -53,7 +56,7 @@ export function kafkaSettings(): Setting[] {
   });
 }
 
-/** `5; up to 3.9: 0` */
+/** Formats a default across releases, as in `5; up to 3.9: 0`. */
 function defaultWords(setting: string, owner: string): string {
   const words: string[] = [];
   let newer: unknown;

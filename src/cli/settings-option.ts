@@ -1,4 +1,4 @@
-/** `--kafka`, `--mode`, `--config`, `--set`: the release, the control plane, files of settings, single values. */
+/** Parses `--kafka`, `--mode`, `--config` and `--set`. */
 import { readFileSync, statSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
 import { readText } from "../campaign/library.ts";
@@ -18,10 +18,10 @@ export interface SettingsOptions {
 }
 
 export interface GivenSettings {
-  /** The files' first, so that what stands on the command line wins. */
+  /** Values from files come first, so that the command line takes precedence. */
   readonly overrides: readonly Override[];
   readonly notes: readonly SettingNote[];
-  /** Ids that the files give their brokers. */
+  /** The broker ids that the files specify. */
   readonly brokerIds: readonly number[];
 }
 
@@ -45,7 +45,10 @@ export function readSettingsOptions(options: SettingsOptions, cwd: string): Give
   };
 }
 
-/** `server.properties`, or `producer=client.properties` where the names do not tell whose they are. */
+/**
+ * Reads `server.properties`, or `producer=client.properties` if the keys alone do not identify the
+ * component.
+ */
 function readConfig(argument: string, cwd: string): GivenSettings {
   const owner = OWNERS.find((one) => argument.startsWith(`${one}=`)) ?? null;
   const file = owner === null ? argument : argument.slice(owner.length + 1);
@@ -55,10 +58,10 @@ function readConfig(argument: string, cwd: string): GivenSettings {
   return { ...read, overrides: read.overrides.map((one) => ({ ...one, from: argument })) };
 }
 
-/** Compose reads `.env` beside its file; what the shell has counts more. */
+/** Like Compose, read `.env` from the file's folder. The process environment takes precedence. */
 function variablesBeside(file: string): { readonly [name: string]: string } {
   const path = join(dirname(file), ".env");
-  // Python's virtual environments are often a folder of that name.
+  // `.env` is often a Python virtual environment rather than a file.
   if (!statSync(path, { throwIfNoEntry: false })?.isFile()) return {};
   const entries = readProperties(readFileSync(path, "utf8"));
   return Object.fromEntries(entries.map(({ name, value }) => [name, value]));

@@ -1,4 +1,4 @@
-/** `trial shrink`: cuts a failing trial down, and tells what is left: files, necessary faults, story. */
+/** `trial shrink`: minimizes a failing trial, then prints the required faults and a narrative. */
 
 import { dirname, join, relative, resolve } from "node:path";
 import { Store } from "../campaign/store.ts";
@@ -17,14 +17,14 @@ import {
 } from "../trial/shrink/shrink.ts";
 import { runTrial } from "../trial/trial.ts";
 import { runCommand } from "../ui/report/terminal/commands.ts";
-import { ESCAPE } from "../ui/report/terminal/own-text.ts";
+import { storyLines } from "../ui/report/terminal/narrative.ts";
+import { ESCAPE } from "../ui/report/terminal/safe-output.ts";
 import {
   progressWords,
   type Shrunk,
   shrinkJson,
   shrinkLines,
 } from "../ui/report/terminal/shrink-screen.ts";
-import { storyLines } from "../ui/report/terminal/story.ts";
 import { paint } from "../ui/report/terminal/text.ts";
 import { nearest } from "../util/nearest.ts";
 import { UsageError } from "../util/usage-error.ts";
@@ -33,7 +33,7 @@ import type { Io } from "./io.ts";
 import { jsonLine } from "./json.ts";
 import { readScenarioArgument, readSearchedFailure } from "./named-trial.ts";
 import { readBudget } from "./options.ts";
-import { speaker, tellProblem } from "./run-command.ts";
+import { printerOf, warnAboutStore } from "./output.ts";
 
 export interface ShrinkCommandOptions {
   readonly seed?: string;
@@ -46,7 +46,7 @@ export interface ShrinkCommandOptions {
 }
 
 const DEFAULT_BUDGET_MS = 60_000;
-/** So long the search keeps the thread before signals are looked at. */
+/** The search yields to the event loop this often, so that Ctrl-C works. */
 const TURN_MS = 50;
 const PLAIN_LINE_MS = 2_000;
 
@@ -59,7 +59,7 @@ export async function shrinkCommandLine(
 ): Promise<ExitCode> {
   checkWords(options);
   const budgetMs = readBudget(options.budget) ?? DEFAULT_BUDGET_MS;
-  const say = speaker(io, options.json === true);
+  const say = printerOf(io, options.json === true);
   const { input, found } = readInput(argument, options, io);
   const target = targetOf(found, options);
   if (target === null) return nothing(nothingWords(found, argument, options), options, io);
@@ -102,7 +102,7 @@ function checkWords({ check, clause }: ShrinkCommandOptions): void {
 
 type Found = Pick<FailureFile, "violations" | "outside" | "verdict" | "why">;
 
-/** A failure file says what it found; a scenario is run first. */
+/** Takes the findings from a failure file, or runs the scenario to get them. */
 function readInput(
   argument: string,
   options: ShrinkCommandOptions,
@@ -117,7 +117,10 @@ function readInput(
   return { input: { ...named, plan: null }, found: runTrial(named) };
 }
 
-/** The first violation, or else the first finding outside of the guarantee; or what was asked for. */
+/**
+ * Selects the requested finding. The default is the first violation, or else the first waived
+ * finding.
+ */
 function targetOf(found: Found, { check, clause }: ShrinkCommandOptions): ShrinkTarget | null {
   if (clause === undefined) {
     const first = found.violations.find(
@@ -140,11 +143,11 @@ function nothingWords(found: Found, argument: string, options: ShrinkCommandOpti
   for (const finding of found.outside) seen.add(`${finding.check} (${finding.clause})`);
   const had = seen.size === 0 ? "nothing" : [...seen].join(", ");
   if (check === undefined && clause === undefined) {
-    const why = found.verdict === "unknown" ? `unknown, because ${found.why}` : found.verdict;
-    return `${argument}: the verdict is ${why}, and no check found anything: nothing to shrink`;
+    const why = found.verdict === "unknown" ? `inconclusive (${found.why})` : found.verdict;
+    return `${argument}: the trial is ${why}, with no findings: nothing to shrink`;
   }
   const asked = [check, clause].filter((word) => word !== undefined).join(" under ");
-  return `${argument}: no finding of ${asked}; it shows ${had}`;
+  return `${argument}: no finding for ${asked}; the trial has ${had}`;
 }
 
 function nothing(words: string, { json }: ShrinkCommandOptions, io: Io): ExitCode {
@@ -153,7 +156,7 @@ function nothing(words: string, { json }: ShrinkCommandOptions, io: Io): ExitCod
   return ExitCode.UNKNOWN;
 }
 
-/** Steps until nothing more can be cut, the budget is used up or Ctrl-C is pressed. */
+/** Shrinks until no step helps, the budget runs out or the user presses Ctrl-C. */
 async function search(
   shrinker: Shrinker,
   budgetMs: number,
@@ -177,7 +180,7 @@ async function search(
   return { interrupted, wallMs: io.now() - began };
 }
 
-/** One line drawn in place on a terminal; else a line now and then. */
+/** Updates one line in place on a terminal, and otherwise prints a line occasionally. */
 function progressLine(io: Io): (words: string, last: boolean) => void {
   let shown = "";
   let at = io.now();
@@ -191,7 +194,7 @@ function progressLine(io: Io): (words: string, last: boolean) => void {
   };
 }
 
-/** Runs the small trial to its end, and writes what is to be kept of it. */
+/** Runs the shrunk trial to the end, and writes its failure file and scenario. */
 function writeFiles(result: ShrinkResult, argument: string, io: Io): Shrunk {
   const { scenario, seed, variant, target, finding } = result;
   const trial = { scenario: { scenario, drawn: [] }, seed, variant };
@@ -204,7 +207,7 @@ function writeFiles(result: ShrinkResult, argument: string, io: Io): Shrunk {
   const command = runCommand({ scenario: named, seed, variant, overrides: [] });
   const regression = regressionText(result, command);
   const isKept = path !== null && store.write(path, regression);
-  tellProblem(store, io);
+  warnAboutStore(store, io);
   const same = whole.outside.find(
     ({ check, clause }) => check === target.check && clause === target.clause,
   );

@@ -1,4 +1,7 @@
-/** `trial campaign SCENARIO --with key=value,value`: the same seeds under each combination of settings. */
+/**
+ * `trial campaign SCENARIO --with key=value,value`: runs the same seeds under each combination of
+ * settings.
+ */
 import { availableParallelism } from "node:os";
 import { Campaign } from "../campaign/campaign.ts";
 import { parseSource } from "../campaign/library.ts";
@@ -14,22 +17,25 @@ import { ScenarioError } from "../scenario/scenario-error.ts";
 import type { ScenarioFile } from "../scenario/scenario-file.ts";
 import { campaignJson } from "../ui/report/files/json.ts";
 import { sweepTables } from "../ui/report/sweep-table.ts";
-import { overrideWords } from "../ui/report/terminal/commands.ts";
-import { formatTool } from "../ui/report/terminal/run-screen.ts";
+import { formatCoverage } from "../trial/summary/format-coverage.ts";
+import { campaignOutcome } from "../ui/report/campaign-outcome.ts";
+import { field } from "../ui/report/terminal/fields.ts";
+import { headlineLine } from "../ui/report/terminal/summary-lines.ts";
+import { commandLines, overrideWords } from "../ui/report/terminal/commands.ts";
 import { settingLines } from "../ui/report/terminal/setting-lines.ts";
 import { sweepFailureLines, sweepLines } from "../ui/report/terminal/sweep-lines.ts";
-import { paint, screenWidth, wrap } from "../ui/report/terminal/text.ts";
+import { paint } from "../ui/report/terminal/text.ts";
 import { UsageError } from "../util/usage-error.ts";
 import { type CampaignCommandOptions, conduct, exitCodeOf } from "./campaign-command.ts";
-import { CampaignDemands } from "./campaign-demands.ts";
 import { type CampaignPlan, planCampaign, rangeWords } from "./campaign-plan.ts";
+import { CampaignDemands } from "./campaign-requirements.ts";
+import { failedLines, readFailOn, reportFailures } from "./ci-output.ts";
 import type { ExitCode } from "./exit-code.ts";
 import type { Io } from "./io.ts";
 import { jsonLine } from "./json.ts";
 import { readCount, readWorkers } from "./options.ts";
-import { failedLines, readFailOn, reportFailures } from "./pipeline.ts";
 import { Progress } from "./progress.ts";
-import { speaker, tellProblem } from "./run-command.ts";
+import { printerOf, warnAboutStore } from "./output.ts";
 import { readWith } from "./with-option.ts";
 
 export async function sweepCommandLine(
@@ -45,20 +51,17 @@ export async function sweepCommandLine(
   if (names.length === 0) {
     throw new UsageError("--with: expected a scenario, as in trial campaign leader-crash --with");
   }
-  if (options.resume !== undefined) throw new UsageError("--resume: not together with --with");
+  if (options.resume !== undefined)
+    throw new UsageError("--resume: cannot be combined with --with");
   const store = new Store(io.cwd);
   const plan = planCampaign(names, options, store, io);
   const { range, variant, budgetMs } = plan;
   const alternatives = alternativesOf(plan, combinations);
-  const say = speaker(io, options.json === true);
+  const say = printerOf(io, options.json === true);
   const colours = paint(io.colour && options.json !== true);
   const given = [...overrideWords(plan.overrides), ...values.map((value) => `--with ${value}`)];
   const scenarios = plan.scenarios.map(({ name }) => name).join(", ");
-  say([
-    `SEEDS ${rangeWords(range)}   ${formatTool(TOOL)}`,
-    `  ${wrap(`${scenarios} ${given.join(" ")}`, screenWidth(), 2)}`,
-    ...settingLines(plan.notes),
-  ]);
+  const title = `${scenarios} ${given.join(" ")}, seeds ${rangeWords(range)}`;
   const summary = new CampaignSummary(alternatives);
   const sums = new SweepSums(alternatives);
   const demands = new CampaignDemands(failOn, alternatives, variant);
@@ -84,18 +87,24 @@ export async function sweepCommandLine(
   });
   const progress = new Progress({ io, summary, total: schedule.total, budgetMs });
   await conduct(campaign, summary, progress, runner, io);
-  tellProblem(store, io);
+  warnAboutStore(store, io);
   const tables = sweepTables(alternatives, sums, variant);
-  for (const table of tables) say(sweepLines(table, colours));
-  say(sweepFailureLines(summary, colours));
   const failures = demands.broken();
   say(failedLines(failures, colours));
+  say([headlineLine(campaignOutcome(summary), colours), ...sweepFailureLines(summary, colours)]);
+  for (const table of tables) say(sweepLines(table, colours));
+  say([
+    "",
+    ...settingLines(plan.notes),
+    field("Campaign", title),
+    field("Checked", formatCoverage(summary.coverage.coverage())),
+  ]);
   reportFailures(demands.cases, options.junit, say, io);
   let report: string | null = null;
   if (options.report !== undefined) {
     const { writeSweepReport } = await import("./report-option.ts");
     report = writeSweepReport(options.report, { title: rangeWords(range), tables }, io);
-    say(["", `  ${"Report".padEnd(10)} ${report}`]);
+    say(commandLines([["Report", report]]));
   }
   if (options.json === true) {
     const json = {
@@ -108,7 +117,7 @@ export async function sweepCommandLine(
   return exitCodeOf(summary, demands);
 }
 
-/** Checks each combination at once, so that a bad one is told before anything runs. Throws. */
+/** Validates every combination before anything runs. Throws ScenarioError. */
 function alternativesOf(
   { scenarios, range, overrides }: CampaignPlan,
   combinations: readonly (readonly Override[])[],
@@ -127,7 +136,7 @@ function alternativesOf(
         overrides: all,
         weight: 1,
         knownSeeds: [],
-        // What a file expects, it expects of its own settings.
+        // The file's `expect:` only applies to the file's own settings.
         expectedOutside: [],
         expected: {},
       };
@@ -155,7 +164,7 @@ function checkSettings(
   }
 }
 
-/** What became of the data under each combination. */
+/** Returns the outcome of each combination. */
 function withJson(alternatives: readonly Alternative[], sums: SweepSums): unknown {
   return alternatives.map((one) => {
     const { scenario, settings } = one;

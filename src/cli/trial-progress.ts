@@ -1,11 +1,11 @@
 /**
- * Says on stderr how far a single trial is, once it takes longer than a moment: in place on a terminal, else
- * a line every ten seconds. The seed is in it, so that it is there whatever happens.
+ * Shows the progress of a long trial on stderr: in place on a terminal, otherwise a line every ten
+ * seconds. It includes the seed, in case the trial never finishes.
  */
 
 import { formatTime, type Micros, parseDuration, type World } from "../sim/index.ts";
 import type { Trial } from "../trial/trial.ts";
-import { ESCAPE } from "../ui/report/terminal/own-text.ts";
+import { ESCAPE } from "../ui/report/terminal/safe-output.ts";
 import { compact, wall } from "../ui/report/terminal/text.ts";
 import type { Io } from "./io.ts";
 
@@ -23,14 +23,14 @@ export class TrialProgress {
   constructor(io: Io) {
     this.#io = io;
     this.#from = io.now();
-    // The first word comes after a second on a terminal, after ten elsewhere.
+    // Progress first appears after one second on a terminal, and after ten seconds elsewhere.
     this.#saidAt = io.terminal ? this.#from + SILENT_MS - REDRAW_MS : this.#from;
   }
 
   attach({ world, options, scenario, cluster }: Trial): void {
     const load = parseDuration(scenario.duration) as Micros;
     const before = world.afterEvent;
-    // On Kafka's own code an event takes milliseconds.
+    // On real Kafka, a single event can take milliseconds.
     const between = cluster.real === undefined ? EVENTS_BETWEEN_LOOKS : 1;
     let left = between;
     world.afterEvent = (current) => {
@@ -53,7 +53,7 @@ export class TrialProgress {
     this.#drawn = terminal;
   }
 
-  /** Takes the line away again. */
+  /** Erases the progress line. */
   clear(): void {
     if (this.#drawn) this.#io.err(`${ESCAPE}[G${ESCAPE}[K`);
     this.#drawn = false;

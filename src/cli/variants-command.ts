@@ -1,4 +1,4 @@
-/** `trial variants`: whether the checks find every known-wrong behaviour, and how soon. */
+/** `trial variants`: measures whether the checks catch each planted bug, and how quickly. */
 
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { availableParallelism } from "node:os";
@@ -8,7 +8,7 @@ import type { SearchName } from "../campaign/searches.ts";
 import { TOOL } from "../campaign/version.ts";
 import { VARIANT_IDS, VARIANTS, type VariantId } from "../model/variants/registry.ts";
 import { resolveScenario } from "../scenario/scenario.ts";
-import { formatTool } from "../ui/report/terminal/run-screen.ts";
+import { formatTool } from "../ui/report/terminal/setup-lines.ts";
 import { fitted, grouped, plural, wall } from "../ui/report/terminal/text.ts";
 import {
   geometricMean,
@@ -24,7 +24,7 @@ import { ExitCode } from "./exit-code.ts";
 import type { Io } from "./io.ts";
 import { jsonLine } from "./json.ts";
 import { readBudget, readCount, readSearch, readVariant, readWorkers } from "./options.ts";
-import { speaker } from "./run-command.ts";
+import { printerOf } from "./output.ts";
 
 export interface VariantsCommandOptions {
   readonly id: readonly string[];
@@ -38,7 +38,7 @@ export interface VariantsCommandOptions {
   readonly json?: boolean;
 }
 
-/** Of one trial: a variant may keep a cluster busy for ever. */
+/** Event limit per trial, because a variant can make the cluster loop forever. */
 const MAX_EVENTS = 2_000_000;
 const DEFAULT_BASES = 3;
 
@@ -53,9 +53,9 @@ export async function variantsCommandLine(
   const workers = readWorkers(options.workers) ?? availableParallelism();
   const budgetMs = readBudget(options.budget);
   const source = findScenario(options.scenario, io.cwd);
-  // A bad file is told before anything runs.
+  // Report an invalid file before anything runs.
   resolveScenario(parseSource(source), "1");
-  const say = speaker(io, options.json === true);
+  const say = printerOf(io, options.json === true);
   say([
     `VARIANTS ${variants.length} of ${VARIANT_IDS.length} on ${source.argument}, ${plural(bases, "hunt")} each   ${formatTool(TOOL)}`,
   ]);
@@ -64,7 +64,7 @@ export async function variantsCommandLine(
   const release = io.onInterrupt(() => {
     if (stopped) process.exit(ExitCode.INTERRUPTED);
     stopped = true;
-    io.err("\ninterrupted: waiting for the hunts under way (Ctrl-C again to quit at once)\n");
+    io.err("\ninterrupted: waiting for running hunts (press Ctrl-C again to quit now)\n");
   });
   let table: KillTable;
   try {
@@ -120,7 +120,7 @@ function lines(table: KillTable, searches: readonly SearchName[]): string[] {
       const middle = tierMedian(rows, tier);
       if (!Number.isNaN(middle)) {
         out.push(
-          `  tier ${tier}: median ${plural(middle, "seed")}, to be at most ${grouped(TIER_BARS[tier])}`,
+          `  tier ${tier}: median ${plural(middle, "seed")}, target at most ${grouped(TIER_BARS[tier])}`,
         );
       }
     }
@@ -128,8 +128,8 @@ function lines(table: KillTable, searches: readonly SearchName[]): string[] {
   for (const { search, trials, loud } of table.silence) {
     const verdict =
       loud.length === 0
-        ? "no check complains"
-        : `CHECKS COMPLAIN under ${loud.map(({ seed }) => seed).join(", ")}`;
+        ? "no violations"
+        : `VIOLATED with seeds ${loud.map(({ seed }) => seed).join(", ")}`;
     out.push(`unmodified model, ${search}: ${plural(trials, "trial")}, ${verdict}`);
   }
   out.push(`${wall(table.wallMs)}${table.cut ? "; ended before all hunts were done" : ""}`);

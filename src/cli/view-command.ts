@@ -1,4 +1,4 @@
-/** `trial view`: writes the report of one trial, a page that opens from disk. */
+/** `trial view`: writes a trial's report as a self-contained HTML page. */
 import { resolve } from "node:path";
 import { findScenario, parseSource, readText, shippedScenarios } from "../campaign/library.ts";
 import { folderName } from "../campaign/store.ts";
@@ -7,7 +7,8 @@ import type { Override } from "../scenario/overrides.ts";
 import { resolveScenario } from "../scenario/scenario.ts";
 import { recordedTrial } from "../serve/server/recorded-trial.ts";
 import { parseFailureFile } from "../trial/failure-file.ts";
-import { headlineOf } from "../trial/outcome/headline.ts";
+import { headlineLine } from "../ui/report/terminal/summary-lines.ts";
+import { paint } from "../ui/report/terminal/text.ts";
 import type { TrialResult } from "../trial/result.ts";
 import type { TrialOptions } from "../trial/trial.ts";
 import { reportHtml, writeReport } from "../ui/report/files/html-report.ts";
@@ -32,14 +33,14 @@ export interface ViewOptions extends RealOptions {
   readonly json?: boolean;
 }
 
-/** A trial that can be run again, and how to say so. */
+/** A trial to rerun, with the commands to show in its report. */
 interface Viewed {
   readonly options: TrialOptions;
   readonly overrides: readonly Override[];
   readonly commands: readonly (readonly [label: string, command: string])[];
-  /** Kafka's own code that it runs on; absent: the model. */
+  /** The real Kafka to run on. Absent for the model. */
   readonly code?: string;
-  /** The scenario as written, when it is at hand. */
+  /** The scenario's source, if available. */
   readonly source?: ScenarioSource;
 }
 
@@ -72,15 +73,15 @@ export async function viewCommandLine(
   writeReport(path, name, text);
   const bytes = Buffer.byteLength(text);
   if (options.json === true) {
-    const { verdict, fingerprint, seed } = trial;
-    io.out(`${JSON.stringify({ file: name, bytes, verdict, fingerprint, seed })}\n`);
+    const { status, verdict, fingerprint, seed } = trial;
+    io.out(`${JSON.stringify({ file: name, bytes, status, verdict, fingerprint, seed })}\n`);
   } else {
     io.err(
       [
-        headlineOf(trial).text,
-        `${trial.verdict.toUpperCase()}  scenario=${trial.scenario.name}  seed=${trial.seed}`,
+        headlineLine(recording.summary, paint(false)),
+        `  ${trial.scenario.name}, seed ${trial.seed}`,
         `  ${plural(trial.events, "event")}, fingerprint ${trial.fingerprint}`,
-        `  ${grouped(bytes / 1024)} KiB, to be opened ${options.perfetto === true ? "at ui.perfetto.dev" : "in a browser"}:`,
+        `  Open this ${grouped(bytes / 1024)} KiB file ${options.perfetto === true ? "at ui.perfetto.dev" : "in a browser"}:`,
         "",
       ].join("\n"),
     );
@@ -92,11 +93,11 @@ export async function viewCommandLine(
 async function onItsCode(viewed: Viewed, io: Io): Promise<Viewed> {
   const { code, options } = viewed;
   if (code === undefined) return viewed;
-  const { realGround } = await import("./real-ground.ts");
+  const { realGround } = await import("./real-setup.ts");
   return { ...viewed, options: { ...options, ...(await realGround(code, io)) } };
 }
 
-/** A failure file by its path, or a scenario under a seed. */
+/** Resolves a failure file, or a scenario with a seed. */
 function find(argument: string, options: ViewOptions, io: Io): Viewed {
   if (argument.endsWith(".json")) return fromFailure(argument, options, io);
   const code = realCode(options, io);
@@ -131,7 +132,9 @@ function fromFailure(path: string, options: ViewOptions, io: Io): Viewed {
     ["--real", options.real],
   ] as const) {
     if (value !== undefined && options.compare === undefined) {
-      throw new UsageError(`${option} ${value}: ${path} is a failure file and says it itself`);
+      throw new UsageError(
+        `${option} ${value}: only applies to a scenario; the failure file ${path} already specifies it`,
+      );
     }
   }
   const file = parseFailureFile(readText(resolve(io.cwd, path), path, "failure file"), path);
@@ -147,16 +150,18 @@ function fromFailure(path: string, options: ViewOptions, io: Io): Viewed {
   };
 }
 
-/** `--compare 7` is another seed of the same scenario; anything else a trial of its own. */
+/** A number selects another seed of the same scenario. Anything else names a separate trial. */
 function findOther(argument: string, compare: string, options: ViewOptions, io: Io): Viewed {
   if (!/^\d+$/.test(compare)) return find(compare, options, io);
   if (argument.endsWith(".json")) {
-    throw new UsageError(`--compare ${compare}: expected a failure file beside ${argument}`);
+    throw new UsageError(
+      `--compare ${compare}: expected a second failure file to compare with ${argument}`,
+    );
   }
   return find(argument, { ...options, seed: compare }, io);
 }
 
-/** The report of a failure file as a page; null on Kafka's own code, where it takes a while. */
+/** Returns the HTML report for a failure file, or null if it needs real Kafka, which is too slow. */
 export function failureReport(path: string, io: Io): string | null {
   const viewed = fromFailure(path, {}, io);
   if (viewed.code !== undefined) return null;
@@ -165,12 +170,12 @@ export function failureReport(path: string, io: Io): string | null {
 }
 
 function reportTitle({ trial }: Recording): string {
-  return `${trial.verdict} · ${trial.scenario.name} · seed ${trial.seed}`;
+  return `${trial.status} ·  ${trial.scenario.name} · seed ${trial.seed}`;
 }
 
-/** The report of a trial that was run just now, with this result. */
+/** Returns the HTML report for a trial that has just run. */
 export function trialReport(viewed: Viewed, result: TrialResult): string {
-  // Where a run takes a while, none is spent on looking for turning points.
+  // On real Kafka, skip the extra runs that search for turning points.
   const recording = record(viewed, result.real === undefined ? undefined : momentOfResult(result));
   return reportHtml({ title: reportTitle(recording), recording });
 }
@@ -182,7 +187,10 @@ function record(viewed: Viewed, known?: Moment): Recording {
   return recordTrial({ trial: options, tool: TOOL, overrides, commands, source, ...moment });
 }
 
-/** The shipped scenario of the trial's name, if the trial's seed still draws this very trial of it. */
+/**
+ * Returns the shipped scenario with the trial's name, if it still resolves to the same trial with
+ * this seed.
+ */
 function shippedSource(
   { scenario, seed, variant = null }: TrialOptions,
   overrides: readonly Override[],
@@ -195,7 +203,7 @@ function shippedSource(
     const same = JSON.stringify(drawn.scenario) === JSON.stringify(scenario.scenario);
     return same ? file.value : null;
   } catch {
-    // Overrides of another build's scenario may have lost their meaning.
+    // Overrides recorded by another build may no longer be valid.
     return null;
   }
 }

@@ -1,24 +1,24 @@
 /**
- * `--watch`: runs again whenever a file changes, for writing a scenario. What is wrong with the file is
- * said, and the next change tries again; Ctrl-C ends.
+ * `--watch`: reruns a trial whenever its files change. Errors in a file are printed, and watching
+ * continues.
  */
 
 import { unwatchFile, watchFile } from "node:fs";
 import { resolve } from "node:path";
 import { findScenario } from "../campaign/library.ts";
 import { ScenarioError } from "../scenario/scenario-error.ts";
-import { ESCAPE } from "../ui/report/terminal/own-text.ts";
+import { ESCAPE } from "../ui/report/terminal/safe-output.ts";
 import { UsageError } from "../util/usage-error.ts";
 import { ExitCode } from "./exit-code.ts";
 import type { Io } from "./io.ts";
 import { readSeed } from "./options.ts";
 import { type RunOptions, runCommandLine } from "./run-command.ts";
 
-/** Looked at, not listened to: editors replace files in many ways, and this sees all of them. */
+/** Polling catches every way in which editors replace files, unlike file system events. */
 const LOOK_EVERY_MS = 200;
 const CLEAR = ["[2J", "[3J", "[H"].map((word) => ESCAPE + word).join("");
 
-/** The seed stays the same, so that what differs comes from the change. Throws UsageError. */
+/** Keeps the same seed, so that any difference comes from the edit. Throws UsageError. */
 export function watchRun(scenario: string, options: RunOptions, io: Io): Promise<ExitCode> {
   const source = resolve(io.cwd, findScenario(scenario, io.cwd).file);
   const settings = (options.config ?? []).map((file) => resolve(io.cwd, file.replace(/^\w+=/, "")));
@@ -27,7 +27,7 @@ export function watchRun(scenario: string, options: RunOptions, io: Io): Promise
   return watched([source, ...settings], run, io);
 }
 
-/** `files` as absolute paths. Ends when interrupted. */
+/** Watches the absolute paths in `files` until interrupted. */
 async function watched(
   files: readonly string[],
   run: () => Promise<ExitCode>,
@@ -51,7 +51,7 @@ async function watched(
         changed = false;
         if (io.terminal) io.out(CLEAR);
         await once(run, io);
-        io.err("\nwatching: a change runs it again, Ctrl-C ends\n");
+        io.err("\nwatching for changes; press Ctrl-C to stop\n");
       }
       await new Promise<void>((go) => {
         wake = go;

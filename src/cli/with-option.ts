@@ -1,25 +1,28 @@
-/** `--with key=value,value`: settings to hold against each other, and every combination of them. */
+/** Parses `--with key=value,value` into every combination of settings. */
 
 import type { Override } from "../scenario/overrides.ts";
 import { UsageError } from "../util/usage-error.ts";
 
-/** More columns than these nobody compares. */
+/** More columns than this would be unreadable. */
 export const COMBINATIONS_MAX = 24;
 
-/** One list of settings for each combination, the last key changing fastest. Throws UsageError. */
+/**
+ * Returns one list of settings per combination, with the last key varying fastest. Throws
+ * UsageError.
+ */
 export function readWith(arguments_: readonly string[]): Override[][] {
   const valuesOf = new Map<string, string[]>();
   for (const argument of arguments_) {
     const [key, values] = readAlternatives(argument);
     const known = valuesOf.get(key) ?? [];
     const twice = values.find((value, i) => known.includes(value) || values.indexOf(value) < i);
-    if (twice !== undefined) throw new UsageError(`--with ${argument}: ${twice} is there twice`);
+    if (twice !== undefined) throw new UsageError(`--with ${argument}: ${twice} is listed twice`);
     valuesOf.set(key, [...known, ...values]);
   }
   const sizes = [...valuesOf.values()].map(({ length }) => length);
   const combinations = sizes.reduce((product, size) => product * size, 1);
   if (combinations > COMBINATIONS_MAX) {
-    const product = sizes.length === 1 ? "" : `${sizes.join(" x ")} are `;
+    const product = sizes.length === 1 ? "" : `${sizes.join(" x ")} = `;
     throw new UsageError(
       `--with: ${product}${combinations} combinations: expected at most ${COMBINATIONS_MAX}`,
     );

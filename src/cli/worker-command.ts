@@ -1,10 +1,10 @@
-/** `trial worker`: computes for campaigns that lead by a queue, until Ctrl-C. */
+/** `trial worker`: runs trials from a campaign's queue until Ctrl-C. */
 import { availableParallelism } from "node:os";
 import { type FarJob, queueWorker } from "../campaign/queue.ts";
 import { workerPool } from "../campaign/runners.ts";
 import { TOOL } from "../campaign/version.ts";
 import { releaseNamed } from "../real-kafka/releases.ts";
-import { formatTool } from "../ui/report/terminal/run-screen.ts";
+import { formatTool } from "../ui/report/terminal/setup-lines.ts";
 import { plural } from "../ui/report/terminal/text.ts";
 import { UsageError } from "../util/usage-error.ts";
 import { ExitCode } from "./exit-code.ts";
@@ -28,13 +28,15 @@ export async function workerCommandLine(
   try {
     const work = async (job: FarJob) => {
       const lacking = "real" in job && job.real !== undefined ? await provide(job.real) : null;
-      if (lacking !== null) return { badFile: { message: `a worker says: ${lacking}` } };
+      if (lacking !== null) return { badFile: { message: `a worker reported: ${lacking}` } };
       const answer = await pool.run(job);
       if ("seeds" in job) trials += job.seeds.length;
       return answer;
     };
     const worker = await queueWorker(queue, threads, work, io.err);
-    io.out(`${plural(threads, "thread")} for ${queue}, ${formatTool(TOOL)}; Ctrl-C ends it\n`);
+    io.out(
+      `${plural(threads, "thread")} for ${queue}, ${formatTool(TOOL)}; press Ctrl-C to stop\n`,
+    );
     let release = () => {};
     const interrupted = new Promise<void>((done) => {
       release = io.onInterrupt(done);
@@ -53,15 +55,15 @@ export async function workerCommandLine(
 }
 
 /**
- * Installs each release of Kafka once, and answers with what is missing for it, or null. Only releases:
- * whoever reaches the queue does not choose the jars that run here.
+ * Installs each Kafka release once, and returns an error message or null. Folders are not accepted,
+ * so that access to the queue does not allow running arbitrary jars here.
  */
 function provider(io: Io): (release: string) => Promise<string | null> {
   const known = new Map<string, Promise<string | null>>();
   const install = async (release: string) => {
     try {
       const code = fixable(() => releaseNamed(release));
-      await (await import("./real-ground.ts")).installReal(code, io);
+      await (await import("./real-setup.ts")).installReal(code, io);
       return null;
     } catch (error) {
       if (!(error instanceof UsageError)) throw error;

@@ -1,9 +1,9 @@
 /**
- * The client machines of a trial: an admin that creates the topics, producers p1.., consumers c1..,
- * and the final reader.
+ * Adds a trial's client nodes: an admin client that creates the topics, producers (p1, p2, ...),
+ * consumers (c1, c2, ...) and the final reader.
  *
- * A client that is killed leaves its open sends without an outcome: they become `info` at once, and a
- * restarted client is a new set of logical processes.
+ * When a client is killed, its pending sends are recorded as `info`. After a restart it uses new
+ * logical processes.
  */
 
 import type { Cluster } from "../cluster/cluster.ts";
@@ -46,9 +46,9 @@ export interface ClientParts {
   readonly replaced: ReplacedByVariant;
   readonly recorder: HistoryRecorder;
   readonly control: { stopped: boolean };
-  /** Members of groups work on until the cluster has converged. */
+  /** Controls group members, which keep running until the cluster has converged. */
   readonly members: Members;
-  /** Partitions of each topic as far as the clients' load goes: grows when partitions are added. */
+  /** The partition counts that the clients use. They grow when an operator adds partitions. */
   readonly load: readonly TopicLoad[];
   readonly words: LastWords;
 }
@@ -67,7 +67,10 @@ export interface ClientGroup {
   readonly nodes: readonly SimNode[];
 }
 
-/** Logical processes: producers have 100,000 each from 1,000,000 on, consumers 1,000 from 1. */
+/**
+ * Ranges of logical process ids: 100,000 per producer starting at 1,000,000, and 1,000 per consumer
+ * starting at 1.
+ */
 const FIRST_PRODUCER_PROCESS = 1_000_000;
 const PROCESSES_PER_PRODUCER = 100_000;
 const PROCESSES_PER_CONSUMER = 1_000;
@@ -75,7 +78,10 @@ const PROCESSES_PER_CONSUMER = 1_000;
 export function addAdmin(parts: ClientParts): {
   readonly node: SimNode;
   readonly done: () => boolean;
-  /** Does something else there, when readers that were told to stop have ended their last poll. */
+  /**
+   * Runs `what` on the admin node after a second, which lets stopped consumers finish their last
+   * poll.
+   */
   readonly then: (what: (context: ProcessContext) => void) => void;
 } {
   const { cluster, scenario } = parts;
@@ -95,7 +101,7 @@ export function addAdmin(parts: ClientParts): {
       context.spawn(
         "create topics",
         (function* (): Flow<void> {
-          // As an operator would: who creates a topic earlier gives the late brokers no replica.
+          // Wait for all brokers, as an operator would. Otherwise late brokers get no replicas.
           while (!(yield* allUp(admin, scenario.cluster.brokers))) yield* context.sleep(200_000);
           for (const topic of scenario.topics) {
             while (!(yield* created(admin, topic))) yield* context.sleep(200_000);
@@ -123,7 +129,7 @@ function* allUp(admin: Admin, brokers: number): Flow<boolean> {
   }
 }
 
-/** True when the topic exists; false when it is worth another try. */
+/** Returns true if the topic exists, or false if the caller should retry. */
 function* created(admin: Admin, topic: Scenario["topics"][number]): Flow<boolean> {
   try {
     yield* admin.createTopics([
@@ -142,7 +148,7 @@ function* created(admin: Admin, topic: Scenario["topics"][number]): Flow<boolean
   }
 }
 
-/** The operator of the scenario's `admin:`; null without any. */
+/** Adds the node that performs the scenario's `admin:` operations. Returns null if there are none. */
 export function addOperator(
   parts: ClientParts,
   running: Set<string>,
@@ -172,7 +178,7 @@ export function addOperator(
   });
 }
 
-/** Without names all topics, but for the changelog of a stream application: it has that for itself. */
+/** Without an explicit list, clients use every topic except a stream application's changelog. */
 function isMeant(scenario: Scenario, names: readonly string[] | undefined, topic: string): boolean {
   return names === undefined ? topic !== changelogOf(scenario) : names.includes(topic);
 }
@@ -193,7 +199,7 @@ function partitionsOf(scenario: Scenario, names: readonly string[] | undefined) 
 
 type Sends = NonNullable<Scenario["producers"][number]["sends"]>;
 
-/** Explicit sends in the order of their times; those of one time stay as written. */
+/** Sorts explicit sends by time, keeping the written order for equal times. */
 function scheduleOf(sends: Sends): Schedule {
   const planned = sends.map(({ at, to, key }) => {
     const dash = to.lastIndexOf("-");
@@ -292,7 +298,7 @@ export function addConsumers(parts: ClientParts): ClientGroup {
   return { nodes };
 }
 
-/** What the history has to know of a reader where there are transactions. */
+/** In a trial with transactions, the history must record which consumers read uncommitted data. */
 function isolationOf(
   { transfers, streams }: Scenario,
   config: Scenario["consumers"][number]["config"],
@@ -344,13 +350,13 @@ function addMember(parts: ClientParts, name: string, index: number, member: Memb
   });
 }
 
-/** Reads the partitions that `partitions` holds when it starts. */
+/** Adds the consumer that reads everything back. `partitions` is filled in before it starts. */
 export function addFinalReader(
   parts: ClientParts & {
     readonly progress: Map<string, number>;
     readonly partitions: readonly TopicPartition[];
     readonly keep: ConsumerRecord<string | null, string | null>[];
-    /** Who connects from outside may write in transactions, too. */
+    /** True if external clients can connect. They may write transactionally. */
     readonly hasOutsiders: boolean;
   },
 ): SimNode {

@@ -1,9 +1,9 @@
 /**
- * What people add to a trial in TypeScript: workloads, checks and faults of their own.
+ * Extension points for custom workloads, checks and faults written in TypeScript.
  *
- * They are functions, so they are not part of failure files: who replays a trial must bring the same ones.
- * They have to be as deterministic as the rest: time from `context.now()`, randomness from
- * `context.random`, no promises and no timers of the platform.
+ * Failure files cannot store functions, so a replay must supply the same extensions. Extensions
+ * must be deterministic: take time from `context.now()` and randomness from `context.random`, and
+ * use no promises or platform timers.
  */
 import type { Finding } from "../checks/finding.ts";
 import type { Cluster } from "../cluster/cluster.ts";
@@ -27,11 +27,14 @@ import {
 import { inPresentNames } from "../util/former-names.ts";
 import type { HistoryRecorder } from "../workloads/history-recorder.ts";
 
-/** A client machine of its own, on which `main` runs from the begin of the load on. */
+/** A custom client. It runs on a separate node, starting when the load starts. */
 export interface OwnWorkload {
-  /** Name of the machine, for logs and as a target of faults. */
+  /** The node's name, used in logs and as a fault target. */
   readonly name: string;
-  /** A flow: `yield*` what takes virtual time. It begins anew when the machine is restarted. */
+  /**
+   * A generator that uses `yield*` for anything that takes virtual time. It starts over when the
+   * node restarts.
+   */
   readonly main: (client: WorkloadClient) => Flow<void>;
 }
 
@@ -40,38 +43,39 @@ export interface WorkloadClient {
   producer(config?: Partial<ProducerConfig>): Producer<string | null, string | null>;
   consumer(config?: Partial<ConsumerConfig>): Consumer<string | null, string | null>;
   admin(): Admin;
-  /** True when all faults have ended: a workload should come to its end. */
+  /** True once all faults have healed. The workload should then finish. */
   readonly stopped: boolean;
   /**
-   * Adds an op to the history that the black-box checks judge. Each incarnation of the machine is one
-   * logical process with at most one op open; values must be unique per partition.
+   * Appends an operation to the history for the black-box checks. Each incarnation of the node is
+   * one logical process with at most one pending operation. Values must be unique within a
+   * partition.
    */
   record(type: OpType, f: OpFunction, value: readonly MicroOp[]): void;
 }
 
-/** Something that must hold. What it reports is a violation: no clause of Kafka's excuses it. */
+/** A custom invariant. Its findings are always violations, because no waiver applies to it. */
 export interface OwnCheck {
   readonly name: string;
   /** What must hold, in one sentence. */
   readonly description?: string;
-  /** Former name of `description`. */
+  /** The earlier name of `description`, which is still accepted. */
   readonly says?: string;
-  /** Subscribes to what it needs; the function that it returns is called at the end of the trial. */
+  /** Subscribes to observations. It may return a function, which is called at the end of the trial. */
   readonly attach: (observers: Observers, fail: CheckFail) => (() => void) | undefined;
 }
 
-/** `observed`: what was seen instead, in one sentence. */
+/** Reports a violation. `observed` describes what happened, in one sentence. */
 export type CheckFail = (
   observed: string,
   about?: Partial<Pick<Finding, "topic" | "partition" | "offset" | "brokers">>,
 ) => void;
 
-/** Something that is done to the cluster at a time. */
+/** A custom action that is applied to the cluster at a given time. */
 export interface OwnFault {
   readonly name: string;
-  /** After the begin of the load, such as `"2s"`. */
+  /** Time after the start of the load, such as `"2s"`. */
   readonly at: string;
-  /** Acts through the world's control verbs: `world.kill(roles.leader("orders", 0))`. */
+  /** Acts through the world's controls, as in `world.kill(roles.leader("orders", 0))`. */
   readonly apply: (world: World, roles: Roles) => void;
 }
 
@@ -81,7 +85,7 @@ export interface OwnParts {
   readonly faults?: readonly OwnFault[];
 }
 
-/** Logical processes of own workloads, far from those of the scenario's clients. */
+/** First logical process id of custom workloads, well above those of the scenario's clients. */
 const FIRST_PROCESS = 10_000_000;
 const PROCESSES_PER_WORKLOAD = 100_000;
 
@@ -109,7 +113,7 @@ export class OwnRuntime {
     }
   }
 
-  /** The load begins now. */
+  /** Called when the load starts. */
   start(): void {
     const { cluster, roles } = this.#surroundings;
     const { world } = cluster;
@@ -123,7 +127,7 @@ export class OwnRuntime {
     }
   }
 
-  /** The trial has ended: what checks know only now. */
+  /** Runs the checks' end-of-trial callbacks. */
   finish(): void {
     for (const finish of this.#finishers) finish();
   }

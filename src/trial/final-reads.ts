@@ -1,4 +1,4 @@
-/** The reads at the end of a trial: everything that is left, from the beginning of each partition. */
+/** The last phase of a trial, which reads every partition from its start. */
 
 import type { Applications } from "../apps/host/applications.ts";
 import { every } from "../cluster/convergence.ts";
@@ -9,22 +9,22 @@ import { addFinalReader, type ClientParts } from "./clients.ts";
 import type { Members } from "./group-liveness.ts";
 import { finishStreams } from "./streams.ts";
 
-/** For a record; a log of small segments is read in many fetches. */
+/** How long to wait without progress. A log with small segments needs many fetches. */
 const PATIENCE = 120 * SECOND;
 
 export class FinalReads {
   readonly reader: SimNode;
   readonly #liveness: Liveness;
   readonly #applications: Applications;
-  /** Members of groups work until here. */
+  /** Group members keep running until the final reads start. */
   readonly #members: Members;
   readonly #control = { stopped: false };
-  /** Next offset to read by partition name. */
+  /** Next offset to read, by partition name. */
   readonly #progress = new Map<string, number>();
-  /** Filled when the reads begin. */
+  /** Filled in when the reads start. */
   readonly #partitions: TopicPartition[] = [];
   readonly #records: ConsumerRecord<string | null, string | null>[] = [];
-  /** Where the partitions ended when the reads did: what is written later is not theirs to read. */
+  /** End offsets when the reads finished. Later writes do not have to be read. */
   readonly #ends = new Map<string, number>();
   #begun = false;
 
@@ -45,7 +45,10 @@ export class FinalReads {
     });
   }
 
-  /** Until all is read, or nothing more comes. Members of groups may be asked once more. */
+  /**
+   * Reads until everything is read or progress stops. `keepsMembers` leaves group members running
+   * for the recovery probe.
+   */
   run(world: World, isStopped: () => boolean, keepsMembers: boolean): void {
     finishStreams(world, this.#members.busy, isStopped);
     this.#applications.finish(isStopped);
@@ -76,7 +79,7 @@ export class FinalReads {
     return this.#partitions.every(({ topic, partition }) => this.hasRead(topic, partition));
   }
 
-  /** Whether a partition was read to its end. */
+  /** True if the partition was read to its end. */
   hasRead(topic: string, partition: number): boolean {
     const name = `${topic}-${partition}`;
     const end = this.#ends.get(name) ?? this.#liveness.readableEnd(topic, partition);

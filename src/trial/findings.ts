@@ -1,37 +1,39 @@
-/** What the checks found: all of it counted, the first of each kind listed. */
+/** Collects a trial's findings. All are counted, and the first few of each kind are kept. */
 import type { Finding } from "../checks/finding.ts";
 import type { InvariantSet } from "../checks/invariants/index.ts";
 import type { Outside } from "../checks/waivers/waivers.ts";
 import { withFormerNames } from "../util/former-names.ts";
 import type { OutsideFinding, ReportedFinding, TrialResult } from "./result.ts";
 
-/** Of one check, so many findings are listed; the rest is counted. */
+/** Findings kept per check and waiver. */
 const LISTED_PER_CHECK = 5;
 
 export class Found {
   readonly violations: ReportedFinding[] = [];
   readonly outside: OutsideFinding[] = [];
   readonly counts = new Map<string, number>();
+  readonly #listed = new Map<string, number>();
 
-  /** The cluster did not converge, and Kafka promises none of it here. */
+  /** True if the cluster failed to converge for a reason that a waiver covers. */
   get excusesStalling(): boolean {
     return this.outside.some(({ check }) => check === "Convergence");
   }
 
-  /** `outside`: what makes it no violation of Kafka's promises; null: nothing. */
+  /** `outside` is the waiver that covers the finding, or null for a violation. */
   add(finding: Finding, outside: Outside | null): void {
     const { check } = finding;
     this.counts.set(check, (this.counts.get(check) ?? 0) + 1);
-    const list: readonly Finding[] = outside === null ? this.violations : this.outside;
-    let listed = 0;
-    for (const one of list) if (one.check === check) listed++;
+    // Count per waiver, or frequent expected findings could crowd out the only sign of a known bug.
+    const key = `${check} ${outside?.waiver} ${outside?.bug?.name}`;
+    const listed = this.#listed.get(key) ?? 0;
     if (listed >= LISTED_PER_CHECK) return;
+    this.#listed.set(key, listed + 1);
     if (outside === null) this.violations.push(withFormerNames(finding));
     else this.outside.push({ ...withFormerNames(finding), ...outside });
   }
 }
 
-/** What became of the input of stream applications and of transfers, where there are any. */
+/** Returns the accounts of the stream application and the transfers, if the trial has them. */
 export function accountsOf(
   effects: InvariantSet["effects"] | null,
 ): Pick<TrialResult, "streams" | "transfers"> {

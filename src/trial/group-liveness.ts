@@ -1,6 +1,6 @@
 /**
- * Groups after healing: each must have settled, with every partition of its topics read by a member that
- * is alive.
+ * Liveness of consumer groups: after healing, each group must be stable, with every partition
+ * assigned to a running member.
  */
 import { type GroupAccount, GroupAccounts } from "../checks/group-accounts.ts";
 import type { Liveness, Pending } from "../cluster/liveness.ts";
@@ -15,30 +15,33 @@ import { MILLISECOND, type Micros, type Observation, SECOND, type World } from "
 import type { BusyMembers } from "../workloads/streams/application.ts";
 import type { TrialResult } from "./result.ts";
 
-/** What a member that comes late takes to join, and the others with it. */
+/** Time allowed for a late member to join and for the group to rebalance. */
 const TO_SETTLE = 10 * SECOND;
 
-/** A member asks for its offsets once more within this time. */
+/** A member retries an offset fetch within this time. */
 const ASKS_AGAIN = 5 * SECOND;
 
 interface GroupState {
   readonly topics: ReadonlySet<string>;
-  /** Client ids; none where members may be shut out on purpose. */
+  /** Client ids of the expected members. Empty if the group may legitimately reject members. */
   readonly members: readonly string[];
-  /** Of its members, the longest. */
+  /** The largest value among the members. */
   readonly maxPollIntervalMs: number;
-  /** What each member reads, by its machine. */
+  /** Assigned partitions, by node id. */
   readonly read: Map<number, Set<string>>;
 }
 
-/** Members of groups and of stream applications. */
+/** Controls the members of consumer groups and stream applications. */
 export interface Members {
   stopped: boolean;
-  /** Those of stream applications that have not done all there is. */
+  /** Stream application members that have unfinished work. */
   readonly busy: BusyMembers;
 }
 
-/** Members stop when the one that is returned says so; groups have to settle once `load` has stopped. */
+/**
+ * Registers the liveness check for groups, which applies once `load` has stopped. Returns the
+ * members' controls.
+ */
 export function expectGroups(
   world: World,
   scenario: Scenario,
@@ -53,7 +56,7 @@ export function expectGroups(
 
 class GroupLiveness {
   readonly #groups = new Map<string, GroupState>();
-  /** Offsets that somebody asked for in vain, by group and partition. */
+  /** Offset fetches that the coordinator has rejected as unstable, by group and partition. */
   readonly #withheld = new Map<string, OffsetsWithheld & { readonly at: Micros }>();
   readonly #world: World;
   readonly #liveness: Liveness;
@@ -122,12 +125,12 @@ class GroupLiveness {
     return longest * MILLISECOND + TO_SETTLE;
   }
 
-  /** Times that a member did a record again. */
+  /** How many times a record was reprocessed. */
   get again(): number {
     return this.#accounts.again;
   }
 
-  /** Client id of who reads a partition in its group, as the readers believe; null: nobody. */
+  /** Returns the client that believes it owns the partition in this group, or null. */
   readerOf(group: string, { topic, partition }: TopicPartition): string | null {
     for (const [node, own] of this.#groups.get(group)?.read ?? []) {
       if (own.has(`${topic}-${partition}`)) return this.#world.nodes[node]?.name ?? null;
@@ -135,18 +138,17 @@ class GroupLiveness {
     return null;
   }
 
-  /** What members do from now on is no part of the result. */
+  /** Freezes the groups' accounts. Later activity is not part of the result. */
   settle(): void {
     this.#outcome ??= this.#accounts.finish(this.#world.now);
   }
 
-  /** For the result. */
   outcome(): Pick<TrialResult, "groups"> {
     this.settle();
     return { groups: this.#outcome ?? [] };
   }
 
-  /** The first reason why a group has not settled, or null. */
+  /** Returns the first reason why a group is not stable, or null. */
   pending(): Pending | null {
     if (!this.#load.stopped) return null;
     for (const [group, { topics, members, read }] of this.#groups) {
@@ -154,15 +156,23 @@ class GroupLiveness {
       const all = new Set([...read.values()].flatMap((own) => [...own]));
       for (const { topic, partition } of this.#liveness.partitions()) {
         if (!topics.has(topic) || all.has(`${topic}-${partition}`)) continue;
-        return { reason: `nobody in group ${group} reads ${topic}-${partition}`, topic, partition };
+        return {
+          reason: `no member of group ${group} reads ${topic}-${partition}`,
+          topic,
+          partition,
+        };
       }
       const missing = this.#missing(group, members);
-      if (missing !== undefined) return { reason: `${missing} runs, and is no member of ${group}` };
+      if (missing !== undefined)
+        return { reason: `${missing} is running but is not a member of ${group}` };
     }
     return this.#waitsForOffsets();
   }
 
-  /** Who runs and has no place in its group, though its work leaves it the time. */
+  /**
+   * Finds a running client that is not in its group, excluding those that exceed
+   * max.poll.interval.ms.
+   */
   #missing(group: string, members: readonly string[]): string | undefined {
     const present = this.#states.members(group) ?? members;
     return members.find((name) => {

@@ -1,31 +1,41 @@
 /**
- * Judges the history with the black-box checkers and turns what they found into findings, so that one
- * place decides what is outside the guarantee.
+ * Runs the black-box checkers on the history and converts their anomalies to findings, so that the
+ * same waivers apply to them as to invariants.
  */
-import { checkHistory, type JudgedAnomaly, READS_UNCOMMITTED } from "../checks/checkers/index.ts";
+import {
+  type AnomalyName,
+  allowedAnomalies,
+  type CheckOptions,
+  checkHistory,
+  type HistoryVerdict,
+  type JudgedAnomaly,
+  READS_UNCOMMITTED,
+} from "../checks/checkers/index.ts";
 import type { Finding } from "../checks/finding.ts";
 import type { ClusterFacts } from "../checks/invariants/index.ts";
 import type { HistoryTable } from "../observe/history/table.ts";
 import type { Micros } from "../sim/index.ts";
+import { withoutStrangers } from "./external-records.ts";
 import type { TrialPhase } from "./result.ts";
-import { withoutStrangers } from "./strangers.ts";
-import { partitionOfKey, type TopicLives, topicOfKey } from "./topic-lives.ts";
+import { partitionOfKey, type TopicLives, topicOfKey } from "./topic-incarnations.ts";
 
 type FindingScope = Pick<Finding, "topic" | "partition" | "life">;
 
 export interface HistoryFindings {
-  /** Of many of one kind the first ones. */
+  /** The first findings of each kind. */
   readonly findings: readonly Finding[];
-  /** How many there are of each kind. */
+  /** The total count of each kind. */
   readonly counts: ReadonlyMap<string, number>;
-  /** Why nothing can be said; null when something can. */
+  /** The reason why the history is inconclusive, or null. */
   readonly unknown: string | null;
+  /** Returns why an anomaly could not have been reported, or null if it was checked. */
+  readonly skipReason: (anomaly: AnomalyName) => string | null;
 }
 
 interface JudgedTrial {
   readonly facts: ClusterFacts;
   readonly phases: readonly TrialPhase[];
-  /** Has clients from outside. */
+  /** Set if the trial has external clients. */
   readonly options: { readonly outside?: unknown };
 }
 
@@ -35,15 +45,19 @@ export function historyFindings(
   lives: TopicLives | null = null,
 ): HistoryFindings {
   const ops = options.outside === undefined ? history : withoutStrangers(history);
-  if (ops.length === 0) return { findings: [], counts: new Map(), unknown: null };
+  if (ops.length === 0) {
+    const skipReason = () => "no client recorded a history";
+    return { findings: [], counts: new Map(), unknown: null, skipReason };
+  }
   const finalPhase = phases.some(({ name }) => name === "final reads");
-  const verdict = checkHistory(ops, {
+  const checkOptions: CheckOptions = {
     subVia: ["assign"],
     idempotence: facts.producers.every(({ idempotent }) => idempotent),
     finalPhase,
-    // Without transactions each op sends one record.
+    // Without transactions, each operation sends one record.
     atomicOps: facts.transactions === true,
-  });
+  };
+  const verdict = checkHistory(ops, checkOptions);
   const findings: Finding[] = [];
   const counts = new Map<string, number>();
   const end = phases[phases.length - 1]?.to ?? 0;
@@ -52,7 +66,8 @@ export function historyFindings(
     return life === null ? partitionOf(key) : { ...partitionOf(key), life };
   };
   for (const anomaly of verdict.anomalies) {
-    // "Allowed" by settings is not worth a word; a case excused by acks is told with its clause.
+    // Skip anomalies that the settings allow. Those allowed by `acks` are reported with their
+    // waiver.
     const bySettings = anomaly.allowed !== null && anomaly.outsideCount < anomaly.count;
     if (bySettings) continue;
     const reported = anomaly.findings.filter(({ outside }) => outside !== READS_UNCOMMITTED);
@@ -64,8 +79,8 @@ export function historyFindings(
         findings.push(...unseenFindings(anomaly, found, { at: end, ...placeOf(found.key) }));
         continue;
       }
-      // A finding stands when the last of the ops that prove it has completed; that a value is
-      // gone for good, at the end.
+      // A finding is dated by the last operation that proves it. A permanent loss is only proven at
+      // the end.
       const gone = anomaly.name === "lost-write" || anomaly.name === "inconsistent-offsets";
       let at = gone ? end : 0;
       for (const index of found.ops) at = Math.max(at, ops.time[index] ?? 0);
@@ -83,20 +98,41 @@ export function historyFindings(
     }
   }
   const unknown = verdict.valid === "unknown" ? verdict.reason : null;
-  return { findings, counts, unknown };
+  const allowed = allowedAnomalies(checkOptions);
+  const skipReason = (name: AnomalyName) =>
+    allowed.get(name) ?? missingEvidence(name, verdict, facts);
+  return { findings, counts, unknown, skipReason };
 }
 
-/** Two offsets: what a reader had polled last, and where it went on. */
+/** Returns what the history lacks for showing an anomaly, or null if it could show it. */
+function missingEvidence(
+  name: AnomalyName,
+  { valid, statistics }: HistoryVerdict,
+  facts: ClusterFacts,
+): string | null {
+  if (valid === "unknown") return "the history is inconclusive";
+  if (statistics.polled === 0) return "no record was read";
+  if (statistics.sent.ok === 0) return "no write was acknowledged";
+  const hasTransactions = facts.transactions === true;
+  if (name === "G1a" && statistics.sent.fail === 0) return "no write failed";
+  const needsTransactions = name === "G1b" || name === "int-nonmonotonic-send";
+  return needsTransactions && !hasTransactions ? "the workload has no transactions" : null;
+}
+
+/**
+ * These anomalies have two offsets: the last one polled, and the one at which the consumer
+ * continued.
+ */
 function isOfReader({ name }: JudgedAnomaly): boolean {
   return name.endsWith("poll-skip") || name.endsWith("nonmonotonic-poll");
 }
 
-/** The offset that a finding is about; a duplicate is the later of its places. */
+/** For a duplicate, the relevant offset is the later one. */
 function offsetOf(anomaly: JudgedAnomaly, offsets: readonly number[]): number {
   return anomaly.name === "duplicate" ? Math.max(...offsets) : (offsets[0] as number);
 }
 
-/** Each value by itself: they may have been lost for different reasons. */
+/** Creates one finding per value, because each may have been lost for a different reason. */
 function unseenFindings(
   anomaly: JudgedAnomaly,
   found: JudgedAnomaly["findings"][number],
@@ -107,13 +143,13 @@ function unseenFindings(
     ...where,
     description: anomaly.description,
     observed: i === 0 ? found.observed : `${found.key}: "${record}" was never polled`,
-    // Offsets that no acknowledgement told are left out: then the lists do not match.
+    // Unknown offsets are omitted, in which case the two lists do not line up.
     ...(found.offsets.length === found.values.length ? { offset: found.offsets[i] as number } : {}),
     record,
   }));
 }
 
-/** `orders-0` or `orders@2-0` as topic and partition; nothing for a key of another form. */
+/** Parses `orders-0` or `orders@2-0`. Returns an empty object for any other key. */
 function partitionOf(key: string): FindingScope {
   return key.includes("-") ? { topic: topicOfKey(key), partition: partitionOfKey(key) } : {};
 }

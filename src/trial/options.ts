@@ -1,4 +1,4 @@
-/** What a trial is made of: enough to make it again. */
+/** The inputs of a trial. The same options always produce the same trial. */
 import type { Finding } from "../checks/finding.ts";
 import type { ClusterBackend } from "../cluster/backend.ts";
 import type { FaultPlan } from "../faults/plan.ts";
@@ -12,32 +12,32 @@ export interface OptionsOf<Trial> {
   readonly scenario: ResolvedScenario;
   readonly seed: string;
   readonly variant?: string | null;
-  /** Explicit faults at absolute times instead of the scenario's faults and nemesis: a replay. */
+  /** Faults at absolute times, replacing the scenario's faults and nemesis. Replays use this. */
   readonly plan?: FaultPlan | null;
   readonly checked?: boolean;
   readonly limits?: Partial<Limits>;
-  /** What wall clocks show when the trial begins, in milliseconds since 1970; absent: 0. */
+  /** Wall-clock time at the start of the trial, in milliseconds since 1970. Defaults to 0. */
   readonly startDate?: number;
-  /** Off only in benchmarks that measure what the invariants cost. */
+  /** Set to false only in benchmarks that measure the cost of the invariants. */
   readonly invariants?: boolean;
-  /** Asked about each finding with its clause (null: a violation); true ends the trial there, unjudged. */
+  /** Called with each finding and its clause (null for a violation). Returning true ends the trial. */
   readonly stopAt?: (finding: Finding, clause: string | null) => boolean;
-  /** Only the verdict is wanted: the first violation ends the trial, and nothing else is judged. */
+  /** End the trial at the first violation, skipping the remaining checks. */
   readonly verdictOnly?: boolean;
-  /** With `stopAt`: no phase after this one. */
+  /** With `stopAt`, the last phase to run. */
   readonly lastPhase?: "chaos" | "final reads";
-  /** Adds the machines of the cluster in the place of the model's. */
+  /** Replaces the model with another cluster backend. */
   readonly cluster?: (
     world: World,
     scenario: Scenario,
     replaced: ReplacedByVariant,
   ) => ClusterBackend;
-  /** Whether a check can judge here; absent: all can. */
+  /** Selects the checks that apply. By default all do. */
   readonly judges?: (check: string) => boolean;
-  /** Workloads, checks and faults written in TypeScript. */
+  /** Custom workloads, checks and faults. */
   readonly own?: OwnParts;
-  /** Makes clients from outside, who send when they want, or as recorded. */
+  /** Creates external clients, either live or replayed from a recording. */
   readonly outside?: (trial: Trial) => OutsideClients;
-  /** Called when the world is built and nothing has started: logs and traces attach here. */
+  /** Called after the world is built and before anything starts. Attach logs and traces here. */
   readonly onWorld?: (trial: Trial) => void;
 }

@@ -1,24 +1,24 @@
-/** Clients from outside the simulation, as a trial sees them: what they send is data, and is recorded. */
+/** The input that external clients send to a trial. It is recorded as data, so it can be replayed. */
 import type { Micros } from "../sim/index.ts";
 
-/** A connection to a broker, by id; bytes on it; its end; or errors for requests of all connections. */
+/** One input: a connection opens to a broker, sends bytes or closes, or an error is injected. */
 export type OutsideInput =
   | { readonly at: Micros; readonly connection: number; readonly open: number }
   | { readonly at: Micros; readonly connection: number; readonly bytes: Uint8Array }
   | { readonly at: Micros; readonly connection: number; readonly closed: true }
   | ({ readonly at: Micros; readonly connection: number } & Refusal);
 
-/** The next so many requests of an API are answered with an error code, and reach no broker. */
+/** Fails the next `times` requests of an API with an error code, before they reach a broker. */
 export interface Refusal {
-  /** As in Kafka's schemas, with a small first letter: `produce`. */
+  /** The API's name in camel case, such as `produce`. */
   readonly refuse: string;
   readonly errorCode: number;
   readonly times: number;
 }
 
 export interface OutsideClients {
-  /** What came in so far, in order. */
+  /** All inputs so far, in order. */
   readonly inputs: readonly OutsideInput[];
-  /** The load begins now. */
+  /** Called when the load starts. */
   begin(): void;
 }

@@ -1,4 +1,4 @@
-/** What a trial says: verdict, findings, fingerprint, and what is needed to run it again. */
+/** The result of a trial: its status, findings and fingerprint, and the data needed to repeat it. */
 
 import type { HttpSeen } from "../apps/host/neighbors/neighbors.ts";
 import type { Finding } from "../checks/finding.ts";
@@ -12,15 +12,17 @@ import type { Drawn } from "../scenario/draw.ts";
 import type { Scenario } from "../scenario/scenario.ts";
 import type { Micros } from "../sim/index.ts";
 import type { WithFormerNames } from "../util/former-names.ts";
+import type { Coverage } from "./coverage.ts";
+import type { Status, Verdict } from "./status.ts";
 import type { Outcome } from "./outcome/outcome.ts";
 import type { OutsideInput } from "./outside-clients.ts";
 
-export type Verdict = "held" | "violated" | "unknown";
+export type { Verdict };
 
-/** A finding as it is handed out. */
+/** A finding as it appears in results. */
 export type ReportedFinding = WithFormerNames<Finding>;
 
-/** A finding that Kafka does not promise against, with the clause and what enabled it. */
+/** A finding that a waiver covers, with the waiver and the event that opened it. */
 export interface OutsideFinding extends ReportedFinding, Outside {}
 
 export interface TrialPhase {
@@ -36,44 +38,59 @@ export interface TrialCounts {
   readonly polled: number;
 }
 
+/** A fault, an operator action or an election. */
+export interface TimelineEvent {
+  readonly at: Micros;
+  readonly description: string;
+}
+
+/** Everything that one trial found. Times are virtual microseconds since the cluster started booting. */
 export interface TrialResult {
   readonly scenario: Scenario;
   readonly seed: string;
   readonly variant: string | null;
   readonly drawn: readonly Drawn[];
+  /** The result in one word. Prefer it to `verdict`, which does not distinguish a known bug from a pass. */
+  readonly status: Status;
   readonly verdict: Verdict;
-  /** Why the verdict is `unknown`; null otherwise. */
+  /** Which checks were evaluated, and how much of the run was exempt from them. */
+  readonly coverage: Coverage;
+  /** Facts that limit what the result shows: `notes`, and any planned faults that never fired. */
+  readonly warnings: readonly string[];
+  /** Faults, operator actions, and elections on the partition that was affected most. */
+  readonly timeline: readonly TimelineEvent[];
+  /** The reason for an `unknown` verdict, otherwise null. */
   readonly why: string | null;
-  /** What readers should know besides; absent without anything. */
+  /** Remarks from the cluster backend and from applications. Absent if there are none. */
   readonly notes?: readonly string[];
   readonly violations: readonly ReportedFinding[];
   readonly outside: readonly OutsideFinding[];
-  /** How many findings there were of each check, those not listed included. */
+  /** Total number of findings per check, including those that are not listed. */
   readonly findings: { readonly [check: string]: number };
   readonly fingerprint: string;
   readonly events: number;
   readonly virtualMicros: Micros;
-  /** Goals reached: interesting situations that occurred. */
+  /** Names of the coverage goals that the trial reached. */
   readonly goals: readonly string[];
-  /** The faults as they happened, explicit: names and times. */
+  /** The faults that were injected, with resolved targets and absolute times. */
   readonly plan: FaultPlan;
   readonly phases: readonly TrialPhase[];
-  /** What clients from outside sent; absent in results of earlier releases. */
+  /** The input from external clients. Absent in results from earlier releases. */
   readonly inputs?: readonly OutsideInput[];
-  /** What wall clocks showed at the beginning, in milliseconds since 1970; absent: 0. */
+  /** Wall-clock time at the start, in milliseconds since 1970. Absent if 0. */
   readonly startDate?: number;
-  /** Kafka's own code on which it ran: a release, or the folder of its jars; absent: the model. */
+  /** The real Kafka that the trial ran on (a release or a folder of jars). Absent for the model. */
   readonly real?: string;
   readonly counts: TrialCounts;
-  /** Requests to applications, and theirs to the world outside; absent without any. */
+  /** HTTP requests to and from applications. Absent if there were none. */
   readonly http?: HttpSeen;
-  /** What it did to the user's data. */
+  /** The effect on the user's data: losses, duplicates, outages and latencies. */
   readonly outcome: Outcome;
-  /** What consumer groups did with their records; absent without groups. */
+  /** Processing accounts of the consumer groups. Absent if there are none. */
   readonly groups?: readonly GroupAccount[];
-  /** What a stream application made of its input; absent without one. */
+  /** The account of the stream application. Absent if there is none. */
   readonly streams?: StreamAccount;
-  /** What became of transfers between accounts; absent without any. */
+  /** The account of the transfers workload. Absent if there is none. */
   readonly transfers?: TransferAccount;
   readonly history: readonly Op[];
 }

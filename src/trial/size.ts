@@ -1,20 +1,20 @@
-/** How much memory a trial takes, told from its scenario before anything is built. */
+/** Estimates a trial's memory use from its scenario, before anything is built. */
 import type { Scenario } from "../scenario/scenario.ts";
 import { parseDuration } from "../sim/index.ts";
 
 /**
- * Bytes, measured on live heaps of trials with up to 60 brokers, 4,000 partitions and 20,000 records, and
- * rounded down: what is refused would not have fitted.
+ * Sizes in bytes, measured on trials with up to 60 brokers, 4,000 partitions and 20,000 records.
+ * They are rounded down, so that no trial that would fit is rejected.
  */
 const OF_A_REPLICA = 8_000;
-/** What each broker knows of each partition. */
+/** Metadata per broker and partition. */
 const OF_METADATA = 500;
-/** In the logs, and twice in the history. */
+/** A record is held in the logs and twice in the history. */
 const OF_A_RECORD = 350;
 
 export interface TrialSize {
   readonly bytes: number;
-  /** What takes most of it. */
+  /** The larger contributor. */
   readonly most: "partitions" | "records";
   readonly partitions: number;
   readonly records: number;

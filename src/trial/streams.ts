@@ -1,6 +1,6 @@
 /**
- * The clients of `streams:`, s1, s2 and so on: members of one group, each with its own
- * transactional id.
+ * Adds the clients for `streams:` (s1, s2, ...). They form one group, and each has a transactional
+ * id.
  */
 
 import { every } from "../cluster/convergence.ts";
@@ -24,11 +24,11 @@ import type { Members } from "./group-liveness.ts";
 import type { TransferParts } from "./transfers.ts";
 
 export interface StreamParts extends Omit<TransferParts, "control"> {
-  /** Work on until the cluster has converged. */
+  /** Controls the members, which keep running until the cluster has converged. */
   readonly members: Members;
 }
 
-/** Logical processes of members, above those of transfers; and of sends without a transaction. */
+/** Ranges of logical process ids for members and for their non-transactional sends. */
 const FIRST_PROCESS = 700_000;
 const PROCESSES_PER_CLIENT = 1_000;
 const FIRST_SEND = 40_000_000;
@@ -110,7 +110,7 @@ function optionsOf(parts: StreamParts, exactlyOnce: boolean): Common {
   };
 }
 
-/** Those that the scenario sets. */
+/** Picks the given keys from the scenario's configuration. */
 function settingsAmong(keys: readonly string[], config: object): object {
   const set = Object.entries(config).filter(([key, value]) => {
     return keys.includes(key) && value !== undefined;
@@ -118,10 +118,10 @@ function settingsAmong(keys: readonly string[], config: object): object {
   return Object.fromEntries(set);
 }
 
-/** For members to do what is left, as far as the cluster lets them. */
+/** How long members get to finish their remaining work. */
 const PATIENCE = 60 * SECOND;
 
-/** Before everything is read: results that are on their way would be half there. */
+/** Waits for stream applications to finish, so that the final reads do not see partial results. */
 export function finishStreams(world: World, busy: BusyMembers, isStopped: () => boolean): void {
   const done = () => isStopped() || busy.size === 0;
   if (!done()) world.runUntilCondition(every(20, done), world.now + PATIENCE);

@@ -1,4 +1,4 @@
-/** The clients of `transfers:`, t1, t2 and so on, each with its name as its transactional id. */
+/** Adds the clients for `transfers:` (t1, t2, ...). Each uses its name as its transactional id. */
 
 import type { Cluster } from "../cluster/cluster.ts";
 import { onProcessEnd } from "../cluster/process-ends.ts";
@@ -16,7 +16,7 @@ export interface TransferParts
   readonly load: readonly TransferOptions["topic"][];
 }
 
-/** Logical processes: above those of consumers, below the last reader's. */
+/** Logical process ids, between those of the consumers and the final reader. */
 const FIRST_PROCESS = 500_000;
 const PROCESSES_PER_CLIENT = 1_000;
 

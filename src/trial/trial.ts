@@ -1,9 +1,8 @@
 /**
- * One trial: one scenario under one seed, through its phases, to a verdict.
+ * Runs one scenario with one seed through its phases: boot, chaos, heal, converge, final reads.
  *
- * configure -> boot -> chaos -> heal -> converge -> final reads -> verdict. Everything is a function of
- * the resolved scenario, the seed, the variant and (in a replay) the explicit plan. Knows no files, no
- * clock, no terminal; the same code runs in a worker and in a page.
+ * The result depends only on the options. This module uses no files, clocks or terminals, so it also runs
+ * in workers and browsers.
  */
 
 import { Applications, ApplicationUseless, defaultStartDate } from "../apps/host/applications.ts";
@@ -48,28 +47,46 @@ import { FinalReads } from "./final-reads.ts";
 import { accountsOf, Found } from "./findings.ts";
 import { expectGroups } from "./group-liveness.ts";
 import { historyFindings } from "./history-findings.ts";
-import { lastWords, stalledStreams } from "./last-words.ts";
 import { nemesisOf } from "./nemesis.ts";
 import type { OptionsOf } from "./options.ts";
 import { ClusterWatch } from "./outcome/cluster-watch.ts";
 import type { Outcome } from "./outcome/outcome.ts";
 import { outcomeOf } from "./outcome/tally.ts";
 import type { OutsideClients } from "./outside-clients.ts";
+import { lastWords, stalledStreams } from "./recovery-probe.ts";
 import type { TrialPhase, TrialResult, Verdict } from "./result.ts";
 import { finishStreams } from "./streams.ts";
-import { TopicLives } from "./topic-lives.ts";
+import { ANOMALY_NAMES } from "../checks/checkers/index.ts";
+import { nameOfModule } from "../scenario/apps-schema.ts";
+import { CHECK_NAMES, type Coverage, CoverageRecorder, NO_EXPOSURE } from "./coverage.ts";
+import { statusOf } from "./status.ts";
+import { timelineOf } from "./summary/timeline.ts";
+import { unfiredFaults, writtenFaults } from "./warnings.ts";
+import { TopicLives } from "./topic-incarnations.ts";
 
-/** Booting takes a few virtual seconds; a cluster that cannot boot makes the trial `unknown`. */
+/** Booting normally takes a few virtual seconds. If it takes longer than this, the trial is inconclusive. */
 const BOOT_LIMIT = 300 * SECOND;
-/** For which the load goes on when a nemesis let nothing through. */
+/** If the nemesis blocked every write, the load continues this long after healing. */
 const LATE_LOAD_LIMIT = 300 * SECOND;
 
 export type TrialOptions = OptionsOf<Trial>;
 
+/**
+ * Runs one trial to its end, synchronously.
+ *
+ * @param options The resolved scenario and the seed, plus optional faults, checks and limits.
+ * @returns The result. Check `status`: a failed check does not throw.
+ * @throws If the simulator itself has a bug.
+ * @example
+ * const file = parseScenarioFile(text, "scenario.yaml");
+ * const result = runTrial({ scenario: resolveScenario(file, "1"), seed: "1" });
+ * if (result.status === "violated") report(result.violations);
+ */
 export function runTrial(options: TrialOptions): TrialResult {
   return new Trial(options).run();
 }
 
+/** A trial that can run in steps: call `start`, then `advance` any number of times, then `finish`. */
 export class Trial {
   readonly options: TrialOptions;
   readonly scenario: Scenario;
@@ -82,12 +99,13 @@ export class Trial {
   readonly facts: ClusterFacts;
   readonly recorder = new HistoryRecorder();
   readonly liveness: Liveness;
-  /** null with invariants off. */
+  /** Null if invariants are turned off. */
   readonly goals: GoalTracker | null;
   readonly phases: TrialPhase[] = [];
   readonly #watch: ClusterWatch;
   #outcome: Outcome | null = null;
   readonly #found = new Found();
+  readonly #coverage = new CoverageRecorder();
   readonly #control = { stopped: false };
   readonly #admin: ReturnType<typeof addAdmin>;
   readonly #clients: ClientParts;
@@ -98,13 +116,13 @@ export class Trial {
   readonly #own: OwnRuntime;
   readonly #applications: Applications;
   readonly #outsideClients: OutsideClients | null;
-  /** null where nobody can delete a topic. */
+  /** Null if no topic can be deleted in this trial. */
   readonly #lives: TopicLives | null;
   #attributed: HistoryTable | null = null;
   #why: string | null = null;
-  /** When load and faults began; -1 before. */
+  /** When the load started, or -1 before that. */
   #loadFrom: Micros = -1;
-  /** A finding has ended the trial: `stopAt` or `verdictOnly`. */
+  /** Set when a finding ends the trial early, because of `stopAt` or `verdictOnly`. */
   #stopped = false;
 
   constructor(options: TrialOptions) {
@@ -175,7 +193,7 @@ export class Trial {
     options.onWorld?.(this);
   }
 
-  /** At the end: what became of the input of stream applications, and of transfers. */
+  /** The accounts of stream applications and transfers. They are filled in at the end of the trial. */
   get effects(): InvariantSet["effects"] | null {
     return this.cluster.invariants?.effects ?? null;
   }
@@ -184,7 +202,7 @@ export class Trial {
     return this.options.scenario.drawn;
   }
 
-  /** Through all phases to the result. Errors of the model propagate: they are bugs. */
+  /** Runs all phases. An exception means a bug in the simulator. */
   run(): TrialResult {
     try {
       if (this.start()) this.advance(this.#loadFrom + this.#duration);
@@ -194,10 +212,7 @@ export class Trial {
     }
   }
 
-  /**
-   * Boots the cluster and begins with load and faults; false when there is nothing to go on with.
-   * For who runs a trial in steps: then `advance`, as often and as far as is wanted, and `finish`.
-   */
+  /** Boots the cluster and starts the load and the faults. Returns false if the trial cannot continue. */
   start(): boolean {
     return this.#within(() => {
       if (!this.#boot()) return false;
@@ -206,7 +221,7 @@ export class Trial {
     });
   }
 
-  /** Runs to a virtual time; false when the trial has reached its end or a limit. */
+  /** Runs until a virtual time. Returns false if the trial has ended or reached a limit. */
   advance(until: Micros): boolean {
     return this.#within(() => {
       const { stopAt, verdictOnly = false } = this.options;
@@ -216,7 +231,7 @@ export class Trial {
     });
   }
 
-  /** Heals, converges, reads everything and judges. */
+  /** Heals all faults, waits for convergence, reads everything back and runs the final checks. */
   finish(): TrialResult {
     this.cluster.waivers?.faultsEnded(this.world.now);
     if (this.#loadFrom >= 0 && this.#why === null) {
@@ -233,7 +248,7 @@ export class Trial {
     return this.#result();
   }
 
-  /** A limit ends the trial, and it says so. So does a process that finds its own state impossible. */
+  /** Runs part of the trial. A limit makes it inconclusive, and a failed assertion is a violation. */
   #within(part: () => boolean): boolean {
     if (this.#why !== null) return false;
     try {
@@ -241,7 +256,7 @@ export class Trial {
     } catch (error) {
       if (error instanceof AssertionFailed) {
         const { sentence: description, node } = error;
-        const observed = `${node === "" ? "a process" : node} found it otherwise`;
+        const observed = `${node === "" ? "a process" : node} reached a state in which this is false`;
         this.#report({ check: "protocol-assertion", at: this.world.now, description, observed });
         this.#stopped = true;
         return false;
@@ -325,7 +340,9 @@ export class Trial {
     const { converge } = this.scenario;
     const missed = convergence(this.world, this.liveness, converge, () => this.#stopped);
     this.#phase("converge", from);
-    if (missed !== null && !this.#stopped) this.#report(missed);
+    if (this.#stopped) return;
+    this.#coverage.evaluated("Convergence");
+    if (missed !== null) this.#report(missed);
   }
 
   #finalReads(): void {
@@ -338,9 +355,13 @@ export class Trial {
       for (const finding of stalledStreams(this.world, busy, isStopped)) this.#report(finding);
     }
     this.#final.run(this.world, isStopped, mayAsk && this.scenario.streams === undefined);
-    // Random faults may have left anything behind.
+    // Random faults can leave a client blocked in ways that convergence does not reveal.
     const isWhole =
       !this.#stopped && this.#final.complete && !this.#found.counts.has("Convergence");
+    const skipReason = mayAsk
+      ? "the cluster did not recover"
+      : "it only runs on the model, after a nemesis";
+    this.#coverage.record("EverybodyGoesOn", mayAsk && isWhole ? null : skipReason);
     if (mayAsk && isWhole) {
       const { facts, liveness, recorder } = this;
       recorder.closed = true;
@@ -365,17 +386,20 @@ export class Trial {
       this.cluster.invariants?.finish(this.world.now);
       this.#own.finish();
       const history = historyFindings(this.#history(), this, this.#lives);
-      // Of a trial that ended early nobody has read the rest: a value that was skipped may be there.
+      // If the trial ended early, a value that was never read may still be in the log.
       const counts = (check: string) => this.#why === null || check !== "lost-write";
       for (const finding of history.findings) if (counts(finding.check)) this.#report(finding);
       for (const [check, count] of history.counts) {
         if (counts(check)) this.#found.counts.set(check, count);
       }
-      // That nothing went on is a result, too, where Kafka has a reason to stand still.
+      for (const name of ANOMALY_NAMES) {
+        if (counts(name)) this.#coverage.record(name, history.skipReason(name));
+      }
+      // A trial without any write is still conclusive if a waiver explains the stall.
       if (this.recorder.acknowledged === 0 && this.#found.excusesStalling) return;
       this.#why ??= history.unknown;
     } catch (error) {
-      // A checker that crashes proves nothing: never `held`.
+      // A crashed checker proves nothing, so the trial is inconclusive.
       this.#why = `a checker crashed: ${error instanceof Error ? error.stack : String(error)}`;
     }
     if (this.scenario.producers.length > 0 && this.recorder.acknowledged === 0) {
@@ -383,7 +407,7 @@ export class Trial {
     }
   }
 
-  /** The history as it is judged: a topic that was created again is another [CTL-76]. */
+  /** Returns the history for the checkers, in which a recreated topic is a separate topic [CTL-76]. */
   #history(): HistoryTable {
     const { ops } = this.recorder;
     this.#attributed ??= this.#applications.attribute(this.#lives?.attribute(ops) ?? ops);
@@ -403,6 +427,28 @@ export class Trial {
     return this.#outcome;
   }
 
+  #finalCoverage(): Coverage {
+    const { cluster, options, scenario } = this;
+    const coverage = this.#coverage;
+    coverage.recordInvariants(cluster.invariants, cluster.real !== undefined);
+    const hasAssertions = cluster.real === undefined && options.variant == null;
+    coverage.record(
+      "protocol-assertion",
+      hasAssertions ? null : "it only runs on the unmodified model",
+    );
+    const unfinished = this.#stopped || this.#why !== null ? "the trial ended early" : null;
+    for (const { name } of options.own?.checks ?? []) coverage.record(name, unfinished);
+    for (const module of scenario.checks) coverage.record(nameOfModule(module), unfinished);
+    for (const check of cluster.unjudged ?? [])
+      coverage.record(check, "not observable on real Kafka");
+    for (const check of this.#found.counts.keys()) coverage.evaluated(check);
+    for (const check of CHECK_NAMES) {
+      if (options.judges?.(check) === false)
+        coverage.record(check, "it does not apply to this run");
+    }
+    return coverage.coverage(cluster.waivers?.exposure() ?? NO_EXPOSURE);
+  }
+
   #result(): TrialResult {
     const { world, recorder, scenario, options } = this;
     const [history, outcome] = [() => this.#history(), () => this.#userOutcome()];
@@ -410,23 +456,38 @@ export class Trial {
     if (this.#found.violations.length > 0) verdict = "violated";
     else if (this.#why !== null) verdict = "unknown";
     const notes = [...(this.cluster.notes ?? []), ...this.#applications.notes];
+    const ran = { plan: this.injector.recorded(), phases: this.phases, virtualMicros: world.now };
+    const unfired =
+      options.plan == null
+        ? unfiredFaults(ran, writtenFaults(options.scenario), this.#loadFrom)
+        : unfiredFaults(ran, options.plan.faults, 0);
+    const { violations } = this.#found;
+    const outside = bySignificance(this.#found.outside);
+    const watch = this.#watch;
     return {
       scenario,
       seed: options.seed,
       variant: options.variant ?? null,
       drawn: options.scenario.drawn,
+      get status() {
+        // The outcome is computed on demand, and only a trial that held needs it here.
+        return statusOf({ verdict, outside, outcome: verdict === "held" ? outcome() : null });
+      },
       verdict,
+      coverage: this.#finalCoverage(),
+      warnings: [...notes, ...unfired],
+      get timeline() {
+        return timelineOf({ ...ran, violations, outside, outcome: outcome() }, watch);
+      },
       why: verdict === "unknown" ? this.#why : null,
       ...(notes.length === 0 ? {} : { notes }),
-      violations: this.#found.violations,
-      outside: bySignificance(this.#found.outside),
+      violations,
+      outside,
       findings: Object.fromEntries(this.#found.counts),
       fingerprint: world.fingerprint.toString(),
       events: world.events,
-      virtualMicros: world.now,
+      ...ran,
       goals: (this.goals?.reached() ?? []).map(({ name }) => name),
-      plan: this.injector.recorded(),
-      phases: this.phases,
       inputs: this.#outsideClients?.inputs ?? [],
       ...(world.startDate === 0 ? {} : { startDate: world.startDate }),
       ...(this.cluster.real === undefined ? {} : { real: this.cluster.real }),

@@ -1,25 +1,25 @@
 /**
- * Is a trial deterministic? Runs it twice and compares the fingerprint after every event.
+ * Verifies determinism by running a trial twice and comparing the fingerprint after every event.
  *
- * One 32-bit lane per event is kept of the first run, four bytes each. When the second run differs, it
- * is stopped at that event; a third run is stopped at the same one, to say what was there before.
+ * The first run stores four bytes per event. If the second run differs, it stops at that event, and
+ * a third run stops there too to describe what the first run did.
  */
 import type { World } from "../sim/index.ts";
 import type { TrialResult } from "./result.ts";
 import { runTrial, type TrialOptions } from "./trial.ts";
 
-/** The first event at which two runs differ; each in words. */
+/** The first event at which two runs differ, with a description from each run. */
 export interface Difference {
-  /** From 1. */
+  /** The event's number, starting at 1. */
   readonly event: number;
   readonly first: string;
   readonly second: string;
 }
 
 export interface Verification {
-  /** Of the first run. */
+  /** The result of the first run. */
   readonly result: TrialResult;
-  /** null: both runs were the same to the last event. */
+  /** Null if both runs were identical. */
   readonly difference: Difference | null;
 }
 
@@ -29,7 +29,7 @@ export type Run = (onWorld: (world: World) => void) => TrialResult;
 const CHUNK = 65_536;
 const ENDED = "the run had ended";
 
-/** Int32 values in chunks, so that a long run copies nothing. */
+/** An append-only list of int32 values, stored in chunks to avoid copying. */
 class Lanes {
   length = 0;
   readonly #chunks: Int32Array[] = [];
@@ -47,7 +47,7 @@ class Lanes {
   }
 }
 
-/** Ends a run in the middle of it. */
+/** Thrown to abort a run. */
 class Stop extends Error {}
 
 export function verifyTrial(options: TrialOptions): Verification {
@@ -91,7 +91,7 @@ export function verifyRuns(run: Run): Verification {
   return { result, difference: { event: count, first: eventOf(run, count), second } };
 }
 
-/** The event with this number, from 1, in one more run. */
+/** Runs the trial again and describes the event with this number. */
 function eventOf(run: Run, event: number): string {
   let count = 0;
   let found = ENDED;
@@ -114,7 +114,7 @@ function runUntilStop(run: Run, onWorld: (world: World) => void): TrialResult | 
   }
 }
 
-/** Adds a listener after each event, and keeps the one that is there. */
+/** Adds a listener that runs after each event, keeping any existing listener. */
 function afterEach(world: World, listener: () => void): void {
   const before = world.afterEvent;
   world.afterEvent =

@@ -1,4 +1,6 @@
-/** Summaries of trials that never ran, and a runner that hands them out. */
+/** Test doubles: fake trial summaries, and a runner that returns them. */
+import { lossesOf } from "../../trial/losses.ts";
+import { statusOf } from "../../trial/status.ts";
 import type { Batch, BatchRunner, SeedTask, TrialSummary } from "../task.ts";
 
 export function fakeTrial(
@@ -6,11 +8,13 @@ export function fakeTrial(
   task: Pick<SeedTask, "seed"> & Partial<SeedTask>,
   changes: Partial<TrialSummary> = {},
 ): TrialSummary {
-  return {
+  const trial = {
     scenario,
     seed: task.seed,
     known: task.known ?? false,
-    verdict: "held",
+    verdict: "held" as const,
+    coverage: null,
+    warnings: [],
     why: null,
     outcome: null,
     error: null,
@@ -25,6 +29,7 @@ export function fakeTrial(
     failureFile: null,
     ...changes,
   };
+  return { status: statusOf(trial), losses: lossesOf(trial), ...trial };
 }
 
 export class FakeRunner implements BatchRunner {

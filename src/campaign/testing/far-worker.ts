@@ -1,4 +1,7 @@
-/** A worker process for tests: `node far-worker.mjs redis://...`, until it is told to stop. */
+/**
+ * A queue worker process for tests. Run `node far-worker.mjs redis://...`, and stop it with
+ * SIGTERM.
+ */
 import { once } from "node:events";
 import { queueWorker } from "../queue.ts";
 import work from "../worker.ts";

@@ -1,10 +1,10 @@
-/** A fleet for tests and benchmarks: a Redis on loopback, and workers that are killed at random. */
+/** Test and benchmark fixtures: a Redis server on loopback, and workers that are killed at random. */
 import { type ChildProcess, execFileSync, spawn } from "node:child_process";
 import { once } from "node:events";
 import { createServer } from "node:net";
 import { RandomStream } from "../../sim/random.ts";
 
-/** Its command; undefined where none is installed. */
+/** The server's command, or undefined if none is installed. */
 export const REDIS = ["redis-server", "valkey-server"].find((name) => {
   try {
     return execFileSync(name, ["--version"]).length > 0;
@@ -29,7 +29,7 @@ export interface StartedRedis {
   stop(): Promise<void>;
 }
 
-/** Without a disk, at a free port unless one is given; ready when this returns. */
+/** Starts a server without persistence, on a free port by default, and waits until it is ready. */
 export async function startRedis(cwd: string, at?: number): Promise<StartedRedis> {
   const port = at ?? (await freePort());
   const words = ["--port", `${port}`, "--bind", "127.0.0.1", "--save", ""];
@@ -49,7 +49,7 @@ export async function startRedis(cwd: string, at?: number): Promise<StartedRedis
   };
 }
 
-/** Resolves when the process has written `words`; rejects when it ends before. */
+/** Resolves when the process prints `words`, and rejects if it exits first. */
 export function said(child: ChildProcess, words: string): Promise<void> {
   let text = "";
   return new Promise((done, fail) => {
@@ -58,13 +58,13 @@ export function said(child: ChildProcess, words: string): Promise<void> {
       if (text.includes(words)) done();
     });
     child.once("error", fail);
-    child.once("exit", () => fail(new Error(`ended before it said "${words}": ${text}`)));
+    child.once("exit", () => fail(new Error(`exited before printing "${words}": ${text}`)));
   });
 }
 
 /**
- * Workers of which one after the other is killed with -9 while a campaign goes on, and replaced. Who dies when
- * is drawn from a seed, and counted in results, so that a busy machine kills no more than an idle one.
+ * Workers that are killed with SIGKILL and replaced during a campaign. Kills are seeded and spaced
+ * by result count rather than time, so machine load does not affect them.
  */
 export class MortalWorkers {
   readonly #start: () => Promise<ChildProcess>;
@@ -75,7 +75,7 @@ export class MortalWorkers {
   #replaced: Promise<unknown> = Promise.resolve();
   killed = 0;
 
-  /** `results`: so many come between two deaths. */
+  /** `results` is the range for the number of results between two kills. */
   constructor(
     start: () => Promise<ChildProcess>,
     { seed, results }: { readonly seed: string; readonly results: readonly [number, number] },
@@ -90,17 +90,17 @@ export class MortalWorkers {
     await Promise.all(Array.from({ length: count }, () => this.#add()));
   }
 
-  /** So many results are there by now. */
+  /** Call this with the number of results so far. */
   observed(results: number): void {
     if (results < this.#next) return;
     this.#next = results + this.#random.between(...this.#results);
     const [victim] = this.#workers.splice(this.#random.below(this.#workers.length), 1);
-    // All are dead, and their successors on the way.
+    // All workers are dead, and their replacements are still starting.
     if (victim === undefined) return;
     victim.kill("SIGKILL");
     this.killed++;
     this.#replaced = Promise.all([this.#replaced, this.#add()]);
-    // Whoever waits for them hears of it.
+    // `survivors` reports the error.
     this.#replaced.catch(() => {});
   }
 
@@ -108,7 +108,7 @@ export class MortalWorkers {
     this.#workers.push(await this.#start());
   }
 
-  /** Returns those that live. */
+  /** Returns the running workers. */
   async survivors(): Promise<readonly ChildProcess[]> {
     await this.#replaced;
     return this.#workers;

@@ -1,4 +1,4 @@
-/** Runs the command line in this process, in a folder of its own, and keeps what it wrote. */
+/** Runs the command line in-process in a temporary folder, and captures its output. */
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -14,19 +14,19 @@ export interface Captured {
 export class TestFolder {
   readonly path = mkdtempSync(join(tmpdir(), "trial-"));
   #interrupt: () => void = () => {};
-  /** What the running command has written to stderr so far. */
+  /** The running command's stderr so far. */
   said = "";
 
   write(name: string, text: string): void {
     writeFileSync(join(this.path, name), text);
   }
 
-  /** As Ctrl-C, when something listens. */
+  /** Simulates Ctrl-C. */
   interrupt(): void {
     this.#interrupt();
   }
 
-  /** Runs a command, and presses Ctrl-C as soon as it listens. */
+  /** Runs a command, and simulates Ctrl-C as soon as the command listens for it. */
   interrupted(...argv: string[]): Promise<Captured> {
     return this.#run(argv, () => setImmediate(() => this.interrupt()));
   }

@@ -1,16 +1,17 @@
 /**
- * Why a client could not write or read: what the cluster looked like while it lasted, phase by phase.
+ * Explains an outage from the cluster's state while it lasted, phase by phase.
  *
- * The nearest cause is named: what refuses before a leader that is missing, that before what the network
- * does. "b3, the leader, was down" is enough: an engineer knows the rest.
+ * Only the nearest cause is named, such as "b3, the leader, was down". If no cause is found, the
+ * explanation states that.
  */
 import type { ClusterFacts } from "../../checks/invariants/index.ts";
 import type { AppliedFault } from "../../faults/injector.ts";
 import { KINDS } from "../../faults/plan.ts";
 import { brokerName } from "../../observe/state/roles.ts";
 import type { Micros } from "../../sim/index.ts";
+import { plural } from "../../util/numbers.ts";
 import type { HistoryRecorder } from "../../workloads/history-recorder.ts";
-import { partitionOfKey, topicOfKey } from "../topic-lives.ts";
+import { partitionOfKey, topicOfKey } from "../topic-incarnations.ts";
 import type { ClusterWatch, Refusals } from "./cluster-watch.ts";
 import type { Claim } from "./group-readers.ts";
 import { boundsOfGroup, nobodyReads, offsetsWithheld } from "./idle-groups.ts";
@@ -21,16 +22,16 @@ export interface Circumstances {
   readonly watch: ClusterWatch;
   readonly facts: ClusterFacts;
   readonly recorder: HistoryRecorder;
-  /** As they struck. */
+  /** The faults that were injected. */
   readonly faults: readonly AppliedFault[];
-  /** What polls of a consumer ended with. */
+  /** Errors that a consumer's polls returned. */
   readonly pollErrors: (client: string) => readonly Refusals[];
 }
 
-/** `error` is null where nothing refused; `known`: it is certain that nothing could go through. */
+/** `error` is null if no request was rejected. `known` is true if progress was certainly impossible. */
 interface Why extends Pick<Cause, "error" | "reason"> {
   readonly known: boolean;
-  /** A member of a group had the partition and nothing kept it from reading: it was at work. */
+  /** The partition's owner could have read it, but was busy processing records. */
   readonly busy?: true;
 }
 
@@ -40,15 +41,15 @@ interface Phase {
   readonly why: Why;
 }
 
-/** Phases below one of these are steps on the way to the next: microseconds, and share of the whole. */
+/** Phases shorter than this duration, or than this share of the outage, are omitted. */
 const PHASE_FROM: Micros = 300_000;
 const PHASE_SHARE = 0.05;
-/** An answer that refuses tells of the time until the client asks again. */
+/** An error response explains the time until the client's next retry. */
 const ASKS_AGAIN: Micros = 1_100_000;
 
 /**
- * Phases from begin to end. Where reading was impossible before there was anything to read, the outage
- * begins then: not before `lastGood`.
+ * Returns the causes of an outage in order. If reading was impossible before there was anything to
+ * read, the outage starts then, but not before `lastGood`.
  */
 export function causesOf(
   stalled: Stalled,
@@ -81,7 +82,10 @@ export function causesOf(
   return causes;
 }
 
-/** The longest time in which a group could not read; null: a member was at work all the time. */
+/**
+ * Returns the longest span in which a group could not read, or null if a member was always busy
+ * processing.
+ */
 export function idleSpan(
   stalled: Stalled,
   circumstances: Circumstances,
@@ -112,7 +116,7 @@ function phasesOf(stalled: Stalled, circumstances: Circumstances): Phase[] {
   return phases;
 }
 
-/** When something changed that may explain it, from the begin on. */
+/** Returns the outage's start, followed by each time at which its cause may have changed. */
 function boundsOf(stalled: Stalled, circumstances: Circumstances): Micros[] {
   const { partition, client, from, to } = stalled;
   const { watch, faults } = circumstances;
@@ -181,24 +185,29 @@ function whyAt(stalled: Stalled, at: Micros, circumstances: Circumstances): Why 
     behind.length > 0
       ? was(behind, stateWord(watch, behind, at), ", in the ISR,")
       : onTheWay([client, ...isr.map(brokerName)], at, circumstances.faults);
-  // Of reads that tells nothing while there is nothing to be read.
+  // For reads this is not conclusive, since there may have been nothing to read.
   if (reason !== null) return { error: null, reason, known: of === "writes" };
   const open = of === "reads" ? behindTransaction(stalled, claim, at, circumstances) : null;
   if (open !== null) return open;
   if (holder !== undefined) {
-    const reason = `${holder}, which had it, was at work`;
+    const reason = `its owner ${holder} was busy processing`;
     return { error: null, reason, known: false, busy: true };
   }
   const { clients } = circumstances.recorder;
   const asks = !clients.some(({ name, isApplication }) => isApplication && name === client);
   const found =
     asks || of === "writes"
-      ? `${brokerName(leader)}, the leader, ${watch.isRegistered(leader, at) ? "did not answer" : "was not registered"}`
-      : `${client} did not ask: it was at work, or its group was rebalancing`;
+      ? watch.isRegistered(leader, at)
+        ? `cause unknown (the leader, ${brokerName(leader)}, was running)`
+        : `${brokerName(leader)}, the leader, was not registered`
+      : `${client} did not fetch: it was busy, or its group was rebalancing`;
   return { error: null, reason: found, known: false };
 }
 
-/** A reader waits for the end of a transaction: of one with its offsets, or of one with records. */
+/**
+ * Detects a consumer that is blocked by an open transaction, which holds either its offsets or
+ * records.
+ */
 function behindTransaction(
   stalled: Stalled,
   claim: Claim | undefined,
@@ -214,41 +223,45 @@ function behindTransaction(
   }
   const open = watch.transactions.of(partition).find((one) => one.from <= at && at < one.to);
   if (open === undefined) return null;
-  // A member may still be at work on what lies before it.
+  // The member may still be processing records that precede the transaction.
   const { groups } = watch;
   if (claim !== undefined && groups.workedWithin(reader, partition, at, open.to)) return null;
-  const reason = `${open.transactionalId} had a transaction open there`;
+  const reason = `${open.transactionalId} had an open transaction there`;
   return { error: null, reason, known: false };
 }
 
 const ERRORS: { readonly [error: string]: string } = {
-  NO_OFFSET_FOR_PARTITION: "auto.offset.reset=none, and no position",
+  NO_OFFSET_FOR_PARTITION: "there is no position, and auto.offset.reset=none",
 };
 
 function waited(reason: string): Why {
   return { error: null, reason, known: true };
 }
 
-/** Who could lead, and why it does not: `no leader: b2, the last in the ISR, was down`. */
+/** Explains why a partition has no leader, as in `no leader: b2, the last in the ISR, was down`. */
 function leaderless(isr: readonly number[], at: Micros, watch: ClusterWatch): string {
+  if (isr.length === 0) return "no leader: the ISR was empty";
   const running = isr.filter((id) => watch.machineAt(brokerName(id), at) === "running");
   const state = watch.isRegistered(running[0] ?? -1, at) ? "not elected yet" : "not registered";
-  if (running.length > 0) return `no leader: ${was(running, state, ", in the ISR, ran and")}`;
+  if (running.length > 0) return `no leader: ${was(running, state, ", in the ISR, was running but")}`;
   return `no leader: ${was(isr, "down", ", the last in the ISR,")}`;
 }
 
-/** `b2, in the ISR, was down`. */
+/** Formats a phrase such as `b2, in the ISR, was down`. */
 function was(ids: readonly number[], state: string, which: string): string {
-  const names = ids.length === 0 ? "nobody" : ids.map(brokerName).join(", ");
+  const names = ids.map(brokerName).join(", ");
   return `${names}${which} ${ids.length > 1 ? "were" : "was"} ${state}`;
 }
 
 function stateWord(watch: ClusterWatch, ids: readonly number[], at: Micros): string {
   const frozen = ids.every((id) => watch.machineAt(brokerName(id), at) === "paused");
-  return frozen ? "frozen" : "down";
+  return frozen ? "paused" : "down";
 }
 
-/** Why the ISR does not do for a write of this producer; null: it does, as one does without acks=all. */
+/**
+ * Explains why the ISR is too small for this producer's writes. Returns null if it is large enough
+ * or acks is not all.
+ */
 function tooFewInSync(
   { partition, client }: Stalled,
   inSync: number,
@@ -262,12 +275,12 @@ function tooFewInSync(
   const replicas = topic?.replicationFactor ?? least;
   const needed = facts.features.minIsrCapped === false ? least : Math.min(least, replicas);
   if (inSync >= needed) return null;
-  if (needed <= replicas) return `ISR ${inSync} of ${needed} (min.insync.replicas)`;
+  if (needed <= replicas) return `${plural(inSync, "replica")} in sync, ${needed} required`;
   const has = `${replicas} ${replicas === 1 ? "replica" : "replicas"}`;
   return `min.insync.replicas ${needed} exceeds the ${has} of ${name}`;
 }
 
-/** The fault in force between client, leader and ISR. */
+/** Describes an active network fault that affects one of these nodes, or returns null. */
 function onTheWay(
   nodes: readonly string[],
   at: Micros,
@@ -283,7 +296,7 @@ function onTheWay(
   return fault === undefined ? null : `${KINDS[fault.kind].inTheWay} ${fault.targets.join(", ")}`;
 }
 
-/** `orders-0`, whichever life of the topic a key of the history is about. */
+/** Converts a history key such as `orders@2-0` to the partition name `orders-0`. */
 export function partitionNameOf(key: string): string {
   return key.includes("@") ? `${topicOfKey(key)}-${partitionOfKey(key)}` : key;
 }

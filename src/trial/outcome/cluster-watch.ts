@@ -1,6 +1,6 @@
 /**
- * Remembers what explains an outage: who led a partition and was in its ISR, which machines ran, and which
- * writes brokers refused. Attach it before the world boots; asked once the trial is over.
+ * Records the state that explains outages: leaders, ISRs, node states and rejected writes. Attach
+ * it before the cluster boots, and query it after the trial.
  */
 import type { KafkaObservation } from "../../model/kafka/observations.ts";
 import { javaHash } from "../../model/protocol/internal-topics.ts";
@@ -8,18 +8,19 @@ import type { ClusterView } from "../../observe/state/cluster-view.ts";
 import { brokerName } from "../../observe/state/roles.ts";
 import { ErrorCode, errorName } from "../../protocol/errors.ts";
 import { type Micros, SECOND, type World } from "../../sim/index.ts";
+import type { AdminObservation } from "../../workloads/admin.ts";
 import { GroupReaders } from "./group-readers.ts";
 import { listOf } from "./lists.ts";
 import { OpenTransactions } from "./open-transactions.ts";
 
 export interface PartitionState {
   readonly at: Micros;
-  /** Broker id; -1: none. */
+  /** Broker id, or -1 if there is no leader. */
   readonly leader: number;
   readonly isr: readonly number[];
 }
 
-/** Answers with the same error, one soon after the other. */
+/** A run of responses with the same error. */
 export interface Refusals {
   readonly error: string;
   readonly from: Micros;
@@ -38,9 +39,9 @@ const STATES: { readonly [kind: string]: MachineState } = {
   NodePoweredOff: "down",
   NodePaused: "paused",
 };
-/** Clients try again at least this often; refusals further apart are two stories. */
+/** Clients retry at least this often, so errors further apart belong to separate runs. */
 const RETRIED_WITHIN: Micros = 5 * SECOND;
-/** They refuse nothing: the client has not heard of the new leader yet, or an answer took too long. */
+/** Transient errors that only mean stale metadata or a slow response. */
 const PASSING: readonly number[] = [
   ErrorCode.REQUEST_TIMED_OUT,
   ErrorCode.NOT_LEADER_OR_FOLLOWER,
@@ -52,12 +53,14 @@ export class ClusterWatch {
   readonly #states = new Map<string, PartitionState[]>();
   readonly #refusals = new Map<string, Refusals[]>();
   readonly #machines = new Map<string, { readonly at: Micros; readonly state: MachineState }[]>();
-  /** `min.insync.replicas` by topic, as an operator changed it. */
+  /** Changes of `min.insync.replicas`, by topic. */
   readonly #minIsr = new Map<string, { readonly at: Micros; readonly value: number }[]>();
-  /** By broker: when it was registered, and when no more. */
+  /** Registration changes, by broker. */
   readonly #registrations = new Map<number, { readonly at: Micros; readonly isLive: boolean }[]>();
-  /** When controllers took over. */
+  /** Times of controller elections. */
   readonly controllers: Micros[] = [];
+  /** The operator's actions, in order. */
+  readonly operations: { readonly at: Micros; readonly description: string }[] = [];
   readonly transactions: OpenTransactions;
   readonly groups: GroupReaders;
   readonly #deletedBelow = new Map<string, number>();
@@ -75,6 +78,9 @@ export class ClusterWatch {
       listOf(this.#registrations, broker).push({ at, isLive });
     });
     observers.on("ControllerElected", (_, _node, at) => void this.controllers.push(at));
+    observers.on<AdminObservation>("AdminRequested", ({ operation }, _node, at) => {
+      this.operations.push({ at, description: `operator: ${operation}` });
+    });
     for (const [kind, state] of Object.entries(STATES)) {
       observers.on(kind, (_, node, at) => {
         listOf(this.#machines, world.node(node).name).push({ at, state });
@@ -113,7 +119,7 @@ export class ClusterWatch {
     }
   }
 
-  /** As they changed, from the first one on. */
+  /** Returns the partition's states in chronological order. */
   statesOf(partition: string): readonly PartitionState[] {
     return this.#states.get(partition) ?? [];
   }
@@ -131,39 +137,39 @@ export class ClusterWatch {
     return changes?.findLast((change) => change.at <= at)?.isLive ?? false;
   }
 
-  /** When brokers were registered, or no more. */
+  /** Returns the times at which the broker registered or lost its registration. */
   registrationChanges(broker: number): Micros[] {
     return (this.#registrations.get(broker) ?? []).map(({ at }) => at);
   }
 
-  /** When the machine stopped, started, froze or went on between two times. */
+  /** Returns the times within a span at which the node started, stopped, paused or resumed. */
   machineChanges(name: string, from: Micros, to: Micros): Micros[] {
     const changes = this.#machines.get(name) ?? [];
     return changes.filter(({ at }) => at > from && at < to).map(({ at }) => at);
   }
 
   /**
-   * Why nobody coordinated a group or a transactional id then: `b2, the coordinator of billing, was down`.
-   * null: somebody did. `topic` is the internal one that its name belongs to [GRP-1].
+   * Explains why a group or transactional id had no working coordinator, or returns null if it had
+   * one. `topic` is the internal topic that stores it [GRP-1].
    */
   coordinatorTrouble(topic: string, name: string, at: Micros): string | null {
     const home = this.#home(topic, name);
     const broker = this.coordinatorAt(topic, name, at);
     if (home === null) return `${topic} did not exist yet`;
-    if (broker === null) return `${home}, which keeps ${name}, had no leader`;
+    if (broker === null) return `${home}, which stores ${name}, had no leader`;
     const machine = this.machineAt(broker, at);
     if (machine === "running") return null;
-    return `${broker}, the coordinator of ${name}, was ${machine === "paused" ? "frozen" : "down"}`;
+    return `${broker}, the coordinator of ${name}, was ${machine === "paused" ? "paused" : "down"}`;
   }
 
-  /** Whoever leads the partition that the name belongs to; null: nobody does. */
+  /** Returns the leader of the partition that stores `name`, or null if it has none. */
   coordinatorAt(topic: string, name: string, at: Micros): string | null {
     const states = this.#states.get(this.#home(topic, name) ?? "") ?? [];
     const leader = states.findLast((one) => one.at <= at)?.leader ?? -1;
     return leader < 0 ? null : brokerName(leader);
   }
 
-  /** When that may have become otherwise. */
+  /** Returns the times at which the coordinator or its state may have changed. */
   coordinatorChanges(topic: string, name: string): Micros[] {
     const states = this.#states.get(this.#home(topic, name) ?? "") ?? [];
     const brokers = new Set(states.map(({ leader }) => brokerName(leader)));
@@ -171,14 +177,14 @@ export class ClusterWatch {
     return [...states, ...machines].map(({ at }) => at);
   }
 
-  /** The partition that a name belongs to; null before there are any. */
+  /** Returns the partition that stores `name`, or null if the topic does not exist yet. */
   #home(topic: string, name: string): string | null {
     let count = 0;
     while (this.#states.has(`${topic}-${count}`)) count++;
     return count === 0 ? null : `${topic}-${javaHash(name) % count}`;
   }
 
-  /** null: as the scenario has it. */
+  /** Returns null if the scenario's value was still in force. */
   minIsrAt(topic: string, at: Micros): number | null {
     return this.#minIsr.get(topic)?.findLast((change) => change.at <= at)?.value ?? null;
   }

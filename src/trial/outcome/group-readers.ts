@@ -1,6 +1,6 @@
 /**
- * Consumer groups and stream applications as readers: a partition is read by whichever member has it, and
- * what counts is how long nobody did. Remembers who read which partition when, and what members waited for.
+ * Records which member of a consumer group or stream application owned each partition over time,
+ * and what members were waiting for.
  */
 import type { AssignmentChanged, RecordsProcessed } from "../../model/clients/observations.ts";
 import type {
@@ -16,7 +16,7 @@ import { listOf } from "./lists.ts";
 export interface Claim {
   readonly at: Micros;
   readonly member: string;
-  /** false: the member was the last to read it, and nobody does. */
+  /** False if the partition is unassigned. `member` is then its last owner. */
   readonly reads: boolean;
 }
 
@@ -31,25 +31,25 @@ interface Span {
   to: Micros;
 }
 
-/** A group that was called together. */
+/** The span of one rebalance. */
 export interface Rebalance extends Span {
-  /** Who gave up its partitions last, to join; null: nobody had any. */
+  /** The last member to revoke its partitions and rejoin, or null if none had any. */
   last: { readonly member: string; readonly at: Micros } | null;
 }
 
-/** A member asked for committed offsets again and again, as a commit was under way. */
+/** A span in which a member's offset fetches were rejected because a commit was pending. */
 export interface Withheld extends Span {
-  /** Whose transaction it was part of; -1: of none. */
+  /** The producer whose transaction held the commit, or -1. */
   readonly producerId: number;
 }
 
-/** Members ask again at once, and work goes on: what is further apart are two stories. */
+/** Events less than this far apart belong to the same span. */
 const TOGETHER: Micros = SECOND;
 
 export class GroupReaders {
-  /** By group and partition, as are the next ones. */
+  /** This and the next two maps are keyed by group and partition. */
   readonly #claims = new Map<string, Claim[]>();
-  /** Who believes to read it, the newest last. */
+  /** Members that believe they own the partition, newest last. */
   readonly #readers = new Map<string, Set<string>>();
   readonly #worked = new Map<string, Span[]>();
   /** By group. */
@@ -92,7 +92,7 @@ export class GroupReaders {
     });
   }
 
-  /** The newest claim counts, as only its commits do [C-48]. */
+  /** The newest owner counts, because only its commits are accepted [C-48]. */
   #changed(key: string, member: string, reads: boolean, at: Micros): void {
     const readers = this.#readers.get(key) ?? new Set();
     this.#readers.set(key, readers);
@@ -106,7 +106,7 @@ export class GroupReaders {
     if (last?.member !== claim.member || last.reads !== claim.reads) claims.push(claim);
   }
 
-  /** undefined: no group reads by this name, or nobody has read the partition yet. */
+  /** Returns undefined if there is no such group or the partition has not been assigned yet. */
   claimAt(reader: string, partition: string, at: Micros): Claim | undefined {
     return this.claimsOf(reader, partition).findLast((claim) => claim.at <= at);
   }
@@ -115,13 +115,13 @@ export class GroupReaders {
     return this.#claims.get(`${reader} ${partition}`) ?? [];
   }
 
-  /** How the coordinator parted with the member after it had read for the last time; null: it did not. */
+  /** Returns the member's first removal from the group after this claim, or null. */
   removalOf(reader: string, { member, at }: Claim): Removal | null {
     const removals = this.#removals.get(reader);
     return removals?.find((one) => one.at >= at && one.member === member) ?? null;
   }
 
-  /** The next member whose session expired after this time. */
+  /** Returns the next session expiration after this time. */
   nextExpired(reader: string, after: Micros): Removal | null {
     const removals = this.#removals.get(reader);
     return removals?.find(({ at, reason }) => at > after && reason === "session expired") ?? null;
@@ -132,15 +132,15 @@ export class GroupReaders {
   }
 
   /**
-   * While the member waited for the offsets of what it had just been given: it begins nowhere before it has
-   * all of them [CON-1].
+   * Returns the spans in which the member waited for offsets after an assignment. It reads no
+   * partition until it has all of them [CON-1].
    */
   withheldFrom({ member, at }: Claim): readonly Withheld[] {
     const runs = this.#withheld.get(member) ?? [];
     return runs.filter(({ from }) => from >= at && from - at <= TOGETHER);
   }
 
-  /** Whether records of the partition were processed then. */
+  /** True if records of the partition were processed within the span. */
   workedWithin(reader: string, partition: string, from: Micros, to: Micros): boolean {
     const spans = this.#worked.get(`${reader} ${partition}`) ?? [];
     return spans.some((span) => span.from < to && span.to > from);

@@ -1,4 +1,4 @@
-/** Why nobody in a consumer group reads a partition, or its reader waits: in the words people search for. */
+/** Explains why a consumer group is not reading a partition. */
 import { OFFSETS_TOPIC } from "../../model/protocol/internal-topics.ts";
 import { type Micros, SECOND } from "../../sim/index.ts";
 import type { ClusterWatch } from "./cluster-watch.ts";
@@ -8,14 +8,14 @@ interface Place {
   /** Name of the group. */
   readonly client: string;
   readonly partition: string;
-  /** What the network did to a machine then; null: nothing. */
+  /** Describes an active network fault that affects the node, or returns null. */
   readonly onTheWay: (machine: string) => string | null;
 }
 
-/** How long after its last question a member asks for its offsets again, at most. */
+/** A member retries an offset fetch within this time. */
 const ASKS_AGAIN: Micros = 1_100_000;
 
-/** When something changed that may explain it. */
+/** Returns the times at which the explanation may have changed. */
 export function boundsOfGroup(
   { client, partition }: Omit<Place, "onTheWay">,
   watch: ClusterWatch,
@@ -29,7 +29,10 @@ export function boundsOfGroup(
   ];
 }
 
-/** Why no member has the partition. `claim`: of who had it last; undefined: nobody yet. */
+/**
+ * Explains why the partition is unassigned. `claim` is its last owner, or undefined if it never had
+ * one.
+ */
 export function nobodyReads(
   place: Place,
   claim: Claim | undefined,
@@ -39,26 +42,26 @@ export function nobodyReads(
   const { client: group } = place;
   const coordinator = watch.coordinatorTrouble(OFFSETS_TOPIC, group, at);
   if (coordinator !== null) return `${coordinator}, so ${group} could not rebalance`;
-  if (claim === undefined) return `${called(place, at, watch)} for the first time`;
+  if (claim === undefined) return `${called(place, at, watch)} (initial rebalance)`;
   const { member } = claim;
   const state = watch.machineAt(member, at);
   const removal = watch.groups.removalOf(group, claim);
   const hasLeft = removal?.reason === "left" && removal.at <= at && state === "down";
-  // Who gave it up and stayed did so because its group was called together.
+  // A member that gave up the partition but stayed in the group did so for a rebalance.
   if (!hasLeft && watch.machineAt(member, claim.at) === "running") {
     return called(place, at, watch);
   }
   if (removal?.reason === "session expired" && at < removal.at) {
-    const how = state === "paused" ? "was frozen" : "had died";
-    return `${member}, which had it, ${how}, and its session had to expire (session.timeout.ms)`;
+    const how = state === "paused" ? "was paused" : "had died";
+    return `its owner ${member} ${how}, and the session had to expire (session.timeout.ms)`;
   }
   if (state !== "running") {
-    return `${member}, which had it, was ${state === "paused" ? "frozen" : "down"}`;
+    return `its owner ${member} was ${state === "paused" ? "paused" : "down"}`;
   }
-  return "no member of the group had it";
+  return "it was unassigned";
 }
 
-/** The group was called together; by whom it was held up. */
+/** Explains what was delaying a rebalance. */
 function called(
   { client: group, partition, onTheWay }: Place,
   at: Micros,
@@ -75,17 +78,17 @@ function called(
   const now = groups.rebalancesOf(group).findLast(({ from, to }) => from <= at && at < to);
   const last = now?.last ?? null;
   if (now === undefined || last === null || last.at - now.from < SECOND || at >= last.at) {
-    return "no member of the group had it: it was rebalancing";
+    return "the group was rebalancing";
   }
-  return `the group was rebalancing, and waited for ${last.member}, which was at work (max.poll.interval.ms)`;
+  return `the group was rebalancing and waited for ${last.member}, which was busy processing (max.poll.interval.ms)`;
 }
 
-/** Why a member that has the partition gets nothing of it, though it asks; null: it does not wait. */
+/** Explains why the partition's owner cannot fetch its committed offsets, or returns null if it can. */
 export function offsetsWithheld(claim: Claim, at: Micros, watch: ClusterWatch): string | null {
   const run = watch.groups.withheldFrom(claim).find(({ to }) => at < to + ASKS_AGAIN);
   if (run === undefined) return null;
   const id = watch.transactions.nameOf(run.producerId);
   return run.producerId < 0
-    ? "a commit of its offsets was under way"
-    : `the transaction of ${id}, with its committed offsets, had not ended (transaction.timeout.ms)`;
+    ? "a commit of its offsets was in flight"
+    : `its offsets were held by an open transaction of ${id} (transaction.timeout.ms)`;
 }

@@ -1,13 +1,13 @@
 /**
- * How far readers were behind what was acknowledged, partition by partition, as `records-lag-max` and the
- * LAG of a group tell it. A reader counts from its first record on: before, it has no position.
+ * Tracks the largest consumer lag: acknowledged records that a consumer or group has not read. A
+ * consumer counts from its first record, since it has no position before that.
  */
 import type { Micros } from "../../sim/index.ts";
 
 interface Partition {
-  /** Behind the last acknowledged record. */
+  /** The offset after the last acknowledged record. */
   end: number;
-  /** By reader: its next offset. */
+  /** Next offset, by reader. */
   readonly positions: Map<number, number>;
 }
 
@@ -32,7 +32,7 @@ export class Lags {
     }
   }
 
-  /** Members begin again at what was committed: then their group is that far behind. */
+  /** A new owner restarts at the committed offset, which increases the group's lag. */
   polled(reader: number, partition: number, offset: number, at: Micros): void {
     const of = this.#of(partition);
     if (of.positions.get(reader) !== offset) this.#seen(of.end - offset, { partition, reader, at });

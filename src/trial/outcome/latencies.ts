@@ -1,11 +1,8 @@
-/**
- * Durations in classes that grow with them, so that percentiles cost little and those of many trials can
- * be added up. A class is at most 1/32 wide: a percentile is exact to 3 %.
- */
+/** A log-scale latency histogram that can be merged across trials. Percentiles are accurate to 3%. */
 import type { Micros } from "../../sim/index.ts";
 import type { Latency } from "./outcome.ts";
 
-/** Classes per doubling: 2 to this power. */
+/** Each doubling is split into 2^STEPS buckets. */
 const STEPS = 5;
 const CLASSES = (32 - STEPS) << STEPS;
 const LONGEST = 0x7fff_ffff;
@@ -21,7 +18,7 @@ export class Latencies {
     if (duration > this.#max) this.#max = duration;
   }
 
-  /** Those of another trial. */
+  /** Adds the latencies of another trial. */
   merge({ classes, max }: Latency): void {
     for (const [from, count] of classes) this.add(from, count);
     if (max > this.#max) this.#max = max;

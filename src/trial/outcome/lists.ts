@@ -1,4 +1,4 @@
-/** Lists by key, each made when something is put into it. */
+/** Returns the list for a key, creating it on first use. */
 export function listOf<K, V>(map: Map<K, V[]>, key: K): V[] {
   let list = map.get(key);
   if (list === undefined) map.set(key, (list = []));

@@ -1,7 +1,7 @@
 /**
- * When partitions had a transaction open, as their leaders' logs say: readers of committed records get
- * nothing that lies behind its first record [TXN-40]. Some are open for ever, though their coordinator
- * knows of none.
+ * Records when partitions had open transactions, according to their leaders' logs. A read_committed
+ * consumer cannot read past the first record of an open transaction [TXN-40]. A hanging transaction
+ * stays open although its coordinator does not know about it.
  */
 import type { KafkaObservation } from "../../model/kafka/observations.ts";
 import { type Micros, type Observers, SECOND } from "../../sim/index.ts";
@@ -9,7 +9,7 @@ import { type Micros, type Observers, SECOND } from "../../sim/index.ts";
 export interface OpenTransaction {
   readonly transactionalId: string;
   readonly from: Micros;
-  /** Infinity: to the end. */
+  /** Infinity if the transaction never ended. */
   to: Micros;
 }
 
@@ -49,12 +49,12 @@ export class OpenTransactions {
     else ended.push(known);
   }
 
-  /** Its transactional id, as far as its coordinator has told. */
+  /** Returns the producer's transactional id, if its coordinator has reported one. */
   nameOf(producerId: number): string {
     return this.#names.get(producerId) ?? `producer ${producerId}`;
   }
 
-  /** Those that were open for a second or longer, or still are. */
+  /** Returns the transactions that were open for at least a second or are still open. */
   of(partition: string): readonly OpenTransaction[] {
     return [...(this.#ended.get(partition) ?? []), ...(this.#open.get(partition)?.values() ?? [])];
   }

@@ -1,8 +1,8 @@
-/** Outages as they are asked for: of one moment, or of several clients and partitions together. */
+/** Queries over a trial's outages. */
 import type { Micros } from "../../sim/index.ts";
 import type { Outage, Outcome } from "./outcome.ts";
 
-/** Those that lasted then, each with the cause of that moment alone. */
+/** Returns the outages in progress at a given time, each with only the cause at that time. */
 export function outagesAt({ outages }: Pick<Outcome, "outages">, at: Micros): Outage[] {
   return outages
     .filter(({ from, to }) => from <= at && at < to)

@@ -3,9 +3,9 @@ import { describe, expect, test } from "vitest";
 import { resolveScenario } from "../../scenario/scenario.ts";
 import { parseScenarioFile } from "../../scenario/scenario-file.ts";
 import type { TrialResult } from "../result.ts";
+import { groupedOutages, outageWords } from "../summary/format-outcome.ts";
 import { runTrial } from "../trial.ts";
 import { headlineOf } from "./headline.ts";
-import { groupedOutages, outageWords } from "./words.ts";
 
 function trial(text: string, seed = "1"): TrialResult {
   const whole = `name: case\ndescription: A case.\ntimeouts: fast\n${text}`;

@@ -1,55 +1,58 @@
 /**
- * What a trial did to its user's data: what became of the acknowledged records, when clients could not
- * write or read, and how long acknowledgements took. Plain data, computed once per trial; everything
- * that shows or judges a trial reads it here. What Kafka promises of it is another matter (guarantee.ts).
+ * The effect of a trial on the user's data: what happened to acknowledged records, when clients
+ * could not write or read, and how long writes took. It is plain data, computed once per trial, and
+ * is independent of what Kafka guarantees.
  */
 import { type Micros, SECOND } from "../../sim/index.ts";
 
 export interface Outcome {
-  /** Sends of which a client learned that they are written. */
+  /** Records whose write was acknowledged to the client. */
   readonly acknowledged: number;
-  /** Acknowledged, and in no log at the end though nobody deleted them. */
+  /** Acknowledged records that are missing at the end and were not deleted on purpose. */
   readonly lost: number;
-  /** Acknowledged, in partitions that could not be read to their end after the trial. */
+  /** Acknowledged records in partitions that could not be read to the end. */
   readonly unreadable: number;
-  /** Acknowledged, then deleted as configured or ordered: retention, compaction, an operator. */
+  /** Acknowledged records removed by retention, compaction or an operator. */
   readonly deleted: number;
-  /** Records that stand, or stood, at more than one offset. */
+  /** Records that were seen at more than one offset. */
   readonly duplicated: number;
-  /** Records that stand behind one that the same producer sent later to the partition. */
+  /** Records stored after a record that the same producer sent later to the same partition. */
   readonly outOfOrder: number;
-  /** Records that a consumer went past without reading them. */
+  /** Records that a consumer passed without reading. */
   readonly skipped: number;
-  /** Times that a group, or a stream application without transactions, did a record again. */
+  /** How many times a group or a non-transactional stream application processed a record again. */
   readonly reprocessed: number;
-  /** Where a consumer or a group was furthest behind; null: nobody read. */
+  /** The largest consumer lag, or null if nothing was consumed. */
   readonly lag: Lag | null;
-  /** Sends that failed for certain; this and the next one without those in transactions. */
+  /** Non-transactional sends that definitely failed. */
   readonly refused: number;
-  /** Sends of which no client ever learned how they ended. */
+  /** Non-transactional sends whose result the client never learned. */
   readonly indeterminate: number;
-  /** Partitions of which something of the above is to be told. */
+  /** Details for the partitions with lost, unreadable, duplicated, reordered or skipped records. */
   readonly partitions: readonly PartitionOutcome[];
-  /** By begin; of very many the longest. */
+  /** Outages in order of their start. If there are very many, only the longest are listed. */
   readonly outages: readonly Outage[];
   readonly longestOutage: Micros;
-  /** Share of the time under load in which clients could write and read, 0 to 1; null without clients. */
+  /**
+   * Share of the load phase, from 0 to 1, in which clients could write and read. Null if there were
+   * no such clients.
+   */
   readonly available: { readonly writes: number | null; readonly reads: number | null };
-  /** Times from the last acknowledgement by a leader to the first by the next, where producers waited. */
+  /** How often and how long producers waited across a change of leader. */
   readonly failover: { readonly count: number; readonly longest: Micros };
-  /** Times that a controller was elected under load; absent in journals of earlier releases. */
+  /** Controller elections during the load phase. Absent in journals from earlier releases. */
   readonly controllerElections?: number;
-  /** From the call of `send` to its acknowledgement. */
+  /** Time from `send` to the acknowledgment. */
   readonly latency: Latency;
 }
 
 export interface PartitionOutcome {
-  /** `orders-0`. */
+  /** The partition's name, such as `orders-0`. */
   readonly partition: string;
   readonly lost: number;
-  /** First and last offset of what is lost, where the client had learned them. */
+  /** First and last lost offset, or null if the client never learned the offsets. */
   readonly lostOffsets: readonly [first: number, last: number] | null;
-  /** When the first and the last of them were acknowledged. */
+  /** When the first and last lost records were acknowledged. */
   readonly lostSpan: readonly [from: Micros, to: Micros] | null;
   readonly unreadable: number;
   readonly duplicated: number;
@@ -57,33 +60,33 @@ export interface PartitionOutcome {
   readonly skipped: number;
 }
 
-/** Acknowledged records of one partition that a consumer, or its group, had not read yet. */
+/** Acknowledged records in one partition that a consumer or group had not read yet. */
 export interface Lag {
   readonly records: number;
   readonly partition: string;
-  /** `c1`; of members of a consumer group the name of the group. */
+  /** The consumer's name, or its group's name if it has one. */
   readonly client: string;
   readonly at: Micros;
 }
 
-/** A client wanted to write or read a partition, and nothing went through. */
+/** A span in which a client tried to write or read a partition and made no progress. */
 export interface Outage {
   readonly of: "writes" | "reads";
   readonly partition: string;
-  /** `p1`, `c1`; of members of a consumer group the name of the group. */
+  /** The client's name, or its group's name if it has one. */
   readonly client: string;
   readonly from: Micros;
   readonly to: Micros;
-  /** One after the other, without gaps. */
+  /** Consecutive causes that cover the whole outage. */
   readonly causes: readonly Cause[];
 }
 
 export interface Cause {
   readonly from: Micros;
   readonly to: Micros;
-  /** Kafka's name of the error that refused it; null: it waited. */
+  /** Kafka's name for the error, or null if the client was just waiting. */
   readonly error: string | null;
-  /** In words: `no leader`, `b3, the leader, is down`. */
+  /** An explanation such as `b3, the leader, was down`. */
   readonly reason: string;
 }
 
@@ -93,9 +96,9 @@ export interface Latency {
   readonly p90: Micros;
   readonly p99: Micros;
   readonly max: Micros;
-  /** [lower bound, count] of each class that is not empty, so that trials can be added up. */
+  /** The non-empty histogram buckets, which allow latencies to be merged across trials. */
   readonly classes: readonly (readonly [from: Micros, count: number])[];
 }
 
-/** A stand still as long as this is an outage: shorter ones are latency. */
+/** A stall of at least this long is an outage. Shorter ones count as latency. */
 export const OUTAGE_FROM: Micros = SECOND;

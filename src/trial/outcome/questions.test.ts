@@ -3,10 +3,10 @@ import { expect, test } from "vitest";
 import { resolveScenario } from "../../scenario/scenario.ts";
 import { parseScenarioFile } from "../../scenario/scenario-file.ts";
 import type { TrialResult } from "../result.ts";
+import { groupedOutages, outageWords } from "../summary/format-outcome.ts";
 import { runTrial } from "../trial.ts";
-import { brokenBy } from "./demands.ts";
 import { headlineOf } from "./headline.ts";
-import { groupedOutages, outageWords } from "./words.ts";
+import { brokenBy } from "./requirements.ts";
 
 /** `first`: what stands on the first line; `answer` goes on with the outages. */
 function ask(text: string): {

@@ -1,25 +1,25 @@
-/**
- * What became of each record: stored or not when everything was read at the end, twice, out of order, or
- * passed over by a consumer. Told from the history; what was deleted on purpose is asked of `Deletions`.
- */
+/** Classifies each record in the history as stored, lost, duplicated, out of order or skipped. */
 import type { HistoryTable } from "../../observe/history/table.ts";
 import type { Micros } from "../../sim/index.ts";
 import type { PartitionOutcome } from "./outcome.ts";
 
-/** What left the logs on purpose, or could not be read. */
+/** Identifies records that were deleted on purpose or could not be read. */
 export interface Deletions {
   /** Offsets below this one were deleted by retention or by an operator. */
   deletedBelow(partition: string): number;
-  /** Whether compaction removed the record; -1: any of the partition. */
+  /**
+   * True if compaction removed the record. With offset -1, true if it removed any record of the
+   * partition.
+   */
   compacted(partition: string, offset: number): boolean;
-  /** Whether the last reader got to the end of the partition. */
+  /** True if the final reader reached the end of the partition. */
   readWhole(partition: string): boolean;
 }
 
 const Mark = { Acknowledged: 1, Stored: 2, Twice: 4, Late: 8 } as const;
 const UNKNOWN = -1;
 
-/** A consumer went on behind offsets that it did not read. */
+/** A range of offsets that a consumer skipped. */
 interface Gap {
   readonly from: number;
   readonly to: number;
@@ -30,19 +30,19 @@ type Counts = { -readonly [K in keyof PartitionOutcome]: PartitionOutcome[K] };
 
 export class RecordFates {
   readonly #ops: HistoryTable;
-  /** By value, as are the next ones: where in the history it was sent. */
+  /** Position of the send in the history. This and the following arrays are indexed by value. */
   readonly #sentAt: Int32Array;
   readonly #producers: Int32Array;
   readonly #marks: Uint8Array;
   readonly #offsets: Float64Array;
   readonly acknowledgedAt: Float64Array;
-  /** By partition and producer: the newest record that the last reader has met. */
+  /** The latest send that the final reader has seen, by partition and producer. */
   readonly #newest = new Map<number, Map<number, number>>();
   readonly #gaps = new Map<number, Gap[]>();
   readonly #partitions = new Map<number, Counts>();
-  /** By partition: where the first record that is left was sent in the history. */
+  /** History position of the send of the first surviving record, by partition. */
   readonly #firstLeft = new Map<number, number>();
-  /** Values by partition, when first asked for. */
+  /** Values by partition, built on first use. */
   #byPartition: readonly (readonly number[])[] | null = null;
   deleted = 0;
 
@@ -56,13 +56,13 @@ export class RecordFates {
     this.acknowledgedAt = new Float64Array(length).fill(UNKNOWN);
   }
 
-  /** `producer`: its number; -1: unknown. */
+  /** `producer` is the client's index, or -1 if unknown. */
   sent(value: number, position: number, producer: number): void {
     this.#sentAt[value] = position;
     this.#producers[value] = producer;
   }
 
-  /** Whether it was sent before. */
+  /** True if a send of this value has been recorded. */
   isKnown(value: number): boolean {
     return (this.#sentAt[value] as number) >= 0;
   }
@@ -73,7 +73,7 @@ export class RecordFates {
     this.#stands(value, offset);
   }
 
-  /** A consumer of the trial got it. */
+  /** Records that one of the trial's consumers received the value. */
   polled(value: number, offset: number): void {
     this.#stands(value, offset);
   }
@@ -85,7 +85,7 @@ export class RecordFates {
     else if (known !== offset) this.#marks[value] = (this.#marks[value] as number) | Mark.Twice;
   }
 
-  /** The reader of everything that is left got it; in order of the offsets. */
+  /** Records that the final reader received the value. Call it in offset order. */
   left(value: number, offset: number): void {
     this.#stands(value, offset);
     const marks = this.#marks[value] as number;
@@ -102,7 +102,7 @@ export class RecordFates {
     else this.#marks[value] = marks | Mark.Stored | Mark.Late;
   }
 
-  /** A consumer went on at `to`, though it had read up to `from` only. */
+  /** Records that a consumer jumped from offset `from` to `to`. */
   passedOver(key: number, from: number, to: number): void {
     const gaps = this.#gaps.get(key);
     if (gaps === undefined) this.#gaps.set(key, [{ from, to }]);
@@ -110,8 +110,9 @@ export class RecordFates {
   }
 
   /**
-   * When the first record was acknowledged that a consumer at `position` has not read; -1: it has read all.
-   * Without a position it is owed what came after `since`.
+   * Returns the acknowledgment time of the first record that a consumer at `position` has not read,
+   * or -1 if there is none. A consumer without a position is expected to read everything after
+   * `since`.
    */
   firstUnread(partition: number, position: number, since: Micros): Micros {
     let first = Number.POSITIVE_INFINITY;
@@ -134,7 +135,7 @@ export class RecordFates {
     return this.#byPartition[partition] ?? [];
   }
 
-  /** Adds up; `gone`: partitions of topics that were deleted. */
+  /** Returns the totals per partition. `gone` has the partitions of deleted topics. */
   judge(deletions: Deletions, gone: ReadonlySet<number>): PartitionOutcome[] {
     const { keys } = this.#ops.values;
     for (let value = 0; value < this.#marks.length; value++) {
@@ -170,7 +171,10 @@ export class RecordFates {
     counts.lostOffsets = [Math.min(first, offset), Math.max(last, offset)];
   }
 
-  /** Where no acknowledgement told the offset: it was sent before the first record that is left. */
+  /**
+   * A record with an unknown offset counts as deleted if it was sent before the first surviving
+   * record.
+   */
   #wasDeleted(value: number, key: number, partition: string, deletions: Deletions): boolean {
     const offset = this.#offsets[value] as number;
     if (deletions.compacted(partition, offset)) return true;
@@ -179,7 +183,7 @@ export class RecordFates {
     return (this.#sentAt[value] as number) < (this.#firstLeft.get(key) ?? Number.POSITIVE_INFINITY);
   }
 
-  /** Only what is, or was, in the log and not lost: that is told already. */
+  /** Lost records are not counted again as skipped. */
   #countSkipped(deletions: Deletions): void {
     const { keys } = this.#ops.values;
     const gapsOf = new Map([...this.#gaps].map(([key, gaps]) => [key, united(gaps)]));
@@ -218,7 +222,7 @@ const NOTHING = {
   skipped: 0,
 } as const;
 
-/** In order and without overlaps. */
+/** Sorts the gaps and merges those that overlap. */
 function united(gaps: readonly Gap[]): Gap[] {
   const whole: { from: number; to: number }[] = [];
   for (const { from, to } of [...gaps].sort((a, b) => a.from - b.from)) {

@@ -1,53 +1,53 @@
 /**
- * When clients could not write or read a partition, as the clients themselves saw it.
+ * Detects outages from the clients' point of view. `causes.ts` explains them.
  *
- * Writes stand still while sends wait or fail and none is acknowledged; reads, while there are
- * acknowledged records that the consumer has not got. Why is asked of causes.ts.
+ * Writes are stalled while sends are pending or failing and none is acknowledged. Reads are stalled
+ * while there are acknowledged records that the consumer has not received.
  */
 import { type Micros, SECOND } from "../../sim/index.ts";
 import { OUTAGE_FROM, type Outage } from "./outcome.ts";
 
 export interface Stalled extends Omit<Outage, "causes"> {
-  /** When the client last got through; for writes the begin. */
+  /** When the client last made progress. For writes, this is the start of the outage. */
   readonly lastGood: Micros;
 }
 
-/** What clients and partitions are called, by number; behind the clients come their groups. */
+/** Names by index. Groups follow the clients in `clients`. */
 export interface Names {
   readonly clients: readonly string[];
   readonly partitions: readonly string[];
 }
 
-/** A producer and a partition. */
+/** The state of one producer on one partition. */
 interface Writing {
   open: number;
-  /** Since when something waits or fails; -1: nothing does. */
+  /** When the current stall started, or -1. */
   since: Micros;
   /** When the last send ended. */
   endedAt: Micros;
 }
 
-/** A consumer and a partition. */
+/** The state of one consumer on one partition. */
 interface Reading {
-  /** Next offset to be read, of a group the furthest; -1 before the first record. */
+  /** Next offset to read (for a group, the furthest), or -1 before the first record. */
   position: number;
-  /** When it last got something, or was assigned the partition. */
+  /** When the consumer last received a record or was assigned the partition. */
   since: Micros;
 }
 
-/** Nobody notices an election that holds up a send for less. */
+/** Shorter delays are not counted as failovers. */
 const FAILOVER_FROM: Micros = 20_000;
-/** The first record of a new partition waits until its followers have found the leader [REP-83]. */
+/** The first write to a new partition waits for the followers to find the leader [REP-83]. */
 const NEW_PARTITION: Micros = 2 * SECOND;
 
 export class StalledClients {
   readonly #names: Names;
   readonly #writing = new Map<number, Writing>();
   readonly #reading = new Map<number, Reading>();
-  /** By partition: when a record was acknowledged for the first time. */
+  /** Time of the first acknowledgment, by partition. */
   readonly #firstWritten = new Map<number, Micros>();
   readonly found: Stalled[] = [];
-  /** How long producers waited where the partition had another leader afterwards. */
+  /** Used to recognize the stalls that spanned a change of leader. */
   readonly #elections: ElectionTimes;
   readonly failovers: Micros[] = [];
 
@@ -60,7 +60,7 @@ export class StalledClients {
     return partition * this.#names.clients.length + client;
   }
 
-  /** Pairs of a client and a partition that there was anything between. */
+  /** Number of client-partition pairs that had any traffic. */
   get pairs(): { readonly writes: number; readonly reads: number } {
     return { writes: this.#writing.size, reads: this.#reading.size };
   }
@@ -103,7 +103,7 @@ export class StalledClients {
     writing.endedAt = at;
   }
 
-  /** The client died: its sends tell nothing of the cluster. */
+  /** The client died, so this send does not count as a stall. */
   abandoned(client: number, partition: number): void {
     const writing = this.#writing.get(this.#pair(client, partition));
     if (writing === undefined) return;
@@ -113,7 +113,7 @@ export class StalledClients {
 
   // --- reads ------------------------------------------------------------------------------------
 
-  /** From now on the consumer reads these partitions, and no others. */
+  /** Replaces the consumer's assignment. */
   assigned(client: number, partitions: readonly number[], at: Micros, anew: boolean): void {
     const clients = this.#names.clients.length;
     for (const pair of [...this.#reading.keys()]) {
@@ -126,15 +126,15 @@ export class StalledClients {
     }
   }
 
-  /** A member has the partition: its group goes on reading it, whoever has it next. */
+  /** Records that a group reads the partition from now on, whichever member owns it. */
   shared(group: number, partition: number, at: Micros): void {
     const pair = this.#pair(group, partition);
     if (!this.#reading.has(pair)) this.#reading.set(pair, { position: -1, since: at });
   }
 
   /**
-   * `readable`: when the record was acknowledged; -1: it was not. Returns the offset that the consumer should
-   * have read instead, or null.
+   * `readable` is when the record was acknowledged, or -1. If the consumer skipped records, returns
+   * the first skipped offset, otherwise null.
    */
   polled(record: {
     readonly client: number;
@@ -148,7 +148,7 @@ export class StalledClients {
     const reading = this.#reading.get(this.#pair(client, partition));
     if (reading === undefined) return null;
     const { position, since } = reading;
-    // Members begin again at what was committed: that is no step back of the group.
+    // A new owner restarts at the committed offset, which does not move the group backward.
     reading.position = Math.max(record.ofGroup ? position : 0, offset + 1);
     reading.since = at;
     const from = Math.max(since, readable);
@@ -160,7 +160,10 @@ export class StalledClients {
 
   // --- the end ----------------------------------------------------------------------------------
 
-  /** What did not end by itself. `firstUnread`: when a consumer's next record was acknowledged, or -1. */
+  /**
+   * Closes the stalls that never ended. `firstUnread` returns when a consumer's next record was
+   * acknowledged, or -1.
+   */
   finish(
     loadEnd: Micros,
     end: Micros,
@@ -199,6 +202,6 @@ export class StalledClients {
 }
 
 export interface ElectionTimes {
-  /** Whether another broker became leader of the partition then. */
+  /** True if another broker became the partition's leader within the span. */
   electedWithin(partition: string, from: Micros, to: Micros): boolean;
 }

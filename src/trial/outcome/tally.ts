@@ -1,13 +1,10 @@
-/**
- * Goes over the history of a trial once, and makes its outcome of it: fates of records, stand stills,
- * latencies. Costs a small part of what the checkers do with the same history.
- */
+/** Computes a trial's outcome in one pass over its history: record counts, outages and latencies. */
 import { FunctionCode, type HistoryTable, Type } from "../../observe/history/table.ts";
 import type { Micros } from "../../sim/index.ts";
 import type { ClientProcesses } from "../../workloads/history-recorder.ts";
 import type { FinalReads } from "../final-reads.ts";
 import type { TrialPhase } from "../result.ts";
-import { partitionOfKey, topicOfKey } from "../topic-lives.ts";
+import { partitionOfKey, topicOfKey } from "../topic-incarnations.ts";
 import { type Circumstances, causesOf, idleSpan, partitionNameOf } from "./causes.ts";
 import type { Refusals } from "./cluster-watch.ts";
 import { Lags } from "./lags.ts";
@@ -23,15 +20,18 @@ export interface TallyParts extends Pick<Circumstances, "watch" | "faults" | "fa
   readonly reprocessed: number;
 }
 
-/** Of more outages the longest are listed: thousands of partitions may go down together. */
+/**
+ * Only this many of the longest outages are listed, since thousands of partitions can go down
+ * together.
+ */
 const OUTAGES_LISTED = 200;
 const NOBODY = -1;
-/** Errors of ops that ended because their client did, or wanted it so. */
+/** Errors that mean that the client died or aborted the operation. */
 const ABANDONED: readonly string[] = ["CLIENT_CRASHED", "TRANSACTION_ABORTED"];
-/** Polls that fail within this time after one another are one story. */
+/** Failed polls less than this far apart belong to the same run. */
 const POLLED_WITHIN: Micros = 5_000_000;
 
-/** An op, by its place in the history, and whose it is. */
+/** An operation's position in the history, and its client. */
 interface OpOfClient {
   readonly position: number;
   readonly client: number;
@@ -48,16 +48,16 @@ class Tally {
   readonly #ops: HistoryTable;
   readonly #fates: RecordFates;
   readonly #stalled: StalledClients;
-  /** Names, in the order of the scenario. */
+  /** Group names, in scenario order. */
   readonly #groups: readonly string[];
   readonly #latencies = new Latencies();
   readonly #lags = new Lags();
-  /** Clients, and behind them their groups. */
+  /** Client names, followed by group names. */
   readonly #readers: readonly string[];
-  /** By logical process, as the history numbers them. */
+  /** Indexed by the history's logical process number. */
   readonly #clientOf: Int32Array;
   readonly #openedAt: Float64Array;
-  /** By client: the process that it is now. */
+  /** The current logical process of each client. */
   readonly #lives = new Map<number, number>();
   readonly #pollErrors = new Map<string, Refusals[]>();
   readonly #gone = new Set<number>();
@@ -89,6 +89,7 @@ class Tally {
     const sum = (of: "lost" | "unreadable" | "duplicated" | "outOfOrder" | "skipped") =>
       partitions.reduce((total, one) => total + one[of], 0);
     const outages = this.#outages();
+    const explained = this.#explained(outages);
     const { failovers } = this.#stalled;
     return {
       acknowledged: this.#acknowledged,
@@ -103,8 +104,8 @@ class Tally {
       refused: this.#refused,
       indeterminate: this.#indeterminate,
       partitions,
-      outages: this.#explained(outages),
-      longestOutage: longest(outages.map(({ from, to }) => to - from)),
+      outages: explained,
+      longestOutage: longest(explained.map(({ from, to }) => to - from)),
       available: {
         writes: this.#available(outages, "writes"),
         reads: this.#available(outages, "reads"),
@@ -178,7 +179,7 @@ class Tally {
   #sent(value: number, offset: number, { position, client, type, at }: OpOfClient): void {
     const key = this.#ops.values.keys[value] as number;
     const stalled = this.#stalled;
-    // A stream application does not know when it begins a transaction what it will send.
+    // A stream application's invoke does not list its sends, because they are not known yet.
     if (type !== Type.Invoke && !this.#fates.isKnown(value)) {
       this.#fates.sent(value, position, client);
       if (client !== NOBODY) stalled.sent(client, key, at);
@@ -192,12 +193,13 @@ class Tally {
       this.#lags.acknowledged(key, offset, at);
       if (client !== NOBODY) stalled.acknowledged(client, key, at);
     } else {
-      // What became of transactions their own accounts tell: one that is aborted was not refused.
+      // Transactions are accounted for separately. An aborted send does not count as rejected.
       const isAlone = this.#ops.functionAt(position) === FunctionCode.Send;
       if (isAlone && type === Type.Fail) this.#refused++;
       else if (isAlone) this.#indeterminate++;
       if (client === NOBODY) return;
-      // Nobody waits for it any more; of a stream application that failed, whoever reads next writes it.
+      // No client is waiting for this send. If a stream task failed, the partition's next owner
+      // writes it.
       const isStreams = !isAlone && this.#groupOf(client) !== NOBODY;
       const isOver = isStreams || ABANDONED.includes(this.#ops.extrasAt(position)?.error ?? "");
       if (isOver) stalled.abandoned(client, key);
@@ -220,7 +222,8 @@ class Tally {
     const reader = { client: ofGroup ? group : client, ofGroup };
     this.#lags.polled(reader.client, partition, offset, at);
     const from = this.#stalled.polled({ ...reader, partition, offset, readable, at });
-    // Of what was read in a transaction nobody may have learned that it was committed.
+    // A transaction may have committed without the client learning it, so a gap proves nothing
+    // here.
     if (from !== null && !isInTransaction) this.#fates.passedOver(partition, from, offset);
   }
 
@@ -234,14 +237,14 @@ class Tally {
     this.#stalled.assigned(client, partitions, at, isNew || seekToBeginning);
   }
 
-  /** Number of the client's group among the readers, or -1. */
+  /** Returns the index of the client's group in `#readers`, or -1. */
   #groupOf(client: number): number {
     const { clients } = this.#parts.recorder;
     const { group } = clients[client] as ClientProcesses;
     return group === undefined ? NOBODY : clients.length + this.#groups.indexOf(group);
   }
 
-  /** From when on groups read partitions: from then on they are owed what is written. */
+  /** Registers when each group became responsible for each partition. */
   #shared(): void {
     const { clients } = this.#parts.recorder;
     this.#groups.forEach((group, i) => {
@@ -252,7 +255,10 @@ class Tally {
     });
   }
 
-  /** The first assignment, or the first start of a member where that was long in coming. */
+  /**
+   * Returns the time of the first assignment or, if that took too long, when the first member
+   * started.
+   */
   #owedSince(group: string, partition: string): Micros | null {
     const { watch, recorder, facts } = this.#parts;
     const first = watch.groups.claimsOf(group, partition)[0]?.at ?? null;
@@ -289,7 +295,7 @@ class Tally {
     return this.#parts.watch.controllers.filter((at) => at > from && at <= to).length;
   }
 
-  /** Without the time in which the client itself was down or frozen. */
+  /** Returns the outages, excluding time in which the client itself was down or paused. */
   #outages(): Stalled[] {
     const { phases, watch } = this.#parts;
     const stalled = this.#stalled;
@@ -310,7 +316,7 @@ class Tally {
     });
   }
 
-  /** Without the time in which a member was at work on what it had polled. */
+  /** Excludes time in which a member was busy processing records. */
   #unread(one: Stalled): Stalled[] {
     const named = { ...one, partition: partitionNameOf(one.partition) };
     const span = idleSpan(named, this.#circumstances());

@@ -1,105 +1,131 @@
-/** What a campaign did to the users' data, in words: the same on the terminal and on the page. */
-import type { CampaignSummary } from "../../campaign/summary.ts";
-import { isOwnCheck } from "../../trial/outcome/headline.ts";
+/** A campaign's result as a headline and rows, worst news first, for the terminal, the page and JSON. */
+import type { CampaignSummary, LossTotal, Occurrences } from "../../campaign/summary.ts";
+import type { KnownBug } from "../../checks/waivers/known-bugs.ts";
+import { STATUSES, type Status } from "../../trial/status.ts";
+import { formatCoverage } from "../../trial/summary/format-coverage.ts";
 import {
   availableWords,
   briefly,
-  grouped,
-  isLoss,
+  damagePhrases,
+  joined,
   latencyWords,
-  plural,
-  sawWords,
-} from "../../trial/outcome/words.ts";
+  shortened,
+} from "../../trial/summary/format-outcome.ts";
+import { isCustomCheck } from "../../trial/summary/headline.ts";
+import type { Summary, SummaryRow } from "../../trial/summary/summary.ts";
+import { grouped, plural } from "../../util/numbers.ts";
 
-export interface CampaignOutcome {
-  /** `1,509 acknowledged records lost, in 3 of 20 trials`. */
-  readonly text: string;
-  readonly tone: "good" | "warning" | "bad";
-  /** One thing a line. */
-  readonly more: readonly string[];
+export interface CampaignOutcome extends Summary {
+  /** Lost records by cause: worst status first, then by size. */
+  readonly losses: readonly LossTotal[];
+  readonly knownBugs: readonly (Occurrences & KnownBug)[];
+  readonly warnings: readonly (Occurrences & { readonly warning: string })[];
 }
 
-/** What checks of one's own found comes before what became of the data. */
 export function campaignOutcome(summary: CampaignSummary): CampaignOutcome {
-  const ofData = dataOutcome(summary);
-  const own = summary
-    .failureKinds()
-    .filter(({ trials: [first] }) => first?.check && isOwnCheck({ check: first.check }))
-    .sort((a, b) => b.trials.length - a.trials.length);
-  const [most] = own;
-  const first = most?.trials[0];
-  if (most === undefined || first === undefined) return ofData;
-  const others = own.length === 1 ? "" : `; ${plural(own.length - 1, "other check")} failed, too`;
-  const where = `${grouped(most.trials.length)} of ${plural(summary.trials, "trial")}`;
-  return {
-    text: `${first.check} failed in ${where}: ${sawWords(first)}${others}`,
-    tone: "bad",
-    more: [ofData.text, ...ofData.more],
-  };
-}
-
-function dataOutcome(summary: CampaignSummary): CampaignOutcome {
-  const sum = summary.outcomes.summary();
-  const { lost, trials, acknowledged, trialsWithLoss } = sum;
-  if (trials === 0)
-    return {
-      text: summary.trials === 0 ? "Nothing has run" : "No trial came to its end",
-      tone: "warning",
-      more: [],
-    };
-  if (acknowledged === 0) return { text: "Nothing was written", tone: "warning", more: [] };
-  const counted = [
-    some(sum.unreadable, "not readable at the end"),
-    some(sum.duplicated, `duplicated, in ${plural(sum.trialsWithDuplicates, "trial")}`),
-    some(sum.outOfOrder, "out of order"),
-    some(sum.skipped, "skipped by a consumer"),
-    some(sum.refused, "refused"),
-    some(sum.indeterminate, "never answered"),
-  ].filter((words) => words !== "");
-  const all =
-    lost === 0
-      ? plural(acknowledged, "acknowledged record")
-      : `${grouped(acknowledged - lost)} kept`;
-  const text =
-    lost === 0
-      ? `Nothing lost in ${plural(trials, "trial")}`
-      : `${plural(lost, "acknowledged record")} lost, in ${grouped(trialsWithLoss)} of ${plural(trials, "trial")}`;
-  return {
-    text,
-    tone: lost > 0 ? "bad" : counted.length > 0 ? "warning" : "good",
-    more: [
-      lost === 0 ? "" : allowedBy(summary),
-      counted.length === 0
-        ? `${all}, each there once and in order`
-        : `${counted.join("; ")}; ${all}`,
-      `${availableWords(sum)}; ${outageWords(summary)}`,
-      latencyWords(sum),
-    ].filter((line) => line !== ""),
-  };
-}
-
-function some(count: number, words: string): string {
-  return count === 0 ? "" : `${grouped(count)} ${words}`;
-}
-
-/** Whether Kafka promises otherwise, and under which clauses it does not. */
-function allowedBy({ failures, outside }: CampaignSummary): string {
-  const broken = failures.filter(({ check }) => check !== null && isLoss(check)).length;
-  if (broken > 0) return `Kafka promises otherwise: ${plural(broken, "trial")} broke it`;
-  const losses = [...outside.values()].filter(({ checks }) => [...checks].some(isLoss));
-  const clauses = [...new Set(losses.map(({ clause }) => clause))].sort();
-  return clauses.length === 0 ? "" : `Kafka allows it there (${clauses.join(", ")})`;
-}
-
-function outageWords({ outcomes, scenarios }: CampaignSummary): string {
-  const { longestOutage, largestLag, reprocessed, failover } = outcomes.summary();
-  if (longestOutage === 0) return "no outage";
-  const longest = [...scenarios.values()].find(
-    (one) => one.outcomes.summary().longestOutage === longestOutage,
+  const rank = ({ status }: LossTotal) => STATUSES.indexOf(status);
+  const losses = byFrequency(summary.losses).sort(
+    (a, b) => rank(a) - rank(b) || b.records - a.records,
   );
-  const where = scenarios.size > 1 && longest !== undefined ? ` (${longest.name})` : "";
-  const next = failover.count === 0 ? "" : `, longest failover ${briefly(failover.longest)}`;
+  return {
+    status: summary.status,
+    headline: joined([statusPhrase(summary), damagePhrase(summary)]),
+    rows: rowsOf(summary).filter(({ lines }) => lines.some((line) => line !== "")),
+    losses,
+    knownBugs: byFrequency(summary.knownBugs),
+    warnings: byFrequency(summary.warnings),
+  };
+}
+
+function byFrequency<Entry extends Occurrences>(entries: ReadonlyMap<string, Entry>): Entry[] {
+  const sorted = [...entries].sort(([a, x], [b, y]) => y.trials - x.trials || (a < b ? -1 : 1));
+  return sorted.map(([, entry]) => entry);
+}
+
+function statusPhrase(summary: CampaignSummary): string {
+  const { status, statuses, trials, nondeterministic, canary } = summary;
+  if (trials === 0) return "no trial finished";
+  const share = (count: number) => `${grouped(count)} of ${plural(trials, "trial")}`;
+  if (status === "violated")
+    return violationPhrase(summary) ?? `${share(statuses.violated)} violated a guarantee`;
+  if (nondeterministic > 0)
+    return `${plural(nondeterministic, "trial")} ran differently the second time`;
+  if (canary?.caught === false) return `the checks missed a planted bug (${canary.variant})`;
+  if (status === "inconclusive") return `${share(statuses.inconclusive)} could not be checked`;
+  if (status === "known-bug") return `${share(statuses["known-bug"])} hit a known bug`;
+  return `no guarantee was violated in ${plural(trials, "trial")}`;
+}
+
+/** A failure of the user's own check is more specific than a count, so it becomes the headline. */
+function violationPhrase(summary: CampaignSummary): string | undefined {
+  const [most] = summary
+    .failureKinds()
+    .filter(({ trials: [first] }) => first?.check && isCustomCheck({ check: first.check }))
+    .sort((a, b) => b.trials.length - a.trials.length);
+  const first = most?.trials[0];
+  if (most === undefined || first === undefined) return undefined;
+  const where = `${grouped(most.trials.length)} of ${plural(summary.trials, "trial")}`;
+  return `${first.check} failed in ${where}: ${shortened(first.observed)}`;
+}
+
+function damagePhrase({ outcomes, status }: CampaignSummary): string {
+  const sum = outcomes.summary();
+  if (sum.lost > 0) {
+    const lost = `${plural(sum.lost, "acknowledged record")} lost`;
+    const where = `in ${plural(sum.trialsWithLoss, "trial")}`;
+    return status === "expected"
+      ? `${lost} ${where}, as these settings and faults allow`
+      : `${lost} ${where}`;
+  }
+  if (status === "violated" || status === "inconclusive") return "";
+  if (sum.acknowledged === 0) return "no records were written";
+  return damagePhrases(sum).join(", ") || "no records were lost";
+}
+
+const COUNT_LABELS: { readonly [S in Status]: string } = {
+  violated: "violated",
+  inconclusive: "inconclusive",
+  "known-bug": "with a known bug",
+  expected: "with expected damage",
+  passed: "passed",
+};
+
+function rowsOf(summary: CampaignSummary): SummaryRow[] {
+  const { statuses, errors, coverage } = summary;
+  const sum = summary.outcomes.summary();
+  const counts = STATUSES.filter((status) => statuses[status] > 0).map(
+    (status) => `${grouped(statuses[status])} ${COUNT_LABELS[status]}`,
+  );
+  const internal = errors === 0 ? "" : ` (${plural(errors, "internal error")})`;
+  const damage = [
+    `${grouped(sum.lost)} lost`,
+    ...damagePhrases(sum).map((phrase) => phrase.replace(/ records?/, "")),
+  ];
+  const failedSends = [
+    sum.refused === 0 ? [] : `${grouped(sum.refused)} rejected`,
+    sum.indeterminate === 0 ? [] : `${grouped(sum.indeterminate)} with an unknown result`,
+  ].flat();
+  const checked = coverage.trials === 0 ? "not recorded" : formatCoverage(coverage.coverage());
+  const hasRecords = sum.acknowledged > 0;
+  return [
+    { label: "Trials", lines: [`${counts.join(", ")}${internal}`] },
+    {
+      label: "Records",
+      lines: hasRecords ? [`${grouped(sum.acknowledged)} acknowledged: ${damage.join(", ")}`] : [],
+    },
+    { label: "Failed sends", lines: [failedSends.join(", ")] },
+    {
+      label: "Available",
+      lines: hasRecords ? [joined([availableWords(sum), outagePhrase(summary)])] : [],
+    },
+    { label: "Latency", lines: sum.latency.count === 0 ? [] : [latencyWords(sum)] },
+    { label: "Checked", lines: summary.trials === 0 ? [] : [checked] },
+  ];
+}
+
+function outagePhrase({ outcomes }: CampaignSummary): string {
+  const { longestOutage, largestLag } = outcomes.summary();
+  if (longestOutage === 0) return "no outage";
   const lag = largestLag === 0 ? "" : `, largest lag ${plural(largestLag, "record")}`;
-  const again = reprocessed === 0 ? "" : `, records processed again ${plural(reprocessed, "time")}`;
-  return `longest outage ${briefly(longestOutage)}${where}${next}${lag}${again}`;
+  return `longest outage ${briefly(longestOutage)}${lag}`;
 }

@@ -1,12 +1,13 @@
-/** Settings side by side as a table of words: the same for the terminal, the page and `--json`. */
+/** Builds the table that compares settings (`--with`), for the terminal, the HTML page and `--json`. */
 import type { OutcomeSummary } from "../../campaign/outcome-sum.ts";
 import type { Alternative, SweepSums } from "../../campaign/sweep.ts";
 import type { ToolVersion } from "../../trial/failure-file.ts";
 import type { Latency } from "../../trial/outcome/outcome.ts";
-import { briefly, grouped, plural } from "../../trial/outcome/words.ts";
+import { grouped, plural } from "../../util/numbers.ts";
+import { briefly } from "../../trial/summary/format-outcome.ts";
 import { runCommand } from "./terminal/commands.ts";
 
-/** What the page of a sweep shows. */
+/** The data for the comparison page. */
 export interface SweepReport {
   readonly tool: ToolVersion;
   /** Range of seeds. */
@@ -16,11 +17,11 @@ export interface SweepReport {
 
 export interface SweepTable {
   readonly scenario: string;
-  /** What differs. */
+  /** The settings that vary. */
   readonly keys: readonly string[];
   /** Seeds that ran under all settings. */
   readonly seeds: number;
-  /** The answer in a sentence. */
+  /** The conclusion, in one sentence. */
   readonly headline: string;
   readonly columns: readonly SweepColumn[];
   readonly rows: readonly SweepRow[];
@@ -30,7 +31,7 @@ export interface SweepColumn {
   /** In the order of the keys. */
   readonly values: readonly string[];
   readonly latency: Latency;
-  /** Shows a loss; null: there was none. */
+  /** A command that reproduces a loss, or null if there was none. */
   readonly command: string | null;
 }
 
@@ -38,7 +39,7 @@ export interface SweepRow {
   readonly name: string;
   readonly cells: readonly {
     readonly words: string;
-    /** To compare by: less is better. */
+    /** The value to compare. Lower is better. */
     readonly amount: number;
   }[];
 }
@@ -47,20 +48,25 @@ interface Measure {
   readonly name: string;
   readonly amount: (sum: OutcomeSummary) => number;
   readonly words: (amount: number) => string;
-  /** Left out where it never happened. */
+  /** Omit the row if it is zero in every column. */
   readonly rare?: true;
 }
 
 const MEASURES: readonly Measure[] = [
   { name: "acknowledged records lost", amount: ({ lost }) => lost, words: grouped },
   { name: "trials with a loss", amount: (sum) => sum.trialsWithLoss, words: grouped, rare: true },
-  { name: "not readable at the end", amount: (sum) => sum.unreadable, words: grouped, rare: true },
+  { name: "unreadable at the end", amount: (sum) => sum.unreadable, words: grouped, rare: true },
   { name: "duplicated", amount: ({ duplicated }) => duplicated, words: grouped },
   { name: "out of order", amount: ({ outOfOrder }) => outOfOrder, words: grouped, rare: true },
   { name: "skipped by consumers", amount: ({ skipped }) => skipped, words: grouped, rare: true },
-  { name: "processed again", amount: (sum) => sum.reprocessed, words: grouped, rare: true },
-  { name: "sends refused", amount: ({ refused }) => refused, words: grouped },
-  { name: "sends never answered", amount: (sum) => sum.indeterminate, words: grouped, rare: true },
+  { name: "reprocessed", amount: (sum) => sum.reprocessed, words: grouped, rare: true },
+  { name: "sends rejected", amount: ({ refused }) => refused, words: grouped },
+  {
+    name: "sends with unknown result",
+    amount: (sum) => sum.indeterminate,
+    words: grouped,
+    rare: true,
+  },
   { name: "time without writes", amount: (sum) => away(sum.available.writes), words: share },
   { name: "time without reads", amount: (sum) => away(sum.available.reads), words: share },
   { name: "longest outage", amount: ({ longestOutage }) => longestOutage, words: duration },
@@ -78,7 +84,7 @@ function duration(amount: number): string {
   return amount === 0 ? "-" : briefly(amount);
 }
 
-/** `0.4 %`; never 0 unless it is. */
+/** Formats a share such as `0.4 %`, without rounding a positive share to 0. */
 function share(amount: number): string {
   if (amount === 0) return "0";
   return amount < 0.001 ? "< 0.1 %" : `${(amount * 100).toFixed(1)} %`;
@@ -132,10 +138,10 @@ function sweepTable(
   };
 }
 
-/** Differences below this are noise of so few seeds. */
+/** Ratios below this are treated as noise. */
 const TELLING = 1.2;
 
-/** What the choice costs: records first, then time. */
+/** Summarizes the most important difference: lost records first, then time. */
 function headline(names: readonly string[], sums: readonly OutcomeSummary[]): string {
   const written = sums.some(({ acknowledged }) => acknowledged > 0);
   if (!written) return "Nothing was written under any of these settings";
@@ -155,7 +161,7 @@ function headline(names: readonly string[], sums: readonly OutcomeSummary[]): st
     { words: "latency p99", ...extremes(names, sums, ({ latency }) => latency.p99) },
     { words: "latency p50", ...extremes(names, sums, ({ latency }) => latency.p50) },
   ].find((one) => one.worst.amount > one.best.amount * TELLING);
-  if (slower === undefined) return `${same}, and no telling difference in time`;
+  if (slower === undefined) return `${same}, and no significant difference in timing`;
   const [low, high] = [slower.best, slower.worst];
   const least = low.amount === 0 ? "none" : briefly(low.amount);
   return `${same}; ${slower.words} ${briefly(high.amount)} with ${high.name}, ${least} with ${low.name}`;
@@ -167,7 +173,7 @@ interface Extreme {
   readonly amount: number;
 }
 
-/** The first of several that are alike. */
+/** Finds the worst and best columns. Ties go to the first. */
 function extremes(
   names: readonly string[],
   sums: readonly OutcomeSummary[],

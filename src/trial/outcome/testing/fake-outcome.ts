@@ -1,7 +1,7 @@
-/** What a trial did to the data, without a trial. */
+/** A test double for a trial's outcome. */
 import type { Outcome } from "../outcome.ts";
 
-/** A hundred records, acknowledged after 2 ms each, and what is said otherwise. */
+/** Defaults to 100 records, each acknowledged after 2 ms. */
 export function fakeOutcome(changes: Partial<Outcome> = {}): Outcome {
   const latency = { count: 100, p50: 2000, p90: 2000, p99: 2000, max: 2000 };
   return {

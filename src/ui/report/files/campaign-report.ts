@@ -1,4 +1,5 @@
-/** What the page of a campaign shows, as plain data. */
+/** The data for a campaign's HTML report. */
+import type { Status, StatusCounts } from "../../../trial/status.ts";
 import { shellWord } from "../../../campaign/shell-word.ts";
 import type { CampaignSummary, FailureEntry, FailureNeeds } from "../../../campaign/summary.ts";
 import type { TrialSummary } from "../../../campaign/task.ts";
@@ -8,7 +9,7 @@ import { type CampaignOutcome, campaignOutcome } from "../campaign-outcome.ts";
 export interface CampaignTrial {
   readonly scenario: string;
   readonly seed: string;
-  readonly verdict: string;
+  readonly status: Status;
   readonly checks: readonly string[];
   readonly events: number;
   /** Milliseconds since the campaign began. */
@@ -20,9 +21,6 @@ export interface CampaignReport {
   /** Range of seeds and variant. */
   readonly title: string;
   readonly totals: {
-    readonly trials: number;
-    readonly violated: number;
-    readonly unknown: number;
     readonly events: number;
     readonly virtualMs: number;
     readonly wallMs: number;
@@ -34,10 +32,7 @@ export interface CampaignReport {
     readonly lost: number;
     readonly longestOutage: number;
     readonly trials: number;
-    readonly held: number;
-    readonly violated: number;
-    readonly unknown: number;
-    readonly events: number;
+    readonly statuses: StatusCounts;
   }[];
   readonly trials: readonly CampaignTrial[];
   /** One entry for each kind. */
@@ -70,9 +65,9 @@ export interface CampaignReport {
 
 /** One trial as it came in, `at` milliseconds after the begin. */
 export function campaignTrial(trial: TrialSummary, at: number): CampaignTrial {
-  const { scenario, seed, verdict, violations, events } = trial;
+  const { scenario, seed, status, violations, events } = trial;
   const checks = [...new Set(violations.map(({ check }) => check))];
-  return { scenario, seed, verdict, checks, events, at: Math.round(at) };
+  return { scenario, seed, status, checks, events, at: Math.round(at) };
 }
 
 export interface CampaignReportInput {
@@ -90,18 +85,15 @@ export function campaignReport(input: CampaignReportInput): CampaignReport {
     tool,
     title,
     totals: {
-      trials: summary.trials,
-      violated: summary.violated,
-      unknown: summary.unknown,
       events: summary.events,
       virtualMs: summary.virtualMicros / 1000,
       wallMs: summary.end?.wallMs ?? 0,
     },
     outcome: campaignOutcome(summary),
     scenarios: [...summary.scenarios.values()].map(
-      ({ name, trials: count, held, violated, unknown, events, outcomes }) => {
+      ({ name, trials: count, statuses, outcomes }) => {
         const { lost, longestOutage } = outcomes.summary();
-        return { name, lost, longestOutage, trials: count, held, violated, unknown, events };
+        return { name, lost, longestOutage, trials: count, statuses };
       },
     ),
     trials,

@@ -1,4 +1,4 @@
-/** Writes reports: the built page with what it shows put into its places, compressed. */
+/** Writes HTML reports by embedding compressed data in the built page. */
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { deflateRawSync } from "node:zlib";
@@ -9,18 +9,18 @@ import type { Recording } from "../recording/format.ts";
 export interface ReportContent {
   readonly title: string;
   readonly recording?: Recording;
-  /** Another trial to hold against it. */
+  /** A second trial to compare with. */
   readonly other?: Recording;
-  /** What a campaign found. */
+  /** A campaign's results. */
   readonly campaign?: object;
-  /** Settings side by side. */
+  /** A comparison of settings (`--with`). */
   readonly sweep?: object;
 }
 
-/** Pages that `npm run build` makes, and what names another one for tests. */
+/** The built pages, each with the environment variable that overrides its path in tests. */
 const PAGES = { report: "KAFKA_TRIAL_REPORT_PAGE", play: "KAFKA_TRIAL_PLAY_PAGE" } as const;
 
-/** The page as it was built. Throws UsageError when it is not there. */
+/** Reads a built page. Throws UsageError if it has not been built. */
 export function builtPage(name: keyof typeof PAGES): string {
   const path = process.env[PAGES[name]] ?? join(packageRoot(), "dist", `${name}.html`);
   if (!existsSync(path)) {
@@ -29,14 +29,14 @@ export function builtPage(name: keyof typeof PAGES): string {
   return readFileSync(path, "utf8");
 }
 
-/** The whole page as text. */
+/** Returns the complete HTML page. */
 export function reportHtml(content: ReportContent): string {
   let html = builtPage("report");
   const put = (id: string, value: object | undefined) => {
     if (value === undefined) return;
     const slot = `<script type="text/plain" id="${id}">`;
     const at = html.indexOf(slot);
-    if (at < 0) throw new Error(`the page of reports has no place for ${id}`);
+    if (at < 0) throw new Error(`the report page has no slot for ${id}`);
     const packed = deflateRawSync(JSON.stringify(value), { level: 9 }).toString("base64");
     html = html.slice(0, at + slot.length) + packed + html.slice(at + slot.length);
   };

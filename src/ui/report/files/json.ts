@@ -1,4 +1,4 @@
-/** The one object that `--json` prints. Times `at` are virtual microseconds. */
+/** Builds the objects that `--json` prints. Fields named `at` are in virtual microseconds. */
 
 import type { CampaignSummary } from "../../../campaign/summary.ts";
 import { planToJson } from "../../../faults/schema.ts";
@@ -6,12 +6,16 @@ import type { ToolVersion } from "../../../trial/failure-file.ts";
 import type { TrialResult } from "../../../trial/result.ts";
 import type { Difference } from "../../../trial/verify.ts";
 
+import { knownBugsOf, worstStatus } from "../../../trial/status.ts";
+import { headlineOf } from "../../../trial/summary/headline.ts";
+import { campaignOutcome } from "../campaign-outcome.ts";
+
 export interface RunExtras {
   readonly tool: ToolVersion;
   readonly wallMs: number;
   /** Path of the failure file; null when none was written. */
   readonly file: string | null;
-  /** undefined: not verified. null: both runs were the same. */
+  /** Undefined if the trial was not verified, and null if both runs were identical. */
   readonly difference?: Difference | null | undefined;
 }
 
@@ -24,8 +28,13 @@ export function runJson(
     scenario: result.scenario.name,
     seed: result.seed,
     variant: result.variant,
+    status: result.status,
+    headline: headlineOf(result),
     verdict: result.verdict,
     why: result.why,
+    knownBugs: knownBugsOf(result),
+    warnings: result.warnings,
+    coverage: result.coverage,
     outcome: result.outcome,
     violations: result.violations,
     outside: result.outside,
@@ -56,7 +65,15 @@ export function campaignJson(
   const wallMs = summary.end?.wallMs ?? 0;
   const goals: { [name: string]: number } = {};
   for (const { name, trials } of summary.goalsReached()) goals[name] = trials;
+  const { headline, losses, knownBugs, warnings } = campaignOutcome(summary);
   return {
+    status: summary.status,
+    headline,
+    statuses: summary.statuses,
+    knownBugs,
+    losses,
+    warnings,
+    coverage: summary.coverage.coverage(),
     trials: summary.trials,
     held: summary.held,
     violated: summary.violated,
@@ -74,6 +91,7 @@ export function campaignJson(
     outcome: summary.outcomes.summary(),
     scenarios: [...summary.scenarios.values()].map(({ outcomes, ...counts }) => ({
       ...counts,
+      status: worstStatus(counts.statuses),
       outcome: outcomes.summary(),
       clauses: Object.fromEntries(counts.clauses),
     })),

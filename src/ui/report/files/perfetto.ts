@@ -1,8 +1,8 @@
 /**
- * The timeline of a trial for ui.perfetto.dev, in the JSON form of Chrome's traces.
+ * Exports a trial in Chrome's trace format, for ui.perfetto.dev.
  *
- * One process per node with a thread per thing that has states; slices are states and faults, instants
- * are transitions, flows are the messages of the recorded window. Times are microseconds there too.
+ * Each node is a process. States and faults are slices, transitions are instants, and messages in
+ * the recorded window are flows. Times are in microseconds.
  */
 import { fromDeltas } from "../recording/columns.ts";
 import type { Recording } from "../recording/format.ts";
@@ -24,7 +24,7 @@ export interface Trace {
 }
 
 const TRIAL = 1;
-/** Nodes' process numbers begin here. */
+/** Process id of the first node. */
 const NODES = 10;
 const Thread = { States: 1, Transitions: 2, Messages: 3, Logs: 10 } as const;
 
@@ -35,6 +35,7 @@ export function perfettoTrace(recording: Recording): Trace {
     otherData: {
       scenario: trial.scenario.name,
       seed: trial.seed,
+      status: trial.status,
       verdict: trial.verdict,
       fingerprint: trial.fingerprint,
     },
@@ -83,7 +84,7 @@ function slice(
 
 function trialSlices({ trial, faults }: Recording): TraceEvent[] {
   const events = trial.phases.map(({ name, from, to }) => slice(TRIAL, 1, name, from, to));
-  // Faults overlap without nesting: each has a line of its own.
+  // Faults can overlap without nesting, so each gets a separate track.
   faults.forEach(({ description, from, to, fault }, i) => {
     events.push(named(TRIAL, 10 + i, "thread_name", `fault ${i + 1}: ${fault.kind}`));
     events.push(
@@ -143,7 +144,7 @@ function transitions({ facts }: Recording): TraceEvent[] {
   return events;
 }
 
-/** A short slice where a message leaves and one where it arrives, with an arrow between them. */
+/** Shows each message as a slice at the sender and one at the receiver, joined by an arrow. */
 function messages({ window }: Recording): TraceEvent[] {
   const events: TraceEvent[] = [];
   window.messages.forEach(([sentAt, arrivedAt, from, to, type, , body], id) => {

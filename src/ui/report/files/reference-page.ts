@@ -1,4 +1,4 @@
-/** Everything that has a name, with its sentence, as one HTML page: for who would rather read than ask. */
+/** Renders everything that `trial list` knows as one HTML reference page. */
 
 export interface Entry {
   readonly name: string;
@@ -23,7 +23,7 @@ dt { font-weight: 600; margin-top: 0.8rem; }
 dd { margin: 0; }
 small { opacity: 0.7; }`;
 
-/** `sections` as `trial list --json` has them. */
+/** `sections` has the shape of `trial list --json`. */
 export function referencePage(
   sections: { readonly [section: string]: readonly Entry[] },
   version: string,
@@ -52,7 +52,7 @@ ${parts.join("\n")}
 `;
 }
 
-/** What else is known of it, as far as it is text. */
+/** Formats an entry's remaining text fields. */
 function detailsOf({ name: _, description: __, ...more }: Entry): string {
   return Object.entries(more)
     .flatMap(([field, value]) => {

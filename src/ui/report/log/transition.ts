@@ -11,9 +11,9 @@ import { formatZxid } from "../../../model/zookeeper/txn.ts";
 import type { ClusterView } from "../../../observe/state/cluster-view.ts";
 import { describeQuorumEvent } from "../../../observe/state/describe-quorum-event.ts";
 import type { Observation } from "../../../sim/index.ts";
+import { faultWords } from "../../../trial/summary/format-fault.ts";
 import { applicationWords } from "./application-words.ts";
 import type { Board, Known, TopicPartition } from "./board.ts";
-import { faultWords } from "./fault-words.ts";
 import { groupWords } from "./group-words.ts";
 
 export interface Transition {

@@ -1,20 +1,25 @@
-/** The page of a campaign: scenarios and verdicts, seeds over time, goals, failures with their reports. */
-import { briefly } from "../../../trial/outcome/words.ts";
+/** A campaign's report: the summary, known bugs, losses, scenarios, failures and goals. */
+import { STATUSES, type StatusCounts, worstStatus } from "../../../trial/status.ts";
+import { BugLink, capitalized, SummaryRows } from "./summary.tsx";
+import { briefly } from "../../../trial/summary/format-outcome.ts";
 import type { CampaignReport, CampaignTrial } from "../files/campaign-report.ts";
-import { ThemeButton } from "./header.tsx";
+import { Badge, ThemeButton } from "./header.tsx";
 import { Command } from "./verdict.tsx";
 import { grouped, plural } from "./words.ts";
 
 export function CampaignPage({ report }: { readonly report: CampaignReport }) {
   const { totals, title, outcome } = report;
-  const { violated, unknown, trials } = totals;
-  const verdict = violated > 0 ? "violated" : unknown > 0 ? "unknown" : "held";
-  const isLossAllowed = outcome.tone === "bad" && verdict === "held";
+  const warnings = outcome.warnings.map(
+    ({ warning, trials }) => `${warning} (${plural(trials, "trial")})`,
+  );
+  const rows = [
+    ...(warnings.length === 0 ? [] : [{ label: "Warning", lines: warnings }]),
+    ...outcome.rows,
+  ];
   return (
     <>
       <header class="top">
-        {isLossAllowed && <strong class="badge violated">RECORDS LOST</strong>}
-        <strong class={`badge ${isLossAllowed ? "" : verdict}`}>{verdict.toUpperCase()}</strong>
+        <Badge status={outcome.status} />
         <span class="name">campaign</span>
         <span class="seed">{title}</span>
         <span class="brand">
@@ -23,30 +28,20 @@ export function CampaignPage({ report }: { readonly report: CampaignReport }) {
         <ThemeButton />
       </header>
       <main class="campaign">
-        <div class={`answer ${outcome.tone}`}>
-          <p>
-            <b>{outcome.text}</b>
-          </p>
-          {outcome.more.map((line) => (
-            <p key={line}>{line}</p>
-          ))}
-        </div>
-        <h1>
-          {violated + unknown === 0
-            ? `Kafka kept what it promises in all ${grouped(trials)} trials.`
-            : `${grouped(violated)} of ${grouped(trials)} trials violated a claim` +
-              (unknown === 0 ? "." : `, ${grouped(unknown)} proved nothing.`)}
-        </h1>
+        <h1>{capitalized(outcome.headline)}</h1>
+        <SummaryRows rows={rows} />
         <p class="muted">
           {grouped(totals.events)} events, {grouped(totals.virtualMs / 1000)} s of virtual time in{" "}
           {(totals.wallMs / 1000).toFixed(1)} s.
         </p>
+        <Failures report={report} />
+        <KnownBugs report={report} />
+        <Losses report={report} />
         <div class="columns">
           <Scenarios report={report} />
           <Checks report={report} />
         </div>
         <Seeds trials={report.trials} wallMs={totals.wallMs} />
-        <Failures report={report} />
         <div class="columns">
           <Goals report={report} />
           <Outside report={report} />
@@ -60,35 +55,25 @@ interface Part {
   readonly report: CampaignReport;
 }
 
-function Scenarios({ report }: Part) {
+function KnownBugs({ report }: Part) {
+  const { knownBugs } = report.outcome;
+  if (knownBugs.length === 0) return null;
   return (
     <section class="panel">
       <header>
-        <h2>Scenarios and verdicts</h2>
+        <h2>Known Kafka bugs</h2>
       </header>
       <table>
-        <thead>
-          <tr>
-            {["scenario", "trials", "lost", "longest outage", "violated", "unknown", ""].map(
-              (name) => (
-                <th key={name} scope="col">
-                  {name}
-                </th>
-              ),
-            )}
-          </tr>
-        </thead>
+        <Head names={["bug", "versions", "trials", "example", "description"]} />
         <tbody>
-          {report.scenarios.map(({ name, trials, held, violated, unknown, ...outcome }) => (
+          {knownBugs.map(({ name, versions, trials, scenario, seed, summary, report: link }) => (
             <tr key={name}>
               <th scope="row">{name}</th>
+              <td>{versions}</td>
               <td>{grouped(trials)}</td>
-              <td class={outcome.lost > 0 ? "bad" : ""}>{grouped(outcome.lost)}</td>
-              <td>{outcome.longestOutage === 0 ? "" : briefly(outcome.longestOutage)}</td>
-              <td class={violated > 0 ? "bad" : ""}>{grouped(violated)}</td>
-              <td>{grouped(unknown)}</td>
-              <td class="wide">
-                <Shares parts={[held, violated, unknown]} />
+              <td>{`${scenario} seed ${seed}`}</td>
+              <td>
+                {summary} <BugLink report={link} />
               </td>
             </tr>
           ))}
@@ -98,19 +83,88 @@ function Scenarios({ report }: Part) {
   );
 }
 
-/** Held, violated, unknown as parts of one bar. */
-function Shares({ parts }: { readonly parts: readonly [number, number, number] }) {
-  const all = Math.max(1, parts[0] + parts[1] + parts[2]);
-  const [held, violated, unknown] = parts;
+function Losses({ report }: Part) {
+  const { losses } = report.outcome;
+  if (losses.length === 0) return null;
   return (
-    <span
-      class="shares"
-      role="img"
-      aria-label={`${held} held, ${violated} violated, ${unknown} unknown`}
-    >
-      <i class="held" style={{ width: `${(100 * held) / all}%` }} />
-      <i class="violated" style={{ width: `${(100 * violated) / all}%` }} />
-      <i class="unknown" style={{ width: `${(100 * unknown) / all}%` }} />
+    <section class="panel">
+      <header>
+        <h2>Lost records by cause</h2>
+      </header>
+      <table>
+        <Head names={["cause", "status", "records", "example", "reason"]} />
+        <tbody>
+          {losses.map(({ cause, status, records, scenario, seed, reason }) => (
+            <tr key={cause}>
+              <th scope="row">{cause}</th>
+              <td>{status}</td>
+              <td class="bad">{grouped(records)}</td>
+              <td>{`${scenario} seed ${seed}`}</td>
+              <td>{reason}</td>
+            </tr>
+          ))}
+        </tbody>
+      </table>
+    </section>
+  );
+}
+
+function Head({ names }: { readonly names: readonly string[] }) {
+  return (
+    <thead>
+      <tr>
+        {names.map((name) => (
+          <th key={name} scope="col">
+            {name}
+          </th>
+        ))}
+      </tr>
+    </thead>
+  );
+}
+
+function Scenarios({ report }: Part) {
+  return (
+    <section class="panel">
+      <header>
+        <h2>Scenarios</h2>
+      </header>
+      <table>
+        <Head names={["scenario", "status", "trials", "lost", "longest outage", ""]} />
+        <tbody>
+          {report.scenarios.map(({ name, trials, statuses, lost, longestOutage }) => (
+            <tr key={name}>
+              <th scope="row">{name}</th>
+              <td>{trials === 0 ? "not run" : worstStatus(statuses)}</td>
+              <td>{grouped(trials)}</td>
+              <td class={lost > 0 ? "bad" : ""}>{grouped(lost)}</td>
+              <td>{longestOutage === 0 ? "" : briefly(longestOutage)}</td>
+              <td class="wide">
+                <Shares statuses={statuses} trials={trials} />
+              </td>
+            </tr>
+          ))}
+        </tbody>
+      </table>
+    </section>
+  );
+}
+
+/** A bar with one segment per status. */
+function Shares({
+  statuses,
+  trials,
+}: {
+  readonly statuses: StatusCounts;
+  readonly trials: number;
+}) {
+  const present = STATUSES.filter((status) => statuses[status] > 0);
+  const label = present.map((status) => `${statuses[status]} ${status}`).join(", ");
+  return (
+    <span class="shares" role="img" aria-label={label} title={label}>
+      {present.map((status) => (
+        <i key={status} class={status} style={{ width: `${(100 * statuses[status]) / trials}%` }} />
+      ))}
     </span>
   );
 }
@@ -167,9 +221,7 @@ function Seeds({
 }) {
   const most = Math.max(1, ...trials.map(({ events }) => events));
   const end = Math.max(1, wallMs, ...trials.map(({ at }) => at));
-  const order = [...trials].sort(
-    (a, b) => Number(a.verdict !== "held") - Number(b.verdict !== "held"),
-  );
+  const order = [...trials].sort((a, b) => STATUSES.indexOf(b.status) - STATUSES.indexOf(a.status));
   return (
     <section class="panel">
       <header>
@@ -183,18 +235,18 @@ function Seeds({
         role="img"
         aria-label={`${trials.length} trials over time`}
       >
-        {order.map(({ at, events, verdict, scenario, seed }) => {
+        {order.map(({ at, events, status, scenario, seed }) => {
           const x = 8 + (at / end) * (WIDTH - 16);
           const y = HEIGHT - 8 - (events / most) * (HEIGHT - 16);
-          const words = `${scenario} seed ${seed}: ${verdict}, ${grouped(events)} events`;
-          return verdict === "held" ? (
-            <circle key={`${scenario} ${seed} ${at}`} class={verdict} cx={x} cy={y} r={2.5}>
+          const words = `${scenario} seed ${seed}: ${status}, ${grouped(events)} events`;
+          return status !== "violated" && status !== "inconclusive" ? (
+            <circle key={`${scenario} ${seed} ${at}`} class={status} cx={x} cy={y} r={2.5}>
               <title>{words}</title>
             </circle>
           ) : (
             <path
               key={`${scenario} ${seed} ${at}`}
-              class={verdict}
+              class={status}
               d={`M${x - 4} ${y - 4}l8 8m0 -8l-8 8`}
             >
               <title>{words}</title>
@@ -290,8 +342,8 @@ function Outside({ report }: Part) {
   return (
     <section class="panel">
       <header>
-        <h2>Outside the guarantee</h2>
-        <span class="muted">what Kafka does not promise, by trials</span>
+        <h2>Waived findings</h2>
+        <span class="muted">number of trials per clause and scenario</span>
       </header>
       {report.outside.length === 0 && <p class="note">Nothing.</p>}
       <table>

@@ -119,8 +119,8 @@ function Step({
 
 function Verdicts({ left, right }: { left: Recording; right: Recording }) {
   const rows: [string, (recording: Recording) => string][] = [
-    ["outcome", ({ headline }) => headline.text],
-    ["verdict", ({ trial }) => trial.verdict],
+    ["outcome", ({ summary }) => summary.headline],
+    ["status", ({ trial }) => trial.status],
     ["finding", ({ trial }) => (trial.violations[0] ?? trial.outside[0])?.check ?? "none"],
     ["clause", ({ trial }) => trial.outside[0]?.clause ?? "–"],
     ["seed", ({ trial }) => trial.seed],

@@ -1,35 +1,23 @@
-/** The line on top: verdict, scenario, seed. */
+/** The page header: status, scenario and seed. */
+import { STATUS_LABELS, type Status } from "../../../trial/status.ts";
 import type { Recording } from "../recording/format.ts";
 
 export function Header({ recording }: { readonly recording: Recording }) {
   const { trial } = recording;
-  const clause = trial.violations.length === 0 ? trial.outside[0]?.clause : undefined;
   return (
     <header class="top">
-      <Badges recording={recording} />
-      {clause !== undefined && <strong class="badge outside">OUTSIDE {clause}</strong>}
+      <Badge status={trial.status} />
       <span class="name">{trial.scenario.name}</span>
       <span class="seed">seed {trial.seed}</span>
-      {trial.variant !== null && <span class="seed">variant {trial.variant}</span>}
+      {trial.variant !== null && <span class="seed">planted bug {trial.variant}</span>}
       <span class="brand">kafka-trial</span>
       <ThemeButton />
     </header>
   );
 }
 
-/** What was lost, and the verdict: green only where nothing is. */
-export function Badges({ recording }: { readonly recording: Recording }) {
-  const { trial } = recording;
-  const { text, tone } = recording.headline;
-  const isLossAllowed = tone === "bad" && trial.verdict === "held";
-  return (
-    <>
-      {isLossAllowed && <strong class="badge violated">{text.toUpperCase()}</strong>}
-      <strong class={`badge ${isLossAllowed ? "" : trial.verdict}`}>
-        {trial.verdict.toUpperCase()}
-      </strong>
-    </>
-  );
+export function Badge({ status }: { readonly status: Status }) {
+  return <strong class={`badge ${status}`}>{STATUS_LABELS[status]}</strong>;
 }
 
 export function ThemeButton() {

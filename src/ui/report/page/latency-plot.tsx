@@ -3,7 +3,7 @@
  * longer on one that gives the slowest the room that they deserve.
  */
 import type { Latency } from "../../../trial/outcome/outcome.ts";
-import { briefly } from "../../../trial/outcome/words.ts";
+import { briefly } from "../../../trial/summary/format-outcome.ts";
 
 interface Series {
   readonly name: string;

@@ -1,6 +1,6 @@
 /** When clients could not write or read: bars over all, and bands in the lanes of partitions and clients. */
 import type { Outage } from "../../../trial/outcome/outcome.ts";
-import { causeWords, groupedOutages } from "../../../trial/outcome/words.ts";
+import { causeWords, groupedOutages } from "../../../trial/summary/format-outcome.ts";
 import type { Canvas } from "./canvas.ts";
 import type { FaultBar, Timeline } from "./timeline.ts";
 

@@ -10,10 +10,11 @@ import {
   isChanged,
   noChanges,
 } from "./changes.ts";
-import { Badges } from "./header.tsx";
+import { Badge } from "./header.tsx";
 import { simulate } from "./simulator-client.ts";
-import { Answer, copyText } from "./verdict.tsx";
-import { grouped, seconds } from "./words.ts";
+import { SummaryRows } from "./summary.tsx";
+import { copyText } from "./verdict.tsx";
+import { grouped } from "./words.ts";
 
 export interface RunPanelProps {
   /** What the file carries: changes are changes to it. */
@@ -235,24 +236,20 @@ interface OutcomeProps extends RunPanelProps {
 
 function OutcomeCard({ outcome, recording, onShow, onCompare }: OutcomeProps) {
   const { trial } = outcome;
-  const finding = trial.violations[0] ?? trial.outside[0];
+
   const same = trial.fingerprint === recording.trial.fingerprint;
   return (
     <div class="outcome" id="outcome" role="status">
-      <Answer recording={outcome} />
       <p>
-        <Badges recording={outcome} />{" "}
-        {trial.violations.length === 0 &&
-          trial.outside[0] !== undefined &&
-          `outside the guarantee, ${trial.outside[0].clause} `}
+        <Badge status={trial.status} /> <b>{outcome.summary.headline}</b>
+      </p>
+      <p>
         <span class="mono" data-fingerprint={trial.fingerprint}>
           {trial.fingerprint}
         </span>
         {same ? " — the same run, to the last event: the changes had no effect" : ""}
       </p>
-      {finding === undefined ? null : (
-        <p>{`${seconds(finding.at, 3)} ${finding.check}: ${finding.observed}`}</p>
-      )}
+      <SummaryRows rows={outcome.summary.rows.filter(({ label }) => label !== "Timeline")} />
       <p class="muted">
         {grouped(trial.events)} events, {grouped(trial.counts.acknowledged)} acknowledged,{" "}
         {grouped(trial.counts.failed)} failed, {grouped(trial.counts.indeterminate)} indeterminate

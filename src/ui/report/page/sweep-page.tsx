@@ -1,5 +1,5 @@
 /** The page of settings side by side: the answer, a table with bars, and how long acknowledgements took. */
-import { plural } from "../../../trial/outcome/words.ts";
+import { plural } from "../../../util/numbers.ts";
 import type { SweepReport, SweepTable } from "../sweep-table.ts";
 import { ThemeButton } from "./header.tsx";
 import { LatencyPlot } from "./latency-plot.tsx";

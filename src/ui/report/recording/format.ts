@@ -10,15 +10,13 @@ import type { Fault } from "../../../faults/plan.ts";
 import type { Txn } from "../../../model/zookeeper/txn.ts";
 import type { Override } from "../../../scenario/overrides.ts";
 import type { ToolVersion } from "../../../trial/failure-file.ts";
-import type { Headline } from "../../../trial/outcome/words.ts";
 import type { TrialResult } from "../../../trial/result.ts";
+import type { Summary } from "../../../trial/summary/summary.ts";
 
 export interface Recording {
   readonly tool: ToolVersion;
   readonly trial: RecordedTrial;
-  readonly headline: Headline;
-  /** The first violation is of a check that the user brought along. */
-  readonly failsOwnCheck: boolean;
+  readonly summary: Summary;
   readonly overrides: readonly Override[];
   /** The scenario file as written, before draws and overrides; null: only the resolved one is known. */
   readonly source: ScenarioSource | null;

@@ -12,11 +12,12 @@ import type { LeaderAndIsrRequest } from "../../../protocol/messages/control.ts"
 import type { Override } from "../../../scenario/overrides.ts";
 import type { MessageTap, Service } from "../../../sim/index.ts";
 import type { ToolVersion } from "../../../trial/failure-file.ts";
-import { headlineOf, isOwnCheck } from "../../../trial/outcome/headline.ts";
+import { isCustomCheck, mainFinding } from "../../../trial/summary/headline.ts";
+import { summarize } from "../../../trial/summary/summary.ts";
 import type { TrialResult } from "../../../trial/result.ts";
+import { faultWords } from "../../../trial/summary/format-fault.ts";
 import { runTrial, type Trial, type TrialOptions } from "../../../trial/trial.ts";
 import { Board } from "../log/board.ts";
-import { faultWords } from "../log/fault-words.ts";
 import { transitionOf } from "../log/transition.ts";
 import { DeltaColumn } from "./columns.ts";
 import type { Moment, RecordedFact, RecordedFault, Recording, ScenarioSource } from "./format.ts";
@@ -76,8 +77,7 @@ export function recordTrial(options: RecordingOptions): Recording {
   return {
     tool: options.tool,
     trial,
-    headline: headlineOf(trial),
-    failsOwnCheck: trial.violations.slice(0, 1).some(isOwnCheck),
+    summary: summarize(trial),
     overrides: options.overrides,
     source: options.source ?? null,
     commands: options.commands,
@@ -144,7 +144,7 @@ class Scout {
   }
 
   judge(result: TrialResult): { focus: Moment; moments: Moment[] } {
-    const finding = result.violations[0] ?? result.outside[0];
+    const finding = mainFinding(result);
     if (finding === undefined) {
       const fault = result.plan.faults[0];
       const chaos = result.phases.find(({ name }) => name === "chaos");
@@ -159,7 +159,7 @@ class Scout {
       finding.topic === undefined ? null : `${finding.topic}-${finding.partition ?? 0}`;
     const offset = finding.offset ?? Number.POSITIVE_INFINITY;
     // What an application makes of its records goes wrong when a fault strikes, not when a leader changes.
-    const about = isOwnCheck(finding)
+    const about = isCustomCheck(finding)
       ? result.plan.faults
           .map((fault) => ({ at: fault.at, description: faultWords(fault) }))
           .sort((a, b) => a.at - b.at)
@@ -286,15 +286,7 @@ class TrialRecorder {
 
   parts(): Omit<
     Recording,
-    | "source"
-    | "tool"
-    | "trial"
-    | "headline"
-    | "failsOwnCheck"
-    | "overrides"
-    | "commands"
-    | "focus"
-    | "moments"
+    "source" | "tool" | "trial" | "summary" | "overrides" | "commands" | "focus" | "moments"
   > {
     const { world } = this.#trial;
     return {

@@ -1,169 +1,197 @@
-/** The screen at the end of a campaign: verdicts by scenario, goals, losses outside, what to do next. */
+/** The final screen of a campaign: the status, then failures, known bugs and losses, then totals. */
 import { shellWord } from "../../../campaign/shell-word.ts";
-import {
-  type CampaignSummary,
-  compareClauses,
-  type OutsideCount,
-  type ScenarioCounts,
-} from "../../../campaign/summary.ts";
-import { campaignOutcome } from "../campaign-outcome.ts";
-import { briefLines } from "./campaign-brief.ts";
-import { type CampaignScreen, endLines, failureLines } from "./campaign-failures.ts";
-import { ROWS_UNFOLDED, tableLines } from "./campaign-table.ts";
-import { commandLines, overrideWords, runCommand, trialCommands } from "./commands.ts";
-import { compact, elapsed, grouped, type Paint, plural, screenWidth, wall, wrap } from "./text.ts";
+import type { CampaignSummary, FailureEntry, Occurrences } from "../../../campaign/summary.ts";
+import type { Override } from "../../../scenario/overrides.ts";
+import { formatSkipped } from "../../../trial/summary/format-coverage.ts";
+import { formatBug } from "../../../trial/summary/summary.ts";
+import { type CampaignOutcome, campaignOutcome } from "../campaign-outcome.ts";
+import { lossTable, scenarioTable } from "./campaign-table.ts";
+import { commandLines, replayCommand, runCommand, type TrialName } from "./commands.ts";
+import { field, items } from "./fields.ts";
+import { headlineLine, rowLines } from "./summary-lines.ts";
+import { compact, elapsed, grouped, type Paint, plural, wall } from "./text.ts";
 
-export function campaignLines(screen: CampaignScreen, colours: Paint): string[] {
-  const { summary, verbose = false } = screen;
-  const outcome = outcomeLines(summary, colours);
-  if (!verbose && summary.scenarios.size > ROWS_UNFOLDED) {
-    return ["", ...briefLines(screen, outcome[0] as string, colours)];
-  }
+export interface CampaignScreen {
+  readonly summary: CampaignSummary;
+  readonly variant: string | null;
+  readonly overrides: readonly Override[];
+  /** Returns a scenario's shipped name or path, as the user gave it. */
+  readonly argumentOf: (scenario: string) => string;
+  /** Describes the scenarios, seeds and options. */
+  readonly title: string;
+  /** Lines about settings that had no effect. */
+  readonly settings: readonly string[];
+  readonly journal: string | null;
+  readonly verbose: boolean;
+}
+
+/** How many entries each list gets without `--verbose`. */
+const BRIEF = { failures: 3, bugs: 3, warnings: 3, losses: 5, scenarios: 6 };
+
+export function campaignLines(screen: CampaignScreen, colors: Paint): string[] {
+  const { summary, verbose } = screen;
+  const outcome = campaignOutcome(summary);
+  const limit = (list: keyof typeof BRIEF) => (verbose ? Infinity : BRIEF[list]);
+  const showsScenarios = summary.scenarios.size > 1 && summary.scenarios.size <= limit("scenarios");
+  const blocks = [
+    [headlineLine(outcome, colors)],
+    [...screen.settings, ...warningLines(screen, outcome, limit("warnings"))],
+    failureLines(screen, limit("failures"), colors),
+    knownBugLines(outcome, limit("bugs")),
+    lossTable(outcome.losses, limit("losses"), colors),
+    showsScenarios ? scenarioTable(summary, colors) : [],
+    [field("Campaign", screen.title), ...rowLines(outcome.rows), ...runLines(summary)],
+    verbose ? detailLines(summary) : [],
+    commandLines(nextCommands(screen, outcome)),
+  ];
+  return blocks
+    .filter((block) => block.length > 0)
+    .flatMap((block, i) => (i === 0 ? block : ["", ...block]));
+}
+
+function nameOf(
+  screen: CampaignScreen,
+  { scenario, seed }: Omit<Occurrences, "trials">,
+): TrialName {
+  const { variant, overrides, argumentOf } = screen;
+  return { scenario: argumentOf(scenario), seed, variant, overrides };
+}
+
+function limited(entries: readonly string[], limit: number, noun: string): string[] {
+  const more = entries.length - limit;
   return [
-    "",
-    ...outcome,
-    ...tableLines(summary, colours),
-    "",
-    ...totalLines(summary, colours),
-    ...outsideLines(screen, colours),
-    ...(verbose ? goalLines(summary, colours) : []),
-    ...failureLines(screen, colours),
-    ...nextLines(screen),
+    ...entries.slice(0, limit),
+    ...(more > 0 ? [`and ${plural(more, noun)} (see --verbose)`] : []),
   ];
 }
 
-/** What became of the users' data: the answer, before any verdict. */
-function outcomeLines(summary: CampaignSummary, colours: Paint): string[] {
-  const { text, tone, more } = campaignOutcome(summary);
-  const colour = { good: colours.green, warning: colours.yellow, bad: colours.red }[tone];
-  const [head = "", ...rest] = wrap(text, screenWidth(), 2).split("\n");
-  return [
-    colours.bold(colour(head)),
-    ...rest,
-    ...more.map((line) => `  ${wrap(line, screenWidth(), 2)}`),
-    "",
-  ];
-}
-
-function totalLines(summary: CampaignSummary, colours: Paint): string[] {
-  const { trials, held, violated, unknown, errors, nondeterministic, end } = summary;
-  const wallMs = end?.wallMs ?? 0;
-  const words = [colours.green(`${grouped(held)} held`)];
-  if (violated > 0) words.push(colours.red(`${grouped(violated)} violated`));
-  if (unknown > 0) words.push(colours.yellow(`${grouped(unknown)} unknown`));
-  if (errors > 0) words.push(colours.red(`${plural(errors, "internal error")} among them`));
-  if (nondeterministic > 0)
-    words.push(colours.red(`${grouped(nondeterministic)} not deterministic`));
-  const perSecond = wallMs > 0 ? summary.events / (wallMs / 1000) : 0;
-  const speedup = wallMs > 0 ? summary.virtualMicros / 1000 / wallMs : 0;
-  const lines = [
-    `${colours.bold(plural(trials, "trial"))}: ${words.join(", ")}`,
-    `  ${compact(summary.events)} events, ${elapsed(summary.virtualMicros)} of virtual time in ` +
-      `${wall(wallMs)}: ${compact(perSecond)} events/s, ${grouped(speedup)}x real time`,
-  ];
-  if (summary.verified > 0 && nondeterministic === 0) {
-    lines.push(`  ${plural(summary.verified, "trial")} ran twice: the same to the last event`);
-  }
-  if (summary.canary?.caught === true) {
-    lines.push("  1 more trial had a bug put in on purpose, which was caught");
-  }
-  return [...lines, ...endLines(summary, colours)];
-}
-
-/** One entry per clause: where, why in one trial, and the command to see it. */
-function outsideLines(
-  { summary, variant, overrides, argumentOf }: CampaignScreen,
-  colours: Paint,
+function warningLines(
+  { summary }: CampaignScreen,
+  outcome: CampaignOutcome,
+  limit: number,
 ): string[] {
-  const byClause = new Map<string, OutsideCount[]>();
-  for (const entry of summary.sortedOutside()) {
-    const same = byClause.get(entry.clause);
-    if (same === undefined) byClause.set(entry.clause, [entry]);
-    else same.push(entry);
-  }
-  const clauses = [...byClause.keys()].sort(compareClauses);
-  const lines: string[] = [];
-  if (clauses.length > 0) {
-    lines.push("", colours.bold("Outside the guarantee: what Kafka does not promise there"));
-  }
-  for (const clause of clauses) {
-    const entries = byClause.get(clause) as OutsideCount[];
-    const { scenario, seed, waiver, because } = entries[0] as OutsideCount;
-    const where = entries.map((entry) => {
-      const of = summary.scenarios.get(entry.scenario)?.trials ?? 0;
-      return `${entry.scenario}\u00a0(${grouped(entry.trials)}\u00a0of\u00a0${grouped(of)})`;
-    });
-    const name = { scenario: argumentOf(scenario), seed, variant, overrides };
-    lines.push(
-      `  ${colours.yellow(clause.padEnd(6))} ${colours.bold(waiver)}`,
-      `         ${wrap(where.join(", "), screenWidth(), 9)}`,
-      `         ${wrap(because, screenWidth(), 9)}`,
-      `         ${colours.dim(runCommand(name))}`,
-    );
-  }
-  const missing = summary.expectedButNotSeen();
-  if (missing.length > 0) {
-    lines.push("", colours.bold("Expected outside the guarantee, but did not show"));
-    for (const { scenario, clause } of missing) lines.push(`  ${clause.padEnd(6)} ${scenario}`);
-  }
-  return lines;
+  const { end, scenarios } = summary;
+  const idle = [...scenarios.values()].filter(({ trials }) => trials === 0).length;
+  const unfinished = (end?.unfinished ?? []).map(
+    ({ scenario, seed }) => `${scenario} seed ${seed}`,
+  );
+  const ofTrials = outcome.warnings.map(
+    ({ warning, trials, scenario, seed }) =>
+      `${warning} (${plural(trials, "trial")}, such as ${scenario} seed ${seed})`,
+  );
+  const warnings = [
+    end?.reason === "interrupted" ? ["the campaign was interrupted"] : [],
+    idle > 0 && summary.trials > 0 ? [`${plural(idle, "scenario")} did not run`] : [],
+    unfinished.length > 0 ? [`not finished: ${unfinished.join(", ")}`] : [],
+    limited(ofTrials, limit, "other warning"),
+  ];
+  return items("Warning", warnings.flat());
 }
 
-function goalLines(summary: CampaignSummary, colours: Paint): string[] {
+/** Shows one entry per scenario and check, with its lowest seed. */
+function failureLines(screen: CampaignScreen, limit: number, colors: Paint): string[] {
+  const isViolation = ({ trials }: { trials: readonly FailureEntry[] }) =>
+    trials[0]?.kind === "violated";
+  const kinds = screen.summary
+    .failureKinds()
+    .sort((a, b) => Number(isViolation(b)) - Number(isViolation(a)));
+  const lines = kinds.slice(0, limit).flatMap(({ trials, needs }) => {
+    const first = trials[0] as FailureEntry;
+    const { scenario, seed, kind, check, description, observed, file } = first;
+    const run = runCommand(nameOf(screen, first));
+    const replay = file === null ? run : replayCommand(file);
+    const title = check ?? (kind === "unknown" ? "inconclusive" : kind);
+    return [
+      `  ${colors.red(title)}: ${plural(trials.length, "trial")} of ${scenario}, first with seed ${seed}`,
+      ...(description === null ? [] : [field("  Guarantee", description)]),
+      field(check === null ? "  Reason" : "  Observed", observed),
+      ...(needs === null ? [] : [field("  Needs", needs.faults.join(", ") || "no faults")]),
+      ...commandLines([
+        ["  Replay", kind === "not deterministic" ? `${run} --verify` : replay],
+        ...(needs === null ? [] : [["  Minimal", needs.command] as const]),
+      ]),
+    ];
+  });
+  const more = kinds.length - limit;
+  return more > 0
+    ? [...lines, `  and ${plural(more, "other kind")} of failure (see --verbose)`]
+    : lines;
+}
+
+function knownBugLines({ knownBugs }: CampaignOutcome, limit: number): string[] {
+  const bugs = knownBugs.map(
+    (bug) =>
+      `${formatBug(bug)}: ${plural(bug.trials, "trial")}, such as ${bug.scenario} seed ${bug.seed}`,
+  );
+  return items("Known bugs", limited(bugs, limit, "other bug"));
+}
+
+function runLines(summary: CampaignSummary): string[] {
+  const { trials, virtualMicros, end, verified, nondeterministic, canary, knownRun, knownHeld } =
+    summary;
+  const selfChecks = [
+    verified > 0 && nondeterministic === 0
+      ? [`${plural(verified, "trial")} repeated identically`]
+      : [],
+    canary?.caught === true ? ["a planted bug was caught"] : [],
+  ].flat();
+  const stopped = end?.reason === "bail" ? "; stopped by --bail" : "";
+  const rerun = `${plural(knownRun, "previously failing seed")}, of which ${grouped(knownRun - knownHeld)} failed again`;
+  return [
+    field(
+      "Time",
+      `${plural(trials, "trial")} simulated ${elapsed(virtualMicros)} in ${wall(end?.wallMs ?? 0)}${stopped}`,
+    ),
+    ...(selfChecks.length === 0 ? [] : [field("Self-test", selfChecks.join("; "))]),
+    ...(knownRun === 0 ? [] : [field("Reran", rerun)]),
+  ];
+}
+
+function detailLines(summary: CampaignSummary): string[] {
+  const waived = summary
+    .sortedOutside()
+    .map(
+      ({ waiver, clause, scenario, trials, seed, because }) =>
+        `${waiver} (${clause}): ${plural(trials, "trial")} of ${scenario}. Seed ${seed}: ${because}`,
+    );
+  const missing = summary
+    .expectedButNotSeen()
+    .map(({ scenario, clause }) => `${clause} in ${scenario}`);
   const reached = summary.goalsReached();
   const never = summary.goalsNeverReached();
-  if (summary.trials === 0) return [];
-  const rare = reached.filter(({ trials }) => trials * 100 < summary.trials);
-  const lines = [
-    "",
-    `${colours.bold("Goals")}: ${reached.length} of ${reached.length + never.length} situations reached`,
+  const rare = reached
+    .filter(({ trials }) => trials * 100 < summary.trials)
+    .map(({ name, trials }) => `${name} (${trials})`);
+  const seconds = (summary.end?.wallMs ?? 0) / 1000;
+  return [
+    ...items("Waived", waived),
+    ...items("Not seen", missing),
+    ...items("Skipped", formatSkipped(summary.coverage.coverage())),
+    ...items("Goals", [
+      `${reached.length} of ${reached.length + never.length} reached`,
+      ...(rare.length === 0 ? [] : [`rarely: ${rare.join(", ")}`]),
+      ...(never.length === 0 ? [] : [`never: ${never.join(", ")}`]),
+    ]),
+    field(
+      "Speed",
+      `${compact(summary.events)} events, ${compact(seconds > 0 ? summary.events / seconds : 0)} per second`,
+    ),
   ];
-  if (rare.length > 0) {
-    const words = rare.map(({ name, trials }) => `${name} (${trials})`);
-    lines.push(`  rare   ${wrap(words.join(", "), screenWidth(), 9)}`);
-  }
-  if (never.length > 0) {
-    lines.push(`  ${colours.yellow("never")}  ${wrap(never.join(", "), screenWidth(), 9)}`);
-  }
-  return lines;
 }
 
-function nextLines({ summary, variant, overrides, argumentOf, journal }: CampaignScreen): string[] {
-  const failure = summary.sortedFailures()[0];
-  const lines = [""];
-  if (failure !== undefined) {
-    const name = {
-      scenario: argumentOf(failure.scenario),
-      seed: failure.seed,
-      variant,
-      overrides,
-    };
-    lines.push(...commandLines(trialCommands(name, failure.file)));
-  } else {
-    const more: [string, string][] = [["Explore", "npx trial list"]];
-    const outside = summary.sortedOutside();
-    const loss = outside.find(({ checks }) => checks.has("NoAcknowledgedWriteLost")) ?? outside[0];
-    if (loss !== undefined) {
-      const { scenario, seed } = loss;
-      const name = { scenario: argumentOf(scenario), seed, variant, overrides };
-      more.push(["See a loss", `${runCommand(name)} --log short`]);
-      more.push(["as a page", runCommand(name).replace("trial run", "trial view")]);
-    }
-    // The one with the largest trials has the most left to find.
-    let largest: ScenarioCounts | null = null;
-    for (const counts of summary.scenarios.values()) {
-      if (counts.trials > 0 && counts.events > (largest?.events ?? 0)) largest = counts;
-    }
-    if (largest !== null) {
-      const words = [shellWord(argumentOf(largest.name)), ...overrideWords(overrides)];
-      more.push(["Go on", `npx trial campaign ${words.join(" ")} --budget 10m`]);
-    }
-    lines.push(...commandLines(more));
+function nextCommands(screen: CampaignScreen, outcome: CampaignOutcome): [string, string][] {
+  const { summary, journal } = screen;
+  const [failure] = summary.sortedFailures();
+  const example =
+    failure ?? outcome.knownBugs[0] ?? outcome.losses[0] ?? summary.sortedOutside()[0];
+  const commands: [string, string][] = [];
+  if (example !== undefined) commands.push(["Reproduce", runCommand(nameOf(screen, example))]);
+  const isReal = screen.overrides.some(({ key }) => key === "real");
+  if (failure?.file != null && failure.kind === "violated" && !isReal) {
+    commands.push(["Shrink", `npx trial shrink ${shellWord(failure.file)}`]);
   }
-  if (journal !== null) {
-    const resume: [string, string][] =
-      summary.end?.reason === "interrupted" ? [["Resume", "npx trial campaign --resume"]] : [];
-    lines.push(...commandLines([...resume, ["Journal", journal]]));
-  }
-  return lines;
+  if (journal === null) return commands;
+  if (summary.end?.reason === "interrupted")
+    commands.push(["Resume", "npx trial campaign --resume"]);
+  return [...commands, ["Journal", journal]];
 }

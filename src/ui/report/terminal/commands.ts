@@ -1,7 +1,9 @@
-/** Commands to paste: how to run, replay, verify or read one trial again. */
+/** Builds the commands that rerun, replay or shrink a trial, ready to paste. */
 
 import { shellWord } from "../../../campaign/shell-word.ts";
 import type { Override } from "../../../scenario/overrides.ts";
+
+import { INDENT } from "./fields.ts";
 
 export interface TrialName {
   /** Shipped name or path, as the user gave it. */
@@ -18,10 +20,10 @@ export function runCommand(trial: TrialName): string {
   return words.join(" ");
 }
 
-/** Options of the command that have a name of their own. */
+/** Overrides that have a dedicated flag instead of `--set`. */
 const ON_THEIR_OWN = ["mode", "real", "kafka"];
 
-/** A file of settings is named once, whatever it holds. */
+/** A settings file appears once as `--config`, however many overrides came from it. */
 export function overrideWords(overrides: readonly Override[]): string[] {
   const files = new Set(overrides.flatMap(({ from }) => from ?? []));
   const single = overrides.filter(({ from }) => from === undefined);
@@ -39,26 +41,34 @@ export function replayCommand(file: string): string {
   return `npx trial replay ${shellWord(file)}`;
 }
 
-/** `file` is null when no failure file was written. */
-export function trialCommands(
-  trial: TrialName,
-  file: string | null,
-): readonly (readonly [label: string, command: string])[] {
+/** Commands to paste, each with its label. */
+export type Commands = readonly (readonly [label: string, command: string])[];
+
+/** `file` is null if no failure file was written. */
+export function trialCommands(trial: TrialName, file: string | null): Commands {
   const run = runCommand(trial);
   const isReal = trial.overrides.some(({ key }) => key === "real");
   return [
     ["Reproduce", run],
     ...(file === null ? [] : [["Replay", replayCommand(file)] as const]),
-    ...(file === null || isReal
-      ? []
-      : [["Shrink", `npx trial shrink ${shellWord(file)}`] as const]),
+    ...(file === null || isReal ? [] : [shrinkCommand(file)]),
     ...(isReal ? [["Model", runCommand(inModel(trial))] as const] : []),
     ["Verify", `${run} --verify`],
     ["Log", `${run} --log short`],
   ];
 }
 
-/** The model's trial beside one on Kafka's own code. */
+function shrinkCommand(file: string): Commands[number] {
+  return ["Shrink", `npx trial shrink ${shellWord(file)}`];
+}
+
+/** Selects the commands for the default screen, which points to `--verbose` for the rest. */
+export function screenCommands(commands: Commands): Commands {
+  const main = commands.filter(([label]) => label !== "Verify" && label !== "Log");
+  return [...main, ["Details", `${commands[0]?.[1]} --verbose`]];
+}
+
+/** Returns the equivalent trial on the model. */
 function inModel(trial: TrialName): TrialName {
   const own = trial.overrides.filter(({ key }) => key !== "real");
   const hasZooKeeper = own.some(({ key, value }) => key === "mode" && value === "zookeeper");
@@ -69,17 +79,16 @@ function inModel(trial: TrialName): TrialName {
   return { ...trial, overrides: [...like, ...own] };
 }
 
-/** For a trial of which only the failure file is there. */
-export function replayCommands(
-  file: string,
-): readonly (readonly [label: string, command: string])[] {
+/** Commands for a trial that can only be repeated from its failure file. */
+export function replayCommands(file: string): Commands {
   const replay = replayCommand(file);
   return [
     ["Replay", replay],
+    ["View", `npx trial view ${shellWord(file)}`],
     ["Log", `${replay} --log short`],
   ];
 }
 
-export function commandLines(commands: readonly (readonly [string, string])[]): string[] {
-  return commands.map(([label, command]) => `  ${label.padEnd(10)} ${command}`);
+export function commandLines(commands: Commands): string[] {
+  return commands.map(([label, command]) => `  ${label.padEnd(INDENT - 3)} ${command}`);
 }

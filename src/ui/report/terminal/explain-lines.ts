@@ -1,13 +1,13 @@
-/** The words of `trial explain`: the lives of a record, and one moment of a trial. */
+/** Formats the output of `trial explain --record` and `trial explain --at`. */
 import type { RecordEffect } from "../../../checks/stream-account.ts";
 import { formatTime } from "../../../sim/index.ts";
 import type { Biography, Life, LifeEvent } from "../../../trial/biography/biography.ts";
 import type { InFlight } from "../../../trial/biography/in-flight.ts";
 import type { Moment, PartitionMoment } from "../../../trial/biography/moment.ts";
-import { windowWords } from "../../../trial/outcome/stream-words.ts";
-import { transferWords } from "../../../trial/outcome/transfer-words.ts";
-import { groupedOutages, outageWords } from "../../../trial/outcome/words.ts";
-import { faultWords } from "../log/fault-words.ts";
+import { faultWords } from "../../../trial/summary/format-fault.ts";
+import { groupedOutages, outageWords } from "../../../trial/summary/format-outcome.ts";
+import { windowWords } from "../../../trial/summary/format-streams.ts";
+import { transferWords } from "../../../trial/summary/format-transfers.ts";
 import { field, INDENT, items } from "./fields.ts";
 import { type Paint, plural, screenWidth, wrap } from "./text.ts";
 
@@ -30,19 +30,19 @@ export function biographyLines(biography: Biography, colours: Paint): string[] {
   });
   const { effect, transfer } = biography;
   if (effect !== undefined) lines.push(...effectLines(effect, colours));
-  if (transfer !== undefined) lines.push("", field("in the end", transferWords(transfer)));
+  if (transfer !== undefined) lines.push("", field("result", transferWords(transfer)));
   return lines;
 }
 
-/** First of all, what became of it. */
+/** Summarizes what happened to each record that occupied the offset. */
 function livesWords(lives: readonly Life[]): string {
   const ends = lives.map(({ fate, heldBy }) => {
     if (fate === "lost") return "lost";
-    return heldBy.length === 0 ? "gone, as it may be" : `on ${heldBy.join(", ")}`;
+    return heldBy.length === 0 ? "removed without breaking a guarantee" : `on ${heldBy.join(", ")}`;
   });
   if (ends.length === 1) return ends[0] as string;
   const reported = ends.map((end, i) => `the ${(ORDINALS[i] ?? `${i + 1}.`).toLowerCase()} ${end}`);
-  return `${ends.length} records were there, ${reported.join(", ")}`;
+  return `${ends.length} records had this offset: ${reported.join(", ")}`;
 }
 
 function effectLines(effect: RecordEffect, colours: Paint): string[] {
@@ -51,9 +51,9 @@ function effectLines(effect: RecordEffect, colours: Paint): string[] {
   const often = times === 0 ? "not at all" : timesWord(times);
   const tries = processed > times ? `, and was processed ${timesWord(processed)}` : "";
   const words = `it is in ${where} ${often}${tries}`;
-  if (description === null) return ["", field("in the end", words)];
+  if (description === null) return ["", field("result", words)];
   const reported = times === 1 ? words : colours.yellow(words);
-  return ["", field("in the end", `${reported}: ${description}`)];
+  return ["", field("result", `${reported}: ${description}`)];
 }
 
 function timesWord(times: number): string {
@@ -66,12 +66,12 @@ function lifeLines(life: Life, ordinal: string, colours: Paint): string[] {
   const what = life.isControl ? "a control record" : (life.value ?? "no value");
   const lines = [`${colours.bold(title)}  ${what}`];
   if (!life.isControl) {
-    const key = life.key === null ? "without key" : `key ${life.key}`;
-    lines.push(field("sent by", `${life.producer ?? "nobody known"}, ${key}`));
+    const key = life.key === null ? "no key" : `key ${life.key}`;
+    lines.push(field("sent by", `${life.producer ?? "an unknown producer"}, ${key}`));
   }
   const place =
     batch.baseOffset === batch.lastOffset
-      ? `offset ${batch.baseOffset} alone`
+      ? `offset ${batch.baseOffset}`
       : `offsets ${batch.baseOffset} to ${batch.lastOffset}`;
   const sequence =
     batch.producerId < 0
@@ -94,17 +94,17 @@ function eventWords({ kind, leaderEpoch, detail }: LifeEvent): string {
     case "sent":
       return "sends it";
     case "resent":
-      return `sends it again${more}`;
+      return `retries it${more}`;
     case "appended":
       return `appends it, as leader in epoch ${leaderEpoch}`;
     case "copied":
-      return `has copied it${leaderEpoch < 0 ? "" : `, as follower in epoch ${leaderEpoch}`}`;
+      return `replicates it${leaderEpoch < 0 ? "" : `, as follower in epoch ${leaderEpoch}`}`;
     case "committed":
       return `commits it: the high watermark passes it, in leader epoch ${leaderEpoch}`;
     case "acknowledged":
-      return `learns that it is written${more}`;
+      return `receives the acknowledgment${more}`;
     case "failed":
-      return `gives it up${more}`;
+      return `gives up on it${more}`;
     case "exposed":
       return `serves it to a consumer${more}`;
     case "polled":
@@ -112,19 +112,19 @@ function eventWords({ kind, leaderEpoch, detail }: LifeEvent): string {
     case "processed":
       return `processes it${more}`;
     case "counted":
-      return detail === "" ? "makes a result of it" : `counts it: ${detail}`;
+      return detail === "" ? "produces a result from it" : `counts it: ${detail}`;
     case "too-late":
-      return `leaves it out, because it came too late: ${detail}`;
+      return `drops it as too late: ${detail}`;
     case "offset-committed":
-      return `commits an offset behind it${more}`;
+      return `commits an offset past it${more}`;
     case "truncated":
-      return `cuts it off, in leader epoch ${leaderEpoch}${more}`;
+      return `truncates it, in leader epoch ${leaderEpoch}${more}`;
     case "not-recovered":
-      return `starts without it${more}`;
+      return `restarts without it${more}`;
     case "deleted":
       return `deletes it${more}`;
     default:
-      return `appends the same value once more ${detail}, in leader epoch ${leaderEpoch}`;
+      return `appends the same value again ${detail}, in leader epoch ${leaderEpoch}`;
   }
 }
 
@@ -138,13 +138,13 @@ function fateWords(life: Life, colours: Paint): string {
   const state = promises === "" ? "never committed, never acknowledged" : promises;
   switch (fate) {
     case "kept":
-      return `${state}; in the end ${where}`;
+      return `${state}; finally ${where}`;
     case "deleted":
-      return `${state}; deleted from the log; in the end ${where}`;
+      return `${state}; deleted from the log; finally ${where}`;
     case "lost":
-      return `${colours.red("LOST")}: ${state}, and in the end ${where}; the last leader lacks it`;
+      return `${colours.red("LOST")}: ${state}, but finally ${where}; the last leader does not have it`;
     default:
-      return `${state}; in the end ${where}: nothing was promised, nothing is broken`;
+      return `${state}; finally ${where}, which breaks no guarantee`;
   }
 }
 
@@ -154,21 +154,21 @@ export function momentLines(moment: Moment, colours: Paint): string[] {
   const lines = [`${colours.bold(`AT ${formatTime(moment.at, 6)}`)}   ${moment.phase}`];
   lines.push(field("controller", moment.controller ?? "nobody"));
   if (moment.nodes.some(({ name }) => /^zk\d+$/.test(name))) {
-    lines.push(field("ZooKeeper", `${moment.zooKeeperLeader ?? "nobody"} leads`));
+    lines.push(field("ZooKeeper", `${moment.zooKeeperLeader ?? "no server"} is the leader`));
   }
   lines.push(field("nodes", nodeWords(moment)));
   moment.faults.forEach(({ fault, since }, i) => {
     const from = `since ${formatTime(since)}`;
     lines.push(field(i === 0 ? "faults" : "", `${faultWords(fault)}, ${from}`));
   });
-  if (moment.faults.length === 0) lines.push(field("faults", "none in force"));
+  if (moment.faults.length === 0) lines.push(field("faults", "none active"));
   lines.push(...unavailableLines(moment));
   for (const partition of moment.partitions) lines.push(...partitionLines(partition));
   lines.push(...inFlightLines(moment));
   return lines;
 }
 
-/** Who could not write or read, and why. */
+/** Lists the clients that could not write or read, with the cause. */
 function unavailableLines({ unavailable, phase }: Moment): string[] {
   if (unavailable.length === 0) {
     return phase === "chaos" ? [field("clients", "could write and read")] : [];
@@ -181,7 +181,7 @@ function nodeWords({ nodes }: Moment): string {
   const odd = nodes.filter(({ state }) => state !== "running");
   const running = nodes.length - odd.length;
   const words = odd.map(({ name, state }) => `${name} ${state}`);
-  return [`${running} of ${nodes.length} run`, ...words].join("; ");
+  return [`${running} of ${nodes.length} running`, ...words].join("; ");
 }
 
 function partitionLines(partition: PartitionMoment): string[] {
@@ -211,7 +211,7 @@ function inFlightLines({ inFlight, at }: Moment): string[] {
     return field(i === 0 ? "in flight" : "", packetWords(packet, at));
   });
   const more = inFlight.length - IN_FLIGHT_LISTED;
-  if (more > 0) lines.push(field("", `... and ${plural(more, "packet")} more`));
+  if (more > 0) lines.push(field("", `... and ${plural(more, "more packet")}`));
   return lines;
 }
 
@@ -220,5 +220,5 @@ function packetWords({ from, to, type, state, sentAt, arrivesAt }: InFlight, at:
   if (state === "moving") {
     return `${path} ${type}, in the network, arrives ${formatTime(arrivesAt, 6)}`;
   }
-  return `${path} ${type}, not answered for ${((at - sentAt) / 1000).toFixed(1)} ms`;
+  return `${path} ${type}, no response for ${((at - sentAt) / 1000).toFixed(1)} ms`;
 }

@@ -1,11 +1,11 @@
-/** What consumer groups did with their records, for the screen of a trial. */
+/** Formats the processing accounts of consumer groups. */
 import type { Episode, GroupAccount, Idle } from "../../../checks/group-accounts.ts";
 import { formatTime } from "../../../sim/index.ts";
-import { lateWords, twinsWords } from "../../../trial/outcome/words.ts";
+import { formatLateMember, formatTwins } from "../../../trial/summary/format-outcome.ts";
 import { field, items } from "./fields.ts";
 import { elapsed, grouped, type Paint, plural } from "./text.ts";
 
-/** Members without a partition. */
+/** Maximum number of members listed per row. */
 const SHOWN = 5;
 
 export function groupLines(groups: readonly GroupAccount[], colours: Paint): string[] {
@@ -29,21 +29,21 @@ function linesOf(account: GroupAccount, colours: Paint): string[] {
   const lines = [
     `${colours.bold("GROUP")}  ${group}`,
     field(
-      "records",
-      `${grouped(processed)} processed, and again ${plural(again, "time")}; ${grouped(skipped)} skipped`,
+      "Records",
+      `${grouped(processed)} processed, ${again === 0 ? "none" : grouped(again)} reprocessed, ${skipped === 0 ? "none" : grouped(skipped)} skipped`,
     ),
   ];
   const pause =
     unread === null
       ? ""
-      : `; ${unread.topic}-${unread.partition} belonged to nobody for ` +
+      : `; ${unread.topic}-${unread.partition} was unassigned for ` +
         `${elapsed(unread.to - unread.from)}, from ${formatTime(unread.from)}`;
-  lines.push(field("rebalances", `${plural(rebalances, "rebalance")}${pause}`));
-  if (idle !== undefined) lines.push(...items("idle", idle.slice(0, SHOWN).map(idleWords)));
-  lines.push(...items("late", late.slice(0, SHOWN).map(lateWords)));
-  lines.push(...items("fenced", twins.map(twinsWords)));
-  lines.push(...items("again", repeats.map(episodeWords)));
-  lines.push(...items("skipped", gaps.map(episodeWords)));
+  lines.push(field("Rebalances", `${grouped(rebalances)}${pause}`));
+  if (idle !== undefined) lines.push(...items("Idle", idle.slice(0, SHOWN).map(idleWords)));
+  lines.push(...items("Late", late.slice(0, SHOWN).map(formatLateMember)));
+  lines.push(...items("Fenced", twins.map(formatTwins)));
+  lines.push(...items("Reprocessed", repeats.map(episodeWords)));
+  lines.push(...items("Skipped", gaps.map(episodeWords)));
   return lines;
 }
 

@@ -1,17 +1,20 @@
-/** Which settings were read under other names, and which change nothing in the simulation. */
+/**
+ * Lists the settings that were read under another name, and those that have no effect in the
+ * simulation.
+ */
 import type { SettingNote } from "../../../scenario/settings/read-settings.ts";
 import { field, together } from "./fields.ts";
 
 export function settingLines(notes: readonly SettingNote[]): string[] {
   const read = new Set<string>();
-  /** What has no effect, by the reason. */
+  /** Settings without effect, grouped by reason. */
   const idle = new Map<string, Set<string>>();
   for (const { name, key, why = "not simulated" } of notes) {
     if (key !== null) read.add(together(`${name} as ${key}`));
     else if (!idle.get(why)?.add(name)) idle.set(why, new Set([name]));
   }
   return [
-    ...(read.size === 0 ? [] : [field("read", [...read].join(", "))]),
-    ...[...idle].map(([why, names]) => field("no effect", `${[...names].join(", ")} (${why})`)),
+    ...(read.size === 0 ? [] : [field("Read as", [...read].join(", "))]),
+    ...[...idle].map(([why, names]) => field("No effect", `${[...names].join(", ")} (${why})`)),
   ];
 }

@@ -1,4 +1,4 @@
-/** What `trial shrink` says: the progress line, the screen of the result, and its JSON. */
+/** Formats the output of `trial shrink`: progress, the result screen and JSON. */
 
 import { shellWord } from "../../../campaign/shell-word.ts";
 import type { Fault } from "../../../faults/plan.ts";
@@ -6,26 +6,26 @@ import { formatFault } from "../../../faults/schema.ts";
 import type { Scenario } from "../../../scenario/scenario.ts";
 import { formatTime } from "../../../sim/index.ts";
 import type { ShrinkProgress, ShrinkResult } from "../../../trial/shrink/shrink.ts";
-import { faultWords } from "../log/fault-words.ts";
-import { controlPlaneWords } from "./cluster-words.ts";
+import { controlPlaneWords } from "../../../trial/summary/format-cluster.ts";
+import { faultWords } from "../../../trial/summary/format-fault.ts";
 import { commandLines } from "./commands.ts";
 import { field } from "./fields.ts";
 import { grouped, type Paint, plural, screenWidth, wrap } from "./text.ts";
 
-/** On the first line; all of them come below. */
+/** Maximum number of faults in the headline. */
 const FAULTS_TOLD = 4;
 
-/** What was written, and told, of a result. */
+/** The files and commands for a shrunk trial. */
 export interface Shrunk {
   /** As on the command line. */
   readonly argument: string;
-  /** The failure file of the small trial; null when it could not be written. */
+  /** Path of the shrunk trial's failure file, or null if it could not be written. */
   readonly file: string | null;
-  /** The same trial as a scenario file; null when it could not be written. */
+  /** Path of the shrunk scenario file, or null if it could not be written. */
   readonly scenarioFile: string | null;
-  /** What is in the scenario file. */
+  /** Contents of the scenario file. */
   readonly text: string;
-  /** Runs the scenario file so that it fails. */
+  /** The command that reproduces the failure from the scenario file. */
   readonly command: string;
   readonly story: readonly string[];
 }
@@ -43,8 +43,7 @@ export interface ShrinkScreen extends Shrunk {
 export function shrinkLines(screen: ShrinkScreen, colours: Paint): string[] {
   const { result, original, story } = screen;
   const { target, finding } = result;
-  const what =
-    target.clause === null ? target.check : `${target.check} (outside, ${target.clause})`;
+  const what = target.clause === null ? target.check : `${target.check} (waived, ${target.clause})`;
   const lines = [
     colours.bold(wrap(neededWords(result), screenWidth(), 2)),
     `${colours.bold(colours.red("SHRUNK"))}  ${colours.bold(what)}`,
@@ -60,13 +59,13 @@ export function shrinkLines(screen: ShrinkScreen, colours: Paint): string[] {
     field("other seeds", otherSeedWords(result)),
   ];
   if (!result.complete) {
-    lines.push(field("note", "the budget was used up before nothing more could be cut"));
+    lines.push(field("note", "the time budget ran out, so a smaller trial may exist"));
   }
   lines.push("", colours.bold("STORY"), ...story, "");
   const { file, scenarioFile, command } = screen;
   if (scenarioFile === null) {
-    // What took minutes to find is not lost with a full disk.
-    return [...lines, colours.bold("SCENARIO  could not be kept, so here it is"), screen.text];
+    // Print the scenario, so that a full disk does not lose the result.
+    return [...lines, colours.bold("SCENARIO  (could not be saved)"), screen.text];
   }
   const replay: [string, string][] =
     file === null ? [] : [["Replay", `npx trial replay ${shellWord(file)}`]];
@@ -74,13 +73,13 @@ export function shrinkLines(screen: ShrinkScreen, colours: Paint): string[] {
   return [...lines, ...commandLines([...replay, ...commands])];
 }
 
-/** First of all, what it takes. */
+/** The headline: the faults that the failure needs. */
 function neededWords({ complete, necessary, plan }: ShrinkResult): string {
   const faults = complete ? necessary : plan.faults;
-  if (faults.length === 0) return "It needs no fault at all";
+  if (faults.length === 0) return "The failure needs no faults";
   const words = faults.slice(0, FAULTS_TOLD).map(faultWords).join("; ");
   const more = faults.length > FAULTS_TOLD ? `; and ${faults.length - FAULTS_TOLD} more` : "";
-  const verb = complete ? "It needs" : "It needs at most";
+  const verb = complete ? "The failure needs" : "The failure needs at most";
   return `${verb} ${plural(faults.length, "fault")}: ${words}${more}`;
 }
 
@@ -91,7 +90,7 @@ function faultLines({ necessary, plan, irrelevant, complete }: ShrinkResult): st
   kept.forEach((fault, i) => {
     lines.push(field(i === 0 ? label : "", formatFault(fault)));
   });
-  if (kept.length === 0) lines.push(field(label, "no fault at all"));
+  if (kept.length === 0) lines.push(field(label, "no faults"));
   if (irrelevant.length > 0) lines.push(field("irrelevant", kindWords(irrelevant)));
   return lines;
 }
@@ -116,7 +115,7 @@ function clusterWords({ cluster, topics }: Scenario): string {
 
 function otherSeedWords({ otherSeeds, seed }: ShrinkResult): string {
   const { tried, failed } = otherSeeds;
-  const others = `fails under ${failed} of ${tried} others too (other latencies, same faults)`;
+  const others = `also fails with ${failed} of ${tried} other seeds (same faults, different latencies)`;
   return `seed ${seed}; ${others}`;
 }
 

@@ -1,36 +1,32 @@
-/** What a stream application made of its input, among the first lines of a trial's screen. */
+/** Lists a stream application's wrong results, and the input records that it mishandled. */
 import type { StreamAccount, StreamEpisode } from "../../../checks/stream-account.ts";
-import { accountWords, wrongWords } from "../../../trial/outcome/stream-words.ts";
-import { field, items } from "./fields.ts";
+import { wrongWords } from "../../../trial/summary/format-streams.ts";
+import { items } from "./fields.ts";
 import { plural } from "./text.ts";
 
-/** So many of each kind are told; `verbose` tells all that are known. */
-const TOLD = 2;
+const LABELS = { twice: "Twice", missed: "Missed", late: "Too late", again: "Reprocessed" };
 
-export function streamLines(account: StreamAccount | undefined, verbose: boolean): string[] {
+export function streamLines(account: StreamAccount | undefined): string[] {
   if (account === undefined) return [];
-  const { wrong, wrongCount, window, episodes } = account;
-  const shown = verbose ? wrong : wrong.slice(0, TOLD);
-  const more = wrongCount - shown.length;
-  const rest = more > 0 ? [`and ${plural(more, "other count")}`] : [];
+  const { wrong, wrongCount, episodes } = account;
+  const unlisted = wrongCount - wrong.length;
+  const rest = unlisted > 0 ? [`and ${plural(unlisted, "other count")}`] : [];
   return [
-    field(window === null ? "results" : "counts", accountWords(account)),
-    ...items("wrong", [...shown.map(wrongWords), ...rest]),
-    ...FATES.flatMap(([fate, label]) => {
-      const own = episodes.filter((one) => one.fate === fate);
-      return items(label, (verbose ? own : own.slice(0, TOLD)).map(episodeWords));
-    }),
+    ...items("Wrong", [...wrong.map(wrongWords), ...rest]),
+    ...Object.entries(LABELS).flatMap(([kind, label]) =>
+      items(label, episodes.filter(({ fate }) => fate === kind).map(formatEpisode)),
+    ),
   ];
 }
 
-const FATES = [
-  ["twice", "twice"],
-  ["missed", "not at all"],
-  ["late", "too late"],
-  ["again", "done again"],
-] as const;
-
-function episodeWords({ topic, partition, from, to, records, description }: StreamEpisode): string {
+function formatEpisode({
+  topic,
+  partition,
+  from,
+  to,
+  records,
+  description,
+}: StreamEpisode): string {
   const place = `${topic}-${partition}@${from}`;
   if (records === 1) return `${place}: ${description}`;
   return `${place} to ${to}, ${plural(records, "record")}: ${description}`;

@@ -1,11 +1,11 @@
-/** The screen of settings side by side: the answer, then a column for each combination. */
+/** Formats a comparison of settings (`--with`): the conclusion, then one column per combination. */
 import type { CampaignSummary } from "../../../campaign/summary.ts";
 import type { SweepColumn, SweepRow, SweepTable } from "../sweep-table.ts";
 import { commandLines, replayCommand } from "./commands.ts";
 import { type Paint, plural, screenWidth, wrap } from "./text.ts";
 
 const GAP = 2;
-/** Commands for more losses than these say nothing new. */
+/** Maximum number of commands to print. */
 const COMMANDS_MAX = 3;
 
 export function sweepLines(table: SweepTable, colours: Paint): string[] {
@@ -17,13 +17,13 @@ export function sweepLines(table: SweepTable, colours: Paint): string[] {
     ...wrap(headline, screenWidth(), 2)
       .split("\n")
       .map((line) => colours.bold(line)),
-    `  ${scenario}: the same ${plural(seeds, "seed")} under each`,
+    `  ${scenario}: the same ${plural(seeds, "seed")} with each setting`,
     ...blocksOf(table).flatMap((block) => ["", ...blockLines(table, block, colours)]),
     ...(losses.length === 0 ? [] : ["", ...commandLines(losses.map((line) => ["A loss", line]))]),
   ];
 }
 
-/** What Kafka promises and did not hold, or a trial that proved nothing, under any of the settings. */
+/** Lists the violated and inconclusive trials under any setting. */
 export function sweepFailureLines(summary: CampaignSummary, colours: Paint): string[] {
   const failures = summary.sortedFailures();
   const reported = failures
@@ -38,7 +38,7 @@ export function sweepFailureLines(summary: CampaignSummary, colours: Paint): str
   return reported.length === 0 ? [] : ["", ...reported];
 }
 
-/** Positions of columns that fit beside each other. */
+/** Splits the columns into blocks that fit the screen. */
 function blocksOf(table: SweepTable): number[][] {
   const room = screenWidth() - 2 - labelWidth(table);
   const blocks: number[][] = [];
@@ -89,7 +89,7 @@ function blockLines(table: SweepTable, block: readonly number[], colours: Paint)
 
 type Colour = (text: string) => string;
 
-/** The best and the worst of a row that differs. */
+/** Colors the best and worst values of a row. */
 function colourOf({ cells }: SweepRow, i: number, { green, red }: Paint): Colour {
   const amounts = cells.map(({ amount }) => amount);
   const [least, most] = [Math.min(...amounts), Math.max(...amounts)];

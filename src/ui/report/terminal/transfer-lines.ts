@@ -1,33 +1,17 @@
-/** What became of transfers between accounts, among the first lines of a trial's screen. */
+/** Lists the transfers that did not simply take effect once. */
 import type { TransferAccount, TransferEpisode } from "../../../checks/transfer-account.ts";
-import { transferAccountWords } from "../../../trial/outcome/transfer-words.ts";
-import { field, items } from "./fields.ts";
+import { items } from "./fields.ts";
 import { plural } from "./text.ts";
 
-/** So many of each kind are told; `verbose` tells all that are known. */
-const TOLD = 2;
+const LABELS = { half: "Partial", twice: "Twice", never: "Not applied", once: "In doubt" };
 
-const FATES = [
-  ["half", "torn"],
-  ["twice", "twice"],
-  ["never", "never"],
-  ["once", "in doubt"],
-] as const;
-
-export function transferLines(account: TransferAccount | undefined, verbose: boolean): string[] {
-  if (account === undefined) return [];
-  return [
-    field("transfers", transferAccountWords(account)),
-    ...FATES.flatMap(([fate, label]) => {
-      const own = account.episodes.filter((one) => one.fate === fate);
-      const reported = verbose ? own : own.slice(0, TOLD);
-      const left = own.slice(reported.length).reduce((sum, { transfers }) => sum + transfers, 0);
-      const rest = left === 0 ? [] : [`and ${plural(left, "other")}`];
-      return items(label, [...reported.map(episodeWords), ...rest]);
-    }),
-  ];
+export function transferLines(account: TransferAccount | undefined): string[] {
+  const episodes = account?.episodes ?? [];
+  return Object.entries(LABELS).flatMap(([kind, label]) =>
+    items(label, episodes.filter(({ fate }) => fate === kind).map(formatEpisode)),
+  );
 }
 
-function episodeWords({ transfers, first, description }: TransferEpisode): string {
+function formatEpisode({ transfers, first, description }: TransferEpisode): string {
   return `${transfers === 1 ? first : plural(transfers, "transfer")}: ${description}`;
 }

@@ -1,0 +1,82 @@
+/** How much a trial checked: which checks were evaluated, which were not, and how much was exempt. */
+import { ANOMALY_NAMES } from "../checks/checkers/index.ts";
+import { INVARIANTS, type InvariantSet } from "../checks/invariants/index.ts";
+import type { Exposure } from "../checks/waivers/exposure.ts";
+
+export interface SkippedCheck {
+  readonly check: string;
+  readonly reason: string;
+}
+
+/** What a pass is worth. A check counts as evaluated only if it could have failed. */
+export interface Coverage {
+  /** Names of the checks that tested their condition at least once. */
+  readonly evaluated: readonly string[];
+  /** All other checks, each with the reason why it was not evaluated. */
+  readonly skipped: readonly SkippedCheck[];
+  /**
+   * The share of the run, from 0 to 1, in which a waiver would have covered such a finding. `loss` and
+   * `stall` are shares of partition-time under faults. `duplicate` is a share of retried `acks=all` records.
+   */
+  readonly exempt: { readonly [Kind in keyof Exposure]: number };
+  /** The sample counts behind `exempt`, which can be added up across trials. */
+  readonly exposure: Exposure;
+}
+
+export const NO_EXPOSURE: Exposure = {
+  loss: { exempt: 0, total: 0 },
+  stall: { exempt: 0, total: 0 },
+  duplicate: { exempt: 0, total: 0 },
+};
+
+export function exemptShares(exposure: Exposure): Coverage["exempt"] {
+  const share = (kind: keyof Exposure) => exposure[kind].exempt / Math.max(1, exposure[kind].total);
+  return { loss: share("loss"), stall: share("stall"), duplicate: share("duplicate") };
+}
+
+/** The built-in checks that a result accounts for. */
+export const CHECK_NAMES: readonly string[] = [
+  ...Object.keys(INVARIANTS),
+  "protocol-assertion",
+  ...ANOMALY_NAMES,
+  "Convergence",
+  "EverybodyGoesOn",
+];
+
+/** Collects the coverage while a trial runs. A check that never reports here did not get its turn. */
+export class CoverageRecorder {
+  /** The reason why each check was skipped, or null if it was evaluated. */
+  readonly #checks = new Map<string, string | null>(
+    CHECK_NAMES.map((check) => [check, "the trial ended before this check could run"]),
+  );
+
+  evaluated(check: string): void {
+    this.#checks.set(check, null);
+  }
+
+  /** Records that a check was skipped for `reason`, or that it was evaluated if `reason` is null. */
+  record(check: string, reason: string | null): void {
+    this.#checks.set(check, reason);
+  }
+
+  /** `invariants` is null if they were turned off. */
+  recordInvariants(invariants: InvariantSet | null, isRealKafka: boolean): void {
+    const counts = new Map(invariants?.stats.map(({ name, evaluated }) => [name, evaluated]));
+    let reason = "nothing in this trial exercised it";
+    if (isRealKafka) reason = "not exercised, or not observable on real Kafka";
+    if (invariants === null) reason = "invariants were turned off";
+    for (const check of Object.keys(INVARIANTS)) {
+      this.record(check, (counts.get(check) ?? 0) > 0 ? null : reason);
+    }
+  }
+
+  coverage(exposure: Exposure): Coverage {
+    const evaluated: string[] = [];
+    const skipped: SkippedCheck[] = [];
+    for (const [check, reason] of this.#checks) {
+      if (reason === null) evaluated.push(check);
+      else skipped.push({ check, reason });
+    }
+    return { evaluated, skipped, exempt: exemptShares(exposure), exposure };
+  }
+}

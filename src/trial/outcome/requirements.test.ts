@@ -1,0 +1,64 @@
+import { expect, test } from "vitest";
+import type { OutsideFinding } from "../result.ts";
+import { brokenBy, parseFailOn, unexpected } from "./requirements.ts";
+import { fakeOutcome } from "./testing/fake-outcome.ts";
+
+const FINE = fakeOutcome({ available: { writes: 1, reads: null } });
+const LAG = { records: 1001, partition: "orders-0", client: "billing", at: 9e6 };
+
+test.each([
+  ["loss", { lost: 503 }, "503 acknowledged records lost"],
+  ["loss", { unreadable: 1 }, "1 record acknowledged and not readable at the end"],
+  ["duplicate", { duplicated: 2 }, "2 records duplicated"],
+  ["reorder", { outOfOrder: 2 }, "2 records out of order"],
+  ["skip", { skipped: 1 }, "1 record skipped by a consumer"],
+  ["unavailable", { longestOutage: 2e6 }, "clients could not write or read for 2.0s"],
+  ["unavailable>30s", { longestOutage: 31e6 }, "clients could not write or read for 31.0s"],
+  ["unavailable>30s", { longestOutage: 30e6 }, null],
+  ["loss", { duplicated: 2 }, null],
+  ["reprocessed>0", { reprocessed: 1 }, "records processed again 1 time"],
+  ["reprocessed", { reprocessed: 0 }, null],
+  ["reprocessed>100", { reprocessed: 100 }, null],
+  ["lag>1000", { lag: LAG }, "billing was 1,001 records behind in orders-0 at 9.000s"],
+  ["lag > 1001", { lag: LAG }, null],
+  ["lag>0", { lag: null }, null],
+])("--fail-on %s with %j", (text, changes, words) => {
+  const failOn = parseFailOn(text);
+  if (failOn === null) throw new Error(text);
+  expect(brokenBy(failOn, { ...FINE, ...changes })).toBe(words);
+});
+
+test("what is no form", () => {
+  for (const text of [
+    "losses",
+    "",
+    "unavailable>",
+    "unavailable>x",
+    "loss>1",
+    "lag",
+    "lag>",
+    "lag>30s",
+    "lag>-1",
+  ]) {
+    expect(parseFailOn(text)).toBeNull();
+  }
+});
+
+test("only written fields of expect count; named clauses must show, others may, [] allows none", () => {
+  const seen = (...clauses: string[]) => ({
+    verdict: "held" as const,
+    why: null,
+    outside: clauses.map((clause) => ({ clause }) as OutsideFinding),
+  });
+  expect(unexpected({}, seen("C-8"))).toEqual([]);
+  expect(unexpected({ verdict: "held", outside: ["C-8"] }, seen("C-8", "C-46"))).toEqual([]);
+  expect(unexpected({ verdict: "violated" }, seen())).toEqual([
+    "expected verdict violated, and it is held",
+  ]);
+  expect(unexpected({ outside: ["C-8"] }, seen("C-4"))).toEqual([
+    "expected C-8 outside of what Kafka promises, and C-4 showed",
+  ]);
+  expect(unexpected({ outside: [] }, seen("C-8"))).toEqual([
+    "expected nothing outside of what Kafka promises, and C-8 showed",
+  ]);
+});

@@ -1,0 +1,103 @@
+/** The user's requirements for a trial, from `expect:` in the scenario and from `--fail-on`. */
+import type { Expected } from "../../scenario/scenario.ts";
+import { formatTime, type Micros, parseDuration } from "../../sim/index.ts";
+import type { TrialResult } from "../result.ts";
+import { plural } from "../../util/numbers.ts";
+import { briefly } from "../summary/format-outcome.ts";
+import { knownBugsOf } from "../status.ts";
+import type { Outcome } from "./outcome.ts";
+
+/** A condition that fails the run. */
+export type FailOn =
+  | { readonly of: "known-bug" | "loss" | "duplicate" | "reorder" | "skip" }
+  | { readonly of: "reprocessed" | "lag"; readonly moreThan: number }
+  | { readonly of: "unavailable"; readonly longerThan: Micros };
+
+export const FAIL_ON_FORMS =
+  "known-bug, loss, duplicate, reorder, skip, reprocessed, reprocessed>100, lag>1000, unavailable, unavailable>30s";
+
+/** Returns null if `text` is not a valid condition. */
+export function parseFailOn(text: string): FailOn | null {
+  const word = text.trim();
+  if (word === "loss" || word === "duplicate" || word === "reorder" || word === "skip") {
+    return { of: word };
+  }
+  if (word === "known-bug") return { of: word };
+  const [, of, bound] = /^(reprocessed|lag)(?:\s*>\s*(\d+))?$/.exec(word) ?? [];
+  // Consumers always have some lag, so a bound is required.
+  if (of === "lag" && bound === undefined) return null;
+  if (of === "reprocessed" || of === "lag") return { of, moreThan: Number(bound ?? 0) };
+  const [, duration = "0s"] = /^unavailable(?:\s*>\s*(\S+))?$/.exec(word) ?? [null, "-"];
+  const longerThan = parseDuration(duration);
+  return longerThan === null ? null : { of: "unavailable", longerThan };
+}
+
+interface FailOnInput extends Pick<TrialResult, "outside"> {
+  readonly outcome: Outcome | null;
+}
+
+/** Describes how a trial meets a `--fail-on` condition, or returns null if it does not. */
+export function brokenBy(failOn: FailOn, trial: FailOnInput): string | null {
+  if (failOn.of === "known-bug") {
+    const names = knownBugsOf(trial).map(({ name }) => name);
+    return names.length === 0 ? null : `known Kafka bug: ${names.join(", ")}`;
+  }
+  const { outcome } = trial;
+  if (outcome === null) return null;
+  const { lost, unreadable, duplicated, outOfOrder, skipped } = outcome;
+  // Journals from earlier releases lack these fields.
+  const { reprocessed = 0, lag = null } = outcome;
+  const some = (count: number, words: string) =>
+    count === 0 ? null : `${plural(count, "record")} ${words}`;
+  switch (failOn.of) {
+    case "loss":
+      if (lost === 0) return some(unreadable, "acknowledged but unreadable at the end");
+      return `${plural(lost, "acknowledged record")} lost`;
+    case "duplicate":
+      return some(duplicated, "duplicated");
+    case "reorder":
+      return some(outOfOrder, "out of order");
+    case "skip":
+      return some(skipped, "skipped by a consumer");
+    case "reprocessed":
+      if (reprocessed <= failOn.moreThan) return null;
+      return `${plural(reprocessed, "record")} reprocessed`;
+    case "lag": {
+      if (lag === null || lag.records <= failOn.moreThan) return null;
+      const { client, partition, records, at } = lag;
+      return `${client} was ${plural(records, "record")} behind in ${partition} at ${formatTime(at)}`;
+    }
+    case "unavailable": {
+      const { longestOutage } = outcome;
+      if (longestOutage <= failOn.longerThan) return null;
+      const longest = outcome.outages.find(({ from, to }) => to - from >= longestOutage);
+      const where = longest === undefined ? "" : ` from ${formatTime(longest.from)}`;
+      return `clients could not write or read for ${briefly(longestOutage)}${where}`;
+    }
+  }
+}
+
+type Seen = Pick<TrialResult, "verdict" | "why" | "outside">;
+
+/**
+ * Lists the unmet expectations. Every expected clause must occur, and others may. An empty list
+ * allows none.
+ */
+export function unexpected(expected: Expected, seen: Seen): string[] {
+  const { verdict, outside } = expected;
+  const clauses = [...new Set(seen.outside.map(({ clause }) => clause))];
+  const missing = (outside ?? []).filter((clause) => !clauses.includes(clause));
+  return [
+    ...(verdict === undefined || verdict === seen.verdict
+      ? []
+      : [`expected verdict ${verdict}, got ${seen.verdict}`]),
+    ...(missing.length === 0
+      ? []
+      : [
+          `expected a finding waived under ${missing.join(", ")}, got ${clauses.join(", ") || "none"}`,
+        ]),
+    ...(outside?.length === 0 && clauses.length > 0
+      ? [`expected no waived findings, got ${clauses.join(", ")}`]
+      : []),
+  ];
+}

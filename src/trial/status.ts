@@ -1,0 +1,72 @@
+/**
+ * The status of a trial or campaign: its result in one word. It refines the verdict `held` into three
+ * cases, because a run that lost records to a known Kafka bug must not look like a pass.
+ */
+import type { KnownBug } from "../checks/waivers/known-bugs.ts";
+import type { Outcome } from "./outcome/outcome.ts";
+
+/** The released three-way result. `held` covers the statuses `known-bug`, `expected` and `passed`. */
+export type Verdict = "held" | "violated" | "unknown";
+
+/** All statuses, worst first. */
+export const STATUSES = ["violated", "inconclusive", "known-bug", "expected", "passed"] as const;
+
+/**
+ * - `violated`: a check failed, and no waiver covers it.
+ * - `inconclusive`: the trial could not be completed or checked.
+ * - `known-bug`: a check failed because of a known Kafka bug.
+ * - `expected`: something was lost, duplicated or stalled, as Kafka documents for these settings and faults.
+ * - `passed`: every evaluated check held, and no record was lost, duplicated, reordered or skipped.
+ */
+export type Status = (typeof STATUSES)[number];
+
+export type StatusCounts = { [S in Status]: number };
+
+/** How screens and reports show each status. */
+export const STATUS_LABELS: { readonly [S in Status]: string } = {
+  violated: "VIOLATED",
+  inconclusive: "INCONCLUSIVE",
+  "known-bug": "KNOWN KAFKA BUG",
+  expected: "EXPECTED",
+  passed: "PASSED",
+};
+
+interface Waived {
+  readonly bug?: KnownBug;
+}
+
+interface StatusInput {
+  readonly verdict: Verdict;
+  readonly outside: readonly Waived[];
+  /** Null if the trial ended before the final reads. */
+  readonly outcome: Outcome | null;
+}
+
+export function statusOf(trial: StatusInput): Status {
+  if (trial.verdict === "violated") return "violated";
+  if (trial.verdict === "unknown") return "inconclusive";
+  if (knownBugsOf(trial).length > 0) return "known-bug";
+  return trial.outside.length > 0 || isDamaged(trial.outcome) ? "expected" : "passed";
+}
+
+/** Some damage needs no waiver, such as the records that an at-least-once consumer processes again. */
+function isDamaged(outcome: Outcome | null): boolean {
+  if (outcome === null) return false;
+  const { lost, unreadable, duplicated, outOfOrder, skipped, reprocessed = 0 } = outcome;
+  return lost + unreadable + duplicated + outOfOrder + skipped + reprocessed > 0;
+}
+
+/** Returns the distinct known bugs behind a trial's waived findings. */
+export function knownBugsOf({ outside }: Pick<StatusInput, "outside">): KnownBug[] {
+  const bugs = outside.flatMap(({ bug }) => bug ?? []);
+  return [...new Map(bugs.map((bug) => [bug.name, bug])).values()];
+}
+
+export function noStatuses(): StatusCounts {
+  return { violated: 0, inconclusive: 0, "known-bug": 0, expected: 0, passed: 0 };
+}
+
+/** Returns the worst status that occurred. Without any trial, nothing was checked. */
+export function worstStatus(counts: StatusCounts): Status {
+  return STATUSES.find((status) => counts[status] > 0) ?? "inconclusive";
+}

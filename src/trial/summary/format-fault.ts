@@ -1,0 +1,17 @@
+/** Describes a fault without its time, as in `partition b1 for 12s (peers b2, b3)`. */
+import type { Fault } from "../../faults/plan.ts";
+import { toWritten } from "../../faults/written.ts";
+import { formatTime } from "../../sim/index.ts";
+
+export function faultWords(fault: Fault): string {
+  // A recorded plan uses this target for a fault that matched no node.
+  if (fault.target === "none") return `${fault.kind}: the target matched no node`;
+  const { at: _at, [fault.kind]: target, for: duration, ...rest } = toWritten(fault);
+  const details = Object.entries(rest).map(([key, value]) => `${key} ${value}`);
+  // Recorded plans can have durations such as `5965026us`. Show those as `5.965s`.
+  const odd = typeof duration === "string" && duration.length > 6;
+  const shown = odd ? formatTime(fault.duration ?? 0) : duration;
+  const lasts = duration === undefined ? "" : ` for ${shown}`;
+  const extra = details.length === 0 ? "" : ` (${details.join(", ")})`;
+  return `${fault.kind} ${target}${lasts}${extra}`;
+}

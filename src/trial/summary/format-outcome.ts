@@ -1,0 +1,169 @@
+/** Formats the parts of an outcome, so that every screen, report and error words them the same way. */
+import type { Twins } from "../../checks/group-accounts.ts";
+import type { LatePolls } from "../../checks/late-polls.ts";
+import { formatDuration, formatTime, MILLISECOND, type Micros, SECOND } from "../../sim/index.ts";
+import { plural } from "../../util/numbers.ts";
+import type { Outage, Outcome } from "../outcome/outcome.ts";
+
+const HEADLINE_LENGTH = 160;
+
+/** Shortens text to one line. An assertion's message can contain a whole object. */
+export function shortened(text: string): string {
+  const line = text.replace(/\s+/g, " ");
+  return line.length > HEADLINE_LENGTH ? `${line.slice(0, HEADLINE_LENGTH)}...` : line;
+}
+
+const DAMAGE = {
+  unreadable: "unreadable at the end",
+  duplicated: "duplicated",
+  outOfOrder: "out of order",
+  skipped: "skipped by a consumer",
+  reprocessed: "reprocessed",
+} as const;
+
+/** Returns a phrase such as `3 records duplicated` for each kind of damage other than loss. */
+export function damagePhrases(counts: Pick<Outcome, keyof typeof DAMAGE>): string[] {
+  return (Object.keys(DAMAGE) as (keyof typeof DAMAGE)[])
+    .filter((kind) => counts[kind] > 0)
+    .map((kind) => `${plural(counts[kind], "record")} ${DAMAGE[kind]}`);
+}
+
+/** Describes a member that left its group because it exceeded max.poll.interval.ms. */
+export function formatLateMember(late: LatePolls): string {
+  const { member, longest, times, maxPollIntervalMs, refusedCommits } = late;
+  const interval = formatDuration(maxPollIntervalMs * MILLISECOND);
+  const often = times === 1 ? "" : ` ${plural(times, "time")}`;
+  const rejected = refusedCommits === 0 ? "" : `; ${plural(refusedCommits, "commit")} rejected`;
+  const why = `${briefly(longest)} between polls, but max.poll.interval.ms is ${interval}`;
+  return `${member} dropped out of its group${often}: ${why}${rejected}`;
+}
+
+/** Describes static members that fence each other because they share a group.instance.id. */
+export function formatTwins({ groupInstanceId, members, times }: Twins): string {
+  const id = `group.instance.id (${groupInstanceId})`;
+  const error = `${plural(times, "time")} (FENCED_INSTANCE_ID)`;
+  const [only] = members;
+  return members.length === 1
+    ? `${only} was fenced ${error}: another member has its ${id}`
+    : `${members.join(" and ")} share a ${id}, and fenced each other ${error}`;
+}
+
+const lengthOf = ({ from, to }: Pick<Outage, "from" | "to">): Micros => to - from;
+
+/** For example `no writes for 2.5s`. Empty if there was no outage. */
+export function longestOutagePhrase(outcome: Pick<Outcome, "outages">): string {
+  const [longest] = groupedOutages(outcome);
+  return longest === undefined ? "" : `no ${longest.of} for ${briefly(lengthOf(longest))}`;
+}
+
+/**
+ * Overlapping outages of several clients or partitions that have the same causes. The times are those of
+ * the longest one, so that an outage has the same duration wherever it is shown.
+ */
+export interface OutageGroup extends Pick<Outage, "of" | "from" | "to" | "causes"> {
+  readonly partitions: readonly string[];
+  readonly clients: readonly string[];
+}
+
+/** Groups the outages, longest first. */
+export function groupedOutages({ outages }: Pick<Outcome, "outages">): OutageGroup[] {
+  const groups: { key: string; members: Outage[]; end: Micros }[] = [];
+  for (const outage of outages) {
+    const { of, causes, from, to } = outage;
+    const key = `${of} ${causes.map(({ error, reason }) => `${error} ${reason}`).join("; ")}`;
+    const known = groups.findLast((group) => group.key === key && group.end >= from);
+    if (known === undefined) groups.push({ key, members: [outage], end: to });
+    else {
+      known.members.push(outage);
+      known.end = Math.max(known.end, to);
+    }
+  }
+  const summaries = groups.map(({ members }) => {
+    const { of, from, to, causes } = members.reduce((a, b) => (lengthOf(b) > lengthOf(a) ? b : a));
+    const partitions = sorted(members.map(({ partition }) => partition));
+    return {
+      of,
+      from,
+      to,
+      causes,
+      partitions,
+      clients: sorted(members.map(({ client }) => client)),
+    };
+  });
+  return summaries.sort((a, b) => lengthOf(b) - lengthOf(a));
+}
+
+/** For example `p1 could not write orders-0 for 2.6s (6.418s to 9.005s): b1, the leader, was down`. */
+export function outageWords({ of, from, to, causes, partitions, clients }: OutageGroup): string {
+  const verb = of === "writes" ? "could not write" : "could not read";
+  const upTo = clients.length + partitions.length > 2 ? "up to " : "";
+  const span = `for ${upTo}${briefly(to - from)} (${formatTime(from)} to ${formatTime(to)})`;
+  const who = `${listed(clients, "clients")} ${verb} ${listed(partitions, "partitions")}`;
+  return `${who} ${span}: ${causesWords(causes)}`;
+}
+
+/** Lists the causes in order. If there are many, lists the longest with their total time. */
+function causesWords(causes: Outage["causes"]): string {
+  const [only] = causes;
+  if (only !== undefined && causes.length === 1) return causeWords(only);
+  if (causes.length <= CAUSES_IN_ORDER) {
+    return causes.map((cause) => `from ${formatTime(cause.from)} ${causeWords(cause)}`).join("; ");
+  }
+  const lasted = new Map<string, Micros>();
+  for (const cause of causes) {
+    const words = causeWords(cause);
+    lasted.set(words, (lasted.get(words) ?? 0) + cause.to - cause.from);
+  }
+  const longest = [...lasted].sort(([, a], [, b]) => b - a).slice(0, CAUSES_IN_ORDER);
+  return longest.map(([words, time]) => `for ${briefly(time)} ${words}`).join("; ");
+}
+
+const CAUSES_IN_ORDER = 2;
+
+export function causeWords({ error, reason }: Pick<Outage["causes"][number], "error" | "reason">) {
+  if (error === null) return reason;
+  return reason === "" ? error : `${error}: ${reason}`;
+}
+
+/** For example `writes 89.5%, reads 100% of the time`. */
+export function availableWords({ available }: Pick<Outcome, "available">): string {
+  const shares = [
+    available.writes === null ? "" : `writes ${percent(available.writes)}`,
+    available.reads === null ? "" : `reads ${percent(available.reads)}`,
+  ].filter((words) => words !== "");
+  return shares.length === 0 ? "" : `${shares.join(", ")} of the time`;
+}
+
+export function latencyWords({ latency }: Pick<Outcome, "latency">): string {
+  const { p50, p99, max } = latency;
+  return `p50 ${briefly(p50)}, p99 ${briefly(p99)}, max ${briefly(max)}, from send to acknowledgment`;
+}
+
+/** Formats a share such as `89.5%`. It rounds down, so only a full share shows as 100%. */
+export function percent(share: number): string {
+  const tenths = Math.floor(share * 1000);
+  return `${tenths % 10 === 0 ? tenths / 10 : (tenths / 10).toFixed(1)}%`;
+}
+
+/** Formats a duration to two or three digits: `1.5ms`, `2.6s`, `131s`. */
+export function briefly(duration: Micros): string {
+  if (duration >= 100 * SECOND) return `${Math.round(duration / SECOND)}s`;
+  if (duration >= SECOND) return `${(duration / SECOND).toFixed(1)}s`;
+  const ms = duration / 1000;
+  return `${ms >= 10 ? Math.round(ms) : ms.toFixed(1)}ms`;
+}
+
+function listed(names: readonly string[], noun: string): string {
+  if (names.length <= 3) return names.join(", ");
+  return `${names[0]} and ${names.length - 1} other ${noun}`;
+}
+
+/** Removes duplicates and sorts by number, so that `p2` comes before `p10`. */
+function sorted(names: readonly string[]): string[] {
+  const number = (name: string) => Number(/\d+$/.exec(name)?.[0] ?? 0);
+  return [...new Set(names)].sort((a, b) => number(a) - number(b) || (a < b ? -1 : 1));
+}
+
+export function joined(parts: readonly string[]): string {
+  return parts.filter((part) => part !== "").join("; ");
+}

@@ -1,0 +1,41 @@
+/** Formats the results of a stream application for screens and reports. */
+import type { RecordEffect, StreamAccount, WrongWindow } from "../../checks/stream-account.ts";
+import { formatDuration, MILLISECOND } from "../../sim/index.ts";
+import { grouped, plural } from "../../util/numbers.ts";
+
+/** Returns headline phrases such as `27 records counted twice`. */
+export function streamFlaws(account: StreamAccount | undefined): string[] {
+  if (account === undefined) return [];
+  const { twice, missed, late, window } = account;
+  const plain = window === null;
+  return [
+    twice === 0 ? "" : `${plural(twice, "record")} ${plain ? "processed" : "counted"} twice`,
+    missed === 0 ? "" : `${plural(missed, "record")} not ${plain ? "processed" : "counted"}`,
+    late === 0 ? "" : `${plural(late, "record")} too late to be counted`,
+  ].filter((words) => words !== "");
+}
+
+/** Summarizes the application's output in one line. */
+export function accountWords(account: StreamAccount): string {
+  const { from, to, results, records, wrongCount, window, exactlyOnce, again } = account;
+  const but = again === 0 ? "" : `, with ${plural(again, "record")} reprocessed`;
+  const how = exactlyOnce ? `exactly once${but}` : "at least once";
+  const input = `${plural(records, "record")} of ${from}`;
+  if (window === null) return `${plural(results, "result")} in ${to} for ${input}; ${how}`;
+  const span = formatDuration(window * MILLISECOND);
+  const right =
+    wrongCount === 0
+      ? `${plural(results, "count")} in ${to}, all correct`
+      : `${grouped(wrongCount)} of ${plural(results, "count")} in ${to} wrong`;
+  return `${right} (one per key per ${span}, from ${input}); ${how}`;
+}
+
+/** `k4, 5s to 10s: 56 instead of 42`. */
+export function wrongWords({ shows, right, ...window }: WrongWindow): string {
+  return `${windowWords(window)}: ${shows === null ? "nothing" : grouped(shows)} instead of ${grouped(right)}`;
+}
+
+export function windowWords({ key, from, to }: NonNullable<RecordEffect["window"]>): string {
+  const time = (at: number) => formatDuration(at * MILLISECOND);
+  return `${key}, ${from === 0 ? "0s" : time(from)} to ${time(to)}`;
+}

@@ -1,0 +1,110 @@
+/** The first line of a result: the status, and the worst thing that happened. */
+import { catalogueEntry } from "../../checks/catalogue.ts";
+import type { Finding } from "../../checks/finding.ts";
+import { clusterFacts } from "../../scenario/facts.ts";
+import { formatTime } from "../../sim/index.ts";
+import { grouped, plural } from "../../util/numbers.ts";
+import { isLoss } from "../losses.ts";
+import type { OutsideFinding, TrialResult } from "../result.ts";
+import { topicOfKey } from "../topic-incarnations.ts";
+import { damagePhrases, joined, longestOutagePhrase, shortened } from "./format-outcome.ts";
+import { streamFlaws } from "./format-streams.ts";
+import { transferFlaws } from "./format-transfers.ts";
+
+/** A result without its history, which summaries do not need. */
+export type SummaryInput = Omit<TrialResult, "history">;
+
+/** True for a check that the user supplied. No Kafka guarantee or waiver applies to it. */
+export function isCustomCheck({ check }: Pick<Finding, "check">): boolean {
+  return catalogueEntry(check) === undefined;
+}
+
+/** Returns the waived finding that decides the status: known bugs first, and among those, losses. */
+export function mainWaivedFinding({
+  outside,
+}: Pick<TrialResult, "outside">): OutsideFinding | undefined {
+  const bugs = outside.filter(({ bug }) => bug !== undefined);
+  const candidates = bugs.length > 0 ? bugs : outside;
+  return candidates.find(isLoss) ?? candidates.find(isStall) ?? candidates[0];
+}
+
+/** Returns the finding that a summary is about, if there is one. */
+export function mainFinding(
+  result: Pick<TrialResult, "violations" | "outside">,
+): Finding | undefined {
+  return result.violations[0] ?? mainWaivedFinding(result);
+}
+
+function isStall({ check }: Finding): boolean {
+  return check === "Convergence" || check === "EverybodyGoesOn";
+}
+
+/** Returns the text that follows the status label. */
+export function headlineOf(result: SummaryInput): string {
+  const { status, violations, outcome } = result;
+  const [violation] = violations;
+  if (violation !== undefined) {
+    const failed = isCustomCheck(violation)
+      ? `${violation.check}: ${shortened(violation.observed)}`
+      : `${violation.check} failed at ${formatTime(violation.at)}`;
+    return joined([failed, lossPhrase(result)]);
+  }
+  if (status === "inconclusive") return shortened(result.why ?? "the trial was not completed");
+  const [loss, others] = [lossPhrase(result), otherDamage(result)];
+  const waived = mainWaivedFinding(result);
+  if (waived !== undefined && isStall(waived)) {
+    return joined([`the cluster did not recover: ${shortened(waived.observed)}`, loss]);
+  }
+  // Do not let a known bug take the blame for a loss that has another cause.
+  const isHarmless = loss === "" && others.length === 0;
+  if (waived !== undefined && !isLoss(waived) && (waived.bug !== undefined || isHarmless)) {
+    const failed = `${waived.check} failed at ${formatTime(waived.at)}`;
+    return joined([failed, ...others, loss === "" ? "no records were lost" : loss]);
+  }
+  if (loss !== "") return loss;
+  if (outcome.acknowledged === 0) return "no records were written";
+  const records = plural(outcome.acknowledged, "acknowledged record");
+  if (others.length > 0) return `${others.join(", ")}; none of ${records} was lost`;
+  if (waived !== undefined) return `${shortened(waived.observed)} (${waived.check})`;
+  const deleted = outcome.deleted === 0 ? "" : `${grouped(outcome.deleted)} deleted as configured`;
+  const intact = `${records}, none lost, duplicated or reordered`;
+  return joined([intact, deleted, longestOutagePhrase(outcome)]);
+}
+
+function otherDamage({ outcome, streams, transfers }: SummaryInput): string[] {
+  // A stream application's own account is more precise about repeated records.
+  const reprocessed = outcome.reprocessed - (streams?.twice ?? 0);
+  return [
+    ...streamFlaws(streams),
+    ...transferFlaws(transfers),
+    ...damagePhrases({ ...outcome, reprocessed }),
+  ];
+}
+
+/** For example `54 of 240 acknowledged records were lost (acks=all, min.insync.replicas=2)`. */
+function lossPhrase(result: SummaryInput): string {
+  const { lost, acknowledged } = result.outcome;
+  if (lost === 0) return "";
+  const settings = durabilitySettings(result);
+  const records = `${grouped(lost)} of ${plural(acknowledged, "acknowledged record")}`;
+  return `${records} ${lost === 1 ? "was" : "were"} lost${settings === "" ? "" : ` (${settings})`}`;
+}
+
+/** Names only the settings that had a single value for all of the lost records. */
+function durabilitySettings({ scenario, outcome }: SummaryInput): string {
+  const { producers, topics } = clusterFacts(scenario);
+  const hit = outcome.partitions.filter(({ lost }) => lost > 0);
+  const names = hit.map(({ partition }) => topicOfKey(partition));
+  const acks = new Set(producers.map(({ acks }) => (acks === -1 ? "all" : acks)));
+  if (acks.size !== 1 || scenario.apps.length > 0) return "";
+  const [level] = acks;
+  const minIsr = new Set(
+    names.map((name) => topics.find((topic) => topic.name === name)?.minInsyncReplicas),
+  );
+  const [required] = minIsr;
+  const wasChanged = scenario.admin.some((action) =>
+    JSON.stringify(action).includes("min.insync.replicas"),
+  );
+  const isRelevant = level === "all" && minIsr.size === 1 && required !== undefined && !wasChanged;
+  return `acks=${level}${isRelevant ? `, min.insync.replicas=${required}` : ""}`;
+}

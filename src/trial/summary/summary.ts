@@ -1,0 +1,189 @@
+/**
+ * A trial's result as a headline and labeled rows of plain text, worst news first. The terminal, the HTML
+ * report, JUnit output and test failures all show this one summary.
+ */
+import type { KnownBug } from "../../checks/waivers/known-bugs.ts";
+import { formatTime } from "../../sim/index.ts";
+import { grouped, plural } from "../../util/numbers.ts";
+import type { PartitionOutcome } from "../outcome/outcome.ts";
+import type { OutsideFinding } from "../result.ts";
+import { STATUS_LABELS, type Status } from "../status.ts";
+import { formatCoverage } from "./format-coverage.ts";
+import { formatLateMember, formatTwins, groupedOutages, outageWords } from "./format-outcome.ts";
+import { accountWords } from "./format-streams.ts";
+import { transferAccountWords } from "./format-transfers.ts";
+import {
+  headlineOf,
+  isCustomCheck,
+  mainFinding,
+  mainWaivedFinding,
+  type SummaryInput,
+} from "./headline.ts";
+import { timelineLines } from "./timeline.ts";
+
+export interface SummaryRow {
+  readonly label: string;
+  /** One or more paragraphs, not yet wrapped. */
+  readonly lines: readonly string[];
+}
+
+export interface Summary {
+  readonly status: Status;
+  /** The text that follows the status label. */
+  readonly headline: string;
+  readonly rows: readonly SummaryRow[];
+}
+
+/** How many entries each list gets, so that a summary fits on one screen. */
+const BRIEF = { partitions: 2, outages: 1, events: 6, names: 4 };
+const FULL: Limits = { partitions: Infinity, outages: Infinity, events: Infinity, names: Infinity };
+type Limits = typeof BRIEF;
+
+export function summarize(result: SummaryInput, verbose = false): Summary {
+  const limits = verbose ? FULL : BRIEF;
+  // Next to a violation, side effects would only be in the way.
+  const showsEffects = verbose || result.status !== "violated";
+  const rows = [
+    ...violationRows(result, limits),
+    { label: "Reason", lines: reasonLines(result) },
+    { label: "Warning", lines: result.warnings },
+    ...causeRows(result, limits),
+    { label: "Lost", lines: lostLines(result, limits) },
+    ...(showsEffects ? effectRows(result, limits) : []),
+    { label: "Timeline", lines: timelineLines(result.timeline, foundAt(result), limits.events) },
+    { label: "Checked", lines: [formatCoverage(result.coverage)] },
+  ];
+  const { status } = result;
+  return {
+    status,
+    headline: headlineOf(result),
+    rows: rows.filter(({ lines }) => lines.length > 0),
+  };
+}
+
+/** Formats a summary as unwrapped plain text, for error messages and CI output. */
+export function formatSummary({ status, headline, rows }: Summary): string {
+  const lines = rows.flatMap(({ label, lines }) =>
+    lines.map((line, i) => `  ${(i === 0 ? label : "").padEnd(12)} ${line}`),
+  );
+  return [`${STATUS_LABELS[status]}  ${headline}`, ...lines].join("\n").replaceAll("\u00a0", " ");
+}
+
+/** For example `former-replica-eligible (Kafka 4.1 to 4.4)`. */
+export function formatBug({ name, versions }: KnownBug): string {
+  return `${name} (${/^\d/.test(versions) ? "Kafka " : ""}${versions})`;
+}
+
+/** Joins at most `limit` names, and counts the rest. */
+export function formatNames(names: readonly string[], limit: number): string {
+  const more = names.length - limit;
+  return `${names.slice(0, limit).join(", ")}${more > 0 ? ` and ${more} more` : ""}`;
+}
+
+function violationRows({ violations }: SummaryInput, limits: Limits): SummaryRow[] {
+  const [first] = violations;
+  if (first === undefined) return [];
+  const others = [...new Set(violations.map(({ check }) => check))].slice(1);
+  return [
+    { label: isCustomCheck(first) ? "Your check" : "Guarantee", lines: [first.description] },
+    { label: "Observed", lines: [first.observed] },
+    { label: "Also failed", lines: others.length === 0 ? [] : [formatNames(others, limits.names)] },
+  ];
+}
+
+/** The headline only has room for the start of a long reason, such as a stack trace. */
+function reasonLines(result: SummaryInput): string[] {
+  const { why } = result;
+  return why === null || why === headlineOf(result) ? [] : why.split("\n").slice(0, 3);
+}
+
+function causeRows(result: SummaryInput, limits: Limits): SummaryRow[] {
+  const main = mainWaivedFinding(result);
+  if (main === undefined) return [];
+  const names = [...new Set(result.outside.map(waiverName))];
+  if (result.verdict !== "held") {
+    return [{ label: "Waived", lines: [formatNames(names, limits.names)] }];
+  }
+  const { bug, reason, because } = main;
+  const others = names.filter((name) => name !== waiverName(main));
+  const cause =
+    bug === undefined ? `${waiverName(main)}: ${reason}` : `${formatBug(bug)}: ${reason}`;
+  return [
+    { label: "Cause", lines: [cause] },
+    { label: "Evidence", lines: [because] },
+    { label: "Bug report", lines: bug === undefined ? [] : [bug.report] },
+    { label: "Also waived", lines: others.length === 0 ? [] : [formatNames(others, limits.names)] },
+  ];
+}
+
+function waiverName({ bug, waiver, clause }: OutsideFinding): string {
+  return bug === undefined ? `${waiver}\u00a0(${clause})` : `${bug.name}\u00a0(known\u00a0bug)`;
+}
+
+function lostLines({ outcome }: SummaryInput, limits: Limits): string[] {
+  const hit = outcome.partitions.filter(({ lost }) => lost > 0).sort((a, b) => b.lost - a.lost);
+  const rest = hit.slice(limits.partitions);
+  const lines = hit.slice(0, limits.partitions).map(formatLoss);
+  if (rest.length === 0) return lines;
+  const lost = rest.reduce((sum, partition) => sum + partition.lost, 0);
+  return [...lines, `${grouped(lost)} more in ${plural(rest.length, "other partition")}`];
+}
+
+function formatLoss({ partition, lost, lostOffsets, lostSpan }: PartitionOutcome): string {
+  const [first, last] = lostOffsets ?? [];
+  const range = first === last ? `offset ${first}` : `offsets ${first} to ${last}`;
+  const [from, to] = lostSpan ?? [0, 0];
+  const when = from === to ? `at ${formatTime(from)}` : `${formatTime(from)} to ${formatTime(to)}`;
+  const where = first === undefined ? partition : `${partition} (${range})`;
+  return `${grouped(lost)} in ${where}, acknowledged ${when}`;
+}
+
+function effectRows(result: SummaryInput, limits: Limits): SummaryRow[] {
+  const { outcome, streams, transfers, groups = [] } = result;
+  const outages = groupedOutages(outcome);
+  const shorter = outages.length - limits.outages;
+  const [repeat] = groups
+    .flatMap(({ repeats }) => repeats)
+    .sort((a, b) => b.to - b.from - (a.to - a.from));
+  const failedSends = [
+    outcome.refused === 0 ? [] : `${grouped(outcome.refused)} rejected`,
+    outcome.indeterminate === 0 ? [] : `${grouped(outcome.indeterminate)} with an unknown result`,
+  ].flat();
+  return [
+    { label: "Streams", lines: streams === undefined ? [] : [accountWords(streams)] },
+    { label: "Transfers", lines: transfers === undefined ? [] : [transferAccountWords(transfers)] },
+    {
+      label: "Reprocessed",
+      lines:
+        repeat === undefined ? [] : [`${repeat.topic}-${repeat.partition}: ${repeat.description}`],
+    },
+    {
+      label: "Group",
+      lines: groups
+        .flatMap(({ late = [], twins = [] }) => [
+          ...twins.map(formatTwins),
+          ...late.map(formatLateMember),
+        ])
+        .slice(0, limits.outages),
+    },
+    { label: "Failed sends", lines: failedSends.length === 0 ? [] : [failedSends.join(", ")] },
+    {
+      label: "Outage",
+      lines: [
+        ...outages.slice(0, limits.outages).map(outageWords),
+        ...(shorter > 0 ? [`and ${plural(shorter, "other outage")}`] : []),
+      ],
+    },
+  ];
+}
+
+/** Returns when the main finding's cause first showed, or null if there is no finding. */
+function foundAt(result: SummaryInput): number | null {
+  const main = mainFinding(result);
+  if (main === undefined) return null;
+  const waiver = "waiver" in main ? main.waiver : null;
+  const related = result.outside.filter(
+    (one) => one.waiver === waiver && one.topic === main.topic && one.partition === main.partition,
+  );
+  return Math.min(main.at, ...related.map(({ at }) => at));
+}

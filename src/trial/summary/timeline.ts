@@ -1,0 +1,81 @@
+/** The events that led to a result: faults, operator actions, and elections on the affected partition. */
+import type { Fault } from "../../faults/plan.ts";
+import { formatTime, type Micros } from "../../sim/index.ts";
+import { plural } from "../../util/numbers.ts";
+import type { ClusterWatch } from "../outcome/cluster-watch.ts";
+import type { TimelineEvent, TrialResult } from "../result.ts";
+import { firedFaults } from "../warnings.ts";
+import { faultWords } from "./format-fault.ts";
+import { mainFinding } from "./headline.ts";
+
+type TimelineInput = Pick<
+  TrialResult,
+  "plan" | "phases" | "virtualMicros" | "violations" | "outside" | "outcome"
+>;
+
+export function timelineOf(result: TimelineInput, watch: ClusterWatch): TimelineEvent[] {
+  const loadFrom = result.phases[0]?.to ?? 0;
+  const faults = mergeSimultaneous(firedFaults(result)).map((fault) => ({
+    at: fault.at,
+    description: faultWords(fault),
+  }));
+  const partition = affectedPartition(result);
+  const elections = partition === undefined ? [] : electionsOf(partition, watch);
+  const events = [...faults, ...watch.operations, ...elections.filter(({ at }) => at > loadFrom)];
+  return events.sort((a, b) => a.at - b.at);
+}
+
+function affectedPartition(result: TimelineInput): string | undefined {
+  const finding = mainFinding(result);
+  if (finding?.topic !== undefined) return `${finding.topic}-${finding.partition}`;
+  const { outages, longestOutage } = result.outcome;
+  return outages.find(({ from, to }) => to - from === longestOutage)?.partition;
+}
+
+function electionsOf(partition: string, watch: ClusterWatch): TimelineEvent[] {
+  return watch.statesOf(partition).flatMap(({ at, leader, isr }, i, states) => {
+    if (leader === states[i - 1]?.leader) return [];
+    const description =
+      leader < 0
+        ? `${partition} has no leader`
+        : `b${leader} is elected leader of ${partition} (ISR ${isr.join(", ")})`;
+    return [{ at, description }];
+  });
+}
+
+/** Combines the same fault on several nodes into one entry, such as `kill zk1, zk2 for 300ms`. */
+function mergeSimultaneous(faults: readonly Fault[]): Fault[] {
+  const merged: Fault[] = [];
+  const withoutTarget = (fault: Fault) => faultWords({ ...fault, target: "" });
+  for (const fault of faults) {
+    const previous = merged.at(-1);
+    if (previous?.at === fault.at && withoutTarget(previous) === withoutTarget(fault)) {
+      merged[merged.length - 1] = { ...fault, target: `${previous.target}, ${fault.target}` };
+    } else merged.push(fault);
+  }
+  return merged;
+}
+
+/**
+ * Formats at most `limit` lines. With a finding at `until`, these are the last events before it. Otherwise
+ * they are the first events.
+ */
+export function timelineLines(
+  events: readonly TimelineEvent[],
+  until: Micros | null,
+  limit: number,
+): string[] {
+  const isComplete = events.length <= limit;
+  const before = isComplete || until === null ? events : events.filter(({ at }) => at <= until);
+  // A nemesis slows links all the time, which would push everything else out of a short list.
+  const major = before.filter(({ description }) => !description.startsWith("latency "));
+  const relevant = before.length <= limit || major.length === 0 ? before : major;
+  const room = before.length <= limit ? limit : limit - 1;
+  const shown = until === null ? relevant.slice(0, room) : relevant.slice(-room);
+  const width = Math.max(...shown.map(({ at }) => formatTime(at).length));
+  const lines = shown.map(
+    ({ at, description }) => `${formatTime(at).padStart(width, "\u00a0")}\u00a0 ${description}`,
+  );
+  const omitted = before.length - shown.length;
+  return omitted === 0 ? lines : [...lines, `(${plural(omitted, "event")} not shown)`];
+}

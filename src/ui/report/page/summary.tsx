@@ -1,0 +1,29 @@
+/** Renders the summary of a trial or campaign: its headline and its rows. */
+import { Fragment } from "preact";
+import type { SummaryRow } from "../../../trial/summary/summary.ts";
+
+export function capitalized(text: string): string {
+  return `${text.slice(0, 1).toUpperCase()}${text.slice(1)}`;
+}
+
+export function SummaryRows({ rows }: { readonly rows: readonly SummaryRow[] }) {
+  return (
+    <dl class="summary">
+      {rows.map(({ label, lines }) => (
+        <Fragment key={label}>
+          <dt>{label}</dt>
+          <dd class={label === "Warning" ? "warning" : undefined}>
+            {lines.map((line) => (
+              <p key={line}>{label === "Bug report" ? <BugLink report={line} /> : line}</p>
+            ))}
+          </dd>
+        </Fragment>
+      ))}
+    </dl>
+  );
+}
+
+/** A report is a URL, or a path inside the package that the page cannot link to. */
+export function BugLink({ report }: { readonly report: string }) {
+  return report.startsWith("https://") ? <a href={report}>{report}</a> : <code>{report}</code>;
+}

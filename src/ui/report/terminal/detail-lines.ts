@@ -1,0 +1,142 @@
+/** The sections that `--verbose` adds to the result screen. */
+import type { Finding } from "../../../checks/finding.ts";
+import type { NemesisDraw } from "../../../faults/nemesis.ts";
+import { formatTime } from "../../../sim/index.ts";
+import type { ToolVersion } from "../../../trial/failure-file.ts";
+import type { OutsideFinding, TrialResult } from "../../../trial/result.ts";
+import { formatSkipped } from "../../../trial/summary/format-coverage.ts";
+import { availableWords, briefly, latencyWords } from "../../../trial/summary/format-outcome.ts";
+import { formatBug } from "../../../trial/summary/summary.ts";
+import { field, items, together } from "./fields.ts";
+import { groupLines } from "./group-lines.ts";
+import { planLines } from "./plan-lines.ts";
+import { formatTool } from "./setup-lines.ts";
+import { streamLines } from "./stream-lines.ts";
+import { elapsed, grouped, type Paint, plural, wall } from "./text.ts";
+import { transferLines } from "./transfer-lines.ts";
+
+export interface Details {
+  readonly tool: ToolVersion;
+  readonly wallMs: number;
+  /** The nemesis's configuration, or null if the trial had none. */
+  readonly nemesis: NemesisDraw | null;
+  /** The state of the replicas at the first violation. May be empty. */
+  readonly replicas: readonly string[];
+}
+
+/** Findings shown per check after the first. `--json` has the rest. */
+const FURTHER_FINDINGS = 2;
+
+export function detailLines(result: TrialResult, details: Details, colors: Paint): string[] {
+  const section = (title: string, lines: readonly string[]) =>
+    lines.length === 0 ? [] : ["", colors.bold(title), ...lines];
+  const { coverage, scenario } = result;
+  return [
+    ...section("VIOLATIONS", violationLines(result, details.replicas, colors)),
+    ...section("WAIVED FINDINGS", waivedLines(result.outside, colors)),
+    ...section("STREAMS", streamLines(result.streams)),
+    ...section("TRANSFERS", transferLines(result.transfers)),
+    ...groupLines(result.groups ?? [], colors),
+    ...section("CHECKS", [
+      field("Evaluated", coverage.evaluated.join(", ") || "none"),
+      ...items("Skipped", formatSkipped(coverage)),
+    ]),
+    ...section("RUN", [
+      ...planLines(scenario, details.nemesis),
+      ...statisticsLines(result, details),
+    ]),
+  ];
+}
+
+function groupBy<Item>(list: readonly Item[], keyOf: (item: Item) => string): [Item, ...Item[]][] {
+  const groups = new Map<string, [Item, ...Item[]]>();
+  for (const item of list) {
+    const group = groups.get(keyOf(item));
+    if (group === undefined) groups.set(keyOf(item), [item]);
+    else group.push(item);
+  }
+  return [...groups.values()];
+}
+
+function violationLines(result: TrialResult, replicas: readonly string[], colors: Paint): string[] {
+  return groupBy<Finding>(result.violations, ({ check }) => check).flatMap(
+    ([first, ...others], i) => {
+      const count = result.findings[first.check] ?? 1;
+      const total = count > 1 ? ` (${grouped(count)} findings)` : "";
+      const further = others.slice(0, FURTHER_FINDINGS);
+      return [
+        `  ${colors.red(first.check)} at ${formatTime(first.at, 6)}${total}`,
+        field("  Guarantee", first.description),
+        field("  Observed", first.observed),
+        ...items(
+          "  Also",
+          further.map(({ at, observed }) => `${formatTime(at)} ${observed}`),
+        ),
+        ...(i === 0 && replicas.length > 0 ? ["", ...replicas, ""] : []),
+      ];
+    },
+  );
+}
+
+function waivedLines(outside: readonly OutsideFinding[], colors: Paint): string[] {
+  return groupBy(outside, ({ waiver, bug }) => `${waiver} ${bug?.name}`).flatMap((findings) => {
+    const { waiver, clause, bug, reason, because } = findings[0];
+    const checks = groupBy(findings, ({ check }) => check).map(
+      ([{ check, at, observed }]) => `${check} at ${formatTime(at)}: ${observed}`,
+    );
+    return [
+      `  ${colors.yellow(waiver)} (${clause})`,
+      bug === undefined
+        ? field("  By design", reason)
+        : field("  Known bug", `${formatBug(bug)}: ${bug.summary} See ${bug.report}`),
+      field("  Evidence", because),
+      ...items("  Findings", checks),
+    ];
+  });
+}
+
+function statisticsLines(result: TrialResult, { wallMs, tool }: Details): string[] {
+  const { counts, http, phases, events, virtualMicros, goals, outcome } = result;
+  const speed = wallMs > 0 ? `, ${grouped(virtualMicros / 1000 / wallMs)}x real time` : "";
+  const spans = phases.map(({ name, from, to }) =>
+    together(`${name} ${formatTime(from)}..${formatTime(to)}`),
+  );
+  const { acknowledged, failed, indeterminate, polled } = counts;
+  const failover =
+    outcome.failover.count === 0 ? "" : `; longest failover ${briefly(outcome.failover.longest)}`;
+  const available = availableWords(outcome);
+  return [
+    field("Verdict", result.verdict),
+    field("Phases", spans.join(", ")),
+    field(
+      "Records",
+      `${grouped(acknowledged)} acknowledged, ${grouped(failed)} failed, ${grouped(indeterminate)} indeterminate; ${grouped(polled)} polled`,
+    ),
+    ...(available === "" ? [] : [field("Available", `${available}${failover}`)]),
+    ...(outcome.latency.count === 0 ? [] : [field("Latency", latencyWords(outcome))]),
+    ...(http === undefined || http.requests.length + http.calls.length === 0
+      ? []
+      : [field("HTTP", formatHttp(http))]),
+    field("Goals", goals.join(", ") || "none"),
+    field(
+      "Speed",
+      `${grouped(events)} events, ${elapsed(virtualMicros)} simulated in ${wall(wallMs)}${speed}`,
+    ),
+    field("Tool", formatTool(tool)),
+  ];
+}
+
+function formatHttp({ requests, calls }: NonNullable<TrialResult["http"]>): string {
+  const responses = groupBy(requests, ({ status }) => String(status))
+    .map((same) => {
+      const { status } = same[0];
+      return `${grouped(same.length)} ${status === null ? "without a response" : `with status ${status}`}`;
+    })
+    .join(", ");
+  const lost = calls.filter((call) => call.lost).length;
+  const outgoing = `${plural(calls.length, "outgoing call")}${lost === 0 ? "" : `, ${plural(lost, "response")} lost`}`;
+  return [
+    ...(requests.length === 0 ? [] : [`${plural(requests.length, "request")}: ${responses}`]),
+    ...(calls.length === 0 ? [] : [outgoing]),
+  ].join("; ");
+}

@@ -1,0 +1,47 @@
+/** Describes what a trial ran: scenario, seed, cluster and settings. */
+import { kafkaWords } from "../../../scenario/kafka-release.ts";
+import type { ResolvedScenario, Scenario } from "../../../scenario/scenario.ts";
+import type { ToolVersion } from "../../../trial/failure-file.ts";
+import { controlPlaneWords } from "../../../trial/summary/format-cluster.ts";
+import { field, together } from "./fields.ts";
+import { generatedLines } from "./generated-lines.ts";
+import { plural } from "./text.ts";
+
+export function formatTool({ version, build }: ToolVersion): string {
+  return `kafka-trial ${version} (${build})`;
+}
+
+export interface Setup {
+  readonly resolved: ResolvedScenario;
+  readonly seed: string;
+  readonly variant: string | null;
+  /** The real Kafka (a release or a folder of jars), or null for the model. */
+  readonly real: string | null;
+}
+
+export function setupLines(setup: Setup, verbose: boolean): string[] {
+  const { resolved, seed, variant, real } = setup;
+  const { scenario, drawn } = resolved;
+  const planted = variant === null ? "" : `, with the planted bug ${variant}`;
+  const description = verbose ? `. ${scenario.description}` : "";
+  return [
+    field("Scenario", `${scenario.name}, seed ${seed}${planted}${description}`),
+    field("Cluster", formatCluster(scenario, real)),
+    ...(verbose ? generatedLines(drawn) : []),
+  ];
+}
+
+function formatCluster(scenario: Scenario, real: string | null): string {
+  const { kafka, cluster, topics, timeouts } = scenario;
+  const backend = real === null ? `${kafkaWords(kafka)} (model)` : `Apache Kafka ${real} (real)`;
+  const names = topics.map(({ name, partitions, replicationFactor }) =>
+    together(`${name} (${partitions} x RF ${replicationFactor})`),
+  );
+  const nodes = [together(backend), controlPlaneWords(cluster), plural(cluster.brokers, "broker")];
+  const parts = [
+    nodes.join(", "),
+    names.join(", "),
+    timeouts === "default" ? "" : `${timeouts} timeouts`,
+  ];
+  return parts.filter((part) => part !== "").join("; ");
+}
