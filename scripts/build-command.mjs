@@ -1,14 +1,11 @@
 // Builds the command: one bundle for the command line and one for the campaign's workers.
 // A TypeScript loader would cost most of a second at each start, and does not load in worker threads.
 import { execFileSync } from "node:child_process";
-import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { dirname, join } from "node:path";
-import { fileURLToPath } from "node:url";
+import { mkdirSync, readdirSync, rmSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
 import { build } from "esbuild";
 import { englishOnly } from "./build-page.mjs";
-
-const root = join(dirname(fileURLToPath(import.meta.url)), "..");
-const { version } = JSON.parse(readFileSync(join(root, "package.json"), "utf8"));
+import { EXTERNAL, manifest, root } from "./entries.mjs";
 
 /** The commit built from; `+` when files differ from it. */
 function commit() {
@@ -34,12 +31,12 @@ export const common = {
   target: "node20",
   minifySyntax: true,
   plugins: [englishOnly],
-  // The first starts its own worker file from its own folder; the others are loaded by a few commands only.
-  external: ["piscina", "bullmq", "ioredis"],
+  external: EXTERNAL,
   define: {
-    __TRIAL_VERSION__: JSON.stringify(version),
+    __TRIAL_VERSION__: JSON.stringify(manifest.version),
     __TRIAL_BUILD__: JSON.stringify(commit()),
   },
+  metafile: true,
   logLevel: "warning",
 };
 
@@ -61,7 +58,7 @@ export async function buildCommand() {
   for (const name of readdirSync(join(root, "dist"))) {
     if (name.endsWith(".cache")) rmSync(join(root, "dist", name));
   }
-  await Promise.all([
+  const bundles = await Promise.all([
     build({ ...script, entryPoints: ["src/cli/main.ts"], outfile: "dist/trial.cjs" }),
     build({ ...script, entryPoints: ["src/campaign/worker.ts"], outfile: "dist/worker.cjs" }),
   ]);
@@ -70,4 +67,5 @@ export async function buildCommand() {
     join(root, "dist/worker.js"),
     `import { loadBundle } from "../bin/bundle.js";\nexport default loadBundle("worker").exports.default;\n`,
   );
+  return bundles;
 }

@@ -6,8 +6,7 @@ import { deflateRawSync } from "node:zlib";
 import { build as bundle } from "esbuild";
 import { build } from "vite";
 import { viteSingleFile } from "vite-plugin-singlefile";
-
-const root = join(dirname(fileURLToPath(import.meta.url)), "..");
+import { root } from "./entries.mjs";
 
 /** zod brings its messages in fifty languages, which is half of it; this takes the English ones. */
 export const englishOnly = {
@@ -94,10 +93,9 @@ export async function buildPlayground(file) {
 function stories() {
   const folder = join(root, "scenarios/stories");
   const nameOf = (file) => file.replace(/^\d+-|\.txt$/g, "");
-  const texts = readdirSync(folder).map((file) => [
-    nameOf(file),
-    readFileSync(join(folder, file), "utf8"),
-  ]);
+  const texts = readdirSync(folder)
+    .filter((file) => file.endsWith(".txt"))
+    .map((file) => [nameOf(file), readFileSync(join(folder, file), "utf8")]);
   return Object.fromEntries(texts);
 }
 

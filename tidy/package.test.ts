@@ -1,50 +1,103 @@
-/** What `npm pack` puts into the package: all that the command and the library need to run elsewhere. */
+/** The package as a user gets it: unpacked from the tarball, with only its declared dependencies next to it. */
 import { execFileSync } from "node:child_process";
-import { readFileSync } from "node:fs";
-import { resolve } from "node:path";
-import { expect, it } from "vitest";
+import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { dirname, join, resolve } from "node:path";
+import { afterAll, beforeAll, expect, it } from "vitest";
 
-it("has the built command and library, the scenarios and what was measured; no sources", () => {
+const ROOT = resolve(import.meta.dirname, "..");
+const manifest = JSON.parse(readFileSync(join(ROOT, "package.json"), "utf8"));
+const ENTRIES = Object.keys(manifest.exports).filter((key) => key !== "./package.json");
+
+const project = mkdtempSync(join(tmpdir(), "trial-package-"));
+const installed = join(project, "node_modules/kafka-trial");
+let paths: string[] = [];
+
+const node = (...words: string[]) =>
+  execFileSync(process.execPath, words, { cwd: project, encoding: "utf8" });
+
+function link(...packages: string[]): void {
+  for (const name of packages) {
+    const path = join(project, "node_modules", name);
+    mkdirSync(dirname(path), { recursive: true });
+    rmSync(path, { force: true });
+    symlinkSync(join(ROOT, "node_modules", name), path);
+  }
+}
+
+beforeAll(() => {
   const words = ["pack", "--dry-run", "--json", "--ignore-scripts"];
-  const root = resolve(import.meta.dirname, "..");
-  const [{ files }] = JSON.parse(execFileSync("npm", words, { cwd: root, encoding: "utf8" }));
-  const paths = (files as { path: string }[]).map(({ path }) => path);
-  const needed = [
-    "bin/trial.js",
-    "claims/measured.json",
-    "claims/claims.yaml",
-    "claims/kraft-claims.yaml",
-    "scenarios/swarm.yaml",
-  ].concat(
-    [
-      "trial.cjs",
-      "worker.js",
-      "worker.cjs",
-      "index.js",
-      "testing.js",
-      "index.cjs",
-      "testing.cjs",
-      "library.cjs",
-      "report.html",
-    ].map((it) => `dist/${it}`),
-  );
-  expect(paths).toEqual(expect.arrayContaining(needed));
-  expect(paths.filter((path) => path.startsWith("src/") || path.includes(".test."))).toEqual([]);
-  // Nor the folder of whoever packs it.
+  const [{ files }] = JSON.parse(execFileSync("npm", words, { cwd: ROOT, encoding: "utf8" }));
+  paths = (files as { path: string }[]).map(({ path }) => path);
+  for (const path of paths) cpSync(join(ROOT, path), join(installed, path));
+  link(...Object.keys(manifest.dependencies));
+});
+afterAll(() => rmSync(project, { recursive: true }));
+
+it("contains no sources and no path of the machine that built it", () => {
+  expect(paths.filter((path) => /^(src\/|scenarios\/.*\.ts$)/.test(path))).toEqual([]);
   const built = paths.filter((path) => /^dist\/[^/]+\.(cache|c?js|html)$/.test(path));
-  expect(built.filter((path) => readFileSync(resolve(root, path)).includes(root))).toEqual([]);
+  expect(built).toEqual(expect.arrayContaining(["dist/report.html", "dist/play.html"]));
+  expect(built.filter((path) => readFileSync(join(ROOT, path)).includes(ROOT))).toEqual([]);
 });
 
-it("serves import and require, each with its types", () => {
-  const { exports } = JSON.parse(
-    readFileSync(resolve(import.meta.dirname, "../package.json"), "utf8"),
+it("contains every example that the documentation mentions", () => {
+  const pages = paths.filter((path) => path.endsWith(".md"));
+  const mentioned = pages.flatMap((page) => {
+    return readFileSync(join(ROOT, page), "utf8").match(/\bexamples\/[\w./-]*\w/g) ?? [];
+  });
+  expect(mentioned.length).toBeGreaterThan(0);
+  const isShipped = (name: string) => paths.some((path) => `${path}/`.startsWith(`${name}/`));
+  expect(mentioned.filter((name) => !isShipped(name))).toEqual([]);
+});
+
+it("either bundles a package or depends on it, but never both", () => {
+  const licenses = readFileSync(join(installed, "dist/THIRD-PARTY-LICENSES.txt"), "utf8");
+  const bundled = [...licenses.matchAll(/^(\S+) \d+\.\d+\.\d+ \(/gm)].map(([, name]) => name);
+  expect(bundled).toContain("zod");
+  const installedToo = Object.keys({ ...manifest.dependencies, ...manifest.peerDependencies });
+  expect(installedToo.filter((name) => bundled.includes(name))).toEqual([]);
+});
+
+it("runs a campaign on a worker thread, and lists the claims", () => {
+  const trial = (line: string) => node(join(installed, "bin/trial.js"), ...line.split(" "));
+  const campaign = trial("campaign healthy --seeds 1..2 --workers 1 --set duration=1s --json");
+  expect(JSON.parse(campaign)).toMatchObject({ trials: 2, held: 2 });
+  expect(trial("explain C-8")).toMatch(/unclean/i);
+});
+
+it("loads the main entries without any optional peer dependency, and shares classes between them", () => {
+  const script = `const { ScenarioError } = require("kafka-trial");
+    try { require("kafka-trial/testing").expectTrial("healthy", { set: { duration: "x" } }).toHold(); }
+    catch (error) { console.log(error instanceof ScenarioError); }`;
+  expect(node("-e", script)).toBe("true\n");
+});
+
+it.each(ENTRIES)("%s exports the same names to import and require", (entry) => {
+  link("fast-check");
+  const name = JSON.stringify(`kafka-trial${entry.slice(1)}`);
+  const print = (module: string) => `console.log(Object.keys(${module}).sort().join())`;
+  const imported = node("--input-type=module", "-e", print(`await import(${name})`));
+  expect(imported).toMatch(/\w/);
+  expect(node("-e", print(`require(${name})`))).toBe(imported);
+});
+
+it("has complete declarations, against which programs for earlier releases compile", () => {
+  link("fast-check", "@types/node");
+  const programs = ["programs/library.ts", "programs/testing.ts", "92f3d104/exports.ts"];
+  const files = programs.flatMap((program, i) =>
+    ["mts", "cts"].map((extension) => {
+      const file = join(project, `program${i}.${extension}`);
+      cpSync(join(ROOT, "lab/compatibility", program), file);
+      return file;
+    }),
   );
-  for (const name of [".", "./testing"]) {
-    const { require, types, default: module } = exports[name];
-    // TypeScript takes files below dist/types for modules, as this package.json says.
-    expect(types).toMatch(/^\.\/dist\/types\//);
-    expect(module).toMatch(/\.js$/);
-    expect(require.types).toMatch(/^\.\/dist\/types-commonjs\//);
-    expect(require.default).toMatch(/\.cjs$/);
+  const declarations = ENTRIES.map((entry) => join(installed, manifest.exports[entry].types));
+  const options = "--noEmit --strict --module nodenext --target es2023 --types node".split(" ");
+  const compiler = join(ROOT, "node_modules/typescript/bin/tsc");
+  try {
+    node(compiler, ...options, ...files, ...declarations);
+  } catch (error) {
+    expect.fail(String((error as { stdout: string }).stdout));
   }
 });

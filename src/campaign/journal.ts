@@ -11,6 +11,7 @@ import { lossesOf } from "../trial/losses.ts";
 import { statusOf } from "../trial/status.ts";
 import { type Outside, withKind } from "../checks/waivers/outside.ts";
 import type { Override } from "../scenario/overrides.ts";
+import type { Expected } from "../scenario/scenario.ts";
 import type { Verdict } from "../trial/result.ts";
 import { withFormerNames } from "../util/former-names.ts";
 import { UsageError } from "../util/usage-error.ts";
@@ -28,6 +29,10 @@ export interface JournalHeader {
   readonly arguments?: readonly string[];
   /** Digest of each scenario's text: a changed one is another campaign. */
   readonly texts?: readonly string[];
+  /** The content digest of each scenario. Earlier releases did not write it. */
+  readonly contents?: readonly string[];
+  /** The `expect:` block of each scenario, so that a summary does not need the files. */
+  readonly expectations?: readonly Expected[];
   readonly overrides?: readonly Override[];
   readonly budgetMs?: number | null;
   readonly failOn?: readonly string[];

@@ -17,7 +17,6 @@ const SAME = {
   seeds: "other seeds",
   variant: "another variant",
   scenarios: "other scenarios",
-  texts: "other versions of its scenario files",
   overrides: "other settings",
   failOn: "other demands",
 } as const;
@@ -72,6 +71,10 @@ function checkSame(
   for (const [key, what] of Object.entries(SAME)) {
     const field = key as keyof WrittenHeader;
     if (text(header[field]) !== text(other[field])) refuse(what);
+  }
+  const versions = ({ contents, texts }: WrittenHeader) => text(contents ?? texts);
+  if (header.tool.build === other.tool.build && versions(header) !== versions(other)) {
+    refuse("other versions of its scenario files");
   }
   if (header.tool.build !== other.tool.build) {
     refuse(`of build ${header.tool.build}, where ${other.tool.build} was expected: another build`);

@@ -68,7 +68,9 @@ function runSeed(
       virtualMicros,
       wallMs,
       failureFile:
-        failed && !endedEarly ? formatFailureFile(failureFile(result, TOOL, overrides)) : null,
+        failed && !endedEarly
+          ? formatFailureFile(failureFile(result, TOOL, overrides, process.cwd()))
+          : null,
     };
   } catch (error) {
     if (error instanceof ScenarioError) throw error;

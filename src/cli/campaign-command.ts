@@ -36,8 +36,6 @@ export interface CampaignCommandOptions extends PlanOptions, RealOptions {
   readonly verdictOnly?: boolean;
   /** Redis URL for distributing trials to remote workers. */
   readonly queue?: string;
-  /** If false, only summarize the journal. */
-  readonly runs?: boolean;
   /** Settings to compare. See sweep-command.ts. */
   readonly with?: readonly string[];
   readonly json?: boolean;
@@ -89,7 +87,7 @@ export async function campaignCommandLine(
   const { real = null } = plan.header;
   const kafka =
     session.confirmation === null ? real : (realCode({ ...options, real: true }, io) ?? real);
-  if (kafka !== null) await provide(kafka, real !== null && options.queue !== undefined, io);
+  if (kafka !== null && options.runs !== false) await provide(kafka, real !== null && options.queue !== undefined, io);
   if (resumed !== null) {
     readJournalTrials(resumed.path, resumed.shown, (trial, at) => count(session, trial, at));
   }

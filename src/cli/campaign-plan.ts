@@ -1,5 +1,4 @@
 /** Builds a campaign's plan from the command line, or from the journal of an interrupted campaign. */
-import { createHash } from "node:crypto";
 import { relative, resolve } from "node:path";
 import {
   type JournalHeader,
@@ -16,12 +15,14 @@ import {
   shippedScenarios,
 } from "../campaign/library.ts";
 import { costOf, inOrderOfWorth, loadWithin } from "../campaign/quick-campaign.ts";
+import { contentDigest, hasChanged, textDigest } from "../campaign/scenario-digest.ts";
 import type { CampaignScenario } from "../campaign/schedule.ts";
 import { parseSeedRange, type SeedRange } from "../campaign/seeds.ts";
 import { parseShard, type Shard, shardWords } from "../campaign/shard.ts";
 import type { Store } from "../campaign/store.ts";
 import type { Override } from "../scenario/overrides.ts";
 import { type Expected, resolveScenario } from "../scenario/scenario.ts";
+import { ScenarioError } from "../scenario/scenario-error.ts";
 import type { SettingNote } from "../scenario/settings/read-settings.ts";
 import { UsageError } from "../util/usage-error.ts";
 import type { Io } from "./io.ts";
@@ -41,6 +42,8 @@ export interface PlanOptions extends SettingsOptions {
   readonly resume?: string | true;
   /** The real Kafka to run on (a release or a folder). Absent for the model. */
   readonly code?: string | null;
+  /** If false, the journal is only summarized and no trial runs. */
+  readonly runs?: boolean;
 }
 
 export interface LoadedScenario extends CampaignScenario {
@@ -133,7 +136,9 @@ function headerOf(plan: Omit<CampaignPlan, "header" | "resumed">): JournalHeader
     variant,
     scenarios: scenarios.map(({ name }) => name),
     arguments: scenarios.map(({ source }) => source.argument),
-    texts: scenarios.map(({ source }) => digest(source.text)),
+    texts: scenarios.map(({ source }) => textDigest(source.text)),
+    contents: scenarios.map(({ source }) => contentDigest(source)),
+    expectations: scenarios.map(({ expected }) => expected),
     overrides,
     failOn,
     budgetMs,
@@ -144,10 +149,6 @@ function headerOf(plan: Omit<CampaignPlan, "header" | "resumed">): JournalHeader
 export function rangeWords({ from, to }: SeedRange): string {
   if (to === Number.POSITIVE_INFINITY) return `${from}..`;
   return from === to ? String(from) : `${from}..${to}`;
-}
-
-function digest(text: string): string {
-  return createHash("sha256").update(text).digest("hex").slice(0, 16);
 }
 
 /** Removes duplicates, since several arguments may match the same file. */
@@ -220,16 +221,17 @@ function resumedPlan(
   const shown = typeof resume === "string" ? resume : relative(io.cwd, path);
   const header = readJournalHeader(path, shown);
   refuseRunning(path, shown);
-  const sources = findAll(
-    names.length > 0 ? names : (header.arguments ?? header.scenarios),
-    io.cwd,
-  );
   const range = parseSeedRange(header.seeds);
   const { overrides = [], failOn = [] } = header;
   const variant = readVariant(header.variant ?? undefined);
   const known = header.real === undefined ? store : null;
-  const loaded = load(sources, { range, variant, overrides, store: known });
-  checkSame(loaded, header, shown);
+  const loadAll = (all: readonly string[]) =>
+    load(findAll(all, io.cwd), { range, variant, overrides, store: known });
+  const loaded =
+    options.runs === false
+      ? summarized(header, loadAll, io)
+      : loadAll(names.length > 0 ? names : (header.arguments ?? header.scenarios));
+  if (options.runs !== false) checkSame(loaded, header, shown);
   const done = new Map(loaded.map(({ name }) => [name, { seeds: new Set<string>(), wallMs: 0 }]));
   const elapsedMs = readJournalTrials(path, shown, ({ trial }) => {
     const of = done.get(trial.scenario);
@@ -255,6 +257,31 @@ function resumedPlan(
   };
 }
 
+/**
+ * The scenarios of a journal that is only summarized. Their files may have changed or be missing. Journals
+ * of earlier releases lack the `expect:` blocks, so those are read from the files where that is possible.
+ */
+function summarized(
+  header: WrittenHeader,
+  loadAll: (names: readonly string[]) => LoadedScenario[],
+  io: Io,
+): LoadedScenario[] {
+  return header.scenarios.map((name, i) => {
+    const argument = header.arguments?.[i] ?? name;
+    let expected = header.expectations?.[i];
+    try {
+      expected ??= loadAll([argument])[0]?.expected;
+    } catch (error) {
+      if (!(error instanceof UsageError || error instanceof ScenarioError)) throw error;
+      io.err(`warning: ${argument} cannot be loaded, so its expectations are not checked\n`);
+    }
+    const source = { argument, file: argument, text: "" };
+    const unused = { cost: 0, weight: 1, knownSeeds: [] };
+    const expects = { expected: expected ?? {}, expectedOutside: expected?.outside ?? [] };
+    return { name, source, overrides: header.overrides ?? [], ...unused, ...expects };
+  });
+}
+
 function doneOf(done: CampaignScenario["done"]): Pick<CampaignScenario, "done"> {
   return done === undefined ? {} : { done };
 }
@@ -270,8 +297,7 @@ function checkSame(loaded: readonly LoadedScenario[], header: WrittenHeader, sho
   for (const { name, source } of loaded) {
     const at = header.scenarios.indexOf(name);
     if (at < 0) throw new UsageError(`--resume ${shown}: the campaign is not about ${name}`);
-    const text = header.texts?.[at];
-    if (text === undefined || text === digest(source.text)) continue;
+    if (!hasChanged(source, header, at)) continue;
     throw new UsageError(
       `--resume ${shown}: ${source.file} has changed since, and what was found is of the old one. Start again.`,
     );

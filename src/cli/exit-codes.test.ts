@@ -2,23 +2,17 @@
 import { execFileSync } from "node:child_process";
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
-import { pathToFileURL } from "node:url";
 import { afterAll, expect, test } from "vitest";
 import { TestFolder } from "./testing/captured.ts";
 
 const folder = new TestFolder();
 afterAll(() => folder.remove());
 
-const MAIN = pathToFileURL(resolve(import.meta.dirname, "main.ts")).href;
-const TSX = pathToFileURL(resolve("node_modules/tsx/dist/loader.mjs")).href;
-folder.write(
-  "trial.mjs",
-  `const { main } = await import(${JSON.stringify(MAIN)});\nprocess.exitCode = await main();\n`,
-);
+const BIN = resolve(import.meta.dirname, "../../bin/trial.js");
 
 /** In bash, where \`trial\` is the command; returns what it prints. */
 function bash(script: string): string {
-  const trial = `trial() { ${process.execPath} --import ${TSX} trial.mjs "$@"; }`;
+  const trial = `trial() { ${process.execPath} ${BIN} "$@"; }`;
   const options = { cwd: folder.path, encoding: "utf8" } as const;
   return execFileSync("bash", ["-c", `${trial}\n${script}`], { ...options, stdio: "pipe" });
 }

@@ -1,13 +1,14 @@
 /** Resolves a command's argument to a trial: either a failure file, or a scenario with a seed. */
 import { realpathSync } from "node:fs";
 import { dirname, join, relative, resolve } from "node:path";
-import { findScenario, parseSource, readText, shippedScenarios } from "../campaign/library.ts";
+import { findScenario, parseSource, shippedScenarios } from "../campaign/library.ts";
 import { refuseTooLarge } from "../campaign/memory.ts";
+import { readFailureFile } from "../campaign/read-failure.ts";
 import { Store } from "../campaign/store.ts";
 import type { Override } from "../scenario/overrides.ts";
 import { type ResolvedScenario, resolveScenario } from "../scenario/scenario.ts";
 import { recordedTrial } from "../serve/server/recorded-trial.ts";
-import { type FailureFile, parseFailureFile } from "../trial/failure-file.ts";
+import type { FailureFile } from "../trial/failure-file.ts";
 import { scenarioText } from "../trial/shrink/regression.ts";
 import type { TrialOptions } from "../trial/trial.ts";
 import { UsageError } from "../util/usage-error.ts";
@@ -41,7 +42,7 @@ export function readFailureArgument(
     if ((options[name] ?? []).length === 0) continue;
     throw new UsageError(`--${name}: only applies to a scenario; a failure file cannot be changed`);
   }
-  return parseFailureFile(readText(resolve(io.cwd, argument), argument, "failure file"), argument);
+  return readFailureFile(argument, io.cwd);
 }
 
 /**

@@ -1,8 +1,7 @@
 /** `trial replay`: repeats the trial in a failure file, and reports whether it still runs the same way. */
-import { resolve } from "node:path";
-import { readText } from "../campaign/library.ts";
+import { readFailureFile } from "../campaign/read-failure.ts";
 import { TOOL } from "../campaign/version.ts";
-import { type FailureFile, parseFailureFile } from "../trial/failure-file.ts";
+import type { FailureFile } from "../trial/failure-file.ts";
 import type { TrialResult } from "../trial/result.ts";
 import { runJson } from "../ui/report/files/json.ts";
 import { replayCommands } from "../ui/report/terminal/commands.ts";
@@ -29,7 +28,7 @@ export async function replayCommandLine(
 ): Promise<ExitCode> {
   const output = outputOf(options, io);
   const log = readLog(options.log);
-  const file = parseFailureFile(readText(resolve(io.cwd, path), path, "failure file"), path);
+  const file = readFailureFile(path, io.cwd);
   const trial = await trialOfFile(file, io);
   const executed = execute(trial, { log, verify: false }, output);
   const { result, wallMs } = executed;

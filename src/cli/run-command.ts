@@ -163,7 +163,7 @@ function writeFailureFile(
   out: string | undefined,
   io: Io,
 ): string | null {
-  const text = formatFailureFile(failureFile(result, TOOL, overrides));
+  const text = formatFailureFile(failureFile(result, TOOL, overrides, process.cwd()));
   if (out !== undefined) {
     try {
       writeFileSync(resolve(io.cwd, out), text);

@@ -133,7 +133,7 @@ function record(
   const { scenario, seed, variant } = result;
   const store = new Store(io.cwd);
   const name = variant === null ? seed : `${seed}+${variant}`;
-  const parts = failureFileParts(failureFile(result, TOOL, overrides));
+  const parts = failureFileParts(failureFile(result, TOOL, overrides, process.cwd()));
   const recorded = store.writeRecording(scenario.name, name, parts);
   warnAboutStore(store, io);
   return recorded;

@@ -199,7 +199,7 @@ function writeFiles(result: ShrinkResult, argument: string, io: Io): Shrunk {
   const { scenario, seed, variant, target, finding } = result;
   const trial = { scenario: { scenario, drawn: [] }, seed, variant };
   const whole = runTrial(trial);
-  const text = formatFailureFile(failureFile(whole, TOOL));
+  const text = formatFailureFile(failureFile(whole, TOOL, [], process.cwd()));
   const store = new Store(io.cwd);
   const file = store.writeFailure(scenario.name, seed, variant, text);
   const path = file === null ? null : join(dirname(resolve(io.cwd, file)), "scenario.yaml");

@@ -1,12 +1,12 @@
 /** `trial view`: writes a trial's report as a self-contained HTML page. */
 import { resolve } from "node:path";
-import { findScenario, parseSource, readText, shippedScenarios } from "../campaign/library.ts";
+import { findScenario, parseSource, shippedScenarios } from "../campaign/library.ts";
+import { readFailureFile } from "../campaign/read-failure.ts";
 import { folderName } from "../campaign/store.ts";
 import { TOOL } from "../campaign/version.ts";
 import type { Override } from "../scenario/overrides.ts";
 import { resolveScenario } from "../scenario/scenario.ts";
 import { recordedTrial } from "../serve/server/recorded-trial.ts";
-import { parseFailureFile } from "../trial/failure-file.ts";
 import { headlineLine } from "../ui/report/terminal/summary-lines.ts";
 import { paint } from "../ui/report/terminal/text.ts";
 import type { TrialResult } from "../trial/result.ts";
@@ -137,7 +137,7 @@ function fromFailure(path: string, options: ViewOptions, io: Io): Viewed {
       );
     }
   }
-  const file = parseFailureFile(readText(resolve(io.cwd, path), path, "failure file"), path);
+  const file = readFailureFile(path, io.cwd);
   const { seed, variant, scenario, real } = file;
   const overrides = [...file.overrides, ...realWords(real)];
   const shipped = shippedScenarios().includes(scenario.name);

@@ -23,8 +23,8 @@ export type Decompress = (
   bytes: Uint8Array,
 ) => Uint8Array;
 
-export const LOG_APPEND_TIME = 8;
-export const TRANSACTIONAL = 16;
+const LOG_APPEND_TIME = 8;
+const TRANSACTIONAL = 16;
 export const CONTROL = 32;
 /** Size of the base offset and length fields, which a batch's length does not include. */
 export const OVERHEAD = 12;
@@ -67,54 +67,70 @@ export function readBatches(bytes: Uint8Array, decompress: Decompress): WholeBat
   return batches;
 }
 
-function readBatch(bytes: Uint8Array, decompress: Decompress): WholeBatch {
+/** Splits stored or fetched bytes into batches. An incomplete last batch is left out. */
+export function splitBatches(bytes: Uint8Array): Uint8Array[] {
+  const batches: Uint8Array[] = [];
+  for (let at = 0; bytes.length - at >= HEADER; ) {
+    const length = new Reader(bytes, at + 8).int32() + OVERHEAD;
+    if (length < HEADER || length > bytes.length - at) break;
+    batches.push(bytes.subarray(at, at + length));
+    at += length;
+  }
+  return batches;
+}
+
+/** Whether the checksum of a single batch matches its contents. */
+export function isIntact(batch: Uint8Array): boolean {
+  return (
+    new Reader(batch, CHECKED_FROM - 4).uint32() === crc32c(batch.subarray(CHECKED_FROM)) >>> 0
+  );
+}
+
+/** Decodes the header of a single batch without validating it. `body` holds the records, still compressed. */
+export function readBatchHeader(bytes: Uint8Array) {
   const reader = new Reader(bytes);
   const baseOffset = reader.int64();
   reader.skip(4);
   const partitionLeaderEpoch = reader.int32();
   const magic = reader.int8();
+  const crc = reader.uint32() | 0;
+  const attributes = reader.int16();
+  const fields: Omit<RecordBatch, "records" | "cleaned"> = {
+    baseOffset,
+    partitionLeaderEpoch,
+    lastOffsetDelta: reader.int32(),
+    baseTimestamp: reader.int64(),
+    maxTimestamp: reader.int64(),
+    producerId: reader.int64(),
+    producerEpoch: reader.int16(),
+    baseSequence: reader.int32(),
+    isTransactional: (attributes & TRANSACTIONAL) !== 0,
+    isControl: (attributes & CONTROL) !== 0,
+    timestampType: (attributes & LOG_APPEND_TIME) === 0 ? "CreateTime" : "LogAppendTime",
+    sizeInBytes: bytes.length,
+    crc,
+  };
+  const count = reader.int32();
+  const compression = COMPRESSIONS[attributes & 7];
+  return { fields, magic, attributes, count, compression, body: reader.take(reader.remaining) };
+}
+
+function readBatch(bytes: Uint8Array, decompress: Decompress): WholeBatch {
+  const { fields, magic, count, compression, body } = readBatchHeader(bytes);
+  const { lastOffsetDelta, baseTimestamp } = fields;
   if (magic !== MAGIC) {
     throw new BatchError("UNSUPPORTED_FOR_MESSAGE_FORMAT", `message format v${magic}, not v2`);
   }
-  const crc = reader.uint32();
-  if (crc !== crc32c(bytes.subarray(CHECKED_FROM))) {
-    throw new BatchError("CORRUPT_MESSAGE", "checksum mismatch");
-  }
-  const attributes = reader.int16();
-  const lastOffsetDelta = reader.int32();
-  const baseTimestamp = reader.int64();
-  const maxTimestamp = reader.int64();
-  const producerId = reader.int64();
-  const producerEpoch = reader.int16();
-  const baseSequence = reader.int32();
-  const count = reader.int32();
-  const compression = COMPRESSIONS[attributes & 7];
+  if (!isIntact(bytes)) throw new BatchError("CORRUPT_MESSAGE", "checksum mismatch");
   if (compression === undefined) throw new BatchError("CORRUPT_MESSAGE", "unknown compression");
   if (lastOffsetDelta !== count - 1) {
     throw new BatchError("INVALID_RECORD", `${count} records for ${lastOffsetDelta + 1} offsets`);
   }
-  const body = reader.take(reader.remaining);
   const plain = () => (compression === "none" ? body : decompress(compression, body));
   checkRecords(plain(), count);
   const records = lazyRecords(count, () => readRecords(plain(), count, baseTimestamp));
   ORIGINALS.set(records, bytes);
-  return {
-    baseOffset,
-    partitionLeaderEpoch,
-    lastOffsetDelta,
-    producerId,
-    producerEpoch,
-    baseSequence,
-    isTransactional: (attributes & TRANSACTIONAL) !== 0,
-    isControl: (attributes & CONTROL) !== 0,
-    timestampType: (attributes & LOG_APPEND_TIME) === 0 ? "CreateTime" : "LogAppendTime",
-    baseTimestamp,
-    maxTimestamp,
-    records,
-    sizeInBytes: bytes.length,
-    crc: crc | 0,
-    cleaned: null,
-  };
+  return { ...fields, records, cleaned: null };
 }
 
 /** Validates the records, so that decoding them later cannot fail. Throws BatchError. */

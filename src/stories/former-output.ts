@@ -12,6 +12,7 @@ const REWORDED: readonly (readonly [former: RegExp, current: string])[] = [
   [/: gives up /, ": revoked "],
   [/: has lost /, ": lost "],
   [/ looks for a leader/, " has no leader"],
+  [/( in epoch \d+), without a vote$/, "$1 as an observer"],
   [/, without a vote$/, ", not a voter"],
   [/ has nobody to follow in /, " has no leader to follow in "],
   [/ has ISR (\S+) of (\S+) committed$/, " commits ISR $1 of $2"],
@@ -19,6 +20,15 @@ const REWORDED: readonly (readonly [former: RegExp, current: string])[] = [
   [/ cuts its log to (\S+ \(TRUNC\))$/, " truncates its log to $1"],
   [/ takes a snapshot at (\S+ \(SNAP\))$/, " installs a snapshot at $1"],
   [/: refused with /, ": rejected with "],
+  [/ stands for election in /, " starts an election in "],
+  [/ asks whether it would be elected$/, " starts a pre-vote"],
+  [/ leads the quorum no more /, " resigns as quorum leader "],
+  [/ begins anew with a snapshot of /, " installs a snapshot from "],
+  [/: it was not heard of for its session time-out$/, ": its session timed out"],
+  [/: it asked for it$/, ": it requested fencing"],
+  [/: it stops$/, ": it is shutting down"],
+  [/, and never sees the change before the last$/, ", skipping 1 intermediate change"],
+  [/, and never sees (\d+) changes before the last$/, ", skipping $1 intermediate changes"],
 ];
 
 /** Whether a printed line matches an expected line, in the current wording or in an earlier one. */

@@ -55,6 +55,8 @@ export interface FailureFile {
   readonly startDate?: number;
   /** Kafka's own code on which it ran: a release, or the folder of its jars; absent: the model. */
   readonly real?: string;
+  /** The directory that the scenario's relative file paths start from. Absent if it names no files. */
+  readonly directory?: string;
 }
 
 /** Bytes as pairs of hex digits. */
@@ -144,15 +146,22 @@ const schema = z.strictObject({
   scenario: byEitherName(scenarioSchema),
   startDate: z.int().min(0).optional(),
   real: z.string().min(1).optional(),
+  directory: z.string().optional(),
   inputs: z.array(inputSchema).optional(),
 });
 
+/**
+ * Builds the failure file of a trial. `overrides` are the settings that it ran with, and `directory` is the
+ * working directory, which lets `trial replay` find the scenario's applications from anywhere.
+ */
 export function failureFile(
   result: TrialResult,
   tool: ToolVersion,
   overrides: readonly Override[] = [],
+  directory?: string,
 ): FailureFile {
-  const { inputs = [], startDate, real } = result;
+  const { inputs = [], startDate, real, scenario } = result;
+  const namesFiles = scenario.apps.length + scenario.checks.length > 0;
   return {
     format: FAILURE_FORMAT,
     formatVersion: inputs.length === 0 ? FAILURE_FORMAT_VERSION : WITH_INPUTS,
@@ -168,10 +177,26 @@ export function failureFile(
     overrides: overrides.map(({ key, value }) => ({ key, value })),
     drawn: result.drawn,
     plan: planToJson(result.plan),
-    scenario: result.scenario,
+    scenario,
+    ...(namesFiles && directory !== undefined ? { directory } : {}),
     ...(startDate === undefined ? {} : { startDate }),
     ...(real === undefined ? {} : { real }),
     ...(inputs.length === 0 ? {} : { inputs }),
+  };
+}
+
+/** Returns the scenario with `change` applied to the paths of its applications, checks and init scripts. */
+export function mapScenarioPaths(scenario: Scenario, change: (path: string) => string): Scenario {
+  const { apps, checks, services } = scenario;
+  return {
+    ...scenario,
+    apps: apps.map((app) => ({ ...app, module: change(app.module) })),
+    checks: checks.map((path) => change(path)),
+    ...(services && {
+      services: services.map((one) =>
+        one.init ? { ...one, init: one.init.map((path) => change(path)) } : one,
+      ),
+    }),
   };
 }
 

@@ -1,0 +1,117 @@
+/**
+ * Journals, failure files, histories, stories and exports of earlier releases still work. Each folder that is
+ * named after a commit holds files that this release wrote. Never edit them.
+ */
+import { cpSync, mkdirSync, readdirSync, readFileSync, renameSync, symlinkSync } from "node:fs";
+import { join } from "node:path";
+import { afterEach, beforeEach, describe, expect, test } from "vitest";
+import { TestFolder } from "../../src/cli/testing/captured.ts";
+import * as library from "../../src/index.ts";
+import { runStory } from "../../src/stories/story.ts";
+import * as testing from "../../src/testing.ts";
+
+const fixture = (name: string) => join(import.meta.dirname, name);
+const read = (name: string) => readFileSync(fixture(name), "utf8");
+
+let folder: TestFolder;
+beforeEach(() => {
+  folder = new TestFolder();
+});
+afterEach(() => folder.remove());
+
+async function json(...words: string[]) {
+  const { code, out, err } = await folder.trial(...words, "--json");
+  expect(out, err).not.toBe("");
+  return { code, ...JSON.parse(out) };
+}
+
+describe("journals", () => {
+  test.each([
+    [["files/journal.ndjson"], 4],
+    [["e450b7f3/journal.ndjson"], 8],
+    [["92f3d104/shard-1.ndjson", "92f3d104/shard-2.ndjson"], 4],
+    [["92f3d104/swarm.ndjson"], 3],
+  ])("%j merge into a summary of %i trials", async (names, trials) => {
+    const paths = names.map(fixture);
+    expect(await json("merge", ...paths)).toMatchObject({ code: 0, trials, held: trials });
+    expect(await folder.trial("merge", ...paths, "--verbose")).toMatchObject({ code: 0, err: "" });
+  });
+
+  test.each([
+    ["e450b7f3/journal.ndjson", 8],
+    ["92f3d104/shard-1.ndjson", 2],
+  ])("%s resumes although the scenarios were reworded", async (name, trials) => {
+    folder.write("cut.ndjson", `${read(name).split("\n").slice(0, 2).join("\n")}\n`);
+    const summary = await json("campaign", "--resume", "cut.ndjson", "--workers", "0");
+    expect(summary).toMatchObject({ code: 0, trials, held: trials });
+  });
+
+  test("only a change that affects trials prevents --resume, and none prevents merge", async () => {
+    const scenario = (description: string, rate: number) =>
+      `# ${description}\nname: own\ndescription: ${description}\nduration: 1s\n` +
+      `topics: [{ name: t }]\nproducers: [{ rate: ${rate} }]\nexpect: { verdict: violated }\n`;
+    folder.write("own.yaml", scenario("first", 5));
+    await folder.trial("campaign", "own.yaml", "--seeds", "1", "--workers", "0");
+    const journals = join(folder.path, "store/campaigns");
+    const journal = join(journals, readdirSync(journals)[0] as string);
+    const resume = () => folder.trial("campaign", "--resume", journal, "--workers", "0");
+
+    folder.write("own.yaml", scenario("second", 5));
+    expect((await resume()).code).toBe(1);
+    folder.write("own.yaml", scenario("second", 6));
+    expect(await resume()).toMatchObject({ code: 64, err: expect.stringContaining("has changed") });
+    renameSync(join(folder.path, "own.yaml"), join(folder.path, "gone.yaml"));
+    // The journal remembers that a violation was expected.
+    expect(await json("merge", journal)).toMatchObject({ code: 1, trials: 1, held: 1 });
+  });
+});
+
+describe("failure files and histories", () => {
+  test.each([
+    ["92f3d104/known-bug.json", 0],
+    ["92f3d104/application.json", 1],
+  ])("%s replays with the same verdict", async (name, code) => {
+    const replayed = await json("replay", fixture(name));
+    expect(replayed).toMatchObject({ code, replay: { sameVerdict: true } });
+  });
+
+  test("a failure file finds its applications from another working directory", async () => {
+    const project = join(folder.path, "project");
+    mkdirSync(join(project, "store"), { recursive: true });
+    cpSync(join(import.meta.dirname, "../../examples/orders"), join(project, "app"), {
+      recursive: true,
+    });
+    const file = JSON.parse(read("92f3d104/application.json").replaceAll("examples/orders", "app"));
+    const seen = { code: 1, replay: { sameVerdict: true } };
+    symlinkSync(join(import.meta.dirname, "../../node_modules"), join(project, "node_modules"));
+
+    folder.write("project/store/inside.json", JSON.stringify(file));
+    expect(await json("replay", "project/store/inside.json")).toMatchObject(seen);
+    folder.write("outside.json", JSON.stringify({ ...file, directory: project }));
+    expect(await json("replay", "outside.json")).toMatchObject(seen);
+    folder.write("lost.json", JSON.stringify(file));
+    const lost = await folder.trial("replay", "lost.json");
+    expect(lost).toMatchObject({
+      code: 64,
+      err: expect.stringContaining("cannot find app/shop.js"),
+    });
+  });
+
+  test("a history passes its check", async () => {
+    expect(await json("check", fixture("92f3d104/history.ndjson"))).toMatchObject({ code: 0 });
+  });
+});
+
+test("every exported value still exists and has the same kind", () => {
+  const kinds = (module: object) =>
+    Object.fromEntries(Object.entries(module).map(([name, value]) => [name, typeof value]));
+  const now = { "kafka-trial": kinds(library), "kafka-trial/testing": kinds(testing) };
+  expect(now).toMatchObject(JSON.parse(read("92f3d104/exports.json")));
+});
+
+describe("stories in the wording of 92f3d104, without declared findings", () => {
+  const stories = read("92f3d104/stories.txt").split(/^== /m).slice(1);
+  test.each(stories.map((text) => [text.split("\n")[0], text]))("%s passes", (_, text) => {
+    expect(runStory(text as string).differences).toEqual([]);
+  });
+});

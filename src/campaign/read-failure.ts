@@ -1,0 +1,37 @@
+/** Reads a failure file and locates the application files that it refers to, from any working directory. */
+import { existsSync, realpathSync } from "node:fs";
+import { dirname, isAbsolute, resolve } from "node:path";
+import { isModule } from "../apps/node/source.ts";
+import { type FailureFile, mapScenarioPaths, parseFailureFile } from "../trial/failure-file.ts";
+import { UsageError } from "../util/usage-error.ts";
+import { packageRoot, readText } from "./library.ts";
+
+/**
+ * Paths in a failure file are relative to the directory in which the trial ran. This looks for them in the
+ * working directory, in the folders above the file (so a project may be moved or cloned), in the recorded
+ * directory, and among the shipped examples. Throws UsageError or ScenarioError.
+ */
+export function readFailureFile(argument: string, cwd: string): FailureFile {
+  const path = resolve(cwd, argument);
+  const file = parseFailureFile(readText(path, argument, "failure file"), argument);
+  const paths: string[] = [];
+  mapScenarioPaths(file.scenario, (one) => {
+    if (!isAbsolute(one)) paths.push(one);
+    return one;
+  });
+  const bases = [cwd, ...foldersAbove(realpathSync(path)), file.directory ?? cwd, packageRoot()];
+  const exists = (one: string) => existsSync(one) || isModule(one);
+  const base = bases.find((folder) => paths.every((one) => exists(resolve(folder, one))));
+  if (base === undefined) {
+    throw new UsageError(
+      `${argument}: cannot find ${paths.join(", ")}. Run this command in the project that has these files`,
+    );
+  }
+  if (base === process.cwd()) return file;
+  return { ...file, scenario: mapScenarioPaths(file.scenario, (one) => resolve(base, one)) };
+}
+
+function foldersAbove(path: string): string[] {
+  const parent = dirname(path);
+  return parent === path ? [] : [parent, ...foldersAbove(parent)];
+}
