@@ -27,7 +27,7 @@ async function json(...words: string[]) {
 
 describe("journals", () => {
   test.each([
-    [["files/journal.ndjson"], 4],
+    [["files/journal.ndjson"], 5],
     [["e450b7f3/journal.ndjson"], 8],
     [["92f3d104/shard-1.ndjson", "92f3d104/shard-2.ndjson"], 4],
     [["92f3d104/swarm.ndjson"], 3],
