@@ -1,53 +1,57 @@
 name: swarm
 description: >-
-  Topology, configuration, load and faults are all drawn from the seed. Another cluster, another
-  way to break it, for every seed: the scenario to search with.
+  The seed chooses the topology, configuration, workload and faults, so every trial breaks a
+  different cluster in a different way. Use this scenario to search for bugs.
 mode: { pick: [zookeeper, kraft] }
-# Many short trials find more than few long ones: what decides is mostly what was drawn. Those with longer
-# time-outs go on for as many of them.
+# Many short trials find more bugs than a few long ones. Trials with longer timeouts run for longer.
 timeouts: { pick: [fast, fast, fast, fast, fast, fast, medium, default], with: pace }
 duration: { pick: ["8s", "10s", "12s", "15s", "20s", "30s", "30s", "60s"], with: pace }
-# A JoinGroup to a coordinator that has lost power waits for max.poll.interval.ms and 5 s more.
+# A JoinGroup to a coordinator that has lost power waits for max.poll.interval.ms plus 5 s.
 converge: { pick: ["1m", "1m", "1m", "1m", "1m", "1m", "2m", "6m"], with: pace }
 cluster:
   zookeeper: { pick: [1, 3, 3, 3, 5] }
   brokers: { pick: [3, 3, 3, 4, 5] }
   config:
     auto.leader.rebalance.enable: { pick: [true, true, true, false] }
-    # A deleted topic stays away until its operator makes it again.
+    # A deleted topic stays deleted until an operator recreates it.
     auto.create.topics.enable: false
-    # Leadership that moves while everybody lives and is in sync: the other way to change leaders.
+    # Preferred elections move leaders while all brokers are healthy.
     leader.imbalance.check.interval.seconds: { pick: [1, 1, 5, 300] }
-    # Generations of the protocol: ISR changes by the controller or by the leader, truncation by the
-    # fetch itself or by a question before it.
+    # Older protocols: the leader writes the ISR itself, and followers truncate before they fetch.
     feature.alterPartition: { pick: [true, true, false] }
     feature.truncationOnFetch: { pick: [true, true, false] }
-    # A follower that catches up step by step.
+    # Small fetches make a follower catch up in many steps.
     replica.fetch.max.bytes: { pick: [1048576, 1048576, 400] }
     replica.high.watermark.checkpoint.interval.ms: { pick: [500, 5000] }
-    # The smallest hold a few batches: a failure then meets several segments, flushed or not.
+    # The smallest segments hold a few batches, so a crash affects several of them.
     log.segment.bytes:
       pick: [600, 600, 600, 600, 600, 4000, 4000, 100000, 100000, 1073741824, 1073741824, 1073741824]
       with: danger
-    # What is known to be flushed is written down once a minute, by default: hardly ever in a trial.
+    # By default the recovery point is checkpointed once a minute, which is hardly ever in a trial.
     log.flush.offset.checkpoint.interval.ms: { pick: [200, 60000] }
+    # A broker that flushes every record must not lose one when it loses power. See nemesis.kinds.
+    log.flush.interval.messages:
+      pick: [&never 9223372036854775807, *never, *never, *never, *never, *never, 1, 1, 1, 1, 1, 1,
+             *never, *never, *never, *never]
+      with: hardware
     log.cleaner.backoff.ms: { pick: [1000, 5000] }
-    # Retention that overtakes followers, and sometimes consumers; generations before 3.7 and 3.3.
+    # Retention overtakes followers, and sometimes consumers.
     log.initial.task.delay.ms: { pick: [500, 5000] }
     log.retention.check.interval.ms: { pick: [1000, 3000, 300000] }
     log.retention.ms: { pick: [3000, 10000, 604800000, 604800000] }
+    # The behavior of releases before 3.7 and 3.3.
     feature.hwGatedByMinIsr: { pick: [true, true, true, true, true, true, false, false], with: generation }
     feature.isrEligibilityByLiveness: { pick: [true, true, true, false] }
-    # Only in KRaft, and in no generation in which the high watermark did not wait for min.insync.replicas.
+    # KRaft only. It requires a high watermark that waits for min.insync.replicas.
     eligible.leader.replicas.enable:
       pick: [true, true, true, false, false, false, false, false]
       with: generation
     kraft.version: { pick: [0, 1] }
-    # Snapshots every few decisions: whoever starts or lags goes on from one.
+    # With frequent snapshots, nodes that start or lag have to load one.
     metadata.log.max.record.bytes.between.snapshots: { pick: [3000, 20971520, 20971520, 20971520, 20971520] }
-    # Only where a group reads; many partitions load one after the other.
+    # Used only in trials with a consumer group. The partitions load one after another.
     offsets.topic.num.partitions: { pick: [1, 1, 5, 50] }
-    # Only where there are transactions.
+    # Used only in trials with transactions.
     transaction.state.log.num.partitions: { pick: [1, 1, 5, 50] }
 topics:
   - name: orders
@@ -77,12 +81,12 @@ consumers:
   - count: { between: [1, 2] }
     reassignEvery: { pick: ["3s", "1h"] }
     config: &reader
-      # A group learns of new partitions with its next metadata: within the time to converge.
+      # A group must learn of new partitions within the time allowed for convergence.
       metadata.max.age.ms: &metadata { pick: [5000, 20000] }
       isolation.level: &isolation
         pick: [read_uncommitted, read_uncommitted, read_uncommitted, read_uncommitted, read_committed]
         with: transactions
-  # In three trials of ten a group reads as well: in those with transactions, and in some others.
+  # Three trials in ten also have a consumer group, including all trials with transactions.
   - count: { pick: [0, 0, 0, 0, 0, 0, 0, 2, 3, 2], with: transactions }
     group: billing
     static: { pick: [false, false, true] }
@@ -94,13 +98,13 @@ consumers:
         - *reader
         - *reader
         - *reader
-        # Members that are expelled for one slow commit, and rebalances that wait for nobody.
+        # One slow commit gets these members expelled, and rebalances do not wait long.
         - metadata.max.age.ms: *metadata
           isolation.level: *isolation
           max.poll.interval.ms: 1500
           max.poll.records: 50
           heartbeat.interval.ms: 250
-# In one trial of five there are transactions: money moves, or a stream is processed.
+# One trial in five has transactions: either money transfers or stream processing.
 transfers:
   count: { pick: [0, 0, 0, 0, 0, 0, 0, 0, 3, 0], with: transactions }
   topic: { pick: [orders, payments] }
@@ -108,25 +112,25 @@ transfers:
   rate: { pick: [5, 20] }
   aborts: { pick: [10, 40] }
   config:
-    # Now and then the coordinator loses its patience.
+    # Sometimes the coordinator times a transaction out.
     transaction.timeout.ms: { pick: [60000, 60000, 3000] }
 streams:
   count: { pick: [0, 0, 0, 0, 0, 0, 0, 0, 0, 2], with: transactions }
   from: payments
   to: orders
   config:
-    # No batch of results is larger than the smallest segment: it would be refused for ever.
+    # A batch larger than the smallest segment would be rejected forever.
     producer.batch.size: 500
-# Some bugs need several things in a row, which hardly come together by themselves. In one trial of twelve the
-# power goes while logs that were cut are written anew, and disks are slow; in another one leaders hear late of
-# the ISR that they asked for, while its members come and go.
+# Some bugs need a sequence of faults that rarely happens by chance. Each sequence is in one trial of twelve.
 faults:
   pick:
+    # Brokers with slow disks lose power while they refill truncated logs.
     - - { partition: leader(payments-0), peers: servers, at: 2s, for: 3s }
       - { partition: leader(orders-0), peers: servers, at: 4s, for: 3s }
       - { slow-disk: brokers, by: 300ms, at: 1s, for: 1m }
       - { power-off: brokers, torn: always, when: replica(payments-0) refetches, after: 100ms, repeat: 4, for: 200ms }
       - { power-off: brokers, torn: always, when: replica(orders-0) refetches, after: 100ms, repeat: 4, for: 200ms }
+    # Leaders learn late that their ISR change succeeded, while replicas come and go.
     - - { delay-messages: brokers, type: AlterPartition.response, by: 1s, at: 1s, for: 1m }
       - { stop: any(isr(payments-0)), when: isr(payments-0) grows, repeat: 8, for: 500ms }
       - { stop: any(isr(orders-0)), when: isr(orders-0) grows, repeat: 8, for: 500ms }
@@ -140,11 +144,11 @@ faults:
       - { reset: servers, peers: servers, when: zk-server joins, after: 3ms, repeat: 4 }
     - []
     - []
-    # Coordinators move away and come back while requests to them are held up.
+    # Coordinators move away and come back while requests to them are delayed.
     - - { session-expiry: coordinator(billing), at: 2s }
       - { clog: coordinator(billing), peers: clients, direction: in, at: 2900ms, for: 2800ms }
       - { stop: coordinator(billing), at: 5s, for: 2s }
-    # Clients die while their transactions wait for an end, and some members are late for the next generation.
+    # Clients die while their transactions are ending, and some members are late for the next rebalance.
     - - { delay-messages: brokers, type: EndTxn.request, by: 2s, at: 4s, for: 500ms }
       - { kill: half(clients), at: 4500ms, for: 200ms }
       - { delay-messages: brokers, type: JoinGroup.request, by: 5s, at: 5s, for: 1m, rate: 30% }
@@ -152,31 +156,40 @@ faults:
     - []
   with: danger
 nemesis:
-  # Clients of transactions are struck as well.
+  # Transactional clients get faults too.
   clients: { pick: [false, false, false, false, true], with: transactions }
-  # In a short trial faults are dense anyway; who is struck all the time does nothing.
+  # Faults are dense in a short trial anyway, and a cluster that is always down does no work.
   intensity: { pick: [low, low, medium, high, low, low, medium, high, low, low, medium, high], with: danger }
-  # Strikes at dangerous moments find more in fewer seeds: docs/faults.md, "The nemesis".
+  # Faults that react to dangerous events find more bugs per seed. See docs/faults.md.
   reactive: eager
+  # Most trials stay where Kafka guarantees something. Of 16 trials, 6 have no power loss, 6 have it and flush
+  # every record, and 3 can lose unflushed records. Only one also has disks that ignore fsync and clocks that
+  # are set back; the scenario swarm-bad-hardware concentrates on those.
   kinds:
-    - kill
-    - stop
-    - power-off
-    - pause
-    - fast-restart
-    - partition
-    - clog
-    - latency
-    - loss
-    - reset
-    - session-expiry
-    - delay-messages
-    - slow-disk
-    - clock-offset
-    - clock-drift
-    - clock-jump
-    - lying-fsync
-# In one trial of ten an operator deletes records, read or not.
+    pick:
+      - &crashes
+        [kill, stop, pause, fast-restart, partition, clog, latency, loss, reset, session-expiry,
+         delay-messages, slow-disk, clock-drift]
+      - *crashes
+      - *crashes
+      - *crashes
+      - *crashes
+      - *crashes
+      - &power
+        [kill, stop, power-off, pause, fast-restart, partition, clog, latency, loss, reset, session-expiry,
+         delay-messages, slow-disk, clock-drift]
+      - *power
+      - *power
+      - *power
+      - *power
+      - *power
+      - *power
+      - *power
+      - *power
+      - [kill, stop, power-off, pause, fast-restart, partition, clog, latency, loss, reset, session-expiry,
+         delay-messages, slow-disk, clock-offset, clock-drift, clock-jump, lying-fsync]
+    with: hardware
+# In one trial of ten an operator deletes records, whether or not they have been read.
 admin:
   pick:
     - [{ at: 3s, delete-records: orders-0 }, { at: 6s, delete-records: orders-0 }]
@@ -189,6 +202,6 @@ admin:
     - []
     - []
     - []
-# In one trial of three operators are at work meanwhile.
+# In one trial of three, operators perform maintenance during the faults.
 maintenance:
   operations: { pick: [[0, 0], [0, 0], [1, 3]] }

@@ -236,7 +236,7 @@ export class Stream extends ClusterStream {
 
   // --- clients ----------------------------------------------------------------------------------------
 
-  sent(producer: string, value: string, attempt = 1): this {
+  sent(producer: string, value: string, attempt = 1, producerEpoch = -1): this {
     return this.state({
       kind: "RecordSent",
       producer,
@@ -244,7 +244,7 @@ export class Stream extends ClusterStream {
       key: null,
       value,
       producerId: -1,
-      producerEpoch: -1,
+      producerEpoch,
       sequence: -1,
       attempt,
     });

@@ -116,7 +116,7 @@ describe("data-losing failures [C-1]", () => {
     expect(late("powerOff", [2])).toEqual(["C-9", "C-9"]);
     expect(late("kill", [2])).toEqual([null, null]);
     // Broker 1 was there to keep it.
-    expect(late("powerOff", [1, 2])).toEqual(["C-32", null]);
+    expect(late("powerOff", [1, 2])).toEqual([null, null]);
   });
 
   it("excuse what its deposed predecessor answers while others have it, by how those lose it [C-9]", () => {
@@ -363,8 +363,8 @@ describe("a batch of which only the first record was committed", () => {
 describe("a high watermark from the checkpoint of a longer log [REP-101]", () => {
   it("excuses what is acknowledged on the strength of it [C-1]", () => {
     const story = (restored: boolean) => {
-      const stream = new Stream().committed("a").write(1, "b").kill(1);
-      stream.load(1, 2, [], restored ? 2 : 1);
+      const stream = new Stream().committed("a").write(1, "old").truncate(1, 1).write(1, "b");
+      stream.kill(1).load(1, 2, [], restored ? 2 : 1);
       return stream.answer(1, 1).clause("NoAcknowledgedWriteLost");
     };
     expect(story(true)).toBe("C-1");

@@ -17,7 +17,7 @@ describe("unclean election [C-8]", () => {
       expect([check, stream.clause(check)]).toEqual([check, "C-8"]);
     expect(stream.caught).toContain(LOST);
     const finding = stream.findings.find(({ check }) => check === LOST)!;
-    expect(stream.waivers.outside(finding)?.because).toMatch(/broker 2, .* at 0\.\d+s/);
+    expect(stream.waivers.outside(finding)?.because).toMatch(/broker 2 .* at 0\.\d+s/);
   });
 
   it("excuses what the uncleanly elected had lost while it was down", () => {

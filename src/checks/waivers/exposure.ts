@@ -28,8 +28,8 @@ export interface Exposure {
 }
 
 const SAMPLE_INTERVAL = 250 * MILLISECOND;
-/** A sample is exempt if any one of these checks would have been waived. */
-const LOSS_CHECKS = ["NoAcknowledgedWriteLost", "NoCommittedRecordLost"];
+const LOSS_CHECK = "NoCommittedRecordLost";
+/** A stall is exempt if either check would have been waived. */
 const STALL_CHECKS = ["WritesProceed", "Convergence"];
 /** The observations that can change what a sample finds. */
 const SAMPLED_ON = [
@@ -56,7 +56,7 @@ export class ExposureMeter {
   constructor(observers: Observers, ghost: KafkaGhost, ledger: Ledger) {
     this.#ghost = ghost;
     this.#ledger = ledger;
-    const sampled = [...LOSS_CHECKS, ...STALL_CHECKS];
+    const sampled = [LOSS_CHECK, ...STALL_CHECKS];
     ledger.onOpen((waiver) => {
       if (sampled.some((check) => waiver.waives({ check }))) this.#candidates.push(waiver);
     });
@@ -105,26 +105,26 @@ export class ExposureMeter {
   }
 
   #sample(partition: PartitionGhost, at: Micros): void {
-    const { committed, state } = partition;
-    const newest = committed.log.batches.at(-1);
+    const { committed, deletedBelow, assigned } = partition;
+    const newest = committed.end > deletedBelow ? committed.log.batches.at(-1) : undefined;
     this.#stall.total++;
     if (newest !== undefined) this.#loss.total++;
-    if (!this.#candidates.some(({ extent }) => (extent.partition ?? partition) === partition))
-      return;
-    const leader = state?.leader ?? -1;
-    const place = { topic: partition.topic, partition: partition.partition };
-    const about = {
-      at,
-      description: "",
-      observed: "",
-      ...place,
-      brokers: leader < 0 ? [] : [leader],
+    const { topic, partition: index } = partition;
+    const isWaived = (check: string, offset: number, writtenIn = -1, broker = -1): boolean => {
+      // Asking the ledger is slow, so first rule out the samples that no waiver can reach.
+      const mayCover = (waiver: Waiver): boolean =>
+        (waiver.extent.partition ?? partition) === partition &&
+        waiver.waives({ check }) &&
+        waiver.reaches(offset);
+      if (!this.#candidates.some(mayCover)) return false;
+      const about = { topic, partition: index, offset, writtenIn, brokers: [broker] };
+      return this.#ledger.find({ check, at, description: "", observed: "", ...about }) !== null;
     };
-    const isWaived = (checks: readonly string[], detail: Partial<Finding>): boolean =>
-      checks.some((check) => this.#ledger.find({ check, ...about, ...detail }) !== null);
-    if (isWaived(STALL_CHECKS, { offset: committed.end })) this.#stall.exempt++;
+    if (STALL_CHECKS.some((check) => isWaived(check, committed.end))) this.#stall.exempt++;
     if (newest === undefined) return;
-    const lost = { offset: committed.end - 1, writtenIn: newest.partitionLeaderEpoch };
-    if (isWaived(LOSS_CHECKS, lost)) this.#loss.exempt++;
+    // The record is lost when a replica is elected without it, so any one waived replica counts.
+    const epoch = newest.partitionLeaderEpoch;
+    if (assigned?.some((id) => isWaived(LOSS_CHECK, committed.end - 1, epoch, id)))
+      this.#loss.exempt++;
   }
 }

@@ -7,6 +7,7 @@
 import type { KafkaObservation, LogLoaded } from "../../model/kafka/observations.ts";
 import { NO_LEADER } from "../../protocol/constants.ts";
 import { type Micros, type Observers, formatTime as time } from "../../sim/index.ts";
+import type { ClusterFacts } from "../invariants/facts.ts";
 import type { KafkaGhost } from "../invariants/kafka-ghost.ts";
 import type { PartitionGhost } from "../invariants/partition-ghost.ts";
 import type { Disks } from "./disks.ts";
@@ -21,19 +22,12 @@ interface Former {
 
 export function watchFormerReplicas(
   observers: Observers,
+  facts: ClusterFacts,
   { ghost, ledger, disks }: { ghost: KafkaGhost; ledger: Ledger; disks: Disks },
 ): void {
   watchNobodyEligible(ghost, ledger);
   watchRemovedDisks(observers, { ghost, ledger, disks });
-  const lockedOut = new Set<number>();
-  observers.on<Fault>("ControllerFault", ({ caller, reason }, _node, at) => {
-    if (lockedOut.has(caller)) return;
-    lockedOut.add(caller);
-    const who = caller < 0 ? "a client" : `broker ${caller}`;
-    const because = `the controller gave up at ${time(at)} on a request of ${who}, as each of its successors does: ${reason}`;
-    const bug = reason.includes("has no replica of") ? "former-leader-not-a-replica" : undefined;
-    ledger.open("broker-locked-out", { at, because, bug });
-  });
+  watchLockouts(observers, facts, { ghost, ledger });
   const formers = new Map<PartitionGhost, Map<number, Former>>();
   ghost.onStateWritten((partition, { state, before, at, agreed }) => {
     const { isr, leader, eligible = [] } = state;
@@ -44,12 +38,12 @@ export function watchFormerReplicas(
         `broker ${leader} was eligible as leader of ${partition.name} when it was taken away at ` +
         `${time(elected.at)}, and deleted its log; it stayed eligible, was given back, and elected at ${time(at)}`;
       const extent = { at, because, partition, from: agreed[leader] ?? 0 };
-      const epochs = state.leaderEpoch;
+      const epochs = state.leaderEpoch - 1;
       ledger.open("former-replica-eligible", { ...extent, epochs, untilWhole: true });
     }
     for (const [id, { waiver }] of known) {
       if (eligible.includes(id)) continue;
-      waiver.until = Math.min(waiver.until, at);
+      waiver.close(at);
       known.delete(id);
     }
     for (const id of eligible) {
@@ -59,6 +53,39 @@ export function watchFormerReplicas(
       const extent = { at, because, partition, brokers: [id], checks };
       known.set(id, { at, waiver: ledger.open("former-replica-eligible", extent) });
       formers.set(partition, known);
+    }
+  });
+}
+
+/** The two exceptions that the controller is known to throw, by their messages. */
+const LOCKOUTS = [
+  { message: "eligible in a topic that is deleted", bug: "broker-locked-out" },
+  { message: "has no replica of", bug: "former-leader-not-a-replica" },
+] as const;
+
+/** Each retry of the request deposes the active controller, so the whole cluster is affected. */
+function watchLockouts(
+  observers: Observers,
+  { patience }: ClusterFacts,
+  { ghost, ledger }: { ghost: KafkaGhost; ledger: Ledger },
+): void {
+  const lockedOut = new Map<number, Waiver>();
+  const recovery = patience.election + patience.session;
+  observers.on<Fault>("ControllerFault", ({ caller, reason }, _node, at) => {
+    const bug = LOCKOUTS.find(({ message }) => reason.includes(message))?.bug;
+    if (bug === undefined || lockedOut.has(caller)) return;
+    const who = caller < 0 ? "a client" : `broker ${caller}`;
+    const because = `the controller failed on a request from ${who} at ${time(at)} and resigned: ${reason}`;
+    const waiver = ledger.open("broker-locked-out", { at, because, bug });
+    if (caller < 0) waiver.close(at + recovery);
+    else lockedOut.set(caller, waiver);
+  });
+  ghost.view.quorum.onCommitted(({ records }, at) => {
+    if (lockedOut.size === 0) return;
+    for (const record of records) {
+      if (record.type !== "BrokerRegistrationChange" || record.fenced !== false) continue;
+      lockedOut.get(record.brokerId)?.close(at + recovery);
+      lockedOut.delete(record.brokerId);
     }
   });
 }
@@ -80,6 +107,7 @@ function watchRemovedDisks(
       because,
       partition,
       from: loss.from,
+      epochs: partition.state.leaderEpoch,
       untilWhole: true,
     });
   });
@@ -98,7 +126,7 @@ function watchNobodyEligible(ghost: KafkaGhost, ledger: Ledger): void {
       eligible.length > 0 &&
       !eligible.some((id) => partition.assigned?.includes(id));
     if (leader !== NO_LEADER || isr.length > 0 || !(isForgotten || areStrangers)) {
-      if (known !== undefined) known.until = Math.min(known.until, at);
+      known?.close(at);
       open.delete(partition);
     } else if (known === undefined) {
       const who =

@@ -95,8 +95,8 @@ export const UNFOUNDED = [
 
 /** What a finding is about, besides the offset that it names. */
 type Aspect =
-  /** A record that nobody has read. */
-  | "gone"
+  /** One particular record: it was never read, is stored twice, or is out of order. */
+  | "record"
   /** All that a reader left out: each record must have its reason. */
   | "skip"
   /** Where a reader went on, too. */
@@ -105,7 +105,7 @@ type Aspect =
   | "difference";
 
 const ASPECTS: ReadonlyMap<string, Aspect> = new Map([
-  ...GONE.map((check) => [check, "gone"] as const),
+  ...[...GONE, ...ORDER, "duplicate"].map((check) => [check, "record"] as const),
   ...SKIPS.map((check) => [check, "skip"] as const),
   ...REPEATS.map((check) => [check, "repeat"] as const),
   ["LogMatching", "difference"],

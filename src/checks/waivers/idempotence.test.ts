@@ -21,7 +21,7 @@ function clause(stream: Stream, check: string, record: string, ...others: string
 
 describe("a leader that remembers one batch instead of five [PID-11] [PRD-13]", () => {
   const renumbered = (stream: Stream) => {
-    refuse(stream).sent("p1", "a", 2).write(1, "a", { sequence: 0, producerEpoch: 1 });
+    refuse(stream).sent("p1", "a", 2, 1).write(1, "a", { sequence: 0, producerEpoch: 1 });
     return clause(stream, "duplicate", "a");
   };
   const stored = () => new Stream({ producers }).committed().write(1, "a", { sequence: 0 });
@@ -32,14 +32,14 @@ describe("a leader that remembers one batch instead of five [PID-11] [PRD-13]", 
   });
 
   it("excuses a duplicate whatever was loaded later [C-38]", () => {
-    const stream = refuse(stored().kill(1).restart(1, 1)).sent("p1", "a", 2);
+    const stream = refuse(stored().kill(1).restart(1, 1)).sent("p1", "a", 2, 1);
     stream.write(1, "a", { sequence: 0, producerEpoch: 1 }).kill(1).restart(1, 2);
     expect(clause(stream, "duplicate", "a")).toBe("C-38");
   });
 
   it("excuses it after a batch that no retry can fix, too [PRD-12] [C-38]", () => {
     const refused = (error: number) => {
-      const stream = raise(stored().answer(1, -1, -1, error)).sent("p1", "a", 2);
+      const stream = raise(stored().answer(1, -1, -1, error)).sent("p1", "a", 2, 1);
       return clause(stream.write(1, "a", { sequence: 0, producerEpoch: 1 }), "duplicate", "a");
     };
     expect(refused(18)).toBe("C-38");
@@ -51,7 +51,9 @@ describe("a leader that remembers one batch instead of five [PID-11] [PRD-13]", 
     stream.write(1, "a", { sequence: 0 }).write(1, "b", { sequence: 1 });
     stream.sent("p1", "a").sent("p1", "b").kill(1).restart(1, 2);
     if (secondEpoch > 0) refuse(stream);
-    return stream.sent("p1", "a", 2).write(1, "a", { sequence: 0, producerEpoch: secondEpoch });
+    return stream
+      .sent("p1", "a", 2, secondEpoch)
+      .write(1, "a", { sequence: 0, producerEpoch: secondEpoch });
   };
 
   it("excuses what was on its way when the producer renumbered, too [C-38]", () => {
@@ -77,7 +79,7 @@ describe("a leader that does not know that it was deposed [REP-121] [PRD-12] [PR
     const taker = is.elected === false ? 1 : 2;
     stream.write(taker, "b", { sequence: 1 });
     if (is.refused !== false) stream.answer(1, -1, -1, 45);
-    raise(stream).sent("p1", "a", 2).write(taker, "a", { sequence: 0, producerEpoch: 1 });
+    raise(stream).sent("p1", "a", 2, 1).write(taker, "a", { sequence: 0, producerEpoch: 1 });
     return [clause(stream, "duplicate", "a"), clause(stream, "OrderPerKey", "b", "a")];
   };
 
@@ -102,7 +104,7 @@ describe("a leader that has taken too much since to remember what a former one s
     for (let i = 0; i < is.later; i++) stream.write(taker, `later ${i}`, { sequence: 2 + i });
     stream.sent("p1", "a", 2);
     if (is.refused !== false) stream.answer(taker, -1, -1, 45);
-    raise(stream).sent("p1", "b", 2).write(taker, "b", { sequence: 0, producerEpoch: 1 });
+    raise(stream).sent("p1", "b", 2, 1).write(taker, "b", { sequence: 0, producerEpoch: 1 });
     return clause(stream, "duplicate", "b");
   };
 
@@ -151,7 +153,7 @@ describe("a leader without any state of the producer [PID-2.5]", () => {
     const story = (first: number) => {
       const stream = new Stream({ producers }).committed().sent("p1", "late").sent("p1", "early");
       stream.write(1, "early", { sequence: first });
-      raise(stream).sent("p1", "late", 2).write(1, "late", { sequence: 0, producerEpoch: 1 });
+      raise(stream).sent("p1", "late", 2, 1).write(1, "late", { sequence: 0, producerEpoch: 1 });
       return clause(stream, "OrderPerKey", "early", "late");
     };
     expect(story(1)).toBe("C-38");

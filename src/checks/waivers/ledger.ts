@@ -61,6 +61,7 @@ interface Records {
   readonly partition?: PartitionGhost;
   readonly records: { has(value: string): boolean };
   readonly from?: number;
+  readonly to?: number;
 }
 
 /** Absent: until it is ended by who opened it. */
@@ -69,7 +70,7 @@ interface Span {
   /** Over as soon as all replicas are in sync again. */
   readonly untilWhole?: boolean;
   /** Whether it has come to that. */
-  readonly isReached?: () => boolean;
+  readonly isReached?: (partition: PartitionGhost | null) => boolean;
 }
 
 /** One of several shapes: what belongs to the others only is absent. */
@@ -95,6 +96,11 @@ export class Waiver {
   get bug(): BugName | undefined {
     const { bugs }: WaiverRow = WAIVERS[this.id];
     return this.extent.bug ?? bugs?.[0];
+  }
+
+  /** Ends the waiver at `at`, unless it ends earlier anyway. */
+  close(at: Micros): void {
+    this.until = Math.min(this.until, at);
   }
 
   because(finding: Finding): string {
@@ -135,7 +141,7 @@ export class Waiver {
       if (!lacking?.some((id) => brokers.includes(id))) return false;
     }
     if (this.names(finding)) return true;
-    if (records !== undefined && (aspect === "gone" || from === undefined)) return false;
+    if (records !== undefined && (aspect === "record" || from === undefined)) return false;
     if (aspect === "repeat" && wentOnAt !== undefined && !this.reaches(wentOnAt)) return false;
     return offset === undefined || this.reaches(offset);
   }
@@ -179,7 +185,7 @@ export class Ledger {
   /** All replicas of a partition are in sync again. */
   whole(partition: PartitionGhost, at: Micros): void {
     for (const waiver of this.#ofPartition.get(partition) ?? []) {
-      if (waiver.extent.untilWhole && waiver.until > at) waiver.until = at;
+      if (waiver.extent.untilWhole) waiver.close(at);
     }
   }
 
@@ -195,7 +201,10 @@ export class Ledger {
       const covering = open.filter((waiver) => waiver.covers(finding));
       const isOwn = (waiver: Waiver) =>
         waiver.extent.brokers !== undefined || waiver.names(finding);
-      return first(covering.filter(isOwn)) ?? first(covering);
+      // An unread record is blamed on a stall only if nothing explains why the record itself is gone.
+      const isDirect = (waiver: Waiver) =>
+        check !== "unseen" || waiver.waives({ check: "lost-write" });
+      return first(covering.filter(isOwn)) ?? first(covering.filter(isDirect)) ?? first(covering);
     }
     // Each record that a reader left out must have its reason.
     const reasons = new Set<Waiver>();
@@ -214,9 +223,9 @@ export class Ledger {
     const latest = isOver ? (life?.until ?? Number.POSITIVE_INFINITY) : at;
     const born = partition === null ? 0 : bornAt(partition, life?.from ?? at);
     const own = partition === null ? [] : (this.#ofPartition.get(partition) ?? []);
-    return [...own, ...this.#ofCluster].filter((waiver) => {
+    return own.concat(this.#ofCluster).filter((waiver) => {
       const { extent, until } = waiver;
-      if (!waiver.waives(finding) || extent.isReached?.() === false) return false;
+      if (!waiver.waives(finding) || extent.isReached?.(partition) === false) return false;
       if (extent.partition !== undefined && extent.at < born) return false;
       const isKnown = extent.at <= finding.at;
       if (extent.readers === "former") return isKnown && life != null && life.until !== null;

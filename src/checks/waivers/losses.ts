@@ -2,19 +2,23 @@
  * What clients see of records that were lost under a waiver: a record that is gone, offsets that mean
  * something else now, retries that the new log has no memory of. A loss without a waiver waives nothing.
  */
-import type { BecameLeader, LogLoaded } from "../../model/kafka/observations.ts";
+import type { BecameLeader, LogAppended, LogLoaded } from "../../model/kafka/observations.ts";
 import { type Micros, type Observers, formatTime as time } from "../../sim/index.ts";
 import { type Loss, lostValue } from "../invariants/committed-log.ts";
 import type { ClusterFacts } from "../invariants/facts.ts";
 import type { KafkaGhost } from "../invariants/kafka-ghost.ts";
 import type { PartitionGhost } from "../invariants/partition-ghost.ts";
 import { endOf } from "../invariants/replica-log.ts";
-import { GONE, REWRITTEN, SKIPS } from "./groups-of-checks.ts";
+import { GONE, MISSED, REWRITTEN, SKIPS } from "./groups-of-checks.ts";
 import type { Ledger, Waiver } from "./ledger.ts";
 import type { ReplicaFacts } from "./replicas.ts";
 import { WAIVERS } from "./table.ts";
 
+const TRANSACTION_LOG = "__transaction_state";
+
 export class Losses {
+  /** Partitions to which a transaction has written. */
+  readonly #transactional = new Set<PartitionGhost>();
   readonly #ledger: Ledger;
   readonly #replicas: ReplicaFacts;
   /** The topic that a stream application reads. */
@@ -43,6 +47,10 @@ export class Losses {
         this.#exposed.set(partition, [...known, ...eachBatch(loss)]);
         this.#again(partition, loss.at);
       }
+    });
+    observers.on<LogAppended>("LogAppended", (o) => {
+      if (o.asLeader && o.batch.isTransactional)
+        this.#transactional.add(ghost.partition(o.topic, o.partition));
     });
     observers.on<BecameLeader>("BecameLeader", (o, _node, at) => {
       this.#again(ghost.partition(o.topic, o.partition), at);
@@ -99,7 +107,7 @@ export class Losses {
       if (value !== null) records.add(value);
     }
     this.#ledger.open(id, { at, because, bug, partition, records, checks: GONE });
-    this.#ledger.open(id, { at, because, bug, partition, records, from, checks: REWRITTEN });
+    this.#ledger.open(id, { at, because, bug, partition, records, from, to, checks: REWRITTEN });
     // The answer for what was committed may wait for another partition of its request, and leave much later.
     const epochs = loss.batches.at(-1)?.partitionLeaderEpoch ?? -1;
     const answered = { from, to, epochs, checks: ["NoAcknowledgedWriteLost"] };
@@ -122,15 +130,30 @@ export class Losses {
       this.#ledger.open("members-forgotten", { at, because: replaced, partition });
     }
     const ofTransactions =
-      partition.topic === "__transaction_state" ||
+      partition.topic === TRANSACTION_LOG ||
       loss.batches.some(({ isTransactional }) => isTransactional);
-    if (ofTransactions) this.#ledger.open("transactions-torn", { at, because: replaced });
+    if (ofTransactions) this.#torn(partition, replaced, at);
     // Other records under the offsets of those that a stream application has done.
     else if (partition.topic === this.#streamed) {
       this.#ledger.open("transactions-torn", { at, because: replaced, checks: ["StreamedOnce"] });
     }
     if (this.#cutsToHighWatermark)
-      this.#ledger.open("two-histories", { at, because, partition, from });
+      this.#replicas.openTwoHistories({ at, because, partition, from });
+  }
+
+  /**
+   * Records lost from a data partition affect the transactions in that partition and the application's totals.
+   * Records lost from the transaction log affect every partition that takes part in transactions.
+   */
+  #torn(partition: PartitionGhost, because: string, at: Micros): void {
+    if (partition.topic !== TRANSACTION_LOG) {
+      this.#ledger.open("transactions-torn", { at, because, partition });
+      this.#ledger.open("transactions-torn", { at, because, checks: MISSED });
+      return;
+    }
+    const isReached = (other: PartitionGhost | null): boolean =>
+      other === null || other.topic.startsWith("__") || this.#transactional.has(other);
+    this.#ledger.open("transactions-torn", { at, because, isReached });
   }
 
   /** [C-42] Nobody has to have what was deleted: whatever shortened the leader's log will do. */
@@ -145,7 +168,7 @@ export class Losses {
     const because =
       `${words}; its log of ${partition.name} ends below what had been deleted up to ${to}, and ` +
       `offsets from ${from} on are given away anew`;
-    this.#ledger.open("offsets-reopened", { at, because, partition, from });
+    this.#ledger.open("offsets-reopened", { at, because, partition, from, to });
   }
 }
 

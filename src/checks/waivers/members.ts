@@ -23,7 +23,7 @@ type BrokerStarting = Extract<KafkaObservation, { kind: "BrokerStarting" }>;
 export function watchMembers(observers: Observers, ghost: KafkaGhost, ledger: Ledger): void {
   watchLateWrites(observers, ghost, ledger);
   watchLeaving(ghost, ledger);
-  watchOverwritten(ghost, ledger);
+  watchOverwritten(observers, ghost, ledger);
   watchDeletedMembers(observers, ghost, ledger);
   watchDeposed(observers, ghost, ledger);
   watchEmptiedLogs(observers, ghost, ledger);
@@ -50,8 +50,7 @@ function watchLateWrites(observers: Observers, ghost: KafkaGhost, ledger: Ledger
     madeIn(asked, partition, () => new Map()).set(proposal.broker, { proposal, at });
   });
   observers.on<BecameLeader>("BecameLeader", (o, _node, at) => {
-    const waiver = unreported.get(ghost.partition(o.topic, o.partition));
-    if (waiver !== undefined && waiver.until > at) waiver.until = at;
+    unreported.get(ghost.partition(o.topic, o.partition))?.close(at);
   });
   ghost.onStateWritten((partition, { state, at, fenced }) => {
     const { proposal, at: askedAt = at } = asked.get(partition)?.get(state.leader) ?? {};
@@ -97,7 +96,15 @@ function watchLeaving(ghost: KafkaGhost, ledger: Ledger): void {
 }
 
 /** Whoever adds partitions writes the whole topic, whatever it is by now [CTL-72]. */
-function watchOverwritten(ghost: KafkaGhost, ledger: Ledger): void {
+function watchOverwritten(observers: Observers, ghost: KafkaGhost, ledger: Ledger): void {
+  const open: Waiver[] = [];
+  // The next controller reads the assignment from ZooKeeper, after which the partition can recover.
+  observers.on("ControllerTookOver", (_o, _node, at) => {
+    for (const waiver of open.splice(0)) {
+      waiver.close(at);
+      ledger.open(waiver.id, { ...waiver.extent, at, untilWhole: true });
+    }
+  });
   ghost.view.onAssigned((view, before, { at, fenced, restored }) => {
     const { assignment } = view;
     if (fenced || restored || before === null || assignment === null) return;
@@ -107,7 +114,7 @@ function watchOverwritten(ghost: KafkaGhost, ledger: Ledger): void {
     const because =
       `partitions were added to ${view.topic} at ${time(at)} by a write that put the replicas [${has}] of ` +
       `${partition.name} back; its controller goes on with [${had}], to which it had reassigned them`;
-    ledger.open("reassignment-overwritten", { at, because, partition });
+    open.push(ledger.open("reassignment-overwritten", { at, because, partition }));
   });
 }
 
@@ -149,14 +156,22 @@ function watchDeposed(observers: Observers, ghost: KafkaGhost, ledger: Ledger): 
     const leads = madeIn(leaders, partition, () => new Map<number, number>());
     const before = leads.get(o.broker) ?? o.leaderEpoch;
     leads.set(o.broker, o.leaderEpoch);
-    // The next epoch leaves no room for another leader.
     if (o.leaderEpoch <= before + 1) return;
-    const election = partition.writes.findLast(({ state }) => state.leaderEpoch === o.leaderEpoch);
+    const writes = partition.writes.filter((write) => write.at >= bornAt(partition, at));
+    const successor = writes.findLast(({ state: { leader, leaderEpoch } }) => {
+      return (
+        leader >= 0 && leader !== o.broker && before < leaderEpoch && leaderEpoch < o.leaderEpoch
+      );
+    });
+    if (successor === undefined) return;
+    const election = writes.findLast(({ state }) => state.leaderEpoch === o.leaderEpoch);
     const because =
-      `broker ${o.broker} was deposed as leader of ${partition.name} in epoch ${before} and elected again ` +
-      `at ${time(election?.at ?? at)} without hearing of it: it went on counting copies that others had cut off`;
-    const from = election?.committedEnd ?? 0;
-    ledger.open("missed-deposition", { at, because, partition, from, untilWhole: true });
+      `broker ${o.broker} led ${partition.name} in epoch ${before}, was replaced by broker ` +
+      `${successor.state.leader} and reelected at ${time(election?.at ?? at)} without noticing, so it still ` +
+      "relies on its followers' old log end offsets";
+    // The followers' old positions cannot be beyond the end of its own log.
+    const offsets = { from: election?.committedEnd ?? 0, to: o.logEndOffset };
+    ledger.open("missed-deposition", { at, because, partition, ...offsets, untilWhole: true });
   });
   const hears = (o: BecameFollower | ReplicaStopped) => {
     leaders.get(ghost.partition(o.topic, o.partition))?.delete(o.broker);

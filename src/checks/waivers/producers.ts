@@ -2,13 +2,9 @@
  * Facts about producers: weak acknowledgements whose leader is gone, retries without idempotence, and
  * idempotent producers that a leader no longer knew. Records are told apart by their value.
  */
-import type {
-  ProducerIdAssigned,
-  RecordAcknowledged,
-  RecordSent,
-} from "../../model/clients/observations.ts";
-import type { BecameLeader, LogAppended, ProduceAnswered } from "../../model/kafka/observations.ts";
-import { type Micros, type Observers, SECOND, formatTime as time } from "../../sim/index.ts";
+import type { RecordAcknowledged, RecordSent } from "../../model/clients/observations.ts";
+import type { BecameLeader } from "../../model/kafka/observations.ts";
+import { type Micros, type Observers, formatTime as time } from "../../sim/index.ts";
 import type { Finding } from "../finding.ts";
 import { lostValue } from "../invariants/committed-log.ts";
 import type { ClusterFacts, ProducerFacts } from "../invariants/facts.ts";
@@ -16,33 +12,15 @@ import type { KafkaGhost } from "../invariants/kafka-ghost.ts";
 import type { PartitionGhost, StateWrite } from "../invariants/partition-ghost.ts";
 import type { FaultFact } from "./disks.ts";
 import { bornAt, type Ledger } from "./ledger.ts";
+import { METADATA_AGE, Renumberings } from "./renumberings.ts";
 import type { ReplicaFacts } from "./replicas.ts";
 import type { WaiverId } from "./table.ts";
-
-/** For so long a client may go on writing to an old leader [CLI-4]. */
-const METADATA_AGE = 60 * SECOND;
-/** For so long a record may be on its way [PRD-1]. */
-const DELIVERY_TIMEOUT = 120 * SECOND;
-/** The checks take no values from the model. */
-const OUT_OF_ORDER_SEQUENCE_NUMBER = 45;
-/** What no retry can fix: the batch fails, and those behind it are renumbered [PRD-12, PRD-13]. */
-const REFUSED_FOR_GOOD: ReadonlyMap<number, string> = new Map([
-  [10, "MESSAGE_TOO_LARGE"],
-  [18, "RECORD_LIST_TOO_LARGE"],
-  [32, "INVALID_TIMESTAMP"],
-  [87, "INVALID_RECORD"],
-]);
 
 interface Acknowledged {
   readonly offset: number;
   readonly at: Micros;
   /** Who led then, if it had the record. */
   readonly leader: number;
-}
-
-interface Fact {
-  readonly at: Micros;
-  readonly words: string;
 }
 
 /** Records of one partition of one topic, by value. */
@@ -56,11 +34,12 @@ interface SentByProducer {
   readonly troubled: Map<string, string>;
   /** Of producers without idempotence that have several requests in flight. */
   readonly loose: Map<string, ProducerFacts>;
+  /** When each of those was acknowledged. */
+  readonly looseUntil: Map<string, Micros>;
   /** Sent again, and how: without idempotence, and with it. */
   readonly again: Map<string, string>;
   readonly overtaken: Map<string, string>;
-  /** Idempotent ones, all of them; and those that were renumbered before. */
-  readonly retried: Map<string, string>;
+  /** Records of idempotent producers that a leader could not recognize as retries. */
   readonly renumbered: Map<string, string>;
 }
 
@@ -99,9 +78,9 @@ class SentRecords {
       unheard: new Map(),
       troubled: map(),
       loose: new Map(),
+      looseUntil: new Map(),
       again: map(),
       overtaken: map(),
-      retried: map(),
       renumbered: map(),
     };
     this.#sent.set(partition, own);
@@ -125,38 +104,42 @@ interface Parts {
 
 export function watchProducers(observers: Observers, facts: ClusterFacts, parts: Parts): void {
   const sent = new SentRecords(parts.ledger);
-  const renumberings = new Renumberings(observers, parts, sent);
-  watchRetries(observers, facts, { ...parts, sent, renumberings });
+  new Renumberings(observers, parts.ghost, (partition, value, because, at) => {
+    sent.of(partition, at).renumbered.set(value, because);
+  });
+  watchRetries(observers, facts, { ...parts, sent });
   new WeakAnswers(observers, parts, sent);
 }
 
 function watchRetries(
   observers: Observers,
   facts: ClusterFacts,
-  parts: Parts & { readonly sent: SentRecords; readonly renumberings: Renumberings },
+  parts: Parts & { readonly sent: SentRecords },
 ): void {
-  const { ghost, sent, renumberings } = parts;
+  const { ghost, sent } = parts;
   observers.on<RecordSent>("RecordSent", (o, _node, at) => {
     const producer = facts.producers.find(({ name }) => name === o.producer);
     if (producer === undefined || o.value === null || o.partition < 0) return;
-    if (o.attempt === 1 && (producer.idempotent || producer.maxInFlight <= 1)) return;
+    if (producer.idempotent || (o.attempt === 1 && producer.maxInFlight <= 1)) return;
     const own = sent.of(ghost.partition(o.topic, o.partition), at);
     if (o.attempt === 1) {
       own.loose.set(o.value, producer);
       return;
     }
     const again = `sent "${o.value}" again at ${time(at)}`;
-    if (producer.idempotent) {
-      own.retried.set(o.value, again);
-      const raise = renumberings.lastOf(o.producer, at);
-      if (raise !== null) own.renumbered.set(o.value, `${raise}; it ${again}`);
-      return;
-    }
     own.again.set(o.value, `producer ${producer.name} is not idempotent, and ${again}`);
     if (producer.maxInFlight <= 1) return;
     const words = `producer ${producer.name} is not idempotent, has up to ${producer.maxInFlight} requests in`;
     own.overtaken.set(o.value, `${words} flight, and ${again}`);
   });
+  if (facts.producers.some(({ idempotent }) => !idempotent)) {
+    observers.on<RecordAcknowledged>("RecordAcknowledged", (o, _node, at) => {
+      // With acks=0 a record is still in flight after it has been acknowledged.
+      if (o.value === null || o.partition < 0 || o.acks === 0) return;
+      const own = sent.known(ghost.partition(o.topic, o.partition));
+      if (own?.loose.has(o.value)) own.looseUntil.set(o.value, at);
+    });
+  }
   // Applications are known by what they send alone.
   observers.on<ApplicationSent>("ApplicationSent", (o, _node, at) => {
     if (o.attempt === 1 || o.idempotent || o.value === null) return;
@@ -232,6 +215,7 @@ class WeakAnswers {
     if (leader === null || weak === undefined || weak.size === 0) return;
     const records = new Map<string, string>();
     let from = Number.POSITIVE_INFINITY;
+    let to = 0;
     for (const [value, { offset, at: answered, leader: answering }] of weak) {
       if (leader.log.valueAt(offset) === value) {
         // A deposed leader may have committed something else there.
@@ -246,6 +230,7 @@ class WeakAnswers {
       if (failure === null && !wasCut && answering === leader.broker) continue;
       weak.delete(value);
       from = Math.min(from, offset);
+      to = Math.max(to, offset + 1);
       const elected = time(leader.terms.at(-1)?.at ?? at);
       const how = failure ?? `at ${elected} broker ${leader.broker} was elected without it`;
       const words = `"${value}" was acknowledged with acks=1 at ${time(answered)} by the leader of ${name} alone`;
@@ -253,7 +238,7 @@ class WeakAnswers {
     }
     if (records.size === 0) return;
     const because = (finding: Finding) => reported(records, finding);
-    this.#parts.ledger.open("acks-1", { at, because, partition, records, from });
+    this.#parts.ledger.open("acks-1", { at, because, partition, records, from, to });
   }
 
   /** acks=0: nobody answers, so any trouble on the way is enough. */
@@ -276,12 +261,14 @@ class WeakAnswers {
     // What waits on the way to one leader is overtaken by what goes to the next [C-23].
     if (own.loose.size === 0) return;
     const because = ({ record = "" }: Finding) => {
-      const producer = own.loose.get(record);
+      const producer = own.loose.get(record) ?? own.loose.values().next().value;
       const words = `producer ${producer?.name} is not idempotent and has up to ${producer?.maxInFlight}`;
       return `${words} requests in flight; ${change} while they were`;
     };
     const until = at + METADATA_AGE;
-    const extent = { at, because, partition, records: own.loose, until };
+    const has = (value: string): boolean =>
+      own.loose.has(value) && (own.looseUntil.get(value) ?? at) >= at;
+    const extent = { at, because, partition, records: { has }, until };
     this.#parts.ledger.open("two-leaders", extent);
   }
 }
@@ -293,68 +280,6 @@ function meet(own: SentByProducer, since: Micros, words: string): void {
     const how = `sent with acks=0 at ${time(at)}, and nobody was to answer; ${words}`;
     own.troubled.set(value, how);
     own.unheard.delete(value);
-  }
-}
-
-/** Idempotent producers that a leader no longer knew [C-38]. */
-class Renumberings {
-  readonly #ghost: KafkaGhost;
-  /** When a leader last refused a sequence that it could not know. */
-  #refused: Fact | null = null;
-  /** By producer: when it last raised its epoch because of that. */
-  readonly #raises = new Map<string, Fact>();
-
-  constructor(observers: Observers, { ghost, ledger }: Parts, sent: SentRecords) {
-    this.#ghost = ghost;
-    observers.on<ProduceAnswered>("ProduceAnswered", (o, _node, at) => this.#answered(o, at));
-    observers.on<ProducerIdAssigned>("ProducerIdAssigned", (o, _node, at) => {
-      const refused = this.#refused;
-      if (o.producerEpoch <= 0 || refused === null || refused.at < at - METADATA_AGE) return;
-      const how = `producer ${o.producer} renumbered what was on its way at ${time(at)}`;
-      this.#raises.set(o.producer, { at, words: `${refused.words}; ${how}` });
-    });
-    // [PID-2.5] Who knows nothing of a producer takes whatever sequence comes first.
-    observers.on<LogAppended>("LogAppended", (o, _node, at) => {
-      const { batch, broker } = o;
-      if (!o.asLeader || batch.producerId < 0) return;
-      const partition = ghost.partition(o.topic, o.partition);
-      const isFirst = batch.baseSequence === 0 && !sent.known(partition)?.retried.size;
-      const isKnown = partition.replica(broker).sequences.last(batch.producerId) !== undefined;
-      if (isFirst || isKnown) return;
-      const { retried: records } = sent.of(partition, at);
-      const because =
-        `broker ${broker}, whose log of ${partition.name} had nothing of the producer, took sequence ` +
-        `${batch.baseSequence} at offset ${batch.baseOffset} at ${time(at)}`;
-      ledger.open("producer-renumbered", { at, because, partition, records });
-    });
-  }
-
-  /** Why what a producer has on its way may have been renumbered; null: it was not. */
-  lastOf(producer: string, at: Micros): string | null {
-    const raise = this.#raises.get(producer);
-    return raise === undefined || raise.at < at - DELIVERY_TIMEOUT ? null : raise.words;
-  }
-
-  #answered(o: ProduceAnswered, at: Micros): void {
-    const partition = this.#ghost.partition(o.topic, o.partition);
-    const error = REFUSED_FOR_GOOD.get(o.errorCode);
-    if (error !== undefined) {
-      const words = `broker ${o.broker} refused a batch of ${partition.name} for good at ${time(at)}, ${error}`;
-      this.#refused = { at, words };
-    }
-    // A window that shrank, or that of a leader who lacks what another took, makes the next sequence a gap.
-    if (o.errorCode !== OUT_OF_ORDER_SEQUENCE_NUMBER) return;
-    const { reloads } = partition.replica(o.broker);
-    const changed = partition.writes.findLast(
-      ({ before, state }) => before !== null && before.leader !== state.leader,
-    );
-    const isNew = changed !== undefined && changed.at >= at - METADATA_AGE;
-    if (reloads.length === 0 && !isNew) return;
-    const why = isNew
-      ? "which had just been elected, or deposed,"
-      : "whose producer state was rebuilt,";
-    const words = `broker ${o.broker}, ${why} took a sequence in ${partition.name} for a gap at ${time(at)}`;
-    this.#refused = { at, words };
   }
 }
 

@@ -1,22 +1,12 @@
-/**
- * Committed metadata that the controllers of KRaft lost [K-1]: a disk lied or was wiped, or the only
- * controller lost power. Brokers that know better end themselves, and come back to what is left. And clocks
- * that are set back [K-10].
- */
-
+/** Waivers for KRaft nodes that cannot start, forgotten ISR proposals and displaced registrations. */
 import type {
   BecameLeader,
   IsrCommitted,
   IsrProposed,
   KafkaObservation,
 } from "../../model/kafka/observations.ts";
-import type {
-  MetadataLoaded,
-  QuorumClockSetBack,
-  QuorumNodeHalted,
-} from "../../model/kafka/quorum/observations.ts";
+import type { QuorumNodeHalted } from "../../model/kafka/quorum/observations.ts";
 import {
-  MILLISECOND,
   type Micros,
   type NodeObservation,
   type Observers,
@@ -24,7 +14,6 @@ import {
 } from "../../sim/index.ts";
 import type { ClusterFacts } from "../invariants/facts.ts";
 import type { KafkaGhost } from "../invariants/kafka-ghost.ts";
-import { machineOf } from "../invariants/machines.ts";
 import type { PartitionGhost } from "../invariants/partition-ghost.ts";
 import type { Disks } from "./disks.ts";
 import { watchFormerReplicas } from "./former-replicas.ts";
@@ -39,24 +28,10 @@ const HOPELESS_STARTS = 6;
 
 export function watchQuorum(
   observers: Observers,
-  { patience }: ClusterFacts,
+  facts: ClusterFacts,
   { ghost, ledger, disks }: { ghost: KafkaGhost; ledger: Ledger; disks: Disks },
 ): void {
   const { quorum } = ghost.view;
-  /** When each controller had its log before its last start. */
-  const since = new Map<number, number>();
-  let forgottenAt = -1;
-  quorum.onForgotten(({ at }) => {
-    if (forgottenAt < 0) forgottenAt = at;
-  });
-  observers.on<QuorumClockSetBack>("QuorumClockSetBack", ({ name, by }, _node, at) => {
-    // Then a timer goes on where it stood: this is the longest.
-    const until = at + by * MILLISECOND + patience.contact;
-    const because =
-      `the clock of ${name} was set back by ${time(by * MILLISECOND)} at ${time(at)}; what it waits for before ` +
-      "it asks a controller again waits for as long";
-    ledger.open("quorum-clock-set-back", { at, because, until });
-  });
   observers.on<QuorumNodeHalted>("QuorumNodeHalted", ({ name, reason, failedStarts }, node, at) => {
     const damage = failedStarts === HOPELESS_STARTS ? disks.damageOf(name, node) : null;
     if (damage === null) return;
@@ -65,27 +40,7 @@ export function watchQuorum(
   watchProposals(observers, { ghost, ledger });
   watchTakeovers(observers, ghost, ledger);
   watchVoters(observers, quorum, ledger);
-  watchFormerReplicas(observers, { ghost, ledger, disks });
-  observers.on<MetadataLoaded>("MetadataLoaded", ({ controller }, node, at) => {
-    const before = since.get(controller) ?? 0;
-    since.set(controller, at);
-    const { lost } = quorum.voter(controller);
-    const last = lost.findLast((batch) => quorum.committed.includes(batch));
-    if (last === undefined) return;
-    const isSingle = (quorum.voterIds.length || quorum.voters.size) === 1;
-    const name = machineOf(ghost, controller);
-    const because = disks.ofController(name, node, before, isSingle);
-    if (because === null) return;
-    // What a majority still has, the others bring back. Whom the only voter had removed by what it lost does
-    // not stand for election, and refuses its vote to the shorter log: then nobody is elected.
-    const isReached = () =>
-      forgottenAt >= at || (quorum.leader === null ? isSingle : !quorum.leader.has(last));
-    const reported = () => {
-      const when = forgottenAt < 0 ? at : forgottenAt;
-      return `${because}; from ${time(when)} on the quorum had never committed it`;
-    };
-    ledger.open("quorum-lost-metadata", { at, because: reported, isReached });
-  });
+  watchFormerReplicas(observers, facts, { ghost, ledger, disks });
 }
 
 /**
@@ -113,8 +68,11 @@ function watchProposals(
     const { waiver } = forgetful.get(partition) ?? {};
     if (waiver === undefined) return;
     forgetful.delete(partition);
-    waiver.until = at;
-    ledger.open("proposal-forgotten", { ...waiver.extent, at, untilWhole: true });
+    waiver.close(at);
+    const { because, from = 0 } = waiver.extent;
+    const to = partition.committed.end;
+    if (from < to)
+      ledger.open("proposal-forgotten", { at, because, partition, from, to, untilWhole: true });
   };
   observers.on<BecameLeader>("BecameLeader", (o, _node, at) => {
     hears(ghost.partition(o.topic, o.partition), at);
@@ -127,7 +85,9 @@ function watchProposals(
     open.delete(keyOf(o));
     if (known === undefined || o.partitionEpoch !== known.proposal.partitionEpoch) return;
     if (forgetful.has(partition)) return;
-    const { proposed } = known.proposal;
+    const { isr, proposed } = known.proposal;
+    // Forgetting a proposed shrink is harmless: the leader then waits for more replicas, not fewer.
+    if (proposed.every((id) => isr.includes(id))) return;
     const because =
       `broker ${o.broker}, leader of ${partition.name}, had proposed the ISR [${proposed.join(", ")}]; at ${time(at)} ` +
       "it read metadata that it knew already, and forgot that";
@@ -145,7 +105,7 @@ function watchTakeovers(observers: Observers, { view }: KafkaGhost, ledger: Ledg
   const open = new Map<number, Waiver>();
   const over = (broker: number, at: Micros) => {
     const waiver = open.get(broker);
-    if (waiver !== undefined) waiver.until = at;
+    waiver?.close(at);
     open.delete(broker);
   };
   observers.on<NodeStarted>("NodeStarted", ({ incarnation }, node) => {

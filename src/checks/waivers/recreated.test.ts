@@ -70,7 +70,8 @@ describe("what befell a deleted topic [C-28]", () => {
   it("excuses what is seen of it at the end, when there is another [C-9]", () => {
     const { clause, deleted } = story();
     expect(clause("inconsistent-offsets", 1, deleted)).toBe("C-9");
-    expect(clause("duplicate", 1, deleted)).toBe("C-9");
+    // Only a record that was itself lost can be stored twice.
+    expect(clause("duplicate", 1, deleted)).toBe(null);
   });
 });
 

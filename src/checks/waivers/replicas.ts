@@ -11,13 +11,13 @@ import type {
   LogLoaded,
   LogTruncated,
 } from "../../model/kafka/observations.ts";
-import { isElectable } from "../../observe/state/partition-view.ts";
 import { type Micros, type Observers, SECOND, formatTime as time } from "../../sim/index.ts";
 import type { ClusterFacts, TopicFacts } from "../invariants/facts.ts";
 import type { KafkaGhost } from "../invariants/kafka-ghost.ts";
 import type { PartitionGhost, Shortening, StateWrite } from "../invariants/partition-ghost.ts";
 import type { Disks } from "./disks.ts";
-import { GONE, LACKS, LOGS_DIFFER, MISSED, SKIPS } from "./groups-of-checks.ts";
+import { hasDivergedReplica, isInSync } from "./divergence.ts";
+import { GONE, LACKS, LOGS_DIFFER, MISSED, SKIPS, STALLED } from "./groups-of-checks.ts";
 import { usesZooKeeper } from "./known-bugs.ts";
 import type { Ledger, OffsetsReached, Waiver } from "./ledger.ts";
 import { Restarts } from "./restarts.ts";
@@ -31,6 +31,9 @@ interface Lost {
   readonly broker: number;
   readonly at: Micros;
   readonly from: number;
+  readonly to: number;
+  /** The leader epoch of the last lost batch. Records of later epochs are not affected. */
+  readonly epochs: number;
   readonly words: string;
   readonly reported: Map<WaiverId, Waiver>;
   /** Out of the ISR since: it has to catch up to come back. */
@@ -48,6 +51,7 @@ interface Follows {
   readonly because: string;
   /** Where not all that was lost is meant. */
   readonly from?: number;
+  readonly brokers?: readonly number[];
 }
 
 /** What is known of a partition until all its replicas are in sync. */
@@ -85,7 +89,12 @@ export class ReplicaFacts {
     });
     observers.on<IsrProposed>("IsrProposed", (o, _node, at) => {
       const { asked } = this.#trouble(ghost.partition(o.topic, o.partition));
-      for (const id of o.proposed) if (!o.isr.includes(id)) asked.set(id, at);
+      for (const id of o.proposed) {
+        if (o.isr.includes(id)) continue;
+        // In KRaft the controller rejects a stale proposal, unless it lacks the broker epoch [K-36].
+        if (usesZooKeeper(facts) || o.withoutEpoch?.includes(id)) asked.set(id, at);
+        else asked.delete(id);
+      }
     });
     observers.on<LogLoaded>("LogLoaded", (o, node, at) => {
       this.#loaded(ghost.partition(o.topic, o.partition), { broker: o.broker, node, at });
@@ -111,6 +120,13 @@ export class ReplicaFacts {
   lostBy(partition: PartitionGhost, broker: number, offset: number): string | null {
     const last = this.#trouble(partition).shortened.get(broker);
     return last === undefined || last.from > offset ? null : last.words;
+  }
+
+  /** Without leader epochs nothing ever reconciles the logs. They stall only while they really differ. */
+  openTwoHistories(extent: OffsetsReached): void {
+    this.#ledger.open("two-histories", { ...extent, checks: [...LACKS, ...LOGS_DIFFER] });
+    const isReached = (): boolean => hasDivergedReplica(extent.partition);
+    this.#ledger.open("two-histories", { ...extent, checks: STALLED, isReached });
   }
 
   #trouble(partition: PartitionGhost): ReplicaTrouble {
@@ -147,15 +163,21 @@ export class ReplicaFacts {
       if (loss.kind === "hole") this.#hole(partition, loss, { broker, words });
       else {
         const left = !partition.state?.isr.includes(broker);
-        const lost = { broker, at, from: loss.from, words, reported: new Map(), left };
+        const epochs =
+          loss.batches?.at(-1)?.partitionLeaderEpoch ?? partition.state?.leaderEpoch ?? 0;
+        const records = { from: loss.from, to: loss.to, epochs };
+        const lost = { broker, at, ...records, words, reported: new Map(), left };
         this.#trouble(partition).lost.push(lost);
         if (this.#facts.features.truncation === "epoch") continue;
         const because = `truncation goes by high watermark (before 0.11), and ${words}`;
-        this.#ledger.open("two-histories", { at, because, partition, from: loss.from });
+        this.openTwoHistories({ at, because, partition, from: loss.from });
       }
     }
     const raise = raises.at(-1);
-    if (raise?.at === at) {
+    // The checkpoint can be ahead only if the log once reached that offset and was shortened afterward.
+    const wasLonger = ({ from, to }: Shortening): boolean =>
+      raise !== undefined && from < raise.to && raise.to <= to;
+    if (raise?.at === at && shortenings.some(wasLonger)) {
       const because =
         `broker ${broker} restarted at ${time(at)} with the high watermark of a longer log that it had had ` +
         `before, and took offsets ${raise.from} to ${raise.to - 1} of ${partition.name} for committed`;
@@ -175,19 +197,16 @@ export class ReplicaFacts {
       `${words}: offsets ${from} to ${to - 1}, below the end of its log of ${partition.name}, are ` +
       `${reason}, and nothing in Kafka notices`;
     const extent = { at, because, partition, from };
-    const checks = [
-      "NoCommittedRecordLost",
-      "NoAcknowledgedWriteLost",
-      "OffsetImmutability",
-      "HighWatermarkBelowIsr",
-      "FollowerHighWatermark",
-      "EligibleReplicasComplete",
-      "EpochCache",
-      "Convergence",
-      "unseen",
-      "WritesProceed",
-    ];
-    this.#ledger.open("hole-in-log", { ...extent, checks, untilWhole: true });
+    const inHole = { ...extent, to };
+    // No replica can fetch past a torn batch, so the records after it are at risk too.
+    const atRisk = reason === "torn" ? extent : inHole;
+    const lacks = LACKS.filter((check) => check !== "EnoughCopies");
+    this.#ledger.open("hole-in-log", { ...atRisk, checks: lacks, untilWhole: true });
+    this.#ledger.open("hole-in-log", { ...extent, checks: ["EpochCache"], untilWhole: true });
+    const isReached = (): boolean =>
+      partition.newestLeader?.broker === broker || hasDivergedReplica(partition);
+    const stalls = ["Convergence", "unseen", "WritesProceed"];
+    this.#ledger.open("hole-in-log", { ...extent, checks: stalls, isReached, untilWhole: true });
     // Nobody follows its leader past it: with too few in the ISR nothing more is committed [REP-41].
     const offsets = {
       has(offset: number) {
@@ -198,7 +217,6 @@ export class ReplicaFacts {
     const held = { at, because, partition, offsets, checks: ["unseen"], untilWhole: true };
     this.#ledger.open("hole-in-log", held);
     // Behind it the log has to be that of the others.
-    const inHole = { ...extent, to };
     this.#ledger.open("hole-in-log", { ...inHole, checks: ["LogMatching"], untilWhole: true });
     if (reason === "torn") return;
     const skipped = [...SKIPS, ...GONE, ...MISSED];
@@ -223,28 +241,8 @@ export class ReplicaFacts {
   }
 
   #written(partition: PartitionGhost, write: StateWrite): void {
-    const { state, previous, before, at, agreed } = write;
+    const { state, before, at } = write;
     const trouble = this.#trouble(partition);
-    // A cancelled reassignment may leave the ISR to a broker that is away: it leads when it is back.
-    const chosen = state.leader >= 0 ? state.leader : (state.isr[0] ?? -1);
-    const isUnclean = previous !== null && chosen >= 0 && !isElectable(previous, chosen);
-    if (isUnclean && this.topic(partition.topic)?.uncleanLeaderElection) {
-      const because =
-        `unclean election is enabled: broker ${chosen}, not in the ISR ` +
-        `[${previous.isr.join(", ")}], was elected leader of ${partition.name} at ${time(at)}`;
-      // The deposed may have another log, too, and commit in it until they hear of this.
-      const from = Math.min(...[chosen, ...previous.isr].map((id) => agreed[id] ?? 0));
-      const epochs = state.leaderEpoch - 1;
-      this.#open("unclean-election", { at, because, partition, from, epochs });
-    }
-    // When nobody is eligible, the last known leader is elected [ELR-5].
-    if (isUnclean && state.leader >= 0 && previous.isr.length === 0) {
-      const because =
-        `the ISR of ${partition.name} was empty, nobody was eligible, and at ${time(at)} broker ${state.leader} was ` +
-        "elected, which had led last";
-      const from = agreed[state.leader] ?? 0;
-      this.#open("last-known-leader", { at, because, partition, from });
-    }
     let isBehind = false;
     for (const id of state.isr) {
       if (before === null || before.isr.includes(id)) continue;
@@ -258,8 +256,7 @@ export class ReplicaFacts {
       }
       if (state.isr.includes(lost.broker)) continue;
       lost.left = true;
-      const member = lost.reported.get("disk-lost-records");
-      if (member !== undefined) member.until = Math.min(member.until, at);
+      lost.reported.get("disk-lost-records")?.close(at);
     }
     for (const id of trouble.joinedDead.keys()) {
       if (!state.isr.includes(id)) trouble.joinedDead.delete(id);
@@ -267,7 +264,7 @@ export class ReplicaFacts {
     this.#judge(partition, at);
     // Who has just joined with less than it had may have all that is committed now, and not what is next.
     if (isBehind || state.isr.some((id) => this.#restarts.down.has(id))) return;
-    if (!isWhole(partition)) return;
+    if (!isInSync(partition)) return;
     this.#ledger.whole(partition, at);
     trouble.lost.length = 0;
     trouble.joinedDead.clear();
@@ -278,7 +275,7 @@ export class ReplicaFacts {
     const { asked, joinedDead, lost } = this.#trouble(partition);
     const registered = this.#restarts.registered.get(id);
     // The controller takes it in only if it has not heard yet that the session ended.
-    if (registered === undefined && !byController) {
+    if (registered === undefined && !byController && usesZooKeeper(this.#facts)) {
       const words =
         `broker ${state.leader} took broker ${id} into the ISR of ${partition.name} at ${time(at)}, when its ` +
         "session had ended; it came back without the records";
@@ -286,14 +283,17 @@ export class ReplicaFacts {
     }
     const loss = lost.findLast((one) => one.broker === id);
     const askedAt = asked.get(id);
-    if (loss === undefined || askedAt === undefined) return false;
+    asked.delete(id);
+    // A broker that enters the ISR by being elected was not proposed by anyone.
+    if (loss === undefined || askedAt === undefined || state.leader === id) return false;
     // What it fetches counts from its next registration on; before, the leader may find old requests.
     const isBack = registered !== undefined && registered > loss.at;
     if (isBack && askedAt > registered) return false;
     const because =
       `${loss.words}; its joining the ISR of ${partition.name}, asked for at ${time(askedAt)} in its ` +
       `former life, was committed at ${time(at)}`;
-    this.#open("joined-on-former-log", { at, because, partition, from: loss.from });
+    const { from, to, epochs } = loss;
+    this.#open("joined-on-former-log", { at, because, partition, from, to, epochs });
     return true;
   }
 
@@ -302,19 +302,33 @@ export class ReplicaFacts {
     const isr = partition.state?.isr ?? [];
     for (const lost of this.#trouble(partition).lost) {
       if (lost.left || !isr.includes(lost.broker)) continue;
-      const { from, reported } = lost;
+      const { from, to, epochs, reported } = lost;
       for (const found of this.#whatFollows(partition, lost, isr)) {
         const { id, ...what } = found;
         if (reported.has(id)) continue;
-        reported.set(id, this.#open(id, { at, partition, from, ...what }));
-        if (id !== "restart-unnoticed") continue;
-        // It goes on in its epoch, in which others have had other records under the same offsets: they
-        // keep them, in the ISR too.
-        const epochs = partition.state?.leaderEpoch ?? 0;
-        const checks = [...LACKS, ...LOGS_DIFFER];
-        this.#ledger.open(id, { at, partition, from, ...what, epochs, checks });
+        const extent = { at, partition, from, ...what };
+        if (id === "restart-unnoticed") reported.set(id, this.#unnoticed(extent));
+        else reported.set(id, this.#open(id, { ...extent, to, epochs }));
       }
     }
+  }
+
+  /**
+   * The broker may continue in its leader epoch, in which other replicas hold different records at the same
+   * offsets. They keep them even in the ISR, and cannot fetch while their logs differ.
+   */
+  #unnoticed(extent: OffsetsReached): Waiver {
+    const { partition } = extent;
+    const isReached = (): boolean => hasDivergedReplica(partition);
+    this.#ledger.open("restart-unnoticed", {
+      ...extent,
+      checks: STALLED,
+      isReached,
+      untilWhole: true,
+    });
+    const epochs = partition.state?.leaderEpoch ?? 0;
+    const checks = [...LACKS, ...LOGS_DIFFER];
+    return this.#ledger.open("restart-unnoticed", { ...extent, epochs, checks });
   }
 
   /** Until all replicas are in sync again; what is written in later epochs has nothing to do with it. */
@@ -370,7 +384,7 @@ export class ReplicaFacts {
     const dead = trouble.joinedDead.get(broker);
     if (dead !== undefined) yield { id: "joined-on-former-log", because: dead };
     const because = `${words}, and is in the ISR of ${name} still`;
-    yield { id: "disk-lost-records", because };
+    yield { id: "disk-lost-records", because, brokers: [broker] };
   }
 }
 
@@ -381,18 +395,4 @@ function firstSingle({ committed }: PartitionGhost, from: number): number | null
     if (copies[i] === 1) return Math.max(from, log.batches[i]?.baseOffset ?? from);
   }
   return null;
-}
-
-/** Whether all replicas are in the ISR, and their logs differ in nothing but how far they have come. */
-function isWhole({ state, assigned, newestLeader, replicas, committed }: PartitionGhost): boolean {
-  const isr = state?.isr ?? [];
-  if (newestLeader === null || isr.length === 0 || isr.length < (assigned?.length ?? 0))
-    return false;
-  const { log } = newestLeader;
-  return isr.every((id) => {
-    const own = replicas[id]?.log;
-    if (own === undefined || own.end < committed.end) return false;
-    // Who has more than its leader has to cut that, or goes on with another history.
-    return own.end <= log.end && log.sharedBelow(own.end, own);
-  });
 }

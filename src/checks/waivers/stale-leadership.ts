@@ -6,6 +6,7 @@
 import type { BecameLeader, KafkaObservation } from "../../model/kafka/observations.ts";
 import { type Observers, formatTime as time } from "../../sim/index.ts";
 import type { KafkaGhost } from "../invariants/kafka-ghost.ts";
+import { hasDivergedReplica } from "./divergence.ts";
 import { LACKS, LOGS_DIFFER } from "./groups-of-checks.ts";
 import type { Ledger } from "./ledger.ts";
 import type { ReplicaFacts } from "./replicas.ts";
@@ -28,7 +29,7 @@ export function watchStaleLeadership(
       `${present}`;
     const checks = [...LACKS, ...LOGS_DIFFER];
     ledger.open("stale-leadership", { at, because, partition, from, epochs, checks });
-    const isReached = () => stuck.has(keyOf(o));
+    const isReached = () => stuck.has(keyOf(o)) && hasDivergedReplica(partition);
     ledger.open("stale-leadership", { at, because, partition, checks: ["Convergence"], isReached });
   });
   // What it wrote may end within a batch of the others: it can't append that, and follows no more [LOG-15].

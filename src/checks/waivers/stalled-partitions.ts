@@ -9,6 +9,8 @@ import type {
   IsrProposed,
   KafkaObservation,
   LeaderTakenForDead,
+  LogLoaded,
+  LogTruncated,
   ReassignmentCompleted,
   ReassignmentStarted,
   ReplicaStopped,
@@ -24,18 +26,13 @@ import type { WaiverId } from "./table.ts";
 type Kafka<K extends KafkaObservation["kind"]> = Extract<KafkaObservation, { kind: K }>;
 type ClientState = Extract<ZooKeeperObservation, { kind: "ZkClientState" }>;
 
-/** Ends a waiver, unless it is over. */
-function end(waiver: Waiver | null | undefined, at: Micros): void {
-  if (waiver != null && waiver.until > at) waiver.until = at;
-}
-
 export function watchStalledPartitions(
   observers: Observers,
   ghost: KafkaGhost,
   ledger: Ledger,
 ): void {
   new Untold(observers, ghost, ledger);
-  watchElections(observers, ghost, ledger);
+  watchLeaderless(observers, ghost, ledger);
   watchRollbacks(observers, ghost, ledger);
   watchDeletions(observers, ghost, ledger);
   new LostAnswers(observers, ghost, ledger);
@@ -65,6 +62,10 @@ interface Role {
   unreported: Waiver | null;
   /** The highest log start that it has had. */
   start: number;
+  /** The log end offset at which the log last lost all its leader epochs, or -1. */
+  withoutEpochsAt: number;
+  /** The log start offset with which the log was last loaded. */
+  loadedStart: number;
   /** When it took the partition on; -1: it has not. */
   taken: Micros;
 }
@@ -84,12 +85,22 @@ class Untold {
       const role = this.#role(o);
       role.start = Math.max(role.start, o.logStartOffset);
     });
+    // The last epoch of a log without records starts at its end, and is dropped on load or on truncation.
+    observers.on<LogLoaded>("LogLoaded", (o) => {
+      const role = this.#role(o);
+      role.loadedStart = o.logStartOffset;
+      role.withoutEpochsAt = role.start >= o.logEndOffset ? o.logEndOffset : -1;
+    });
+    observers.on<LogTruncated>("LogTruncated", (o) => {
+      const role = this.#role(o);
+      role.withoutEpochsAt = o.reason === "divergence" && role.start >= o.to ? o.to : -1;
+    });
     observers.on<Kafka<"FollowerFailed">>("FollowerFailed", (o, _node, at) => {
       if (o.reason === "append") this.#failed(o, at);
     });
     const reported = (o: BecameFollower | BecameLeader, _node: number, at: Micros) => {
       const role = this.#role(o);
-      end(role.unreported, at);
+      role.unreported?.close(at);
       role.unreported = null;
       role.taken = at;
     };
@@ -97,7 +108,7 @@ class Untold {
     observers.on<BecameLeader>("BecameLeader", reported);
     // A process that starts is told of everything.
     observers.on<Kafka<"BrokerStarting">>("BrokerStarting", ({ broker }, _node, at) => {
-      for (const roles of this.#roles.values()) end(roles.get(broker)?.unreported, at);
+      for (const roles of this.#roles.values()) roles.get(broker)?.unreported?.close(at);
     });
   }
 
@@ -139,7 +150,13 @@ class Untold {
     }
     let role = roles.get(broker);
     if (role === undefined) {
-      role = { unreported: null, start: 0, taken: -1 };
+      role = {
+        unreported: null,
+        start: 0,
+        withoutEpochsAt: -1,
+        loadedStart: Number.POSITIVE_INFINITY,
+        taken: -1,
+      };
       roles.set(broker, role);
     }
     return role;
@@ -147,7 +164,7 @@ class Untold {
 
   #open(id: WaiverId, o: OfReplica, fact: { readonly at: Micros; readonly because: string }): void {
     const role = this.#role(o);
-    end(role.unreported, fact.at);
+    role.unreported?.close(fact.at);
     const partition = this.#ghost.partition(o.topic, o.partition);
     role.unreported = this.#ledger.open(id, { ...fact, partition });
   }
@@ -172,16 +189,15 @@ class Untold {
     const leader = partition.newestLeader;
     if (leader === null) return;
     const position = partition.replica(o.broker).log.end;
-    // The last epoch of a log whose records are all deleted begins at its end, and goes when it is loaded.
-    if (position > 0 && this.#role(o).start >= position) {
+    if (position > 0 && this.#role(o).withoutEpochsAt === position) {
       const because =
         `all records of ${partition.name} on broker ${o.broker} had been deleted, and its leader epochs with them, ` +
         `so nothing told it that its log, which ends at ${position}, is another one: it gave the partition up at ${time(at)}`;
       this.#open("log-start-forgotten", o, { at, because });
       return;
     }
-    const { start } = this.#role({ ...o, broker: leader.broker });
-    if (position <= leader.logStartOffset || position >= start) return;
+    const { start, loadedStart } = this.#role({ ...o, broker: leader.broker });
+    if (position <= Math.max(loadedStart, leader.logStartOffset) || position >= start) return;
     const because =
       `the log of ${partition.name} on broker ${leader.broker} had begun at ${start}, and begins at ` +
       `${leader.logStartOffset} since a restart; the leader epochs up to ${start} are gone, so nothing told broker ` +
@@ -195,12 +211,19 @@ function nameOf({ topic, partition }: OfReplica): string {
 }
 
 /** Nobody leads, or nobody was told who does. */
-function watchElections(observers: Observers, ghost: KafkaGhost, ledger: Ledger): void {
+function watchLeaderless(observers: Observers, ghost: KafkaGhost, ledger: Ledger): void {
   /** Ends with the next state. */
   const first = new Map<PartitionGhost, Waiver>();
   /** Ends with a state in which somebody of these may lead. */
   const nobody = new Map<PartitionGhost, { waiver: Waiver; target: readonly number[] }>();
-  observers.on<FirstElectionFailed>("FirstElectionFailed", (o, _node, at) => {
+  /** Nodes that have lost their connection to ZooKeeper since they were last elected controller. */
+  const disconnected = new Set<number>();
+  observers.on("ControllerElected", (_o, node) => void disconnected.delete(node));
+  observers.on<ClientState>("ZkClientState", ({ state }, node) => {
+    if (state === "disconnected") disconnected.add(node);
+  });
+  observers.on<FirstElectionFailed>("FirstElectionFailed", (o, node, at) => {
+    if (!disconnected.has(node)) return;
     const partition = ghost.partition(o.topic, o.partition);
     const because =
       `the controller wrote the first state of ${partition.name}, lost the answer, and took the node that it ` +
@@ -219,9 +242,9 @@ function watchElections(observers: Observers, ghost: KafkaGhost, ledger: Ledger)
     nobody.set(partition, { waiver, target: o.replicas });
   });
   ghost.onStateWritten((partition, { state, at }) => {
-    if (state.version > 0) end(first.get(partition), at);
+    if (state.version > 0) first.get(partition)?.close(at);
     const { waiver, target } = nobody.get(partition) ?? {};
-    if (state.isr.some((id) => target?.includes(id))) end(waiver, at);
+    if (state.isr.some((id) => target?.includes(id))) waiver?.close(at);
   });
 }
 
@@ -230,7 +253,7 @@ function watchRollbacks(observers: Observers, ghost: KafkaGhost, ledger: Ledger)
   const endless = new Map<PartitionGhost, Waiver>();
   observers.on<ReassignmentStarted>("ReassignmentStarted", (o, _node, at) => {
     const partition = ghost.partition(o.topic, o.partition);
-    end(endless.get(partition), at);
+    endless.get(partition)?.close(at);
     const both = o.addingReplicas.filter((id) => o.removingReplicas.includes(id));
     if (both.length === 0) return;
     const because =
@@ -239,7 +262,7 @@ function watchRollbacks(observers: Observers, ghost: KafkaGhost, ledger: Ledger)
     endless.set(partition, ledger.open("endless-rollback", { at, because, partition }));
   });
   observers.on<ReassignmentCompleted>("ReassignmentCompleted", (o, _node, at) => {
-    end(endless.get(ghost.partition(o.topic, o.partition)), at);
+    endless.get(ghost.partition(o.topic, o.partition))?.close(at);
   });
 }
 
@@ -269,7 +292,7 @@ class LostAnswers {
       const known = this.#proposed.get(ghost.partition(o.topic, o.partition));
       if (known === undefined) return;
       known.pending = null;
-      end(known.unanswered, at);
+      known.unanswered?.close(at);
     });
     observers.on<Kafka<"ControllerElected">>("ControllerElected", (_o, node, at) => {
       this.#controller = node;
@@ -297,7 +320,7 @@ class LostAnswers {
   #settled(partition: PartitionGhost, { unanswered }: Proposed, at: Micros): void {
     if (unanswered === null || this.#electedAt <= unanswered.extent.at) return;
     const { epochs = 0 } = unanswered.extent;
-    if ((partition.state?.leaderEpoch ?? 0) > epochs) end(unanswered, at);
+    if ((partition.state?.leaderEpoch ?? 0) > epochs) unanswered.close(at);
   }
 
   #lost(partition: PartitionGhost, known: Proposed, at: Micros): void {
@@ -311,7 +334,7 @@ class LostAnswers {
       `the ISR [${state.isr.join(", ")}] that broker ${proposal.broker} asked for was written; its ` +
       `controller's connection to ZooKeeper broke at ${time(this.#brokenAt)}, the write was sent again and failed, ` +
       `and the leader of ${partition.name} waits for its next epoch`;
-    end(known.unanswered, at);
+    known.unanswered?.close(at);
     const epochs = proposal.leaderEpoch;
     known.unanswered = this.#ledger.open("isr-write-unanswered", {
       ...{ at, because, partition, epochs },

@@ -1,0 +1,75 @@
+/** Elections of a replica that was neither in the ISR nor eligible, and so may lack committed records. */
+import { isElectable } from "../../observe/state/partition-view.ts";
+import { type Micros, type Observers, formatTime as time } from "../../sim/index.ts";
+import type { ClusterFacts } from "../invariants/facts.ts";
+import type { KafkaGhost } from "../invariants/kafka-ghost.ts";
+import type { PartitionGhost, StateWrite } from "../invariants/partition-ghost.ts";
+import { LACKS } from "./groups-of-checks.ts";
+import type { Ledger } from "./ledger.ts";
+
+interface Election {
+  readonly partition: PartitionGhost;
+  readonly write: StateWrite;
+  readonly because: string;
+  /** The first offset that may be lost. */
+  readonly from: number;
+}
+
+export function watchElections(
+  observers: Observers,
+  facts: ClusterFacts,
+  { ghost, ledger }: { readonly ghost: KafkaGhost; readonly ledger: Ledger },
+): void {
+  const isRegistering = watchRegistrations(observers, ghost);
+  const open = (id: "unclean-election" | "last-known-leader", election: Election): void => {
+    const { partition, write, because, from } = election;
+    const extent = { at: write.at, because, partition };
+    // Each election needs its own reason, and what the new leader commits is guaranteed again.
+    ledger.open(id, { ...extent, checks: ["LeaderFromIsr"], until: write.at });
+    const epochs = write.state.leaderEpoch - 1;
+    ledger.open(id, { ...extent, checks: LACKS, from, epochs, untilWhole: true });
+  };
+  ghost.onStateWritten((partition, write) => {
+    const { state, previous, at, agreed } = write;
+    // A canceled reassignment may leave the ISR to a broker that is down. It leads once it is back.
+    const chosen = state.leader >= 0 ? state.leader : (state.isr[0] ?? -1);
+    if (previous === null || chosen < 0 || isElectable(previous, chosen)) return;
+    if (facts.topics.find(({ name }) => name === partition.topic)?.uncleanLeaderElection) {
+      const because =
+        `broker ${chosen} was not in the ISR [${previous.isr.join(", ")}] and was elected leader of ` +
+        `${partition.name} at ${time(at)}, because unclean election was enabled or requested`;
+      // Stale leaders may have a different log too, and keep committing to it until they are told.
+      const from = Math.min(...[chosen, ...previous.isr].map((id) => agreed[id] ?? 0));
+      open("unclean-election", { partition, write, because, from });
+    }
+    // A broker that registers after a crash loses its eligibility in the same record [ELR-5, ELR-6].
+    const noneEligible = previous.eligible?.every((id) => isRegistering(id, at)) === true;
+    if (previous.isr.length > 0 || !noneEligible) return;
+    const lastLed = partition.writes.findLast((one) => one !== write && one.state.leader >= 0);
+    if (lastLed?.state.leader !== state.leader) return;
+    const because =
+      `${partition.name} had an empty ISR and no eligible replica, so its last known leader, broker ` +
+      `${state.leader}, was elected at ${time(at)}`;
+    open("last-known-leader", { partition, write, because, from: agreed[state.leader] ?? 0 });
+  });
+}
+
+/** Returns a test for whether a restarted broker's new registration is pending, or committed at `at`. */
+function watchRegistrations(
+  observers: Observers,
+  { view }: KafkaGhost,
+): (broker: number, at: Micros) => boolean {
+  const registeredAt = new Map<number, Micros>();
+  observers.on<{ readonly kind: "BrokerStarting"; readonly broker: number }>(
+    "BrokerStarting",
+    (o) => {
+      registeredAt.set(o.broker, Number.POSITIVE_INFINITY);
+    },
+  );
+  view.quorum.onCommitted(({ records }, at) => {
+    for (const record of records) {
+      if (record.type === "RegisterBroker") registeredAt.set(record.brokerId, at);
+    }
+  });
+  return (broker, at) => (registeredAt.get(broker) ?? -1) >= at;
+}

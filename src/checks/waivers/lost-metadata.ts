@@ -1,0 +1,114 @@
+/**
+ * Committed metadata that the KRaft quorum lost, because a disk ignored fsync or was wiped, or because the
+ * only controller lost power [K-1].
+ *
+ * The checks of the metadata log are waived from then on. The checks that build on the metadata are waived
+ * for the whole cluster only until every broker follows the new history. After that, the waiver remains for
+ * partitions whose state was rolled back, and for others until they are in sync.
+ */
+import type { MetadataApplied, MetadataLoaded } from "../../model/kafka/quorum/observations.ts";
+import type { ForgottenMetadata } from "../../observe/state/quorum-view.ts";
+import { type Micros, type Observers, formatTime as time } from "../../sim/index.ts";
+import type { KafkaGhost } from "../invariants/kafka-ghost.ts";
+import { machineOf } from "../invariants/machines.ts";
+import type { Disks } from "./disks.ts";
+import { isInSync } from "./divergence.ts";
+import { QUORUM, UNFOUNDED } from "./groups-of-checks.ts";
+import type { Ledger, Waiver } from "./ledger.ts";
+
+/** The cluster recovers from losing these. It does not from losing a registration, a topic or a setting. */
+const RECOVERABLE = ["NoOp", "LeaderChange", "PartitionChange", "BrokerRegistrationChange"];
+
+interface Parts {
+  readonly ghost: KafkaGhost;
+  readonly ledger: Ledger;
+  readonly disks: Disks;
+}
+
+export class LostMetadata {
+  readonly #parts: Parts;
+  /** By controller: when it last loaded its log. */
+  readonly #loadedAt = new Map<number, Micros>();
+  /** By broker: the metadata offset that it has applied. */
+  readonly #applied = new Map<number, number>();
+  /** Brokers that may have applied lost records. */
+  readonly #misled = new Set<number>();
+  #clusterWide: Waiver[] = [];
+  #forgottenAt: Micros = -1;
+  #isRecoverable = true;
+
+  constructor(observers: Observers, parts: Parts) {
+    this.#parts = parts;
+    const { ghost, ledger } = parts;
+    const { quorum } = ghost.view;
+    observers.on<MetadataLoaded>("MetadataLoaded", (o, node, at) => this.#loaded(o, node, at));
+    quorum.onForgotten((forgotten) => this.#forgotten(forgotten));
+    observers.on<MetadataApplied>(
+      "MetadataApplied",
+      ({ broker, offset, prefixHash }, _node, at) => {
+        this.#applied.set(broker, offset);
+        if (this.#misled.size === 0 || quorum.endingAt(offset)?.prefixHash !== prefixHash) return;
+        this.#misled.delete(broker);
+        this.#closeIfRecovered(at);
+      },
+    );
+    // Leader epochs of such a partition are reused, so its logs can diverge at any later time.
+    ghost.onStateWritten((partition, { undoes, at }) => {
+      const cause = undoes === null ? undefined : this.#clusterWide.findLast(isInEffect);
+      if (cause === undefined) return;
+      const { because } = cause.extent;
+      ledger.open("quorum-lost-metadata", { at, because, partition, checks: UNFOUNDED });
+    });
+  }
+
+  #loaded({ controller }: MetadataLoaded, node: number, at: Micros): void {
+    const { ghost, ledger, disks } = this.#parts;
+    const { quorum } = ghost.view;
+    const before = this.#loadedAt.get(controller) ?? 0;
+    this.#loadedAt.set(controller, at);
+    const last = quorum
+      .voter(controller)
+      .lost.findLast((batch) => quorum.committed.includes(batch));
+    if (last === undefined) return;
+    const isSingle = (quorum.voterIds.length || quorum.voters.size) === 1;
+    const failure = disks.ofController(machineOf(ghost, controller), node, before, isSingle);
+    if (failure === null) return;
+    // Other voters restore what a majority still has. If the only voter loses the record that removed
+    // another, it needs that one's vote and is refused it, so no leader is elected.
+    const isForgotten = (): boolean => this.#forgottenAt >= at && !quorum.committed.includes(last);
+    const isReached = (): boolean =>
+      isForgotten() || (quorum.leader === null ? isSingle : !quorum.leader.has(last));
+    const because = `${failure}; it restarted at ${time(at)} without committed metadata, which the quorum lost`;
+    const extent = { at, because, isReached };
+    ledger.open("quorum-lost-metadata", { ...extent, checks: QUORUM });
+    this.#clusterWide.push(ledger.open("quorum-lost-metadata", { ...extent, checks: UNFOUNDED }));
+  }
+
+  #forgotten({ lost, at }: ForgottenMetadata): void {
+    this.#forgottenAt = at;
+    const types = lost.flatMap(({ records }) => records.map(({ type }) => type));
+    if (!types.every((type) => RECOVERABLE.includes(type))) this.#isRecoverable = false;
+    const keptEnd = lost[0]?.baseOffset ?? 0;
+    for (const broker of this.#parts.ghost.nodes.keys()) {
+      const applied = this.#applied.get(broker) ?? Number.POSITIVE_INFINITY;
+      if (applied > keptEnd) this.#misled.add(broker);
+    }
+    this.#closeIfRecovered(at);
+  }
+
+  #closeIfRecovered(at: Micros): void {
+    const { ghost, ledger } = this.#parts;
+    const cause = this.#clusterWide.findLast(isInEffect);
+    if (this.#misled.size > 0 || !this.#isRecoverable || cause === undefined) return;
+    for (const waiver of this.#clusterWide.filter(isInEffect)) waiver.close(at);
+    this.#clusterWide = this.#clusterWide.filter(({ until }) => until > at);
+    const extent = { at, because: cause.extent.because, checks: UNFOUNDED, untilWhole: true };
+    for (const partition of ghost.partitions) {
+      if (!isInSync(partition)) ledger.open("quorum-lost-metadata", { ...extent, partition });
+    }
+  }
+}
+
+function isInEffect({ extent }: Waiver): boolean {
+  return extent.isReached?.(null) !== false;
+}

@@ -1,0 +1,166 @@
+/**
+ * The two ways in which an idempotent producer's record can be stored twice or out of order [C-38]:
+ *
+ * - A leader rejects a batch, and the producer bumps its epoch and gives new sequence numbers to the batches
+ *   in flight. Some of those may have been stored already [PRD-12, PRD-13].
+ * - A leader has no state for the producer, and accepts whichever sequence number arrives first [PID-2.5].
+ */
+import type { ProducerIdAssigned, RecordSent } from "../../model/clients/observations.ts";
+import type { LogAppended, ProduceAnswered } from "../../model/kafka/observations.ts";
+import type { RecordBatch } from "../../protocol/records.ts";
+import { type Micros, type Observers, SECOND, formatTime as time } from "../../sim/index.ts";
+import type { KafkaGhost } from "../invariants/kafka-ghost.ts";
+import type { PartitionGhost } from "../invariants/partition-ghost.ts";
+
+/** How long a client may keep writing to a stale leader [CLI-4]. */
+export const METADATA_AGE = 60 * SECOND;
+/** The checks import no values from the model. */
+const OUT_OF_ORDER_SEQUENCE_NUMBER = 45;
+/** Errors that fail a batch for good, so that the batches after it are renumbered [PRD-12, PRD-13]. */
+const FATAL_ERRORS: ReadonlyMap<number, string> = new Map([
+  [10, "MESSAGE_TOO_LARGE"],
+  [18, "RECORD_LIST_TOO_LARGE"],
+  [32, "INVALID_TIMESTAMP"],
+  [87, "INVALID_RECORD"],
+]);
+
+interface Cause {
+  readonly at: Micros;
+  readonly description: string;
+}
+
+/** An idempotent producer that has bumped its epoch. Each of its partitions moves to the new epoch separately. */
+interface Bumped {
+  /** When it last did. */
+  at: Micros;
+  /** The epoch of everything that it sent before the first bump. */
+  readonly initialEpoch: number;
+  /** By value: the epoch in which each later record was first sent. */
+  readonly firstSentIn: Map<string, number>;
+}
+
+/** What the leaders of one partition have appended for one producer ID. */
+interface Appended {
+  producerEpoch: number;
+  highestSequence: number;
+  /** Set while a leader without producer state appends sequence numbers that were appended before. */
+  replay: { readonly broker: number; readonly upTo: number; readonly because: string } | null;
+}
+
+type Waive = (partition: PartitionGhost, value: string, because: string, at: Micros) => void;
+
+export class Renumberings {
+  readonly #ghost: KafkaGhost;
+  readonly #waive: Waive;
+  /** The latest reason for a producer to reset its sequence numbers in each partition. */
+  readonly #causes = new Map<PartitionGhost, Cause>();
+  /** By producer name. */
+  readonly #bumps = new Map<string, Bumped>();
+  readonly #retried = new Set<string>();
+  readonly #appended = new Map<PartitionGhost, Map<number, Appended>>();
+
+  /** `waive` is called for each record that may be duplicated or reordered. */
+  constructor(observers: Observers, ghost: KafkaGhost, waive: Waive) {
+    this.#ghost = ghost;
+    this.#waive = waive;
+    observers.on<ProduceAnswered>("ProduceAnswered", (o, _node, at) => {
+      if (o.errorCode !== 0) this.#rejected(o, at);
+    });
+    observers.on<ProducerIdAssigned>(
+      "ProducerIdAssigned",
+      ({ producer, producerEpoch }, _node, at) => {
+        const known = this.#bumps.get(producer);
+        if (producerEpoch <= 0) this.#bumps.delete(producer);
+        else if (known !== undefined) known.at = at;
+        else
+          this.#bumps.set(producer, {
+            at,
+            initialEpoch: producerEpoch - 1,
+            firstSentIn: new Map(),
+          });
+      },
+    );
+    observers.on<RecordSent>("RecordSent", (o, _node, at) => {
+      if (o.attempt > 1 && o.value !== null) this.#retried.add(o.value);
+      if (this.#bumps.size > 0) this.#sent(o, at);
+    });
+    observers.on<RecordSent>("ApplicationSent" as "RecordSent", ({ attempt, value }) => {
+      if (attempt > 1 && value !== null) this.#retried.add(value);
+    });
+    observers.on<LogAppended>("LogAppended", (o, _node, at) => {
+      const { producerId, baseSequence } = o.batch;
+      if (o.asLeader && producerId >= 0 && baseSequence >= 0) this.#append(o, at);
+    });
+  }
+
+  #sent(o: RecordSent, at: Micros): void {
+    const bump = this.#bumps.get(o.producer);
+    if (bump === undefined || o.value === null || o.partition < 0) return;
+    if (o.attempt === 1) bump.firstSentIn.set(o.value, o.producerEpoch);
+    if (o.producerEpoch <= (bump.firstSentIn.get(o.value) ?? bump.initialEpoch)) return;
+    const partition = this.#ghost.partition(o.topic, o.partition);
+    const cause = this.#causes.get(partition);
+    if (cause === undefined || cause.at < bump.at - METADATA_AGE) return;
+    const because =
+      `${cause.description}; producer ${o.producer} bumped its epoch and sent "${o.value}" again ` +
+      `with a new sequence number at ${time(at)}`;
+    this.#waive(partition, o.value, because, at);
+  }
+
+  #rejected({ topic, partition: index, broker, errorCode }: ProduceAnswered, at: Micros): void {
+    const partition = this.#ghost.partition(topic, index);
+    const rejected = `rejected a batch for ${partition.name} at ${time(at)}`;
+    const fatal = FATAL_ERRORS.get(errorCode);
+    if (fatal !== undefined) {
+      this.#causes.set(partition, {
+        at,
+        description: `broker ${broker} ${rejected} with ${fatal}`,
+      });
+    }
+    if (errorCode !== OUT_OF_ORDER_SEQUENCE_NUMBER) return;
+    // A leader sees a gap if it remembers too few batches, or lacks those that another leader accepted.
+    const change = partition.writes.findLast(
+      ({ before, state }) => before !== null && before.leader !== state.leader,
+    );
+    const isRecent = change !== undefined && change.at >= at - METADATA_AGE;
+    if (!isRecent && partition.replica(broker).reloads.length === 0) return;
+    const when = isRecent ? "after a leader change" : "after rebuilding its producer state";
+    const description = `${when}, broker ${broker} ${rejected} as out of sequence`;
+    this.#causes.set(partition, { at, description });
+  }
+
+  #append({ topic, partition: index, broker, batch }: LogAppended, at: Micros): void {
+    const partition = this.#ghost.partition(topic, index);
+    const known = this.#appendedIn(partition, batch);
+    const { baseSequence, baseOffset, producerId } = batch;
+    const hasState = partition.replica(broker).sequences.last(producerId) !== undefined;
+    const isRepeated = baseSequence <= known.highestSequence;
+    if (!hasState && (isRepeated || baseSequence > known.highestSequence + 1)) {
+      const because =
+        `broker ${broker} had no state for producer ID ${producerId} in ${partition.name}, and accepted ` +
+        `sequence number ${baseSequence} at offset ${baseOffset} at ${time(at)}`;
+      known.replay = isRepeated ? { broker, upTo: known.highestSequence, because } : null;
+      // Earlier batches that are still in flight now arrive out of sequence.
+      if (baseSequence > 0) this.#causes.set(partition, { at, description: because });
+    }
+    known.highestSequence = Math.max(known.highestSequence, baseSequence + batch.lastOffsetDelta);
+    const { replay } = known;
+    if (replay?.broker !== broker) return;
+    if (baseSequence + batch.lastOffsetDelta >= replay.upTo) known.replay = null;
+    for (const { value } of batch.records) {
+      if (value !== null && this.#retried.has(value))
+        this.#waive(partition, value, replay.because, at);
+    }
+  }
+
+  #appendedIn(partition: PartitionGhost, { producerId, producerEpoch }: RecordBatch): Appended {
+    let producers = this.#appended.get(partition);
+    if (producers === undefined) this.#appended.set(partition, (producers = new Map()));
+    let known = producers.get(producerId);
+    if (known?.producerEpoch !== producerEpoch) {
+      known = { producerEpoch, highestSequence: -1, replay: null };
+      producers.set(producerId, known);
+    }
+    return known;
+  }
+}
