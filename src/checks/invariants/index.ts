@@ -4,6 +4,7 @@
  * Ghosts listen first, checks after them. Every check runs in every trial; which of its findings
  * count is for `Waivers` to say.
  */
+
 import type { Micros, Observers } from "../../sim/index.ts";
 import type { Guarantee } from "../catalogue-entry.ts";
 import type { Finding } from "../finding.ts";
@@ -42,6 +43,7 @@ import { REASSIGNMENTS } from "./reassignments.ts";
 import { RECOVERY } from "./recovery.ts";
 import { REFUSALS } from "./refusals.ts";
 import { REMOVED_REPLICAS } from "./removed-replicas.ts";
+import { STEP_RULES } from "./steps/index.ts";
 import { STREAMS } from "./streamed-once.ts";
 import { TRANSFERS } from "./sum-of-transfers.ts";
 import { TRANSACTION_STEPS } from "./transaction-steps.ts";
@@ -103,6 +105,7 @@ const ALL: readonly Invariants[] = [
   ZOOKEEPER_AGREEMENT,
   ZOOKEEPER_READS,
   ZOOKEEPER_SESSIONS,
+  ...STEP_RULES,
 ];
 
 /** What each invariant says, by name. */

@@ -17,7 +17,7 @@ import { endOf } from "./replica-log.ts";
 const SEQUENCES = 2_147_483_648;
 
 /** Sequence of the last record of a batch. */
-function lastSequenceOf(batch: RecordBatch): number {
+export function lastSequenceOf(batch: RecordBatch): number {
   return (batch.baseSequence + batch.lastOffsetDelta) % SEQUENCES;
 }
 

@@ -263,6 +263,8 @@ export interface LogAppended extends OfReplica {
   readonly asLeader: boolean;
   /** Current leader epoch of the replica. */
   readonly leaderEpoch: number;
+  /** Latest entry of the leader epoch cache after the append. Unknown on real brokers. */
+  readonly cachedEpoch?: number;
   readonly prefixHashBefore: number;
   readonly prefixHash: number;
 }
@@ -303,6 +305,8 @@ export interface HighWatermarkMoved extends OfReplica {
   readonly leaderEpoch: number;
   readonly logEndOffset: number;
   readonly prefixHash: number;
+  /** The topic setting as this broker knows it. Unknown on real brokers. */
+  readonly minInsyncReplicas?: number;
 }
 /** The leader asks for another ISR. */
 export interface IsrProposed extends OfReplica {

@@ -27,7 +27,7 @@ export const CLIENTS_VARIANTS = {
   "producer-state-not-rebuilt": {
     description: "A follower does not rebuild the producers' sequences from its log",
     source: "KIP-98, KAFKA-6003",
-    caughtBy: ["duplicate", "SequenceContinuity"],
+    caughtBy: ["ProducerStateMatchesLog", "duplicate", "SequenceContinuity"],
     tier: 1,
     needs: ["kill"],
     replaces: { log: { notesProducer: (asLeader) => asLeader } },

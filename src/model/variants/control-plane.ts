@@ -53,7 +53,7 @@ export const CONTROL_PLANE_VARIANTS = {
     description:
       "A leader that wrote its ISR to ZooKeeper goes on with the version from before the write",
     source: "KAFKA-2729, [ISR-13]",
-    caughtBy: ["Convergence"],
+    caughtBy: ["BrokersUseCommittedState", "Convergence"],
     tier: 2,
     needs: ["kill"],
     replaces: { controller: { epochAfterWrite: (_version, before) => before } },
@@ -61,7 +61,7 @@ export const CONTROL_PLANE_VARIANTS = {
   "election-keeps-leader-epoch": {
     description: "An election does not raise the leader epoch",
     source: "KAFKA-1096",
-    caughtBy: ["SingleLeaderPerEpoch"],
+    caughtBy: ["IsrChangesAuthorized", "SingleLeaderPerEpoch"],
     tier: 1,
     needs: ["kill"],
     replaces: { controller: { nextLeaderEpoch: (epoch) => epoch } },
@@ -70,7 +70,7 @@ export const CONTROL_PLANE_VARIANTS = {
     description:
       "A controller repeats what an expired session left undone on its next one, and checks no epoch",
     source: "KAFKA-6082",
-    caughtBy: ["ControllerFencing"],
+    caughtBy: ["StateWritesConditional", "ControllerFencing"],
     tier: 2,
     needs: ["partition"],
     replaces: { controller: { fencesWrites: () => false, endsWithSession: () => false } },
@@ -86,7 +86,7 @@ export const CONTROL_PLANE_VARIANTS = {
   "unfenced-leader-and-isr": {
     description: "A broker applies LeaderAndIsr requests with older leader epochs",
     source: "KIP-380, [CTL-36]",
-    caughtBy: ["BrokerEpochsMonotonic", "Convergence"],
+    caughtBy: ["FollowerReconcilesFirst", "BrokerEpochsMonotonic", "Convergence"],
     tier: 1,
     needs: ["partition"],
     replaces: {
@@ -98,7 +98,7 @@ export const CONTROL_PLANE_VARIANTS = {
     description:
       "The controller does not notice a broker that went and came back between two looks",
     source: "KAFKA-7235, KIP-380",
-    caughtBy: ["Convergence"],
+    caughtBy: ["ControllerTracksLiveBrokers", "Convergence"],
     tier: 2,
     needs: ["fast-restart"],
     replaces: { controller: { hasBounced: () => false } },
@@ -106,7 +106,7 @@ export const CONTROL_PLANE_VARIANTS = {
   "registration-of-old-session-trusted": {
     description: "A restarted broker takes the registration of its former session for its own",
     source: "KAFKA-7165, KAFKA-992, ZOOKEEPER-2985",
-    caughtBy: ["Convergence"],
+    caughtBy: ["RegistrationOwnedBySession", "Convergence"],
     tier: 1,
     needs: ["fast-restart"],
     replaces: { controller: { isOwnRegistration: () => true } },
@@ -122,7 +122,7 @@ export const CONTROL_PLANE_VARIANTS = {
   "newer-broker-epoch-refused": {
     description: "A broker refuses requests with a newer broker epoch than it knows of itself",
     source: "KAFKA-9839",
-    caughtBy: ["Convergence"],
+    caughtBy: ["ControlRequestsFenced", "Convergence"],
     tier: 3,
     needs: ["latency"],
     replaces: {
@@ -176,7 +176,7 @@ export const CONTROL_PLANE_VARIANTS = {
     description:
       "A new controller tells only of what it changes, not of what its predecessor left unsaid",
     source: "[CTL-10]",
-    caughtBy: ["Convergence"],
+    caughtBy: ["ControllerSendsCurrentState", "Convergence"],
     tier: 2,
     needs: ["kill"],
     replaces: { controller: { tellsAllRoles: () => false } },

@@ -26,7 +26,7 @@ export const GROUPS_VARIANTS = {
     description:
       "A new coordinator reads the offsets up to its high watermark, not to the end of its log",
     source: "[GRP-60]",
-    caughtBy: ["CommittedOffsetsKept"],
+    caughtBy: ["CoordinatorLoadsWholeLog", "CommittedOffsetsKept"],
     tier: 2,
     needs: ["kill"],
     replaces: { groups: { endToLoad: ({ highWatermark }) => highWatermark } },

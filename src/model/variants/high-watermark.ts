@@ -19,7 +19,7 @@ export const HIGH_WATERMARK_VARIANTS = {
   "acknowledge-before-commit": {
     description: "acks=all is answered after the leader's own append",
     source: "KAFKA-1555",
-    caughtBy: ["NoAcknowledgedWriteLost"],
+    caughtBy: ["WritesNeedLeaderAndIsr", "NoAcknowledgedWriteLost"],
     tier: 1,
     needs: [],
     replaces: { replica: { awaitsCommit: () => false } },
@@ -51,7 +51,7 @@ export const HIGH_WATERMARK_VARIANTS = {
   "high-watermark-ignores-isr": {
     description: "The high watermark follows the leader's log end offset and waits for nobody",
     source: "[REP-41]",
-    caughtBy: ["HighWatermarkBelowIsr", "NoCommittedRecordLost"],
+    caughtBy: ["HighWatermarkFromFetches", "HighWatermarkBelowIsr", "NoCommittedRecordLost"],
     tier: 1,
     needs: [],
     replaces: {
@@ -121,7 +121,12 @@ export const HIGH_WATERMARK_VARIANTS = {
   "expand-isr-without-catching-up": {
     description: "A follower joins the ISR on its first fetch, wherever it is",
     source: "TLA+ OLD_EXPAND, KAFKA-7128",
-    caughtBy: ["JoinsCaughtUp", "HighWatermarkBelowIsr", "NoCommittedRecordLost"],
+    caughtBy: [
+      "IsrProposalsJustified",
+      "JoinsCaughtUp",
+      "HighWatermarkBelowIsr",
+      "NoCommittedRecordLost",
+    ],
     tier: 1,
     needs: ["kill"],
     replaces: { replica: { mayJoin: () => true } },
@@ -158,7 +163,7 @@ export const HIGH_WATERMARK_VARIANTS = {
   "follower-high-watermark-is-log-end": {
     description: "A follower takes the end of its own log for its high watermark",
     source: "[REP-41]",
-    caughtBy: ["FollowerHighWatermark"],
+    caughtBy: ["FollowerObeysCurrentLeader", "FollowerHighWatermark"],
     tier: 1,
     needs: [],
     replaces: { replica: { highWatermarkOfFollower: (_ofLeader, logEndOffset) => logEndOffset } },

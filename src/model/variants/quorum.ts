@@ -21,7 +21,7 @@ export const QUORUM_VARIANTS = {
   "quorum-ignores-logs": {
     description: "A voter of the quorum votes for a log that lacks what it has",
     source: "[KRA-12], Vanlightly pull-raft",
-    caughtBy: ["QuorumKeepsCommitted"],
+    caughtBy: ["QuorumElectionsValid", "QuorumKeepsCommitted"],
     tier: 1,
     needs: ["kill"],
     replaces: {
@@ -42,7 +42,7 @@ export const QUORUM_VARIANTS = {
   "restarted-leader-goes-on": {
     description: "A quorum leader that comes back leads its old epoch again",
     source: "KAFKA-10527",
-    caughtBy: ["QuorumKeepsCommitted"],
+    caughtBy: ["QuorumElectionsValid", "QuorumKeepsCommitted"],
     tier: 2,
     needs: ["power-off"],
     replaces: { quorum: { resignsAtStart: () => false } },
@@ -58,7 +58,7 @@ export const QUORUM_VARIANTS = {
   "brokers-apply-uncommitted": {
     description: "Brokers go by the metadata that they have, committed or not",
     source: "[QCT-14]",
-    caughtBy: ["BrokersApplyCommitted"],
+    caughtBy: ["MetadataFollowsLeader", "BrokersApplyCommitted"],
     tier: 1,
     needs: [],
     replaces: {
@@ -95,7 +95,7 @@ export const QUORUM_VARIANTS = {
   "fenced-replica-joins-isr": {
     description: "The controller admits fenced replicas to an ISR",
     source: "KAFKA-13916",
-    caughtBy: ["FencedBrokersLeadNothing"],
+    caughtBy: ["OnlyActiveBrokersChosen", "FencedBrokersLeadNothing"],
     tier: 2,
     needs: ["kill"],
     replaces: {
@@ -326,5 +326,14 @@ export const QUORUM_VARIANTS = {
     tier: 2,
     needs: ["kill"],
     replaces: { quorumController: { beginsSessionsAnew: () => false } },
+  },
+  "producer-id-blocks-overlap": {
+    description:
+      "The controller starts each block of producer ids at the last id of the previous block",
+    source: "[QCT-18]",
+    caughtBy: ["ProducerIdsUnique"],
+    tier: 1,
+    needs: [],
+    replaces: { quorumController: { nextProducerIdBlock: (start, length) => start + length - 1 } },
   },
 } as const satisfies { readonly [id: string]: VariantEntry };

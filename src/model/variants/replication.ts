@@ -2,7 +2,7 @@
 
 import { ErrorCode } from "../../protocol/errors.ts";
 import { refuseFetch, refuseOffsetQuery } from "../kafka/replica/fencing.ts";
-import { truncationPoint } from "../kafka/replica/truncation.ts";
+import { findDivergence, truncationPoint } from "../kafka/replica/truncation.ts";
 import type { VariantEntry } from "./entry.ts";
 
 /** The leader epoch of a request that is not checked. */
@@ -13,7 +13,12 @@ export const REPLICATION_VARIANTS = {
     description:
       "A new follower cuts its log to its own high watermark instead of asking for the epoch's end",
     source: "KIP-101, KAFKA-1211, TLA+ KafkaTruncateToHighWatermark and TRUNC_TO_HW [C-16]",
-    caughtBy: ["NoAcknowledgedWriteLost", "NoCommittedRecordLost", "HighWatermarkBelowIsr"],
+    caughtBy: [
+      "TruncationAsInstructed",
+      "NoAcknowledgedWriteLost",
+      "NoCommittedRecordLost",
+      "HighWatermarkBelowIsr",
+    ],
     tier: 2,
     needs: ["kill"],
     replaces: { replica: { truncation: () => "highWatermark" } },
@@ -30,7 +35,7 @@ export const REPLICATION_VARIANTS = {
   "no-truncation": {
     description: "A follower never truncates: what a deposed leader appended stays",
     source: "TLA+ NO_TRUNCATION",
-    caughtBy: ["LogMatching", "OffsetImmutability", "Convergence"],
+    caughtBy: ["FollowerReconcilesFirst", "LogMatching", "OffsetImmutability", "Convergence"],
     tier: 2,
     needs: ["kill"],
     replaces: { replica: { truncation: () => "never" } },
@@ -39,7 +44,7 @@ export const REPLICATION_VARIANTS = {
     description:
       "A follower takes the leader's end of an epoch although it is of another epoch than asked for",
     source: "KAFKA-6361, KIP-279, TLA+ Kip101",
-    caughtBy: ["LogMatching", "HighWatermarkBelowIsr"],
+    caughtBy: ["FollowerReconcilesFirst", "LogMatching", "HighWatermarkBelowIsr"],
     tier: 3,
     needs: ["kill"],
     replaces: {
@@ -54,7 +59,12 @@ export const REPLICATION_VARIANTS = {
     description:
       "A follower whose last epoch the leader does not know cuts to its own high watermark",
     source: "KIP-279, TLA+ KIP101_LOOKUP",
-    caughtBy: ["NoAcknowledgedWriteLost", "HighWatermarkBelowIsr", "NoCommittedRecordLost"],
+    caughtBy: [
+      "TruncationAsInstructed",
+      "NoAcknowledgedWriteLost",
+      "HighWatermarkBelowIsr",
+      "NoCommittedRecordLost",
+    ],
     tier: 3,
     needs: ["kill"],
     replaces: {
@@ -80,7 +90,7 @@ export const REPLICATION_VARIANTS = {
   "unfenced-fetch": {
     description: "Leaders do not check the leader epoch of fetches",
     source: "KIP-320, KAFKA-6880, KAFKA-7395, TLA+ UNFENCED_FETCH",
-    caughtBy: ["LogMatching", "EpochCache"],
+    caughtBy: ["RequestsFencedByEpoch", "LogMatching", "EpochCache"],
     tier: 3,
     needs: ["pause", "partition"],
     replaces: {
@@ -103,7 +113,7 @@ export const REPLICATION_VARIANTS = {
   "epoch-cache-survives-truncation": {
     description: "A truncation leaves the leader epochs of what was cut off in the epoch cache",
     source: "KAFKA-10706",
-    caughtBy: ["Convergence"],
+    caughtBy: ["EpochCacheMatchesLog", "Convergence"],
     tier: 2,
     needs: ["kill"],
     replaces: { log: { epochsEndAt: () => Number.POSITIVE_INFINITY } },
@@ -203,12 +213,25 @@ export const REPLICATION_VARIANTS = {
   "recovery-point-before-flush": {
     description: "The recovery point rises when a flush begins, not when it has ended",
     source: "[LOG-25]",
-    caughtBy: ["TornBatchesCut"],
+    caughtBy: ["RecoveryPointSynced", "TornBatchesCut"],
     tier: 2,
     needs: ["power-off"],
     replaces: {
       log: {
         recoveryPointDuringFlush: (recoveryPoint, flushing) => Math.max(recoveryPoint, flushing),
+      },
+    },
+  },
+  "divergence-ignores-end-offset": {
+    description:
+      "A leader checks that it has a follower's last epoch, but not where that epoch ends",
+    source: "[REP-64], KIP-595",
+    caughtBy: ["ServedOffsetsMatchLog"],
+    tier: 2,
+    needs: ["partition"],
+    replaces: {
+      replica: {
+        findDivergence: (epochs, logEnd, epoch) => findDivergence(epochs, logEnd, epoch, 0),
       },
     },
   },

@@ -137,7 +137,7 @@ export const TRANSACTIONS_VARIANTS = {
   "decisions-answered-before-replication": {
     description: "The coordinator answers for a decision that is in no log but its own",
     source: "[TXN-4, TXN-21]",
-    caughtBy: ["lost-write"],
+    caughtBy: ["CoordinatorWritesReplicated", "lost-write"],
     tier: 2,
     needs: ["partition", "kill"],
     replaces: { transactions: { acksOfDecision: () => 1 } },
@@ -159,7 +159,7 @@ export const TRANSACTIONS_VARIANTS = {
     description:
       "A producer that begins anew finds the transaction open that its former life left behind",
     source: "KIP-98 [TXN-12]",
-    caughtBy: ["StreamedOnce"],
+    caughtBy: ["TransactionsFenced", "StreamedOnce"],
     tier: 1,
     needs: ["kill"],
     replaces: { transactions: { abortsFormerLife: () => false } },
@@ -175,7 +175,7 @@ export const TRANSACTIONS_VARIANTS = {
   "transactional-offsets-count-at-once": {
     description: "Offsets count before the transaction that commits them has ended",
     source: "KAFKA-15784 [TXN-62]",
-    caughtBy: ["StreamedOnce"],
+    caughtBy: ["OffsetsWaitForCommitMarker", "StreamedOnce"],
     tier: 1,
     needs: ["kill"],
     replaces: { groups: { countsBeforeMarker: () => true } },
@@ -192,7 +192,7 @@ export const TRANSACTIONS_VARIANTS = {
   "transactional-commits-unfenced": {
     description: "Offsets are committed in transactions whatever the member and its generation",
     source: "KIP-447 [TXN-62]",
-    caughtBy: ["StreamedOnce"],
+    caughtBy: ["GroupRequestsFenced", "StreamedOnce"],
     tier: 2,
     needs: ["pause"],
     replaces: { groups: { fencesTransactionalCommits: () => false } },

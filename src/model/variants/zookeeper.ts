@@ -27,7 +27,12 @@ export const ZOOKEEPER_VARIANTS = {
   "zookeeper-commit-without-quorum": {
     description: "The ZooKeeper leader commits on its own acknowledgement",
     source: "[ZAB-31]",
-    caughtBy: ["ZabCommittedLogDurability", "ZabPrefixConsistency", "ZabLeaderLogCompleteness"],
+    caughtBy: [
+      "ZabQuorumAtEachPhase",
+      "ZabCommittedLogDurability",
+      "ZabPrefixConsistency",
+      "ZabLeaderLogCompleteness",
+    ],
     tier: 1,
     needs: [],
     replaces: { zookeeper: { isCommitted: (_acks, _size, hasLeader) => hasLeader } },
@@ -35,7 +40,7 @@ export const ZOOKEEPER_VARIANTS = {
   "zookeeper-vote-ignores-zxid": {
     description: "Votes are compared by server id only",
     source: "[FLE-1]",
-    caughtBy: ["ZabLeaderLogCompleteness", "ZabCommittedLogDurability"],
+    caughtBy: ["ZabVotesForNewestHistory", "ZabLeaderLogCompleteness", "ZabCommittedLogDurability"],
     tier: 1,
     needs: ["kill"],
     replaces: { zookeeper: { betterVote: (a, b) => a.leader > b.leader, isAhead: () => false } },
@@ -43,7 +48,7 @@ export const ZOOKEEPER_VARIANTS = {
   "zookeeper-acknowledge-before-sync": {
     description: "Proposals and the leader's history are acknowledged before the log is synced",
     source: "ZOOKEEPER-4646",
-    caughtBy: ["ZabCommittedLogDurability", "ZabLeaderLogCompleteness"],
+    caughtBy: ["ZabDurableBeforeAck", "ZabCommittedLogDurability", "ZabLeaderLogCompleteness"],
     tier: 3,
     needs: ["power-off"],
     replaces: { zookeeper: { acknowledgesUnsynced: () => true } },
@@ -131,7 +136,7 @@ export const ZOOKEEPER_VARIANTS = {
     description:
       "A child watch that is set again on another server does not tell of what happened meanwhile",
     source: "ZOOKEEPER-3145, ZOOKEEPER-3125",
-    caughtBy: ["Convergence"],
+    caughtBy: ["WatchesFireBeforeReads", "Convergence"],
     tier: 2,
     needs: ["partition"],
     replaces: { zookeeper: { hasMissedChildren: () => false } },
@@ -188,7 +193,12 @@ export const ZOOKEEPER_VARIANTS = {
   "zookeeper-history-ends-early": {
     description: "The leader leaves out the last transaction when it brings a server up to date",
     source: "[ZAB-21]",
-    caughtBy: ["ZabPrefixConsistency", "ZabCommittedLogDurability", "ZabLeaderLogCompleteness"],
+    caughtBy: [
+      "ZabFollowerKeepsUp",
+      "ZabPrefixConsistency",
+      "ZabCommittedLogDurability",
+      "ZabLeaderLogCompleteness",
+    ],
     tier: 1,
     needs: ["kill"],
     replaces: { zookeeper: { endOfHistory: (applied) => applied - 1 } },
@@ -224,5 +234,14 @@ export const ZOOKEEPER_VARIANTS = {
     tier: 1,
     needs: ["partition"],
     replaces: { zookeeper: { mayGoOn: () => true } },
+  },
+  "zookeeper-ignores-pending-writes": {
+    description:
+      "The leader validates a write against the committed tree only, ignoring writes in flight",
+    source: "[ZOP-4]",
+    caughtBy: ["ZnodeWritesSerialize"],
+    tier: 2,
+    needs: [],
+    replaces: { zookeeper: { seesPendingWrites: () => false } },
   },
 } as const satisfies { readonly [id: string]: VariantEntry };

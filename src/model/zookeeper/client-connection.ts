@@ -4,8 +4,7 @@
  * Writes and syncs go to the leader at once; everything behind them waits until they are applied here
  * [ZOP-6]. Invariant: the head of `#pending` is a write or a sync in flight.
  */
-import type { Connection, ConnectionHandler } from "../../sim/index.ts";
-
+import type { Connection, ConnectionHandler, ProcessContext } from "../../sim/index.ts";
 import type { MultiResult, Stat, WatchEvent } from "./client-api.ts";
 import {
   type ClientMessage,
@@ -19,11 +18,14 @@ import type { TxnResult } from "./data-tree.ts";
 import type { Database } from "./database.ts";
 import type { ZooKeeperDecisions } from "./decisions.ts";
 import type { Role } from "./quorum-peer.ts";
+import type { ZkClientAccepted } from "./steps.ts";
 import { ZkCode, type Zxid } from "./txn.ts";
 import type { Watches, WatchHolder } from "./watches.ts";
 
 /** The server's clients, as one connection sees them. */
 export interface ClientRegistry {
+  readonly id: number;
+  readonly context: ProcessContext;
   readonly database: Database;
   readonly watches: Watches;
   readonly role: Role | null;
@@ -100,6 +102,12 @@ export class ClientConnection implements ConnectionHandler<ClientMessage>, Watch
       this.close();
       return;
     }
+    registry.context.observeStep<ZkClientAccepted>({
+      kind: "ZkClientAccepted",
+      server: registry.id,
+      clientZxid: request.lastZxid,
+      serverZxid: database.lastProcessedZxid,
+    });
     this.#timeoutMs = registry.negotiate(request.timeoutMs);
     if (request.session !== 0) {
       if (request.password !== passwordOf(request.session)) {

@@ -4,6 +4,7 @@
  * It pings when idle, gives a silent server up, tries the others in a shuffled order, and takes its
  * session and its watches along. It never decides that its session has expired: only a server tells it.
  */
+
 import {
   type CloseReason,
   Completion,
@@ -22,6 +23,7 @@ import type {
   MultiResult,
   SessionState,
   Stat,
+  WatchEvent,
   Watcher,
   ZkAnswer,
   ZooKeeperClient,
@@ -38,6 +40,7 @@ import {
 } from "./client-messages.ts";
 import { ClientWatchers, type WatchKind } from "./client-watchers.ts";
 import { stateFact } from "./state-fact.ts";
+import type { ZkWatchFired, ZkWatchSet } from "./steps.ts";
 import { ZkCode, type Zxid } from "./txn.ts";
 
 /** A call: waiting to be sent, or sent and waiting for its reply. */
@@ -277,8 +280,17 @@ export class ZooKeeperSession implements ZooKeeperClient, ConnectionHandler<Clie
   onMessage(_connection: Connection<ClientMessage>, message: ClientMessage): void {
     this.#lastHeard = this.#context.now();
     if (message.type === "reply") this.#reply(message);
-    else if (message.type === "event") this.#watchers.deliver(message.event);
+    else if (message.type === "event") this.#notified(message.event);
     else if (message.type === "connected") this.#connected(message);
+  }
+
+  #notified(event: WatchEvent): void {
+    this.#context.observeStep<ZkWatchFired>({
+      kind: "ZkWatchFired",
+      session: this.#sessionId,
+      event,
+    });
+    this.#watchers.deliver(event);
   }
 
   #connected({ session, password, timeoutMs }: ConnectResponse): void {
@@ -326,19 +338,28 @@ export class ZooKeeperSession implements ZooKeeperClient, ConnectionHandler<Clie
       return;
     }
     this.#sent.shift();
-    if (call.watcher !== null) this.#register(call, reply.code, call.watcher);
+    if (call.watcher !== null) this.#register(call, reply, call.watcher);
     call.completion.resolve(reply);
     if (call.operation.op === "closeSession") this.#end("closed");
   }
 
-  #register({ operation }: Call, code: ZkCode, watcher: Watcher): void {
+  #register({ operation }: Call, { code, zxid }: ClientReply, watcher: Watcher): void {
     if (operation.op !== "getData" && operation.op !== "exists" && operation.op !== "getChildren") {
       return;
     }
     let kind: WatchKind | null = null;
     if (code === ZkCode.OK) kind = operation.op === "getChildren" ? "child" : "data";
     else if (code === ZkCode.NONODE && operation.op === "exists") kind = "exist";
-    if (kind !== null) this.#watchers.add(kind, operation.path, watcher);
+    if (kind === null) return;
+    const { path } = operation;
+    this.#context.observeStep<ZkWatchSet>({
+      kind: "ZkWatchSet",
+      session: this.#sessionId,
+      watch: kind,
+      path,
+      zxid,
+    });
+    this.#watchers.add(kind, path, watcher);
   }
 
   // --- states -------------------------------------------------------------------------------------

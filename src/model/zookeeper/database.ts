@@ -6,12 +6,15 @@
  * synchronisation. What is *known* to be committed is stated by `ZkApplied`, each position once per
  * incarnation and in order. Left out: purging of old logs.
  */
+
 import type { Cell, ProcessContext } from "../../sim/index.ts";
 import type { ZooKeeperConfig } from "./config.ts";
 import { type ChangeListener, DataTree, type TxnResult } from "./data-tree.ts";
 import type { ZooKeeperObservation } from "./observations.ts";
+import type { QuorumMessage } from "./quorum-messages.ts";
 import type { Snapshot } from "./snapshot.ts";
 import { stateFact } from "./state-fact.ts";
+import type { ServerState, ZkEpochStored, ZkMessageStep } from "./steps.ts";
 import type { CommittedHistory } from "./synchronization.ts";
 import type { Zxid } from "./txn.ts";
 import { type LogEntry, TxnLog } from "./txn-log.ts";
@@ -73,6 +76,7 @@ export class Database {
 
   /** Throws DiskError. */
   set acceptedEpoch(epoch: number) {
+    this.#reportEpoch("acceptedEpoch", epoch);
     this.#acceptedEpoch.write(epoch, 8);
   }
 
@@ -82,6 +86,7 @@ export class Database {
 
   /** Throws DiskError. */
   set currentEpoch(epoch: number) {
+    this.#reportEpoch("currentEpoch", epoch);
     this.#currentEpoch.write(epoch, 8);
   }
 
@@ -125,7 +130,7 @@ export class Database {
     if (snapshot !== null && end !== null && end.index < snapshot.index) this.log.truncate(0);
     this.#rebuild(snapshot);
     const { zxid: lastZxid, prefixHash } = this.#logged;
-    this.#state({ kind: "ZkLogLoaded", server: this.#server, lastZxid, prefixHash });
+    this.#observe({ kind: "ZkLogLoaded", server: this.#server, lastZxid, prefixHash });
     // The last transactions may be uncommitted: they are stated when a leader has adopted them.
     const known = Math.max(this.#loadedFrom, this.#appliedPosition - this.#config.commitLogCount);
     const base = this.#positionBefore(known);
@@ -174,7 +179,7 @@ export class Database {
     const index = this.#logged.index + 1;
     this.log.append({ record, index, prefixHash });
     this.#logged = { zxid, index, prefixHash };
-    this.#state({ kind: "ZkLogged", server: this.#server, zxid, prefixHash });
+    this.#observe({ kind: "ZkLogged", server: this.#server, zxid, prefixHash });
   }
 
   /** Applies the next logged entry, which is committed. Throws DiskError (from a snapshot). */
@@ -218,7 +223,7 @@ export class Database {
     const server = this.#server;
     this.#statedIndex = index;
     const fact = { kind: "ZkApplied", server, zxid, txn, index, prefixHash } as const;
-    this.#state(isLast ? { ...fact, treeDigest: this.tree.digest } : fact);
+    this.#observe(isLast ? { ...fact, treeDigest: this.tree.digest } : fact);
   }
 
   /**
@@ -277,10 +282,10 @@ export class Database {
     if (!rebuildsTree) this.tree = tree;
     this.#statedIndex = Math.min(this.#statedIndex, end.index);
     const { prefixHash } = end;
-    this.#state({ kind: "ZkTruncated", server: this.#server, to: zxid, prefixHash });
+    this.#observe({ kind: "ZkTruncated", server: this.#server, to: zxid, prefixHash });
     if (beyond) {
       const { zxid: upTo } = newest;
-      this.#state({ kind: "ZkUncommittedKept", server: this.#server, from: zxid, upTo });
+      this.#observe({ kind: "ZkUncommittedKept", server: this.#server, from: zxid, upTo });
     }
     return true;
   }
@@ -299,10 +304,37 @@ export class Database {
 
   #stateInstalled({ zxid, index, prefixHash }: Position, source: "leader" | "disk"): void {
     const server = this.#server;
-    this.#state({ kind: "ZkSnapshotInstalled", server, zxid, index, prefixHash, source });
+    this.#observe({ kind: "ZkSnapshotInstalled", server, zxid, index, prefixHash, source });
   }
 
-  #state(observation: ZooKeeperObservation): void {
+  /** The state that steps report to the invariants. */
+  get state(): ServerState {
+    return {
+      server: this.#server,
+      acceptedEpoch: this.acceptedEpoch,
+      currentEpoch: this.currentEpoch,
+      durableZxid: Math.max(this.log.syncedZxid, this.#snapshots.read()?.at(-1)?.zxid ?? 0),
+      loggedZxid: this.#logged.zxid,
+      loggedHash: this.#logged.prefixHash,
+      appliedZxid: this.#applied.zxid,
+    };
+  }
+
+  reportMessage(kind: ZkMessageStep["kind"], follower: number, message: QuorumMessage): void {
+    if (message.type === "ping" || message.type === "pong") return;
+    this.#context.observeStep<ZkMessageStep>({ kind, state: this.state, follower, message });
+  }
+
+  #reportEpoch(file: ZkEpochStored["file"], epoch: number): void {
+    this.#context.observeStep<ZkEpochStored>({
+      kind: "ZkEpochStored",
+      state: this.state,
+      file,
+      epoch,
+    });
+  }
+
+  #observe(observation: ZooKeeperObservation): void {
     stateFact(this.#context, observation);
   }
 }

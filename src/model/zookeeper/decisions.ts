@@ -100,6 +100,9 @@ export const ZOOKEEPER = {
   /** Whether a new leader knows the sessions of its history [SES-4]. */
   inheritsSessions: (): boolean => true,
 
+  /** Whether the leader validates a write against the writes that are not committed yet [ZOP-4]. */
+  seesPendingWrites: (): boolean => true,
+
   sessionTimeout: (negotiatedMs: number): number => negotiatedMs,
 
   /** Which of a session's ephemeral znodes go with it [SES-3]. */

@@ -23,6 +23,8 @@ export interface ElectionOptions {
   readonly betterVote: (a: Vote, b: Vote) => boolean;
   /** The election has ended with this leader. */
   readonly elected: (leader: number) => void;
+  /** Called each time this server sends its vote to the others. */
+  readonly voted: (vote: Vote, round: number) => void;
 }
 
 /** Same candidate, as votes are counted: out of an election only leader and epoch are compared. */
@@ -95,6 +97,7 @@ export class FastLeaderElection {
 
   /** Tells all voters, this server included. */
   #broadcast(): void {
+    this.#options.voted(this.#vote, this.#round);
     this.#peers.broadcast(this.#notification());
     this.#store(this.#options.self, this.#vote, this.#round, "LOOKING");
   }

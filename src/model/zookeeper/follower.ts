@@ -136,6 +136,7 @@ export class Follower implements Role, ConnectionHandler<QuorumMessage> {
 
   onMessage(_connection: Connection<QuorumMessage>, message: QuorumMessage): void {
     this.#lastHeard = this.#peer.context.now();
+    this.#peer.database.reportMessage("ZkFollowerReceived", this.#peer.id, message);
     try {
       this.#dispatch(message as LeaderMessage);
     } catch (error) {
@@ -182,6 +183,7 @@ export class Follower implements Role, ConnectionHandler<QuorumMessage> {
   }
 
   #send(message: QuorumMessage): void {
+    this.#peer.database.reportMessage("ZkFollowerSent", this.#peer.id, message);
     this.#connection?.send(message);
   }
 

@@ -6,6 +6,7 @@
  * are committed in that order, each when a quorum has it on disk; `#outstanding` are exactly the logged
  * and not committed ones.
  */
+
 import { type Connection, MILLISECOND, type Micros, type Timer } from "../../sim/index.ts";
 import { isQuorum } from "./decisions.ts";
 import { LearnerHandler, type LearnerMaster } from "./learner-handler.ts";
@@ -14,6 +15,7 @@ import { QUORUM_SERVICE, type QuorumMessage, type WriteRequest } from "./quorum-
 import type { QuorumPeer, Role } from "./quorum-peer.ts";
 import { SessionTracker } from "./sessions.ts";
 import { stateFact } from "./state-fact.ts";
+import type { ZkCommitting, ZkTxnPrepared } from "./steps.ts";
 import { makeZxid, type Zxid } from "./txn.ts";
 import { makeRecord, type TxnRecord } from "./txn-record.ts";
 
@@ -72,6 +74,16 @@ export class Leader implements Role, LearnerMaster {
 
   now(): Micros {
     return this.#peer.context.now();
+  }
+
+  received(handler: LearnerHandler, message: QuorumMessage): void {
+    this.#peer.database.reportMessage("ZkLeaderReceived", handler.server, message);
+  }
+
+  /** Sends NEWLEADER, UPTODATE or a COMMIT: the messages that say how far the history goes. */
+  #announce(handler: LearnerHandler, message: QuorumMessage): void {
+    this.#peer.database.reportMessage("ZkLeaderSent", handler.server, message);
+    handler.connection.send(message);
   }
 
   start(): void {
@@ -187,13 +199,13 @@ export class Leader implements Role, LearnerMaster {
     handler.sendHistory(database, decisions);
     for (const { record } of this.#outstanding) handler.propose({ type: "proposal", record });
     handler.forwarding = true;
-    handler.connection.send({ type: "newLeader", epoch: this.#epoch });
+    this.#announce(handler, { type: "newLeader", epoch: this.#epoch });
   }
 
   ackNewLeader(handler: LearnerHandler): void {
     handler.synced = true;
     if (this.#phase === "broadcast") {
-      handler.connection.send({ type: "upToDate" });
+      this.#announce(handler, { type: "upToDate" });
       return;
     }
     this.#newLeaderAcks.add(handler.server);
@@ -224,7 +236,7 @@ export class Leader implements Role, LearnerMaster {
     stateFact(context, { kind: "ZkLeaderServing", server, epoch, lastZxid, prefixHash });
     database.stateAdopted();
     for (const handler of this.#handlers) {
-      if (handler.synced) handler.connection.send({ type: "upToDate" });
+      if (handler.synced) this.#announce(handler, { type: "upToDate" });
     }
     this.#pingTimer.set(Math.floor((config.tickTime * MILLISECOND) / 2));
     this.#expiryTimer.set(this.#sessions.untilNextCheck(now));
@@ -246,6 +258,11 @@ export class Leader implements Role, LearnerMaster {
     const zxid = this.#lastProposed + 1;
     const preparation = this.#preparation as RequestPreparation;
     const txn = preparation.prepare(request, owner, context.now(), zxid);
+    context.observeStep<ZkTxnPrepared>({
+      kind: "ZkTxnPrepared",
+      operation: request.operation,
+      txn,
+    });
     const record = makeRecord(zxid, context.wallMillis(), request.session, request.cxid, txn);
     context.assert(zxid > database.lastLoggedZxid, "a leader proposes behind its log");
     this.#lastProposed = zxid;
@@ -293,9 +310,10 @@ export class Leader implements Role, LearnerMaster {
     const { zxid } = record;
     const isNext = database.nextToCommit?.record === record;
     context.assert(isNext, "transactions are committed in the order in which they are logged");
+    context.observeStep<ZkCommitting>({ kind: "ZkCommitting", state: database.state, zxid });
     const message: QuorumMessage = { type: "commit", zxid };
     for (const handler of this.#handlers) {
-      if (decisions.hearsCommits(handler)) handler.connection.send(message);
+      if (decisions.hearsCommits(handler)) this.#announce(handler, message);
     }
     const result = database.commitNext(clients.watches);
     (this.#preparation as RequestPreparation).applied(zxid);

@@ -13,6 +13,7 @@ import type { Zxid } from "./txn.ts";
 /** The leader, as its connections see it. */
 export interface LearnerMaster {
   now(): Micros;
+  received(handler: LearnerHandler, message: QuorumMessage): void;
   followerInfo(handler: LearnerHandler, acceptedEpoch: number): void;
   ackEpoch(handler: LearnerHandler, currentEpoch: number): void;
   ackNewLeader(handler: LearnerHandler): void;
@@ -83,6 +84,7 @@ export class LearnerHandler implements ConnectionHandler<QuorumMessage> {
 
   onMessage(_connection: Connection<QuorumMessage>, message: QuorumMessage): void {
     this.lastHeard = this.#master.now();
+    this.#master.received(this, message);
     try {
       this.#dispatch(message as FollowerMessage);
     } catch (error) {

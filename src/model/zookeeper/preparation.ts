@@ -188,7 +188,8 @@ export class RequestPreparation {
 
   #find(path: string): ChangeRecord | undefined {
     const outstanding = this.#outstanding.get(path);
-    if (outstanding !== undefined) return outstanding.exists ? outstanding : undefined;
+    if (outstanding !== undefined && this.#decisions.seesPendingWrites())
+      return outstanding.exists ? outstanding : undefined;
     const node = this.#tree.get(path);
     if (node === undefined) return undefined;
     return {

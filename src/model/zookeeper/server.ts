@@ -5,6 +5,7 @@
  * A server out of a quorum drops its clients and serves nothing [ZAB-33]. Left out: observers,
  * read-only mode, dynamic reconfiguration, ACLs and quotas.
  */
+
 import {
   type Connection,
   DiskError,
@@ -26,6 +27,7 @@ import { Follower } from "./follower.ts";
 import { Leader } from "./leader.ts";
 import type { LocalClients, QuorumPeer, Role } from "./quorum-peer.ts";
 import { stateFact } from "./state-fact.ts";
+import type { ZkVoted } from "./steps.ts";
 import type { TxnRecord } from "./txn-record.ts";
 import { Watches } from "./watches.ts";
 
@@ -77,6 +79,8 @@ export class ZooKeeperServer implements Process, QuorumPeer, LocalClients, Clien
       config: options.config,
       betterVote: this.decisions.betterVote,
       elected: (leader) => this.#elected(leader),
+      voted: (vote, round) =>
+        context.observeStep<ZkVoted>({ kind: "ZkVoted", state: this.database.state, vote, round }),
     });
     if (!this.database.load()) {
       context.exit();

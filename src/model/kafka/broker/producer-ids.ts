@@ -5,6 +5,7 @@
 
 import { ErrorCode } from "../../../protocol/errors.ts";
 import { MILLISECOND, type ProcessContext } from "../../../sim/index.ts";
+import type { ProducerIdsReceived } from "../controller/steps.ts";
 import type { ControllerRequests } from "./control-plane.ts";
 
 const RETRY_DELAY = 50 * MILLISECOND;
@@ -69,6 +70,12 @@ export class ProducerIds {
         return;
       }
       const { producerIdStart: start, producerIdLen: length } = response;
+      this.#context.observeStep<ProducerIdsReceived>({
+        kind: "ProducerIdsReceived",
+        broker: this.#brokerId,
+        start,
+        length,
+      });
       const prefetchAt = start + Math.floor((length * 9) / 10);
       this.#following = { next: start, end: start + length, prefetchAt };
     });

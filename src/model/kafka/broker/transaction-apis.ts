@@ -30,6 +30,7 @@ import type { GroupCoordinator } from "../coordinator/group-coordinator.ts";
 import type { TransactionDecisions } from "../coordinator/transaction/decisions.ts";
 import type { TransactionCoordinator } from "../coordinator/transaction/transaction-coordinator.ts";
 import type { ReplicaManager, RoleListener } from "../replica/replica-manager.ts";
+import { reportStep } from "../replica/replica-steps.ts";
 import { COORDINATOR } from "../replica/transactional-produce.ts";
 import type { ClientConnection } from "./client-connection.ts";
 import type { TopicCreation } from "./control-plane.ts";
@@ -135,6 +136,7 @@ export class TransactionApis {
       }))
       .filter(({ partitionData }) => partitionData.length > 0);
     const settled = (response: ProduceResponse) => {
+      this.#reportMarkers(response);
       const topics = errorsOf(marker, response);
       this.#endOffsets(marker, topics, () => done(topics));
     };
@@ -165,6 +167,16 @@ export class TransactionApis {
         waiting--;
         if (waiting === 0) done();
       });
+    }
+  }
+
+  #reportMarkers({ responses }: ProduceResponse): void {
+    for (const { name, partitionResponses } of responses) {
+      for (const { index, errorCode, baseOffset: offset } of partitionResponses) {
+        const log = this.#parts.replicas.partition(name, index)?.log;
+        if (errorCode === ErrorCode.NONE && log !== undefined)
+          reportStep(log, { kind: "CoordinatorWriteCompleted", offset });
+      }
     }
   }
 

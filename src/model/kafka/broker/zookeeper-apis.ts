@@ -20,6 +20,7 @@ import type { Flow, ProcessContext } from "../../../sim/index.ts";
 import type { RequestFrame } from "../../protocol/frame.ts";
 import type { Controller } from "../controller/controller.ts";
 import type { ControllerDecisions } from "../controller/decisions.ts";
+import type { ControlRequestFenced } from "../controller/steps.ts";
 import type { LeaderTakenForDead, TopicConfigUnseen, TopicSetBack } from "../observations.ts";
 import { ZooKeeperFailure } from "../zookeeper/failures.ts";
 import type { AdminApis } from "./admin-apis.ts";
@@ -103,6 +104,13 @@ export class ZooKeeperApis {
     const { brokerEpoch, decisions } = this.#parts;
     const known = { brokerEpoch: brokerEpoch(), controllerEpoch: this.#controllerEpoch };
     const refused = decisions.refuseControl(header, known);
+    this.#parts.context.observeStep<ControlRequestFenced>({
+      kind: "ControlRequestFenced",
+      broker: this.#parts.brokerId,
+      controllerEpoch: header.controllerEpoch,
+      brokerEpoch: header.brokerEpoch,
+      isAccepted: refused === ErrorCode.NONE,
+    });
     if (refused === ErrorCode.NONE) this.#controllerEpoch = header.controllerEpoch;
     return refused;
   }

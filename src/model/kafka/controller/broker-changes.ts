@@ -7,6 +7,7 @@ import { brokerPath } from "../zookeeper/paths.ts";
 import type { PartitionRecord, ReplicaRef } from "./context.ts";
 import type { Reassignments } from "./reassignments.ts";
 import type { ControllerRuntime } from "./runtime.ts";
+import type { BrokerChangeHandled } from "./steps.ts";
 import type { TopicDeletion } from "./topic-deletion.ts";
 
 export class BrokerChanges {
@@ -52,6 +53,11 @@ export class BrokerChanges {
       for (const id of dead) context.removeBroker(id);
       yield* this.#failure(dead);
     }
+    const handled = { registered: current, cached: context.registeredBrokers() };
+    this.#runtime.process.observeStep<BrokerChangeHandled>({
+      kind: "BrokerChangeHandled",
+      ...handled,
+    });
   }
 
   /** Brokers came: they are told everything, and partitions without a leader get one [CTL-62]. */

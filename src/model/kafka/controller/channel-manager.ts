@@ -8,6 +8,7 @@ import { MILLISECOND, type ProcessContext, type Timer } from "../../../sim/index
 import type { BrokerConfig } from "../config.ts";
 import type { BrokerChannel } from "../contracts.ts";
 import type { ControllerDecisions } from "./decisions.ts";
+import type { ControlRequestDequeued, ControlRequestQueued } from "./steps.ts";
 
 const RETRY_DELAY = 100 * MILLISECOND;
 
@@ -22,6 +23,7 @@ interface QueuedRequest {
 }
 
 class ControlChannel {
+  readonly #context: ProcessContext;
   readonly #channel: BrokerChannel;
   readonly #timeoutMs: number;
   readonly #retry: Timer;
@@ -37,6 +39,7 @@ class ControlChannel {
     decisions: ControllerDecisions,
   ) {
     this.#decisions = decisions;
+    this.#context = context;
     this.#channel = channel;
     this.#timeoutMs = timeoutMs;
     this.#retry = context.timer(() => this.#sendHead());
@@ -58,6 +61,11 @@ class ControlChannel {
         this.#retry.set(RETRY_DELAY);
         return;
       }
+      const dequeued = { api: request.api, hasResponse: response !== null };
+      this.#context.observeStep<ControlRequestDequeued>({
+        kind: "ControlRequestDequeued",
+        ...dequeued,
+      });
       this.#queue.shift();
       this.#busy = false;
       if (response !== null) request.answered?.(response);
@@ -114,7 +122,12 @@ export class ControllerChannelManager {
     answered: ((response: ResponseBody[A]) => void) | null,
   ): void {
     const listener = answered as ((response: ControlResponse) => void) | null;
-    this.#channels.get(broker)?.put({ api, body, answered: listener });
+    const channel = this.#channels.get(broker);
+    if (channel === undefined) return;
+    const checksLiveness = this.#config["feature.isrEligibilityByLiveness"];
+    const step = { kind: "ControlRequestQueued", to: broker, api, body, checksLiveness };
+    this.#context.observeStep(step as ControlRequestQueued);
+    channel.put({ api, body, answered: listener });
   }
 
   closeAll(): void {

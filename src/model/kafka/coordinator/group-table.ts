@@ -12,6 +12,7 @@ import { Group } from "./group.ts";
 import type { Member } from "./group-member.ts";
 import type { GroupMemberFact, GroupObservation } from "./observations.ts";
 import type { OffsetsTopic } from "./offsets-topic.ts";
+import type { MemberRequestAccepted, OffsetInEffect } from "./steps.ts";
 
 /** What the parts of a coordinator share. */
 export interface CoordinatorParts {
@@ -96,6 +97,42 @@ export class GroupTable {
       group: id,
       generation,
     } as GroupFact);
+  }
+
+  reportOffset({ id: group, offsets }: Group, topic: string, partition: number): void {
+    const entry = offsets.get(topic, partition);
+    if (entry === null) return;
+    const { brokerId: broker, context } = this.#parts;
+    const home = this.#parts.topic.partitionOf(group);
+    context.observeStep<OffsetInEffect>({
+      kind: "OffsetInEffect",
+      broker,
+      home,
+      coordinatorEpoch: this.owned.get(home) ?? -1,
+      group,
+      topic,
+      partition,
+      offset: entry.committed.offset,
+      appendedAt: entry.appendedAt,
+    });
+  }
+
+  reportAccepted(
+    { id: group }: Group,
+    api: MemberRequestAccepted["api"],
+    memberId: string,
+    generation: number,
+  ): void {
+    const { brokerId: broker, context, topic } = this.#parts;
+    context.observeStep<MemberRequestAccepted>({
+      kind: "MemberRequestAccepted",
+      broker,
+      home: topic.partitionOf(group),
+      group,
+      api,
+      memberId,
+      generation,
+    });
   }
 }
 

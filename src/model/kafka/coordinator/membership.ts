@@ -236,6 +236,7 @@ export class Membership {
     if (group === undefined) return refusedSync(ErrorCode.UNKNOWN_MEMBER_ID);
     const invalid = this.#syncError(group, request);
     if (invalid !== ErrorCode.NONE) return refusedSync(invalid);
+    this.#table.reportAccepted(group, "SyncGroup", memberId, generationId);
     const member = group.member(memberId);
     group.pendingSync.delete(memberId);
     if (group.is("Stable")) {
@@ -301,6 +302,7 @@ export class Membership {
     if (invalid !== ErrorCode.NONE) return invalid;
     if (generationId !== group.generation) return ErrorCode.ILLEGAL_GENERATION;
     if (group.is("Empty")) return ErrorCode.UNKNOWN_MEMBER_ID;
+    this.#table.reportAccepted(group, "Heartbeat", memberId, generationId);
     this.#rebalances.heard(group, group.member(memberId));
     return group.is("PreparingRebalance") ? ErrorCode.REBALANCE_IN_PROGRESS : ErrorCode.NONE;
   }

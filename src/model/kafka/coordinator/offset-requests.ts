@@ -94,6 +94,7 @@ export class OffsetRequests {
       return answerOf(request, errorOf);
     };
     if (accepted.length === 0) return finish(ErrorCode.NONE, -1);
+    this.#table.reportAccepted(group, "OffsetCommit", request.memberId, generation);
     this.#append(group, accepted, (appended, base) => answer(finish(appended, base)));
     return null;
   }

@@ -18,6 +18,7 @@ import type { BrokerConfig } from "../config.ts";
 import type { Appender } from "../log/appender.ts";
 import type { Log } from "../log/log.ts";
 import type { ReplicaManager } from "../replica/replica-manager.ts";
+import { reportStep } from "../replica/replica-steps.ts";
 import type { GroupDecisions } from "./decisions.ts";
 
 const ALL = -1;
@@ -168,13 +169,18 @@ export class OffsetsTopic {
       isWritten = true;
       written?.(baseOffset);
     };
+    const finish = (errorCode: number, offset: number) => {
+      if (errorCode === ErrorCode.NONE && acks !== 0 && log !== undefined)
+        reportStep(log, { kind: "CoordinatorWriteCompleted", offset });
+      appended(errorCode, offset);
+    };
     const waitsItself = acks === ALL && this.#decisions.writesBelowMinIsr();
     produce(waitsItself ? LEADER : acks, (response) => {
       look();
       const errorCode = response?.responses[0]?.partitionResponses[0]?.errorCode;
       if (waitsItself && errorCode === ErrorCode.NONE) {
-        this.whenReplicated(partition, (code) => appended(code, baseOffset));
-      } else appended(errorCode ?? ErrorCode.NONE, isWritten ? baseOffset : -1);
+        this.whenReplicated(partition, (code) => finish(code, baseOffset));
+      } else finish(errorCode ?? ErrorCode.NONE, isWritten ? baseOffset : -1);
     });
     look();
   }
@@ -198,5 +204,11 @@ export class OffsetsTopic {
         }
       }
     }
+    reportStep(log, { kind: "CoordinatorLogRead", endOffset: end });
+  }
+
+  reportLoaded(partition: number, offsets: ReadonlyMap<Bytes, number>): void {
+    const log = this.#logOf(partition);
+    if (log !== undefined) reportStep(log, { kind: "OffsetsLoaded", offsets });
   }
 }

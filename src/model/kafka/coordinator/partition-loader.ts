@@ -7,7 +7,7 @@
 import { Member } from "./group-member.ts";
 import type { CoordinatorParts, GroupTable } from "./group-table.ts";
 import type { CoordinatorLoaded, CoordinatorUnloaded } from "./observations.ts";
-import { readStored, type StoredGroup } from "./offset-records.ts";
+import { offsetKey, readStored, type StoredGroup } from "./offset-records.ts";
 import type { Rebalances } from "./rebalances.ts";
 import { type StoredOffset, StoredTransactions } from "./stored-transactions.ts";
 
@@ -166,8 +166,18 @@ export class PartitionLoader {
       for (const id of committers) this.#table.getOrCreate(id);
     }
     for (const [id, stored] of groups) this.#restore(id, stored);
-    const { context, brokerId: broker } = this.#parts;
+    this.#reportLoaded(partition, leaderEpoch);
+  }
+
+  #reportLoaded(partition: number, leaderEpoch: number): void {
+    const { context, brokerId: broker, topic } = this.#parts;
     const own = this.#table.inPartition(partition);
+    const offsets = own.flatMap(({ id, offsets: { entries } }) =>
+      [...entries].map(
+        (entry) => [offsetKey(id, entry.topic, entry.partition), entry.appendedAt] as const,
+      ),
+    );
+    topic.reportLoaded(partition, new Map(offsets));
     const fact: CoordinatorLoaded = {
       kind: "CoordinatorLoaded",
       broker,

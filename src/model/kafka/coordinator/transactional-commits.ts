@@ -90,11 +90,12 @@ export class TransactionalCommits {
 
   #append(
     group: Group,
-    { producerId, producerEpoch }: TxnOffsetCommitRequest,
+    { producerId, producerEpoch, memberId, generationId }: TxnOffsetCommitRequest,
     accepted: readonly Accepted[],
     appender: Appender,
     finish: (errorCode: number) => void,
   ): void {
+    this.#table.reportAccepted(group, "TxnOffsetCommit", memberId, generationId);
     const { topic: log, decisions } = this.#parts;
     const { transactional } = group.offsets;
     const countsWhenWritten = decisions.countsWhenWritten();
@@ -112,6 +113,7 @@ export class TransactionalCommits {
             transactional.complete(producerId, entry);
             if (decisions.countsBeforeMarker()) group.offsets.apply(entry);
           } else transactional.fail(producerId, topic, partition);
+          this.#table.reportOffset(group, topic, partition);
         }
         finish(decisions.errorOfCommit(errorCode));
       },

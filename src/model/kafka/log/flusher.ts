@@ -22,6 +22,8 @@ export class LogFlusher {
   #recoveryPoint: number;
   /** True when flush.messages asks that the append just made waits for a flush [C-11]. */
   due = false;
+  /** Called whenever the recovery point may have changed. */
+  onRecoveryPoint: (recoveryPoint: number) => void = () => {};
   #truncations = 0;
   readonly #decisions: LogDecisions;
   /** Begin of the last flush, or of the log's use. */
@@ -66,10 +68,12 @@ export class LogFlusher {
     );
     let waiting = files.length;
     this.#recoveryPoint = this.#decisions.recoveryPointDuringFlush(this.#recoveryPoint, offset);
+    this.onRecoveryPoint(this.#recoveryPoint);
     const finish = () => {
       if (truncations === this.#truncations && offset > this.#recoveryPoint) {
         this.#recoveryPoint = Math.min(offset, this.#log.logEndOffset);
       }
+      this.onRecoveryPoint(this.#recoveryPoint);
       done();
     };
     if (waiting === 0) {
@@ -87,6 +91,7 @@ export class LogFlusher {
   truncated(offset: number): void {
     this.#truncations++;
     this.#recoveryPoint = this.#decisions.recoveryPointAfterTruncation(this.#recoveryPoint, offset);
+    this.onRecoveryPoint(this.#recoveryPoint);
     this.#context.assert(
       this.#recoveryPoint <= offset,
       "what was cut off does not count as flushed",

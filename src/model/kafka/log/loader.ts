@@ -8,10 +8,12 @@
 
 import type { TracedBatch } from "../../protocol/traced.ts";
 import type { LogLoaded } from "../observations.ts";
+import type { SegmentsRecovered } from "../steps.ts";
 import { completeSwaps } from "./cleaner.ts";
 import { type EpochEntry, LeaderEpochCache } from "./leader-epoch-cache.ts";
 import { Log } from "./log.ts";
 import type { LogIdentity } from "./log-identity.ts";
+import { reportLogState, reportRecoveryPoint } from "./log-steps.ts";
 import { ProducerStates } from "./producer-state.ts";
 import { LogSegment, scanSegments, segmentOffsets, segmentPath } from "./segment.ts";
 
@@ -76,6 +78,8 @@ export function loadLog(identity: LogIdentity, from: Checkpointed, clean: boolea
     droppedBatches: dropped,
     ...holesIn(segments),
   });
+  reportLogState(log, "load");
+  reportRecoveryPoint(log, log.flusher.recoveryPoint);
   return log;
 }
 
@@ -110,6 +114,8 @@ function loadSegments(identity: LogIdentity, scanFrom: number): LoadedSegments {
   const offsets = segmentOffsets(disk, directory);
   let dropped = 0;
   let cut = false;
+  let scannedFrom = Number.POSITIVE_INFINITY;
+  let validEnd = Number.POSITIVE_INFINITY;
   let hash = offsets.length === 0 ? 0 : LogSegment.keptBaseHash(disk, directory, offsets[0] ?? 0);
   for (const [position, baseOffset] of offsets.entries()) {
     const file = disk.appendFile<TracedBatch>(segmentPath(directory, baseOffset));
@@ -121,10 +127,12 @@ function loadSegments(identity: LogIdentity, scanFrom: number): LoadedSegments {
     }
     const next = offsets[position + 1] ?? Number.MAX_SAFE_INTEGER;
     if (next > scanFrom) {
+      scannedFrom = Math.min(scannedFrom, baseOffset);
       const valid = segment.validLength;
       if (valid < segment.length) {
         dropped += segment.length - valid;
         segment.truncate(valid);
+        validEnd = Math.min(validEnd, segment.nextOffset);
         cut = true;
       }
     }
@@ -132,6 +140,10 @@ function loadSegments(identity: LogIdentity, scanFrom: number): LoadedSegments {
     segments.push(segment);
   }
   if (segments.length === 0) segments.push(LogSegment.create(disk, directory, 0, 0));
+  const { brokerId: broker, topic, partition } = identity;
+  const logEndOffset = (segments.at(-1) as LogSegment).nextOffset;
+  const recovered = { broker, topic, partition, scannedFrom, validEnd, logEndOffset };
+  context.observeStep<SegmentsRecovered>({ kind: "SegmentsRecovered", ...recovered });
   return { segments, dropped };
 }
 

@@ -6,11 +6,14 @@
  * with the others. Errors of the disk are thrown as DiskError; whose they are is for the log manager
  * to find out.
  */
+
 import type { Disk } from "../../../sim/index.ts";
+import type { CheckpointsTruncated } from "../steps.ts";
 import { CleanerCheckpoint } from "./cleaner-checkpoint.ts";
 import { type Checkpointed, nothingCheckpointed } from "./loader.ts";
 import type { Log } from "./log.ts";
 import type { LogHome } from "./log-identity.ts";
+import { reportRecoveryPoint } from "./log-steps.ts";
 import type { LogSegment } from "./segment.ts";
 
 /** One line of a checkpoint file. */
@@ -141,6 +144,26 @@ export class LogDirectory implements LogHome {
     this.#checkpoint(this.#recoveryPoints, { offsetOf: (log) => log.flusher.recoveryPoint });
   }
 
+  /** Tells the invariants what the checkpoint files hold for a log that was just truncated. */
+  reportCheckpoints(log: Log): void {
+    const { topic, partition, logEndOffset, identity } = log;
+    const entries = this.#disk.cell<readonly CheckpointEntry[]>(this.#recoveryPoints).read();
+    const entry = entries?.find((one) => one.topic === topic && one.partition === partition);
+    identity.context.observeStep<CheckpointsTruncated>({
+      kind: "CheckpointsTruncated",
+      broker: identity.brokerId,
+      topic,
+      partition,
+      logEndOffset,
+      recoveryPoint: entry?.offset ?? 0,
+      cleanerOffset: this.cleaner.read({
+        topic,
+        partition,
+        logEndOffset: Number.POSITIVE_INFINITY,
+      }),
+    });
+  }
+
   /**
    * Only of logs that start inside of their first segment: elsewhere its name says it, and an entry
    * would outlive a truncation that starts the log over below it [LOG-32, REP-88].
@@ -160,6 +183,8 @@ export class LogDirectory implements LogHome {
     for (const log of this.logs) log.producers.takeSnapshot(log.logEndOffset);
     this.checkpointAll();
     this.#disk.cell<CleanMarker>(this.#cleanMarker).write({ brokerEpoch });
+    // The marker makes the next start treat the whole log as flushed.
+    for (const log of this.logs) reportRecoveryPoint(log, log.logEndOffset);
   }
 
   #checkpoint(
@@ -170,6 +195,7 @@ export class LogDirectory implements LogHome {
     const entries: CheckpointEntry[] = logs.map((log) => {
       const offset = offsetOf(log);
       const prefixHash = hashed ? log.prefixHashAt(offset) : 0;
+      if (path === this.#recoveryPoints) reportRecoveryPoint(log, offset);
       return { topic: log.topic, partition: log.partition, offset, prefixHash };
     });
     this.#disk.cell<readonly CheckpointEntry[]>(path).write(entries);

@@ -208,6 +208,7 @@ export class LogManager {
       this.#guard(home, () => {
         home.checkpointRecoveryPoints();
         home.cleaner.truncated(log);
+        home.reportCheckpoints(log);
       });
     let partitions = this.#byTopic.get(topic);
     if (partitions === undefined) {

@@ -10,7 +10,6 @@ import { ErrorCode } from "../../../protocol/errors.ts";
 import { lastOffset, type RecordBatch } from "../../../protocol/records.ts";
 import type { Disk, ProcessContext } from "../../../sim/index.ts";
 import { behindRemoved, chainHash, traced } from "../../protocol/traced.ts";
-
 import { NO_LIMIT, type TopicConfig } from "../config.ts";
 import type { TopicConfigs } from "../contracts.ts";
 import type { KafkaObservation, LogStartMoved, LogTruncated } from "../observations.ts";
@@ -21,6 +20,7 @@ import type { LogDecisions } from "./decisions.ts";
 import { LogFlusher } from "./flusher.ts";
 import type { LeaderEpochCache } from "./leader-epoch-cache.ts";
 import type { LogIdentity } from "./log-identity.ts";
+import { reportLogState, reportRecoveryPoint } from "./log-steps.ts";
 import type { ProducerStates } from "./producer-state.ts";
 import { LogSegment, NO_BATCHES } from "./segment.ts";
 
@@ -77,6 +77,7 @@ export class Log {
     this.#highWatermark = parts.highWatermark;
     this.#prefixHash = this.#active.endHash;
     this.flusher = new LogFlusher(this.#context, this, parts.recoveryPoint, this.#decisions);
+    this.flusher.onRecoveryPoint = (recoveryPoint) => reportRecoveryPoint(this, recoveryPoint);
   }
 
   get disk(): Disk {
@@ -203,6 +204,7 @@ export class Log {
       batch,
       asLeader,
       leaderEpoch,
+      cachedEpoch: this.epochs.latestEpoch,
       prefixHashBefore: before,
       prefixHash: hash,
     });
@@ -315,6 +317,7 @@ export class Log {
       leaderEpoch,
       logEndOffset: this.#logEndOffset,
       prefixHash: this.prefixHashAt(to),
+      minInsyncReplicas: this.config["min.insync.replicas"],
     });
     return true;
   }
@@ -374,6 +377,7 @@ export class Log {
     const decisions = this.#decisions;
     if (offset >= from) {
       this.epochs.truncateFromEnd(decisions.epochsEndAt(from));
+      reportLogState(this, "truncation");
       return;
     }
     if (offset < (this.#segments[0] as LogSegment).baseOffset) {
@@ -444,6 +448,7 @@ export class Log {
     if (logStartOffset !== this.#logStartOffset) this.#startAt(logStartOffset, "truncation");
     this.setHighWatermark(highWatermark, false, leaderEpoch);
     this.onTruncated();
+    reportLogState(this, "truncation");
   }
 
   state(fact: KafkaObservation): void {

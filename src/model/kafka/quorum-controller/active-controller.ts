@@ -185,7 +185,7 @@ export class ActiveController {
       return { errorCode, producerIdStart: -1, producerIdLen: 0 };
     }
     const start = this.#image.nextProducerId;
-    const nextProducerId = start + PRODUCER_ID_BLOCK;
+    const nextProducerId = this.#term.decisions.nextProducerIdBlock(start, PRODUCER_ID_BLOCK);
     this.#write([{ type: "ProducerIds", brokerId, brokerEpoch, nextProducerId }]);
     const producerIdLen = PRODUCER_ID_BLOCK;
     return { errorCode: ErrorCode.NONE, producerIdStart: start, producerIdLen };

@@ -17,6 +17,7 @@ import type {
 } from "../../protocol/quorum-messages.ts";
 import type { BrokerImage } from "../metadata/image.ts";
 import type { KafkaObservation } from "../observations.ts";
+import type { HeartbeatAccepted } from "../quorum/steps.ts";
 import { Changes, type PartitionControl } from "./partition-control.ts";
 import { ControllerFault, type QuorumControllerRuntime } from "./runtime.ts";
 
@@ -174,6 +175,13 @@ export class BrokerControl {
       session.metadataOffset = request.currentMetadataOffset;
     }
     if (isExpired) return this.#expired(broker);
+    context.observeStep<HeartbeatAccepted>({
+      kind: "HeartbeatAccepted",
+      broker: broker.id,
+      brokerEpoch: request.brokerEpoch,
+      metadataOffset: request.currentMetadataOffset,
+      committedOffset: this.#runtime.committed.offset,
+    });
     this.#directories(request);
     const shouldShutDown = this.#decide(broker, session, request);
     this.#armCheck();

@@ -94,6 +94,9 @@ export const QUORUM_CONTROLLER = {
   /** Whether a new controller waits for a sign of life of those that its predecessor had [BRK-11]. */
   beginsSessionsAnew: (): boolean => true,
 
+  /** Where the next block of producer ids starts after one is allocated [QCT-18]. */
+  nextProducerIdBlock: (start: number, length: number): number => start + length,
+
   // --- brokers that follow the metadata -----------------------------------------------------------
 
   /** Whether a broker that starts removes logs of deleted topics before its replicas begin [MET-11]. */

@@ -1,4 +1,5 @@
 /** Votes, and what a leader and its voters tell each other of the begin and the end of its epoch. */
+
 import { ErrorCode } from "../../../protocol/errors.ts";
 import type {
   BeginQuorumEpochRequest,
@@ -9,6 +10,7 @@ import type {
 } from "../../protocol/quorum-messages.ts";
 import type { Peers, Worth } from "./peers.ts";
 import type { Candidacy, QuorumState, Role } from "./quorum-state.ts";
+import type { VoteCast } from "./steps.ts";
 import { WallTimer } from "./wall-timer.ts";
 
 type As<N extends Role["name"]> = Extract<Role, { readonly name: N }>;
@@ -189,16 +191,29 @@ export class Elections {
     const { decisions } = quorum.options;
     if (preVote) {
       const voteGranted = decisions.grantsPreVote(voting, end);
+      if (voteGranted) this.#reportVote(request);
       return { ...quorum.answer(ErrorCode.NONE), voteGranted };
     }
     const voteGranted = decisions.grantsVote(voting, candidateId, end);
     if (voteGranted) {
+      this.#reportVote(request);
       const { epoch } = quorum;
       quorum.grant(candidateId);
       const { id: controller } = quorum.options;
       quorum.observe({ kind: "QuorumVoteGranted", controller, epoch, candidate: candidateId });
     }
     return { ...quorum.answer(ErrorCode.NONE), voteGranted };
+  }
+
+  #reportVote({ candidateId, lastOffsetEpoch, lastOffset }: VoteRequest): void {
+    const { options, log } = this.#quorum;
+    options.context.observeStep<VoteCast>({
+      kind: "VoteCast",
+      controller: options.id,
+      candidate: candidateId,
+      candidateLog: { epoch: lastOffsetEpoch, offset: lastOffset },
+      ownLog: { epoch: log.lastEpoch, offset: log.endOffset },
+    });
   }
 
   begin(request: BeginQuorumEpochRequest): QuorumAnswer {

@@ -8,7 +8,6 @@
 import type { EpochEndOffset } from "../../../protocol/messages/data.ts";
 import type { Cell, ProcessContext } from "../../../sim/index.ts";
 import type { QuorumAnswer } from "../../protocol/quorum-messages.ts";
-
 import type { BrokerConfig } from "../config.ts";
 import type { QuorumDecisions } from "./decisions.ts";
 import { formatted } from "./formatting.ts";
@@ -16,6 +15,7 @@ import { LeaderState } from "./leader-state.ts";
 import { MetadataLog } from "./metadata-log.ts";
 import type { QuorumObservation } from "./observations.ts";
 import type { Transport, Voter } from "./peers.ts";
+import type { ElectionWon } from "./steps.ts";
 import { firstRole, hear, NO_VOTE } from "./transitions.ts";
 import { Ballot, type LogEnd, type Voting } from "./voting.ts";
 import { WallTimer } from "./wall-timer.ts";
@@ -287,6 +287,12 @@ export class QuorumState {
     const { id, config, context } = this.options;
     context.assert(this.role.name === "candidate", "only a candidate becomes leader of the quorum");
     context.assert(epoch > this.log.lastEpoch, "an epoch of the quorum is led once");
+    context.observeStep<ElectionWon>({
+      kind: "ElectionWon",
+      controller: id,
+      epoch,
+      voters: this.voterIds,
+    });
     this.log.beginEpoch(epoch);
     const state = new LeaderState(id, this.voterIds, this.log.endOffset, { now: this.now, config });
     this.#become({ name: "leader", state }, { epoch, leaderId: id, votedFor: -1 });

@@ -1,4 +1,5 @@
 /** The metadata log on its way from the quorum leader to voters and brokers: both ends of a Fetch. */
+
 import { ErrorCode } from "../../../protocol/errors.ts";
 import type { MetadataBatch, MetadataSnapshot } from "../../protocol/metadata-records.ts";
 import type {
@@ -13,6 +14,7 @@ import { ParkedFetches } from "./parked-fetches.ts";
 import type { Peers, Worth } from "./peers.ts";
 import { cutAt, divergence, needsSnapshot } from "./positions.ts";
 import type { QuorumState, Role } from "./quorum-state.ts";
+import type { MetadataBatchWritten, MetadataCommitLearned } from "./steps.ts";
 
 type Respond = (response: FetchMetadataResponse) => void;
 type Follower = Extract<Role, { readonly name: "follower" }>;
@@ -62,7 +64,7 @@ export class Replication {
   append(state: LeaderState, batches: readonly MetadataBatch[], done: () => void): void {
     const { log, options, epoch } = this.#quorum;
     const { offset: votersBefore } = log.voters;
-    for (const batch of batches) log.append(batch);
+    for (const batch of batches) this.#appendBatch(batch);
     this.#quorum.observe({ kind: "MetadataAppended", controller: options.id, batches, epoch });
     if (log.voters.offset > votersBefore) {
       state.setVoters(log.voters.latest, log.endOffset);
@@ -74,6 +76,18 @@ export class Replication {
     this.#advance(state);
     this.#parked.release((request, respond) => this.fetched(request, respond));
     this.#flush(done);
+  }
+
+  #appendBatch(batch: MetadataBatch): void {
+    const { log, options } = this.#quorum;
+    const { context } = options;
+    context.observeStep<MetadataBatchWritten>({
+      kind: "MetadataBatchWritten",
+      name: context.name,
+      batch,
+      prefixHashBefore: log.prefixHash,
+    });
+    log.append(batch);
   }
 
   #advance(state: LeaderState): void {
@@ -276,8 +290,8 @@ export class Replication {
 
   /** Controllers flush before they ask again, which tells their leader that they have it [KRA-3]. */
   #write({ records, highWatermark }: FetchMetadataResponse): void {
-    const { log, isController, isVoter, options, epoch } = this.#quorum;
-    for (const batch of records) log.append(batch);
+    const { isController, isVoter, options, epoch } = this.#quorum;
+    for (const batch of records) this.#appendBatch(batch);
     if (!isController) {
       this.#follow(highWatermark);
       return;
@@ -300,6 +314,12 @@ export class Replication {
     }
     this.highWatermark = highWatermark;
     this.#known = Math.max(this.#known, highWatermark);
+    const { context } = options;
+    context.observeStep<MetadataCommitLearned>({
+      kind: "MetadataCommitLearned",
+      name: context.name,
+      highWatermark,
+    });
   }
 
   /** What it knows to be committed is gone at the leader: the process ends [KRA-21]. */

@@ -6,7 +6,7 @@ import type { LogOffsets } from "../log/decisions.ts";
 import { isNewerLeaderEpoch, leaderEpochError, refuseFetch, refuseOffsetQuery } from "./fencing.ts";
 import { highWatermarkCandidate } from "./high-watermark.ts";
 import { effectiveMinIsr, mayJoin, membersToRemove } from "./isr.ts";
-import { truncationPoint } from "./truncation.ts";
+import { findDivergence, truncationPoint } from "./truncation.ts";
 
 /** `isolationLevel` of a fetch. */
 export const READ_COMMITTED = 1;
@@ -122,6 +122,7 @@ export const REPLICA = {
 
   refuseFetch,
   refuseOffsetQuery,
+  findDivergence,
 
   /** The answer to a fetch by a broker that holds no replica. */
   refuseUnassigned: (currentLeaderEpoch: number): number =>

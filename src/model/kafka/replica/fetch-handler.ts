@@ -29,7 +29,8 @@ import type { FetchSession, SessionPartition } from "./fetch-session.ts";
 import { FetchSessionCache } from "./fetch-session-cache.ts";
 import type { Partition } from "./partition.ts";
 import type { PartitionTable } from "./partition-table.ts";
-import { findDivergence } from "./truncation.ts";
+import { reportFetchRead } from "./replica-steps.ts";
+
 import type { WaiterQueue } from "./waiters.ts";
 
 export class FetchHandler implements FetchCompletion {
@@ -72,7 +73,7 @@ export class FetchHandler implements FetchCompletion {
       return;
     }
     session.isolationLevel = request.isolationLevel;
-    this.#readDue(session, request);
+    this.#readDue(session, request, true);
     session.lastFetchTime = now;
     const atOnce =
       request.maxWaitMs <= 0 ||
@@ -104,7 +105,7 @@ export class FetchHandler implements FetchCompletion {
     this.#idle.push(operation);
     if (session === null || request === null || respond === null) return;
     // Read anew, without taking progress in [REP-65].
-    this.#readDue(session, request);
+    this.#readDue(session, request, false);
     const response = this.#build(session);
     this.#answered(session);
     respond(response);
@@ -137,7 +138,7 @@ export class FetchHandler implements FetchCompletion {
 
   // --- reading ------------------------------------------------------------------------------------
 
-  #readDue(session: FetchSession, request: FetchRequest): void {
+  #readDue(session: FetchSession, request: FetchRequest, isArrival: boolean): void {
     const { due, dueCount } = session;
     const { replicaId } = request.replicaState;
     this.#bytes = 0;
@@ -159,6 +160,7 @@ export class FetchHandler implements FetchCompletion {
       read.errorCode = this.#readOne(read, topic, asked, replicaId, request);
       if (read.errorCode !== 0 || read.diverging !== null) this.#urgent = true;
       this.#bytes += read.bytes;
+      reportFetchRead(read, replicaId, isArrival);
     }
   }
 
@@ -221,7 +223,12 @@ export class FetchHandler implements FetchCompletion {
       (lastFetchedEpoch !== log.epochs.latestEpoch || fetchOffset > logEndOffset)
     ) {
       const { entries } = log.epochs;
-      const found = findDivergence(entries, logEndOffset, lastFetchedEpoch, fetchOffset);
+      const found = this.#decisions.findDivergence(
+        entries,
+        logEndOffset,
+        lastFetchedEpoch,
+        fetchOffset,
+      );
       if (found === "undefined" || fetchOffset < logStartOffset) {
         return ErrorCode.OFFSET_OUT_OF_RANGE;
       }

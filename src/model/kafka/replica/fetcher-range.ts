@@ -5,6 +5,7 @@ import { ErrorCode } from "../../../protocol/errors.ts";
 import { DiskError, type Flow } from "../../../sim/index.ts";
 import type { TracedOffset } from "../../protocol/traced.ts";
 import type { FollowerOperations, FollowerState } from "./follower-state.ts";
+import { reportStep } from "./replica-steps.ts";
 
 export function* findRangeAgain(
   fetcher: FollowerOperations,
@@ -69,5 +70,7 @@ function* ask(
     else fetcher.delay(state, answer?.errorCode);
     return null;
   }
+  const end = timestamp === LATEST_TIMESTAMP ? "latest" : "earliest";
+  reportStep(partition.log, { kind: "LeaderRangeReceived", end, offset: answer.offset });
   return { offset: answer.offset, prefixHash: (answer as TracedOffset).prefixHash ?? 0 };
 }

@@ -6,9 +6,9 @@
 import { ErrorCode } from "../../../protocol/errors.ts";
 import type { OffsetForLeaderEpochRequest } from "../../../protocol/messages/data.ts";
 import { DiskError, type Flow } from "../../../sim/index.ts";
-
 import type { LogTruncated } from "../observations.ts";
 import type { FollowerOperations, FollowerState } from "./follower-state.ts";
+import { reportStep } from "./replica-steps.ts";
 import type { TruncationPoint } from "./truncation.ts";
 
 /** One round; a state for which it is not complete stays truncating and takes part in the next. */
@@ -38,8 +38,11 @@ export function* truncateByEpochs(
       continue;
     }
     const { log } = state.partition;
+    const end = { epoch: answer.leaderEpoch, endOffset: answer.endOffset };
+    const source = "OffsetForLeaderEpoch";
+    reportStep(log, { kind: "EpochEndReceived", source, ...end, epochs: log.epochs.entries });
     const point = fetcher.options.decisions.truncationPoint(
-      { epoch: answer.leaderEpoch, endOffset: answer.endOffset },
+      end,
       log.epochs.entries,
       log.logEndOffset,
       log.highWatermark,

@@ -26,10 +26,12 @@ import { findRangeAgain } from "./fetcher-range.ts";
 import { truncateByEpochs } from "./fetcher-truncation.ts";
 import { type FollowerOperations, FollowerState } from "./follower-state.ts";
 import type { Partition } from "./partition.ts";
+import { reportFetchResponse, reportStep } from "./replica-steps.ts";
 
 export class ReplicaFetcher implements FollowerOperations {
   readonly options: ReplicaManagerOptions;
   readonly leaderId: number;
+  readonly fencesResponses: boolean;
   readonly #channel: BrokerChannel;
   readonly #session: FetchSessionHandler;
   readonly #states = new Set<FollowerState>();
@@ -49,6 +51,7 @@ export class ReplicaFetcher implements FollowerOperations {
   constructor(options: ReplicaManagerOptions, leaderId: number) {
     this.options = options;
     this.leaderId = leaderId;
+    this.fencesResponses = options.config["feature.fetchAnswersFenced"];
     this.#channel = options.channelTo(leaderId);
     this.#session = new FetchSessionHandler(options.decisions.usesFetchSessions());
     this.#backoff = options.config["replica.fetch.backoff.ms"] * 1000;
@@ -331,9 +334,17 @@ export class ReplicaFetcher implements FollowerOperations {
     const { decisions } = this.options;
     const { divergingEpoch, records } = answer;
     state.refusedWith = ErrorCode.NONE;
+    const request = this.#session.sent(partition.topic, partition.index);
+    if (request !== null) reportFetchResponse(log, this, request, answer);
     if (divergingEpoch !== null) {
       const { entries } = log.epochs;
       const end = log.logEndOffset;
+      reportStep(log, {
+        kind: "EpochEndReceived",
+        source: "Fetch",
+        ...divergingEpoch,
+        epochs: entries,
+      });
       const point = decisions.truncationPoint(divergingEpoch, entries, end, end);
       this.truncate(state, point.offset, "divergence");
       return;

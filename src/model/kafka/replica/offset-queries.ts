@@ -18,6 +18,12 @@ import { firstWithTimestamp, latestTimestamp } from "../log/time-search.ts";
 import type { ReplicaDecisions } from "./decisions.ts";
 import type { Partition } from "./partition.ts";
 import type { PartitionTable } from "./partition-table.ts";
+import { reportStep } from "./replica-steps.ts";
+
+const WANTED = new Map<number, "earliest" | "latest">([
+  [EARLIEST_TIMESTAMP, "earliest"],
+  [LATEST_TIMESTAMP, "latest"],
+]);
 
 export class OffsetQueries {
   readonly #table: PartitionTable;
@@ -49,6 +55,16 @@ export class OffsetQueries {
             typeof partition === "number"
               ? failure(partition)
               : listOffset(partition, timestamp, reader);
+          if (typeof partition !== "number" && answer.errorCode === ErrorCode.NONE) {
+            const { log } = partition;
+            const wanted = WANTED.get(timestamp) ?? "timestamp";
+            const listed = { currentLeaderEpoch, reader, wanted, offset: answer.offset } as const;
+            reportStep(log, {
+              kind: "OffsetListed",
+              ...listed,
+              lastStableOffset: log.lastStableOffset,
+            });
+          }
           return { partitionIndex, ...answer };
         }),
       })),
@@ -66,11 +82,14 @@ export class OffsetQueries {
           }
           const { log } = partition;
           const end = log.epochs.endOffsetFor(leaderEpoch, log.logEndOffset);
+          const response = end ?? { epoch: -1, endOffset: -1 };
+          const served = { currentLeaderEpoch, requestedEpoch: leaderEpoch, response };
+          reportStep(log, { kind: "EpochEndServed", ...served, epochs: log.epochs.entries });
           return {
             partition: index,
             errorCode: ErrorCode.NONE,
-            leaderEpoch: end === null ? -1 : end.epoch,
-            endOffset: end === null ? -1 : end.endOffset,
+            leaderEpoch: response.epoch,
+            endOffset: response.endOffset,
           };
         }),
       })),

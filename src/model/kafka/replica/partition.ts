@@ -14,9 +14,11 @@ import type { IsrAnswer, IsrProposal } from "../contracts.ts";
 import type { AppendOutcome } from "../log/append-outcome.ts";
 import type { Appender } from "../log/appender.ts";
 import type { Log } from "../log/log.ts";
+import { reportLogState } from "../log/log-steps.ts";
 import type { ReplicaManagerOptions } from "./environment.ts";
 import type { HighWatermarkQuestion } from "./high-watermark.ts";
 import { newReplicaProgress, noteFetch, type ReplicaProgress } from "./isr.ts";
+import { reportStep, reportWrite } from "./replica-steps.ts";
 import { followerFact, leaderFact } from "./role-facts.ts";
 import { PartitionWaiters, type WaiterQueue } from "./waiters.ts";
 
@@ -131,6 +133,7 @@ export class Partition implements HighWatermarkQuestion {
       for (const replica of this.replicas) this.#resetReplica(replica, wasLeader, now);
     }
     this.log.state(leaderFact(this, brokerId));
+    if (!wasLeader) reportLogState(this.log, "election");
     this.advanceHighWatermark(now);
     return true;
   }
@@ -189,6 +192,7 @@ export class Partition implements HighWatermarkQuestion {
     this.leaderEpoch = state.leaderEpoch;
     this.partitionEpoch = state.partitionEpoch;
     this.assignment = state.replicas;
+    reportStep(this.log, { kind: "AssignmentApplied", replicas: state.replicas });
   }
 
   #setReplicas(brokerIds: readonly number[]): void {
@@ -220,6 +224,7 @@ export class Partition implements HighWatermarkQuestion {
       }
       return ErrorCode.NOT_ENOUGH_REPLICAS;
     }
+    reportWrite(this.log, acks);
     const outcome = this.log.appendAsLeader(batch, this.leaderEpoch, appender);
     if (outcome.written) this.waiters.recordsAppended();
     return outcome;
@@ -330,7 +335,10 @@ export class Partition implements HighWatermarkQuestion {
     const { isrChanger } = this.#options;
     const taken = isrChanger.submit(pending.proposal, (answer) => this.#answered(pending, answer));
     // An older proposal of this partition is still on its way: try again with the next fetch.
-    if (!taken && this.pending === pending) this.#setIsr(this.isr, null);
+    if (taken || this.pending !== pending) return;
+    const errorCode = ErrorCode.OPERATION_NOT_ATTEMPTED;
+    reportStep(this.log, { kind: "IsrProposalFailed", errorCode });
+    this.#setIsr(this.isr, null);
   }
 
   /** The controller's answer to a proposal: committed, to be forgotten, or to be sent again [ISR-6]. */
@@ -342,6 +350,7 @@ export class Partition implements HighWatermarkQuestion {
       return;
     }
     if (!isAwaited) return;
+    reportStep(this.log, { kind: "IsrProposalFailed", errorCode: answer.errorCode });
     switch (answer.errorCode) {
       case ErrorCode.OPERATION_NOT_ATTEMPTED:
       case ErrorCode.INELIGIBLE_REPLICA:

@@ -37,7 +37,6 @@ import type { LogHome } from "../log/log-identity.ts";
 import type { ReplicaStopped, StrayReplica } from "../observations.ts";
 import { DeleteRecordsHandler } from "./delete-records.ts";
 import type { ReplicaManagerOptions } from "./environment.ts";
-
 import { FetchHandler } from "./fetch-handler.ts";
 import { FetcherManager } from "./fetcher-manager.ts";
 import { alterReplicaLogDirs, describeLogDirs } from "./log-dirs.ts";
@@ -45,6 +44,7 @@ import { OffsetQueries } from "./offset-queries.ts";
 import { Partition } from "./partition.ts";
 import { PartitionTable } from "./partition-table.ts";
 import { ProduceHandler } from "./produce-handler.ts";
+import { reportStep } from "./replica-steps.ts";
 import { TransactionVerifier } from "./transaction-verifier.ts";
 import { TransactionalProduce } from "./transactional-produce.ts";
 import { WaiterQueue } from "./waiters.ts";
@@ -264,9 +264,9 @@ export class ReplicaManager implements DataPlane {
     if (partition !== undefined) {
       const always = leaderEpoch === EPOCH_DURING_DELETE || leaderEpoch === NO_EPOCH;
       const { decisions } = this.#options;
-      if (!always && decisions.isOutdatedStop(leaderEpoch, partition.leaderEpoch)) {
-        return ErrorCode.FENCED_LEADER_EPOCH;
-      }
+      const isAccepted = always || !decisions.isOutdatedStop(leaderEpoch, partition.leaderEpoch);
+      reportStep(partition.log, { kind: "StopReplicaFenced", leaderEpoch, isAccepted });
+      if (!isAccepted) return ErrorCode.FENCED_LEADER_EPOCH;
       this.#fetchers.remove(partition);
       if (deletePartition) {
         partition.deleted = true;

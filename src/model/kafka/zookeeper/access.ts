@@ -4,6 +4,7 @@
  *
  * Knows nothing of what the znodes mean. SESSIONEXPIRED is an answer like any other [ZK-3].
  */
+
 import { Completion, type Flow, type ProcessContext, SECOND } from "../../../sim/index.ts";
 import { ZooKeeperSession } from "../../zookeeper/client.ts";
 import type {
@@ -15,6 +16,7 @@ import type {
   ZooKeeperClient,
 } from "../../zookeeper/client-api.ts";
 import { ZkCode } from "../../zookeeper/txn.ts";
+import type { ZkRequestSent } from "../controller/steps.ts";
 
 export type ZkRequest =
   | MultiOp
@@ -196,6 +198,7 @@ export class ZooKeeperAccess {
   }
 
   *#execute(request: ZkRequest): Flow<ZkResponse> {
+    this.#context.observeStep<ZkRequestSent>({ kind: "ZkRequestSent", request });
     const session = this.#session;
     switch (request.op) {
       case "getData": {

@@ -1,4 +1,5 @@
 /** InitProducerId with a transactional id [TXN-10..12]: who the producer is, and who is not any more. */
+
 import { ErrorCode } from "../../../../protocol/errors.ts";
 import type {
   InitProducerIdRequest,
@@ -13,6 +14,7 @@ import {
   Transaction,
   type TransactionRecord,
 } from "./transaction-state.ts";
+import { reportRequest } from "./transaction-steps.ts";
 import type { OwnedPartition, TransactionParts, TransactionTable } from "./transaction-table.ts";
 
 type Answer = (response: InitProducerIdResponse) => void;
@@ -118,6 +120,13 @@ export class ProducerEpochs {
     const transactionVersion = this.#parts.config["transaction.version"];
     this.#log.append(home, transaction, next, (errorCode) => {
       const { producerId, producerEpoch } = next;
+      if (errorCode === ErrorCode.NONE) {
+        const producer = { transactionalId: transaction.id, producerId, producerEpoch };
+        reportRequest(this.#parts, producer, {
+          step: "initialized",
+          isNewProducer: expected === null,
+        });
+      }
       answer(
         errorCode === ErrorCode.NONE
           ? { errorCode, producerId, producerEpoch, transactionVersion }

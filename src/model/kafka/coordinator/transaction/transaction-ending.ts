@@ -2,6 +2,7 @@
  * How transactions end [TXN-20, TXN-21]: the decision is written and answered, then the markers go
  * out. Those that nobody ends are fenced off and aborted [TXN-12, TXN-30].
  */
+
 import { ErrorCode } from "../../../../protocol/errors.ts";
 import type { EndTxnRequest, EndTxnResponse } from "../../../../protocol/messages/transactions.ts";
 import { raisesEpochs } from "../../../../protocol/transaction-version.ts";
@@ -15,6 +16,7 @@ import {
   type Transaction,
   type TransactionRecord,
 } from "./transaction-state.ts";
+import { reportRequest } from "./transaction-steps.ts";
 import type { OwnedPartition, TransactionParts, TransactionTable } from "./transaction-table.ts";
 
 export type Answered = (errorCode: number) => void;
@@ -50,6 +52,7 @@ export class TransactionEnding {
   /** A client's EndTxn. */
   end(request: EndTxnRequest, answer: (response: EndTxnResponse) => void): void {
     const { transactionalId, committed, transactionVersion } = request;
+    reportRequest(this.#parts, request, { step: "end requested", committed });
     const home = this.#table.home(transactionalId);
     const transaction =
       typeof home === "number" ? undefined : home.transactions.get(transactionalId);
@@ -57,6 +60,8 @@ export class TransactionEnding {
     const reported = (errorCode: number, next?: TransactionRecord) => {
       const raised = errorCode === ErrorCode.NONE && raisesEpochs(transactionVersion);
       const { producerId, producerEpoch } = (raised ? next : undefined) ?? NOBODY;
+      if (errorCode === ErrorCode.NONE)
+        reportRequest(this.#parts, request, { step: "ended", committed });
       answer({ errorCode, producerId, producerEpoch });
     };
     if (transactionalId === "") reported(ErrorCode.INVALID_REQUEST);

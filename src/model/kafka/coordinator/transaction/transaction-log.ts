@@ -2,9 +2,11 @@
  * The coordinator's way to `__transaction_state`: transitions in two phases [TXN-4], and the reading of a
  * whole partition.
  */
+
 import { ErrorCode } from "../../../../protocol/errors.ts";
 import { type Bytes, newBatch, type Record, recordAt } from "../../../../protocol/records.ts";
 import { TRANSACTIONS_TOPIC } from "../../../protocol/internal-topics.ts";
+import { reportStep } from "../../replica/replica-steps.ts";
 import type { TransactionChanged } from "./observations.ts";
 import { transactionKey, transactionValue } from "./transaction-records.ts";
 import type { Transaction, TransactionRecord } from "./transaction-state.ts";
@@ -103,6 +105,9 @@ export class TransactionLog {
       { transactionalId: null, acks, timeoutMs, transactionVersion: 0, topicData },
       (response) => {
         const answer = response?.responses[0]?.partitionResponses[0];
+        const log = replicas.partition(TRANSACTIONS_TOPIC, partition)?.log;
+        if (answer?.errorCode === ErrorCode.NONE && log !== undefined)
+          reportStep(log, { kind: "CoordinatorWriteCompleted", offset: answer.baseOffset });
         appended(answer?.errorCode ?? ErrorCode.NONE);
       },
       () => appended(ErrorCode.UNKNOWN_SERVER_ERROR),
@@ -125,6 +130,7 @@ export class TransactionLog {
         }
       }
     }
+    reportStep(log, { kind: "CoordinatorLogRead", endOffset: end });
   }
 }
 

@@ -1,4 +1,5 @@
 /** Which partitions belong to a transaction: AddPartitionsToTxn and AddOffsetsToTxn [TXN-15, TXN-16]. */
+
 import { ErrorCode } from "../../../../protocol/errors.ts";
 import type {
   AddedPartitions,
@@ -13,6 +14,7 @@ import { raisesEpochs } from "../../../../protocol/transaction-version.ts";
 import { javaHash, OFFSETS_TOPIC } from "../../../protocol/internal-topics.ts";
 import type { TransactionLog } from "./transaction-log.ts";
 import { type Transaction, union } from "./transaction-state.ts";
+import { reportRequest } from "./transaction-steps.ts";
 import type { OwnedPartition, TransactionParts, TransactionTable } from "./transaction-table.ts";
 
 type ErrorOf = (topic: string, partition: number) => number;
@@ -41,7 +43,10 @@ export class TransactionPartitions {
       if (waiting === 0) answer({ resultsByTransaction });
     };
     for (const [place, asked] of transactions.entries()) {
-      const settled = (errorOf: ErrorOf) => settle(place, resultsOf(asked, errorOf));
+      const settled = (errorOf: ErrorOf) => {
+        this.#reportAdded(asked, errorOf);
+        settle(place, resultsOf(asked, errorOf));
+      };
       if (asked.verifyOnly) settled(this.#verify(asked));
       else this.#addChecked(asked, settled);
     }
@@ -58,7 +63,20 @@ export class TransactionPartitions {
     const count = this.#parts.config["offsets.topic.num.partitions"];
     const partitions = [javaHash(groupId) % count];
     const producer = { ...request, transactionVersion: 0 };
-    this.#add(producer, [{ name: OFFSETS_TOPIC, partitions }], answer);
+    const topics = [{ name: OFFSETS_TOPIC, partitions }];
+    this.#add(producer, topics, (errorCode) => {
+      this.#reportAdded({ ...request, topics }, () => errorCode);
+      answer(errorCode);
+    });
+  }
+
+  #reportAdded(request: OfTransaction & Pick<AddedPartitions, "topics">, errorOf: ErrorOf): void {
+    const topics = request.topics.map(({ name, partitions }) => ({
+      name,
+      partitions: partitions.filter((partition) => errorOf(name, partition) === ErrorCode.NONE),
+    }));
+    if (topics.some(({ partitions }) => partitions.length > 0))
+      reportRequest(this.#parts, request, { step: "added", topics });
   }
 
   /** One partition that the metadata do not know, and nothing is added. */

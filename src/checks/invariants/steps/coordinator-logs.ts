@@ -1,0 +1,98 @@
+/** Step rules for how coordinators write and load their logs. */
+import type {
+  CoordinatorLogRead,
+  CoordinatorWriteCompleted,
+  OffsetsLoaded,
+} from "../../../model/kafka/coordinator/steps.ts";
+import type { Bytes, RecordBatch } from "../../../protocol/records.ts";
+import type { CheckContext, Invariants } from "../invariant.ts";
+import type { ReplicaGhost } from "../partition-ghost.ts";
+import { commits } from "../transactions.ts";
+import { replicaOf, replicaRule, stepRule } from "./step-rule.ts";
+
+export const COORDINATOR_LOG_STEPS: Invariants = {
+  judges: {
+    CoordinatorWritesReplicated: stepRule(
+      "Offset commits, assignments, transaction states and markers count as written only when they are below the high watermark.",
+      "[GRP-4], [TXN-4], [TXN-24]",
+    ),
+    CoordinatorLoadsWholeLog: stepRule(
+      "A new coordinator reads its partition to the log end, and loads the latest committed offset of every key in it.",
+      "[GRP-60], [TXN-32]",
+    ),
+  },
+  watch: watchCoordinatorLogs,
+};
+
+function watchCoordinatorLogs({ observers, kafka, check }: CheckContext): void {
+  const written = replicaRule(kafka, check("CoordinatorWritesReplicated"));
+  const loaded = replicaRule(kafka, check("CoordinatorLoadsWholeLog"));
+  observers.onStep<CoordinatorWriteCompleted>("CoordinatorWriteCompleted", (step, _node, at) => {
+    const { highWatermark } = replicaOf(kafka, step);
+    const problem =
+      step.offset < highWatermark
+        ? null
+        : `treats its write at offset ${step.offset} as replicated, but the high watermark is ${highWatermark}`;
+    written(step, at, problem);
+  });
+  /** When each replica was last read without hitting a damaged batch. */
+  const readAt = new Map<ReplicaGhost, number>();
+  observers.onStep<CoordinatorLogRead>("CoordinatorLogRead", (step, _node, at) => {
+    const replica = replicaOf(kafka, step);
+    readAt.set(replica, at);
+    const { end } = replica.log;
+    loaded(
+      step,
+      at,
+      step.endOffset >= end
+        ? null
+        : `loaded up to offset ${step.endOffset}, but its log ends at ${end}`,
+    );
+  });
+  observers.onStep<OffsetsLoaded>("OffsetsLoaded", (step, _node, at) => {
+    const replica = replicaOf(kafka, step);
+    if (readAt.get(replica) !== at || replica.shortenings.some(({ kind }) => kind === "hole"))
+      return;
+    const batches = replica.log.batches.filter(
+      ({ baseOffset }) => baseOffset >= replica.logStartOffset,
+    );
+    const wrong = [...replayOffsets(batches)].find(
+      ([key, offset]) => (step.offsets.get(key) ?? -1) !== offset,
+    );
+    const text = (offset = -1) => (offset < 0 ? "no commit" : `the commit at log offset ${offset}`);
+    const problem =
+      wrong === undefined
+        ? null
+        : `loaded ${text(step.offsets.get(wrong[0]))} where its log has ${text(wrong[1])}`;
+    loaded(step, at, problem);
+  });
+}
+
+/** Key versions 0 and 1 are offset commits; version 2 is group metadata. */
+function isOffsetKey(key: Bytes): boolean {
+  return key.charCodeAt(0) === 0 && key.charCodeAt(1) < 2;
+}
+
+/** Maps each offset key to the log offset of its latest committed record, or -1 after a tombstone. */
+function replayOffsets(batches: readonly RecordBatch[]): Map<Bytes, number> {
+  const latest = new Map<Bytes, number>();
+  const open = new Map<number, [Bytes, number][]>();
+  for (const batch of batches) {
+    const { producerId } = batch;
+    const pending = open.get(producerId) ?? [];
+    if (batch.isControl) {
+      open.delete(producerId);
+      if (!commits(batch)) continue;
+      for (const [key, offset] of pending) latest.set(key, Math.max(offset, latest.get(key) ?? -1));
+      continue;
+    }
+    if (batch.isTransactional) open.set(producerId, pending);
+    for (const [i, record] of batch.records.entries()) {
+      const key = record?.key ?? null;
+      if (key === null || !isOffsetKey(key)) continue;
+      if (batch.isTransactional) pending.push([key, batch.baseOffset + i]);
+      else latest.set(key, record.value === null ? -1 : batch.baseOffset + i);
+    }
+  }
+  return latest;
+}

@@ -1,0 +1,128 @@
+/** Step rules for the group coordinator: generations, membership and the offsets that it serves. */
+import type { GroupObservation } from "../../../model/kafka/coordinator/observations.ts";
+import type {
+  MemberRequestAccepted,
+  OffsetInEffect,
+} from "../../../model/kafka/coordinator/steps.ts";
+import type { CheckContext, Invariants } from "../invariant.ts";
+import { commits, markerAfter } from "../transactions.ts";
+import { evaluate, replicaRule, stepRule } from "./step-rule.ts";
+
+type Observation<Kind> = Extract<GroupObservation, { kind: Kind }>;
+
+export const GROUP_COORDINATOR_STEPS: Invariants = {
+  judges: {
+    GroupRequestsFenced: stepRule(
+      "A group coordinator accepts heartbeats, assignments and commits only from current members, in the current generation, for groups that it has loaded.",
+      "[GRP-40], [GRP-45], [GRP-50], [TXN-67], KIP-447",
+    ),
+    OffsetsWaitForCommitMarker: stepRule(
+      "An offset that was committed in a transaction takes effect only after the transaction's commit marker.",
+      "[TXN-25], [TXN-62]",
+    ),
+  },
+  watch(context) {
+    watchRequests(context);
+    watchTransactionalOffsets(context);
+  },
+};
+
+/** What one coordinator has reported about a group since it loaded it. */
+interface GroupState {
+  /** null until the first rebalance completes. */
+  generation: number | null;
+  phase: "joining" | "assigning" | "stable";
+  readonly removed: Set<string>;
+}
+
+function requestProblem(step: MemberRequestAccepted, group: GroupState): string | null {
+  const { api, generation, memberId } = step;
+  if (generation < 0) return null;
+  if (group.removed.has(memberId)) return "which it had removed from the group";
+  if (group.generation !== null && generation !== group.generation) {
+    return `although the group is in generation ${group.generation}`;
+  }
+  if (api === "SyncGroup" && group.phase === "joining") return "while members are rejoining";
+  return api === "OffsetCommit" && group.phase === "assigning" ? "before the assignment" : null;
+}
+
+function watchRequests({ observers, check }: CheckContext): void {
+  const rule = check("GroupRequestsFenced");
+  /** By node, then by loaded partition of `__consumer_offsets`, then by group. */
+  const nodes = new Map<number, Map<number, Map<string, GroupState>>>();
+  const groupOf = (node: number, { home, group }: { home: number; group: string }) => {
+    const groups = nodes.get(node)?.get(home);
+    if (groups?.has(group) === false)
+      groups.set(group, { generation: null, phase: "stable", removed: new Set() });
+    return groups?.get(group);
+  };
+  const update = <O extends GroupObservation & { home: number; group: string }>(
+    kind: O["kind"],
+    apply: (group: GroupState, o: O) => void,
+  ) =>
+    observers.on<O>(kind, (o, node) => {
+      const group = groupOf(node, o);
+      if (group !== undefined) apply(group, o);
+    });
+  observers.on("BrokerStarting", (_, node) => void nodes.set(node, new Map()));
+  observers.on<Observation<"CoordinatorLoaded">>(
+    "CoordinatorLoaded",
+    (o, node) => void nodes.get(node)?.set(o.partition, new Map()),
+  );
+  observers.on<Observation<"CoordinatorUnloaded">>(
+    "CoordinatorUnloaded",
+    (o, node) => void nodes.get(node)?.delete(o.partition),
+  );
+  update<Observation<"RebalanceBegan">>("RebalanceBegan", (group) => {
+    group.phase = "joining";
+  });
+  update<Observation<"GenerationBegan">>("GenerationBegan", (group, { generation, members }) => {
+    group.generation = generation;
+    group.phase = members.length > 0 ? "assigning" : "stable";
+    for (const { memberId } of members) group.removed.delete(memberId);
+  });
+  update<Observation<"GroupAssigned">>("GroupAssigned", (group) => {
+    group.phase = "stable";
+  });
+  update<Observation<"MemberRemoved">>(
+    "MemberRemoved",
+    (group, { member }) => void group.removed.add(member.memberId),
+  );
+  observers.onStep<MemberRequestAccepted>("MemberRequestAccepted", (step, node, at) => {
+    if (!nodes.has(node)) return;
+    const group = groupOf(node, step);
+    const problem =
+      group === undefined ? "although it has not loaded the group" : requestProblem(step, group);
+    const observed =
+      problem === null
+        ? null
+        : `broker ${step.broker} accepted ${step.api} for generation ${step.generation} of ${step.group} from member "${step.memberId}", ${problem}`;
+    evaluate(rule, at, observed);
+  });
+}
+
+function watchTransactionalOffsets({ observers, kafka, check }: CheckContext): void {
+  const rule = replicaRule(kafka, check("OffsetsWaitForCommitMarker"));
+  const topic = "__consumer_offsets";
+  const inspect = (o: Omit<OffsetInEffect, "kind">, _node: number, at: number) => {
+    if (!(o.appendedAt >= 0)) return;
+    const replica = kafka.partition(topic, o.home).replica(o.broker);
+    // The log of a deposed coordinator may have changed since it was loaded.
+    if (replica.terms.at(-1)?.leaderEpoch !== o.coordinatorEpoch) return;
+    if (replica.leaderEpoch !== o.coordinatorEpoch) return;
+    const batch = replica.log.batchAt(o.appendedAt);
+    if (batch === null || !batch.isTransactional) return;
+    const marker = markerAfter(replica.log, batch);
+    const problem =
+      marker !== null && commits(marker)
+        ? null
+        : `uses offset ${o.offset} of ${o.topic}-${o.partition} for ${o.group}, although its transaction ${marker === null ? "is still open" : "was aborted"}`;
+    rule({ broker: o.broker, topic, partition: o.home }, at, problem);
+  };
+  observers.on<Observation<"OffsetsServed">>("OffsetsServed", inspect);
+  observers.on<Observation<"OffsetsCommittedByTransaction">>(
+    "OffsetsCommittedByTransaction",
+    inspect,
+  );
+  observers.onStep<OffsetInEffect>("OffsetInEffect", inspect);
+}

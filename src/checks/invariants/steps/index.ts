@@ -1,0 +1,39 @@
+/**
+ * Step rules: invariants that check each protocol decision when it is made, whether or not it does
+ * damage later. They need the steps that only the model reports, so they stay unevaluated on real Kafka.
+ */
+
+import type { Invariants } from "../invariant.ts";
+import { CONTROL_FENCING_STEPS } from "./control-fencing.ts";
+import { COORDINATOR_LOG_STEPS } from "./coordinator-logs.ts";
+import { FOLLOWER_STEPS } from "./follower.ts";
+import { GROUP_COORDINATOR_STEPS } from "./group-coordinator.ts";
+import { LEADER_STEPS } from "./leader.ts";
+import { LOG_RECOVERY } from "./log-recovery.ts";
+import { LOG_STATE } from "./log-state.ts";
+import { PARTITION_STATE_STEPS } from "./partition-states.ts";
+import { QUORUM_CONTROLLER_STEPS } from "./quorum-controller.ts";
+import { RAFT_STEPS } from "./raft.ts";
+import { SERVED_OFFSETS } from "./served-offsets.ts";
+import { TRANSACTION_COORDINATOR_STEPS } from "./transaction-coordinator.ts";
+import { ZAB_STEPS } from "./zab.ts";
+import { ZNODE_STEPS } from "./znodes.ts";
+import { ZOOKEEPER_CONTROLLER_STEPS } from "./zookeeper-controller.ts";
+
+export const STEP_RULES: readonly Invariants[] = [
+  LOG_RECOVERY,
+  LOG_STATE,
+  LEADER_STEPS,
+  SERVED_OFFSETS,
+  FOLLOWER_STEPS,
+  ZAB_STEPS,
+  ZNODE_STEPS,
+  PARTITION_STATE_STEPS,
+  ZOOKEEPER_CONTROLLER_STEPS,
+  CONTROL_FENCING_STEPS,
+  RAFT_STEPS,
+  QUORUM_CONTROLLER_STEPS,
+  GROUP_COORDINATOR_STEPS,
+  COORDINATOR_LOG_STEPS,
+  TRANSACTION_COORDINATOR_STEPS,
+];

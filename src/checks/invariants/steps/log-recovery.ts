@@ -1,0 +1,68 @@
+/** Step rules for flushing and log recovery [LOG-25, LOG-26, LOG-30]. */
+import type { ReplicaStopped } from "../../../model/kafka/observations.ts";
+import type {
+  CheckpointsTruncated,
+  RecoveryPointSet,
+  SegmentsRecovered,
+} from "../../../model/kafka/steps.ts";
+import type { CheckContext, Invariants } from "../invariant.ts";
+import type { ReplicaGhost } from "../partition-ghost.ts";
+import { replicaOf, replicaRule, stepRule } from "./step-rule.ts";
+
+export const LOG_RECOVERY: Invariants = {
+  judges: {
+    RecoveryPointSynced: stepRule(
+      "The recovery point never passes what has been synced, and recovery validates everything above it.",
+      "[LOG-25], [LOG-26], [LOG-30], KAFKA-3330",
+    ),
+  },
+  watch: watchLogRecovery,
+};
+
+function watchLogRecovery({ observers, kafka, check }: CheckContext): void {
+  const rule = replicaRule(kafka, check("RecoveryPointSynced"));
+  /** The highest offset that each log has synced since its last truncation. */
+  const synced = new Map<ReplicaGhost, number>();
+
+  observers.onStep<RecoveryPointSet>("RecoveryPointSet", (step, _node, at) => {
+    const { recoveryPoint, syncedEnd } = step;
+    const replica = replicaOf(kafka, step);
+    synced.set(replica, Math.max(syncedEnd, synced.get(replica) ?? 0));
+    const problem =
+      recoveryPoint > syncedEnd
+        ? `treats its log as flushed up to offset ${recoveryPoint}, but has synced it only up to ${syncedEnd}`
+        : null;
+    rule(step, at, problem);
+  });
+  observers.onStep<CheckpointsTruncated>("CheckpointsTruncated", (step, _node, at) => {
+    const replica = replicaOf(kafka, step);
+    synced.set(replica, Math.min(step.logEndOffset, synced.get(replica) ?? 0));
+    rule(step, at, staleCheckpoint(step));
+  });
+  observers.onStep<SegmentsRecovered>("SegmentsRecovered", (step, _node, at) => {
+    if (step.logEndOffset === 0) return;
+    const known = synced.get(replicaOf(kafka, step));
+    if (known !== undefined) rule(step, at, recoveryProblem(step, known));
+  });
+  observers.on<ReplicaStopped>("ReplicaStopped", (o) => {
+    if (o.deleted) synced.delete(replicaOf(kafka, o));
+  });
+}
+
+function staleCheckpoint(step: CheckpointsTruncated): string | null {
+  const { logEndOffset, recoveryPoint, cleanerOffset } = step;
+  const [file, offset] =
+    recoveryPoint > logEndOffset ? ["recovery point", recoveryPoint] : ["cleaner", cleanerOffset];
+  if (offset <= logEndOffset) return null;
+  return `truncated its log to offset ${logEndOffset} but left the ${file} checkpoint at ${offset}`;
+}
+
+function recoveryProblem(step: SegmentsRecovered, synced: number): string | null {
+  const { scannedFrom, validEnd, logEndOffset } = step;
+  if (logEndOffset > validEnd) {
+    return `found a corrupt batch at offset ${validEnd} during recovery but kept its log up to ${logEndOffset}`;
+  }
+  const trustedEnd = Math.min(scannedFrom, logEndOffset);
+  if (trustedEnd <= synced) return null;
+  return `skipped recovery up to offset ${trustedEnd}, but had synced its log only up to ${synced}`;
+}

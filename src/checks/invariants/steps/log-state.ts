@@ -1,0 +1,182 @@
+/**
+ * Step rules for the state that a log derives from its batches: the leader epoch cache, the producer
+ * state and the aborted transaction index. Each is compared with the shadow log after a load, a
+ * truncation and an election.
+ */
+import type { LogAppended, LogStartMoved } from "../../../model/kafka/observations.ts";
+import type { LogInspected, ProducerEntry } from "../../../model/kafka/steps.ts";
+import type { RecordBatch } from "../../../protocol/records.ts";
+import type { CheckContext, Invariants } from "../invariant.ts";
+import type { ReplicaGhost } from "../partition-ghost.ts";
+import { lastSequenceOf } from "../producer-sequence.ts";
+import { endOf } from "../replica-log.ts";
+import { commits } from "../transactions.ts";
+import { replicaOf, replicaRule, stepRule } from "./step-rule.ts";
+
+export const LOG_STATE: Invariants = {
+  judges: {
+    EpochCacheMatchesLog: stepRule(
+      "The leader epoch cache gives each batch in the log its own epoch, and has no entry beyond the log.",
+      "[EPO-1], [EPO-4], [EPO-5], [LOG-30], KAFKA-10706",
+    ),
+    ProducerStateMatchesLog: stepRule(
+      "Producer sequences, open transactions and the aborted transaction index agree with the log.",
+      "[PID-10], [PID-11], [TXN-41], KAFKA-6683",
+    ),
+  },
+  watch: watchLogState,
+};
+
+/** Only this many batches at the end of a log are compared, to bound the cost in long trials. */
+const COMPARED_BATCHES = 1_000;
+
+function watchLogState({ observers, kafka, check }: CheckContext): void {
+  const epochs = replicaRule(kafka, check("EpochCacheMatchesLog"));
+  const producers = replicaRule(kafka, check("ProducerStateMatchesLog"));
+  const bounds = replicaRule(kafka, check("HighWatermarkInLog"));
+
+  // The cache forgets offsets below a log start that a restart may undo [LOG-32]. It also forgets where an
+  // epoch started when a former leader appends more batches of that older epoch [EPO-1].
+  const forgotten = new Map<ReplicaGhost, number>();
+  const forgetBelow = (replica: ReplicaGhost, offset: number) =>
+    forgotten.set(replica, Math.max(offset, forgotten.get(replica) ?? 0));
+  observers.on<LogStartMoved>("LogStartMoved", (o) => {
+    forgetBelow(replicaOf(kafka, o), o.logStartOffset);
+  });
+  observers.on<LogAppended>("LogAppended", (o, _node, at) => {
+    if (o.cachedEpoch === undefined) return;
+    const epoch = o.batch.partitionLeaderEpoch;
+    if (!o.asLeader && epoch < o.leaderEpoch) {
+      const replica = replicaOf(kafka, o);
+      const ledIn = replica.terms[replica.terms.length - 1]?.leaderEpoch ?? -1;
+      if (ledIn > epoch) forgetBelow(replica, o.batch.baseOffset);
+    }
+    const problem =
+      o.cachedEpoch === epoch
+        ? null
+        : `appended a batch of epoch ${epoch}, but its epoch cache ends with ${o.cachedEpoch}`;
+    epochs(o, at, problem);
+  });
+  observers.onStep<LogInspected>("LogInspected", (step, _node, at) => {
+    const replica = replicaOf(kafka, step);
+    bounds(step, at, boundsProblem(step));
+    epochs(step, at, epochCacheProblem(step, replica, forgotten.get(replica) ?? 0));
+    // A producer snapshot can remember batches that were lost from the middle of the log.
+    if (replica.shortenings.some(({ kind }) => kind === "hole")) return;
+    const tail = replica.log.batches.slice(-COMPARED_BATCHES);
+    const batches = tail.filter(({ baseOffset }) => baseOffset >= step.logStartOffset);
+    const problem = producerProblem(step, batches, replica) ?? indexProblem(step, batches, replica);
+    producers(step, at, problem === null ? null : `${problem} after the ${step.after}`);
+  });
+}
+
+function boundsProblem({
+  logStartOffset,
+  highWatermark,
+  logEndOffset,
+}: LogInspected): string | null {
+  if (logStartOffset <= highWatermark && highWatermark <= logEndOffset) return null;
+  return `has high watermark ${highWatermark}, outside its log [${logStartOffset}, ${logEndOffset}]`;
+}
+
+function epochCacheProblem(
+  step: LogInspected,
+  replica: ReplicaGhost,
+  forgottenBelow: number,
+): string | null {
+  const { epochs, after, logStartOffset, logEndOffset } = step;
+  const last = epochs.at(-1);
+  if (after === "election") {
+    if (last?.epoch !== replica.leaderEpoch) {
+      return `leads in epoch ${replica.leaderEpoch}, but its epoch cache ends with ${last?.epoch ?? "no entry"}`;
+    }
+  } else if (last !== undefined && last.startOffset >= logEndOffset) {
+    // Trimming the cache to the start of an empty log leaves one entry at that offset.
+    if (last.startOffset > logStartOffset) {
+      return `keeps epoch ${last.epoch} from offset ${last.startOffset} after the ${after}, but its log ends at ${logEndOffset}`;
+    }
+  }
+  if (
+    last === undefined &&
+    forgottenBelow === 0 &&
+    replica.log.batchAt(logEndOffset - 1) !== null
+  ) {
+    return `has records but an empty epoch cache after the ${after}`;
+  }
+  for (const [i, { epoch, startOffset }] of epochs.entries()) {
+    const next = epochs[i + 1];
+    if (next !== undefined && (next.epoch <= epoch || next.startOffset <= startOffset)) {
+      return `has epoch ${next.epoch} from offset ${next.startOffset} after epoch ${epoch} from ${startOffset}`;
+    }
+    const from = Math.max(startOffset, logStartOffset);
+    const to = (next?.startOffset ?? logEndOffset) - 1;
+    for (const offset of from <= to ? [from, to] : []) {
+      const batch = replica.log.batchAt(offset);
+      if (batch === null || batch.partitionLeaderEpoch === epoch || replica.emptied.has(batch))
+        continue;
+      return `maps offset ${offset} to epoch ${epoch} after the ${after}, but that batch has epoch ${batch.partitionLeaderEpoch}`;
+    }
+  }
+  return null;
+}
+
+/** Compares the state of each producer with its last batch in the log. */
+function producerProblem(
+  step: LogInspected,
+  batches: readonly RecordBatch[],
+  replica: ReplicaGhost,
+): string | null {
+  const lastBatches = new Map<number, RecordBatch>();
+  for (const batch of batches) if (batch.producerId >= 0) lastBatches.set(batch.producerId, batch);
+  for (const [producerId, batch] of lastBatches) {
+    if (replica.emptied.has(batch) || batch.maxTimestamp <= step.expiredAt) continue;
+    const entry = step.producers.find((one) => one.producerId === producerId);
+    const mismatch = entry === undefined ? "no state" : mismatchOf(entry, batch);
+    if (mismatch === null) continue;
+    return `has ${mismatch} for producer ${producerId}, which contradicts its last batch at offset ${batch.baseOffset}`;
+  }
+  if (step.logStartOffset > 0 || batches.length < replica.log.batches.length) return null;
+  const unknown = step.producers.find(({ producerId }) => !lastBatches.has(producerId));
+  return unknown === undefined ? null : `has state but no batch for producer ${unknown.producerId}`;
+}
+
+function mismatchOf(entry: ProducerEntry, last: RecordBatch): string | null {
+  if (entry.producerEpoch !== last.producerEpoch) return `epoch ${entry.producerEpoch}`;
+  const isOpen = entry.currentTxnStartOffset >= 0;
+  if (last.isTransactional && isOpen === last.isControl) {
+    return isOpen ? "an open transaction" : "no open transaction";
+  }
+  if (last.isControl || last.baseSequence < 0) return null;
+  return entry.lastSequence === lastSequenceOf(last) ? null : `sequence ${entry.lastSequence}`;
+}
+
+/** Every aborted transaction with records in the log is in the index, and nothing else is. */
+function indexProblem(
+  { aborted, logEndOffset }: LogInspected,
+  batches: readonly RecordBatch[],
+  { emptied, log }: ReplicaGhost,
+): string | null {
+  const indexed = new Map(aborted.map((entry) => [entry.lastOffset, entry]));
+  /** The first remaining batch of each open transaction. */
+  const open = new Map<number, RecordBatch>();
+  for (const batch of batches) {
+    if (!batch.isTransactional) continue;
+    const { producerId, baseOffset } = batch;
+    const first = open.get(producerId);
+    if (!batch.isControl) {
+      if (first === undefined && !emptied.has(batch)) open.set(producerId, batch);
+      continue;
+    }
+    open.delete(producerId);
+    if (first === undefined || commits(batch)) continue;
+    if ((indexed.get(baseOffset)?.firstOffset ?? baseOffset) < endOf(first)) continue;
+    return `has no index entry that covers the transaction aborted at offset ${baseOffset}`;
+  }
+  const stale = aborted.find(({ lastOffset }) => {
+    const marker = log.batchAt(lastOffset);
+    return marker === null ? lastOffset >= logEndOffset : !marker.isControl || commits(marker);
+  });
+  return stale === undefined
+    ? null
+    : `lists an abort at offset ${stale.lastOffset}, where it has none`;
+}

@@ -1,0 +1,163 @@
+/** Step rules for the committed leader and ISR of a partition, with either kind of controller. */
+import type { ProducerIdsReceived } from "../../../model/kafka/controller/steps.ts";
+import type {
+  BecameFollower,
+  BecameLeader,
+  IsrCommitted,
+  IsrProposed,
+} from "../../../model/kafka/observations.ts";
+import type { CheckContext, Invariants } from "../invariant.ts";
+import { beginsTopic, type PartitionGhost, type PartitionState } from "../partition-ghost.ts";
+import { evaluate, haveSameMembers, list, replicaRule, stepRule } from "./step-rule.ts";
+
+export const METADATA_KEPT = "ZooKeeper or the metadata quorum has lost nothing that it committed";
+
+export const PARTITION_STATE_STEPS: Invariants = {
+  judges: {
+    IsrChangesAuthorized: stepRule(
+      "A replica joins the committed ISR only through its leader's proposal for that exact state, and a new leader gets a new epoch.",
+      "[ISR-3], [ISR-12], [CTL-40], [CTL-50], [QCT-38], KAFKA-428",
+      METADATA_KEPT,
+    ),
+    BrokersUseCommittedState: stepRule(
+      "The leader, epochs and ISR that a broker applies are a state that was committed for the partition.",
+      "[REP-57], [ISR-6], [ISR-13], KAFKA-2729",
+      METADATA_KEPT,
+    ),
+    ProducerIdsUnique: stepRule(
+      "No producer id is allocated to brokers twice.",
+      "[ZK-44], [PID-20]",
+      METADATA_KEPT,
+    ),
+  },
+  watch(context) {
+    const isKnown = trackMetadata(context);
+    watchTransitions(context, isKnown);
+    watchAppliedStates(context, isKnown);
+    watchProducerIds(context, isKnown);
+  },
+};
+
+/** Whether the cluster is the model and its committed metadata is known without gaps or losses. */
+export function trackMetadata({ observers, kafka }: CheckContext): () => boolean {
+  let isModel = false;
+  let isIntact = true;
+  const lost = () => {
+    isIntact = false;
+  };
+  observers.onStep("AssignmentApplied", () => {
+    isModel = true;
+  });
+  kafka.zooKeeper.onForgotten(lost);
+  kafka.view.quorum.onForgotten(lost);
+  observers.on("ZkUncommittedKept", lost);
+  return () => isModel && isIntact && kafka.zooKeeper.gaps === 0;
+}
+
+/** Whether the partition has a committed state with this partition epoch that satisfies `matches`. */
+export function wasCommitted(
+  { writes }: PartitionGhost,
+  partitionEpoch: number,
+  matches: (state: PartitionState) => boolean,
+): boolean {
+  return (
+    writes.findLastIndex(({ state }) => state.version === partitionEpoch && matches(state)) >= 0
+  );
+}
+
+function watchTransitions(
+  { observers, kafka, facts, check }: CheckContext,
+  isKnown: () => boolean,
+): void {
+  const rule = check("IsrChangesAuthorized");
+  const proposals = new Map<PartitionGhost, IsrProposed[]>();
+  observers.on<IsrProposed>("IsrProposed", (o) => {
+    const partition = kafka.partition(o.topic, o.partition);
+    proposals.set(partition, [...(proposals.get(partition) ?? []), o]);
+  });
+  kafka.onStateWritten((partition, write) => {
+    const { state, previous, at } = write;
+    if (previous === null || beginsTopic(write) || !isKnown()) return;
+    const open = (proposals.get(partition) ?? []).filter(
+      (o) => o.partitionEpoch >= previous.version,
+    );
+    proposals.set(partition, open);
+    const matching = open.filter(
+      (o) =>
+        o.partitionEpoch === previous.version &&
+        o.leaderEpoch === previous.leaderEpoch &&
+        o.broker === previous.leader,
+    );
+    rule.evaluated++;
+    const problem = transitionProblem(previous, state, matching, facts.zookeeperServers.length > 0);
+    if (problem === null) return;
+    const text = ({ leader, leaderEpoch, isr }: PartitionState) =>
+      `leader ${leader}, epoch ${leaderEpoch}, ISR ${list(isr)}`;
+    const observed = `${partition.name} went from (${text(previous)}) to (${text(state)}) ${problem}`;
+    rule.fail(at, observed, { partition, brokers: state.isr });
+  });
+}
+
+function transitionProblem(
+  previous: PartitionState,
+  state: PartitionState,
+  proposals: readonly IsrProposed[],
+  usesZooKeeper: boolean,
+): string | null {
+  const isSameEpoch = state.leaderEpoch === previous.leaderEpoch;
+  if (isSameEpoch && state.leader !== previous.leader) return "without a new leader epoch";
+  // With ZooKeeper the leader learns of the controller's own changes only through a new epoch.
+  if (usesZooKeeper && isSameEpoch) {
+    const isProposed = proposals.some(({ proposed }) => haveSameMembers(proposed, state.isr));
+    return isProposed ? null : "with neither a new leader epoch nor a proposal of the leader";
+  }
+  // A leader from outside the ISR starts alone. LeaderFromIsr checks whether it may be elected.
+  if (state.leader !== previous.leader && haveSameMembers(state.isr, [state.leader])) return null;
+  const added = state.isr.filter((id) => !previous.isr.includes(id));
+  const isProposed = proposals.some(({ proposed }) => added.every((id) => proposed.includes(id)));
+  return added.length === 0 || isProposed
+    ? null
+    : `although the leader did not propose ${list(added)}`;
+}
+
+function watchAppliedStates(
+  { observers, kafka, check }: CheckContext,
+  isKnown: () => boolean,
+): void {
+  const rule = replicaRule(kafka, check("BrokersUseCommittedState"));
+  for (const kind of ["BecameLeader", "BecameFollower", "IsrCommitted"] as const) {
+    observers.on<BecameLeader | BecameFollower | IsrCommitted>(kind, (o, _node, at) => {
+      if (!isKnown()) return;
+      const leader = o.kind === "BecameFollower" ? o.leader : o.broker;
+      const isCommitted = wasCommitted(
+        kafka.partition(o.topic, o.partition),
+        o.partitionEpoch,
+        (state) =>
+          state.leader === leader &&
+          state.leaderEpoch === o.leaderEpoch &&
+          (o.kind === "BecameFollower" || haveSameMembers(state.isr, o.isr)),
+      );
+      const isr = o.kind === "BecameFollower" ? "" : ` and ISR ${list(o.isr)}`;
+      const state = `leader ${leader}, leader epoch ${o.leaderEpoch}, partition epoch ${o.partitionEpoch}${isr}`;
+      rule(o, at, isCommitted ? null : `applied ${state}, which was never committed`);
+    });
+  }
+}
+
+function watchProducerIds({ observers, check }: CheckContext, isKnown: () => boolean): void {
+  const rule = check("ProducerIdsUnique");
+  const blocks: ProducerIdsReceived[] = [];
+  observers.onStep<ProducerIdsReceived>("ProducerIdsReceived", (block, _node, at) => {
+    const { broker, start, length } = block;
+    const other = blocks.find(
+      (one) => one.start < start + length && start < one.start + one.length,
+    );
+    blocks.push(block);
+    if (!isKnown()) return;
+    const problem =
+      other === undefined
+        ? null
+        : `broker ${broker} got ${length} producer ids from ${start}, which overlap the block of broker ${other.broker} from ${other.start}`;
+    evaluate(rule, at, problem);
+  });
+}

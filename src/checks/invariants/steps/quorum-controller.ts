@@ -1,0 +1,116 @@
+/** Step rules for the decisions of the KRaft controller, as the committed metadata records show them. */
+import type { HeartbeatAccepted } from "../../../model/kafka/quorum/steps.ts";
+import type {
+  MetadataRecord,
+  PartitionChangeRecord,
+} from "../../../model/protocol/metadata-records.ts";
+import type { CheckContext, Invariants } from "../invariant.ts";
+import { METADATA_KEPT } from "./partition-states.ts";
+import { evaluate, list, stepRule } from "./step-rule.ts";
+
+export const QUORUM_CONTROLLER_STEPS: Invariants = {
+  judges: {
+    OnlyActiveBrokersChosen: stepRule(
+      "A broker is unfenced only after it has applied its own registration, and is elected or added to an ISR only while it is unfenced and not shutting down.",
+      "[BRK-8], [BRK-9], [QCT-38], KIP-841",
+      METADATA_KEPT,
+    ),
+  },
+  watch: watchDecisions,
+};
+
+interface Registration {
+  readonly brokerEpoch: number;
+  /** Offset of the registration record. */
+  readonly offset: number;
+  fenced: boolean;
+  inControlledShutdown: boolean;
+}
+
+interface Partition {
+  readonly replicas: readonly number[];
+  readonly isr: readonly number[];
+  readonly leader: number;
+}
+
+class Metadata {
+  readonly brokers = new Map<number, Registration>();
+  readonly #partitions = new Map<string, Partition>();
+  /** The highest metadata offset in the heartbeats of each broker epoch. */
+  readonly reported = new Map<number, number>();
+
+  /** Applies a record. Returns undefined if no rule covers it, and null if it obeys the rules. */
+  apply(record: MetadataRecord, offset: number): string | null | undefined {
+    if (record.type === "RegisterBroker") this.brokers.set(record.brokerId, { ...record, offset });
+    else if (record.type === "UnregisterBroker") this.brokers.delete(record.brokerId);
+    else if (record.type === "Partition")
+      this.#partitions.set(`${record.topicId} ${record.partitionId}`, record);
+    else if (record.type === "PartitionChange") return this.#changePartition(record);
+    else if (record.type === "BrokerRegistrationChange") {
+      const { brokerId, brokerEpoch, fenced } = record;
+      const broker = this.brokers.get(brokerId);
+      if (broker?.brokerEpoch !== brokerEpoch) {
+        return `the controller changed the registration of broker ${brokerId} in stale broker epoch ${brokerEpoch}`;
+      }
+      broker.fenced = fenced ?? broker.fenced;
+      broker.inControlledShutdown = record.inControlledShutdown ?? broker.inControlledShutdown;
+      const applied = this.reported.get(brokerEpoch) ?? -1;
+      if (fenced !== false || applied >= brokerEpoch) return null;
+      return `broker ${brokerId} was unfenced at metadata offset ${applied}, before its registration at ${brokerEpoch}`;
+    }
+    return undefined;
+  }
+
+  #changePartition(record: PartitionChangeRecord): string | null | undefined {
+    const key = `${record.topicId} ${record.partitionId}`;
+    const before = this.#partitions.get(key);
+    if (before === undefined) return undefined;
+    const { replicas = before.replicas, isr = before.isr, leader = before.leader } = record;
+    this.#partitions.set(key, { replicas, isr, leader });
+    const name = `partition ${record.partitionId} of topic ${record.topicId}`;
+    const chosen = isr.filter((id) => !before.isr.includes(id));
+    if (leader >= 0 && leader !== before.leader) chosen.push(leader);
+    for (const id of chosen) {
+      const broker = this.brokers.get(id);
+      if (broker !== undefined && !broker.fenced && !broker.inControlledShutdown) continue;
+      const state =
+        broker === undefined ? "unregistered" : broker.fenced ? "fenced" : "shutting down";
+      return `broker ${id} ${id === leader ? "was elected leader" : "joined the ISR"} of ${name} while ${state}`;
+    }
+    // Only a new leader epoch fences the fetches of a removed replica [QCT-31].
+    const removed = before.replicas.filter((id) => !replicas.includes(id));
+    if (removed.length === 0 || record.leader !== undefined) return null;
+    return `replicas ${list(removed)} were removed from ${name} without a new leader epoch`;
+  }
+}
+
+function watchDecisions({ observers, kafka, check }: CheckContext): void {
+  const rule = check("OnlyActiveBrokersChosen");
+  const metadata = new Metadata();
+  let isModel = false;
+  let isIntact = true;
+  kafka.view.quorum.onForgotten(() => {
+    isIntact = false;
+  });
+  observers.onStep<HeartbeatAccepted>("HeartbeatAccepted", (step, _node, at) => {
+    isModel = true;
+    if (!isIntact) return;
+    const { broker, brokerEpoch, metadataOffset } = step;
+    metadata.reported.set(
+      brokerEpoch,
+      Math.max(metadataOffset, metadata.reported.get(brokerEpoch) ?? -1),
+    );
+    const known = metadata.brokers.get(broker);
+    const problem =
+      known !== undefined && known.offset < step.committedOffset && brokerEpoch < known.brokerEpoch
+        ? `the controller accepted a heartbeat of broker ${broker} with epoch ${brokerEpoch} after its registration with epoch ${known.brokerEpoch}`
+        : null;
+    evaluate(rule, at, problem);
+  });
+  kafka.view.quorum.onCommitted(({ baseOffset, records }, at) => {
+    for (const [i, record] of records.entries()) {
+      const problem = metadata.apply(record, baseOffset + i);
+      if (problem !== undefined && isModel && isIntact) evaluate(rule, at, problem);
+    }
+  });
+}

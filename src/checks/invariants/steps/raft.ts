@@ -1,0 +1,148 @@
+/** Step rules for the Raft protocol of the metadata quorum. */
+import type {
+  MetadataAppended,
+  MetadataCommitted,
+  MetadataLoaded,
+  QuorumRoleChanged,
+  QuorumVoteGranted,
+} from "../../../model/kafka/quorum/observations.ts";
+import type {
+  ElectionWon,
+  MetadataBatchWritten,
+  MetadataCommitLearned,
+  VoteCast,
+} from "../../../model/kafka/quorum/steps.ts";
+import { controllerName } from "../../../observe/state/roles.ts";
+import type { CheckContext, Invariants } from "../invariant.ts";
+import { METADATA_KEPT } from "./partition-states.ts";
+import { evaluate, list, stepRule } from "./step-rule.ts";
+
+export const RAFT_STEPS: Invariants = {
+  judges: {
+    QuorumElectionsValid: stepRule(
+      "A controller votes only for a log at least as recent as its own, and leads only after a majority voted for its candidacy.",
+      "[KRA-6], [KRA-12], [KRA-14]",
+    ),
+    MetadataFollowsLeader: stepRule(
+      "A follower of the metadata log appends a batch only after the batch that precedes it on the leader, and treats only committed metadata as committed.",
+      "[KRA-18], [KRA-20], [KRA-21]",
+      METADATA_KEPT,
+    ),
+  },
+  watch(context) {
+    watchElections(context);
+    watchFollowers(context);
+    watchVoterChanges(context);
+  },
+};
+
+function watchElections({ observers, check }: CheckContext): void {
+  const rule = check("QuorumElectionsValid");
+  /** By controller: the last epoch in which its current incarnation was a candidate. */
+  const ballots = new Map<number, number>();
+  observers.on<QuorumRoleChanged>("QuorumRoleChanged", ({ controller, role, epoch }) => {
+    if (role === "candidate") ballots.set(controller, epoch);
+  });
+  observers.on<MetadataLoaded>(
+    "MetadataLoaded",
+    ({ controller }) => void ballots.delete(controller),
+  );
+  // A vote request of an earlier incarnation can be granted late, so votes are kept across restarts.
+  const granted = new Map<string, number[]>();
+  observers.on<QuorumVoteGranted>("QuorumVoteGranted", ({ controller, epoch, candidate }) => {
+    const key = `${candidate} ${epoch}`;
+    granted.set(key, [...(granted.get(key) ?? []), controller]);
+  });
+  observers.onStep<VoteCast>(
+    "VoteCast",
+    ({ controller, candidate, candidateLog, ownLog }, _node, at) => {
+      const lead = candidateLog.epoch - ownLog.epoch || candidateLog.offset - ownLog.offset;
+      const problem =
+        lead >= 0
+          ? null
+          : `${controllerName(controller)} voted for ${controllerName(candidate)}, whose log ends at offset ${candidateLog.offset} in epoch ${candidateLog.epoch}; its own ends at ${ownLog.offset} in epoch ${ownLog.epoch}`;
+      evaluate(rule, at, problem);
+    },
+  );
+  observers.onStep<ElectionWon>("ElectionWon", ({ controller, epoch, voters }, _node, at) => {
+    const others = granted.get(`${controller} ${epoch}`) ?? [];
+    const isCandidate = ballots.get(controller) === epoch;
+    const votes = isCandidate
+      ? voters.filter((id) => id === controller || others.includes(id))
+      : [];
+    const problem = `${controllerName(controller)} leads epoch ${epoch} with the votes of ${list(votes)} out of ${list(voters)}`;
+    evaluate(rule, at, 2 * votes.length > voters.length ? null : problem);
+  });
+}
+
+function watchFollowers({ observers, kafka, check }: CheckContext): void {
+  const rule = check("MetadataFollowsLeader");
+  const { quorum } = kafka.view;
+  let isIntact = true;
+  const lost = () => {
+    isIntact = false;
+  };
+  quorum.onForgotten(lost);
+  observers.on<MetadataLoaded>("MetadataLoaded", ({ controller }) => {
+    if (quorum.voter(controller).lost.length > 0) lost();
+  });
+  /** The leader writes each batch first, and followers receive the same object. */
+  const predecessors = new WeakMap<object, number>();
+  observers.onStep<MetadataBatchWritten>(
+    "MetadataBatchWritten",
+    ({ name, batch, prefixHashBefore }, _node, at) => {
+      const expected = predecessors.get(batch);
+      if (expected === undefined) predecessors.set(batch, prefixHashBefore);
+      else if (isIntact) {
+        const problem =
+          expected === prefixHashBefore
+            ? null
+            : `${name} appended metadata at offset ${batch.baseOffset} to a log that differs from its leader's`;
+        evaluate(rule, at, problem);
+      }
+    },
+  );
+  observers.onStep<MetadataCommitLearned>(
+    "MetadataCommitLearned",
+    ({ name, highWatermark }, _node, at) => {
+      if (!isIntact) return;
+      const problem =
+        highWatermark <= quorum.endOffset
+          ? null
+          : `${name} treats metadata up to offset ${highWatermark} as committed, but the committed log ends at ${quorum.endOffset}`;
+      evaluate(rule, at, problem);
+    },
+  );
+}
+
+/** Majorities of consecutive voter sets overlap only if the set changes one voter at a time [KRA-28]. */
+function watchVoterChanges({ observers, kafka, check }: CheckContext): void {
+  const rule = check("QuorumElectionsValid");
+  /** By leader: its voters, and the offset that must be committed before it may change them. */
+  const terms = new Map<
+    number,
+    { voters: readonly number[]; awaited: number; committed: number }
+  >();
+  observers.on<MetadataCommitted>("MetadataCommitted", ({ controller, highWatermark }) => {
+    const term = terms.get(controller);
+    if (term !== undefined) term.committed = highWatermark;
+  });
+  observers.on<MetadataAppended>("MetadataAppended", ({ controller, batches }, _node, at) => {
+    for (const { baseOffset, records } of batches) {
+      const [first] = records;
+      if (first?.type !== "LeaderChange" && first?.type !== "Voters") continue;
+      if (kafka.view.quorum.voter(controller).role !== "leader") return;
+      const term = terms.get(controller);
+      if (first.type === "LeaderChange") {
+        terms.set(controller, { voters: first.voters, awaited: baseOffset, committed: -1 });
+      } else if (term !== undefined) {
+        const voters = first.voters.map(({ voterId }) => voterId);
+        const isSafe =
+          term.committed > term.awaited && Math.abs(voters.length - term.voters.length) <= 1;
+        const problem = `${controllerName(controller)} changed the voters from ${list(term.voters)} to ${list(voters)}; its previous change or election is at offset ${term.awaited} and its high watermark is ${term.committed}`;
+        evaluate(rule, at, isSafe ? null : problem);
+        terms.set(controller, { ...term, voters, awaited: baseOffset });
+      }
+    }
+  });
+}

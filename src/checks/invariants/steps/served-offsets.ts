@@ -1,0 +1,105 @@
+/** Step rules for a broker's responses to Fetch, ListOffsets and OffsetForLeaderEpoch. */
+import type {
+  EpochEnd,
+  EpochEndServed,
+  FetchRead,
+  OffsetListed,
+} from "../../../model/kafka/steps.ts";
+import type { CheckContext, Invariants } from "../invariant.ts";
+import type { ReplicaGhost } from "../partition-ghost.ts";
+import { epochEnd, replicaOf, replicaRule, stepRule } from "./step-rule.ts";
+
+export const SERVED_OFFSETS: Invariants = {
+  judges: {
+    RequestsFencedByEpoch: stepRule(
+      "A broker serves a request only in the leader epoch that it names, and serves followers and offset queries only as leader.",
+      "[REP-10], [REP-63], KIP-320",
+    ),
+    ServedOffsetsMatchLog: stepRule(
+      "Epoch end offsets, divergence, out-of-range errors and listed offsets follow from the log of the broker that serves them.",
+      "[REP-60], [REP-64], [REP-70], [EPO-3], KIP-207, KIP-279",
+    ),
+  },
+  watch: watchServedOffsets,
+};
+
+function watchServedOffsets({ observers, kafka, check }: CheckContext): void {
+  const fenced = replicaRule(kafka, check("RequestsFencedByEpoch"));
+  const served = replicaRule(kafka, check("ServedOffsetsMatchLog"));
+  observers.onStep<FetchRead>("FetchRead", (step, _node, at) => {
+    const replica = replicaOf(kafka, step);
+    fenced(
+      step,
+      at,
+      fencingProblem("Fetch", step.currentLeaderEpoch, step.replicaId >= 0, replica),
+    );
+    served(step, at, fetchProblem(step, replica));
+  });
+  observers.onStep<EpochEndServed>("EpochEndServed", (step, _node, at) => {
+    const replica = replicaOf(kafka, step);
+    fenced(
+      step,
+      at,
+      fencingProblem("OffsetForLeaderEpoch", step.currentLeaderEpoch, true, replica),
+    );
+    const expected = epochEnd(step.epochs, step.requestedEpoch, replica.log.end);
+    served(step, at, epochEndProblem(step.requestedEpoch, step.response, expected));
+  });
+  observers.onStep<OffsetListed>("OffsetListed", (step, _node, at) => {
+    const replica = replicaOf(kafka, step);
+    fenced(step, at, fencingProblem("ListOffsets", step.currentLeaderEpoch, true, replica));
+    served(step, at, listingProblem(step, replica));
+  });
+}
+
+function fencingProblem(
+  api: string,
+  requested: number,
+  needsLeader: boolean,
+  { broker, leader, leaderEpoch }: ReplicaGhost,
+): string | null {
+  if (requested >= 0 && requested !== leaderEpoch) {
+    return `served ${api} for leader epoch ${requested} while in epoch ${leaderEpoch}`;
+  }
+  return needsLeader && leader !== broker ? `served ${api} although it is not the leader` : null;
+}
+
+function fetchProblem(step: FetchRead, { log, logStartOffset }: ReplicaGhost): string | null {
+  const { fetchOffset, lastFetchedEpoch, epochs, diverging } = step;
+  let isOutOfRange = fetchOffset < logStartOffset || fetchOffset > log.end;
+  const isLatest = lastFetchedEpoch === epochs[epochs.length - 1]?.epoch;
+  if (lastFetchedEpoch >= 0 && (!isLatest || isOutOfRange || diverging !== null)) {
+    const end = epochEnd(epochs, lastFetchedEpoch, log.end);
+    isOutOfRange = end.endOffset < 0 || fetchOffset < logStartOffset;
+    if (!isOutOfRange && (end.epoch < lastFetchedEpoch || end.endOffset < fetchOffset)) {
+      if (diverging !== null) return epochEndProblem(lastFetchedEpoch, diverging, end);
+      return `missed the divergence of a fetch at offset ${fetchOffset} after epoch ${lastFetchedEpoch}: its epoch ${end.epoch} ends at ${end.endOffset}`;
+    }
+  }
+  if (diverging !== null)
+    return `reported divergence for a consistent fetch at offset ${fetchOffset}`;
+  if (isOutOfRange === step.isOutOfRange) return null;
+  const verb = isOutOfRange ? "accepted" : "returned OFFSET_OUT_OF_RANGE for";
+  return `${verb} a fetch at offset ${fetchOffset} with its log at [${logStartOffset}, ${log.end}]`;
+}
+
+function epochEndProblem(requested: number, served: EpochEnd, expected: EpochEnd): string | null {
+  if (served.epoch === expected.epoch && served.endOffset === expected.endOffset) return null;
+  const text = ({ epoch, endOffset }: EpochEnd) => `epoch ${epoch} ending at ${endOffset}`;
+  return `responded to a query for epoch ${requested} with ${text(served)} instead of ${text(expected)}`;
+}
+
+function listingProblem(step: OffsetListed, replica: ReplicaGhost): string | null {
+  const { reader, wanted, offset } = step;
+  const visible = reader === "committed" ? step.lastStableOffset : replica.highWatermark;
+  const end = reader === "follower" ? replica.log.end : visible;
+  if (wanted === "timestamp") {
+    return offset < end
+      ? null
+      : `listed offset ${offset}, but the reader may see only offsets below ${end}`;
+  }
+  const expected = wanted === "earliest" ? replica.logStartOffset : end;
+  return offset === expected
+    ? null
+    : `listed ${offset} as its ${wanted} offset instead of ${expected}`;
+}

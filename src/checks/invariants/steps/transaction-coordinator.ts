@@ -1,0 +1,158 @@
+/** Step rules for the transaction coordinator and for the epochs of transactional writes. */
+import type { TransactionRequestStep } from "../../../model/kafka/coordinator/steps.ts";
+import type {
+  TransactionChanged,
+  TransactionsLoaded,
+} from "../../../model/kafka/coordinator/transaction/observations.ts";
+import type { LogAppended } from "../../../model/kafka/observations.ts";
+import type { TopicPartitions } from "../../../protocol/messages/transactions.ts";
+import type { RecordBatch } from "../../../protocol/records.ts";
+import type { CheckContext, Invariants } from "../invariant.ts";
+import { coordinatorEpochOf } from "../transactions.ts";
+import { evaluate, replicaOf, replicaRule, stepRule } from "./step-rule.ts";
+
+export const TRANSACTION_COORDINATOR_STEPS: Invariants = {
+  judges: {
+    TransactionsFenced: stepRule(
+      "Transactional requests and writes succeed only in the current epoch and as the logged state allows, and an abort that the producer did not request bumps its epoch.",
+      "[TXN-11], [TXN-12], [TXN-15], [TXN-20], [TXN-24], [TXN-30], KAFKA-6119",
+    ),
+  },
+  watch(context) {
+    watchCoordinators(context);
+    watchPartitions(context);
+  },
+};
+
+type Logged = TransactionsLoaded["transactions"][number];
+
+/** What one coordinator has logged or loaded for a transactional id. */
+interface Known extends Logged {
+  readonly previous: Logged | null;
+  /** The EndTxn requests that arrived in this state. */
+  readonly endRequests: { readonly producerEpoch: number; readonly committed: boolean }[];
+}
+
+function containsAll(all: readonly TopicPartitions[], some: readonly TopicPartitions[]): boolean {
+  return some.every(({ name, partitions }) => {
+    const known = all.find((topic) => topic.name === name)?.partitions ?? [];
+    return partitions.every((partition) => known.includes(partition));
+  });
+}
+
+function isResponseAllowed(step: TransactionRequestStep, known: Known): boolean {
+  const { state, previous } = known;
+  const epochsAhead = known.producerEpoch - step.producerEpoch;
+  const isSameProducer = known.producerId === step.producerId;
+  const isCurrent = isSameProducer && epochsAhead === 0;
+  if (step.step === "added") {
+    return isCurrent && state === "Ongoing" && containsAll(known.topics, step.topics);
+  }
+  if (step.step === "initialized") {
+    const isBumped =
+      previous?.producerId !== step.producerId || previous.producerEpoch < step.producerEpoch;
+    return isCurrent && state === "Empty" && (isBumped || !step.isNewProducer);
+  }
+  // Transaction version 2 bumps the epoch at each end, and replaces the producer id when epochs run out.
+  const isOwn = !isSameProducer || epochsAhead === 0 || epochsAhead === 1;
+  return isOwn && state.endsWith(step.committed ? "Commit" : "Abort");
+}
+
+function transitionProblem(known: Known, next: TransactionChanged): string | null {
+  const isDecision = next.to === "PrepareCommit" || next.to === "PrepareAbort";
+  if (known.state !== "Ongoing" || !(isDecision || next.to === "Ongoing")) return null;
+  if (!containsAll(next.topics, known.topics)) return "and dropped partitions of the transaction";
+  if (!isDecision) return null;
+  const committed = next.to === "PrepareCommit";
+  if (!committed && next.producerEpoch > known.producerEpoch) return null;
+  const isRequested = known.endRequests.some(
+    (request) => request.committed === committed && request.producerEpoch === known.producerEpoch,
+  );
+  if (isRequested) return null;
+  return committed
+    ? "without a request from its producer"
+    : "without a request from its producer or an epoch bump";
+}
+
+function watchCoordinators({ observers, check }: CheckContext): void {
+  const rule = check("TransactionsFenced");
+  /** By broker and transactional id. */
+  const transactions = new Map<string, Known>();
+  let isModel = false;
+  observers.on<TransactionsLoaded>("TransactionsLoaded", (o) => {
+    for (const logged of o.transactions) {
+      transactions.set(`${o.broker} ${logged.transactionalId}`, {
+        ...logged,
+        previous: null,
+        endRequests: [],
+      });
+    }
+  });
+  observers.on<TransactionChanged>("TransactionChanged", (o, _node, at) => {
+    const { transactionalId, to: state, producerId, producerEpoch, topics } = o;
+    const key = `${o.broker} ${transactionalId}`;
+    const known = transactions.get(key);
+    const previous = known === undefined ? null : { ...known, previous: null };
+    transactions.set(key, {
+      transactionalId,
+      state,
+      producerId,
+      producerEpoch,
+      topics,
+      previous,
+      endRequests: [],
+    });
+    if (!isModel || known === undefined || known.producerId !== producerId) return;
+    const problem = transitionProblem(known, o);
+    evaluate(
+      rule,
+      at,
+      problem === null
+        ? null
+        : `broker ${o.broker} moved ${transactionalId} to ${state} ${problem}`,
+    );
+  });
+  observers.onStep<TransactionRequestStep>("TransactionRequestStep", (step, _node, at) => {
+    isModel = true;
+    const known = transactions.get(`${step.broker} ${step.transactionalId}`);
+    if (step.step === "end requested") known?.endRequests.push(step);
+    else if (known !== undefined && isResponseAllowed(step, known)) evaluate(rule, at, null);
+    else {
+      const api = { added: "AddPartitionsToTxn", ended: "EndTxn", initialized: "InitProducerId" }[
+        step.step
+      ];
+      const logged =
+        known === undefined ? "unknown" : `${known.state} in epoch ${known.producerEpoch}`;
+      const problem = `broker ${step.broker} reported success for ${api} of ${step.transactionalId} in epoch ${step.producerEpoch}, but the transaction is ${logged}`;
+      evaluate(rule, at, problem);
+    }
+  });
+}
+
+/** How far back to look for the producer's previous batch. */
+const SEARCHED_BATCHES = 50;
+
+function watchPartitions({ observers, kafka, check }: CheckContext): void {
+  const rule = replicaRule(kafka, check("TransactionsFenced"));
+  observers.on<LogAppended>("LogAppended", (o, _node, at) => {
+    const { batch } = o;
+    if (!o.asLeader || !batch.isTransactional || o.cachedEpoch === undefined) return;
+    const { log, logStartOffset } = replicaOf(kafka, o);
+    const { batches } = log;
+    for (let i = batches.length - 2; i >= Math.max(0, batches.length - SEARCHED_BATCHES); i--) {
+      const last = batches[i] as RecordBatch;
+      if (last.baseOffset < logStartOffset) return;
+      if (last.producerId === batch.producerId) return rule(o, at, epochProblem(last, batch));
+    }
+  });
+}
+
+function epochProblem(last: RecordBatch, batch: RecordBatch): string | null {
+  const { producerId, producerEpoch } = batch;
+  if (producerEpoch < last.producerEpoch) {
+    return `appended a batch of producer ${producerId} in epoch ${producerEpoch} after one in epoch ${last.producerEpoch}`;
+  }
+  if (!last.isControl || !batch.isControl || coordinatorEpochOf(batch) >= coordinatorEpochOf(last))
+    return null;
+  return `appended a marker of coordinator epoch ${coordinatorEpochOf(batch)} after one of epoch ${coordinatorEpochOf(last)}`;
+}

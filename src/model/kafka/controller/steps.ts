@@ -1,0 +1,62 @@
+/** Steps of the ZooKeeper-based control plane that are reported to the invariants. Types only. */
+import type { RequestBody } from "../../../protocol/apis.ts";
+import type { ZkRequest } from "../zookeeper/access.ts";
+
+type ControlRequest<A> = A extends "LeaderAndIsr" | "UpdateMetadata" | "StopReplica"
+  ? { readonly api: A; readonly body: RequestBody[A] }
+  : never;
+
+/** A controller queued a request for a broker. */
+export type ControlRequestQueued = ControlRequest<keyof RequestBody> & {
+  readonly kind: "ControlRequestQueued";
+  readonly to: number;
+  /** Whether this release keeps brokers that are down or stopping out of the ISR (since 3.3). */
+  readonly checksLiveness: boolean;
+};
+
+/** A controller is done with a request and moves on to the next one for that broker. */
+export interface ControlRequestDequeued {
+  readonly kind: "ControlRequestDequeued";
+  readonly api: string;
+  readonly hasResponse: boolean;
+}
+
+/** A broker checked the epochs of a request from a controller. */
+export interface ControlRequestFenced {
+  readonly kind: "ControlRequestFenced";
+  readonly broker: number;
+  readonly controllerEpoch: number;
+  readonly brokerEpoch: number;
+  readonly isAccepted: boolean;
+}
+
+/** A broker checked the leader epoch of one partition in a StopReplica request. */
+export interface StopReplicaFenced {
+  readonly kind: "StopReplicaFenced";
+  readonly broker: number;
+  readonly topic: string;
+  readonly partition: number;
+  readonly leaderEpoch: number;
+  readonly isAccepted: boolean;
+}
+
+/** A controller finished handling a change of `/brokers/ids`. */
+export interface BrokerChangeHandled {
+  readonly kind: "BrokerChangeHandled";
+  readonly registered: readonly { readonly id: number; readonly epoch: number }[];
+  readonly cached: readonly { readonly id: number; readonly epoch: number }[];
+}
+
+/** A broker sent a request to ZooKeeper. */
+export interface ZkRequestSent {
+  readonly kind: "ZkRequestSent";
+  readonly request: ZkRequest;
+}
+
+/** A broker received a block of producer ids from either kind of controller. */
+export interface ProducerIdsReceived {
+  readonly kind: "ProducerIdsReceived";
+  readonly broker: number;
+  readonly start: number;
+  readonly length: number;
+}

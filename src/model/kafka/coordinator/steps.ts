@@ -1,0 +1,63 @@
+/** Steps of the group and transaction coordinators. See ../steps.ts. Types only. */
+import type { TopicPartitions } from "../../../protocol/messages/transactions.ts";
+import type { Bytes } from "../../../protocol/records.ts";
+import type { ReplicaStep } from "../steps.ts";
+
+/** A member's request passed the group coordinator's checks. */
+export interface MemberRequestAccepted {
+  readonly kind: "MemberRequestAccepted";
+  readonly broker: number;
+  /** The group's partition of `__consumer_offsets`. */
+  readonly home: number;
+  readonly group: string;
+  readonly api: "Heartbeat" | "SyncGroup" | "OffsetCommit" | "TxnOffsetCommit";
+  readonly memberId: string;
+  /** From the request; -1 if the client is not a member. */
+  readonly generation: number;
+}
+
+/** A coordinator treats the record at `offset` as replicated. */
+export interface CoordinatorWriteCompleted extends ReplicaStep {
+  readonly kind: "CoordinatorWriteCompleted";
+  readonly offset: number;
+}
+
+/** A coordinator read its partition up to `endOffset`. Reads that hit a damaged batch are not reported. */
+export interface CoordinatorLogRead extends ReplicaStep {
+  readonly kind: "CoordinatorLogRead";
+  readonly endOffset: number;
+}
+
+/** The committed offsets in a group coordinator's memory after it loaded a partition. */
+export interface OffsetsLoaded extends ReplicaStep {
+  readonly kind: "OffsetsLoaded";
+  /** Maps each record key to the log offset of the record that is in effect. */
+  readonly offsets: ReadonlyMap<Bytes, number>;
+}
+
+/** The transaction coordinator received an EndTxn request, or sends a successful response. */
+export type TransactionRequestStep = {
+  readonly kind: "TransactionRequestStep";
+  readonly broker: number;
+  readonly transactionalId: string;
+  readonly producerId: number;
+  readonly producerEpoch: number;
+} & (
+  | { readonly step: "end requested" | "ended"; readonly committed: boolean }
+  | { readonly step: "added"; readonly topics: readonly TopicPartitions[] }
+  | { readonly step: "initialized"; readonly isNewProducer: boolean }
+);
+
+/** The committed offset that a group has for a partition right after a transactional commit was written. */
+export interface OffsetInEffect {
+  readonly kind: "OffsetInEffect";
+  readonly broker: number;
+  readonly home: number;
+  readonly coordinatorEpoch: number;
+  readonly group: string;
+  readonly topic: string;
+  readonly partition: number;
+  readonly offset: number;
+  /** Its offset in `__consumer_offsets`. */
+  readonly appendedAt: number;
+}

@@ -1,0 +1,50 @@
+/** Steps of the metadata quorum and the active controller. See ../steps.ts. Types only. */
+import type { MetadataBatch } from "../../protocol/metadata-records.ts";
+
+interface LogPosition {
+  readonly epoch: number;
+  readonly offset: number;
+}
+
+/** A voter granted a vote or a pre-vote. */
+export interface VoteCast {
+  readonly kind: "VoteCast";
+  readonly controller: number;
+  readonly candidate: number;
+  readonly candidateLog: LogPosition;
+  readonly ownLog: LogPosition;
+}
+
+/** A controller is about to become the leader of the quorum. */
+export interface ElectionWon {
+  readonly kind: "ElectionWon";
+  readonly controller: number;
+  readonly epoch: number;
+  readonly voters: readonly number[];
+}
+
+/** A controller or a broker is about to append a batch to its metadata log. */
+export interface MetadataBatchWritten {
+  readonly kind: "MetadataBatchWritten";
+  readonly name: string;
+  readonly batch: MetadataBatch;
+  readonly prefixHashBefore: number;
+}
+
+/** A controller or a broker advanced its high watermark after a fetch. */
+export interface MetadataCommitLearned {
+  readonly kind: "MetadataCommitLearned";
+  readonly name: string;
+  readonly highWatermark: number;
+}
+
+/** The active controller is about to act on a broker's heartbeat. */
+export interface HeartbeatAccepted {
+  readonly kind: "HeartbeatAccepted";
+  readonly broker: number;
+  readonly brokerEpoch: number;
+  /** The last offset that the broker has applied. */
+  readonly metadataOffset: number;
+  /** The controller has replayed the committed metadata below this offset. */
+  readonly committedOffset: number;
+}

@@ -1,0 +1,158 @@
+/**
+ * Protocol steps that brokers report to the invariants. Types only.
+ *
+ * A step carries the inputs or the result of one decision, so that an invariant can apply the rule to it
+ * independently. Steps are left out of the fingerprint and the logs, and real brokers do not report them.
+ */
+import type { AbortedTransaction } from "./log/aborted-transactions.ts";
+import type { EpochEntry } from "./log/leader-epoch-cache.ts";
+
+export interface ReplicaStep {
+  readonly broker: number;
+  readonly topic: string;
+  readonly partition: number;
+}
+
+/** A leader epoch and the offset at which it ends. -1 means undefined. */
+export interface EpochEnd {
+  readonly epoch: number;
+  readonly endOffset: number;
+}
+
+// --- the log ------------------------------------------------------------------------------------
+
+export interface ProducerEntry {
+  readonly producerId: number;
+  readonly producerEpoch: number;
+  readonly lastSequence: number;
+  /** First offset of the producer's open transaction, or -1. */
+  readonly currentTxnStartOffset: number;
+}
+
+/** The state that a log derives from its batches, after a load, a truncation or an election. */
+export interface LogInspected extends ReplicaStep {
+  readonly kind: "LogInspected";
+  readonly after: "load" | "truncation" | "election";
+  readonly logStartOffset: number;
+  readonly highWatermark: number;
+  readonly logEndOffset: number;
+  readonly epochs: readonly EpochEntry[];
+  readonly producers: readonly ProducerEntry[];
+  readonly aborted: readonly AbortedTransaction[];
+  /** Producers whose last write is not newer than this timestamp may have expired. */
+  readonly expiredAt: number;
+}
+
+/** The recovery point was set or is about to be checkpointed. */
+export interface RecoveryPointSet extends ReplicaStep {
+  readonly kind: "RecoveryPointSet";
+  readonly recoveryPoint: number;
+  /** First offset that the disk has not confirmed as synced, or the log end offset. */
+  readonly syncedEnd: number;
+}
+
+/** The contents of the checkpoint files after a truncation. */
+export interface CheckpointsTruncated extends ReplicaStep {
+  readonly kind: "CheckpointsTruncated";
+  readonly logEndOffset: number;
+  readonly recoveryPoint: number;
+  readonly cleanerOffset: number;
+}
+
+/** Log recovery finished validating the segments. */
+export interface SegmentsRecovered extends ReplicaStep {
+  readonly kind: "SegmentsRecovered";
+  /** Base offset of the first validated segment. Infinite if none was validated. */
+  readonly scannedFrom: number;
+  /** Offset after the last valid batch before the first corrupt one. Infinite without corruption. */
+  readonly validEnd: number;
+  readonly logEndOffset: number;
+}
+
+// --- the leader ---------------------------------------------------------------------------------
+
+/** A replica applied a partition state from the controller. */
+export interface AssignmentApplied extends ReplicaStep {
+  readonly kind: "AssignmentApplied";
+  readonly replicas: readonly number[];
+}
+
+/** A broker is about to append a batch from a producer or a coordinator. */
+export interface WriteAdmitted extends ReplicaStep {
+  readonly kind: "WriteAdmitted";
+  readonly acks: number;
+  readonly minInsyncReplicas: number;
+}
+
+/** A broker read a partition for a Fetch request, or found the offset out of range. */
+export interface FetchRead extends ReplicaStep {
+  readonly kind: "FetchRead";
+  /** -1 for a consumer. */
+  readonly replicaId: number;
+  readonly currentLeaderEpoch: number;
+  readonly fetchOffset: number;
+  readonly lastFetchedEpoch: number;
+  /** False when a delayed fetch is read for the second time. */
+  readonly isArrival: boolean;
+  readonly isOutOfRange: boolean;
+  readonly diverging: EpochEnd | null;
+  readonly epochs: readonly EpochEntry[];
+}
+
+/** A broker answered OffsetForLeaderEpoch without an error. */
+export interface EpochEndServed extends ReplicaStep {
+  readonly kind: "EpochEndServed";
+  readonly currentLeaderEpoch: number;
+  readonly requestedEpoch: number;
+  readonly response: EpochEnd;
+  readonly epochs: readonly EpochEntry[];
+}
+
+/** A broker answered ListOffsets without an error. */
+export interface OffsetListed extends ReplicaStep {
+  readonly kind: "OffsetListed";
+  readonly currentLeaderEpoch: number;
+  readonly reader: "follower" | "uncommitted" | "committed";
+  readonly wanted: "earliest" | "latest" | "timestamp";
+  readonly offset: number;
+  readonly lastStableOffset: number;
+}
+
+/** The pending ISR proposal got an error, or could not be sent (OPERATION_NOT_ATTEMPTED). */
+export interface IsrProposalFailed extends ReplicaStep {
+  readonly kind: "IsrProposalFailed";
+  readonly errorCode: number;
+}
+
+// --- the follower -------------------------------------------------------------------------------
+
+/** A follower is about to apply one partition of a Fetch response. */
+export interface FetchResponseApplied extends ReplicaStep {
+  readonly kind: "FetchResponseApplied";
+  /** The broker that sent the response. */
+  readonly leader: number;
+  /** These three are the values in the request. */
+  readonly currentLeaderEpoch: number;
+  readonly fetchOffset: number;
+  readonly lastFetchedEpoch: number;
+  readonly isDiverging: boolean;
+  readonly highWatermark: number;
+  readonly logStartOffset: number;
+  readonly epochs: readonly EpochEntry[];
+  /** Whether this release discards responses to requests of an older epoch (since 3.9.1). */
+  readonly fencesResponses: boolean;
+}
+
+/** A follower learned from its leader where an epoch ends, and has not truncated yet. */
+export interface EpochEndReceived extends ReplicaStep, EpochEnd {
+  readonly kind: "EpochEndReceived";
+  readonly source: "Fetch" | "OffsetForLeaderEpoch";
+  readonly epochs: readonly EpochEntry[];
+}
+
+/** A follower whose offset was out of range learned one end of the leader's log. */
+export interface LeaderRangeReceived extends ReplicaStep {
+  readonly kind: "LeaderRangeReceived";
+  readonly end: "earliest" | "latest";
+  readonly offset: number;
+}

@@ -1,0 +1,84 @@
+/**
+ * Protocol steps that ZooKeeper servers and clients report to the invariants. Types only. Steps are left
+ * out of the fingerprint and the logs, and real servers do not report them.
+ */
+import type { WatchEvent } from "./client-api.ts";
+import type { WriteOperation } from "./client-messages.ts";
+import type { WatchKind } from "./client-watchers.ts";
+import type { Vote } from "./election-messages.ts";
+import type { QuorumMessage } from "./quorum-messages.ts";
+import type { Txn, Zxid } from "./txn.ts";
+
+/** What a server's disk and memory hold at the time of a step. */
+export interface ServerState {
+  readonly server: number;
+  readonly acceptedEpoch: number;
+  readonly currentEpoch: number;
+  /** The last zxid in a synced part of the log or in a snapshot on disk. */
+  readonly durableZxid: Zxid;
+  readonly loggedZxid: Zxid;
+  readonly loggedHash: number;
+  readonly appliedZxid: Zxid;
+}
+
+/** A leader or follower sent or received a quorum message other than a ping. */
+export interface ZkMessageStep {
+  readonly kind: "ZkFollowerSent" | "ZkFollowerReceived" | "ZkLeaderSent" | "ZkLeaderReceived";
+  readonly state: ServerState;
+  /** The follower on this connection. */
+  readonly follower: number;
+  readonly message: QuorumMessage;
+}
+
+/** A server is about to write one of its epoch files. `state` has the old value. */
+export interface ZkEpochStored {
+  readonly kind: "ZkEpochStored";
+  readonly state: ServerState;
+  readonly file: "acceptedEpoch" | "currentEpoch";
+  readonly epoch: number;
+}
+
+/** A leader is about to commit a proposal. */
+export interface ZkCommitting {
+  readonly kind: "ZkCommitting";
+  readonly state: ServerState;
+  readonly zxid: Zxid;
+}
+
+/** A server sent its vote in a leader election. */
+export interface ZkVoted {
+  readonly kind: "ZkVoted";
+  readonly state: ServerState;
+  readonly vote: Vote;
+  readonly round: number;
+}
+
+/** A leader turned a write request into a transaction. */
+export interface ZkTxnPrepared {
+  readonly kind: "ZkTxnPrepared";
+  readonly operation: WriteOperation;
+  readonly txn: Txn;
+}
+
+/** A server let a client connect. */
+export interface ZkClientAccepted {
+  readonly kind: "ZkClientAccepted";
+  readonly server: number;
+  readonly clientZxid: Zxid;
+  readonly serverZxid: Zxid;
+}
+
+/** A client registered a watch with a read that reflects `zxid`. */
+export interface ZkWatchSet {
+  readonly kind: "ZkWatchSet";
+  readonly session: number;
+  readonly watch: WatchKind;
+  readonly path: string;
+  readonly zxid: Zxid;
+}
+
+export interface ZkWatchFired {
+  readonly kind: "ZkWatchFired";
+  readonly session: number;
+  readonly event: WatchEvent;
+}
