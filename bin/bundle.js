@@ -1,7 +1,7 @@
-// Loads a built program as one script, with the code that V8 compiled at the build.
+// Loads a built program as a single script, together with the V8 code cache from the build.
 //
-// Parsing and compiling would be most of the start-up time. Another V8 than that of the build rejects
-// the stored code and compiles as usual: slower by a tenth of a second, otherwise the same.
+// Parsing and compiling would dominate the startup time. A different V8 version rejects the cache
+// and compiles as usual, which costs about a tenth of a second.
 import { readFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import v8 from "node:v8";
@@ -9,13 +9,12 @@ import vm from "node:vm";
 import { isMainThread } from "node:worker_threads";
 
 const fileOf = (program, kind) => new URL(`../dist/${program}.${kind}`, import.meta.url);
-/** `kind`: what the compiled code is for, by default the whole program. */
+/** `kind` names the workload that the cache was recorded for. The default is the program's name. */
 export const codeCacheOf = (kind) => fileOf(kind, "cache");
 
-// Measured on Node 20: trials run so many functions once or twice that V8
-// optimises too early. Three times its patience takes a third of the CPU time off a short run, and a
-// campaign whose workers fill the cores gains nothing from collecting garbage on several threads.
-// The flags are those of all threads.
+// Measured on Node 20: trials call many functions only once or twice, so V8 optimizes too early.
+// Tripling the interrupt budget saves a third of the CPU time of a short run. Parallel scavenging
+// does not help when campaign workers already fill the cores. The flags apply to all threads.
 if (isMainThread && process.versions.node.startsWith("20.")) {
   v8.setFlagsFromString("--interrupt-budget=400000");
   v8.setFlagsFromString("--no-parallel-scavenge");
@@ -29,15 +28,15 @@ function readOptional(url, encoding) {
   }
 }
 
-/** The exports of `trial` or `worker` and its script; null when it is not built. */
+/** Returns the exports and the script of `trial` or `worker`, or null if it has not been built. */
 export function loadBundle(program, kind = program) {
   const url = fileOf(program, "cjs");
-  // The build writes ASCII only, which needs no decoding.
+  // The build writes only ASCII, so no decoding is needed.
   const code = readOptional(url, "latin1");
   if (code === undefined) return null;
   const cachedData = readOptional(codeCacheOf(kind));
   const script = new vm.Script(code, {
-    // The compiled code keeps it: a path would be that of whoever built the package.
+    // The code cache stores this name. A real path would expose the machine that built the package.
     filename: `kafka-trial/${program}.cjs`,
     ...(cachedData === undefined ? {} : { cachedData }),
   });

@@ -1,4 +1,5 @@
-// Whether what was built is older than its sources. An installed package has none, and is never.
+// Detects a build that is older than its sources. An installed package has no sources and is never
+// stale.
 import { readdirSync, statSync } from "node:fs";
 import { join, relative } from "node:path";
 import { fileURLToPath } from "node:url";
@@ -17,7 +18,7 @@ function* sourceFiles() {
   }
 }
 
-/** A source that changed after `built` was written, as a path from the root; null: there is none. */
+/** Returns the relative path of a source file that changed after `built` was written, or null. */
 export function newerThan(built) {
   const { mtimeMs } = statSync(join(root, built));
   for (const file of sourceFiles()) {

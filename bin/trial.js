@@ -3,7 +3,7 @@
 import { loadBundle } from "./bundle.js";
 import { newerThan } from "./sources.js";
 
-// A campaign needs much that one trial does not.
+// Campaigns have their own code cache, because they run much code that a single trial does not.
 const bundle = loadBundle("trial", process.argv[2] === "campaign" ? "campaign" : "trial");
 if (bundle === null) {
   process.stderr.write("trial is not built yet: run npm run build\n");
@@ -13,7 +13,7 @@ if (bundle === null) {
   const changed = newerThan("dist/trial.cjs");
   if (changed !== null) {
     process.stderr.write(
-      `note: ${changed} has changed since this was built: npm run build, or npm run dev -- ${process.argv.slice(2).join(" ")}\n`,
+      `note: ${changed} has changed since the last build. Run npm run build, or npm run dev -- ${process.argv.slice(2).join(" ")}\n`,
     );
   }
 }

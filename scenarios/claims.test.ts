@@ -32,7 +32,7 @@ describe("claims", () => {
 });
 
 describe("scenarios", () => {
-  it("are at least 25, each with a reason of its own", () => {
+  it("number at least 25, each with a distinct description", () => {
     expect(scenarios.length).toBeGreaterThanOrEqual(25);
     const reasons = scenarios.map(({ name, text }) =>
       String(parseScenarioFile(text, name).value["description"]),
@@ -40,14 +40,14 @@ describe("scenarios", () => {
     expect(new Set(reasons).size).toBe(scenarios.length);
   });
 
-  it.each(scenarios.map(({ name }) => name))("%s can be had on the newest Kafka", (name) => {
+  it.each(scenarios.map(({ name }) => name))("%s resolves on the newest Kafka release", (name) => {
     const { text } = scenarios.find((one) => one.name === name) as { text: string };
     const kafka = [{ key: "kafka", value: NEWEST_KAFKA.name }];
     const { scenario } = resolveScenario(parseScenarioFile(text, name), "1", kafka);
     expect(scenario.cluster.controllers).toBeGreaterThan(0);
   });
 
-  it.each(scenarios.map(({ name }) => name))("%s ends as it expects", (name) => {
+  it.each(scenarios.map(({ name }) => name))("%s ends as its file expects", (name) => {
     const { text } = scenarios.find((one) => one.name === name) as { text: string };
     const resolved = resolveScenario(parseScenarioFile(text, name), "1");
     const result = runTrial({ scenario: resolved, seed: "1" });

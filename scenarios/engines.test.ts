@@ -1,7 +1,8 @@
 /**
- * The same universe in the main thread, in a worker, and in every engine at hand, applications included.
+ * A seed gives the same fingerprint in the main thread, in a worker and on every available Node
+ * version, with and without applications.
  *
- * Other versions of Node are named in KAFKA_TRIAL_NODES, separated by colons; CI brings them.
+ * KAFKA_TRIAL_NODES lists other Node binaries, separated by colons. CI installs them.
  */
 import { execFileSync } from "node:child_process";
 import { mkdtempSync, rmSync } from "node:fs";
@@ -26,7 +27,7 @@ let program = "";
 let expected: string[] = [];
 
 beforeAll(async () => {
-  // Where it finds the packages that only applications need.
+  // The bundle goes under node_modules, so that it can resolve the packages that applications need.
   folder = mkdtempSync(join(ROOT, "node_modules", ".engines-"));
   program = join(folder, "fingerprint.mjs");
   const requireShim = 'import { createRequire } from "node:module";';
@@ -44,7 +45,7 @@ beforeAll(async () => {
 
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
-describe("one seed is one universe", () => {
+describe("a seed gives the same fingerprint", () => {
   it("in a worker thread", async () => {
     const worker = new Worker(program, { workerData: JOBS });
     const got = await new Promise((resolve, reject) => {
@@ -56,7 +57,7 @@ describe("one seed is one universe", () => {
   });
 
   for (const engine of ENGINES) {
-    it(`in ${engine === process.execPath ? "a process of this engine" : engine}`, () => {
+    it(`in ${engine === process.execPath ? "a separate process" : engine}`, () => {
       const args = [program, "fingerprints", JSON.stringify(JOBS)];
       const output = execFileSync(engine, args, { encoding: "utf8" });
       expect(output.trim().split("\n")).toEqual(expected);

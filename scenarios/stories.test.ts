@@ -1,7 +1,4 @@
-/**
- * The stories of `scenarios/stories`: protocol tests that read as documentation. `trial stories
- * --rewrite` writes what the commands print now into the files.
- */
+/** Runs the shipped stories. `trial stories --rewrite` updates their expected output. */
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";

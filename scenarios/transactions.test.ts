@@ -1,4 +1,4 @@
-/** The scenarios of transactions and streams end as they say. */
+/** The transaction and stream scenarios end as their descriptions say. */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
@@ -17,29 +17,29 @@ const RIGHT = { twice: 0, missed: 0, wrongCount: 0 };
 const WHOLE = { half: 0, twice: 0, sum: 0 };
 const clausesOf = ({ outside }: TrialResult) => [...new Set(outside.map(({ clause }) => clause))];
 
-// The documents run seed 1.
+// The documentation tests cover seed 1.
 describe.each(["2"])("seed %s", (seed) => {
-  it("exactly-once: records are processed again, and count once", () => {
+  it("exactly-once: records are reprocessed but counted once", () => {
     const { verdict, streams } = run("exactly-once", seed);
     expect(verdict).toBe("held");
     expect(streams).toMatchObject(RIGHT);
     expect(streams?.again).toBeGreaterThan(0);
   });
 
-  it("clicks-counted-twice: the same, where nothing holds results and offsets together", () => {
+  it("clicks-counted-twice: without transactions, reprocessed records are counted twice", () => {
     const { verdict, streams } = run("clicks-counted-twice", seed);
     expect(verdict).toBe("held");
     expect(streams?.twice).toBeGreaterThan(0);
   });
 
-  it("clicks-forgotten: the changelog has lost them, and whoever starts from it does not know", () => {
+  it("clicks-forgotten: an instance that restores from a truncated changelog misses counts", () => {
     const { streams } = run("clicks-forgotten", seed);
     expect(streams?.episodes.find(({ fate }) => fate === "missed")?.description).toContain(
       "from streams-counts-changelog-0, where what s1 had counted was missing",
     );
   });
 
-  it("transfers-zombie: one is aborted by the coordinator, one committed without its client", () => {
+  it("transfers-zombie: the coordinator aborts one transaction and commits another without its client", () => {
     const { verdict, transfers } = run("transfers-zombie", seed);
     expect(verdict).toBe("held");
     expect(transfers).toMatchObject(WHOLE);
@@ -50,12 +50,12 @@ describe.each(["2"])("seed %s", (seed) => {
     expect(reported).toMatch(/^never t2 .* when its transaction.timeout.ms was over$/m);
   });
 
-  it("transfers-coordinator-crash: none is torn", () => {
+  it("transfers-coordinator-crash: no transfer is partially applied", () => {
     const { verdict, transfers } = run("transfers-coordinator-crash", seed);
     expect([verdict, transfers]).toMatchObject(["held", WHOLE]);
   });
 
-  it("transfers-hanging: readers stop for ever, and Kafka 3.6 is the reason why they do not", () => {
+  it("transfers-hanging: readers block forever without the verification of Kafka 3.6", () => {
     const result = run("transfers-hanging", seed);
     expect(result.verdict).toBe("held");
     expect(clausesOf(result)).toContain("C-58");

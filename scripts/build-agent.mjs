@@ -1,5 +1,6 @@
-// Compiles the agent of Java applications for the platforms that the package brings it for: `npm run agent`.
-// It takes a JDK and a compiler for each: on Debian, gcc and gcc-aarch64-linux-gnu.
+// `npm run agent` compiles the agent for Java applications, for each platform that the package
+// ships it for. It needs a JDK and a C compiler per platform (on Debian, gcc and
+// gcc-aarch64-linux-gnu).
 import { mkdirSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";

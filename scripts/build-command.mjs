@@ -1,5 +1,5 @@
-// Builds the command: one bundle for the command line and one for the campaign's workers.
-// A TypeScript loader would cost most of a second at each start, and does not load in worker threads.
+// Builds the `trial` command as two bundles: the command line and the campaign worker. A TypeScript
+// loader would add most of a second to each start, and does not load in worker threads.
 import { execFileSync } from "node:child_process";
 import { mkdirSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -7,7 +7,7 @@ import { build } from "esbuild";
 import { englishOnly } from "./build-page.mjs";
 import { EXTERNAL, manifest, root } from "./entries.mjs";
 
-/** The commit built from; `+` when files differ from it. */
+/** The current commit, followed by `+` if there are uncommitted changes. */
 function commit() {
   const git = (...words) =>
     execFileSync("git", words, {
@@ -23,7 +23,7 @@ function commit() {
   }
 }
 
-/** Of all bundles. */
+/** The esbuild options that all bundles share. */
 export const common = {
   absWorkingDir: root,
   bundle: true,
@@ -40,7 +40,7 @@ export const common = {
   logLevel: "warning",
 };
 
-/** One script can bring its compiled code along; modules cannot on Node 20. */
+/** The command is a classic script, because Node 20 has no code cache API for modules. */
 const script = {
   ...common,
   format: "cjs",
@@ -54,7 +54,7 @@ const script = {
 
 export async function buildCommand() {
   mkdirSync(join(root, "dist"), { recursive: true });
-  // V8 would take code that it compiled from another script of the same length.
+  // V8 would accept a stale cache from another script of the same length.
   for (const name of readdirSync(join(root, "dist"))) {
     if (name.endsWith(".cache")) rmSync(join(root, "dist", name));
   }
@@ -62,7 +62,7 @@ export async function buildCommand() {
     build({ ...script, entryPoints: ["src/cli/main.ts"], outfile: "dist/trial.cjs" }),
     build({ ...script, entryPoints: ["src/campaign/worker.ts"], outfile: "dist/worker.cjs" }),
   ]);
-  // What piscina imports.
+  // The module that piscina imports.
   writeFileSync(
     join(root, "dist/worker.js"),
     `import { loadBundle } from "../bin/bundle.js";\nexport default loadBundle("worker").exports.default;\n`,

@@ -1,4 +1,4 @@
-// Builds the pages, each into one file: reports, with the simulator in it, and the playground, with its engine.
+// Builds the two single-file pages: the report, which embeds the simulator, and the playground.
 import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
@@ -8,12 +8,12 @@ import { build } from "vite";
 import { viteSingleFile } from "vite-plugin-singlefile";
 import { root } from "./entries.mjs";
 
-/** zod brings its messages in fifty languages, which is half of it; this takes the English ones. */
+/** Keeps only zod's English messages. Its fifty locales are half of its size. */
 export const englishOnly = {
   name: "english-only",
   setup(building) {
     building.onResolve({ filter: /locales\/index\.js$/ }, ({ importer, path, resolveDir }) =>
-      // The path stands in what is built, so it names no folder of this machine.
+      // The path appears in the bundle, so it must not name a folder of this machine.
       importer.includes("zod")
         ? { path, namespace: "english", pluginData: dirname(join(resolveDir, path)) }
         : null,
@@ -25,7 +25,7 @@ export const englishOnly = {
   },
 };
 
-/** A script for a web worker, with all that it needs. */
+/** Bundles a web worker with all its dependencies. */
 async function workerOf(entry) {
   const { outputFiles } = await bundle({
     absWorkingDir: root,
@@ -36,7 +36,7 @@ async function workerOf(entry) {
     target: "es2022",
     minify: true,
     write: false,
-    // seedrandom asks for Node's own, which it does not need.
+    // seedrandom requires Node's crypto module but does not need it.
     external: ["crypto"],
     plugins: [englishOnly],
     logLevel: "warning",
@@ -44,7 +44,7 @@ async function workerOf(entry) {
   return outputFiles[0].text;
 }
 
-/** The page of a folder, its scripts and styles inside. */
+/** Builds the page in a folder, with its scripts and styles inlined. */
 async function htmlOf(folder) {
   const result = await build({
     root: join(root, folder),
@@ -61,7 +61,7 @@ async function htmlOf(folder) {
 
 function fillSlot(html, type, id, content) {
   const slot = `<script type="${type}" id="${id}">`;
-  if (!html.includes(slot)) throw new Error(`the page has no place for its ${id}`);
+  if (!html.includes(slot)) throw new Error(`the page has no slot for its ${id}`);
   return html.replace(slot, () => slot + content);
 }
 
@@ -69,7 +69,7 @@ function packed(script) {
   return deflateRawSync(script, { level: 9 }).toString("base64");
 }
 
-/** Writes the template of reports to `file`. */
+/** Writes the report template to `file`. */
 export async function buildPage(file) {
   const [script, html] = await Promise.all([
     workerOf("src/ui/report/page/simulator.ts"),
@@ -89,7 +89,7 @@ export async function buildPlayground(file) {
   writeFileSync(file, fillSlot(reported, "application/json", "opening", await openingOf(script)));
 }
 
-/** The project's stories by name, as they are written. */
+/** The text of each shipped story, by name. */
 function stories() {
   const folder = join(root, "scenarios/stories");
   const nameOf = (file) => file.replace(/^\d+-|\.txt$/g, "");
@@ -99,7 +99,10 @@ function stories() {
   return Object.fromEntries(texts);
 }
 
-/** The beginning of the usual scene, by the engine itself: what is drawn before it has started. */
+/**
+ * Runs the engine to get the first frame of the default scene, which the page shows while it
+ * starts.
+ */
 async function openingOf(script) {
   const { outputFiles } = await bundle({
     absWorkingDir: root,
@@ -117,8 +120,8 @@ async function openingOf(script) {
   new Function("globalThis", script)(worker);
   const question = { id: 0, lane: 0, scene, actions: [], until: 0, next: false, known: 0 };
   worker.onmessage({ data: question });
-  if (answer?.reel == null) throw new Error(`the playground does not begin: ${answer?.error}`);
-  // Within a script element nothing may look like its end.
+  if (answer?.reel == null) throw new Error(`the playground failed to start: ${answer?.error}`);
+  // Escape `<`, so that the data cannot close its script element.
   return JSON.stringify({ scene: scene.join("\n"), answer }).replaceAll("<", "\\u003c");
 }
 

@@ -1,4 +1,5 @@
-// `npm run dev -- run healthy`: the command as the sources are. What has changed is bundled first, in a second.
+// `npm run dev -- run healthy` runs the command from the current sources. It rebundles first if
+// needed.
 
 import { existsSync } from "node:fs";
 import { newerThan } from "../bin/sources.js";

@@ -1,4 +1,4 @@
-/** The tables of assumptions beside the sources name tests that are there. */
+/** Every test that an ASSUMPTIONS.md table cites must exist. */
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
 import { expect, test } from "vitest";

@@ -1,6 +1,6 @@
 /**
- * The documents' examples, as written: every scenario in them is valid and runs, every `npx trial` line in
- * a shell block ends as the text around it says, every link leads somewhere.
+ * Checks the documentation as written: every scenario is valid and runs, every `npx trial` line in
+ * a shell block works, and every link resolves.
  */
 import { existsSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
@@ -28,7 +28,7 @@ function blocks(file: string, language: string): string[] {
   );
 }
 
-/** Scenario files that the documents show, in a folder where their commands can find them. */
+/** The scenario files that the documentation shows, written to the folder in which its commands run. */
 const folder = new TestFolder();
 const scenarios = FILES.flatMap((file) =>
   blocks(file, "yaml")
@@ -83,7 +83,7 @@ describe("commands in the documents", () => {
     ].map((match) => ({ file, line: match[1] as string })),
   );
 
-  it("the README has a known-wrong behaviour to try", () => {
+  it("the README shows a variant to try", () => {
     expect(hunts.map(({ file }) => file)).toContain("README.md");
   });
 
@@ -102,7 +102,7 @@ describe("commands in the documents", () => {
 });
 
 describe("links in the documents", () => {
-  /** As GitHub names the heading of a section. */
+  /** The anchor that GitHub generates for a heading. */
   const anchorOf = (heading: string) =>
     heading
       .toLowerCase()
@@ -133,7 +133,7 @@ describe("TypeScript in the documents", () => {
   const examples = readdirSync(join(ROOT, "examples"))
     .filter((name) => name.endsWith(".ts"))
     .map((name) => readFileSync(join(ROOT, "examples", name), "utf8"));
-  // The others are about scenarios in a folder of their own.
+  // The other examples test scenarios that have their own folders.
   const ofLibrary = examples.filter((text) => !/"examples\/(lock|outbox|payments)\//.test(text));
   const typescript = FILES.flatMap((file) => blocks(file, "ts").map((text) => ({ file, text })));
 

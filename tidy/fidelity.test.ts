@@ -1,11 +1,11 @@
-/** Rules of Kafka are cited where the code follows them; one that nothing cites has a reason. */
+/** The code cites each rule of Kafka that it implements. A rule that is not cited needs a reason. */
 import { expect, it } from "vitest";
 import { RULES } from "../src/model/rules.ts";
 import { citations, isModel, isTest, reasonOf } from "./fidelity.ts";
 
 const found = citations();
 
-it("each rule is in the model or in a test, or has a reason; none has both", () => {
+it("each rule is either cited or has a reason for being left out", () => {
   const wrong: string[] = [];
   for (const rule of RULES) {
     const files = [...(found.get(rule.id)?.keys() ?? [])];
@@ -13,16 +13,16 @@ it("each rule is in the model or in a test, or has a reason; none has both", () 
       reasonOf(rule, found) === undefined &&
       !files.some((file) => isModel(file) || isTest(file))
     ) {
-      wrong.push(`${rule.id} is cited nowhere: cite it, or say under leftOut why it is not there`);
+      wrong.push(`${rule.id} is not cited: cite it, or give a reason under leftOut`);
     }
     if (rule.leftOut !== undefined && files.some(isModel)) {
-      wrong.push(`${rule.id} is in the model now: take it out of leftOut`);
+      wrong.push(`${rule.id} is now in the model: remove it from leftOut`);
     }
   }
   expect(wrong, "in src/model/rules.json").toEqual([]);
 });
 
-it("every rule that is cited has its sentence", () => {
+it("every cited rule is defined", () => {
   const known = new Set(RULES.map(({ id }) => id));
   const unknown = [...found]
     .filter(([id]) => !known.has(id))

@@ -1,6 +1,6 @@
 /**
- * What of Kafka's rules is in the model, and where: the rules with one sentence each are data
- * (`src/model/rules.json`), where they are is read from the code, whose comments and tests cite them.
+ * Finds where Kafka's rules are implemented. `src/model/rules.json` defines each rule in one
+ * sentence, and comments and tests cite them by id.
  */
 import { readdirSync, readFileSync } from "node:fs";
 import { join, relative, resolve } from "node:path";
@@ -8,16 +8,16 @@ import { LEFT_OUT, type Rule } from "../src/model/rules.ts";
 
 export const ROOT = resolve(import.meta.dirname, "..");
 
-/** Ids of this form that are no rules: proposals, tickets, encodings, hashes. */
+/** Prefixes that look like rule ids but are proposals, tickets, encodings or hashes. */
 const OTHERS = "KIP|KAFKA|ZOOKEEPER|UTF|SHA";
 const CITATION = new RegExp(`\\b(?!(?:${OTHERS})-)([A-Z]{2,}\\d?)-(\\d+)(?:\\.\\.(\\d+))?`, "g");
 /** A longer range is a table of contents, not a citation. */
 const LONGEST_RANGE = 6;
 
-/** Files that cite a rule, with how often. */
+/** For each rule, the files that cite it and how often. */
 export type Citations = ReadonlyMap<string, ReadonlyMap<string, number>>;
 
-/** Ids that a text cites, short ranges spelled out. */
+/** The ids that a text cites, with short ranges expanded. */
 export function citedIn(text: string): string[] {
   const ids: string[] = [];
   for (const [, family, first, last] of text.matchAll(CITATION)) {
@@ -52,13 +52,16 @@ export function isTest(path: string): boolean {
   return path.endsWith(".test.ts") || path.includes("/testing/") || path.startsWith("scenarios/");
 }
 
-/** The model itself: what checks, variants and reports say of a rule does not implement it. */
+/**
+ * Whether a file is part of the model. A citation in a check, variant or report does not implement
+ * a rule.
+ */
 export function isModel(path: string): boolean {
   const isAbout = path.startsWith("src/model/variants/") || path === "src/model/rules.ts";
   return !isTest(path) && path.startsWith("src/model/") && !isAbout;
 }
 
-/** Why a rule is not in the model; undefined: it is. */
+/** Why a rule is not in the model, or undefined if it is. */
 export function reasonOf({ id, leftOut }: Rule, found: Citations): string | undefined {
   return leftOut ?? (found.has(id) ? undefined : LEFT_OUT[id.split("-")[0] as string]);
 }

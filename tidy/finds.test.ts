@@ -1,6 +1,7 @@
 /**
- * The programs of `docs/finds`, each of which runs alone: what they share is the same text in all, and the
- * reports name what is there. `REWRITE=1` copies the shared parts from the first file that has them.
+ * Each program in `docs/finds` is self-contained, so the parts that they share must be identical.
+ * The reports must refer to files that exist. `REWRITE=1` copies the shared parts from the first
+ * file that has them.
  */
 import { execFileSync } from "node:child_process";
 import { existsSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
@@ -14,7 +15,7 @@ const filesOf = (ending: string) =>
     .sort();
 const textOf = (name: string) => readFileSync(join(FOLDER, name), "utf8");
 
-/** A nested class with the comment before it, up to its closing brace. */
+/** The text of a nested class, from its comment to its closing brace. */
 function shared(text: string, name: string): string | null {
   return (
     new RegExp(
@@ -43,7 +44,7 @@ describe("programs of docs/finds", () => {
     }
   });
 
-  it.each(programs)("%s takes the options that it names", (file) => {
+  it.each(programs)("%s accepts the options that it documents", (file) => {
     const text = textOf(file);
     const named = [...text.matchAll(/^ \*.*\.java (--[a-z-]+)/gm)].map((match) => match[1]);
     const taken = /Cluster\.main\("[a-z-]+", (?:List\.of\(([^)]*)\)|options)/.exec(text)?.[1];
@@ -55,7 +56,7 @@ describe("programs of docs/finds", () => {
 });
 
 describe("reports of docs/finds", () => {
-  it.each(filesOf(".md"))("%s has all parts, and can be sent to JIRA", (file) => {
+  it.each(filesOf(".md"))("%s has all sections and can be pasted into JIRA", (file) => {
     const text = textOf(file);
     const sections = [...text.matchAll(/^## (\w+)/gm)].map((match) => match[1]);
     const wanted = ["Steps", "Reproduce", "Cause", "Fix", "Workaround", "Test", "Related"];
@@ -72,7 +73,7 @@ describe("reports of docs/finds", () => {
     expect(prose).not.toMatch(/`|\]\(|\*\*|^#+ .*\n#+ #|^\|-/m);
   });
 
-  it.each(filesOf(".md"))("%s runs programs and links to pages that are there", (file) => {
+  it.each(filesOf(".md"))("%s refers to programs and pages that exist", (file) => {
     const text = textOf(file);
     const named = [
       ...[...text.matchAll(/ (\w+\.java)/g)].map((match) => match[1] as string),

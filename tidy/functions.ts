@@ -1,15 +1,15 @@
-/** How long the functions of a file are, read from its syntax tree. */
+/** Measures the length of the functions in a file, using its syntax tree. */
 import type { parseSync } from "vite";
 
 type Program = ReturnType<typeof parseSync>["program"];
 
 export interface MeasuredFunction {
-  /** Its own name, or that of what it is assigned to or stands in. */
+  /** The function's name, or the name of the variable or declaration that holds it. */
   readonly name: string;
   readonly lines: number;
 }
 
-/** As much of a node of the tree as is read here. */
+/** The fields of a syntax node that are used here. */
 interface Node {
   readonly type: string;
   readonly start: number;
@@ -42,7 +42,7 @@ function linesOf({ start, end }: Node, text: string): number {
   return text.slice(start, end).split("\n").length;
 }
 
-/** A class that a function makes is measured by its own methods. */
+/** A class inside a function does not count toward it. Its methods are measured separately. */
 function linesOfClasses(value: object, text: string): number {
   let lines = 0;
   for (const part of Object.values(value)) {
@@ -54,8 +54,8 @@ function linesOfClasses(value: object, text: string): number {
 }
 
 /**
- * Functions longer than 70 lines that wait for somebody to divide them. Whoever has done so takes the line out:
- * the test asks for it. A new one is no reason for a new line.
+ * The functions that are still longer than 70 lines. Remove an entry when you split its function,
+ * and do not add new ones.
  */
 export const TOO_LONG: readonly string[] = [
   // src/validate/model-checker

@@ -59,7 +59,7 @@ it("either bundles a package or depends on it, but never both", () => {
   expect(installedToo.filter((name) => bundled.includes(name))).toEqual([]);
 });
 
-it("runs a campaign on a worker thread, and lists the claims", () => {
+it("runs a campaign on a worker thread and explains a claim", () => {
   const trial = (line: string) => node(join(installed, "bin/trial.js"), ...line.split(" "));
   const campaign = trial("campaign healthy --seeds 1..2 --workers 1 --set duration=1s --json");
   expect(JSON.parse(campaign)).toMatchObject({ trials: 2, held: 2 });

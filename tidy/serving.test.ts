@@ -1,6 +1,6 @@
 /**
- * What the documents tell people to type beside a served cluster, as written but for the ports: `trial serve`
- * itself, faults from the shell, Kafka's command lines, and curl.
+ * Runs the documented commands for a served cluster, changing only the ports: `trial serve`, faults
+ * from the shell, Kafka's command-line tools, and curl.
  */
 import { execFile, spawn } from "node:child_process";
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
@@ -26,7 +26,7 @@ afterAll(() => {
   rmSync(folder, { recursive: true, force: true });
 });
 
-/** A command that goes on until Ctrl-C; `told` waits for what it prints. */
+/** Starts a command that runs until Ctrl-C. `reported` waits for a pattern in its output. */
 function serve(words: readonly string[]) {
   const args = ["--import", TSX, "trial.mjs", ...words];
   const child = spawn(process.execPath, args, {
@@ -50,7 +50,7 @@ function serve(words: readonly string[]) {
   return { child, reported, end };
 }
 
-/** Lines of a document's blocks, those that go on on the next line as one. */
+/** The lines of a document's code blocks, with continuation lines joined. */
 function lines(file: string, begin: string): string[] {
   const text = readFileSync(join(ROOT, "docs", file), "utf8");
   return [...text.matchAll(/```text\n([\s\S]*?)```/g)]
@@ -64,7 +64,7 @@ async function shell(line: string): Promise<string> {
   return (await promisify(execFile)("bash", ["-c", `${npx}\n${line}`], options)).stdout;
 }
 
-test("a cluster is served, broken, asked by command lines and over HTTP, and judged", async () => {
+test("a served cluster handles faults, command-line tools and HTTP requests, and ends with a verdict", async () => {
   const [calm = "", withScenario = ""] = lines("your-clients.md", "npx trial serve");
   expect(withScenario).toMatch(/^npx trial serve leader-crash --seed 7 /);
   expect(calm).toMatch(/^npx trial serve {3}/);

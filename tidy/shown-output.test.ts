@@ -1,4 +1,4 @@
-/** Parts of an output are found in their order, and replaced by as much of the new one. */
+/** Excerpts of a command's output are matched in order, and can be updated from new output. */
 import { expect, test } from "vitest";
 import { missingLine, rewritten, shownIn } from "./shown-output.ts";
 
@@ -16,7 +16,7 @@ HELD  seed 1
 \`\`\`
 `;
 
-test("what is shown is printed, but for what is left out", () => {
+test("an excerpt matches if its parts are printed in order", () => {
   const [{ command, text } = { command: "", text: "" }] = shownIn(document);
   expect(command).toBe("npx trial run a --seed 1");
   const printed = "HELD  seed 1\n  lost      3\n  more\n  down      for 2s\n";
@@ -27,7 +27,7 @@ test("what is shown is printed, but for what is left out", () => {
   );
 });
 
-test("a new output takes the place of the old one, as much of it", () => {
+test("rewriting replaces each part with the same number of new lines", () => {
   const printed = "HELD  seed 1\n  lost      4\n  more\n  x\n  down      for 9s\n  rest\n";
   const now = rewritten(document, new Map([["npx trial run a --seed 1", printed]]));
   expect(shownIn(now)[0]?.text).toBe("HELD  seed 1\n  lost      4\n...\n  down      for 9s\n");

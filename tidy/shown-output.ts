@@ -1,6 +1,6 @@
 /**
- * What a document shows of a command's output: the `text` block right behind a `sh` block of one command. A line of
- * `...` stands for what is left out.
+ * Finds the output that a document shows for a command: the `text` block right after a `sh` block
+ * with one command. A line of `...` stands for omitted output.
  */
 
 export interface Shown {
@@ -15,7 +15,10 @@ export function shownIn(document: string): Shown[] {
   return [...document.matchAll(BLOCKS)].map(([, command = "", text = ""]) => ({ command, text }));
 }
 
-/** The first line that the command does not print there; null: all of it is printed, in this order. */
+/**
+ * The first shown line that the command does not print at that position, or null if all are printed
+ * in order.
+ */
 export function missingLine(shown: string, printed: string): string | null {
   const lines = linesOf(printed);
   let at = 0;
@@ -31,7 +34,7 @@ export function missingLine(shown: string, printed: string): string | null {
   return null;
 }
 
-/** The document with what its commands print now, as much of it as before. */
+/** Updates a document's excerpts with the current output, keeping their lengths. */
 export function rewritten(document: string, print: ReadonlyMap<string, string>): string {
   return document.replace(BLOCKS, (whole, command: string, text: string) => {
     const printed = print.get(command);
@@ -39,7 +42,7 @@ export function rewritten(document: string, print: ReadonlyMap<string, string>):
     const lines = linesOf(printed);
     let at = 0;
     const parts = partsOf(text).map((part) => {
-      // A part begins where the line begins as its first one did.
+      // A part starts at the first line that resembles its previous first line.
       const found = lines.findIndex((line, i) => i >= at && alike(line, part[0] as string));
       if (found < 0) throw new Error(`${command} prints nothing like "${part[0]}"`);
       at = found + part.length;

@@ -1,6 +1,6 @@
 /**
- * The walls and manners of the code, checked as a test: layers, cycles, determinism of the core,
- * sizes. Each rule names the replacement. Types and formatting are checked by tsc and biome.
+ * Checks the structure of the code: layers, import cycles, determinism of the core, and sizes.
+ * Types and formatting are left to tsc and Biome.
  */
 import { readdirSync, readFileSync } from "node:fs";
 import { dirname, join, relative, resolve } from "node:path";
@@ -12,7 +12,7 @@ const ROOT = resolve(import.meta.dirname, "..");
 const SRC = join(ROOT, "src");
 
 interface Source {
-  /** Path from the root, with slashes. */
+  /** The path from the repository root, with forward slashes. */
   readonly path: string;
   readonly text: string;
   readonly isTest: boolean;
@@ -62,7 +62,7 @@ const ALL = [...sources(SRC), ...sources(join(ROOT, "lab"))];
 const PRODUCT = ALL.filter(({ path, isTest }) => path.startsWith("src/") && !isTest);
 
 /** The layers, lowest first. A folder imports only from itself and from lower layers. */
-const FLOORS: readonly (readonly string[])[] = [
+const LAYERS: readonly (readonly string[])[] = [
   ["src/sim", "src/util"],
   ["src/protocol"],
   ["src/model"],
@@ -79,8 +79,8 @@ const FLOORS: readonly (readonly string[])[] = [
   ["lab"],
 ];
 
-/** The rooms of the model, and what each may know of it besides itself. */
-const MODEL: { readonly [room: string]: readonly string[] } = {
+/** The modules of the model, and which other modules each may import. */
+const MODEL: { readonly [part: string]: readonly string[] } = {
   "src/model/protocol": [],
   "src/model/zookeeper": ["src/model/decisions.ts"],
   "src/model/clients": ["src/model/protocol", "src/model/decisions.ts"],
@@ -88,34 +88,34 @@ const MODEL: { readonly [room: string]: readonly string[] } = {
 };
 
 const within = (path: string, folder: string) => path === folder || path.startsWith(`${folder}/`);
-const floorOf = (path: string) =>
-  FLOORS.findIndex((floor) => floor.some((folder) => within(path, folder)));
+const layerOf = (path: string) =>
+  LAYERS.findIndex((layer) => layer.some((folder) => within(path, folder)));
 
 const CORE =
   /^(src\/(sim|util|protocol|model|observe|faults|workloads|checks|scenario|cluster|apps\/host|trial|validate\/model-checker))\//;
 
 describe("layers", () => {
-  it("imports only from floors below", () => {
+  it("each folder imports only from lower layers", () => {
     const wrong: string[] = [];
     for (const { path, imports } of PRODUCT) {
-      const floor = floorOf(path);
-      if (floor < 0) continue;
-      const own = (FLOORS[floor] as readonly string[]).find((folder) => within(path, folder));
+      const layer = layerOf(path);
+      if (layer < 0) continue;
+      const own = (LAYERS[layer] as readonly string[]).find((folder) => within(path, folder));
       for (const { target } of imports) {
-        const other = floorOf(target);
-        if (other < floor || within(target, own as string)) continue;
+        const other = layerOf(target);
+        if (other < layer || within(target, own as string)) continue;
         wrong.push(`${path} imports ${target}`);
       }
     }
     expect(wrong).toEqual([]);
   });
 
-  it("keeps the rooms of the model apart", () => {
+  it("the modules of the model import only what they are allowed to", () => {
     const wrong: string[] = [];
     for (const { path, imports } of PRODUCT) {
-      const room = Object.keys(MODEL).find((one) => within(path, one));
-      if (room === undefined) continue;
-      const known = [room, ...(MODEL[room] as readonly string[])];
+      const part = Object.keys(MODEL).find((one) => within(path, one));
+      if (part === undefined) continue;
+      const known = [part, ...(MODEL[part] as readonly string[])];
       for (const { target } of imports) {
         if (!within(target, "src/model") || known.some((one) => within(target, one))) continue;
         wrong.push(`${path} imports ${target}`);
@@ -124,24 +124,24 @@ describe("layers", () => {
     expect(wrong).toEqual([]);
   });
 
-  it("lets checks and faults know the model by its types only", () => {
+  it("checks import only types from the model", () => {
     const wrong: string[] = [];
     for (const source of PRODUCT) {
       if (!source.path.startsWith("src/checks/")) continue;
       for (const { target, typeOnly } of source.imports) {
-        const behaviour = target.startsWith("src/model/") && !typeOnly;
-        // Zxid arithmetic and constants of the data format are vocabulary, not behaviour.
+        const behavior = target.startsWith("src/model/") && !typeOnly;
+        // Zxid arithmetic and data format constants are definitions, not behavior.
         const vocabulary = target === "src/model/zookeeper/txn.ts";
-        // Which check catches a variant is known to the variant; the catalogue lists it.
+        // Each variant names the check that catches it, and the catalog lists that.
         if (source.path === "src/checks/catalogue.ts" && within(target, "src/model/variants"))
           continue;
-        if (behaviour && !vocabulary) wrong.push(`${source.path} imports ${target}`);
+        if (behavior && !vocabulary) wrong.push(`${source.path} imports ${target}`);
       }
     }
     expect(wrong).toEqual([]);
   });
 
-  it("keeps Kafka's brokers away from ZooKeeper's servers", () => {
+  it("brokers use only ZooKeeper's client API", () => {
     const known = ["client-api.ts", "client.ts", "txn.ts", "config.ts"].map(
       (name) => `src/model/zookeeper/${name}`,
     );
@@ -155,11 +155,11 @@ describe("layers", () => {
     expect(wrong).toEqual([]);
   });
 
-  it("reads the JSON of znodes in Kafka's model and in the view only", () => {
+  it("only the model and the cluster view parse the JSON in znodes", () => {
     const codec = "src/model/kafka/zookeeper/znodes.ts";
     const field =
       /\b(leader_epoch|controller_epoch|brokerid|topic_id|(adding|removing)_replicas)\b/;
-    // What src/stories/real reads belongs to a real Kafka, of which there is no view.
+    // src/stories/real reads the znodes of real Kafka, which has no cluster view there.
     const wrong = PRODUCT.filter(
       ({ path }) =>
         !/^src\/(model\/kafka|observe|stories\/real|validate\/differential)\//.test(path),
@@ -169,7 +169,7 @@ describe("layers", () => {
           imports.some(({ target, typeOnly }) => target === codec && !typeOnly) ||
           field.test(stripComments(text)),
       )
-      .map(({ path }) => `${path}: ask src/observe/state/cluster-view.ts`);
+      .map(({ path }) => `${path}: use src/observe/state/cluster-view.ts`);
     expect(wrong).toEqual([]);
   });
 
@@ -219,7 +219,7 @@ describe("layers", () => {
 });
 
 describe("the pages", () => {
-  it("are the only places that know a browser", () => {
+  it("are the only code that uses browser APIs", () => {
     const wrong = PRODUCT.filter(
       ({ path }) => !/^src\/ui\/(shared|(report|playground)\/page)\//.test(path),
     )
@@ -230,7 +230,7 @@ describe("the pages", () => {
     expect(wrong).toEqual([]);
   });
 
-  it("know no Node, and neither does what they run", () => {
+  it("do not depend on Node, directly or indirectly", () => {
     const wrong = PRODUCT.filter(({ path }) =>
       /^src\/ui\/(shared|playground|report\/(page|recording))\//.test(path),
     )
@@ -260,7 +260,7 @@ describe("the deterministic core", () => {
     [/\bstructuredClone\b/, "immutable values"],
   ];
 
-  it("uses nothing ambient", () => {
+  it("uses no wall clock, ambient randomness or platform API", () => {
     const wrong: string[] = [];
     for (const { path, text, imports } of PRODUCT) {
       if (!CORE.test(path)) continue;
@@ -278,7 +278,7 @@ describe("the deterministic core", () => {
     expect(wrong).toEqual([]);
   });
 
-  it("imports seedrandom in one place only, one algorithm of it", () => {
+  it("imports one seedrandom algorithm, in one file", () => {
     const users = PRODUCT.filter(({ imports }) =>
       imports.some(({ target }) => target.startsWith("seedrandom")),
     ).map(({ path }) => path);
@@ -286,8 +286,8 @@ describe("the deterministic core", () => {
   });
 });
 
-describe("manners", () => {
-  it("opens each file with what it is", () => {
+describe("style", () => {
+  it("starts each file with a comment", () => {
     const wrong = PRODUCT.filter(({ text }) => !/^\/(\*\*|\/)/.test(text)).map(({ path }) => path);
     expect(wrong).toEqual([]);
   });
@@ -299,18 +299,18 @@ describe("manners", () => {
     expect(wrong).toEqual([]);
   });
 
-  it("keeps functions to 70 lines, but for JSX and tables", () => {
+  it("keeps functions to 70 lines, except for JSX and tables", () => {
     const tables = ["src/scenario/scenario-schema.ts build"];
     const long = PRODUCT.filter(({ path }) => path.endsWith(".ts")).flatMap(({ path, functions }) =>
       functions.filter(({ lines }) => lines > 70).map(({ name }) => `${path} ${name}`),
     );
     const known = [...tables, ...TOO_LONG];
     expect(long.filter((one) => !known.includes(one))).toEqual([]);
-    // What has become short leaves the list.
+    // A function that has been shortened must be removed from the list.
     expect(known.filter((one) => !long.includes(one))).toEqual([]);
   });
 
-  it("keeps lines within 110 columns, but for long strings (code is formatted to 100)", () => {
+  it("keeps lines within 110 columns, except for long strings", () => {
     const wrong: string[] = [];
     for (const { path, text } of PRODUCT) {
       text.split("\n").forEach((line, i) => {
@@ -320,20 +320,23 @@ describe("manners", () => {
     expect(wrong).toEqual([]);
   });
 
-  it("cites rules and sources, not chapters of documents that are not here", () => {
+  it("cites rules and public sources, not sections of other documents", () => {
     const cites = /\bCHECKS §|KAFKA\.md|[[(]§\d|\bApp\. [A-Z]\b/;
     const wrong = ALL.filter(({ text }) => cites.test(text)).map(({ path }) => path);
     expect(wrong).toEqual([]);
   });
 
-  it("leaves nothing open", () => {
+  it("has no markers of unfinished work", () => {
     const word = new RegExp(["TO" + "DO", "FIX" + "ME", "X" + "XX", "HA" + "CK"].join("|"));
     const wrong = ALL.filter(({ text }) => word.test(text)).map(({ path }) => path);
     expect(wrong).toEqual([]);
   });
 });
 
-/** Comments and string contents out, lines kept: the rules are about code. */
+/**
+ * Blanks out comments and string contents, keeping line numbers, so that the rules apply only to
+ * code.
+ */
 function stripComments(text: string): string {
   const blank = (match: string) => match.replace(/[^\n]/g, " ");
   return text

@@ -1,6 +1,6 @@
 /**
- * A program that runs scenarios and prints their fingerprints: bundled and run by other engines, in
- * the main thread or in a worker, to compare.
+ * Runs scenarios and prints their fingerprints. It is bundled and run on other Node versions and in
+ * workers, to compare the results.
  */
 import { readFileSync } from "node:fs";
 import { parentPort, workerData } from "node:worker_threads";

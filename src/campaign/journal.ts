@@ -1,18 +1,18 @@
 /**
- * The journal of a campaign: NDJSON, first what it is, then a line per trial as it ends. Whatever kills a
- * campaign leaves the lines, and `--resume` goes on from them: all that the last screen tells is in them.
+ * A campaign's journal is NDJSON: a header, then one line per finished trial. It survives a killed
+ * campaign and holds everything that the summary shows, so `--resume` can continue from it.
  *
- * Journals of builds before `--resume` say less of a trial; what they lack stays untold.
+ * The oldest journals record less about each trial. The summary omits what they lack.
  */
 import { existsSync, readdirSync, statSync } from "node:fs";
 import { join } from "node:path";
 import type { Finding } from "../checks/finding.ts";
-import { lossesOf } from "../trial/losses.ts";
-import { statusOf } from "../trial/status.ts";
 import { type Outside, withKind } from "../checks/waivers/outside.ts";
 import type { Override } from "../scenario/overrides.ts";
 import type { Expected } from "../scenario/scenario.ts";
+import { lossesOf } from "../trial/losses.ts";
 import type { Verdict } from "../trial/result.ts";
+import { statusOf } from "../trial/status.ts";
 import { withFormerNames } from "../util/former-names.ts";
 import { UsageError } from "../util/usage-error.ts";
 import { isRunning, type ProcessMark } from "./running.ts";
@@ -20,14 +20,14 @@ import { isFailure, type TrialSummary } from "./task.ts";
 import { eachLine } from "./text-file.ts";
 
 export interface JournalHeader {
-  /** As in `--seeds`. */
+  /** In the syntax of `--seeds`. */
   readonly seeds: string;
   readonly variant: string | null;
-  /** Names, in the order of the campaign. */
+  /** The scenario names, in campaign order. */
   readonly scenarios: readonly string[];
-  /** How each was named on the command line: a shipped name or a path. */
+  /** The command-line argument for each scenario: a shipped name or a path. */
   readonly arguments?: readonly string[];
-  /** Digest of each scenario's text: a changed one is another campaign. */
+  /** The digest of each scenario's text. */
   readonly texts?: readonly string[];
   /** The content digest of each scenario. Earlier releases did not write it. */
   readonly contents?: readonly string[];
@@ -36,13 +36,13 @@ export interface JournalHeader {
   readonly overrides?: readonly Override[];
   readonly budgetMs?: number | null;
   readonly failOn?: readonly string[];
-  /** Of a campaign that is shared out, such as `3/10`. */
+  /** The shard of a split campaign, such as `3/10`. */
   readonly shard?: string | null;
-  /** Kafka's own code that it is about: a release, or the folder of its jars; absent: the model. */
+  /** The real Kafka that it runs on: a release, or the folder of its jars. Absent for the model. */
   readonly real?: string;
 }
 
-/** A header as it was read, with what every line has. */
+/** A header as stored, with the time and the build that wrote it. */
 export type WrittenHeader = JournalHeader & {
   readonly at: string;
   readonly tool: { readonly version: string; readonly build: string };
@@ -61,9 +61,9 @@ interface TrialLine extends Partial<Omit<TrialSummary, "failureFile">> {
   readonly clauses?: readonly string[];
   readonly failed?: true;
   readonly variant?: string;
-  /** Its failure file, from the folder of the store. */
+  /** The trial's failure file, relative to the store. */
   readonly file?: string;
-  /** Milliseconds since the campaign began, without pauses. */
+  /** Milliseconds since the campaign started, excluding interruptions. */
   readonly elapsedMs?: number;
 }
 
@@ -108,7 +108,10 @@ export function trialLine(
   };
 }
 
-/** Of one check, and under one clause, a summary tells the first finding only. */
+/**
+ * Keeps only the first finding for each combination of check and waiver, which is all that a
+ * summary shows.
+ */
 function firstOfEach<One extends Finding & Partial<Outside>>(findings: readonly One[]): One[] {
   const seen = new Set<string>();
   return findings.filter(({ waiver, bug, check }) => {
@@ -155,7 +158,7 @@ function trialOf(line: TrialLine): JournalTrial {
   return { trial: { ...stored, status, losses, coverage, warnings }, file };
 }
 
-/** Throws UsageError when the file is no journal; `option`: by which it was named. */
+/** Throws UsageError if the file is not a journal. `option` is the flag to name in the message. */
 export function readJournalHeader(
   path: string,
   argument: string,
@@ -175,8 +178,8 @@ export function readJournalHeader(
 }
 
 /**
- * Visits every trial once, in the order in which they ended; returns the milliseconds that they took. A line
- * that was cut off by the end of the campaign counts as if it were not there.
+ * Visits each trial once, in the order in which they finished, and returns the elapsed
+ * milliseconds. A line that was truncated when the campaign was killed is ignored.
  */
 export function readJournalTrials(
   path: string,
@@ -205,7 +208,7 @@ function parsed(line: string): { readonly kind?: unknown } | null {
   }
 }
 
-/** The newest journal in the folder whose campaign was killed or interrupted; null when there is none. */
+/** The newest journal in the folder whose campaign was killed or interrupted, or null. */
 export function unfinishedJournal(folder: string): string | null {
   if (!existsSync(folder)) return null;
   const names = readdirSync(folder).filter((name) => name.endsWith(".ndjson"));
@@ -219,7 +222,7 @@ export function unfinishedJournal(folder: string): string | null {
 
 interface JournalState {
   readonly end: { readonly reason?: unknown } | null;
-  /** The process that still writes it. */
+  /** The process that is still writing the journal. */
   readonly writer: ProcessMark | null;
 }
 
@@ -227,7 +230,7 @@ function stateOf(path: string): JournalState {
   let end: JournalState["end"] = null;
   let writer: ProcessMark | null = null;
   eachLine(path, path, (line) => {
-    // Results need not be parsed.
+    // Trial lines do not need to be parsed.
     const [, kind] = /^\{"kind":"(end|campaign|resumed)"/.exec(line) ?? [];
     const said = kind === undefined ? null : (parsed(line) as Writing & JournalState["end"]);
     end = kind === "end" ? said : null;
@@ -241,11 +244,11 @@ interface Writing {
   readonly process?: ProcessMark;
 }
 
-/** Throws UsageError when the campaign of the journal still runs. */
+/** Throws UsageError if the journal's campaign is still running. */
 export function refuseRunning(path: string, argument: string): void {
   const { writer } = stateOf(path);
   if (writer === null) return;
   throw new UsageError(
-    `--resume ${argument}: the campaign still runs, as process ${writer.pid}; end it first, or wait`,
+    `--resume ${argument}: the campaign is still running as process ${writer.pid}. Stop it first, or wait`,
   );
 }

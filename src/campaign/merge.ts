@@ -1,4 +1,4 @@
-/** Puts the journals of a campaign's shards together: one journal, as if one machine had run them all. */
+/** Merges the journals of a campaign's shards into one, as if a single machine had run every trial. */
 import { appendFileSync, existsSync, statSync, writeFileSync } from "node:fs";
 import { basename, resolve } from "node:path";
 import { UsageError } from "../util/usage-error.ts";
@@ -7,21 +7,24 @@ import { parseShard, shardWords } from "./shard.ts";
 import { eachLine } from "./text-file.ts";
 
 export interface Merged {
-  /** Shards of which no journal was given. */
+  /** The shards for which no journal was given. */
   readonly missing: readonly string[];
   readonly header: WrittenHeader;
 }
 
-/** In which journals of one campaign may not differ, and how that is told. */
+/** The header fields that all journals of a campaign share, and how an error describes a difference. */
 const SAME = {
-  seeds: "other seeds",
-  variant: "another variant",
-  scenarios: "other scenarios",
-  overrides: "other settings",
-  failOn: "other demands",
+  seeds: "its seeds",
+  variant: "its variant",
+  scenarios: "its scenarios",
+  overrides: "its settings",
+  failOn: "its --fail-on conditions",
 } as const;
 
-/** Writes `path`. Throws UsageError when the journals are not of one campaign. */
+/**
+ * Writes the merged journal to `path`. Throws UsageError if the journals belong to different
+ * campaigns.
+ */
 export function mergeJournals(names: readonly string[], cwd: string, path: string): Merged {
   const parts = names.map((name) => {
     const file = resolve(cwd, name);
@@ -36,7 +39,7 @@ export function mergeJournals(names: readonly string[], cwd: string, path: strin
   for (const { name, header } of parts) checkSame(header, name, first.header, first.name);
   const { shard, ...header } = first.header;
   writeFileSync(path, `${JSON.stringify(header)}\n`);
-  // The longest last: its time is that of the whole.
+  // The slowest shard goes last, so that its elapsed time becomes the campaign's.
   for (const { file, name } of [...parts].sort((a, b) => a.elapsedMs - b.elapsedMs)) {
     let lines: string[] = [];
     const flush = () => {
@@ -65,7 +68,9 @@ function checkSame(
   otherName: string,
 ): void {
   const refuse = (what: string) => {
-    throw new UsageError(`${name}: ${what} than ${basename(otherName)}, so it is another campaign`);
+    throw new UsageError(
+      `${name}: belongs to another campaign, because it differs from ${basename(otherName)} in ${what}`,
+    );
   };
   const text = (value: unknown) => JSON.stringify(value ?? null);
   for (const [key, what] of Object.entries(SAME)) {
@@ -74,11 +79,11 @@ function checkSame(
   }
   const versions = ({ contents, texts }: WrittenHeader) => text(contents ?? texts);
   if (header.tool.build === other.tool.build && versions(header) !== versions(other)) {
-    refuse("other versions of its scenario files");
+    refuse("the content of its scenarios");
   }
   if (header.tool.build !== other.tool.build) {
-    refuse(`of build ${header.tool.build}, where ${other.tool.build} was expected: another build`);
+    refuse(`its build (${header.tool.build} instead of ${other.tool.build})`);
   }
   const parts = [header, other].map(({ shard }) => (shard ? parseShard(shard).of : 0));
-  if (parts[0] !== parts[1]) refuse("another number of shards");
+  if (parts[0] !== parts[1]) refuse("its number of shards");
 }

@@ -85,7 +85,7 @@ describe("journals", () => {
       path,
       text.replace(/"since":("\d+"|null)/, `"since":${JSON.stringify(since ?? null)}`),
     );
-    expect(() => refuseRunning(path, "a.ndjson")).toThrow(`still runs, as process ${other.pid}`);
+    expect(() => refuseRunning(path, "a.ndjson")).toThrow(`still running as process ${other.pid}`);
     expect(unfinishedJournal(join(cwd, "store/campaigns"))).not.toBe(path);
     other.kill("SIGKILL");
     await once(other, "exit");

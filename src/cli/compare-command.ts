@@ -1,4 +1,4 @@
-/** `trial compare`: stories in the simulator and on a real Kafka, and where the two differ. */
+/** `trial compare` runs stories on the model and on real Kafka, and reports the differences. */
 import { join, resolve } from "node:path";
 import { NoJava } from "../apps/jvm/index.ts";
 import { packageRoot } from "../campaign/library.ts";
@@ -17,7 +17,7 @@ import {
   VERSIONS,
   type WantedVersion,
 } from "../stories/real/versions.ts";
-import { clusterOf, isToldIn, rehearse } from "../stories/script.ts";
+import { clusterOf, runScript, supportsMode } from "../stories/script.ts";
 import { paint } from "../ui/report/terminal/text.ts";
 import { UsageError } from "../util/usage-error.ts";
 import { ExitCode } from "./exit-code.ts";
@@ -47,7 +47,7 @@ export async function compareCommandLine(
   return differ ? ExitCode.VIOLATED : ExitCode.HELD;
 }
 
-/** What runs on one version. */
+/** The stories to run on one Kafka version. */
 interface Plan {
   readonly version: KafkaVersion;
   readonly scripts: readonly Script[];
@@ -69,14 +69,14 @@ function plans(names: readonly string[], options: CompareOptions, io: Io): Plan[
   if ((kafka ?? protocol ?? mode) === undefined) return allPlans(stories);
   const version = versionOf(wanted);
   const reported = stories.filter(({ text }) => {
-    return isToldIn(text, version.mode) && clusterOf(text, version.features) !== null;
+    return supportsMode(text, version.mode) && clusterOf(text, version.features) !== null;
   });
   return [{ version, scripts: reported.map((story) => scriptOf(story, version)) }];
 }
 
 /**
- * All stories run on the newest version, their clusters of older generations each on the first like it; and
- * on every version in KRaft mode.
+ * With ZooKeeper, each cluster of a story runs on the newest version that matches its feature
+ * switches. In KRaft mode, it runs on every version.
  */
 function allPlans(stories: readonly StoryFile[]): Plan[] {
   const known = new Set<string>();
@@ -86,13 +86,13 @@ function allPlans(stories: readonly StoryFile[]): Plan[] {
       const like = `${name} ${cluster} ${version.mode === "kraft" ? version.name : ""}`;
       const isNew = !known.has(like);
       known.add(like);
-      return isNew && cluster !== null && isToldIn(text, version.mode);
+      return isNew && cluster !== null && supportsMode(text, version.mode);
     });
     return { version, scripts: chosen.map((story) => scriptOf(story, version)) };
   });
 }
 
-/** Ctrl-C ends this program at once, and its JVMs and their files with it. */
+/** Ctrl-C ends this process immediately. Its JVMs are killed and their files removed. */
 async function compareOn(
   { version, scripts }: Plan,
   options: CompareOptions,
@@ -121,15 +121,15 @@ function wantedOf({ kafka = "3.9.2", protocol, mode }: CompareOptions): WantedVe
   return { release: kafka, protocol: protocol ?? null, mode: asked.mode };
 }
 
-/** A story of KRaft runs in that mode by itself. */
+/** A KRaft story selects KRaft mode automatically. */
 function versionFor({ name, text }: StoryFile, wanted: WantedVersion): KafkaVersion {
-  const isKRaft = !isToldIn(text, "zookeeper");
+  const isKRaft = !supportsMode(text, "zookeeper");
   const version = versionOf(
     isKRaft && wanted.mode === null ? { ...wanted, mode: "kraft" } : wanted,
   );
-  if (isToldIn(text, version.mode)) return version;
-  const needed = isKRaft ? "controllers of KRaft" : "ZooKeeper";
-  throw new UsageError(`${name} is about ${needed}, which Kafka ${version.name} has not`);
+  if (supportsMode(text, version.mode)) return version;
+  const needed = isKRaft ? "KRaft" : "ZooKeeper";
+  throw new UsageError(`${name} needs ${needed}, which Kafka ${version.name} does not use`);
 }
 
 function versionOf(wanted: WantedVersion): KafkaVersion {
@@ -138,22 +138,20 @@ function versionOf(wanted: WantedVersion): KafkaVersion {
   if (version !== undefined) return version;
   if (findVersion({ release, protocol: null, mode: null }) === undefined) {
     const known = RELEASE_NAMES.join(", ");
-    throw new UsageError(`--kafka ${release}: no such version here. Known: ${known}.`);
+    throw new UsageError(`--kafka ${release}: unsupported version. Supported: ${known}.`);
   }
   if (findVersion({ release, protocol: null, mode }) === undefined) {
-    throw new UsageError(
-      `--kafka ${release}: it is compared in the other mode only, not in ${mode}`,
-    );
+    throw new UsageError(`--kafka ${release}: this version cannot be compared in ${mode} mode`);
   }
   const known = PROTOCOLS.map(({ name }) => name).join(", ");
   throw new UsageError(
     mode === "kraft" || findVersion({ release, protocol: null, mode: "zookeeper" }) === undefined
-      ? `--protocol ${protocol}: only brokers of a cluster with ZooKeeper speak older protocols`
-      : `--protocol ${protocol}: no such protocol here. Known: ${known}.`,
+      ? `--protocol ${protocol}: older inter-broker protocols need ZooKeeper mode`
+      : `--protocol ${protocol}: unsupported protocol. Supported: ${known}.`,
   );
 }
 
-/** Each story as soon as it is compared: all of them take long. */
+/** Saves each result immediately, because a full comparison takes a long time. */
 function keep(comparison: Comparison): void {
   const root = packageRoot();
   writeCompared(root, withComparison(readCompared(root), comparison));
@@ -161,7 +159,7 @@ function keep(comparison: Comparison): void {
 
 function scriptOf({ name, text }: StoryFile, version: KafkaVersion): Script {
   try {
-    return { name, steps: rehearse(text, version) };
+    return { name, steps: runScript(text, version) };
   } catch (error) {
     if (error instanceof StoryError) throw new UsageError(`${name}: ${error.message}`);
     throw error;
@@ -180,8 +178,8 @@ function format(comparison: Comparison, colour: boolean): string {
   for (const { line, command, why } of modelOnly) {
     text.push(`  line ${line}: ${command}`, `    only in the model: ${why}`);
   }
-  const differ = `${differences.length} of the commands differ`;
-  const result = lines === 0 ? "not run" : differences.length === 0 ? "the same" : differ;
+  const differ = `${differences.length} ${differences.length === 1 ? "command differs" : "commands differ"}`;
+  const result = lines === 0 ? "not run" : differences.length === 0 ? "identical" : differ;
   text.push(`${story}  Kafka ${kafka}  ${lines} lines, ${result}  ${seconds} s`);
   return `${text.join("\n")}\n`;
 }

@@ -1,4 +1,4 @@
-/** `trial compare` without a real Kafka: what it says when it cannot run one. */
+/** The errors of `trial compare` that occur before real Kafka starts. */
 import { afterAll, afterEach, describe, expect, test, vi } from "vitest";
 import { TestFolder } from "./testing/captured.ts";
 
@@ -20,27 +20,27 @@ describe("trial compare", () => {
     [["kip-278"], 'no story "kip-278". Did you mean "kip-279"? A path must end in .txt.'],
     [
       ["kip-279", "--kafka", "4.3"],
-      "--kafka 4.3: no such version here. Known: 4.4.0, 3.9.2, 3.6.2, 2.8.2.",
+      "--kafka 4.3: unsupported version. Supported: 4.4.0, 3.9.2, 3.6.2, 2.8.2.",
     ],
     [
       ["kip-279", "--protocol", "0.11"],
-      "--protocol 0.11: no such protocol here. Known: 2.6, 0.11.0-IV0.",
+      "--protocol 0.11: unsupported protocol. Supported: 2.6, 0.11.0-IV0.",
     ],
     [
       ["kip-279", "--kafka", "4.4", "--protocol", "2.6"],
-      "--protocol 2.6: only brokers of a cluster with ZooKeeper speak older protocols",
+      "--protocol 2.6: older inter-broker protocols need ZooKeeper mode",
     ],
     [
       ["kip-279", "--kafka", "4.4", "--mode", "zookeeper"],
-      "--kafka 4.4: it is compared in the other mode only, not in zookeeper",
+      "--kafka 4.4: this version cannot be compared in zookeeper mode",
     ],
     [
       ["last-change-only", "--mode", "zookeeper"],
-      "57-last-change-only is about controllers of KRaft, which Kafka 3.9.2 has not",
+      "57-last-change-only needs KRaft, which Kafka 3.9.2 does not use",
     ],
     [
       ["session-moved", "--mode", "kraft"],
-      "13-session-moved is about ZooKeeper, which Kafka 3.9.2 in KRaft mode has not",
+      "13-session-moved needs ZooKeeper, which Kafka 3.9.2 in KRaft mode does not use",
     ],
   ])("%s", async (args, message) => {
     const { code, out, err } = await folder.trial("compare", ...args);

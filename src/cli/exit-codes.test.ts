@@ -1,4 +1,7 @@
-/** A process of its own: its exit code tells the verdict, whoever reads the output, and whatever becomes of it. */
+/**
+ * The exit code of the built command reflects the verdict, even if its output cannot be written or
+ * stored.
+ */
 import { execFileSync } from "node:child_process";
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
@@ -10,7 +13,7 @@ afterAll(() => folder.remove());
 
 const BIN = resolve(import.meta.dirname, "../../bin/trial.js");
 
-/** In bash, where \`trial\` is the command; returns what it prints. */
+/** Runs a bash script in which `trial` is the built command, and returns its output. */
 function bash(script: string): string {
   const trial = `trial() { ${process.execPath} ${BIN} "$@"; }`;
   const options = { cwd: folder.path, encoding: "utf8" } as const;
@@ -30,7 +33,7 @@ test.each([
   expect(bash(script)).toBe(`${code}\n`);
 });
 
-test("the verdict comes also where nothing can be stored; a shrunk trial is on the screen then", async () => {
+test("an unwritable store does not change the verdict, and shrink then prints its scenario", async () => {
   const other = new TestFolder();
   writeFileSync(join(other.path, "store"), "no folder");
   const { code, out, err } = await other.trial(...VIOLATED.split(" "));
@@ -47,13 +50,13 @@ test("the verdict comes also where nothing can be stored; a shrunk trial is on t
   other.remove();
 });
 
-test("after Ctrl-C no more claims are judged", async () => {
+test("Ctrl-C stops the checking of claims", async () => {
   const { code, out } = await folder.interrupted("claims", "--seeds", "1", "--workers", "0");
   expect(code).toBe(130);
   expect(out).toMatch(/^\d+ claims not judged: interrupted$/m);
 });
 
-test("a served cluster whose recording cannot be stored says so", async () => {
+test("a served cluster warns if its recording cannot be stored", async () => {
   const other = new TestFolder();
   other.write("store", "no folder");
   const { code, err } = await other.interrupted("serve", "--port", "0", "--control-port", "0");
@@ -62,7 +65,7 @@ test("a served cluster whose recording cannot be stored says so", async () => {
   expect(err).toMatch(/^warning: not everything was kept in store/m);
 });
 
-test("a folder named .env beside a file of settings is no error", async () => {
+test("a folder named .env next to a settings file is ignored", async () => {
   mkdirSync(join(folder.path, ".env"));
   folder.write("server.properties", "min.insync.replicas=2");
   expect((await folder.trial(...HELD.split(" "), "--config", "server.properties")).code).toBe(0);

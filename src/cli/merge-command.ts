@@ -1,4 +1,7 @@
-/** `trial merge`: the journals of a campaign's shards as one, with the screen and exit code of the whole. */
+/**
+ * `trial merge` combines the journals of a campaign's shards, and gives the summary and exit code
+ * of the whole.
+ */
 import { relative } from "node:path";
 import { mergeJournals } from "../campaign/merge.ts";
 import { Store } from "../campaign/store.ts";
@@ -21,7 +24,7 @@ export async function mergeCommandLine(
   const code = await campaignCommandLine([], { ...options, resume, runs: false }, io);
   if (missing.length > 0) {
     io.err(
-      `shards without a journal: ${missing.join(", ")}; trial campaign --resume ${resume} runs what is missing\n`,
+      `missing shards: ${missing.join(", ")}. To run their trials: trial campaign --resume ${resume}\n`,
     );
   }
   return code;

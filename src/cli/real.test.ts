@@ -17,7 +17,10 @@ const REFUSED: readonly (readonly [line: string, message: string])[] = [
     "run healthy --real ./empty",
     `${join(folder.path, "empty")}: expected a folder with Kafka's jars`,
   ],
-  ["run healthy --real --kafka 2.8", "--kafka 2.8: Kafka's own code runs as one of 4.4, 4.0, 3.9"],
+  [
+    "run healthy --real --kafka 2.8",
+    "--kafka 2.8: the releases supported on real Kafka are 4.4, 4.0, 3.9",
+  ],
   ["run healthy --real --mode zookeeper --kafka 4.4", "--mode"],
   [
     "run healthy --real --variant no-truncation",

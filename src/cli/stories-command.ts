@@ -17,7 +17,7 @@ export interface StoriesOptions {
   readonly json?: boolean;
 }
 
-interface Told {
+interface StoryReport {
   readonly name: string;
   readonly title: string;
   readonly blocks: number;
@@ -26,7 +26,7 @@ interface Told {
   readonly undeclared: readonly string[];
 }
 
-/** Of the shipped stories the longest name, and two spaces. */
+/** The longest name of a shipped story, plus two spaces. */
 const NAME_WIDTH = 36;
 
 export function storiesCommandLine(
@@ -36,26 +36,28 @@ export function storiesCommandLine(
 ): ExitCode {
   const stories =
     names.length === 0 ? shippedStories() : names.map((name) => findStory(name, io.cwd));
-  if (options.kafka !== undefined) return tellOn(options.kafka, stories, options, io);
-  const reported: Told[] = [];
-  for (const story of stories) reported.push(tell(story, options, io));
+  if (options.kafka !== undefined) return runOnRelease(options.kafka, stories, options, io);
+  const reported: StoryReport[] = [];
+  for (const story of stories) reported.push(runOne(story, options, io));
   const different = reported.filter(({ differences }) => differences.length > 0);
   if (options.json === true) io.out(`${JSON.stringify({ stories: reported })}\n`);
   else if (options.show !== true && options.rewrite !== true && reported.length > 1) {
     const number = different.length === 0 ? "all" : `${reported.length - different.length}`;
-    io.out(`\n${reported.length} stories, ${number} as written; --show prints one in full\n`);
+    io.out(`\n${reported.length} stories, ${number} passed. Use --show to print one in full.\n`);
   }
   return different.length === 0 || options.rewrite === true ? ExitCode.HELD : ExitCode.VIOLATED;
 }
 
-function tellOn(
+function runOnRelease(
   kafka: string,
   stories: readonly StoryFile[],
   options: StoriesOptions,
   io: Io,
 ): ExitCode {
   if (options.rewrite === true) {
-    throw new UsageError("--rewrite: not with --kafka; a file holds what its own clusters print");
+    throw new UsageError(
+      "--rewrite: cannot be combined with --kafka, which changes the story's clusters",
+    );
   }
   const release = releaseOfStories(kafka);
   const say = options.json === true ? io.err : io.out;
@@ -71,7 +73,7 @@ function tellOn(
   return reported.some(({ outcome }) => outcome === "stopped") ? ExitCode.VIOLATED : ExitCode.HELD;
 }
 
-function tell(story: StoryFile, options: StoriesOptions, io: Io): Told {
+function runOne(story: StoryFile, options: StoriesOptions, io: Io): StoryReport {
   const say = options.json === true ? io.err : io.out;
   const colours = paint(io.colour);
   try {
@@ -102,7 +104,7 @@ function formatUndeclared(name: string, findings: readonly string[]): string {
   return `${[wrap(warning, screenWidth(), 0), ...findings].join("\n  ")}\n`;
 }
 
-/** Prose as wide as the screen; commands and what they print as they stand. */
+/** Wraps the commentary to the screen width. Commands and their output are left unchanged. */
 function proseFitted(text: string): string {
   const parts = text.split("\n\n").map((part) => {
     const isTooWide = part.split("\n").some((line) => line.length > screenWidth());
@@ -119,6 +121,6 @@ function formatDifference(
   const lines = [`  line ${line}:`];
   for (const text of expected) if (!got.includes(text)) lines.push(colours.red(`    - ${text}`));
   for (const text of got) if (!expected.includes(text)) lines.push(colours.green(`    + ${text}`));
-  if (lines.length === 1) lines.push("    the same lines in another order, or more often");
+  if (lines.length === 1) lines.push("    the same lines, but in a different order or repeated");
   return `${lines.join("\n")}\n`;
 }

@@ -1,4 +1,4 @@
-/** `trial stories`: runs, shows and rewrites; a wrong story gets a sentence. */
+/** `trial stories` runs, shows and rewrites stories, and reports mistakes in them. */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
@@ -14,10 +14,10 @@ describe("trial stories", () => {
     const { code, out } = await folder.trial("stories", "kip-279", "13-session-moved");
     expect(code).toBe(0);
     expect(out).toMatch(/^04-kip-279 [\s\S]*\n13-session-moved /);
-    expect(out).toContain("2 stories, all as written");
+    expect(out).toContain("2 stories, all passed");
   });
 
-  test("plays a story on a release, or says why not", async () => {
+  test("runs a story on another release, or explains why it cannot", async () => {
     const { code, out } = await folder.trial(
       "stories",
       "kip-279",
@@ -39,7 +39,7 @@ describe("trial stories", () => {
     expect(out).toContain("rejected with SESSIONMOVED");
   });
 
-  test("tells what differs, with exit 1, and rewrites it when told to", async () => {
+  test("reports differences with exit code 1, and updates the file with --rewrite", async () => {
     folder.write("mine.txt", STORY);
     const different = await folder.trial("stories", "./mine.txt");
     expect(different.code).toBe(1);

@@ -6,7 +6,7 @@ import { nearest } from "../util/nearest.ts";
 import { UsageError } from "../util/usage-error.ts";
 
 export interface StoryFile {
-  /** As on the command line. */
+  /** The name or path as given on the command line. */
   readonly name: string;
   readonly path: string;
   readonly text: string;

@@ -5,7 +5,7 @@ import { QuorumView } from "../observe/state/quorum-view.ts";
 import { SECOND, World } from "../sim/index.ts";
 import { Controllers } from "./controllers.ts";
 
-it("the version of the metadata is written, even if the first controller dies before it is committed [QCT-11]", () => {
+it("the metadata version is written even if the first controller dies before committing it [QCT-11]", () => {
   const world = new World({ seed: "1", checked: true });
   const quorum = new QuorumView(world.observers);
   const { nodes } = new Controllers(world, {
@@ -16,7 +16,7 @@ it("the version of the metadata is written, even if the first controller dies be
   const elected: number[] = [];
   world.observers.on("ControllerElected", (_fact, id) => {
     elected.push(id);
-    // It has decided what to write, and nobody else has it.
+    // The controller has appended the record, and no other voter has it yet.
     if (elected.length === 1) world.at(world.now + 1, () => world.kill(world.node(id)));
   });
   for (const node of nodes) world.start(node);

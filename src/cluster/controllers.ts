@@ -1,6 +1,6 @@
 /**
- * The controllers of KRaft in a virtual cluster: on machines of their own, or each in the process of a broker
- * (combined mode) [KRA-35].
+ * The KRaft controllers of a model cluster. They run on their own nodes, or inside the broker
+ * processes in combined mode. [KRA-35]
  */
 import { type BrokerOptions, kafkaBroker } from "../model/kafka/broker/broker.ts";
 import type { Quorum } from "../model/kafka/broker/kraft/kraft-control-plane.ts";
@@ -13,11 +13,11 @@ import type { NodeOptions, ProcessFactory, SimNode, World } from "../sim/index.t
 import { supervise } from "./supervisor.ts";
 
 export interface ControllersOptions {
-  /** 0: the cluster has ZooKeeper. */
+  /** 0 if the cluster uses ZooKeeper. */
   readonly count: number;
-  /** So many vote at first; absent: all. */
+  /** How many controllers are voters initially. The default is all of them. */
   readonly voters?: number | undefined;
-  /** The first brokers, which are added next, are the controllers. */
+  /** Whether the first brokers, which must be the next nodes added, are also the controllers. */
   readonly combined?: boolean | undefined;
   readonly config: BrokerConfig;
   readonly replaced: ReplacedByVariant;
@@ -27,7 +27,7 @@ export class Controllers {
   readonly #quorum: Quorum | null;
   readonly #firstVoters: readonly number[];
   readonly #combined: boolean;
-  /** Machines that are controllers and nothing else. */
+  /** The dedicated controller nodes. */
   readonly nodes: readonly SimNode[];
 
   constructor(world: World, options: ControllersOptions) {
@@ -56,18 +56,18 @@ export class Controllers {
     return { id, clusterId, voters, firstVoters: this.#firstVoters };
   }
 
-  /** Of the broker at a place, from 0: the controller that is in its process. */
+  /** The id of the controller that shares a process with the broker at index `place`, or null. */
   #within(place: number): number | null {
     return this.#combined ? (this.#quorum?.voters[place]?.id ?? null) : null;
   }
 
-  /** How the machine of a broker is called as a controller. */
+  /** The second name and group that a broker's node has as a controller in combined mode. */
   alsoOf(place: number): Pick<NodeOptions, "also"> {
     const id = this.#within(place);
     return id === null ? {} : { also: { name: controllerName(id), group: "controller" } };
   }
 
-  /** What runs on the machine of a broker. */
+  /** The process to run on the node of the broker at index `place`. */
   processOf(place: number, broker: Omit<BrokerOptions, "quorum">): ProcessFactory {
     const id = this.#within(place);
     const { config, replaced } = broker;

@@ -1,11 +1,11 @@
-/** Waits until a healed cluster is as it should be. */
+/** Waits for a healed cluster to converge. */
 import type { Finding } from "../checks/finding.ts";
 import { type Micros, parseDuration, type World } from "../sim/index.ts";
 import type { Liveness } from "./liveness.ts";
 
 /**
- * What is still pending when `limit` is over, and more where something lawfully takes longer;
- * null: nothing.
+ * Returns a finding if something is still pending after `limit`, and otherwise null. The limit is
+ * extended where Kafka is known to need longer.
  */
 export function convergence(
   world: World,
@@ -18,7 +18,7 @@ export function convergence(
   const done = () => stopped() || liveness.pending() === null;
   world.runUntilCondition(every(100, done), until);
   const { blockedFor, heldUpUntil } = liveness;
-  // A clock that is behind even now is a reason of its own.
+  // A clock that is still behind is reported as a cause in its own right, so it earns no extension.
   const heldUpFor = heldUpUntil > world.now ? 0 : heldUpUntil - healed;
   const more = done() ? 0 : Math.max(blockedFor, heldUpFor);
   if (more > 0) world.runUntilCondition(every(100, done), until + more);
@@ -28,13 +28,13 @@ export function convergence(
   return {
     check: "Convergence",
     at: world.now,
-    description: "When all faults have ended, the cluster converges",
+    description: "The cluster converges after all faults have ended",
     observed: `${reason}, ${limit} after everything was healed`,
     ...where,
   };
 }
 
-/** Tests an expensive condition once in so many events. */
+/** Wraps an expensive condition so that it is evaluated only on every `count`th event. */
 export function every(count: number, condition: () => boolean): () => boolean {
   let calls = 0;
   return () => calls++ % count === 0 && condition();

@@ -1,4 +1,4 @@
-/** What the end of a trial waits for: how far the final reads must get. */
+/** Convergence, and the offsets that the final reads must reach. */
 import { expect, test } from "vitest";
 import { ClusterView } from "../observe/state/cluster-view.ts";
 import { type Observation, SECOND, World } from "../sim/index.ts";
@@ -19,7 +19,7 @@ function liveness() {
   return { own, state, world };
 }
 
-test("final reads get to the log end of a new leader, whose high watermark lags behind [REP-66]", () => {
+test("final reads reach the log end of a new leader whose high watermark lags [REP-66]", () => {
   const { own, state } = liveness();
   expect(own.readableEnd("orders", 0)).toBe(0);
   const leads = { kind: "BecameLeader", broker: 1, ...PLACE, leaderEpoch: 7, isr: [1, 2] };
@@ -29,7 +29,7 @@ test("final reads get to the log end of a new leader, whose high watermark lags 
   expect(own.readableEnd("orders", 0)).toBe(0);
 });
 
-test("a cluster that clocks hold up has its time from when they have caught up [K-10]", () => {
+test("the convergence limit starts once clocks that were set back have caught up [K-10]", () => {
   const judgedAfter = (by: number) => {
     const { own, state, world } = liveness();
     state({ kind: "QuorumClockSetBack", name: "ctl1", by: by * 1000 });
@@ -39,7 +39,7 @@ test("a cluster that clocks hold up has its time from when they have caught up [
   expect([0, 50, 70].map(judgedAfter)).toEqual([60, 110, 60]);
 });
 
-test("what ZooKeeper lost never happened: its next leader has the older state [C-1g]", () => {
+test("transactions that ZooKeeper lost are forgotten, and the next leader has the older state [C-1g]", () => {
   const { own, state } = liveness();
   const apply = (zxid: number, txn: Txn) => {
     state({ kind: "ZkLogged", server: 1, zxid, prefixHash: zxid });
@@ -68,7 +68,7 @@ test("what ZooKeeper lost never happened: its next leader has the older state [C
   apply(2, write("create", topic, { partitions: { 0: [1, 2] } }));
   apply(3, write("create", path, { leader: 1, leader_epoch: 0, isr: [1, 2] }));
   lead(1, 0);
-  expect(own.pending()?.reason).toBe("b1 is elected controller, and does not act as one");
+  expect(own.pending()?.reason).toBe("b1 was elected controller but is not active");
   state({ kind: "ControllerElected", broker: 1, controllerEpoch: 1 });
   expect(own.pending()).toBe(null);
   apply(4, { type: "closeSession", session: 7, paths: ["/controller"] });
@@ -80,12 +80,12 @@ test("what ZooKeeper lost never happened: its next leader has the older state [C
 
   serve(2, 3);
   expect(own.partitions()).toEqual([PLACE]);
-  // Broker 1 is to be told, in an epoch that is lower than the lost one.
+  // Broker 1 becomes leader in an epoch lower than the lost one.
   lead(1, 0);
   expect(own.pending()).toBe(null);
 });
 
-test("a group may wait for a member whose topic is gone, as long as that may take to poll [GRP-80]", () => {
+test("a group may wait up to the poll interval for a member whose topic was deleted [GRP-80]", () => {
   const { own, state } = liveness();
   const outcome = () => ({});
   own.groups = {

@@ -1,8 +1,6 @@
 /**
- * Liveness after healing: what must have happened by now, and the named reason why it has not.
- *
- * Judged on the view of the cluster and the outcome of the clients' sends. `pending()` names the first
- * thing that is missing.
+ * Liveness after healing. `pending()` names the first thing that has not recovered yet, based on
+ * the observed cluster state and the outcomes of the clients' sends.
  */
 import type { GroupAccount } from "../checks/group-accounts.ts";
 import type { TopicPartition } from "../model/clients/api.ts";
@@ -12,25 +10,25 @@ import type { ClusterView, PartitionView } from "../observe/state/cluster-view.t
 import { type Micros, SECOND, type SimNode } from "../sim/index.ts";
 import type { HistoryRecorder } from "../workloads/history-recorder.ts";
 
-/** What has not happened yet, and of which partition, if it is about one. */
+/** Something that has not recovered yet, with the partition that it concerns, if any. */
 export interface Pending {
   readonly reason: string;
   readonly topic?: string;
   readonly partition?: number;
 }
 
-/** Groups of machines that use the cluster. */
+/** The node groups that are not servers. */
 const USERS = ["client", "application", "load", "service"];
 
-/** Default of `max.block.ms`, and a little for the next one to begin. */
+/** The default `max.block.ms`, plus a second for the next send to start. */
 const SEND_BLOCKS_FOR = 61 * SECOND;
 
-/** What is expected of groups, and what became of their records. */
+/** The liveness of consumer groups, and the outcome of their records. */
 interface GroupLiveness {
-  /** Times that a member did a record again. */
+  /** How many times a member reprocessed a record. */
   readonly again: number;
   pending(): Pending | null;
-  /** How long the groups that rebalance now may wait for a member. */
+  /** How long the groups that are rebalancing may wait for a member. */
   readonly rebalancesFor: Micros;
   settle(): void;
   readerOf(group: string, place: TopicPartition): string | null;
@@ -41,14 +39,14 @@ export class Liveness {
   readonly #view: ClusterView;
   readonly #nodes: readonly SimNode[];
   readonly #recorder: HistoryRecorder;
-  /** What the operator is at, in words; filled by its process. */
+  /** Descriptions of the admin operations in progress. The operator's process maintains this set. */
   readonly operations = new Set<string>();
-  /** Consumer groups, which settle after everything else; null without any. */
+  /** Consumer groups are checked last. null if the scenario has none. */
   groups: GroupLiveness | null = null;
-  /** Topics that were deleted and not created again. */
+  /** Topics that were deleted and not recreated. */
   readonly #gone = new Set<string>();
 
-  /** `nodes`: of all machines, those that are not clients must run, and brokers be registered. */
+  /** Of `nodes`, every server must be running and every broker must be registered. */
   constructor(nodes: readonly SimNode[], view: ClusterView, recorder: HistoryRecorder) {
     this.#nodes = nodes;
     this.#view = view;
@@ -59,7 +57,7 @@ export class Liveness {
     });
   }
 
-  /** Partitions of all topics of applications that exist now, in order of creation. */
+  /** The partitions of all existing non-internal topics, in creation order. */
   partitions(): { topic: string; partition: number }[] {
     const all = [...this.#view.topics.values()].flat();
     return all
@@ -68,9 +66,9 @@ export class Liveness {
   }
 
   /**
-   * Where reading must get to: 0 if the newest leader has nothing that could be read. That is the log
-   * end, not the high watermark: a new leader's lags behind what was acknowledged, until its followers
-   * have fetched from it [REP-66].
+   * The offset that a final read must reach, or 0 if the newest leader has no readable records.
+   * This is the log end offset, because a new leader's high watermark lags behind acknowledged
+   * records until its followers have fetched. [REP-66]
    */
   readableEnd(topic: string, partition: number): number {
     const leader = this.#view.partition(topic, partition).newestLeader;
@@ -80,16 +78,16 @@ export class Liveness {
   }
 
   /**
-   * How long clients may wait because a topic is gone; nothing that the cluster does ends that sooner.
-   * Sends to it wait behind one another, each for `max.block.ms` [PRD-1]; and who read it commits again
-   * and again before it joins its group anew [GRP-80].
+   * How long clients may legitimately block because a topic was deleted. Each queued send to it
+   * blocks for `max.block.ms` [PRD-1], and a consumer of it keeps retrying its commit before it
+   * rejoins its group [GRP-80].
    */
   get blockedFor(): Micros {
     if (this.#gone.size === 0) return 0;
     return Math.max(this.#recorder.pending * SEND_BLOCKS_FOR, this.groups?.rebalancesFor ?? 0);
   }
 
-  /** Until when clocks that were set back hold up what controllers and brokers do [K-10]. */
+  /** The time until which clocks that were set back delay controllers and brokers. [K-10] */
   get heldUpUntil(): Micros {
     return this.#view.quorum.clocksCaughtUpAt;
   }
@@ -104,7 +102,7 @@ export class Liveness {
   #idleController(): string | null {
     const { controller, activeController } = this.#view;
     if (activeController !== null) return null;
-    return `b${controller} is elected controller, and does not act as one`;
+    return `b${controller} was elected controller but is not active`;
   }
 
   #pendingPartitions(): Pending | null {
@@ -121,19 +119,19 @@ export class Liveness {
   }
 
   #pendingClients(): Pending | null {
-    for (const operation of this.operations) return { reason: `not done: ${operation}` };
+    for (const operation of this.operations) return { reason: `still in progress: ${operation}` };
     const { pending } = this.#recorder;
-    return pending > 0 ? { reason: `${pending} sends without an outcome` } : null;
+    return pending > 0 ? { reason: `${pending} sends have no outcome` } : null;
   }
 }
 
 /** The reason why the servers are not ready for clients, or null if they are. */
 export function unreadyServer(nodes: readonly SimNode[], view: ClusterView): string | null {
   for (const node of nodes) {
-    if (!USERS.includes(node.group) && !node.running) return `${node.name} does not run`;
+    if (!USERS.includes(node.group) && !node.running) return `${node.name} is not running`;
   }
   const isKRaft = nodes.some((node) => (node.also ?? node).group === "controller");
-  if (isKRaft && view.quorum.leader === null) return "no controller leads the quorum";
+  if (isKRaft && view.quorum.leader === null) return "the controller quorum has no leader";
   if (!isKRaft && view.ensemble.leader === null) return "ZooKeeper has no serving leader";
   for (const { group, name } of nodes) {
     if (group === "broker" && !view.liveBrokers.has(Number(name.slice(1)))) {
@@ -151,32 +149,33 @@ function pendingPartition(partition: PartitionView): string | null {
   if (leader === -1) return `${name} has no leader; its ISR is [${isr}]`;
   if (isr.length < replicas.length) {
     const away = replicas.filter((id) => !isr.includes(id)).map((id) => outOfSync(partition, id));
-    return `${name}: the ISR is [${isr}] of replicas [${replicas}], leader b${leader}; ${away.join("; ")}`;
+    return `${name} is under-replicated: ISR [${isr}], replicas [${replicas}], leader b${leader}; ${away.join("; ")}`;
   }
   if (newestLeader?.broker !== leader) return `b${leader} does not lead ${name} yet`;
   const { highWatermark, logEndOffset } = newestLeader;
   if (highWatermark < logEndOffset) {
-    return `${name}: high watermark ${highWatermark} below the log end ${logEndOffset} at b${leader}`;
+    return `${name}: on b${leader}, the high watermark ${highWatermark} is below the log end offset ${logEndOffset}`;
   }
   if (addingReplicas.length === 0 && removingReplicas.length === 0) return null;
   return `${name} is still being reassigned`;
 }
 
-/** Why a replica is not in sync, as far as its broker knows. */
+/** Explains why a replica is out of sync, from its broker's state. */
 function outOfSync({ state, replicas, newestLeader }: PartitionView, id: number): string {
   const replica = replicas[id];
   const epoch = state?.leaderEpoch ?? -1;
-  if (replica === undefined || replica.role === "none") return `b${id} was told no role`;
+  if (replica === undefined || replica.role === "none")
+    return `b${id} has not been assigned a role`;
   if (replica.role === "leader")
-    return `b${id} takes itself for the leader in epoch ${replica.leaderEpoch}`;
+    return `b${id} believes it is the leader in epoch ${replica.leaderEpoch}`;
   if (replica.leaderEpoch !== epoch) {
     const { leader, leaderEpoch } = replica;
-    const old = `b${id} follows b${leader} in epoch ${leaderEpoch}, and knows nothing of epoch ${epoch}`;
+    const old = `b${id} follows b${leader} in epoch ${leaderEpoch} and has not learned of epoch ${epoch}`;
     return replica.refusal === null ? old : `${old}; ${replica.refusal}`;
   }
   const { logEndOffset: end, highWatermark } = replica;
   const leads = newestLeader?.logEndOffset ?? 0;
-  if (end > leads) return `b${id} has ${end} records, more than its leader, and does not cut them`;
+  if (end > leads) return `b${id} has ${end} records, more than its leader, and does not truncate`;
   const has = `b${id} follows and has ${end} of ${leads} records, ${highWatermark} of them committed`;
   return replica.refusal === null ? has : `${has}; ${replica.refusal}`;
 }

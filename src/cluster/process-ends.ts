@@ -1,4 +1,7 @@
-/** When the process on a machine ends, however that comes: what it had open is settled then. */
+/**
+ * Calls `settle` whenever the process on a node ends, whether by a kill, a power loss or its own
+ * exit.
+ */
 import type { Micros, SimNode, World } from "../sim/index.ts";
 
 export function onProcessEnd(world: World, node: SimNode, settle: (at: Micros) => void): void {

@@ -1,17 +1,17 @@
-/** A connection as whoever runs in a trial has it: bytes that come, and bytes that go. */
+/** A byte-stream connection, as applications and external processes in a trial see it. */
 import type { CloseReason } from "../sim/index.ts";
 
 export interface SocketHandler {
   opened(): void;
   received(bytes: Uint8Array): void;
-  /** The other side sends no more, and may still listen. */
+  /** The peer has half-closed the connection. It sends nothing more but may still receive. */
   finished?(): void;
   ended(reason: CloseReason): void;
 }
 
 export interface VirtualSocket {
   write(bytes: Uint8Array): void;
-  /** Sends no more; what comes is still received. */
+  /** Half-closes the connection. Incoming bytes are still delivered. */
   finish(): void;
   end(): void;
 }

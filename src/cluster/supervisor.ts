@@ -1,7 +1,7 @@
 /**
- * Starts processes again that have ended themselves, as whoever runs Kafka has it done: controllers and
- * brokers of KRaft end where their state contradicts what they hear [KRA-5]. What a fault has ended stays
- * down.
+ * Restarts processes that halt on their own, as a process supervisor would. KRaft controllers and
+ * brokers halt when their state contradicts the quorum's. [KRA-5] A process that a fault ended
+ * stays down.
  */
 import type { QuorumNodeHalted } from "../model/kafka/quorum/observations.ts";
 import { SECOND, type World } from "../sim/index.ts";

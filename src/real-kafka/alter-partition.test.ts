@@ -1,12 +1,12 @@
-/** Bytes as AlterPartitionRequest.json and AlterPartitionResponse.json of Kafka have them. */
+/** The bytes follow Kafka's AlterPartitionRequest.json and AlterPartitionResponse.json. */
 import { expect, test } from "vitest";
-import { answeredIsrs, proposedIsrs } from "./alter-partition.ts";
+import { acceptedIsrs, proposedIsrs } from "./alter-partition.ts";
 import { incarnationIn } from "./controller-requests.ts";
 
 const TOPIC = "00000000000000000000000000000001";
 const TOPIC_ID = "AAAAAAAAAAAAAAAAAAAAAQ";
 
-/** With the length before it. */
+/** Builds a message with its length prefix. */
 function message(...hex: readonly string[]): Uint8Array {
   const body = Buffer.from(hex.join("").replaceAll(" ", ""), "hex");
   const length = Buffer.alloc(4);
@@ -14,7 +14,7 @@ function message(...hex: readonly string[]): Uint8Array {
   return Buffer.concat([length, body]);
 }
 
-test("a leader proposes an ISR", () => {
+test("decodes the ISR that a leader proposes", () => {
   const bytes = message(
     "0038 0003 00000007 0002 6231 00", // key, version, correlation id, client id b1, no tags
     "00000001 0000000000000009 02", // broker, its epoch, one topic
@@ -34,7 +34,7 @@ test("a leader proposes an ISR", () => {
   ]);
 });
 
-test("a leader hears of what was accepted only", () => {
+test("decodes only the accepted partitions of a response", () => {
   const bytes = message(
     "00000007 00 00000000 0000 02", // correlation id, no tags, no delay, no error, one topic
     `${TOPIC} 03`,
@@ -42,12 +42,12 @@ test("a leader hears of what was accepted only", () => {
     "00000001 002a 00000001 00000004 01 00 00000007 00", // an error
     "00 00",
   );
-  expect(answeredIsrs(bytes)).toMatchObject([
+  expect(acceptedIsrs(bytes)).toMatchObject([
     { topicId: TOPIC_ID, partition: 0, isr: [1, 3], leaderEpoch: 4, partitionEpoch: 7 },
   ]);
 });
 
-test("a registration names the process that asks for it", () => {
+test("decodes the incarnation id of a broker registration", () => {
   const bytes = message(
     "003e 0004 00000001 0001 31 00", // the header
     `00000001 03 6162 ${TOPIC} 01 01 00`, // broker 1, cluster "ab", its incarnation, and more

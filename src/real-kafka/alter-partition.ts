@@ -1,13 +1,13 @@
 /**
- * What leaders ask controllers about their ISRs, byte for byte: nothing else tells at which moment a leader
- * proposes one, and when it hears what became of that.
+ * Decodes AlterPartition requests and responses. They are the only evidence of when a real leader
+ * proposes an ISR and when it learns the result.
  */
 import { Reader } from "../protocol/reader.ts";
 import { array, int8, int16, int32, int64, struct, uuid } from "../protocol/schema.ts";
 import { bodyOfRequest } from "./controller-requests.ts";
 
-/** A leader proposes an ISR, or hears of the present one. */
-export interface IsrNews {
+/** An ISR that a leader proposes, or that it receives in a response. */
+export interface IsrUpdate {
   readonly topicId: string;
   readonly partition: number;
   readonly isr: readonly number[];
@@ -15,8 +15,8 @@ export interface IsrNews {
   readonly partitionEpoch: number;
 }
 
-export interface Proposal extends IsrNews {
-  /** Members that it names with the broker epoch -1. */
+export interface Proposal extends IsrUpdate {
+  /** The members that the proposal lists with broker epoch -1. */
   readonly withoutEpoch: readonly number[];
 }
 
@@ -65,7 +65,7 @@ const response = struct({
   ),
 });
 
-/** `bytes`: the message, with the length before it. */
+/** `bytes` is the message with its length prefix. */
 export function proposedIsrs(bytes: Uint8Array): Proposal[] {
   return request.codec
     .read(bodyOfRequest(bytes), VERSION)
@@ -78,8 +78,8 @@ export function proposedIsrs(bytes: Uint8Array): Proposal[] {
     );
 }
 
-/** Without the partitions whose proposals were refused. */
-export function answeredIsrs(bytes: Uint8Array): IsrNews[] {
+/** The accepted ISRs in a response. Rejected partitions are left out. */
+export function acceptedIsrs(bytes: Uint8Array): IsrUpdate[] {
   const reader = new Reader(bytes, RESPONSE_HEADER);
   reader.varuint();
   return response.codec

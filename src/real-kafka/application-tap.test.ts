@@ -11,7 +11,7 @@ const topicId = "E2sBNX0IQ5yCk1euFLmhCw";
 function tapped() {
   const heard: unknown[] = [];
   const tap = new ApplicationTap(
-    { asked: (_, request) => heard.push(request), answered: (_, [answer]) => heard.push(answer) },
+    { asked: (_, request) => heard.push(request), responded: (_, [answer]) => heard.push(answer) },
     (id) => (id === topicId ? "orders" : id),
   );
   const ask = (name: string, api: unknown, version: number, body: object) => {
@@ -21,7 +21,7 @@ function tapped() {
   return { heard, tap, ask };
 }
 
-test("sends that name their topic by its id are told by its name", () => {
+test("a send that identifies its topic by id is reported with the topic name", () => {
   const { heard, tap, ask } = tapped();
   const batch = newBatch({ records: [{ timestamp: 1, key: null, value: "a", headers: [] }] });
   const partitionData = [{ index: 1, records: writeBatches([batch]) }];
@@ -40,7 +40,7 @@ test("sends that name their topic by its id are told by its name", () => {
   ]);
 });
 
-test("a fetch of a session asks for the partitions that it does not name again", () => {
+test("an incremental fetch includes the partitions that its session remembers", () => {
   const { heard, ask } = tapped();
   const partitions = [{ partition: 2, fetchOffset: 5 }];
   ask("Fetch", WIRE_APIS.Fetch, 17, { sessionEpoch: 0, topics: [{ topicId, partitions }] });

@@ -1,6 +1,6 @@
 /**
- * Listens to one connection of an application to a real broker, for the history. The bytes pass as they are,
- * so clients may speak protocols of which the model knows nothing.
+ * Taps one connection between an application and a real broker, to record the history. The bytes
+ * pass through unchanged, so clients may use protocols that the model does not implement.
  */
 
 import type { Exchange } from "../cluster/wire/index.ts";
@@ -16,9 +16,12 @@ import { readStoredBatches } from "./stored-batches.ts";
 // biome-ignore lint/suspicious/noExplicitAny: the bytes have more fields than the simulation's messages
 type Read = any;
 
-/** What the history asks for, and the newest version of each that only adds to what `src/protocol` reads. */
+/**
+ * The APIs that the history needs, each with the newest version that only appends to what
+ * `src/protocol` reads.
+ */
 const NEWEST = { Produce: 13, Fetch: 18, Metadata: 13, EndTxn: 5, SyncGroup: 5, OffsetCommit: 9 };
-/** Heartbeats of consumer, share and streams groups: they stand for JoinGroup and SyncGroup, too. */
+/** In consumer, share and streams groups, the heartbeat also replaces JoinGroup and SyncGroup. */
 const GROUP_HEARTBEAT = /^\w+GroupHeartbeat$/;
 const LENGTH = 4;
 
@@ -31,7 +34,10 @@ export class ApplicationTap {
   readonly #listener: ExchangeListener;
   readonly #topicOf: (id: string) => string;
   readonly #asked = new Map<number, Asked>();
-  /** Of the fetch session, by partition: a request names only those that have changed. */
+  /**
+   * The fetch session's positions, by partition. An incremental request lists only those that
+   * changed.
+   */
   readonly #positions = new Map<string, Read>();
 
   constructor(listener: ExchangeListener, topicOf: (id: string) => string) {
@@ -49,7 +55,7 @@ export class ApplicationTap {
     const correlationId = reader.int32();
     const asked = this.#asked.get(correlationId);
     this.#asked.delete(correlationId);
-    if (asked !== undefined) this.#listener.answered(asked.exchange, [asked.read(reader)]);
+    if (asked !== undefined) this.#listener.responded(asked.exchange, [asked.read(reader)]);
   }
 
   #request(name: string, reader: Reader): void {
@@ -59,9 +65,9 @@ export class ApplicationTap {
     if (!(sent <= NEWEST[known])) return;
     const api = (name === "Produce" && sent >= 13 ? ProduceByTopicId : WIRE_APIS[known]) as AnyApi;
     const version = Math.min(sent, api.versions[1]);
-    // The client's id, and no tagged fields.
+    // Skip the client id and the empty tagged fields.
     reader.skip(Math.max(0, reader.int16()) + (version >= api.flexible ? 1 : 0));
-    const request = this.#inModelWords(known, api.request.read(reader, version));
+    const request = this.#toModelRequest(known, api.request.read(reader, version));
     this.#ask(correlationId, known, request, (answer) => {
       if (known === "Metadata") return {};
       const body: Read = readResponseBody(api, version, answer);
@@ -71,13 +77,13 @@ export class ApplicationTap {
   }
 
   #ask(correlationId: number, api: ApiName, request: Read, read: Asked["read"]): void {
-    const answered = request.acks !== 0;
-    const exchange: Exchange = { api, requests: [request], answered, answer: () => null };
-    if (answered) this.#asked.set(correlationId, { exchange, read });
+    const responded = request.acks !== 0;
+    const exchange: Exchange = { api, requests: [request], responded, answer: () => null };
+    if (responded) this.#asked.set(correlationId, { exchange, read });
     this.#listener.asked(exchange, request as RequestBody[ApiName]);
   }
 
-  #inModelWords(api: ApiName, request: Read): Read {
+  #toModelRequest(api: ApiName, request: Read): Read {
     if (api === "Fetch") return { ...request, topics: this.#session(request) };
     if (api !== "Produce") return request;
     const topicData = request.topicData.map((topic: Read) => ({
@@ -99,7 +105,7 @@ export class ApplicationTap {
     return [...this.#positions.values()];
   }
 
-  /** Newer versions name a topic by its id. */
+  /** Newer versions identify a topic by its id. */
   #named(part: Read): Read {
     const name = part.name || part.topic || this.#topicOf(part.topicId);
     return { ...part, name, topic: name };
@@ -107,7 +113,7 @@ export class ApplicationTap {
 }
 
 function readHeartbeat(reader: Reader): { readonly errorCode: number } {
-  // No tagged fields of the header, and the throttle time.
+  // Skip the header's empty tagged fields and the throttle time.
   reader.skip(5);
   return { errorCode: reader.int16() };
 }

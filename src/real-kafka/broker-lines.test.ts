@@ -28,6 +28,6 @@ test.each([
   expect(readBrokerLine(line)).toMatchObject(said);
 });
 
-test("a truncation without effect is none", () => {
+test("a truncation that has no effect is ignored", () => {
   expect(readBrokerLine(`${LOG} Truncating to 0 has no effect`)).toBeNull();
 });

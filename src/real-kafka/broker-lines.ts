@@ -1,7 +1,7 @@
-/** What brokers of Kafka 3.9 to 4.4 say in their logs, as data. */
+/** Parses the log lines of Kafka 3.9 to 4.4 brokers. */
 import type { LogStartMoved } from "../model/kafka/observations.ts";
 
-/** What a broker knows of a partition when it takes up a role, or keeps it. */
+/** A broker's view of a partition when it takes or keeps a role. */
 export interface Role {
   readonly topic: string;
   readonly partition: number;
@@ -14,9 +14,9 @@ export interface Role {
   readonly highWatermark: number;
 }
 
-export type Said =
+export type BrokerLine =
   | ({ readonly kind: "leads" | "leads on" | "follows" } & Role)
-  /** `log`: `orders-0`. */
+  /** `log` is a partition name such as `orders-0`. */
   | { readonly kind: "cuts" | "cleaned"; readonly log: string }
   | { readonly kind: "rolls" | "commits"; readonly log: string; readonly offset: number }
   | {
@@ -28,7 +28,7 @@ export type Said =
   | { readonly kind: "elected"; readonly controllerEpoch: number }
   | { readonly kind: "resigned" };
 
-/** Whose lines these are: most moved from Scala to Java with 4.1. */
+/** The loggers that write these lines. Most of them moved from Scala to Java in 4.1. */
 export const BROKER_LOGGERS = [
   "state.change.logger",
   "kafka.controller.KafkaController",
@@ -37,7 +37,7 @@ export const BROKER_LOGGERS = [
   ),
 ];
 
-/** A leader tells its high watermark, at the level DEBUG. */
+/** A leader logs its high watermark here, at DEBUG level. */
 export const PARTITION_LOGGER = "kafka.cluster.Partition";
 
 const COMMITS = /\[Partition (\S+) broker=\d+\] High watermark updated from .* to \(offset=(\d+)/;
@@ -59,8 +59,8 @@ const LOADED = /Completed load of Log\(dir=\S*\/(\S+),.* logStartOffset=(\d+)/;
 const ELECTED = /successfully elected as the controller\. Epoch incremented to (\d+)/;
 const RESIGNED = /\[Controller id=\d+\] Resigned/;
 
-/** null: nothing that the checks ask for. */
-export function readBrokerLine(line: string): Said | null {
+/** Returns null for a line that the checks do not need. */
+export function readBrokerLine(line: string): BrokerLine | null {
   if (line.startsWith("DEBUG ")) {
     const [, log, offset] = COMMITS.exec(line) ?? [];
     return log === undefined ? null : { kind: "commits", log, offset: Number(offset) };

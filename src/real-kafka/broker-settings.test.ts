@@ -5,7 +5,7 @@ import { smallSegments, topicSettings } from "./broker-settings.ts";
 const config = brokerConfig({ "log.segment.bytes": 600 });
 const minIsr = { name: "min.insync.replicas", value: "2" };
 
-it("asks topic by topic for segments that Kafka 4 refuses as a broker's setting", () => {
+it("sets a segment size that Kafka 4 rejects as a broker setting on each topic instead", () => {
   const segments = smallSegments("4.4.0", config);
   expect(segments).toBe(600);
   expect(topicSettings([minIsr], "4.4.0", segments)).toEqual([
@@ -18,7 +18,7 @@ it("asks topic by topic for segments that Kafka 4 refuses as a broker's setting"
   ]);
 });
 
-it("leaves settings to Kafka 3.9 as they are", () => {
+it("leaves the settings unchanged for Kafka 3.9", () => {
   expect(smallSegments("3.9.2", config)).toBeNull();
   expect(topicSettings([minIsr], "3.9.2", null)).toEqual([minIsr]);
 });

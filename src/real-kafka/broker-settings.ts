@@ -1,4 +1,4 @@
-/** The settings of a scenario as `server.properties` of real brokers and controllers. */
+/** Turns a scenario's settings into `server.properties` for real brokers and controllers. */
 import { BROKER_DEFAULTS, type BrokerConfig, NO_LIMIT } from "../model/kafka/config.ts";
 import type { Scenario } from "../scenario/scenario.ts";
 import { TIMEOUTS } from "../scenario/timeouts.ts";
@@ -9,24 +9,30 @@ export type Settings = { readonly [key: string]: string | number | boolean };
 export const CLIENT_PORT = 9092;
 export const CONTROLLER_PORT = 9093;
 
-/** The testbed's own words, and what is chosen when disks are formatted. */
-const STRANGE = /^(feature\.|kraft\.version$|eligible\.leader\.replicas\.enable$)/;
+/**
+ * Keys that do not belong in `server.properties`: the model's switches, and features that are set
+ * when formatting.
+ */
+const NOT_BROKER_SETTINGS = /^(feature\.|kraft\.version$|eligible\.leader\.replicas\.enable$)/;
 const LONGEST = "9223372036854775807";
 
-/** Since 4.0; whoever wants smaller ones, as tests do, asks for them topic by topic. */
+/**
+ * The minimum since Kafka 4.0. Smaller segments can only be requested per topic, as Kafka's tests
+ * do.
+ */
 const SMALLEST_SEGMENT = 1_048_576;
 const SEGMENT_BYTES = "log.segment.bytes";
 
 /**
- * How large the segments of a new topic are to be, where a broker of this version does not take it as a
- * setting; null: it does.
+ * The segment size to set on each new topic if this version rejects it as a broker setting, or else
+ * null.
  */
 export function smallSegments(version: string, config: BrokerConfig): number | null {
   const bytes = config[SEGMENT_BYTES];
   return version.startsWith("3.") || bytes >= SMALLEST_SEGMENT ? null : bytes;
 }
 
-/** Settings of a new topic as a broker of this version takes them. */
+/** Translates a new topic's settings for a broker of this version. */
 export function topicSettings(
   configs: readonly { readonly name: string; readonly value: string | null }[],
   version: string,
@@ -40,7 +46,7 @@ export function topicSettings(
   return [...configs.filter((one) => one !== own), small];
 }
 
-/** Idle threads cost time at each start, and one machine of a trial has little to do. */
+/** Idle threads slow down every start, and a broker in a trial has little load. */
 export const FEW_THREADS: Settings = {
   "num.network.threads": 1,
   "num.io.threads": 2,
@@ -55,14 +61,13 @@ export interface Role {
   readonly id: number;
   readonly name: string;
   readonly rack: string | null;
-  /** What runs in the process. */
   readonly roles: "broker" | "controller";
 }
 
-/** Of ZooKeeper, or a controller of KRaft. */
+/** A ZooKeeper server or a KRaft controller. */
 export type Server = Pick<Role, "id" | "name">;
 
-/** `own`: of this broker alone. */
+/** `own` holds the overrides of this broker. */
 export function serverProperties(
   scenario: Scenario,
   role: Role,
@@ -87,7 +92,8 @@ export function serverProperties(
     delete (all as { [key: string]: unknown })[SEGMENT_BYTES];
   }
   const wanted = Object.entries({ "log.dirs": "logs", ...all }).filter(
-    ([key]) => !STRANGE.test(key) && (cluster.zookeeper > 0 || !key.startsWith("zookeeper.")),
+    ([key]) =>
+      !NOT_BROKER_SETTINGS.test(key) && (cluster.zookeeper > 0 || !key.startsWith("zookeeper.")),
   );
   const settings = {
     ...Object.fromEntries(wanted),
@@ -100,7 +106,7 @@ export function serverProperties(
   return propertiesOf(settings);
 }
 
-/** In the group protocols of Kafka 4 brokers set what classic consumers set themselves. */
+/** In Kafka 4's group protocols, the broker sets the timeouts that classic consumers set themselves. */
 function groupSettings({ cluster, timeouts }: Scenario): Settings {
   const settings: { [key: string]: number } = {};
   for (const key of ["session.timeout.ms", "heartbeat.interval.ms"] as const) {
@@ -133,9 +139,9 @@ export function propertiesOf(settings: object): string {
 }
 
 /**
- * Milliseconds by which the first of several controllers starts ahead of all others, so that it stands for
- * election when they come. Until there is a leader they would ask each other without a pause, at the cost
- * of real CPU time.
+ * How many milliseconds the first of several controllers starts ahead of the others, so that it is
+ * already a candidate when they arrive. Without a leader, controllers poll each other continuously,
+ * which costs real CPU time.
  */
 export function headStartMs(
   controllers: number,

@@ -7,13 +7,13 @@ import { acceptTraffic, openTraffic } from "./broker-traffic.ts";
 
 const { Heartbeat, Fetch } = WIRE_APIS;
 
-it("knows what brokers say to each other, however their bytes come", () => {
+it("identifies messages between brokers, however their bytes are split", () => {
   const world = new World({ seed: "1" });
   const types: string[] = [];
   world.network.tap = {
     sent: () => {},
     arrived: (_from, _to, service, message) => {
-      // What ends a connection is no message.
+      // Closing a connection is not a message.
       if (service.typeOf(message) !== undefined) types.push(service.typeOf(message));
     },
   };

@@ -1,6 +1,6 @@
 /**
- * What brokers and controllers say to each other, message by message and by its name, so that faults can
- * strike at single ones: `delay-messages: b1, type: Fetch.response`.
+ * Splits the traffic between real brokers and controllers into named messages, so that faults can
+ * target a single type: `delay-messages: b1, type: Fetch.response`.
  */
 
 import type { SocketHandler, VirtualSocket } from "../apps/host/application-runtime.ts";
@@ -17,9 +17,9 @@ import {
 import { CONTROLLER_PORT } from "./broker-settings.ts";
 
 export interface Message {
-  /** `Fetch.request` */
+  /** For example `Fetch.request`. */
   readonly type: string;
-  /** With the length before it, as it is sent. */
+  /** The message as sent, with its length prefix. */
   readonly bytes: Uint8Array;
 }
 
@@ -27,7 +27,7 @@ const LARGEST = 1 << 30;
 const SHORTEST = 4;
 const LENGTH = 4;
 
-/** Messages whose bytes `src/protocol` does not read, by Kafka's numbers. */
+/** The APIs that `src/protocol` does not decode, by API key. */
 const OTHER_APIS: { readonly [key: number]: string } = {
   4: "LeaderAndIsr",
   5: "StopReplica",
@@ -52,7 +52,7 @@ const OTHER_APIS: { readonly [key: number]: string } = {
 };
 const NAMES = new Map<unknown, string>(Object.entries(WIRE_APIS).map(([name, api]) => [api, name]));
 
-/** Controllers are asked for metadata as brokers are for records. */
+/** A Fetch on the controller port fetches metadata, and the model has a separate name for it. */
 function nameOf(key: number, port: number): string {
   if (key === 1 && port === CONTROLLER_PORT) return "FetchMetadata";
   return OTHER_APIS[key] ?? NAMES.get(apiOf(key)) ?? `Api${key}`;
@@ -89,12 +89,12 @@ function digestOf(bytes: Uint8Array): number {
   return finish(hash);
 }
 
-/** One end of a connection. Who opened it sends requests, the other end answers. */
+/** One end of a connection. The end that opened it sends requests, and the other end responds. */
 class End implements VirtualSocket, ConnectionHandler<Message> {
   readonly #port: number;
   readonly #asks: boolean;
   readonly #splitter = new FrameSplitter(LARGEST, SHORTEST);
-  /** Names of what was asked and is not answered, by correlation id. */
+  /** The API names of the requests in flight, by correlation id. */
   readonly #asked = new Map<number, string>();
   readonly #heard: (message: Message) => void;
   #connection: Connection<Message> | null = null;
@@ -132,7 +132,7 @@ class End implements VirtualSocket, ConnectionHandler<Message> {
     return name;
   }
 
-  /** Brokers close connections whole. */
+  /** Brokers never half-close a connection. */
   finish(): void {
     this.end();
   }
@@ -162,7 +162,7 @@ class End implements VirtualSocket, ConnectionHandler<Message> {
   }
 }
 
-/** `heard` is told of what is asked, and of the answers. */
+/** `heard` is called for each request and each response. */
 export function openTraffic(
   context: ProcessContext,
   { node, port }: { readonly node: number; readonly port: number },
@@ -175,7 +175,7 @@ export function openTraffic(
 }
 
 /**
- * `accept` is told of each connection and of the node that it is from. What this returns ends the
+ * `accept` is called with each connection and its source node. The returned function stops
  * listening.
  */
 export function acceptTraffic(

@@ -1,6 +1,6 @@
 /**
- * States what real brokers do in the words of the model: who takes itself for the leader, and what it
- * takes for committed, from their log lines; what logs hold from their files.
+ * Emits the model's observations for real brokers. Roles and high watermarks come from their log
+ * output, and log contents come from their files.
  */
 import { existsSync } from "node:fs";
 import { basename, join } from "node:path";
@@ -12,14 +12,14 @@ import type { Registration } from "../observe/state/registrations.ts";
 import type { ApiName, ResponseBody } from "../protocol/apis.ts";
 import type { ProduceResponse } from "../protocol/messages/data.ts";
 import { MILLISECOND, type Micros, type World } from "../sim/index.ts";
-import { answeredIsrs, type IsrNews, type Proposal, proposedIsrs } from "./alter-partition.ts";
+import { acceptedIsrs, type IsrUpdate, type Proposal, proposedIsrs } from "./alter-partition.ts";
 import { type Role, readBrokerLine } from "./broker-lines.ts";
 import { incarnationIn } from "./controller-requests.ts";
 import { LogFile } from "./log-file.ts";
 import type { Watcher } from "./real-machine.ts";
 import { WatchedReplica } from "./watched-replica.ts";
 
-/** Logs of groups and transactions are many, and most stay empty: those are read this often. */
+/** How often empty internal logs are read. There are many of them, and most stay empty. */
 const EMPTY_EVERY = 100 * MILLISECOND;
 
 interface Broker {
@@ -27,8 +27,9 @@ interface Broker {
   folders: readonly string[];
   node: number;
   /**
-   * A new process takes the roles that its former life has in the metadata, and serves nobody before it is
-   * registered: till then it leads nothing. null: it is registered.
+   * The roles taken before registration, or null once the broker is registered. A new process
+   * assumes the roles of its previous incarnation from the metadata, but serves no client until it
+   * registers, so it does not count as a leader yet.
    */
   early: Map<string, Role> | null;
   readonly replicas: Map<string, WatchedReplica>;
@@ -39,55 +40,58 @@ export class BrokerWatcher {
   readonly #world: World;
   readonly #view: ClusterView;
   readonly #brokers: Broker[] = [];
-  readonly #lives = new Map<string, string>();
+  readonly #incarnations = new Map<string, string>();
 
   constructor(world: World, view: ClusterView) {
     this.#world = world;
     this.#view = view;
     world.observers.on("NodePoweredOff", (_, node) => {
       const replicas = this.#brokers.find((broker) => broker.node === node)?.replicas;
-      for (const replica of replicas?.values() ?? []) replica.isShaken = true;
+      for (const replica of replicas?.values() ?? []) replica.mayHaveLostData = true;
     });
   }
 
-  /** `findFolders`: those in which a process that begins keeps its logs. */
+  /** `findFolders` returns the log directories of a starting process. */
   watcher(id: number, findFolders: () => readonly string[]): Watcher {
     const early = new Map<string, Role>();
     const broker: Broker = { id, folders: [], node: -1, early, replicas: new Map(), lookedAt: 0 };
     this.#brokers.push(broker);
     return {
-      began: (context) => {
+      started: (context) => {
         broker.folders = findFolders();
-        this.#began(broker, context.node);
+        this.#started(broker, context.node);
       },
-      said: (line) => this.#said(broker, line),
-      turned: () => this.#look(broker),
-      answered: (request, answer) => this.#answered(broker, request, answer),
+      logged: (line) => this.#logged(broker, line),
+      turnEnded: () => this.#look(broker),
+      responded: (request, answer) => this.#responded(broker, request, answer),
       heard: ({ type, bytes }) => {
         if (type === "AlterPartition.request") this.#proposes(broker, proposedIsrs(bytes));
         else if (type === "BrokerRegistration.request") {
           const { name, incarnation } = this.#world.node(broker.node);
-          this.#lives.set(incarnationIn(bytes), `${name}-${incarnation}`);
+          this.#incarnations.set(incarnationIn(bytes), `${name}-${incarnation}`);
         } else if (type === "AlterPartition.response") {
-          for (const news of answeredIsrs(bytes)) this.#hearsOfIsr(broker, news);
+          for (const news of acceptedIsrs(bytes)) this.#receivesIsr(broker, news);
         }
       },
     };
   }
 
-  /** The process that has registered with this id, as the model names it: `b1-2` is the second of b1. */
-  lifeOf(incarnationId: string): string {
-    return this.#lives.get(incarnationId) ?? incarnationId;
+  /** Maps an incarnation id to the model's name for it. `b1-2` is the second incarnation of b1. */
+  incarnationName(incarnationId: string): string {
+    return this.#incarnations.get(incarnationId) ?? incarnationId;
   }
 
-  /** The controllers are about to commit something, which is judged by what brokers have. */
-  lookAtAll(): void {
+  /**
+   * Reads all logs. This precedes each controller commit, which the checks compare with what the
+   * brokers have.
+   */
+  readAllLogs(): void {
     for (const broker of this.#brokers) {
       for (const replica of broker.replicas.values()) this.#read(broker, replica);
     }
   }
 
-  /** The controllers have committed something, and all have heard of it. */
+  /** Called after a controller commit, once all observers have seen it. */
   committed(registrations: readonly Registration[]): void {
     for (const registration of registrations) {
       const broker = this.#brokers.find(({ id }) => id === registration.broker);
@@ -97,7 +101,7 @@ export class BrokerWatcher {
     }
   }
 
-  /** What it leads now, it leads for others, too. */
+  /** The roles that the broker took before registering take effect now. */
   #registered(broker: Broker): void {
     const early = broker.early ?? new Map<string, Role>();
     broker.early = null;
@@ -112,7 +116,7 @@ export class BrokerWatcher {
     this.#world.observe(observation, node);
   }
 
-  #began(broker: Broker, node: number): void {
+  #started(broker: Broker, node: number): void {
     broker.node = node;
     for (const replica of broker.replicas.values()) replica.unload();
     broker.early = new Map();
@@ -123,7 +127,7 @@ export class BrokerWatcher {
     this.#state(broker, { kind: "BrokerStarting", broker: broker.id, clean, directories });
   }
 
-  #said(broker: Broker, line: string): void {
+  #logged(broker: Broker, line: string): void {
     const said = readBrokerLine(line);
     if (said === null) return;
     if ("log" in said) {
@@ -142,10 +146,10 @@ export class BrokerWatcher {
     } else if (said.kind === "resigned") this.#resigned(broker);
     else if (said.kind === "leads") this.#leads(broker, said);
     else if (said.kind === "follows") this.#follows(broker, said);
-    else this.#hearsOfIsr(broker, said);
+    else this.#receivesIsr(broker, said);
   }
 
-  /** Each broker says so when it stops, whether it was the controller or not. */
+  /** Every broker logs a resignation when it stops, even if it was not the controller. */
   #resigned(broker: Broker): void {
     const controllerEpoch = this.#view.brokers[broker.id]?.controllerEpoch ?? null;
     if (controllerEpoch === null) return;
@@ -181,7 +185,7 @@ export class BrokerWatcher {
       });
     }
     replica.appended(written);
-    replica.tellCleaned();
+    replica.reportCleaned();
   }
 
   #proposes(broker: Broker, proposals: readonly Proposal[]): void {
@@ -201,8 +205,8 @@ export class BrokerWatcher {
     }
   }
 
-  /** By an answer, or by the metadata, which may be older. */
-  #hearsOfIsr(broker: Broker, { isr, leaderEpoch, partitionEpoch, ...of }: IsrNews): void {
+  /** The ISR comes from a response or from the metadata, which may be older. */
+  #receivesIsr(broker: Broker, { isr, leaderEpoch, partitionEpoch, ...of }: IsrUpdate): void {
     const replica = this.#named(broker, of);
     if (replica === undefined || !replica.leads || replica.leaderEpoch !== leaderEpoch) return;
     if (partitionEpoch < replica.partitionEpoch) return;
@@ -212,15 +216,15 @@ export class BrokerWatcher {
     this.#state(broker, { kind: "IsrCommitted", ...replica.place, isr, ...epochs });
   }
 
-  /** By the id of its topic. */
-  #named({ replicas }: Broker, { topicId, partition }: Pick<IsrNews, "topicId" | "partition">) {
+  /** Finds a replica by topic id. */
+  #named({ replicas }: Broker, { topicId, partition }: Pick<IsrUpdate, "topicId" | "partition">) {
     return [...replicas.values()].find(
       (one) => one.topicId === topicId && one.place.partition === partition,
     );
   }
 
-  /** Of what clients hear, the checks want to know what became of writes. */
-  #answered(broker: Broker, request: RequestFrame, answer: ResponseBody[ApiName]): void {
+  /** Of the responses to clients, the checks need only the results of writes. */
+  #responded(broker: Broker, request: RequestFrame, answer: ResponseBody[ApiName]): void {
     if (request.api !== "Produce") return;
     const { acks, topicData } = request.body;
     for (const { name: topic, partitionResponses } of (answer as ProduceResponse).responses) {
@@ -269,11 +273,11 @@ export class BrokerWatcher {
   }
 
   #read(broker: Broker, replica: WatchedReplica): void {
-    // What becomes of the files of a machine that is down is told by who starts on it.
+    // Changes to the files of a broker that is down are reported when it restarts.
     if (this.#world.nodes[broker.node]?.running === true) replica.read();
   }
 
-  /** A leader's high watermark moves, which is judged by what all replicas have. */
+  /** A leader's high watermark has moved. The checks compare it with the logs of all replicas. */
   #commits(leader: Broker, replica: WatchedReplica, to: number): void {
     const { name } = replica.view;
     for (const broker of this.#brokers) {
@@ -283,7 +287,7 @@ export class BrokerWatcher {
     const early = leader.early?.get(name);
     if (early !== undefined) leader.early?.set(name, { ...early, highWatermark: to });
     const from = replica.highWatermark;
-    // Also where only its place in the files has become known.
+    // Kafka also logs this line when only the position in the segment has become known.
     if (leader.early !== null || !replica.leads || to === from) return;
     this.#state(leader, {
       kind: "HighWatermarkMoved",
@@ -295,7 +299,7 @@ export class BrokerWatcher {
       logEndOffset: replica.file.endOffset,
       prefixHash: replica.file.prefixHash,
     });
-    replica.tellCleaned();
+    replica.reportCleaned();
   }
 }
 

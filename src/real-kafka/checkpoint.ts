@@ -1,6 +1,6 @@
 /**
- * What a new cluster begins its metadata with, as Kafka's tool writes it when it formats a disk, without
- * the time of that: two installations are the same.
+ * Removes the timestamps from the bootstrap checkpoint that Kafka's storage tool writes, so that
+ * all installations are identical.
  */
 import { crc32c } from "../protocol/crc32c.ts";
 import { CONTROL, HEADER, OVERHEAD } from "../protocol/record-batch.ts";
@@ -9,7 +9,8 @@ const CRC_AT = 17;
 const ATTRIBUTES_AT = 21;
 const TIMESTAMPS_AT = [27, 35];
 /**
- * The value of the first record ends in a time and an empty list of tags; then the record has no headers.
+ * The first record's value ends with a timestamp and empty tagged fields, followed by an empty
+ * header list.
  */
 const TIME_FROM_END = 10;
 

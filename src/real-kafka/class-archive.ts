@@ -1,6 +1,6 @@
 /**
- * An archive of the classes that brokers and controllers load. The first trial on an installation writes
- * down which they are; from then on JVMs start in half the time.
+ * A class data sharing archive for brokers and controllers. The first trial on an installation
+ * records which classes they load. After that, JVMs start in half the time.
  */
 import { execFileSync } from "node:child_process";
 import { existsSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
@@ -9,26 +9,29 @@ import { threadId } from "node:worker_threads";
 import { installation as findAgent } from "../apps/jvm/index.ts";
 
 export interface Classes {
-  /** Their class path. */
+  /** The class path. */
   readonly jars: string;
-  /** Classes as a JVM has read them before; there from the second run on. */
+  /** The path of the archive. It exists from the second run on. */
   readonly archive: string;
 }
 
-/** Enough for what a trial writes; a machine holds many of these. */
+/** Enough for what a trial writes, and small enough to run many JVMs on one machine. */
 export const HEAP = "-Xmx256m";
-/** As the JVMs of a trial have them: an archive fits no others. */
+/** The archive works only in JVMs with the same options. */
 const LIKE_TRIALS = ["-XX:+UseSerialGC", HEAP];
 const LIST = "classes.lst";
 
-/** Options of a JVM that starts from the archive, or writes into its machine's folder what belongs there. */
+/**
+ * The JVM options to start from the archive or, if there is none, to record the loaded classes in
+ * `folder`.
+ */
 export function archiveOptions({ archive }: Classes, folder: string): string[] {
   return existsSync(archive)
     ? [`-XX:SharedArchiveFile=${archive}`]
     : [`-XX:DumpLoadedClassList=${join(folder, LIST)}`];
 }
 
-/** Makes the archive if the machines in `folder` have said what belongs into it. */
+/** Creates the archive if the JVMs under `folder` have recorded their classes. */
 export function archiveClasses(
   { archive, jars }: Classes,
   folder: string,
@@ -39,7 +42,7 @@ export function archiveClasses(
     .map((machine) => join(folder, machine, LIST))
     .filter(existsSync);
   if (lists.length === 0) return;
-  say("keeping Kafka's classes as the JVM has read them, once: the next run takes half the time");
+  say("creating a class archive (once), which halves the time of later runs");
   const lines = new Set(lists.flatMap((list) => linesOf(list)));
   const wanted = [...lines].filter(
     (line) => line !== "" && !/^(#|kafkatrial\/)|source:/.test(line),
@@ -58,12 +61,15 @@ export function archiveClasses(
     execFileSync(command, [...dump, ...LIKE_TRIALS, "-cp", jars], { stdio: "ignore" });
     renameSync(made, archive);
   } catch {
-    // Trials run without it, in twice the time.
+    // Trials also work without the archive. They take twice as long.
     rmSync(made, { force: true });
   }
 }
 
-/** Without the last line, which a kill may have cut; and without the numbers that hold in one list only. */
+/**
+ * Drops the last line, which a kill may have truncated, and the ids that are valid only within one
+ * list.
+ */
 function linesOf(list: string): string[] {
   return readFileSync(list, "utf8")
     .replaceAll(/ id: \d+$/gm, "")

@@ -1,5 +1,6 @@
 /**
- * A connection of the trial's own clients to a real broker: their messages in, Kafka's bytes out, and back.
+ * A connection from the trial's built-in clients to a real broker. It encodes requests and decodes
+ * responses.
  */
 
 import type { SocketHandler, VirtualSocket } from "../apps/host/application-runtime.ts";
@@ -11,11 +12,11 @@ import type { CloseReason, Connection, ConnectionHandler } from "../sim/index.ts
 import { modelResponse, wireRequest } from "./client-protocol.ts";
 
 const LARGEST = 1 << 30;
-/** A correlation id. */
+/** The size of a correlation id. */
 const SHORTEST = 4;
 
-/** Hears of each answer that a broker gives to one of the trial's own clients. */
-export type Answered = (frame: RequestFrame, answer: ResponseBody[ApiName]) => void;
+/** Called for each response from a broker to one of the built-in clients. */
+export type ResponseListener = (frame: RequestFrame, answer: ResponseBody[ApiName]) => void;
 
 interface Asked {
   readonly frame: RequestFrame;
@@ -23,13 +24,13 @@ interface Asked {
   readonly version: number;
 }
 
-/** What a client sends that no real broker knows. */
-export class Unspoken extends Error {}
+/** A built-in client sent a request that cannot be encoded for a real broker. */
+export class UnsupportedRequest extends Error {}
 
-/** What depends on the broker at the other end. */
+/** The hooks that depend on the broker at the other end. */
 export interface Listener {
-  readonly answered: Answered;
-  /** Settings of new topics as it takes them. */
+  readonly responded: ResponseListener;
+  /** Translates a new topic's settings for that broker. */
   readonly topicSettings: (configs: TopicSettings) => TopicSettings;
 }
 type TopicSettings = RequestBody["CreateTopics"]["topics"][number]["configs"];
@@ -39,7 +40,7 @@ export class ClientConnection implements ConnectionHandler<Frame>, VirtualSocket
   readonly #splitter = new FrameSplitter(LARGEST, SHORTEST);
   readonly #asked = new Map<number, Asked>();
   readonly #listener: Listener;
-  /** The broker's end; set at once by who makes this. */
+  /** The broker's end. The creator sets it immediately. */
   socket: SocketHandler | null = null;
 
   constructor(connection: Connection<Frame>, listener: Listener) {
@@ -51,7 +52,7 @@ export class ClientConnection implements ConnectionHandler<Frame>, VirtualSocket
     const { api: name, correlationId, clientId } = frame;
     if (frame.response) return;
     const request = wireRequest(name, this.#meant(frame));
-    if (request === null) throw new Unspoken(`no request to a real broker: ${name}`);
+    if (request === null) throw new UnsupportedRequest(`${name} cannot be sent to a real broker`);
     const { api, version, body } = request;
     this.#asked.set(correlationId, { frame, api, version });
     this.socket?.received(writeRequest(api, { version, correlationId, clientId }, body));
@@ -78,12 +79,12 @@ export class ClientConnection implements ConnectionHandler<Frame>, VirtualSocket
       const { frame: request, api, version } = asked;
       const name = request.api;
       const body = modelResponse(name, readResponseBody(api, version, reader), request.body);
-      this.#listener.answered(request, body);
+      this.#listener.responded(request, body);
       this.#connection.send(responseFrame({ api: name, correlationId }, body));
     }
   }
 
-  /** Brokers close connections whole. */
+  /** Brokers never half-close a connection. */
   finish(): void {
     this.end();
   }

@@ -1,8 +1,8 @@
-/** Answers of real brokers in the words of the trial's clients. */
+/** Responses of real brokers are translated for the built-in clients. */
 import { expect, test } from "vitest";
 import { modelResponse } from "./client-protocol.ts";
 
-test("answers about offsets stand where the questions stood", () => {
+test("offsets in a response are put in the order of the request", () => {
   const ask = (partitionIndex: number) => ({
     partitionIndex,
     currentLeaderEpoch: 0,
@@ -29,7 +29,7 @@ test("answers about offsets stand where the questions stood", () => {
   expect(response.topics[0]?.partitions[0]?.timestamp).toBe(5);
 });
 
-test("aborted transactions come as they began", () => {
+test("aborted transactions are sorted by first offset", () => {
   const abortedTransactions = [
     { producerId: 1, firstOffset: 9 },
     { producerId: 2, firstOffset: 4 },

@@ -1,7 +1,6 @@
 /**
- * The requests of the trial's own clients in the versions of Kafka's protocol that every release from 3.9
- * on answers, and the answers in the words of the clients. What stands here besides is where the two
- * differ.
+ * Translates between the built-in clients' messages and the protocol versions that every release
+ * from 3.9 on supports. Only the fields that differ are handled here.
  */
 import {
   type AnyApi,
@@ -15,7 +14,7 @@ import type { AbortedRange } from "../protocol/messages/data.ts";
 import { writeBatches } from "../protocol/record-batch.ts";
 import { readStoredBatches } from "./stored-batches.ts";
 
-/** The newest with names of topics in place of ids, and with transactions of the first kind. */
+/** The newest versions that use topic names instead of ids, and transaction protocol version 1. */
 const VERSIONS: { readonly [A in ApiName & WireApiName]?: number } = {
   Produce: 11,
   Fetch: 12,
@@ -95,7 +94,8 @@ const RESPONSES: { readonly [A in ApiName]?: (response: Read, request: Read) => 
       partitions: partitions.map(
         ({ records, divergingEpoch, currentLeader, abortedTransactions, ...partition }: Read) => ({
           ...partition,
-          // Brokers list them as they ended; clients go through them as they began.
+          // Brokers list them in the order in which they ended. The clients expect them by first
+          // offset.
           abortedTransactions: abortedTransactions?.toSorted(byFirstOffset) ?? null,
           divergingEpoch: known(divergingEpoch),
           currentLeader: known(currentLeader),
@@ -104,8 +104,8 @@ const RESPONSES: { readonly [A in ApiName]?: (response: Read, request: Read) => 
       ),
     })),
   }),
-  ListOffsets: (response, request) => asAsked(response, request),
-  OffsetForLeaderEpoch: (response, request) => asAsked(response, request),
+  ListOffsets: (response, request) => inRequestOrder(response, request),
+  OffsetForLeaderEpoch: (response, request) => inRequestOrder(response, request),
   DescribeQuorum: ({ errorCode, topics }) => {
     return { currentVoters: [], observers: [], ...topics[0]?.partitions[0], errorCode };
   },
@@ -118,8 +118,8 @@ function byFirstOffset(one: AbortedRange, other: AbortedRange): number {
   return one.firstOffset - other.firstOffset;
 }
 
-/** Brokers answer in an order of their own, and the clients find what they asked by its place. */
-function asAsked(response: Read, request: Read): Read {
+/** Brokers may reorder topics and partitions, but the built-in clients match results by position. */
+function inRequestOrder(response: Read, request: Read): Read {
   const isOf = (one: Read, other: Read) => one.name === other.name && one.topic === other.topic;
   const isSame = (one: Read, other: Read) =>
     one.partitionIndex === other.partitionIndex && one.partition === other.partition;
@@ -135,12 +135,15 @@ function asAsked(response: Read, request: Read): Read {
   return { ...response, topics };
 }
 
-/** null where an answer has only the defaults of a leader or an epoch. */
+/** Returns null if the response holds only the default value for a leader or an epoch. */
 function known(value: { readonly epoch?: number; readonly leaderEpoch?: number }): object | null {
   return (value.leaderEpoch ?? value.epoch ?? -1) < 0 ? null : value;
 }
 
-/** How a request is put; null: no client of a trial sends it to a real broker. */
+/**
+ * Returns the wire form of a request, or null if the built-in clients never send it to a real
+ * broker.
+ */
 export function wireRequest(
   name: ApiName,
   body: RequestBody[ApiName],
@@ -152,7 +155,7 @@ export function wireRequest(
   return { api, version, body: put?.(body) ?? body };
 }
 
-/** `request`: what is answered, as the client put it. */
+/** `request` is the client's original request. */
 export function modelResponse<A extends ApiName>(
   name: A,
   body: unknown,

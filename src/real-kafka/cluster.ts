@@ -1,6 +1,7 @@
 /**
- * A cluster of Kafka's own brokers, with controllers or ZooKeeper's servers, in the place of the
- * model's: the same machines by the same names, so clients, faults and checks find what they know.
+ * The real Kafka backend of a trial: unmodified brokers, with KRaft controllers or ZooKeeper
+ * servers. Its nodes have the same names as the model's, so clients, faults and checks work
+ * unchanged.
  */
 import { appendFileSync, cpSync } from "node:fs";
 import { basename, join } from "node:path";
@@ -39,7 +40,7 @@ import { BrokerWatcher } from "./broker-watcher.ts";
 import { archiveClasses } from "./class-archive.ts";
 import { withClock } from "./clock-watcher.ts";
 import { EnsembleWatcher } from "./ensemble-watcher.ts";
-import { drawUuid, formatDisk } from "./format-disk.ts";
+import { formatDisk, randomUuid } from "./format-disk.ts";
 import type { Installation } from "./installation.ts";
 import { CannotRunKafka, refuseForReal } from "./limits.ts";
 import { QuorumWatcher } from "./quorum-watcher.ts";
@@ -57,17 +58,17 @@ import {
 const FIRST_LINE_OF_EXCEPTIONS = /^(Caused by: )?[\w.$]+(Exception|Error): /;
 const FIRST_LINE_OF_ERRORS = /\b(ERROR|FATAL)\b/;
 
-/** Until then nothing has struck yet. */
+/** No fault is injected this early after a process starts. */
 const BOOT = 100 * MILLISECOND;
 
-/** What nobody can see from outside of a broker. */
-const NOT_JUDGED =
-  "not judged: what only the model states of itself, such as high watermarks of followers, " +
-  "sessions and what coordinators remember";
+/** The state that cannot be observed from outside a broker. */
+const NOT_CHECKED =
+  "not checked on real Kafka: internal state such as follower high watermarks, " +
+  "sessions and coordinator state";
 
-interface Ground {
+interface RealOptions {
   readonly installation: Installation;
-  /** Where the machines' files are kept; null: nowhere. */
+  /** Where to keep the nodes' files after the trial, or null to delete them. */
   readonly logs: string | null;
   readonly say: (text: string) => void;
 }
@@ -75,8 +76,8 @@ interface Ground {
 export class RealCluster implements ClusterBackend {
   readonly world: World;
   readonly real: string;
-  readonly notes = [NOT_JUDGED];
-  /** A follower's high watermark may fall, unseen. */
+  readonly notes = [NOT_CHECKED];
+  /** A follower's high watermark can decrease without being observed. */
   readonly unjudged = ["HighWatermarkRemembered"];
   readonly zooKeepers: readonly SimNode[];
   readonly controllers: readonly SimNode[];
@@ -95,8 +96,8 @@ export class RealCluster implements ClusterBackend {
   readonly #watched: BrokerWatcher;
   readonly #clusterId: string;
 
-  constructor(world: World, scenario: Scenario, ground: Ground) {
-    const { installation, logs, say } = ground;
+  constructor(world: World, scenario: Scenario, options: RealOptions) {
+    const { installation, logs, say } = options;
     refuseForReal(scenario, installation.version);
     this.#folder = temporaryFolder();
     this.#logs = logs;
@@ -107,7 +108,7 @@ export class RealCluster implements ClusterBackend {
     this.real = installation.release;
     const { cluster } = scenario;
     this.config = brokerConfigOf(scenario);
-    this.#clusterId = drawUuid(world.random.stream("real/cluster"));
+    this.#clusterId = randomUuid(world.random.stream("real/cluster"));
     const ids = brokerIds(cluster);
     for (const id of ids) {
       this.#own.set(id, (cluster.brokerConfig[String(id)] ?? {}) as Partial<BrokerConfig>);
@@ -157,7 +158,7 @@ export class RealCluster implements ClusterBackend {
     return { write: (bytes) => socket.write(bytes), finish, end };
   }
 
-  /** As in `log.dirs`, which may change between two lives of a broker. */
+  /** The value of `log.dirs`, which may change between incarnations. */
   #directories(id: number): readonly string[] {
     return (this.#own.get(id)?.["log.dirs"] ?? this.config["log.dirs"]).split(",");
   }
@@ -170,9 +171,9 @@ export class RealCluster implements ClusterBackend {
     this.#own.set(broker, { ...this.#own.get(broker), ...(settings as Partial<BrokerConfig>) });
   }
 
-  /** The JVMs have ended with the world. */
+  /** Called when the world has closed, which ends the JVMs. */
   #close(): void {
-    // An index is 10 MB of nothing, which a copy would write out; Kafka makes it anew.
+    // An index is a sparse 10 MB file that a copy would fill in, and Kafka can rebuild it.
     const filter = (path: string) => basename(path) !== INODES && !isIndex(path);
     if (this.#logs !== null) cpSync(this.#folder.path, this.#logs, { recursive: true, filter });
     archiveClasses(this.#installation, this.#folder.path, this.#say);
@@ -182,10 +183,11 @@ export class RealCluster implements ClusterBackend {
   #addZooKeepers(): SimNode[] {
     const { cluster, timeouts } = this.#scenario;
     const ensemble = new EnsembleWatcher(this.world, this.#view.ensemble, {
-      before: () => this.#watched.lookAtAll(),
+      before: () => this.#watched.readAllLogs(),
       after: (txn, zxid) => this.#watched.committed(registeredByEnsemble(txn, zxid)),
     });
-    // ZooKeeper does not sync its first snapshot, and cannot start without it. No cluster is so young.
+    // ZooKeeper does not sync its first snapshot and cannot start without it. In a real cluster it
+    // would have reached the disk long ago.
     this.world.observers.on("ZkLeaderServing", () => {
       if (this.#view.ensemble.lastCommitted > 0) return;
       for (const { disk } of this.zooKeepers) disk.writeBack();
@@ -211,9 +213,9 @@ export class RealCluster implements ClusterBackend {
       return { id, name, log: join(this.#disk(name), directory, "__cluster_metadata-0") };
     });
     const quorum = new QuorumWatcher(this.world, voters, {
-      before: () => this.#watched.lookAtAll(),
+      before: () => this.#watched.readAllLogs(),
       after: (batches) => this.#watched.committed(registeredByQuorum(batches)),
-      lifeOf: (incarnationId) => this.#watched.lifeOf(incarnationId),
+      incarnationName: (incarnationId) => this.#watched.incarnationName(incarnationId),
     });
     return voters.map(({ id, name }) => {
       return this.#addKafka({ id, name, rack: null, roles: "controller" }, quorum.watcher(id));
@@ -236,7 +238,7 @@ export class RealCluster implements ClusterBackend {
       { name, group: roles, rack },
       {
         main: ["kafka.Kafka"],
-        // With ZooKeeper a broker formats its disks itself.
+        // In ZooKeeper mode, a broker formats its own disks.
         prepare: this.#scenario.cluster.zookeeper > 0 ? () => {} : format,
         properties: () =>
           serverProperties(this.#scenario, role, this.#servers, this.#own.get(id), version),
@@ -262,13 +264,13 @@ export class RealCluster implements ClusterBackend {
     let lastError = "";
     const watcher: Watcher = {
       ...watched,
-      said: (line) => {
+      logged: (line) => {
         if (FIRST_LINE_OF_ERRORS.test(line)) lastError = line;
         else if (FIRST_LINE_OF_EXCEPTIONS.test(line)) lastError = line;
         if (this.#logs !== null) {
           appendFileSync(join(folder, "log.txt"), `${formatTime(world.now, 6)} ${line}\n`);
         }
-        watched.said(line);
+        watched.logged(line);
       },
     };
     const machine = new RealMachine({
@@ -281,10 +283,10 @@ export class RealCluster implements ClusterBackend {
       watcher,
       exited: (code, why) => {
         if (code === 0 || code === STOPPED) return;
-        const reason = why ?? (lastError === "" ? `it ended with code ${code}` : lastError);
-        // It would do so again and again: a setting that it refuses, or a Kafka that cannot run.
+        const reason = why ?? (lastError === "" ? `it exited with code ${code}` : lastError);
+        // Restarting would not help: the broker rejected a setting or cannot run at all.
         if (node.incarnation === 1 && world.now < bootsAt + BOOT) {
-          throw new CannotRunKafka(`${name} ends when it has hardly started: ${reason}`);
+          throw new CannotRunKafka(`${name} exited during startup: ${reason}`);
         }
         const failedStarts = this.#supervisor.restart(node);
         const halted: QuorumNodeHalted = { kind: "QuorumNodeHalted", name, reason, failedStarts };

@@ -1,13 +1,13 @@
-/** What brokers ask their controllers, as far as the checks want to know it. */
+/** Decodes the parts of broker-to-controller requests that the checks need. */
 import { Reader } from "../protocol/reader.ts";
 import { int32, string, uuid } from "../protocol/schema.ts";
 
-/** Its length, key and version, and its correlation id. */
+/** The length, API key, version and correlation id. */
 const HEADER = 12;
-/** All versions begin alike. */
+/** The fields that are read here are the same in all versions. */
 const FLEXIBLE = { number: 0, flexible: true };
 
-/** `bytes`: a flexible request, with the length before it. */
+/** `bytes` is a flexible-version request with its length prefix. */
 export function bodyOfRequest(bytes: Uint8Array): Reader {
   const reader = new Reader(bytes, HEADER);
   reader.skip(Math.max(0, reader.int16()));
@@ -15,7 +15,7 @@ export function bodyOfRequest(bytes: Uint8Array): Reader {
   return reader;
 }
 
-/** Of a BrokerRegistration: the id that the broker's process has drawn for itself. */
+/** The incarnation id in a BrokerRegistration request. */
 export function incarnationIn(bytes: Uint8Array): string {
   const reader = bodyOfRequest(bytes);
   int32.codec.read(reader, FLEXIBLE);

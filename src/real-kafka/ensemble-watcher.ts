@@ -1,6 +1,7 @@
 /**
- * States what Apache ZooKeeper's servers do in the words of the model: roles from their log lines,
- * transactions from their files. What a majority has synced under a serving leader is committed.
+ * Emits the model's observations for real ZooKeeper servers. Roles come from their log output, and
+ * transactions from their files. A transaction is committed once a majority has synced it under a
+ * serving leader.
  */
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
@@ -12,24 +13,24 @@ import type { Watcher } from "./real-machine.ts";
 import { decodeTxn, type LoggedTxn, readTxnLog } from "./zookeeper-log.ts";
 
 interface Entry extends LoggedTxn {
-  /** Of all up to here. */
+  /** The hash of all transactions up to and including this one. */
   readonly hash: number;
 }
 
 interface Server {
   readonly id: number;
-  /** With its logs and snapshots. */
+  /** The folder of its transaction logs and snapshots. */
   readonly folder: string;
   node: number;
-  /** All transactions that it has, from the first on. */
+  /** All its transactions, starting with the first one. */
   history: readonly Entry[];
-  /** Its newest one, and what is in that. */
+  /** Its newest snapshot, and the transactions that it covers. */
   snapshot: { readonly zxid: number; readonly history: readonly Entry[] };
-  /** How many of them have been stated as applied in this life. */
+  /** How many transactions have been reported as applied in this incarnation. */
   applied: number;
 }
 
-/** Called when a transaction is committed: before anybody hears of it, and when all have. */
+/** Called for each commit, before and after the observers see it. */
 interface Hooks {
   before(): void;
   after(txn: Txn, zxid: number): void;
@@ -49,20 +50,20 @@ export class EnsembleWatcher {
     this.#hooks = hooks;
   }
 
-  /** `data`: its `dataDir`. */
+  /** `data` is the server's `dataDir`. */
   watcher(id: number, data: string): Watcher {
     const folder = join(data, "version-2");
     const snapshot = { zxid: 0, history: [] };
     const server: Server = { id, folder, node: -1, history: [], snapshot, applied: 0 };
     this.#servers.push(server);
     return {
-      began: ({ node }) => {
+      started: ({ node }) => {
         server.node = node;
         server.applied = 0;
         this.#read(server, true);
       },
-      said: (line) => this.#said(server, line),
-      turned: () => {},
+      logged: (line) => this.#logged(server, line),
+      turnEnded: () => {},
       synced: () => {
         this.#read(server);
         this.#commit();
@@ -74,7 +75,7 @@ export class EnsembleWatcher {
     this.#world.observe(observation, node);
   }
 
-  #said(server: Server, line: string): void {
+  #logged(server: Server, line: string): void {
     const [, role, phase] = STATE.exec(line) ?? [];
     if (role === undefined) return;
     const state = role.toUpperCase() as "LOOKING" | "FOLLOWING" | "LEADING";
@@ -108,7 +109,7 @@ export class EnsembleWatcher {
     }
   }
 
-  /** Its newest snapshot, and what its logs have behind that. */
+  /** The transactions in the server's newest snapshot and in the logs after it. */
   #stored(server: Server): Entry[] {
     const zxid = zxidsOf(server.folder, "snapshot.").at(-1) ?? 0;
     if (zxid !== server.snapshot.zxid)
@@ -125,11 +126,11 @@ export class EnsembleWatcher {
     return history;
   }
 
-  /** What a snapshot holds: the server's own past, or that of who sent it. */
+  /** The transactions in a snapshot, from the server's own history or from that of the sender. */
   #upTo(zxid: number, own: Server): Entry[] {
     const has = ({ history }: Server) => history.some((one) => one.zxid === zxid);
     const leads = ({ id }: Server) => this.#ensemble.server(id).state === "LEADING";
-    // No transaction has the zxid with which an epoch begins.
+    // The zxid that starts an epoch belongs to no transaction.
     const source = [own, ...this.#servers].find(counterOf(zxid) === 0 ? leads : has) ?? own;
     return source.history.filter((one) => one.zxid <= zxid);
   }
@@ -164,7 +165,7 @@ function endOf(history: readonly Entry[]): { lastZxid: number; prefixHash: numbe
   return { lastZxid: zxid, prefixHash: hash };
 }
 
-/** In the names of files such as `log.100000001`, ascending. */
+/** The zxids in file names such as `log.100000001`, in ascending order. */
 function zxidsOf(folder: string, prefix: string): number[] {
   const names = existsSync(folder) ? readdirSync(folder) : [];
   return names

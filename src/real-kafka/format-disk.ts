@@ -1,7 +1,4 @@
-/**
- * The disk of a machine before its first start: formatted as Kafka's tool does it, but with ids from the
- * seed.
- */
+/** Formats a node's disk like Kafka's storage tool does, but with ids derived from the seed. */
 import { cpSync, existsSync, mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { NO_UUID, wholeUuid } from "../protocol/schema.ts";
@@ -9,8 +6,8 @@ import type { RandomStream } from "../sim/index.ts";
 
 const LETTERS = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789";
 
-/** As Kafka writes ids: 22 characters, the last of them with two bits. */
-export function drawUuid(random: RandomStream): string {
+/** A Kafka UUID has 22 characters. The last one holds only two bits. */
+export function randomUuid(random: RandomStream): string {
   const drawn = Array.from(NO_UUID, () => LETTERS[random.below(LETTERS.length)]);
   return wholeUuid(drawn.join(""));
 }
@@ -18,9 +15,9 @@ export function drawUuid(random: RandomStream): string {
 interface Formatted {
   readonly nodeId: number;
   readonly clusterId: string;
-  /** What the disk of such a machine has besides. */
+  /** The folder with the other files that a formatted disk has for this role. */
   readonly template: string;
-  /** As in `log.dirs`. */
+  /** The value of `log.dirs`. */
   readonly directories: readonly string[];
   readonly random: RandomStream;
 }
@@ -33,7 +30,7 @@ export function formatDisk(disk: string, formatted: Formatted): void {
     if (i === 0 && existsSync(template)) cpSync(template, path, { recursive: true });
     writeFileSync(
       join(path, "meta.properties"),
-      `version=1\nnode.id=${nodeId}\ncluster.id=${clusterId}\ndirectory.id=${drawUuid(random)}\n`,
+      `version=1\nnode.id=${nodeId}\ncluster.id=${clusterId}\ndirectory.id=${randomUuid(random)}\n`,
     );
   }
 }

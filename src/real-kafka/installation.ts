@@ -1,7 +1,7 @@
 /**
- * What the JVMs of a trial are started with: Kafka's jars, what a formatted disk holds, how much is logged,
- * and an archive of classes, which halves the time of a start. All of it is made once, in the user's cache
- * folder.
+ * Everything that a trial's JVMs need: Kafka's jars, templates of formatted disks, the logging
+ * configuration, and a class archive that halves the startup time. It is prepared once, in the
+ * user's cache folder.
  */
 import { spawn } from "node:child_process";
 import { createHash } from "node:crypto";
@@ -22,22 +22,25 @@ import { classPathOf, fetchKafka, jarsIn, KAFKA_JAR, make, releaseFolder } from 
 import { CannotRunKafka } from "./limits.ts";
 
 export interface Installation {
-  /** As on Maven Central, or the folder that the jars are in. */
+  /** The version on Maven Central, or the folder of the jars. */
   readonly release: string;
-  /** By the name of a jar, such as `4.4.0`. */
+  /** The version in the name of the client jar, such as `4.4.0`. */
   readonly version: string;
-  /** Their class path. */
+  /** The class path. */
   readonly jars: string;
-  /** Folders `broker` and `controller`: what a formatted disk has besides the names of its owner. */
+  /**
+   * Holds the folders `broker` and `controller`, with a formatted disk's files apart from the
+   * node's ids.
+   */
   readonly formatted: string;
-  /** Settings of what is logged. */
+  /** The JVM options that configure logging. */
   readonly logging: readonly string[];
-  /** Classes as a JVM has read them before; there from the second trial on. */
+  /** The path of the class archive. It exists from the second trial on. */
   readonly archive: string;
 }
 
-/** These tell who leads, and what becomes of logs; the rest costs time, and says little. */
-const TOLD = [
+/** The loggers that report leadership and log changes. The others cost time and add little. */
+const WATCHED_LOGGERS = [
   ...[
     "org.apache.kafka.raft.QuorumState",
     "org.apache.kafka.controller.QuorumController",
@@ -47,13 +50,19 @@ const TOLD = [
   [PARTITION_LOGGER, "DEBUG"],
 ];
 
-/** Most of what a partition says at the level DEBUG. */
-const OF_EACH_FETCH = "Recorded replica";
+/** This per-fetch message is most of a partition's DEBUG output. */
+const PER_FETCH_MESSAGE = "Recorded replica";
 
-/** A fetched release logs by reload4j. It would set up Log4j 2 as well, for JMX alone: a tenth of a start. */
+/**
+ * A downloaded release logs through reload4j. It would also initialize Log4j 2, only for JMX, which
+ * takes a tenth of the startup time.
+ */
 const SECOND_LOGGER = /^log4j-core-/;
 
-/** `kafka`: a release, or a folder of jars. Throws NoJava or CannotRunKafka with what is missing. */
+/**
+ * `kafka` is a release or a folder of jars. Throws NoJava or CannotRunKafka if something is
+ * missing.
+ */
 export async function installKafka(
   kafka: string,
   say: (text: string) => void,
@@ -67,7 +76,7 @@ export async function installKafka(
     .sort();
   const version = names.map((name) => KAFKA_JAR.exec(name)?.[1]).find(Boolean) ?? "";
   const jars = isFolder ? classPathOf(from) : classPathOf(from, SECOND_LOGGER);
-  // Whoever builds anew has other files under the same names.
+  // A local Kafka build may produce different jars under the same names.
   const digest = createHash("sha256").update(`${java.version} ${jars} ${log4j()} ${log4j2()}`);
   for (const name of names) {
     const { size, mtimeMs } = statSync(join(from, name));
@@ -76,7 +85,7 @@ export async function installKafka(
   const folder = releaseFolder(isFolder ? "own" : kafka);
   const made = join(folder, `trial-${digest.digest("hex").slice(0, 12)}`);
   if (!existsSync(made)) {
-    say("formatting disks, once");
+    say("formatting disks (once)");
     await make(made, (at) => prepare(at, jars, java.command));
   }
   return {
@@ -87,7 +96,7 @@ export async function installKafka(
     logging: [
       `-Dlog4j.configuration=file:${join(made, "log4j.properties")}`,
       `-Dlog4j2.configurationFile=${join(made, "log4j2.properties")}`,
-      // Or it would call its missing core an error.
+      // Otherwise Log4j 2 reports its missing core as an error.
       ...(isFolder ? [] : ["-Dlog4j2.StatusLogger.level=OFF"]),
     ],
     archive: join(made, "classes.jsa"),
@@ -127,19 +136,19 @@ async function prepare(folder: string, jars: string, java: string): Promise<void
 }
 
 function log4j(): string {
-  const loggers = TOLD.map(([name, level]) => `log4j.logger.${name}=${level}\n`);
+  const loggers = WATCHED_LOGGERS.map(([name, level]) => `log4j.logger.${name}=${level}\n`);
   return (
     "log4j.rootLogger=WARN, out\nlog4j.appender.out=org.apache.log4j.ConsoleAppender\n" +
     "log4j.appender.out.layout=org.apache.log4j.PatternLayout\n" +
     "log4j.appender.out.filter.1=org.apache.log4j.varia.StringMatchFilter\n" +
-    `log4j.appender.out.filter.1.StringToMatch=${OF_EACH_FETCH}\n` +
+    `log4j.appender.out.filter.1.StringToMatch=${PER_FETCH_MESSAGE}\n` +
     "log4j.appender.out.filter.1.AcceptOnMatch=false\n" +
     `log4j.appender.out.layout.ConversionPattern=%p %m%n\n${loggers.join("")}`
   );
 }
 
 function log4j2(): string {
-  const loggers = TOLD.map(
+  const loggers = WATCHED_LOGGERS.map(
     ([name, level], i) => `logger.l${i}.name=${name}\nlogger.l${i}.level=${level}\n`,
   );
   return (
@@ -148,7 +157,7 @@ function log4j2(): string {
   );
 }
 
-/** Throws CannotRunKafka with the last words of a command that fails. */
+/** Throws CannotRunKafka with the end of the output if the command fails. */
 function run(command: string, words: readonly string[], cwd: string): Promise<void> {
   const child = spawn(command, words, { cwd, stdio: ["ignore", "pipe", "pipe"] });
   let said = "";
@@ -159,7 +168,7 @@ function run(command: string, words: readonly string[], cwd: string): Promise<vo
   }
   return new Promise((done, failed) => {
     child.once("error", () =>
-      failed(new CannotRunKafka(`Kafka's own code needs ${command}: not found`)),
+      failed(new CannotRunKafka(`real Kafka needs ${command}, which was not found`)),
     );
     child.once("close", (code) => {
       if (code === 0) done();

@@ -1,6 +1,6 @@
 /**
- * A real Kafka on this machine: its artifacts from Maven Central, by the Maven client that is there, and the
- * compiled helpers. All of it is kept in the user's cache folder, one folder per version.
+ * Downloads a Kafka release with the local Maven and compiles the Java helpers against it. Both are
+ * kept in the user's cache folder, per version.
  */
 import { execFileSync, spawn } from "node:child_process";
 import { createHash } from "node:crypto";
@@ -10,31 +10,31 @@ import type { Mode } from "../scenario/mode.ts";
 import { classPathOf, fetchKafka, make, type RunCommand, releaseFolder } from "./kafka-jars.ts";
 import type { Keeper } from "./keeper.ts";
 
-/** Something that the user can fix: what is missing, or what a tool said. */
+/** A problem that the user can fix, such as a missing or failing tool. */
 export class CannotCompare extends Error {}
 
 export interface Installation {
   readonly kafka: string;
-  /** Its version; null: this Kafka runs without. */
+  /** The ZooKeeper version, or null in KRaft mode. */
   readonly zooKeeper: string | null;
   readonly classPath: string;
-  /** Of the compiled helpers. */
+  /** The folder of the compiled helpers. */
   readonly folder: string;
 }
 
 const JAVA_NEEDED = 17;
 
-/** Throws CannotCompare with all that is missing for a real cluster. */
+/** Throws CannotCompare with a list of the missing tools. */
 export function checkTools(): void {
   const missing = missingTools();
   if (process.platform !== "linux") {
     missing.unshift("Linux");
   }
   if (missing.length === 0) return;
-  throw new CannotCompare(`a real Kafka needs ${missing.join(", and ")}`);
+  throw new CannotCompare(`real Kafka needs ${missing.join(", and ")}`);
 }
 
-/** What fetches Kafka and compiles against it, as far as it is not here. */
+/** Lists the tools for downloading and compiling that are not installed. */
 export function missingTools(): string[] {
   const missing: string[] = [];
   const java = majorVersion(output("javac", "-version"));
@@ -63,13 +63,13 @@ function majorVersion(text: string | null): number | null {
   return match === null ? null : Number(match[1]);
 }
 
-/** What is to run: a release as on Maven Central, and what keeps its metadata. */
+/** The release on Maven Central, and its metadata mode. */
 export interface Wanted {
   readonly release: string;
   readonly mode: Mode;
 }
 
-/** Fetches and compiles what is not there yet. `sources`: the folder of the helpers. */
+/** Downloads and compiles whatever is not cached yet. `sources` is the folder of the Java helpers. */
 export async function install(
   { release: kafka, mode }: Wanted,
   sources: string,
@@ -87,7 +87,10 @@ export async function install(
   };
 }
 
-/** The jars of a release, and a folder with `helpers.jar`: the Java files of `folders`, compiled against them. */
+/**
+ * Returns a release's jars, and a folder with `helpers.jar`, compiled from the Java files in
+ * `folders`.
+ */
 export async function installHelpers(
   { kafka, folders }: { readonly kafka: string; readonly folders: readonly string[] },
   keeper: Keeper,
@@ -120,7 +123,10 @@ export async function installHelpers(
 
 const RECORDS = "org.apache.kafka.common.record.";
 
-/** Where this Kafka has the classes of records: a jar names its files in plain text. */
+/**
+ * The package of the record classes in this release. It can be found by searching, because a jar
+ * stores file names as plain text.
+ */
 function recordPackage(jars: string): string {
   const moved = `${RECORDS}internal.`;
   const clients = readdirSync(jars).find((name) => name.startsWith("kafka-clients-")) ?? "";
@@ -128,7 +134,7 @@ function recordPackage(jars: string): string {
   return isMoved ? moved : RECORDS;
 }
 
-/** Throws CannotCompare with the last words of a command that fails. */
+/** Throws CannotCompare with the end of the output if the command fails. */
 function run(command: string, args: readonly string[], cwd: string, keeper: Keeper): Promise<void> {
   const child = spawn(command, args, { cwd, detached: true, stdio: ["ignore", "pipe", "pipe"] });
   keeper.keep(child);

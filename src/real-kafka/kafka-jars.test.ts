@@ -7,7 +7,7 @@ import { jarsIn } from "./kafka-jars.ts";
 const folder = mkdtempSync(join(tmpdir(), "trial-jars-"));
 afterAll(() => rmSync(folder, { recursive: true }));
 
-test("jars are found in their folder and in that of an unpacked release", () => {
+test("jars are found in the given folder or in the libs of an unpacked release", () => {
   const libs = join(folder, "libs");
   mkdirSync(libs);
   writeFileSync(join(libs, "kafka-server-4.5.0-SNAPSHOT.jar"), "");

@@ -1,4 +1,4 @@
-/** Kafka's jars: released ones, fetched by the Maven that is there, once; or those of one's own build. */
+/** Locates Kafka's jars: a release, which the local Maven downloads once, or the user's own build. */
 import {
   existsSync,
   mkdirSync,
@@ -15,13 +15,13 @@ import { CannotRunKafka } from "./limits.ts";
 
 export type RunCommand = (command: string, words: readonly string[], cwd: string) => Promise<void>;
 
-/** Where all that belongs to a release is kept. */
+/** The cache folder of a release. */
 export function releaseFolder(release: string): string {
   const cache = process.env["XDG_CACHE_HOME"] || join(homedir(), ".cache");
   return join(cache, "kafka-trial", `kafka-${release}`);
 }
 
-/** The folder of the jars. */
+/** Downloads a release if necessary, and returns the folder of its jars. */
 export async function fetchKafka(
   release: string,
   run: RunCommand,
@@ -30,7 +30,7 @@ export async function fetchKafka(
   const folder = releaseFolder(release);
   const jars = join(folder, "jars");
   if (existsSync(jars)) return jars;
-  say(`fetching Kafka ${release} with Maven, once, into ${folder}`);
+  say(`downloading Kafka ${release} with Maven (once) into ${folder}`);
   await make(jars, async (made) => {
     writeFileSync(join(made, "pom.xml"), pom(release));
     const copy = ["-q", "-B", "dependency:copy-dependencies", "-DincludeScope=runtime"];
@@ -41,18 +41,18 @@ export async function fetchKafka(
 
 export const KAFKA_JAR = /^kafka-clients-(\d.*)\.jar$/;
 
-/** The folder itself, or `libs` in that of an unpacked release. Throws CannotRunKafka. */
+/** Returns the folder itself, or `libs` if it is an unpacked release. Throws CannotRunKafka. */
 export function jarsIn(folder: string): string {
   for (const one of [folder, join(folder, "libs")]) {
     const isThere = existsSync(one) && statSync(one).isDirectory();
     if (isThere && readdirSync(one).some((name) => KAFKA_JAR.test(name))) return one;
   }
   throw new CannotRunKafka(
-    `${folder}: expected a folder with Kafka's jars, such as libs of an unpacked release, or that release itself`,
+    `${folder}: expected a folder with Kafka's jars, or an unpacked release`,
   );
 }
 
-/** Makes a folder whole or not at all. */
+/** Creates a folder atomically. */
 export async function make(
   folder: string,
   fill: (folder: string) => Promise<void> | void,
@@ -81,7 +81,7 @@ function pom(kafka: string): string {
 `;
 }
 
-/** In the order of their names: a wildcard would take the file system's. */
+/** The jars are sorted by name. With a wildcard, their order would depend on the file system. */
 export function classPathOf(folder: string, leftOut = /^$/): string {
   const names = readdirSync(folder).filter((name) => name.endsWith(".jar"));
   return names

@@ -1,30 +1,30 @@
-/** A JVM with Kafka's jars on a simulated machine, as trials and comparisons start it. */
+/** Starts a JVM with Kafka's jars on a simulated node, for trials and comparisons. */
 import { hostsOf, Jvm, type JvmOptions } from "../apps/jvm/index.ts";
 import { MILLISECOND, type Micros, type World } from "../sim/index.ts";
 import { archiveOptions, type Classes, HEAP } from "./class-archive.ts";
 import type { RealDisk } from "./real-disk.ts";
 
-/** Threads that only look whether something is to be done are most of an idle broker. */
+/** Timers may be coalesced by this much. Polling threads are most of the work of an idle broker. */
 const SLACK = 16 * MILLISECOND;
-/** Virtual, from the start of the process on. */
+/** The virtual time that a JVM takes to start. */
 const STARTS_IN = MILLISECOND;
 
-const THRIFTY = [
-  // Fresh pages cost more than the collections that spare them.
+const LOW_COST_OPTIONS = [
+  // Touching new pages costs more than the extra collections of a small young generation.
   ...["-Xmn12m", "-XX:ArchiveRelocationMode=0"],
-  // A process lives for seconds: to compile it well takes longer than to run it.
+  // A process runs for only seconds, so thorough compilation and verification do not pay off.
   ...["-XX:-Inline", "-XX:-BytecodeVerificationRemote"],
 ];
 
 export interface Code extends Classes {
-  /** Options that say what is logged. */
+  /** The JVM options that configure logging. */
   readonly logging: readonly string[];
 }
 
-/** `words`: the main class, with options before it and arguments behind. */
+/** `words` is the command line: JVM options, the main class and its arguments. */
 type Options = Omit<JvmOptions, "hosts" | "startsIn"> & {
   readonly disk: RealDisk;
-  /** By so much its start takes longer. */
+  /** Extra startup time. */
   readonly delay?: Micros;
 };
 
@@ -37,7 +37,7 @@ export function kafkaJvm(world: World, code: Code, options: Options): Jvm {
       ...archiveOptions(code, folder),
       ...code.logging,
       HEAP,
-      ...THRIFTY,
+      ...LOW_COST_OPTIONS,
       "-cp",
       code.jars,
       ...words,

@@ -1,4 +1,4 @@
-/** Nothing outlives the program, not even when it is killed. */
+/** No child process outlives the program, even if the program is killed. */
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { existsSync, mkdtempSync } from "node:fs";

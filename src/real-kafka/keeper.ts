@@ -1,8 +1,10 @@
 /**
- * Ends what this program started, however the program itself ends: Ctrl-C, an error, `kill -9`.
+ * Ends this program's child processes however the program itself ends: Ctrl-C, an error or `kill
+ * -9`.
  *
- * A small shell holds the list of processes and waits for the end of its input, which comes when this
- * program closes the pipe or is gone. It then kills them and removes the folder that they worked in.
+ * A small shell holds the list of processes and waits for the end of its input, which comes when
+ * this program closes the pipe or exits. It then kills the processes and removes their working
+ * folder.
  */
 import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
@@ -18,18 +20,19 @@ export class Keeper {
   readonly #shell: ChildProcess;
   readonly #processes = new Set<number>();
 
-  /** `folder` is removed at the end; null: nothing is. */
+  /** `folder` is removed at the end, unless it is null. */
   constructor(folder: string | null) {
     this.#shell = spawn("sh", ["-c", SCRIPT, "keeper", folder ?? ""], {
       cwd: "/",
-      // A group of its own: Ctrl-C in a terminal goes to the whole group of a command.
+      // Use a separate process group, because Ctrl-C in a terminal signals the command's whole
+      // group.
       detached: true,
       stdio: ["pipe", "ignore", "ignore"],
     });
     this.#shell.stdin?.on("error", () => {});
   }
 
-  /** Takes a process into its care for as long as it lives. */
+  /** Tracks a process until it exits. */
   keep(child: ChildProcess): void {
     const { pid } = child;
     if (pid === undefined) return;
@@ -41,7 +44,7 @@ export class Keeper {
     });
   }
 
-  /** Ends all processes; done when they are gone. */
+  /** Kills all tracked processes and resolves when they have exited. */
   async close(): Promise<void> {
     if (this.#shell.exitCode !== null) return;
     const ended = once(this.#shell, "exit");

@@ -1,22 +1,25 @@
-/** What a trial of Kafka's own code cannot have, said before anything starts. */
+/** Rejects, before anything starts, the trials that real Kafka cannot run. */
 import type { Scenario } from "../scenario/scenario.ts";
 
-/** Something that the user can fix. */
+/** A problem that the user can fix. */
 export class CannotRunKafka extends Error {}
 
-/** Of a broker or controller, seen in trials of a few minutes; with what the machine itself should keep. */
+/**
+ * The memory of one broker or controller, measured in trials of a few minutes, and the reserve for
+ * the host.
+ */
 const MACHINE_BYTES = 250e6;
 const SPARE_BYTES = 500e6;
-/** Five brokers and five servers, as the swarm may draw them. */
+/** The largest cluster that the swarm generates: five brokers and five servers. */
 const LARGE_CLUSTER = 10;
 
-/** How many trials may run side by side, of so many that are wanted; one at least. */
+/** How many of the `wanted` trials fit in memory at once. The result is at least one. */
 export function clustersAtOnce(wanted: number, available = process.availableMemory()): number {
   const fit = Math.floor((available - SPARE_BYTES) / (LARGE_CLUSTER * MACHINE_BYTES));
   return Math.max(1, Math.min(wanted, fit));
 }
 
-/** Throws CannotRunKafka. */
+/** Throws CannotRunKafka if the scenario's cluster is not supported on this version. */
 export function refuseForReal({ cluster }: Scenario, version: string): void {
   const { brokers, zookeeper, controllers = 0, combined, voters = controllers } = cluster;
   if (zookeeper > 0 && !version.startsWith("3.")) {
@@ -24,26 +27,26 @@ export function refuseForReal({ cluster }: Scenario, version: string): void {
   }
   if (voters !== controllers) {
     throw new CannotRunKafka(
-      `cluster.voters: ${voters} of ${controllers} controllers: with Kafka's own code all of them vote`,
+      `cluster.voters: ${voters} of ${controllers} controllers: on real Kafka, all controllers must be voters`,
     );
   }
   if (combined === true) {
     throw new CannotRunKafka(
-      "cluster.combined: with Kafka's own code controllers have machines of their own: " +
+      "cluster.combined: on real Kafka, controllers need their own nodes. Use " +
         "--set cluster.combined=false",
     );
   }
   const fewer = `--set cluster.${zookeeper > 0 ? "zookeeper" : "controllers"}=1`;
-  refuseWithoutMemory(brokers + zookeeper + controllers, ` Fewer machines: ${fewer}`);
+  refuseWithoutMemory(brokers + zookeeper + controllers, ` To use fewer JVMs: ${fewer}`);
 }
 
-/** Throws CannotRunKafka. */
+/** Throws CannotRunKafka if the JVMs do not fit in memory. */
 export function refuseWithoutMemory(machines: number, advice = ""): void {
   const available = process.availableMemory();
   const needed = machines * MACHINE_BYTES + SPARE_BYTES;
   if (needed <= available) return;
   throw new CannotRunKafka(
-    `${machines} JVMs need ${gigabytes(needed)} of memory, and ${gigabytes(available)} are free.${advice}`,
+    `${machines} JVMs need ${gigabytes(needed)} of memory, but only ${gigabytes(available)} is free.${advice}`,
   );
 }
 

@@ -11,7 +11,7 @@ const first = join(folder, "00000000000000000000.log");
 
 afterAll(() => rmSync(folder, { recursive: true }));
 
-/** As a broker has it on its disk. */
+/** A batch as a broker stores it. */
 function batch(baseOffset: number, ...values: readonly string[]): Uint8Array {
   const records = values.map((value) => ({ timestamp: 1_000, key: null, value, headers: [] }));
   return writeBatches([stampBatch(newBatch({ records }), baseOffset, 3)]);
@@ -26,7 +26,7 @@ describe("a log in real files", () => {
     log.read();
   });
 
-  it("is read on from where it was left", () => {
+  it("continues reading where it stopped", () => {
     expect(log.endOffset).toBe(2);
     expect(log.read()).toBeNull();
     appendFileSync(first, batch(2, "c"));
@@ -35,7 +35,7 @@ describe("a log in real files", () => {
     expect(appended?.batch.records[0]).toMatchObject({ value: "c", timestamp: 1_000 });
   });
 
-  it("tells that it was cut, and has its former hash then", () => {
+  it("reports a truncation and returns to the earlier hash", () => {
     const { prefixHash } = log;
     const { length } = batch(0, "a", "b");
     appendFileSync(first, batch(2, "c"));
@@ -46,7 +46,7 @@ describe("a log in real files", () => {
     expect(log.prefixHash).toBe(prefixHash);
   });
 
-  it("tells from another log of the same length", () => {
+  it("detects different content of the same length", () => {
     appendFileSync(first, batch(2, "c"));
     log.read();
     truncateSync(first, batch(0, "a", "b").length);
@@ -56,7 +56,7 @@ describe("a log in real files", () => {
     expect(news?.appended[0]?.batch.records[0]?.value).toBe("d");
   });
 
-  it("tells that it was deleted, and begins anew", () => {
+  it("reports a deletion and starts over", () => {
     rmSync(first);
     expect(log.read()).toMatchObject({ isGone: true, cutFrom: 2 });
     writeFileSync(first, batch(0, "z"));
@@ -64,7 +64,7 @@ describe("a log in real files", () => {
     expect(log.endOffset).toBe(1);
   });
 
-  it("is another one where the broker keeps it from now on", () => {
+  it("follows the log to another folder", () => {
     const other = mkdtempSync(join(tmpdir(), "trial-log-"));
     log.moveTo(other);
     expect([log.read()?.isGone, log.endOffset]).toEqual([true, 0]);
@@ -94,18 +94,18 @@ describe("a log of several segments", () => {
   });
   afterEach(() => rmSync(at, { recursive: true }));
 
-  it("is cut only as far as segments have gone from its end", () => {
+  it("reports a truncation only for segments removed from the end", () => {
     rmSync(segment(2));
     expect(log.read()).toMatchObject({ cutFrom: 3, cutTo: 2, appended: [] });
   });
 
-  it("is not cut by retention, even of its active segment", () => {
+  it("does not treat retention as truncation, even of the active segment", () => {
     writeFileSync(segment(3), "");
     for (const base of [0, 1, 2]) rmSync(segment(base));
     expect([log.read(), log.startOffset, log.endOffset, log.cleaned()]).toEqual([null, 3, 3, []]);
   });
 
-  it("begins anew behind its end", () => {
+  it("restarts beyond its previous end", () => {
     writeFileSync(segment(9), "");
     for (const base of [0, 1, 2]) rmSync(segment(base));
     expect(log.read()).toMatchObject({ cutFrom: 3, cutTo: 9 });
@@ -116,7 +116,7 @@ describe("a log of several segments", () => {
     expect([log.findHoles(), log.findHoles()]).toEqual([[{ from: 1, to: 2 }], []]);
   });
 
-  it("tells once what the cleaner took, and tells it to a replica that copies the rest", () => {
+  it("reports compacted records once, also for a replica that copies the compacted log", () => {
     rmSync(segment(1));
     log.readAll();
     expect(log.cleaned()).toMatchObject([

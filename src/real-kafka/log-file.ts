@@ -1,6 +1,7 @@
 /**
- * Follows a log of real files: what is appended, cut off, lost or compacted away. Like the ghosts of the
- * checks it goes on knowing what retention and compaction have removed.
+ * Follows the files of a real log and reports what is appended, truncated, lost or compacted. Like
+ * the shadow state of the checks, it remembers the records that retention and compaction have
+ * removed.
  */
 import { closeSync, existsSync, openSync, readdirSync, readSync, statSync } from "node:fs";
 import { join } from "node:path";
@@ -9,40 +10,40 @@ import { behindRemoved, chainHash, type TracedBatch, traced } from "../model/pro
 import type { RecordBatch } from "../protocol/records.ts";
 import { readStoredBatches } from "./stored-batches.ts";
 
-/** A batch, with the running hash of the log before and behind it. */
+/** A batch, with the running hash of the log before and after it. */
 export interface Appended {
   readonly batch: TracedBatch;
   readonly before: number;
   readonly after: number;
 }
 
-export interface News {
-  /** There is no log any more. */
+export interface LogChanges {
+  /** Whether the log was deleted. */
   readonly isGone: boolean;
-  /** Where the log ended before it was cut; null: it was not. */
+  /** The log end offset before a truncation, or null if there was none. */
   readonly cutFrom: number | null;
-  /** Above `cutFrom` when the log begins anew there. */
+  /** Greater than `cutFrom` if the log restarts at a later offset. */
   readonly cutTo: number;
   readonly appended: readonly Appended[];
 }
 
 interface Known {
-  /** As it was first written. */
+  /** The batch as it was first written. */
   readonly batch: RecordBatch;
   readonly hash: number;
-  /** Places of the records that are left of it; null: not even the batch is. */
+  /** The positions of its remaining records, or null if the whole batch was removed. */
   kept: readonly number[] | null;
-  /** The same, when `cleaned` was asked last. */
+  /** The value of `kept` at the last call of `cleaned`. */
   told: readonly number[] | null;
 }
 
 interface Segment {
-  /** Offset that it is named after. */
+  /** The base offset, which is also the file name. */
   readonly base: number;
   readonly inode: number;
-  /** Bytes that have been read. */
+  /** How many bytes have been read. */
   length: number;
-  /** Where each batch ends: in the file, and in the log. */
+  /** The end of each batch, as a file position and as an offset. */
   readonly ends: { readonly at: number; readonly offset: number }[];
 }
 
@@ -55,10 +56,13 @@ export class LogFile {
   #known: Known[] = [];
   #firstBase = 0;
   #endOffset = 0;
-  /** Base offsets of segments that were begun since it was read. */
+  /** The base offsets of the segments that were rolled since the last read. */
   #rolled: number[] = [];
 
-  /** `peers`: other replicas, which know what compaction had taken from the batches that this one copies. */
+  /**
+   * `peers` returns the other replicas. They know the original contents of compacted batches that
+   * this one copies.
+   */
   constructor(folder: string, peers: () => readonly LogFile[] = () => []) {
     this.#folder = folder;
     this.#peers = peers;
@@ -68,7 +72,7 @@ export class LogFile {
     return this.#endOffset;
   }
 
-  /** Of the first segment, when all were read last. */
+  /** The base offset of the first segment, as of the last `readAll`. */
   get startOffset(): number {
     return this.#firstBase;
   }
@@ -77,24 +81,30 @@ export class LogFile {
     return this.#known.at(-1)?.hash ?? FIRST_HASH;
   }
 
-  /** Where the log ends in the first so many bytes of a file; null: that is not its active segment. */
+  /**
+   * The log end offset within the first `length` bytes of a file, or null if that file is not the
+   * active segment.
+   */
   endAt(inode: number, length: number): number | null {
     if (inode !== this.#active?.inode) return null;
     return this.#active.ends.findLast(({ at }) => at <= length)?.offset ?? this.#active.base;
   }
 
-  /** Its broker keeps it there from now on. */
+  /** Follows the log to another folder. */
   moveTo(folder: string): void {
     this.#folder = folder;
   }
 
-  /** A new segment begins at an offset: behind what was compacted, that need not be the end of the last. */
+  /**
+   * Records a new segment. After compaction, its base offset may be beyond the end of the previous
+   * one.
+   */
   rolled(base: number): void {
     this.#rolled.push(base);
   }
 
-  /** What has changed at its end since it was asked last; null: nothing. */
-  read(): News | null {
+  /** Returns the changes at the end of the log since the last call, or null if there are none. */
+  read(): LogChanges | null {
     const active = this.#active;
     const file = active && statSync(this.#pathOf(active.base), { throwIfNoEntry: false });
     if (!file || file.ino !== active.inode || file.size < active.length) return this.readAll();
@@ -107,8 +117,8 @@ export class LogFile {
     return appended.length === 0 ? null : { isGone: false, cutFrom: null, cutTo, appended };
   }
 
-  /** The same, after a look at all segments. */
-  readAll(): News | null {
+  /** Like `read`, but examines all segments. */
+  readAll(): LogChanges | null {
     const before = this.#endOffset;
     const bases = segmentsIn(this.#folder);
     if (bases.length === 0) return this.#gone();
@@ -117,10 +127,10 @@ export class LogFile {
     const end = Math.max(bases.at(-1) as number, ...found.slice(-1).map(endOf));
     const known = new Map(this.#known.map((one) => [one.batch.baseOffset, one]));
     const other = found.find((batch) => !isSame(known.get(batch.baseOffset)?.batch, batch));
-    // A follower that retention has overtaken begins anew.
-    const isAnew = this.#firstBase > before;
-    const cutTo = isAnew ? this.#firstBase : Math.min(before, end, other?.baseOffset ?? end);
-    this.#known = isAnew ? [] : this.#known.filter(({ batch }) => endOf(batch) <= cutTo);
+    // A follower that has fallen behind the leader's log start offset restarts its log there.
+    const hasRestarted = this.#firstBase > before;
+    const cutTo = hasRestarted ? this.#firstBase : Math.min(before, end, other?.baseOffset ?? end);
+    this.#known = hasRestarted ? [] : this.#known.filter(({ batch }) => endOf(batch) <= cutTo);
     this.#endOffset = cutTo;
     const left = new Map(found.map((batch) => [batch.baseOffset, keptOf(batch)]));
     for (const one of this.#stored) one.kept = left.get(one.batch.baseOffset) ?? null;
@@ -130,7 +140,10 @@ export class LogFile {
     return { isGone: false, cutFrom: cutTo === before ? null : before, cutTo, appended };
   }
 
-  /** What has gone from its middle since this was asked last, taken for the cleaner's work. */
+  /**
+   * Returns the records that have disappeared from the middle of the log since the last call,
+   * attributing them to compaction.
+   */
   cleaned(): LogCleaned["removed"] {
     return this.#stored.flatMap((one) => {
       const { batch, kept, told } = one;
@@ -145,7 +158,7 @@ export class LogFile {
     });
   }
 
-  /** Reads all, and takes whatever batches are missing now in its middle for lost. */
+  /** Reads all segments and reports the batches that are newly missing from the middle as lost. */
   findHoles(): { from: number; to: number }[] {
     const had = new Set(this.#known.filter(({ kept }) => kept !== null));
     this.readAll();
@@ -160,12 +173,12 @@ export class LogFile {
     return holes;
   }
 
-  /** Without what retention has deleted. */
+  /** The batches that retention has not deleted. */
   get #stored(): Known[] {
     return this.#known.filter(({ batch }) => batch.baseOffset >= this.#firstBase);
   }
 
-  #gone(): News | null {
+  #gone(): LogChanges | null {
     if (this.#active === null) return null;
     const cutFrom = this.#endOffset;
     this.#active = null;
@@ -220,7 +233,10 @@ export class LogFile {
     this.#endOffset = endOf(batch);
   }
 
-  /** All from the end of this log up to a batch, as the first peer that has this batch once had it. */
+  /**
+   * The original batches from the end of this log up to `stored`, taken from the first peer that
+   * has it.
+   */
   #originals(stored: RecordBatch): RecordBatch[] {
     for (const peer of this.#peers()) {
       const batches = peer.#known
@@ -242,7 +258,7 @@ function keptOf({ cleaned, records }: RecordBatch): readonly number[] {
   return cleaned?.kept ?? records.map((_, position) => position);
 }
 
-/** The cleaner writes batches anew, with another checksum. */
+/** The cleaner rewrites batches, so their checksums cannot be compared. */
 function isSame(original: RecordBatch | undefined, stored: RecordBatch): boolean {
   return (
     original?.baseOffset === stored.baseOffset &&
@@ -251,7 +267,7 @@ function isSame(original: RecordBatch | undefined, stored: RecordBatch): boolean
   );
 }
 
-/** Base offsets, ascending. */
+/** The base offsets of the segments, in ascending order. */
 function segmentsIn(folder: string): number[] {
   if (!existsSync(folder)) return [];
   const names = readdirSync(folder).filter((name) => /^\d{20}\.log$/.test(name));

@@ -2,7 +2,7 @@ import { expect, it } from "vitest";
 import { bytesToText } from "../protocol/bytes.ts";
 import { readControlRecord, readMetadataRecord } from "./metadata-records.ts";
 
-/** Values as a controller of Kafka 4.4.0 wrote them. */
+/** The values were written by a Kafka 4.4.0 controller. */
 function record(base64: string) {
   const value = bytesToText(Buffer.from(base64, "base64"));
   return { timestamp: 0, key: "\0\0\0\u0002", value, headers: [] };
@@ -35,7 +35,7 @@ it.each([
   expect(readMetadataRecord(record(value))).toMatchObject(expected);
 });
 
-it("knows who leads the quorum", () => {
+it("reads the quorum leader from a control record", () => {
   const leads = { type: "LeaderChange", leaderId: 3001, voters: [3001] };
   expect(readControlRecord(record("AAAAAAu5AgAAC7kAAgAAC7kAAA=="), [3001])).toEqual(leads);
 });

@@ -1,6 +1,6 @@
 /**
- * Records of Kafka's metadata log, byte for byte, as the view of the cluster knows them. What it has no use
- * for, such as quotas, stands as a record that says nothing, so that offsets count.
+ * Decodes the records of Kafka's metadata log for the cluster view. Records that the view does not
+ * use, such as quotas, become no-ops so that offsets stay correct.
  */
 import type { MetadataRecord } from "../model/protocol/metadata-records.ts";
 import { textToBytes } from "../protocol/bytes.ts";
@@ -101,7 +101,7 @@ const partitionChange = kind(
   }),
 );
 
-/** By the number that Kafka gives a kind of record. */
+/** The decoders, by Kafka's record type. */
 const KINDS: { readonly [key: number]: Kind } = {
   0: registerBroker,
   1: kind(ofBroker, (record) => ({ type: "BrokerRegistrationChange", ...record, fenced: true })),
@@ -154,7 +154,7 @@ export function readMetadataRecord({ value }: Record): MetadataRecord {
 
 const LEADER_CHANGE = 2;
 
-/** Of a control batch. `voters`: who votes, as configured. */
+/** Decodes a record of a control batch. `voters` are the configured voters. */
 export function readControlRecord(
   { key, value }: Record,
   voters: readonly number[],

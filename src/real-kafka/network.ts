@@ -1,4 +1,4 @@
-/** The network as a server's JVM sees it: Kafka's messages one by one, and plain TCP at all other ports. */
+/** The network of a server's JVM: separate messages on Kafka's ports, and plain TCP on all others. */
 import { addressOfNode, type JvmNetwork, tcpOf } from "../apps/jvm/index.ts";
 import type { ProcessContext, World } from "../sim/index.ts";
 import { CLIENT_PORT, CONTROLLER_PORT } from "./broker-settings.ts";
@@ -8,11 +8,11 @@ const KAFKA_PORTS = [CLIENT_PORT, CONTROLLER_PORT];
 const FIRST_PORT = 30_000;
 
 export interface KafkaNetwork extends JvmNetwork {
-  /** Address and port of the next connection that comes from a node. */
+  /** The address and port of the next connection from a node. */
   peer(node: number): string;
 }
 
-/** `heard` is told of what the process asks in Kafka's protocol, and of the answers. */
+/** `heard` is called for each Kafka request that the process sends, and for each response. */
 export function kafkaNetwork(
   world: World,
   context: ProcessContext,

@@ -1,4 +1,7 @@
-/** Produce 13 of Kafka 4.1, as far as a history asks: the model's brokers do not offer it. */
+/**
+ * The fields of Produce v13 (Kafka 4.1) that the history needs. The model's brokers do not offer
+ * this version.
+ */
 import { api } from "../protocol/api.ts";
 import { array, blob, int16, int32, int64, string, struct, uuid } from "../protocol/schema.ts";
 

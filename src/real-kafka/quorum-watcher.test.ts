@@ -14,7 +14,7 @@ afterAll(() => rmSync(root, { recursive: true }));
 
 const NO_OP = bytesToText(Uint8Array.of(1, 20, 0, 0));
 
-/** Controllers as their files and lines tell of them. */
+/** Fake controllers that consist of files and log lines. */
 function quorumOf(count: number) {
   const world = new World({ seed: "1" });
   const view = new QuorumView(world.observers);
@@ -22,16 +22,20 @@ function quorumOf(count: number) {
   const voters = Array.from({ length: count }, (_, id) => {
     return { id, name: `ctl${id}`, log: join(folder, String(id)) };
   });
-  const quorum = new QuorumWatcher(world, voters, { before() {}, after() {}, lifeOf: String });
+  const quorum = new QuorumWatcher(world, voters, {
+    before() {},
+    after() {},
+    incarnationName: String,
+  });
   const controllers = voters.map(({ id, log }) => {
     const watcher = quorum.watcher(id);
     const file = join(log, "00000000000000000000.log");
     mkdirSync(log);
     appendFileSync(file, "");
     const says = (role: string, epoch: number) =>
-      watcher.said(`[RaftManager id=${id}] Completed transition to ${role}(epoch=${epoch})`);
+      watcher.logged(`[RaftManager id=${id}] Completed transition to ${role}(epoch=${epoch})`);
     const start = () => {
-      watcher.began({ node: id } as ProcessContext);
+      watcher.started({ node: id } as ProcessContext);
       says("Unattached", 0);
     };
     start();
@@ -39,7 +43,7 @@ function quorumOf(count: number) {
       const records = [{ timestamp: epoch, key: null, value: NO_OP, headers: [] }];
       appendFileSync(file, writeBatches([stampBatch(newBatch({ records }), offset, epoch)]));
       const { ino, size } = statSync(file);
-      watcher.turned();
+      watcher.turnEnded();
       watcher.synced?.(ino, size);
       return size;
     };
@@ -49,7 +53,7 @@ function quorumOf(count: number) {
   return { view, committed, of: (id: number) => controllers[id] as (typeof controllers)[number] };
 }
 
-test("a voter with other records at the same offsets makes no majority", () => {
+test("a voter with different records at the same offsets does not count toward a majority", () => {
   const { committed, of } = quorumOf(3);
   of(0).says("Leader", 1);
   for (const id of [0, 1, 2]) of(id).write(0, 1);
@@ -61,7 +65,7 @@ test("a voter with other records at the same offsets makes no majority", () => {
   expect(committed()).toEqual(["0/1", "1/2"]);
 });
 
-test("what the only voter lacks when it starts is lost, and something else takes its place", () => {
+test("records that the only voter lacks after a restart are lost and replaced", () => {
   const { view, committed, of } = quorumOf(1);
   of(0).says("Leader", 1);
   const safe = of(0).write(0, 1);

@@ -1,6 +1,6 @@
 /**
- * States what real controllers do in the words of the model, so that the view knows their cluster: roles
- * from their log lines, metadata from their files. What a majority has is committed.
+ * Emits the model's observations for real KRaft controllers. Roles come from their log output, and
+ * metadata from their files. A record is committed once a majority has it.
  */
 
 import type { QuorumObservation, QuorumRole } from "../model/kafka/quorum/observations.ts";
@@ -22,9 +22,9 @@ interface Voter {
   node: number;
   role: QuorumRole;
   epoch: number;
-  /** False until its process has recovered its log, and taken a role. */
+  /** False until its process has recovered its log and taken a role. */
   isLoaded: boolean;
-  /** What it has on its disk for certain. */
+  /** The offset up to which its log has been synced. */
   flushed: number;
   readonly log: MetadataBatch[];
 }
@@ -35,11 +35,14 @@ const RESIGNED = /\[QuorumController id=(\d+)\] Renouncing the leadership/i;
 const NOBODY = -1;
 
 interface Hooks {
-  /** Metadata are committed: before anybody hears of it, and when all have. */
+  /** Called for each metadata commit, before and after the observers see it. */
   before(): void;
   after(batches: readonly MetadataBatch[]): void;
-  /** The name of a broker's process: checks tell by it whose registration is committed. */
-  lifeOf(incarnationId: string): string;
+  /**
+   * The model's name for a broker incarnation. The checks use it to match a registration to a
+   * process.
+   */
+  incarnationName(incarnationId: string): string;
 }
 
 export class QuorumWatcher {
@@ -71,18 +74,18 @@ export class QuorumWatcher {
   watcher(id: number): Watcher {
     const voter = this.#voters.find((one) => one.id === id) as Voter;
     return {
-      began: (context) => {
+      started: (context) => {
         voter.node = context.node;
         voter.isLoaded = false;
         voter.role = "unattached";
       },
-      said: (line) => this.#said(voter, line),
-      turned: () => this.#read(voter),
+      logged: (line) => this.#logged(voter, line),
+      turnEnded: () => this.#read(voter),
       synced: (inode, length) => this.#synced(voter, inode, length),
     };
   }
 
-  /** A sync of a controller's disk is done. */
+  /** Called when a sync of a controller's disk completes. */
   #synced(voter: Voter, inode: number, length: number): void {
     const { id } = voter;
     this.#read(voter);
@@ -97,7 +100,7 @@ export class QuorumWatcher {
     this.#world.observe(observation, node);
   }
 
-  #said(voter: Voter, line: string): void {
+  #logged(voter: Voter, line: string): void {
     const said = readBrokerLine(line);
     if (said?.kind === "rolls") voter.file.rolled(said.offset);
     const [, id, role = "", rest = ""] = TRANSITION.exec(line) ?? [];
@@ -140,7 +143,7 @@ export class QuorumWatcher {
     }
   }
 
-  /** What is missing now is lost, not cut off. */
+  /** Records that are missing after recovery were lost, not truncated. */
   #load(voter: Voter): void {
     const { id: controller, file } = voter;
     const { cutTo = file.endOffset, appended = [] } = file.readAll() ?? {};
@@ -179,7 +182,10 @@ export class QuorumWatcher {
     this.#state(voter, { kind: "MetadataAppended", controller, batches, epoch });
   }
 
-  /** Controllers write what they decide about the same time as one batch: here it is apart again. */
+  /**
+   * A controller writes concurrent decisions as one batch. This splits the batch into one per
+   * decision.
+   */
   #batchesOf({ batch, after }: Appended): MetadataBatch[] {
     const voters = this.#voters.map(({ id }) => id);
     const epoch = batch.partitionLeaderEpoch;
@@ -204,7 +210,7 @@ export class QuorumWatcher {
 
   #named(record: MetadataRecord): MetadataRecord {
     if (record.type !== "RegisterBroker") return record;
-    return { ...record, incarnationId: this.#hooks.lifeOf(record.incarnationId) };
+    return { ...record, incarnationId: this.#hooks.incarnationName(record.incarnationId) };
   }
 
   #commit(): void {
@@ -216,16 +222,16 @@ export class QuorumWatcher {
       );
     if (leader === null) return;
     const ends = this.#voters.map((voter) => copiedIn(leader.epoch, voter)).sort((a, b) => b - a);
-    // Who votes alone counts what is written before it is safe (KafkaRaftClient.flushLeaderLog).
+    // A single voter counts its writes before they are synced (KafkaRaftClient.flushLeaderLog).
     const copied =
       ends.length === 1 ? leader.file.endOffset : (ends[Math.floor(ends.length / 2)] ?? 0);
     const end = Math.min(copied, leader.file.endOffset);
     const last = leader.log.findLast(({ baseOffset }) => baseOffset < end);
-    // Of earlier epochs nothing is committed before something of this one is.
+    // Records of earlier epochs are committed only together with a record of the current epoch.
     if (last === undefined || last.epoch < leader.epoch) return;
     const committed = this.#committed;
     if (leader.epoch < (committed.at(-1)?.epoch ?? 0)) return;
-    // Where disks have lost what was committed, something else takes its place.
+    // If disks have lost committed records, new ones replace them.
     const agreed = committed.findLastIndex(({ prefixHash }, i) => {
       return leader.log[i]?.prefixHash === prefixHash;
     });
@@ -254,12 +260,15 @@ function endOfLog(batches: readonly MetadataBatch[]): number {
   return last === undefined ? 0 : endOfBatch(last);
 }
 
-/** How much of that epoch's log it has safely: a log that ends in another epoch may differ. */
+/**
+ * How much of the log of `epoch` a voter has synced. A log that ends in another epoch may diverge,
+ * so it counts as 0.
+ */
 function copiedIn(epoch: number, { log, flushed }: Voter): number {
   return log.findLast(({ baseOffset }) => baseOffset < flushed)?.epoch === epoch ? flushed : 0;
 }
 
-/** One decision changes a partition once. */
+/** A single decision changes each partition at most once. */
 function changesAgain(record: MetadataRecord, decision: readonly MetadataRecord[] = []): boolean {
   if (record.type !== "PartitionChange") return false;
   const { topicId, partitionId } = record;
@@ -268,13 +277,13 @@ function changesAgain(record: MetadataRecord, decision: readonly MetadataRecord[
   });
 }
 
-/** A broker comes before its partitions are given to it ... */
+/** Unfencing starts a decision, because a broker is unfenced before it is given partitions. */
 function begins(record: MetadataRecord): boolean {
   const unfences = record.type === "BrokerRegistrationChange" && record.fenced === false;
   return unfences || record.type === "RegisterBroker" || record.type === "Topic";
 }
 
-/** ... and goes after they are taken away. */
+/** Fencing ends a decision, because a broker is fenced after its partitions are taken away. */
 function fences(record: MetadataRecord): boolean {
   return record.type === "BrokerRegistrationChange" && record.fenced === true;
 }

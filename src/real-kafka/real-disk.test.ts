@@ -19,7 +19,7 @@ afterEach(() => {
   for (const folder of folders.splice(0)) rmSync(folder, { recursive: true });
 });
 
-/** A machine whose disk holds one file of ten bytes. */
+/** A node whose disk holds one file of ten bytes. */
 function machine() {
   const home = mkdtempSync(join(tmpdir(), "trial-disk-"));
   folders.push(home);
@@ -44,8 +44,8 @@ function machine() {
   return { world, node, disk, file, process: process as unknown as ProcessContext };
 }
 
-describe("files of a JVM's machine", () => {
-  it("keep what was synced when the power fails, and nothing else", () => {
+describe("the disk of a JVM", () => {
+  it("keeps only synced data after a power loss", () => {
     const { world, node, disk, file } = machine();
     disk.unsynced = "lost";
     disk.tearing = false;
@@ -60,14 +60,14 @@ describe("files of a JVM's machine", () => {
     expect(readFileSync(file, "utf8")).toBe("0123456789synced");
   });
 
-  it("keep all of it when a process is killed", () => {
+  it("keeps all data when the process is killed", () => {
     const { world, node, file } = machine();
     appendFileSync(file, "more");
     world.kill(node);
     expect(readFileSync(file, "utf8")).toBe("0123456789more");
   });
 
-  it("lose what a disk only said to have synced", () => {
+  it("loses data that the disk falsely reported as synced", () => {
     const { world, node, disk, file } = machine();
     disk.unsynced = "lost";
     disk.tearing = false;
@@ -79,7 +79,7 @@ describe("files of a JVM's machine", () => {
     expect(statSync(file).size).toBe(10);
   });
 
-  it("tell a process once that the disk is full", () => {
+  it("notifies the process once that the disk is full", () => {
     const { disk } = machine();
     disk.news();
     disk.full = true;

@@ -1,8 +1,9 @@
 /**
- * The disk of a machine on which a JVM runs: real files in a folder, under the faults of a simulated disk.
- * After a loss of power a file has what was synced, and of the rest as much as the fault says.
+ * The disk of a node that runs a JVM: real files in a folder, subject to the faults of a simulated
+ * disk. After a power loss, a file keeps its synced data, and the fault decides about the rest.
  *
- * Names are as safe as in a file system with a journal: a file that was renamed or deleted stays so.
+ * Directory operations are durable, as in a journaling file system: a rename or deletion is never
+ * undone.
  */
 import {
   closeSync,
@@ -21,10 +22,13 @@ import { join, relative } from "node:path";
 import type { DiskOfJvm } from "../apps/jvm/index.ts";
 import { Disk, type PowerLoss, type ProcessContext, type RandomStream } from "../sim/index.ts";
 
-/** What a disk writes at once, in whatever order. */
+/** The unit of atomic writes. Pages may reach the disk in any order. */
 const PAGE = 4096;
 const HEALTHY = "-";
-/** Beside the disk: second names of files, as the agent gives them, so that no new file gets their inodes. */
+/**
+ * A folder next to the disk in which the agent keeps hard links to files, so that their inodes are
+ * not reused.
+ */
 export const INODES = "inodes";
 
 interface File {
@@ -33,7 +37,7 @@ interface File {
   readonly length: number;
 }
 
-/** Kafka maps its indexes into memory, and makes them anew after an unclean end. */
+/** Kafka memory-maps its indexes and rebuilds them after an unclean shutdown. */
 export function isIndex(path: string): boolean {
   return path.endsWith("index");
 }
@@ -41,16 +45,16 @@ export function isIndex(path: string): boolean {
 export class RealDisk extends Disk implements DiskOfJvm {
   readonly #folder: string;
   readonly #isMapped: (path: string) => boolean;
-  /** Length that is safe, by inode. */
+  /** The synced length of each file, by inode. */
   readonly #safe = new Map<number, number>();
   #context: ProcessContext | null = null;
   #reported = HEALTHY;
-  /** Called when so much of a file is said to be safe. */
+  /** Called when the disk reports a file as synced up to `length`. */
   onSynced: (inode: number, length: number) => void = () => {};
 
   /**
-   * What is in the folder now is safe. `isMapped`: files that are written by way of the memory, and kept
-   * whole.
+   * The folder's current contents count as synced. `isMapped` selects memory-mapped files, which
+   * never lose data.
    */
   constructor(folder: string, isMapped: (path: string) => boolean = () => false) {
     super();
@@ -59,7 +63,7 @@ export class RealDisk extends Disk implements DiskOfJvm {
     this.writeBack();
   }
 
-  /** A process begins, which has to be told. */
+  /** Called when a process starts, so that it is notified of the disk's condition. */
   begin(context: ProcessContext): void {
     this.#context = context;
     this.#reported = `0 ${HEALTHY}`;
@@ -119,7 +123,7 @@ export class RealDisk extends Disk implements DiskOfJvm {
       const drawn = safe + random.below(length - safe + 1);
       const kept = this.unsynced === "random" ? drawn : this.unsynced === "kept" ? length : safe;
       const torn = kept < length && random.chance(tearPerMille, 1000);
-      // What is not torn ends where something that was written at once ended.
+      // Unless it is torn, the file ends at the boundary of a write.
       const left = torn ? Math.max(kept, safe + 1) : Math.max(safe, wholeBatches(path, kept));
       if (left < length) truncateSync(path, left);
       if (torn) losePage(path, safe, left, random);
@@ -131,7 +135,7 @@ export class RealDisk extends Disk implements DiskOfJvm {
     return losses;
   }
 
-  /** Turns a bit of one file; its path, null if there is none. */
+  /** Flips a bit in one file. Returns its path, or null if there is no file. */
   override rot(random: RandomStream, prefix: string): string | null {
     const below = join(this.#folder, prefix);
     const files = this.#files().filter(({ path, length }) => {
@@ -161,7 +165,10 @@ export class RealDisk extends Disk implements DiskOfJvm {
 
 const BATCH_OVERHEAD = 12;
 
-/** Of a log, the end of the last batch up to a length; other files are written whole. */
+/**
+ * For a log segment, the end of the last complete batch within `kept`. Other files are written as a
+ * whole.
+ */
 function wholeBatches(path: string, kept: number): number {
   if (!path.endsWith(".log")) return kept < statSync(path).size ? 0 : kept;
   const header = Buffer.alloc(BATCH_OVERHEAD);
@@ -176,9 +183,7 @@ function wholeBatches(path: string, kept: number): number {
   return at;
 }
 
-/**
- * Pages reach the disk in any order: one of those that were on their way may be missing before later ones.
- */
+/** Pages reach the disk in any order, so an unsynced page may be missing while later ones survive. */
 function losePage(path: string, safe: number, length: number, random: RandomStream): void {
   const first = Math.ceil(safe / PAGE);
   const whole = Math.floor(length / PAGE) - first;

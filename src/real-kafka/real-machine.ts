@@ -1,6 +1,6 @@
 /**
- * One machine of a cluster of real brokers: its JVM in the simulated network, its files, and who looks at
- * what its process says and stores.
+ * One node of a real Kafka cluster: its JVM in the simulated network, its files, and a watcher of
+ * both.
  */
 import { existsSync, mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -9,42 +9,42 @@ import { KAFKA_SERVICE } from "../model/protocol/service.ts";
 import type { Micros, Process, ProcessContext, World } from "../sim/index.ts";
 import { CLIENT_PORT } from "./broker-settings.ts";
 import type { Message } from "./broker-traffic.ts";
-import { type Answered, ClientConnection, type Listener } from "./client-connection.ts";
+import { ClientConnection, type Listener, type ResponseListener } from "./client-connection.ts";
 import type { Installation } from "./installation.ts";
 import { kafkaJvm } from "./kafka-jvm.ts";
 import { kafkaNetwork } from "./network.ts";
 import { isIndex, RealDisk } from "./real-disk.ts";
 
-/** What looks at a machine while it runs. */
+/** Observes a node while it runs. */
 export interface Watcher {
-  /** A process begins. */
-  began(context: ProcessContext): void;
-  /** A line of its log. */
-  said(line: string): void;
-  /** It stands still, and its files with it. */
-  turned(): void;
-  /** So much of a file is said to be safe. */
+  /** A process has started. */
+  started(context: ProcessContext): void;
+  /** The process has logged a line. */
+  logged(line: string): void;
+  /** The process has finished a turn and is idle, so its files are stable. */
+  turnEnded(): void;
+  /** The disk has reported a file as synced up to `length`. */
   readonly synced?: (inode: number, length: number) => void;
-  /** One of the trial's own clients gets an answer. */
-  readonly answered?: Answered;
-  /** It asks another machine, or gets an answer. */
+  /** The broker has responded to one of the built-in clients. */
+  readonly responded?: ResponseListener;
+  /** The process has sent a request to another node or received a response. */
   readonly heard?: (message: Message) => void;
 }
 
 export interface MachineSpec {
   readonly world: World;
-  /** Kept over the lives of its processes; `disk` in it holds the files. */
+  /** Persists across incarnations. Its subfolder `disk` holds the files. */
   readonly folder: string;
   readonly installation: Installation;
-  /** Its main class, with options before it. */
+  /** The JVM options and the main class. */
   readonly main: readonly string[];
-  /** Its first process begins to run no sooner. */
+  /** The earliest time at which its first process runs. */
   readonly bootsAt: Micros;
-  /** Formats the disk, which is new. */
+  /** Formats a new disk. */
   readonly prepare: () => void;
-  /** `server.properties`, written anew at each start. */
+  /** The contents of `server.properties`, which is rewritten at each start. */
   readonly properties: () => string;
-  /** Of new topics, as this broker takes them. */
+  /** Translates a new topic's settings for this broker. */
   readonly topicSettings: Listener["topicSettings"];
   readonly watcher: Watcher;
   readonly exited: (code: number, reason: string | null) => void;
@@ -69,32 +69,32 @@ export class RealMachine {
       this.disk.writeBack();
     }
     writeFileSync(join(folder, "disk", "server.properties"), properties());
-    watcher.began(context);
+    watcher.started(context);
     return kafkaJvm(world, installation, {
       context,
       folder,
       delay: Math.max(0, this.#spec.bootsAt - world.now),
       words: [...this.#spec.main, "./server.properties"],
       network: networkOf(world, context, watcher, topicSettings),
-      printed: (text) => watcher.said(text),
+      printed: (text) => watcher.logged(text),
       exited: (code, reason) => {
         context.exit();
         exited(code, reason);
       },
       disk: this.disk,
-      turned: () => watcher.turned(),
+      turnEnded: () => watcher.turnEnded(),
     });
   }
 }
 
-/** Other JVMs speak to it, and the trial's own clients, to the port of clients. */
+/** The node accepts connections from other JVMs and, on the client port, from the built-in clients. */
 function networkOf(
   world: World,
   context: ProcessContext,
-  { answered = () => {}, heard }: Watcher,
+  { responded = () => {}, heard }: Watcher,
   topicSettings: Listener["topicSettings"],
 ): JvmNetwork {
-  const listener: Listener = { answered, topicSettings };
+  const listener: Listener = { responded, topicSettings };
   const network = kafkaNetwork(world, context, heard);
   return {
     connect: network.connect,

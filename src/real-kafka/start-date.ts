@@ -1,2 +1,2 @@
-/** What wall clocks show when a world of Kafka's own code begins: it goes by dates, and 0 means none. */
+/** The wall clock at the start of a run on real Kafka, which treats a timestamp of 0 as missing. */
 export const START_DATE = Date.UTC(2026, 0, 1);

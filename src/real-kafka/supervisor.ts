@@ -1,14 +1,17 @@
 /**
- * Starts a process again that has ended by itself. It waits longer after each start that fails, as
- * supervisors do, and each start costs seconds of CPU time.
+ * Restarts a process that has exited on its own. Like a real supervisor, it backs off after each
+ * failed start, which also saves seconds of CPU time per attempt.
  */
 import { type Micros, SECOND, type SimNode, type World } from "../sim/index.ts";
 
-/** Seconds. A broker's starts fail for as long as its last session at ZooKeeper lasts, 18 s. */
+/**
+ * In seconds. A broker fails to start until its previous ZooKeeper session expires, which takes 18
+ * s.
+ */
 const PAUSES = [1, 2, 4, 4, 4, 4, 8, 16, 32];
-/** A process that ends sooner has failed to start. */
+/** A process that exits sooner than this has failed to start. */
 const STARTED = 4 * SECOND;
-/** Of a JVM that has stopped in good order after SIGTERM. */
+/** The exit code of a JVM after a graceful shutdown on SIGTERM. */
 export const STOPPED = 143;
 
 export class Supervisor {
@@ -19,7 +22,7 @@ export class Supervisor {
     this.#world = world;
   }
 
-  /** Returns how many of its restarts in a row have failed. */
+  /** Returns the number of consecutive failed restarts. */
   restart(node: SimNode): number {
     const world = this.#world;
     const last = this.#restarts.get(node);
@@ -28,7 +31,7 @@ export class Supervisor {
     this.#restarts.set(node, { at, failed });
     const { incarnation } = node;
     world.at(at, () => {
-      // What a fault has ended meanwhile stays down.
+      // A node that a fault has taken down in the meantime stays down.
       if (node.powered && node.incarnation === incarnation) world.start(node);
     });
     return failed;

@@ -1,17 +1,17 @@
-/** A folder for the files of a world's machines that does not outlive this program. */
+/** A temporary folder for the nodes' files. It does not outlive this program. */
 import { spawn } from "node:child_process";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 
-/** Empties its folder once nobody holds its other end any more, also after `kill -9`. */
-const WHEN_ALONE = 'read -r _; sleep 1; rm -rf "$0"';
+/** Removes the folder when its input closes, which also happens after `kill -9` of this program. */
+const CLEANUP_SCRIPT = 'read -r _; sleep 1; rm -rf "$0"';
 
 /** Call `remove` when the world is closed. */
 export function temporaryFolder(): { readonly path: string; readonly remove: () => void } {
   const path = mkdtempSync(join(tmpdir(), "trial-kafka-"));
-  const guard = spawn("sh", ["-c", WHEN_ALONE, path], {
-    // Signals of the terminal are not for it.
+  const guard = spawn("sh", ["-c", CLEANUP_SCRIPT, path], {
+    // It must not receive the terminal's signals.
     detached: true,
     stdio: ["pipe", "ignore", "ignore"],
   });

@@ -1,28 +1,28 @@
-/** One replica on a real broker: states what becomes of its log, in the words of the model. */
+/** One replica on a real broker. It emits the model's observations for the changes to its log. */
 import type { KafkaObservation, LogStartMoved } from "../model/kafka/observations.ts";
 import type { PartitionView } from "../observe/state/cluster-view.ts";
 import type { Role } from "./broker-lines.ts";
-import type { Appended, LogFile, News } from "./log-file.ts";
+import type { Appended, LogChanges, LogFile } from "./log-file.ts";
 
 export class WatchedReplica {
   readonly place: { readonly broker: number; readonly topic: string; readonly partition: number };
   readonly view: PartitionView;
   readonly file: LogFile;
-  /** Known of what it has led. */
+  /** Known only once the replica has been a leader. */
   topicId = "";
   leads = false;
   leaderEpoch = -1;
-  /** As it knows them while it leads. */
+  /** The partition epoch and the ISR, as the broker knows them while it leads. */
   partitionEpoch = -1;
   isr: readonly number[] = [];
-  /** False until its process has given it a role: it recovers its log. */
+  /** False while the process recovers the log, until it assigns the replica a role. */
   loaded = false;
-  /** Whether its disk may have lost something since it was loaded. */
-  isShaken = false;
-  /** Whether more than the end of its active segment may have changed since it was read. */
+  /** Whether the disk may have lost data since the log was loaded. */
+  mayHaveLostData = false;
+  /** Whether anything but the end of the active segment may have changed since the last read. */
   isChanged = false;
   #logStartOffset = 0;
-  /** What was committed at its last cleaning; null: that has been told. */
+  /** The high watermark at the last compaction, or null once that compaction has been reported. */
   #cleanedBelow: number | null = null;
   readonly #state: (observation: KafkaObservation) => void;
 
@@ -42,7 +42,7 @@ export class WatchedReplica {
     return this.view.replicas[this.place.broker]?.highWatermark ?? 0;
   }
 
-  /** Whether anything has changed. */
+  /** Returns whether the log has changed. */
   read(): boolean {
     if (!this.loaded) return false;
     const news = this.isChanged ? this.file.readAll() : this.file.read();
@@ -51,17 +51,17 @@ export class WatchedReplica {
     return news !== null;
   }
 
-  /** Its process has ended, perhaps in the middle of a turn. */
+  /** Called when the process has ended, possibly in the middle of a turn. */
   unload(): void {
-    if (!this.isShaken) this.read();
+    if (!this.mayHaveLostData) this.read();
     this.loaded = false;
     this.leads = false;
     this.#logStartOffset = 0;
   }
 
   /**
-   * `folder`: where its log is now. Files are read when the turn is over: this returns what a leader has
-   * written since, which is still to be told.
+   * `folder` is the log's current location. Files are read at the end of a turn, so this returns
+   * the batches that a new leader has already appended, which the caller must report.
    */
   takeRole(role: Role, leads: boolean, folder: string): readonly Appended[] {
     const news = this.loaded ? this.file.readAll() : null;
@@ -83,16 +83,19 @@ export class WatchedReplica {
     if (this.loaded) this.#state({ kind: "LogStartMoved", ...this.place, logStartOffset, reason });
   }
 
-  /** The cleaner has done a round. */
+  /** Called when the cleaner has finished a pass. */
   cleaned(): void {
     this.isChanged = true;
     this.read();
     this.#cleanedBelow = Math.min(this.file.endOffset, this.view.newestLeader?.highWatermark ?? 0);
-    this.tellCleaned();
+    this.reportCleaned();
   }
 
-  /** The cleaner is judged by the high watermark, and only a leader's is known: so this may come late. */
-  tellCleaned(): void {
+  /**
+   * Compaction is checked against the high watermark, which is known only on a leader, so the
+   * report may be late.
+   */
+  reportCleaned(): void {
     if (this.#cleanedBelow === null || !this.leads || this.highWatermark < this.#cleanedBelow)
       return;
     this.#cleanedBelow = null;
@@ -103,10 +106,10 @@ export class WatchedReplica {
   #load({ highWatermark }: Role, folder: string): void {
     const { file } = this;
     file.moveTo(folder);
-    const holes = this.isShaken ? file.findHoles() : [];
-    if (!this.isShaken) file.readAll();
+    const holes = this.mayHaveLostData ? file.findHoles() : [];
+    if (!this.mayHaveLostData) file.readAll();
     this.loaded = true;
-    this.isShaken = false;
+    this.mayHaveLostData = false;
     const { endOffset: logEndOffset, prefixHash } = file;
     this.#logStartOffset = Math.min(Math.max(this.#logStartOffset, file.startOffset), logEndOffset);
     this.#state({
@@ -121,7 +124,7 @@ export class WatchedReplica {
     });
   }
 
-  #tell({ isGone, cutFrom, cutTo, appended }: News): void {
+  #tell({ isGone, cutFrom, cutTo, appended }: LogChanges): void {
     const { place, leaderEpoch } = this;
     if (isGone) {
       this.unload();
@@ -129,18 +132,18 @@ export class WatchedReplica {
       return;
     }
     if (cutFrom !== null) {
-      const isAnew = cutTo > cutFrom || cutTo < this.#logStartOffset;
+      const hasRestarted = cutTo > cutFrom || cutTo < this.#logStartOffset;
       this.#state({
         kind: "LogTruncated",
         ...place,
         from: cutFrom,
         to: cutTo,
-        highWatermark: isAnew ? cutTo : Math.min(cutTo, this.highWatermark),
+        highWatermark: hasRestarted ? cutTo : Math.min(cutTo, this.highWatermark),
         prefixHash: appended[0]?.before ?? this.file.prefixHash,
         leaderEpoch,
-        reason: isAnew ? "reset" : "divergence",
+        reason: hasRestarted ? "reset" : "divergence",
       });
-      if (isAnew) this.startAt(cutTo, "truncation");
+      if (hasRestarted) this.startAt(cutTo, "truncation");
     }
     this.appended(appended);
   }

@@ -3,7 +3,10 @@ import { makeZxid, type Txn } from "../model/zookeeper/txn.ts";
 import { registeredByEnsemble } from "../observe/state/registrations.ts";
 import { decodeTxn, readTxnLog } from "./zookeeper-log.ts";
 
-/** From a log of ZooKeeper 3.8.4 under Kafka 3.9.2: a session begins, a topic gets settings, a session ends. */
+/**
+ * A log of ZooKeeper 3.8.4 under Kafka 3.9.2: a session opens, a topic is configured, and a session
+ * closes.
+ */
 const FILE = Buffer.from(
   "WktMRwAAAAIAAAAAAAAAAAAAAACs4gpbAAAAMAIAAAABQwAAAAAAAAAAAAEAAAABAAABm3baqaX////2AABGUAAAAAIA" +
     "AAAAUcbWYEIAAAAAlFgk2wAAAJsCAAAAAUMAAAAAAE4AAAABAAAAPwAAAZt22qwJAAAAAQAAABUvY29uZmlnL3RvcGlj" +
@@ -13,7 +16,7 @@ const FILE = Buffer.from(
   "base64",
 );
 
-test("transactions are read in the words of the model", () => {
+test("transactions are decoded into the model's types", () => {
   const entries = readTxnLog(FILE);
   expect(entries[0]?.zxid).toBe(makeZxid(1, 1));
   const txns = entries.map(decodeTxn);
@@ -27,7 +30,7 @@ test("transactions are read in the words of the model", () => {
   expect(registeredByEnsemble(registration, 7)).toEqual([{ broker: 3, brokerEpoch: 7 }]);
 });
 
-test("an entry that a loss of power has torn is none", () => {
+test("an entry that a power loss has torn is ignored", () => {
   expect(readTxnLog(FILE.subarray(0, -1))).toHaveLength(2);
   expect(readTxnLog(Buffer.concat([FILE, Buffer.alloc(100)]))).toHaveLength(3);
 });

@@ -1,4 +1,4 @@
-/** The transaction logs of Apache ZooKeeper's servers, in the words of the model. */
+/** Decodes the transaction logs of real ZooKeeper servers into the model's types. */
 import { makeZxid, type Txn, type ZkCode } from "../model/zookeeper/txn.ts";
 import { Reader } from "../protocol/reader.ts";
 
@@ -13,7 +13,7 @@ const FILE_HEADER = 16;
 /** A checksum and a length. */
 const ENTRY_HEADER = 12;
 const END_OF_ENTRY = 0x42;
-/** Behind the session and its own number of the request. */
+/** The zxid follows the session id and the client's request number. */
 const ZXID_AT = 12;
 const TYPE_AT = 28;
 
@@ -30,7 +30,7 @@ const OP = {
   closeSession: -11,
 };
 
-/** The entries of a file, as far as they are whole. */
+/** Returns the complete entries of a file. */
 export function readTxnLog(file: Buffer): LoggedTxn[] {
   const entries: LoggedTxn[] = [];
   for (let at = FILE_HEADER; at + ENTRY_HEADER < file.length; ) {
@@ -45,7 +45,8 @@ export function readTxnLog(file: Buffer): LoggedTxn[] {
 }
 
 export function decodeTxn({ bytes }: LoggedTxn): Txn {
-  // An id has 64 bits: the server, the time of its start, and a counter. The years go, so that it is exact.
+  // A session id has 64 bits: the server id, its start time and a counter. The top bits of the time
+  // are dropped, so that the id is an exact JavaScript number.
   const session = (bytes[0] as number) * 2 ** 48 + Buffer.from(bytes).readUIntBE(2, 6);
   const reader = new Reader(bytes, TYPE_AT);
   return readBody(reader.int32(), reader, session);
@@ -62,7 +63,7 @@ function readBody(type: number, reader: Reader, session: number): Txn {
     case OP.create:
     case OP.create2: {
       const [path, data] = [text(), text()];
-      // Who may do what with it.
+      // Skip the ACL.
       list(() => [reader.int32(), text(), text()]);
       const ephemeralOwner = reader.int8() === 0 ? 0 : session;
       return { type: "create", path, data, ephemeralOwner, parentCversion: reader.int32() };
@@ -72,7 +73,7 @@ function readBody(type: number, reader: Reader, session: number): Txn {
     case OP.setData:
       return { type: "setData", path: text(), data: text(), version: reader.int32() };
     case OP.check:
-      // The log has the version that a write would have given it.
+      // The log stores the version that a write would have produced.
       return { type: "check", path: text(), version: reader.int32() - 1 };
     case OP.multi: {
       const part = () => readBody(reader.int32(), new Reader(reader.take(reader.int32())), session);
@@ -82,7 +83,7 @@ function readBody(type: number, reader: Reader, session: number): Txn {
     case OP.error:
       return { type: "error", code: reader.int32() as ZkCode };
     default:
-      // Such as a change of permissions: it leaves the data of all znodes as they are.
+      // Other transactions, such as ACL changes, do not change any znode's data.
       return { type: "multi", txns: [] };
   }
 }

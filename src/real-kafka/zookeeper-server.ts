@@ -1,13 +1,16 @@
-/** How a server of Apache ZooKeeper is started: Kafka up to 3.9 brings its jars. */
+/** How to start a real ZooKeeper server. Kafka includes its jars up to 3.9. */
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { type ZooKeeperConfig, zooKeeperConfig } from "../model/zookeeper/config.ts";
 
 const PORTS = { clients: 2181, quorum: 2888, election: 3888 };
-/** On its disk. */
+/** The data folder, relative to the node's disk. */
 export const ZOOKEEPER_DATA = "data";
 
-/** Options and main class. A log that is padded ahead would hide how much of it was synced. */
+/**
+ * The JVM options and the main class. Preallocation is off, because it would hide how much of a log
+ * was synced.
+ */
 export const ZOOKEEPER_MAIN = [
   "-Dzookeeper.preAllocSize=0",
   "-Dzookeeper.admin.enableServer=false",
@@ -15,12 +18,12 @@ export const ZOOKEEPER_MAIN = [
   "org.apache.zookeeper.server.quorum.QuorumPeerMain",
 ] as const;
 
-/** `zookeeper.connect` of brokers. */
+/** The brokers' `zookeeper.connect`. */
 export function connectString(servers: readonly string[]): string {
   return servers.map((server) => `${server}:${PORTS.clients}`).join(",");
 }
 
-/** `zoo.cfg`, the same for all of `servers`: `zk1`, `zk2` and so on. */
+/** The contents of `zoo.cfg`, which is the same for all `servers` (`zk1`, `zk2` and so on). */
 export function zooKeeperSettings(
   servers: readonly string[],
   own: Partial<ZooKeeperConfig>,
@@ -43,7 +46,7 @@ export function zooKeeperSettings(
   };
 }
 
-/** All that a new disk needs. */
+/** Writes `myid`, the only file that a new disk needs. */
 export function writeServerId(disk: string, id: number): void {
   mkdirSync(join(disk, ZOOKEEPER_DATA), { recursive: true });
   writeFileSync(join(disk, ZOOKEEPER_DATA, "myid"), String(id));

@@ -1,4 +1,7 @@
-/** The words of a command: positions and `key=value` options, each asked for and checked. */
+/**
+ * Parses a command's positional arguments and `key=value` options, and rejects those that the
+ * command does not read.
+ */
 
 import { ClusterError } from "../cluster/cluster.ts";
 import { type Micros, parseDuration } from "../sim/index.ts";
@@ -9,7 +12,7 @@ export class StoryError extends ClusterError {
   override name = "StoryError";
 }
 
-/** `"no such x."` with the nearest known word, or all of them. */
+/** An error for an unknown name. It suggests the closest known name, or lists them all. */
 export function noSuch(what: string, word: string, known: readonly string[]): StoryError {
   const near = nearest(word, known);
   const hint = near === null ? `Known: ${known.join(", ")}.` : `Did you mean "${near}"?`;
@@ -32,14 +35,14 @@ export class Arguments {
     }
   }
 
-  /** Takes the next word. Throws StoryError when there is none. */
+  /** Consumes the next word. Throws StoryError if there is none. */
   word(what: string): string {
     const word = this.#words.shift();
     if (word === undefined) throw new StoryError(`${this.command}: expected ${what}`);
     return word;
   }
 
-  /** Takes the next word if there is one. */
+  /** Consumes the next word, if there is one. */
   maybeWord(): string | null {
     return this.#words.shift() ?? null;
   }
@@ -54,14 +57,14 @@ export class Arguments {
     return this.#words.join(" ");
   }
 
-  /** Takes the next word if it is this one. */
+  /** Consumes the next word if it equals `word`. */
   flag(word: string): boolean {
     if (this.#words[0] !== word) return false;
     this.#words.shift();
     return true;
   }
 
-  /** Takes all words that are left. */
+  /** Consumes all remaining words. */
   rest(): string[] {
     return this.#words.splice(0);
   }
@@ -97,7 +100,7 @@ export class Arguments {
     return text === null ? fallback : readDuration(text);
   }
 
-  /** Options that nobody has asked for, as configuration: numbers and booleans read as such. */
+  /** Reads all remaining options as settings. Each value gets the type of its default in `known`. */
   configuration(known: { readonly [key: string]: unknown }): { [key: string]: unknown } {
     const config: { [key: string]: unknown } = {};
     for (const [key, text] of this.#options) {
@@ -111,7 +114,7 @@ export class Arguments {
     return config;
   }
 
-  /** Throws StoryError if something was not asked for. */
+  /** Throws StoryError if an argument was not consumed. */
   finish(): void {
     const [word] = this.#words;
     if (word !== undefined) throw new StoryError(`${this.command}: unexpected argument "${word}"`);
@@ -121,14 +124,14 @@ export class Arguments {
   }
 }
 
-/** Throws StoryError. */
+/** Throws StoryError if the text is not a duration. */
 export function readDuration(text: string): Micros {
   const micros = parseDuration(text);
   if (micros === null) throw new StoryError(`expected a duration such as 500ms, not "${text}"`);
   return micros;
 }
 
-/** At spaces that are not within parentheses: `leader(orders-0)` and `some(2, brokers)` are one. */
+/** Splits at spaces outside parentheses, so `some(2, brokers)` is one word. */
 function splitWords(text: string): string[] {
   const words: string[] = [];
   let depth = 0;

@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { runStory } from "./story.ts";
 
-/** A follower is taken away, which raises the leader epoch; the leader stays. */
+/** Removing a follower bumps the leader epoch without changing the leader. */
 function readAgain(cluster: string): readonly string[] {
   const topics = ["__transaction_state", "__consumer_offsets"];
   const { text } = runStory(
@@ -19,7 +19,7 @@ function readAgain(cluster: string): readonly string[] {
   return text.split("\n").filter((line) => line.includes(" loads "));
 }
 
-it("a coordinator of transactions reads its partition anew in each epoch of KRaft [MET-8, REP-22]", () => {
+it("with KRaft, a transaction coordinator reloads its partition in each leader epoch [MET-8, REP-22]", () => {
   expect(readAgain("controllers=1")).toEqual(["b1 loads __transaction_state-0 in epoch 1"]);
   expect(readAgain("zookeeper=1")).toEqual([]);
 });

@@ -1,20 +1,18 @@
 /**
- * The form of a story file: prose, and blocks of commands with what they print.
+ * The story file format: commentary, and blocks of commands with their expected output.
  *
- *     A paragraph of prose that says what to look at.
+ *     A paragraph that explains what to look for.
  *
- *     produce orders a b
- *     show orders
+ *     produce orders a
  *     ----
- *     a -> offset 0
- *     ...
+ *     a: offset 0
  *
- * A paragraph is commands if a line `----` ends it; what follows up to the next empty line is what the
- * commands print. Everything else is prose. Within commands, `#` begins a comment line. (The form is
- * that of etcd raft's datadriven tests, with prose instead of comments.)
+ * A paragraph that ends with the line `----` holds commands, and the lines up to the next empty
+ * line are their output. Everything else is commentary. Among commands, a line that starts with `#`
+ * is a comment. The format follows the data-driven tests of etcd/raft.
  */
 
-/** Ends the commands of a block and begins what they print. */
+/** Separates the commands of a block from their output. */
 export const DIVIDER = "----";
 
 export interface StoryCommand {
@@ -25,7 +23,7 @@ export interface StoryCommand {
 
 export interface StoryBlock {
   readonly kind: "commands";
-  /** Lines above the divider as they stand. */
+  /** The lines above the divider, including comments. */
   readonly lines: readonly string[];
   readonly commands: readonly StoryCommand[];
   readonly expected: readonly string[];
@@ -40,7 +38,7 @@ export interface StoryProse {
 
 export type StoryPart = StoryBlock | StoryProse;
 
-/** Parts in order; `formatStory` puts them together again. */
+/** Splits a story into its parts. `formatStory` is the inverse. */
 export function parseStory(text: string): StoryPart[] {
   const lines = text.replace(/\n+$/, "").split("\n");
   const parts: StoryPart[] = [];
@@ -73,7 +71,7 @@ export function parseStory(text: string): StoryPart[] {
   return parts;
 }
 
-/** The file with `outputs`, one list of lines for each block of commands, in order. */
+/** Formats a story with new `outputs`, one list of lines per command block. */
 export function formatStory(
   parts: readonly StoryPart[],
   outputs: readonly (readonly string[])[],
@@ -96,7 +94,7 @@ export function splitCommand(text: string) {
   return { cluster, command, createsCluster: false };
 }
 
-/** The first line of prose: what the story is about. */
+/** The first line of commentary. */
 export function storyTitle(parts: readonly StoryPart[]): string {
   for (const part of parts) if (part.kind === "prose") return part.lines[0] as string;
   return "";

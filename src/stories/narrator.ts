@@ -1,6 +1,6 @@
 /**
- * Tells what happens, one short line per state change, without times: a story stays true when a
- * message takes a little longer.
+ * Describes events for `telling`, in one short line per state change. The lines have no timestamps,
+ * so a story still passes if a message takes slightly longer.
  */
 import type { ClientObservation } from "../model/clients/observations.ts";
 import type { KafkaObservation } from "../model/kafka/observations.ts";
@@ -13,7 +13,7 @@ import { type Arguments, noSuch } from "./arguments.ts";
 
 type Fact = KafkaObservation | ZooKeeperObservation | ClientObservation | NodeObservation;
 
-/** What can be told, by the word that asks for it. */
+/** The observation kinds that each word after `telling` selects. */
 const TOPICS = {
   leaders: ["BecameLeader", "BecameFollower"],
   isr: ["IsrProposed", "IsrCommitted"],
@@ -59,7 +59,7 @@ export class Narrator {
 
   #observed(fact: Fact, node: number): void {
     if (fact.kind === "ZkApplied") {
-      // Each server applies each transaction: told once.
+      // Every server applies every transaction. Only the first is reported.
       if (fact.index <= this.#applied) return;
       this.#applied = fact.index;
     }
@@ -74,7 +74,7 @@ function kindsOf(topic: string): readonly string[] {
   throw noSuch("event type", topic, Object.keys(TOPICS));
 }
 
-/** null: not worth a line. */
+/** Returns null for an event that is not worth a line. */
 function describeEvent(fact: Fact): string | null {
   switch (fact.kind) {
     case "BecameLeader":

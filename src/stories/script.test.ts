@@ -1,8 +1,8 @@
-/** A story as commands for one cluster of one version. */
+/** Turning a story into a script for one cluster of one version. */
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
-import { isToldIn, rehearse } from "./script.ts";
+import { runScript, supportsMode } from "./script.ts";
 
 const STORY = `cluster old: brokers=0 feature.hwGatedByMinIsr=false
 cluster new: brokers=0
@@ -15,12 +15,12 @@ new: show znode /new
 
 const PLAIN = { features: {}, mode: "zookeeper" } as const;
 
-function texts(features: Parameters<typeof rehearse>[1]["features"]): string[] {
-  return rehearse(STORY, { ...PLAIN, features }).map(({ text }) => text);
+function texts(features: Parameters<typeof runScript>[1]["features"]): string[] {
+  return runScript(STORY, { ...PLAIN, features }).map(({ text }) => text);
 }
 
 describe("a story for one cluster", () => {
-  it("takes the cluster of the version, without what only the simulator can tell", () => {
+  it("selects the cluster that matches the version and drops `telling`", () => {
     expect(texts({})).toEqual(["cluster brokers=0", "run 1s", "show znode /new"]);
     expect(texts({ "feature.hwGatedByMinIsr": false })).toEqual([
       "cluster brokers=0 feature.hwGatedByMinIsr=false feature.hwGatedByMinIsr=false",
@@ -29,16 +29,16 @@ describe("a story for one cluster", () => {
     ]);
   });
 
-  it("has what each command prints, and why one is left to the model", () => {
-    const [cluster, run, show] = rehearse(STORY, PLAIN);
+  it("records each command's output, and why a command is model-only", () => {
+    const [cluster, run, show] = runScript(STORY, PLAIN);
     expect(cluster).toMatchObject({ line: 2, printed: ["3 ZooKeeper servers"], modelOnly: null });
     expect(run).toMatchObject({ printed: [] });
     expect(show).toMatchObject({ line: 6, printed: ["no such znode"], modelOnly: "why" });
   });
 
-  it("has controllers of KRaft in the place of ZooKeeper servers", () => {
+  it("replaces ZooKeeper servers with KRaft controllers", () => {
     const story = "cluster brokers=1 zookeeper=2\ncut b1 from zookeeper\n----\n";
-    const steps = rehearse(story, { features: {}, mode: "kraft" });
+    const steps = runScript(story, { features: {}, mode: "kraft" });
     expect(steps.map(({ text }) => text)).toEqual([
       "cluster brokers=1 controllers=2",
       "cut b1 from controllers",
@@ -51,23 +51,25 @@ describe("a story for one cluster", () => {
     ["cluster brokers=3 controllers=3\n----\n", ["kraft"]],
     ["cluster\nshow znode /controller\n----\n", ["zookeeper"]],
     ["cluster old:\nold: delay LeaderAndIsr.request to=b2\n----\n", ["zookeeper"]],
-  ])("%j is told in %j", (story, modes) => {
-    const reported = (["zookeeper", "kraft"] as const).filter((mode) => isToldIn(story, mode));
+  ])("%j supports %j", (story, modes) => {
+    const reported = (["zookeeper", "kraft"] as const).filter((mode) => supportsMode(story, mode));
     expect(reported).toEqual(modes);
   });
 
-  it("every shipped story that is not about ZooKeeper itself comes to its end in KRaft mode", () => {
+  it("every shipped story that does not depend on ZooKeeper runs to its end in KRaft mode", () => {
     const folder = join(import.meta.dirname, "..", "..", "scenarios", "stories");
     const texts = readdirSync(folder).map((name) => readFileSync(join(folder, name), "utf8"));
-    const reported = texts.filter((text) => isToldIn(text, "kraft") && isToldIn(text, "zookeeper"));
-    for (const text of reported) rehearse(text, { features: {}, mode: "kraft" });
+    const reported = texts.filter(
+      (text) => supportsMode(text, "kraft") && supportsMode(text, "zookeeper"),
+    );
+    for (const text of reported) runScript(text, { features: {}, mode: "kraft" });
     expect(reported.length).toBeGreaterThan(40);
   });
 
-  it("says so when no cluster is of the version", () => {
+  it("fails if no cluster matches the version", () => {
     const story = "cluster brokers=0 feature.truncation=hw\n----\n";
-    expect(() => rehearse(story, PLAIN)).toThrow(
-      "none of its clusters is of this version of Kafka",
+    expect(() => runScript(story, PLAIN)).toThrow(
+      "none of its clusters matches this Kafka version",
     );
   });
 });

@@ -1,8 +1,8 @@
 /**
- * A story as one list of commands for one cluster, each with what the simulator prints: what another
- * cluster can be asked to do, and be measured by.
+ * Turns a story into a script: the commands for one cluster, each with the model's output. `trial
+ * compare` runs the script on real Kafka and compares the output.
  *
- * A comment line `# only in the model: why` above a command says that a real cluster cannot do it.
+ * The comment `# only in the model: why` above a command skips that command on real Kafka.
  */
 import { inKRaftWords } from "../faults/kraft-words.ts";
 import { BROKER_DEFAULTS, type BrokerConfigKey } from "../model/kafka/config.ts";
@@ -21,59 +21,59 @@ export interface ScriptStep {
 
 type Features = { readonly [key: string]: boolean | string };
 
-/** Which version of Kafka a story is to be about, and whether ZooKeeper or KRaft keeps its metadata. */
+/** The Kafka version and the metadata mode to run a story with. */
 export interface Setting {
   readonly features: Features;
-  /** The switches of its producers. */
+  /** The feature switches of its producers. */
   readonly producer?: Features;
   readonly mode: Mode;
 }
 
-/** What only ZooKeeper has, or a controller that sends brokers requests. */
-const OF_ZOOKEEPER = [
+/** Commands that need ZooKeeper, or a controller that sends requests to brokers. */
+const NEEDS_ZOOKEEPER = [
   /^(zk|session|leader-and-isr|stop-replica) /,
   /^(show|wait) (znode|zookeeper|controller|zk-leader|no-zk-leader)\b/,
   /\b(LeaderAndIsr|UpdateMetadata|StopReplica)\./,
 ];
 
 /**
- * Whether a story can be told with that control plane: one of KRaft has none of ZooKeeper's words. A line
- * `# only with ZooKeeper: why` says that it would end otherwise.
+ * Whether a story can run in a metadata mode. The comment `# only with ZooKeeper: why` excludes
+ * KRaft for a story that would end differently there.
  */
-export function isToldIn(text: string, mode: Mode): boolean {
+export function supportsMode(text: string, mode: Mode): boolean {
   const commands = commandsOf(text).map((command) => splitCommand(command.text).command);
   const isKRaft = commands.some((command) => /^cluster\b.* controllers=[1-9]/.test(command));
   if (mode === "zookeeper") return !isKRaft;
   if (/^\s*# only with ZooKeeper: /m.test(text)) return false;
-  return isKRaft || !commands.some((command) => OF_ZOOKEEPER.some((one) => one.test(command)));
+  return isKRaft || !commands.some((command) => NEEDS_ZOOKEEPER.some((one) => one.test(command)));
 }
 
-/** What goes otherwise with a single controller. */
-const OF_ONE_SERVER = /\b(zk|ctl|controller\b)|^(kill|stop|pause|wipe|power-off) .*zookeeper/;
+/** Commands that would behave differently with a single controller. */
+const NEEDS_QUORUM = /\b(zk|ctl|controller\b)|^(kill|stop|pause|wipe|power-off) .*zookeeper/;
 const MODEL_ONLY = /^\s*# only in the model: (.+)$/;
 
 /**
- * Runs a story in the simulator with the switches of one version of Kafka, and the bug that it has, as
- * `variant`; one of ZooKeeper also with controllers of KRaft. Of several clusters side by side it takes the one of this version. Throws StoryError,
- * with the line.
+ * Runs a story on the model of one Kafka version, with its feature switches and, as `variant`, its
+ * known bug. A ZooKeeper story can be translated to KRaft. Of several clusters, only the one that
+ * matches the version runs. Throws StoryError.
  */
-export function rehearse(text: string, { features, producer = {}, mode }: Setting): ScriptStep[] {
+export function runScript(text: string, { features, producer = {}, mode }: Setting): ScriptStep[] {
   const lines = text.split("\n");
   const commands = commandsOf(text);
-  const actor = clusterOf(text, features);
-  if (actor === null) throw new StoryError("none of its clusters is of this version of Kafka");
-  // Each real one costs as much as a broker.
-  const controllers = commands.some(({ text }) => OF_ONE_SERVER.test(text)) ? 3 : 1;
+  const selected = clusterOf(text, features);
+  if (selected === null) throw new StoryError("none of its clusters matches this Kafka version");
+  // Use one controller where possible, because a real one costs as much as a broker.
+  const controllers = commands.some(({ text }) => NEEDS_QUORUM.test(text)) ? 3 : 1;
   const interpreter = new Interpreter();
   const steps: ScriptStep[] = [];
   for (const { line, text: written } of commands) {
     let { cluster, command, createsCluster } = splitCommand(written);
     // The declared findings are those of the story's own clusters, and real Kafka reports none.
-    if ((cluster !== "" && cluster !== actor) || command === "findings") continue;
+    if ((cluster !== "" && cluster !== selected) || command === "findings") continue;
     if (createsCluster) command = `${inMode(command, mode, controllers)}${optionsOf(features)}`;
     else if (mode === "kraft") command = inKRaftWords(command).replace(/\bzk(?=\d)/g, "ctl");
     if (command.startsWith("producer ")) command += optionsOf(producer);
-    // What happens meanwhile only the simulator can tell.
+    // Only the model can narrate events.
     command = command.replace(/ telling \S+/, "");
     const printed = interpreter.run({ line, text: command });
     const modelOnly = MODEL_ONLY.exec(lines[line - 2] ?? "")?.[1] ?? null;
@@ -88,7 +88,10 @@ function optionsOf(features: Features): string {
     .join("");
 }
 
-/** The options of `cluster`, with as many controllers as it names ZooKeeper servers, or else `controllers`. */
+/**
+ * Translates `cluster` to KRaft, with one controller per ZooKeeper server that it names, or else
+ * `controllers`.
+ */
 function inMode(options: string, mode: Mode, controllers: number): string {
   if (mode === "zookeeper" || / controllers=/.test(options)) return options;
   const servers = / zookeeper=(\d+)/.exec(options)?.[1] ?? controllers;
@@ -100,8 +103,8 @@ function commandsOf(text: string): StoryCommand[] {
 }
 
 /**
- * The name of the cluster whose own switches are nearest to this version's; empty for the only one, null where
- * none is of this version.
+ * The name of the cluster whose switches match this version most specifically. It is empty if the
+ * story has only one cluster, and null if none matches.
  */
 export function clusterOf(story: string, features: Features): string | null {
   const clusters = commandsOf(story).flatMap(({ text }) => {

@@ -2,10 +2,10 @@ import { describe, expect, it } from "vitest";
 import { formatStory, parseStory, storyTitle } from "./format.ts";
 import { runStory } from "./story.ts";
 
-describe("the form of a story", () => {
+describe("the story format", () => {
   const text = "Title.\nmore\n\nrun 1s\n# why\nshow log x\n----\nout 1\nout 2\n\nEnd.\n";
 
-  it("tells prose from commands, and finds lines", () => {
+  it("separates commentary from commands and records line numbers", () => {
     const [title, block, end] = parseStory(text);
     expect(title).toEqual({ kind: "prose", lines: ["Title.", "more"] });
     expect(block).toMatchObject({
@@ -20,13 +20,13 @@ describe("the form of a story", () => {
     expect(storyTitle(parseStory(text))).toBe("Title.");
   });
 
-  it("is written as it was read", () => {
+  it("round-trips through parsing and formatting", () => {
     expect(formatStory(parseStory(text), [["out 1", "out 2"]])).toBe(text);
   });
 });
 
 describe("running a story", () => {
-  it("prints what happened, and tells where that differs from the file", () => {
+  it("reports where the output differs from the file", () => {
     const text = "cluster brokers=0\n----\nwrong\n";
     const { differences, text: reported } = runStory(text);
     expect(differences).toEqual([{ line: 3, expected: ["wrong"], got: ["3 ZooKeeper servers"] }]);
@@ -61,7 +61,7 @@ describe("running a story", () => {
     expect(() => runStory(`cluster brokers=0\n${command}\n----\n`)).toThrow(message);
   });
 
-  it("wants a cluster first, and known settings", () => {
+  it("requires a cluster first and rejects unknown settings", () => {
     expect(() => runStory("run 1s\n----\n")).toThrow('line 1: the first command must be "cluster"');
     expect(() => runStory("cluster min.insync.replica=2\n----\n")).toThrow(
       'no setting "min.insync.replica". Did you mean "min.insync.replicas"?',

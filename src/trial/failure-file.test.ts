@@ -1,4 +1,4 @@
-/** The failure file of a real trial goes out as text and comes back the same. */
+/** A failure file survives formatting and parsing. */
 import { describe, expect, test } from "vitest";
 import { resolveScenario } from "../scenario/scenario.ts";
 import { parseScenarioFile } from "../scenario/scenario-file.ts";
@@ -22,7 +22,7 @@ describe("round trip", () => {
   const file = failureFile(result, TOOL);
   const again = parseFailureFile(formatFailureFile(file), "failure.json");
 
-  test("text and back: equal", () => {
+  test("parsing the text gives an equal file", () => {
     expect(again).toEqual(JSON.parse(JSON.stringify(file)));
   });
 
@@ -32,7 +32,7 @@ describe("round trip", () => {
     ]);
   });
 
-  test("a run of the recorded plan is the same to the last event", () => {
+  test("replaying the recorded plan gives the same fingerprint", () => {
     const { scenario: resolved, drawn, plan, seed } = again;
     const replayed = runTrial({ scenario: { scenario: resolved, drawn }, seed, plan });
     expect(replayed.fingerprint).toBe(result.fingerprint);

@@ -1,8 +1,9 @@
 /**
- * The portable file of one trial: everything that is needed to run it again, and what came out.
+ * The portable record of one trial: its result, and everything needed to run it again.
  *
- * Holds the resolved scenario and the recorded plan, so that a replay depends neither on the scenario
- * file nor on the nemesis. Text in, text out: where files live is the business of the caller.
+ * It holds the resolved scenario and the recorded fault plan, so a replay needs neither the
+ * scenario file nor the nemesis. This module only converts to and from text. The caller does the
+ * I/O.
  */
 import { z } from "zod";
 import type { FaultPlan } from "../faults/plan.ts";
@@ -20,12 +21,12 @@ import type { OutsideFinding, ReportedFinding, TrialResult, Verdict } from "./re
 
 export const FAILURE_FORMAT = "kafka-trial failure";
 export const FAILURE_FORMAT_VERSION = 1;
-/** With what clients from outside sent. */
+/** The format version of files that include the input of external clients. */
 const WITH_INPUTS = 2;
 
 export interface ToolVersion {
   readonly version: string;
-  /** Commit that the tool was built from, or `unknown`. */
+  /** The commit that the tool was built from, or `unknown`. */
   readonly build: string;
 }
 
@@ -43,17 +44,17 @@ export interface FailureFile {
   readonly violations: readonly ReportedFinding[];
   /** `withKind` restores the fields that follow from the name of the waiver. */
   readonly outside: readonly Omit<OutsideFinding, "kind" | "reason" | "bug">[];
-  /** `--set` of the original run; already in the scenario. */
+  /** The `--set` options of the original run. The scenario already includes them. */
   readonly overrides: readonly Override[];
   readonly drawn: readonly Drawn[];
-  /** The faults as they happened: names and absolute times. */
+  /** The faults that were injected, with node names and absolute times. */
   readonly plan: FaultPlan;
   readonly scenario: Scenario;
-  /** Of clients from outside: only in version 2. */
+  /** What external clients sent. Only format version 2 has it. */
   readonly inputs?: readonly OutsideInput[];
-  /** What wall clocks showed at the beginning, in milliseconds since 1970; absent: 0. */
+  /** The wall clock at the start, in milliseconds since 1970. The default is 0. */
   readonly startDate?: number;
-  /** Kafka's own code on which it ran: a release, or the folder of its jars; absent: the model. */
+  /** The real Kafka that it ran on: a release, or the folder of its jars. Absent for the model. */
   readonly real?: string;
   /** The directory that the scenario's relative file paths start from. Absent if it names no files. */
   readonly directory?: string;
@@ -72,11 +73,14 @@ const hexBytes = z
   });
 
 const DIGITS = Array.from("0123456789abcdef", (digit) => digit.charCodeAt(0));
-/** Of a digit: the letters follow the digits at a distance. */
+/** The value of a lowercase hex digit, given its character code. */
 const ofDigit = (code: number) => (code < 58 ? code - 48 : code - 87);
 const CHUNK = 4_096;
 
-/** In chunks: a text that grows by a digit at a time takes fifty times its length in memory. */
+/**
+ * Works in chunks, because a string that grows by one digit at a time uses fifty times its length
+ * in memory.
+ */
 function toHex(bytes: Uint8Array): string {
   let text = "";
   for (let at = 0; at < bytes.length; at += CHUNK) {
@@ -135,7 +139,7 @@ const schema = z.strictObject({
         ...findingShape,
         clause: z.string(),
         because: z.string(),
-        // Files of older versions have none.
+        // Files of the first release have no waiver name.
         waiver: z.string().default(""),
       }),
     ),
@@ -204,7 +208,7 @@ export function formatFailureFile(file: FailureFile): string {
   return [...failureFileParts(file)].join("");
 }
 
-/** The text in parts: what clients sent may be more than one text can hold. */
+/** Yields the text in parts, because the clients' input may exceed the maximum string length. */
 export function* failureFileParts({ inputs, ...file }: FailureFile): Generator<string> {
   const text = JSON.stringify(file, null, 2);
   if (inputs === undefined) {
@@ -219,7 +223,7 @@ export function* failureFileParts({ inputs, ...file }: FailureFile): Generator<s
   yield "\n  ]\n}\n";
 }
 
-/** `name` is for messages. Throws ScenarioError on anything that is not a whole failure file. */
+/** Parses a failure file. `name` is used in messages. Throws ScenarioError if the text is invalid. */
 export function parseFailureFile(text: string, name: string): FailureFile {
   const value = parseJson(text, name);
   checkFormat(value, name);
@@ -243,7 +247,7 @@ function parseJson(text: string, name: string): { readonly [key: string]: unknow
   try {
     value = JSON.parse(text);
   } catch {
-    // The engine's own words differ between engines; ours do not.
+    // The parser's own message differs between JavaScript engines, so it is not used.
     const cut = text.trimStart().startsWith("{") && !text.trimEnd().endsWith("}");
     const found = cut ? "JSON that ends in the middle" : "something that is not JSON";
     throw new ScenarioError(

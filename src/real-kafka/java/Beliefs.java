@@ -9,11 +9,14 @@ import kafka.server.ReplicaManager;
 import org.apache.kafka.common.TopicPartition;
 import scala.Option;
 
-/** What a broker believes of its partitions. Kafka 4 has its logs in other classes: they are asked by the names of their methods. */
+/**
+ * Reports a broker's view of its partitions. Kafka 4 moved the log classes, so their methods are
+ * called by reflection.
+ */
 final class Beliefs {
   private Beliefs() {}
 
-  /** `logs`: its LogManager. */
+  /** `logs` is the broker's LogManager. */
   static Map<String, Object> view(ReplicaManager replicas, Object logs, JsonNode question) throws Exception {
     var name = new TopicPartition(question.get("topic").asText(), question.get("partition").asInt());
     Map<String, Object> view = new HashMap<>(Map.of("role", "none", "epoch", -1, "highWatermark", 0L, "logEndOffset", -1L));

@@ -41,8 +41,9 @@ import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 
 /**
- * The clients of a real cluster: bare requests, producers, consumers; and a look into the files of its servers.
- * Arguments: where the brokers are, and the data folders of the servers that keep the metadata.
+ * The client process of a real cluster. It sends raw requests, runs producers and consumers, and
+ * reads the servers' files. Arguments: the bootstrap servers, then the data folders of the metadata
+ * servers.
  */
 public final class Client {
   private static final String MESSAGES = "org.apache.kafka.common.message.";
@@ -80,9 +81,10 @@ public final class Client {
     };
   }
 
-  // --- bare requests --------------------------------------------------------------------------------
+  // --- raw requests
+  // ---------------------------------------------------------------------------------
 
-  /** One request on a connection of its own, its body with the field names of Kafka's schemas. */
+  /** Sends one request on a new connection. The body uses the field names of Kafka's schemas. */
   private static Object ask(JsonNode question) throws Exception {
     String api = question.get("api").asText();
     short version = (short) question.get("version").asInt();
@@ -130,7 +132,7 @@ public final class Client {
     var bytes = new SimpleRecord(System.currentTimeMillis(), bytes(record.get("key")), bytes(record.get("value")));
     for (var method : MemoryRecords.class.getMethods()) {
       if (!method.getName().equals("withIdempotentRecords") || method.getParameterCount() != 5) continue;
-      // Its first parameter is of another class in Kafka 3.8 and later, with a constant of the same name.
+      // Kafka 3.8 changed the type of the first parameter. Both types have a constant NONE.
       Object none = method.getParameterTypes()[0].getField("NONE").get(null);
       var batch = (MemoryRecords) method.invoke(null, none, record.get("producerId").asLong(),
           (short) record.get("producerEpoch").asInt(), record.get("sequence").asInt(), new SimpleRecord[] {bytes});
@@ -147,7 +149,7 @@ public final class Client {
     return text.isNull() ? null : text.asText().getBytes(StandardCharsets.UTF_8);
   }
 
-  /** Of the first partition. */
+  /** The result for the first partition. */
   private static Object fetched(FetchResponseData response) throws Exception {
     if (response.responses().isEmpty()) return Map.of("errorCode", response.errorCode());
     Object partition = ((List<?>) get(response.responses().get(0), "partitions", "partitionResponses")).get(0);
@@ -157,13 +159,13 @@ public final class Client {
     return Map.of("errorCode", get(partition, "errorCode"), "highWatermark", get(partition, "highWatermark"), "records", records);
   }
 
-  /** By the first of these names that there is: Kafka 3.0 renamed some. */
+  /** Calls the first of these methods that exists. Kafka 3.0 renamed some of them. */
   private static Object get(Object of, String... names) throws Exception {
     for (String name : names) {
       try {
         return of.getClass().getMethod(name).invoke(of);
       } catch (NoSuchMethodException other) {
-        // The next name.
+        // Try the next name.
       }
     }
     throw new NoSuchMethodException(String.join(", ", names));
@@ -171,7 +173,7 @@ public final class Client {
 
   // --- files ----------------------------------------------------------------------------------------
 
-  /** The records of a replica, whether its broker runs or not. */
+  /** Reads a replica's records from its files, so the broker does not have to be running. */
   private static List<Object> log(File folder) throws IOException {
     List<Object> records = new ArrayList<>();
     File[] segments = folder.listFiles((any, name) -> name.endsWith(".log"));
@@ -243,7 +245,7 @@ public final class Client {
     }
   }
 
-  /** null: it went well. */
+  /** Returns the name of the error, or null on success. */
   private Object transaction(JsonNode question) {
     var producer = producers.get(question.get("name").asText());
     try {
@@ -259,7 +261,10 @@ public final class Client {
     }
   }
 
-  /** The client's own time-outs have the class, and so the name, of the broker's: they tell how long it took. */
+  /**
+   * A client-side timeout has the same class as a broker's. Only the client's message mentions a
+   * duration.
+   */
   private static String nameOf(Exception error) {
     Throwable cause = error.getClass() == KafkaException.class && error.getCause() != null ? error.getCause() : error;
     if (cause instanceof TimeoutException && String.valueOf(cause.getMessage()).matches("(?s).*\\d ?ms.*")) return "TIMEOUT";

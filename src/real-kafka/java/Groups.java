@@ -14,7 +14,7 @@ import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.protocol.Errors;
 
-/** Consumer groups: the member that this process is, and what an administrator asks. */
+/** Consumer group operations: this process's group member, and admin requests. */
 final class Groups {
   private final String brokers;
   private Admin admin;
@@ -48,7 +48,8 @@ final class Groups {
   }
 
   private synchronized Admin admin() {
-    // It goes on asking a coordinator that has died; a new question finds the next one.
+    // Short timeouts, because a call keeps retrying a dead coordinator, while a new call finds its
+    // successor.
     if (admin == null)
       admin = Admin.create(Map.of("bootstrap.servers", brokers, "request.timeout.ms", "5000", "default.api.timeout.ms", "5000"));
     return admin;
@@ -84,7 +85,7 @@ final class Groups {
     return admin().listConsumerGroupOffsets(group).partitionsToOffsetAndMetadata().get();
   }
 
-  /** As kafka-consumer-groups does it: only while the group has no members. */
+  /** Like kafka-consumer-groups, this works only while the group has no members. */
   private Object reset(String group, String to) throws Exception {
     String state = description(group).state().toString();
     if (!state.equals("Empty") && !state.equals("Dead")) throw Errors.NON_EMPTY_GROUP.exception();
@@ -99,7 +100,7 @@ final class Groups {
     return admin().alterConsumerGroupOffsets(group, offsets).all().get();
   }
 
-  /** `done`, or the name of Kafka's error. */
+  /** Returns `done`, or the name of Kafka's error. */
   private static String outcome(Callable<Object> work) throws Exception {
     try {
       work.call();

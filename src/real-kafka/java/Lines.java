@@ -14,13 +14,13 @@ import java.util.Map;
 import java.util.concurrent.Executors;
 
 /**
- * How a helper talks to the simulator, over a connection that no fault reaches: it reads a JSON object per line,
- * `{"id": 1, "op": ...}`, and writes one per answer, `{"id": 1, "value": ...}` or `{"id": 1, "error": ...}`. Questions are
- * answered side by side.
+ * The protocol between a helper and the simulator, on a connection that faults do not affect. Each
+ * request is a line of JSON, `{"id": 1, "op": ...}`, and each response is `{"id": 1, "value": ...}`
+ * or `{"id": 1, "error": ...}`. Requests are handled concurrently.
  */
 final class Lines {
   interface Answers {
-    /** Anything that Jackson can write. */
+    /** May return anything that Jackson can serialize. */
     Object answer(String op, JsonNode question) throws Exception;
   }
 
@@ -40,7 +40,10 @@ final class Lines {
     }, "questions").start();
   }
 
-  /** With a selector: a thread that blocks in a read is woken by all that its machine receives. */
+  /**
+   * Uses a selector, because a thread that blocks in a read is woken by everything that its node
+   * receives.
+   */
   private static void read(Answers answers, SocketChannel channel) throws IOException {
     var workers = Executors.newCachedThreadPool();
     var selector = Selector.open();

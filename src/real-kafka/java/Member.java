@@ -13,7 +13,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.serialization.StringDeserializer;
 
-/** An application in a group: polls, works, commits. SIGTERM makes it leave in good order. */
+/** A group member that polls, processes and commits. On SIGTERM it leaves the group gracefully. */
 final class Member implements ConsumerRebalanceListener {
   private final List<Object> news = new ArrayList<>();
   private final Thread loop;
@@ -31,7 +31,7 @@ final class Member implements ConsumerRebalanceListener {
       try {
         loop.join(20_000);
       } catch (InterruptedException ended) {
-        // The process ends now.
+        // The process is exiting.
       }
     }));
     loop.start();
@@ -81,11 +81,11 @@ final class Member implements ConsumerRebalanceListener {
 
   @Override
   public void onPartitionsRevoked(Collection<TopicPartition> partitions) {
-    changed("gives up", partitions);
+    changed("revoked", partitions);
   }
 
   @Override
   public void onPartitionsLost(Collection<TopicPartition> partitions) {
-    changed("has lost", partitions);
+    changed("lost", partitions);
   }
 }

@@ -36,11 +36,11 @@ import { type Call, HELPER_PORT, Helper } from "./helper.ts";
 import type { JavaRequest } from "./requests.ts";
 import type { StoryCode } from "./story-code.ts";
 
-/** What a cluster stands on. */
+/** The files and software that a real cluster runs on. */
 export interface Environment {
   readonly folder: string;
   readonly code: StoryCode;
-  /** Whether what processes print is kept in their folders. */
+  /** Whether to save each process's output in its folder. */
   readonly keepsLogs: boolean;
 }
 
@@ -48,16 +48,16 @@ export interface ClusterPlan {
   readonly seed: string;
   readonly spec: ClusterSpec;
   readonly plane: ControlPlane;
-  /** Broker settings; all else is Kafka's default. */
+  /** Broker settings. Everything else has Kafka's default. */
   readonly settings: Settings;
 }
 
-/** Producers, consumers and bare requests are one process, and one place in the network. */
+/** The node of the single JVM that runs all producers, consumers and raw requests. */
 export const CLIENT = "client";
-/** Each look costs a turn of some JVMs: they come less often while the servers do nothing. */
+/** Each poll costs a turn of several JVMs, so polling backs off while the servers are idle. */
 const MIN_POLL_MS = 2;
 const MAX_POLL_MS = 256;
-/** Of a line in a server's log that tells of a change, and not of one more attempt to reach somebody. */
+/** Matches server log lines that indicate a state change, as opposed to another connection attempt. */
 const STATE_CHANGE = /^\w+ (logger|Partition|\w*Controller|\w*ControlManager|Group\w+) /;
 
 export class InstrumentedBackend implements ClusterBackend, Processes {
@@ -96,12 +96,13 @@ export class InstrumentedBackend implements ClusterBackend, Processes {
     this.#add(CLIENT, "client");
   }
 
-  /** Starts everything, in the order of its control plane. */
+  /** Starts all nodes in the order that the control plane needs. */
   boot(): void {
     this.start(CLIENT);
     this.plane.boot(this);
     this.pass(1000);
-    // ZooKeeper does not sync its first snapshot, nor Kafka 3.9 all that it formats. No cluster is so young.
+    // ZooKeeper does not sync its first snapshot, and Kafka 3.9 does not sync everything that it
+    // formats. In a real cluster these files would have reached the disk long ago.
     for (const { disk } of this.world.nodes) disk.writeBack();
   }
 
@@ -111,12 +112,12 @@ export class InstrumentedBackend implements ClusterBackend, Processes {
     return this.world.now / MILLISECOND;
   }
 
-  /** Lets time pass; less of it if `isDone`, which must ask no process. */
+  /** Advances time by `ms`, or until `isDone`, which must not query a process. */
   pass(ms: number, isDone = () => false): void {
     this.world.runUntilCondition(isDone, this.world.now + Math.round(ms * MILLISECOND));
   }
 
-  /** Whether `test`, which may ask processes, comes true in time. */
+  /** Polls `test`, which may query processes. Returns whether it became true in time. */
   poll(test: () => boolean, limitMs: number): boolean {
     const end = this.nowMs + limitMs;
     for (let gap = MIN_POLL_MS; !test(); ) {
@@ -129,7 +130,7 @@ export class InstrumentedBackend implements ClusterBackend, Processes {
     return true;
   }
 
-  /** Throws when it does not come to pass. */
+  /** Like `poll`, but throws on a timeout. */
   until(what: string, test: () => boolean, limitMs: number): void {
     if (!this.poll(test, limitMs)) throw new ClusterError(`timed out waiting for ${what}`);
   }
@@ -146,30 +147,31 @@ export class InstrumentedBackend implements ClusterBackend, Processes {
     this.world.start(this.node(name));
   }
 
-  /** One more machine of clients, to be broken by itself. */
+  /** Adds and starts a client node that faults can target separately. */
   addClientNode(name: string): void {
     this.#add(name, "client");
     this.start(name);
   }
 
-  /** Counts from the broker's next start. */
+  /** Takes effect at the broker's next start. */
   reconfigure(id: number, settings: object): void {
     this.#overrides.set(`b${id}`, { ...this.#overrides.get(`b${id}`), ...settings });
   }
 
-  // --- questions ------------------------------------------------------------------------------------
+  // --- calls to the helpers
+  // -------------------------------------------------------------------------
 
-  /** An operation of a process. Throws when it fails, or has no answer in time. */
+  /** Calls an operation in a process. Throws if it fails or times out. */
   call(name: string, op: string, fields: object, limitMs = 60_000): unknown {
     return this.#resultOf(this.#helper(name).ask(op, fields), limitMs);
   }
 
-  /** An operation of the clients' process. */
+  /** Calls an operation in the client process. */
   client(op: string, fields: object, limitMs?: number): unknown {
     return this.call(CLIENT, op, fields, limitMs);
   }
 
-  /** An operation of a server's own process; null when it does not answer. */
+  /** Queries a server's process. Returns null if it does not respond. */
   query(name: string, op: string, fields: object = {}): unknown {
     const { running, paused } = this.node(name);
     if (!running || paused) return null;
@@ -178,7 +180,7 @@ export class InstrumentedBackend implements ClusterBackend, Processes {
     return call.result?.value ?? null;
   }
 
-  /** One request to a broker, on a connection of its own; its value is null when that was lost. */
+  /** Sends a request to a broker on a new connection. The result is null if the connection is lost. */
   send(broker: string, request: JavaRequest): Call {
     return this.#helper(CLIENT).ask("ask", { host: broker, port: CLIENT_PORT, ...request });
   }
@@ -193,13 +195,14 @@ export class InstrumentedBackend implements ClusterBackend, Processes {
     }
   }
 
-  /** Where the clients' process may find the files of a replica. */
+  /** The folders in which the client process may find a replica's files. */
   logFolders(broker: string, { topic, partition }: TopicPartition): string[] {
     const directories = String(this.#brokerSettings(broker)["log.dirs"]).split(",");
     return directories.map((one) => onDiskOf(broker, join(one, `${topic}-${partition}`)));
   }
 
-  // --- inside ---------------------------------------------------------------------------------------
+  // --- internals
+  // ------------------------------------------------------------------------------------
 
   #helper(name: string): Helper {
     return this.#helpers.get(name) as Helper;
@@ -276,7 +279,7 @@ export class InstrumentedBackend implements ClusterBackend, Processes {
   }
 }
 
-/** As seen from the disk of another machine: the same words wherever the cluster's folder is. */
+/** A path relative to another node's disk. It does not depend on where the cluster's folder is. */
 function onDiskOf(machine: string, path: string): string {
   return join("..", "..", machine, "disk", path);
 }

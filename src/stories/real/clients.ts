@@ -119,10 +119,7 @@ export class RealMember implements T.DrivenMember {
 
   takeEvents(): T.MemberEvent[] {
     const events = this.#backend.call(this.#plan.name, "news", {}) as { change: string }[];
-    return events.map(({ change, ...rest }) => {
-      const kind = change === "gives up" ? "revoked" : change === "has lost" ? "lost" : change;
-      return { kind, ...rest } as T.MemberEvent;
-    });
+    return events.map(({ change, ...rest }) => ({ kind: change, ...rest }) as T.MemberEvent);
   }
 }
 

@@ -1,4 +1,7 @@
-/** Runs stories on a real Kafka, command by command, and tells where the simulator prints something else. */
+/**
+ * Runs a story on real Kafka, command by command, and reports where the output differs from the
+ * model's.
+ */
 import { rmSync } from "node:fs";
 import { join } from "node:path";
 import { ClusterError } from "../../cluster/cluster.ts";
@@ -36,39 +39,39 @@ export interface Difference {
 export interface Comparison {
   readonly story: string;
   readonly kafka: string;
-  /** Its version; null in KRaft mode. */
+  /** The ZooKeeper version, or null in KRaft mode. */
   readonly zooKeeper: string | null;
-  /** Lines that the simulator printed and the real cluster was asked for. */
+  /** The number of output lines that were compared. */
   readonly lines: number;
   readonly differences: readonly Difference[];
-  /** Commands that only the model can carry out, and why. */
+  /** The commands that only the model supports, with the reasons. */
   readonly modelOnly: readonly {
     readonly line: number;
     readonly command: string;
     readonly why: string;
   }[];
-  /** Of all that happened on the real cluster: the same in each run. null: there was none. */
+  /** The fingerprint of the real cluster's run, or null if no cluster was started. */
   readonly fingerprint: string | null;
-  /** Of real time. */
+  /** Wall-clock time. */
   readonly seconds: number;
 }
 
 export interface Options {
   readonly version: KafkaVersion;
   readonly code: StoryCode;
-  /** Keeps the files of the processes there; null: they go with the processes. */
+  /** Where to keep the processes' files, or null to delete them. */
   readonly logs: string | null;
-  /** Tells what is being done. */
+  /** Receives progress messages. */
   readonly say: (text: string) => void;
 }
 
-/** In virtual time. No process outlives it, or this program. */
+/** The cluster runs in virtual time. No process outlives this call. */
 export function compareStory(script: Script, options: Options): Comparison {
   const { version, code, logs, say } = options;
   const began = performance.now();
   const temporary = temporaryFolder();
   const folder = join(logs ?? temporary.path, script.name.replaceAll(/[^\w.-]/g, "_"));
-  // Of an earlier run: servers would go on with its data.
+  // Remove the files of an earlier run, or the servers would start with its data.
   rmSync(folder, { recursive: true, force: true });
   const environment = { folder, code, keepsLogs: logs !== null };
   try {
@@ -114,7 +117,7 @@ function runSteps(
         if (!(error instanceof UnsupportedError)) throw error;
         modelOnly.push({ line, command, why: error.message });
       }
-      // Without a cluster there is nothing to go on with.
+      // The `cluster` command was not supported, so no other command can run.
       if (session === null) break;
     }
   } finally {
@@ -126,18 +129,18 @@ function runSteps(
 
 const SEVERAL_DISKS = / log\.dirs=\S+,/;
 const EPOCHS_OF_DISKS =
-  "the partition epoch: Kafka raises it when it writes down on which disk a replica lies";
+  "the partition epoch, which Kafka bumps when it records a replica's log directory";
 
 function withoutPartitionEpochs(lines: readonly string[]): string {
   return normalize(lines).replaceAll(/\/\d+ \[/g, " [");
 }
 
-/** What a story's `cluster` asks for. */
+/** Translates a `cluster` command into a plan for real Kafka. */
 function planOf({ text }: ScriptStep, version: KafkaVersion): ClusterPlan {
   const { spec, seed, variant } = readCluster(text);
   const { brokers, zookeeper, controllers = 0, combined, config } = spec.cluster;
   if (variant !== null && variant !== version.features["variant"]) {
-    throw new UnsupportedError("a variant is wrong on purpose");
+    throw new UnsupportedError("variants exist only in the model");
   }
   if (brokers === 0) throw new UnsupportedError("the story is about ZooKeeper alone");
   if (combined || / (voters|spare)=/.test(text)) {
@@ -165,7 +168,7 @@ function planeOf(
   return new KRaftPlane(servers, settings, features);
 }
 
-/** The model's own switches say what a version does; the version itself needs no telling. */
+/** Drops the model's `feature.` switches. A real release has that behavior built in. */
 function realSettings(settings: { [key: string]: unknown }): Settings {
   const entries = Object.entries(settings).filter(([key]) => !key.startsWith("feature."));
   return Object.fromEntries(entries.map(([key, value]) => [key, String(value)]));
@@ -202,8 +205,8 @@ function outputOf(session: Session, text: string): string[] {
 }
 
 /**
- * Without the width of columns, the order of an ISR, which is a set, and the high watermark of a process that
- * does not answer.
+ * Removes what may legitimately differ: column widths, the order of an ISR, and the high watermark
+ * of a broker that cannot be queried.
  */
 function normalize(lines: readonly string[]): string {
   return lines

@@ -1,17 +1,17 @@
-/** What comparisons with a real Kafka said, kept per version and story. */
+/** The stored results of comparisons with real Kafka, by version and story. */
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Comparison } from "./compare.ts";
 
 export interface Compared {
   readonly lines: number;
-  /** Commands that printed something else. */
+  /** The number of commands whose output differed. */
   readonly differing: number;
-  /** Why commands were left to the model; empty when none was. */
+  /** Why some commands ran only in the model. Empty if all ran on both. */
   readonly modelOnly: string;
 }
 
-/** By version of Kafka, then by story. */
+/** By Kafka version, then by story. */
 export interface AllCompared {
   readonly [kafka: string]: { readonly [story: string]: Compared };
 }
@@ -23,7 +23,7 @@ export function withComparison(all: AllCompared, comparison: Comparison): AllCom
   return { ...all, [kafka]: { ...all[kafka], [story]: compared } };
 }
 
-/** `root`: of the package. */
+/** `root` is the package root. */
 const path = (root: string) => join(root, "claims", "compared.json");
 
 export function readCompared(root: string): AllCompared {

@@ -1,44 +1,47 @@
-/** What keeps the metadata of a real cluster: ZooKeeper and a broker, or the controllers of KRaft. */
+/** The control plane of a real cluster: ZooKeeper with a controller broker, or KRaft controllers. */
 import type { Leadership } from "../../model/kafka/zookeeper/znodes.ts";
 import type { Settings } from "../../real-kafka/broker-settings.ts";
 import { ZOOKEEPER_DATA } from "../../real-kafka/zookeeper-server.ts";
 
-/** Where each server and each broker has its files, on its disk. */
+/** The data folder of every server and broker, relative to its disk. */
 export const DATA = ZOOKEEPER_DATA;
 
-/** What a control plane does with the processes of its cluster. */
+/** The operations that a control plane needs from its cluster. */
 export interface Processes {
   readonly brokerNames: readonly string[];
   start(node: string): void;
   pass(ms: number): void;
-  /** An operation of a server's own process; null when it does not answer. */
+  /** Queries a server's process. Returns null if it does not respond. */
   query(node: string, op: string, call?: object): unknown;
-  /** An operation of the clients' process. */
+  /** Calls an operation in the client process. */
   client(op: string, call: object): unknown;
   until(what: string, test: () => boolean, limitMs: number): void;
 }
 
 export interface ControlPlane {
-  /** The first one, as a story counts them, is the controller of KRaft when all begins. */
+  /**
+   * The server nodes, in the order in which a story numbers them. With KRaft, the first is the
+   * initial leader.
+   */
   readonly servers: readonly string[];
-  /** The class that runs a node, and its arguments; `settings` is a file. */
+  /** A node's main class and arguments. `settings` is the path of a properties file. */
   program(node: string, settings: string): readonly string[];
-  /** Of a server, whose disk may be empty. */
+  /** The settings of a server. Its disk may be empty. */
   server(node: string, disk: string): Settings;
-  /** Of a broker: who it is, and where its servers are. */
+  /** The settings that give a broker its id and the addresses of the servers. */
   broker(node: string): Settings;
-  /** Starts all servers and brokers, and ends when there is a controller. */
+  /** Starts all servers and brokers, and returns when there is a controller. */
   boot(processes: Processes): void;
   controller(processes: Processes): string | null;
-  /** Every state of a partition, by the order in which they were committed. */
+  /** Every committed state of a partition, oldest first. */
   states(processes: Processes, topic: string, partition: number): Leadership[];
-  /** Whether it may lead. */
+  /** Whether the broker is registered and not fenced. */
   isRegistered(processes: Processes, broker: string): boolean;
 }
 
 export const START_LIMIT_MS = 30_000;
 
-/** Starts the brokers one after the other, as the simulator does; done when all of them serve. */
+/** Starts the brokers one at a time, as the model does, and returns when all of them are serving. */
 export function startBrokers(processes: Processes): void {
   for (const node of processes.brokerNames) {
     processes.start(node);

@@ -1,16 +1,16 @@
 /**
- * Questions to one life of a Java process, and its answers: a JSON object per line, as `java/Lines.java` says.
- * They pass outside of the simulated network, so that no fault holds them up.
+ * Calls into one incarnation of a Java process, as one JSON object per line (see
+ * `java/Lines.java`). The calls bypass the simulated network, so faults do not affect them.
  */
 
 import type { SocketHandler, VirtualSocket } from "../../apps/host/application-runtime.ts";
 import type { ProcessContext } from "../../sim/index.ts";
 
-/** Where the process connects to get its questions. */
+/** The port to which the process connects to receive calls. */
 export const HELPER_PORT = 1;
 
 export interface Call {
-  /** null until it is there. */
+  /** null until the process responds. */
   result: { readonly value?: unknown; readonly error?: string } | null;
 }
 
@@ -25,7 +25,7 @@ export class Helper {
     this.#context = context;
   }
 
-  /** The process is ready for questions. */
+  /** Called when the process is ready for calls. */
   connect(socket: SocketHandler): VirtualSocket {
     this.#context.after(0, () => {
       this.#socket = socket;
@@ -53,7 +53,7 @@ export class Helper {
     this.#socket.received(bytes);
   }
 
-  /** Each answer is written at once. */
+  /** The process writes each result in a single write. */
   #received(line: string): void {
     const { id, ...result } = JSON.parse(line) as { id: number } & Call["result"];
     (this.#open.get(id) as Call).result = result;

@@ -1,4 +1,4 @@
-/** Controllers of KRaft, each a process of its own. */
+/** The KRaft control plane. Each controller is a separate process. */
 import type { Leadership } from "../../model/kafka/zookeeper/znodes.ts";
 import { controllerId } from "../../observe/state/roles.ts";
 import {
@@ -21,7 +21,7 @@ export class KRaftPlane implements ControlPlane {
   readonly #settings: Settings;
   readonly #features: readonly string[];
 
-  /** `settings` go to all nodes; `features` are those with which disks are formatted. */
+  /** `settings` apply to all nodes. `features` are set when the disks are formatted. */
   constructor(controllers: number, settings: Settings, features: readonly string[]) {
     this.servers = names("ctl", controllers);
     this.#settings = settings;
@@ -56,7 +56,7 @@ export class KRaftPlane implements ControlPlane {
     };
   }
 
-  /** Whoever is elected is the first one from then on. */
+  /** The controller that wins the first election moves to the front of `servers`. */
   boot(processes: Processes): void {
     processes.start(this.servers[0] as string);
     processes.pass(headStartMs(this.servers.length, this.#settings));
@@ -68,7 +68,7 @@ export class KRaftPlane implements ControlPlane {
     startBrokers(processes);
   }
 
-  /** Who has become active, and says so. */
+  /** The controller that reports itself as active. */
   controller(processes: Processes): string | null {
     const active = this.servers.map((node) => processes.query(node, "active"));
     return this.servers[active.indexOf(true)] ?? null;

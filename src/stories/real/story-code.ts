@@ -1,4 +1,4 @@
-/** What the JVMs of a story are started with: a release of Kafka, the helpers, and the agent. */
+/** The software that a story's JVMs run: a Kafka release, the Java helpers and the agent. */
 import { existsSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { installation as findAgent } from "../../apps/jvm/index.ts";
@@ -19,7 +19,10 @@ log4j.appender.out.layout=org.apache.log4j.PatternLayout
 log4j.appender.out.layout.ConversionPattern=%p %c{1} %m%n
 `;
 
-/** `sources`: the folder of the helpers. Throws CannotCompare or NoJava with what is missing. */
+/**
+ * `sources` is the folder of the Java helpers. Throws CannotCompare or NoJava if something is
+ * missing.
+ */
 export async function installStoryCode(
   wanted: Wanted,
   sources: string,

@@ -1,4 +1,4 @@
-/** The versions of Kafka that a story can run on, and what the model's switches are in each. */
+/** The Kafka versions that a story can run on, and the model's feature switches for each. */
 
 import {
   brokerDefaultsOf,
@@ -12,17 +12,17 @@ import type { Mode } from "../../scenario/mode.ts";
 export type Features = { readonly [key: string]: boolean | string };
 
 export interface KafkaVersion {
-  /** As people are told: `3.9.2`, or `3.9.2 with protocol 2.6`. */
+  /** The display name, such as `3.9.2` or `3.9.2 with protocol 2.6`. */
   readonly name: string;
-  /** As on Maven Central. */
+  /** The version on Maven Central. */
   readonly release: string;
-  /** `inter.broker.protocol.version`; null: its own. */
+  /** `inter.broker.protocol.version`, or null for the release's default. */
   readonly protocol: string | null;
   readonly mode: Mode;
   readonly features: Features;
-  /** The same of its producers. */
+  /** The feature switches of its producers. */
   readonly producer?: Features;
-  /** Whether features are chosen when a disk is formatted, not in a broker's settings. */
+  /** Whether features are set when formatting a disk, instead of in the broker settings. */
   readonly formatted: boolean;
 }
 
@@ -31,7 +31,7 @@ interface Known {
   readonly features: Features;
 }
 
-/** Other numbers are settings of a real cluster, which a story writes itself. */
+/** A release's non-numeric defaults. Numeric ones are ordinary settings, which a story sets itself. */
 export function featuresOf(release: KafkaRelease): Features {
   const all = Object.entries(brokerDefaultsOf({ release, from: null })).map(([key, value]) => {
     return [key, key === "transaction.version" ? String(value) : value];
@@ -39,7 +39,7 @@ export function featuresOf(release: KafkaRelease): Features {
   return Object.fromEntries(all.filter(([, value]) => typeof value !== "number")) as Features;
 }
 
-/** Their settings are the story's, too. */
+/** Only the producer's feature switches. The story sets everything else. */
 export function producerFeaturesOf({ producer }: KafkaRelease): Features {
   const switches = Object.entries(producer).filter(([key]) => key.startsWith("feature."));
   return Object.fromEntries(switches) as Features;
@@ -58,8 +58,9 @@ const BEFORE_2_7 = {
 } as const;
 
 /**
- * What brokers speak among themselves while they are upgraded from an older version: its decisions come
- * with it. The last one has record batches with leader epochs, and does not truncate by them yet.
+ * Older inter-broker protocols, as used during an upgrade. Each brings back the behavior of its
+ * version. The last one has leader epochs in record batches but does not use them for truncation
+ * yet.
  */
 export const PROTOCOLS: readonly Known[] = [
   { name: "2.6", features: BEFORE_2_7 },
@@ -91,7 +92,7 @@ const IN_KRAFT_MODE: readonly KafkaVersion[] = [
   },
 ];
 
-/** All that comparisons can be about, in the order of columns. */
+/** All versions that can be compared, in the order of the columns of reports. */
 export const VERSIONS: readonly KafkaVersion[] = [
   ...RELEASES.flatMap((release) => [
     { ...release, release: release.name, protocol: null, ...WITH_ZOOKEEPER },
@@ -106,21 +107,21 @@ export const VERSIONS: readonly KafkaVersion[] = [
   ...IN_KRAFT_MODE,
 ];
 
-/** Every release, the newest first. */
+/** All releases, newest first. */
 export const RELEASE_NAMES: readonly string[] = [...new Set(VERSIONS.map(({ release }) => release))]
   .sort()
   .reverse();
 
 export interface WantedVersion {
-  /** `3.9.2`, or `3.9` for it. */
+  /** `3.9.2`, or `3.9` for short. */
   readonly release: string;
-  /** null: its own. */
+  /** null for the release's default. */
   readonly protocol: string | null;
-  /** null: with ZooKeeper, if it can. */
+  /** null prefers ZooKeeper. */
   readonly mode: Mode | null;
 }
 
-/** undefined when there is none. */
+/** Returns undefined if no version matches. */
 export function findVersion({ release, protocol, mode }: WantedVersion): KafkaVersion | undefined {
   return VERSIONS.find(
     (version) =>
@@ -130,7 +131,7 @@ export function findVersion({ release, protocol, mode }: WantedVersion): KafkaVe
   );
 }
 
-/** What `trial compare` has to be told for the version of that name. */
+/** The `trial compare` options that select the version with this name. */
 export function optionsOf(name: string): string {
   const version = VERSIONS.find((one) => one.name === name);
   if (version === undefined) return "";

@@ -1,4 +1,4 @@
-/** Servers of ZooKeeper, and the broker that is controller. */
+/** The ZooKeeper control plane: the ensemble, and the broker that is the controller. */
 import { decodePartitionState, type Leadership } from "../../model/kafka/zookeeper/znodes.ts";
 import type { Settings } from "../../real-kafka/broker-settings.ts";
 import {
@@ -25,7 +25,7 @@ export class ZooKeeperPlane implements ControlPlane {
   readonly servers: readonly string[];
   readonly #tickTime: number;
 
-  /** `tickTime` is ZooKeeper's, in milliseconds. */
+  /** `tickTime` is in milliseconds. */
   constructor(servers: number, tickTime: number) {
     this.servers = names("zk", servers);
     this.#tickTime = tickTime;
@@ -47,7 +47,7 @@ export class ZooKeeperPlane implements ControlPlane {
     };
   }
 
-  /** Broker 1 first and alone: it is the controller then. */
+  /** Broker 1 starts first, so that it becomes the controller. */
   boot(processes: Processes): void {
     for (const node of this.servers) processes.start(node);
     startBrokers(processes);
@@ -77,7 +77,7 @@ export function znodeOf(asked: Asked, path: string): Znode | null {
   return asked.client("znode", { path }) as Znode | null;
 }
 
-/** Every state of a znode, also of former lives. */
+/** Every state of a znode, including those from before it was deleted and recreated. */
 export function historyOf(asked: Asked, path: string): readonly Znode[] {
   return asked.client("history", { path }) as readonly Znode[];
 }

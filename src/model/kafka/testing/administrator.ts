@@ -1,4 +1,4 @@
-/** A cluster that runs, and reassignments as administrators ask for them. */
+/** Test helpers for a booted cluster and for partition reassignments. */
 import { decodeTopic } from "../zookeeper/znodes.ts";
 import { TestCluster } from "./test-cluster.ts";
 

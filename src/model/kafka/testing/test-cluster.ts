@@ -1,6 +1,6 @@
 /**
- * A whole cluster in a world for tests: ZooKeeper servers, brokers, a probe that sends raw frames,
- * and the history of every partition state as ZooKeeper committed it, in the notation of [A.1].
+ * A ZooKeeper-mode `Cluster` for unit tests. It adds a probe that sends raw frames, and records
+ * every partition state that ZooKeeper commits, in the notation of [A.1].
  */
 
 import { type ClusterSpec, clusterSpec } from "../../../cluster/backend.ts";
@@ -28,14 +28,14 @@ export interface TestClusterOptions {
   readonly seed?: string;
   readonly brokers?: number;
   readonly config?: Partial<BrokerConfig>;
-  /** Of single brokers, on top; read at each start. */
+  /** Per-broker overrides. They are read at each start. */
   readonly brokerConfig?: { [id: number]: Partial<BrokerConfig> };
-  /** Dealt to the brokers in turn. */
+  /** Assigned to the brokers round-robin. */
   readonly racks?: readonly string[];
   readonly variant?: VariantId;
 }
 
-export interface Stated<O> {
+export interface Observed<O> {
   readonly fact: O;
   readonly at: number;
 }
@@ -48,10 +48,10 @@ export class TestCluster {
   readonly world: World;
   readonly zooKeepers: readonly SimNode[];
   readonly brokers: readonly SimNode[];
-  readonly facts: Stated<KafkaObservation>[] = [];
+  readonly facts: Observed<KafkaObservation>[] = [];
   /** `leader/leaderEpoch/partitionEpoch [isr]` of every write, by `topic-partition`. */
   readonly states = new Map<string, string[]>();
-  /** Present znodes, as committed. */
+  /** The committed znodes, by path. */
   readonly znodes = new Map<string, string>();
   readonly #cluster: Cluster;
   #applied = 0;
@@ -88,7 +88,7 @@ export class TestCluster {
     world.start(probe);
   }
 
-  /** Starts the brokers in an order and waits until the first is controller. */
+  /** Starts the brokers in the given order and waits until the first one is the controller. */
   boot(order: readonly number[] = this.brokers.map((_, index) => index + 1)): void {
     for (const id of order) {
       this.world.start(this.broker(id));
@@ -138,7 +138,7 @@ export class TestCluster {
     else if (txn.type === "closeSession") for (const path of txn.paths) this.znodes.delete(path);
   }
 
-  // --- questions --------------------------------------------------------------------------------
+  // --- queries ----------------------------------------------------------------------------------
 
   of<K extends KafkaObservation["kind"]>(kind: K): (KafkaObservation & { readonly kind: K })[] {
     return this.facts
@@ -150,7 +150,7 @@ export class TestCluster {
     return this.znodes.has(`/brokers/ids/${id}`);
   }
 
-  /** Broker id in `/controller`; null if there is none. */
+  /** The broker id in `/controller`, or null. */
   controller(): number | null {
     const text = this.znodes.get("/controller");
     return text === undefined ? null : (JSON.parse(text) as { brokerid: number }).brokerid;
@@ -168,7 +168,7 @@ export class TestCluster {
 
   // --- faults -----------------------------------------------------------------------------------
 
-  /** Cuts a node off from others; undo by the returned function. */
+  /** Partitions a node from others. Returns a function that heals the partition. */
   isolate(node: SimNode, others: readonly SimNode[]): () => void {
     const { network } = this.world;
     for (const { id } of others) {
@@ -185,7 +185,10 @@ export class TestCluster {
 
   // --- requests ---------------------------------------------------------------------------------
 
-  /** Sends a raw frame; undefined until answered, null when the connection was lost. */
+  /**
+   * Sends a raw frame. `response` is undefined until it arrives, and null if the connection was
+   * lost.
+   */
   send<A extends ApiName>(
     broker: number,
     api: A,
@@ -201,17 +204,17 @@ export class TestCluster {
     return outcome;
   }
 
-  /** Sends and runs the world until the answer is there. */
+  /** Sends a request and runs the world until the response arrives. */
   ask<A extends ApiName>(broker: number, api: A, body: RequestBody[A]): ResponseBody[A] {
     const outcome = this.send(broker, api, body);
     this.until(() => outcome.response !== undefined, 120);
     if (outcome.response === null || outcome.response === undefined) {
-      throw new Error(`no answer to ${api} from broker ${broker}`);
+      throw new Error(`no response to ${api} from broker ${broker}`);
     }
     return outcome.response;
   }
 
-  /** Error code of the creation, asked of the present controller. */
+  /** Asks the current controller to create a topic, and returns the error code. */
   createTopic(topic: Partial<CreatableTopic> & { readonly name: string }): number {
     const full = {
       numPartitions: -1,
@@ -230,7 +233,7 @@ export class TestCluster {
     return this.createTopic({ name, assignments: [{ partitionIndex: 0, brokerIds }] });
   }
 
-  /** Appends one record; the outcome holds the response when it has come. */
+  /** Sends a Produce request with one record, without waiting for the response. */
   produce(broker: number, topic: string, value: string, acks = -1, timeoutMs = 30_000) {
     const timestamp = 0;
     const records = newBatch({ records: [{ timestamp, key: null, value, headers: [] }] });
@@ -243,7 +246,7 @@ export class TestCluster {
     });
   }
 
-  /** As `produce`, and the error code of the answer. */
+  /** Like `produce`, but waits for the response and returns its error code. */
   append(broker: number, topic: string, value: string, acks = -1): number {
     const outcome = this.produce(broker, topic, value, acks);
     this.until(() => outcome.response !== undefined, 60);

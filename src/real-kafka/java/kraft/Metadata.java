@@ -20,11 +20,14 @@ import org.apache.kafka.metadata.MetadataRecordSerde;
 import org.apache.kafka.metadata.PartitionRegistration;
 
 /**
- * All metadata that a majority of the controllers has, read from their own logs: nothing is missed between two looks, and
- * it can be read while no controller runs.
+ * The metadata that a majority of controllers has, read from their log files. No change is missed
+ * between two queries, and no controller has to be running.
  */
 final class Metadata {
-  /** What a controller has of the log behind what is known, and up to which byte of its file all is known. */
+  /**
+   * The part of a controller's log that is not known to be committed, and the file position where
+   * it starts.
+   */
   private static final class Copy {
     final File file;
     int known;
@@ -47,7 +50,7 @@ final class Metadata {
     copies = folders.stream().map(Copy::new).toList();
   }
 
-  /** Every state of a partition; whether a broker is registered and not fenced. */
+  /** Returns every state of a partition, or whether a broker is registered and unfenced. */
   synchronized Object answer(String op, JsonNode question) {
     catchUp();
     if (op.equals("registered")) return !fenced.getOrDefault(question.get("broker").asInt(), true);
@@ -69,7 +72,7 @@ final class Metadata {
     }
   }
 
-  /** The next batch, when a majority has it. */
+  /** The next batch, if a majority has it. */
   private Batch committed() {
     for (Copy copy : copies) {
       Batch batch = copy.rest.get(next);
@@ -80,7 +83,7 @@ final class Metadata {
     return null;
   }
 
-  /** What is not known yet: it may be cut off again. */
+  /** Rereads the uncommitted part, which may have been truncated. */
   private void read(Copy copy) {
     copy.rest.clear();
     if (!copy.file.exists()) return;
@@ -98,7 +101,7 @@ final class Metadata {
         copy.rest.put(batch.baseOffset(), new Batch(batch.partitionLeaderEpoch(), batch.nextOffset(), end, records));
       }
     } catch (IOException | RuntimeException unfinished) {
-      // The end of a log that is being written: the rest is there at the next look.
+      // The log is being written. The next query reads the rest.
     }
   }
 

@@ -14,8 +14,9 @@ import org.apache.kafka.common.utils.Time;
 import scala.Option;
 
 /**
- * A broker or a controller as `kafka.Kafka` starts it in KRaft mode, which also says what it believes. Arguments: its properties
- * file, and features as `kafka-storage format` takes them: an empty disk is formatted first.
+ * Starts a KRaft broker or controller as `kafka.Kafka` does, and reports its internal state.
+ * Arguments: the properties file, then features in the syntax of `kafka-storage format`. An empty
+ * disk is formatted first.
  */
 public final class Server {
   private static final String CLUSTER = "a2Fma2EtdHJpYWwtMDAwMQ";
@@ -39,7 +40,8 @@ public final class Server {
       case "active" -> controller.controller().isActive();
       default -> {
         var view = Beliefs.view(broker.replicaManager(), broker.logManager(), question);
-        // It takes up what its former life has led, and leads it for nobody before it has started.
+        // A starting broker assumes the leaderships of its previous incarnation, but does not serve
+        // them yet.
         if (ready.getCount() > 0 && view.get("role").equals("leader")) view.putAll(Map.of("role", "none", "isr", List.of()));
         yield view;
       }
@@ -47,7 +49,7 @@ public final class Server {
     try {
       server.startup();
     } catch (Throwable error) {
-      // As kafka.Kafka does: its supervisor starts it again.
+      // Exit as kafka.Kafka does. The supervisor restarts the process.
       error.printStackTrace();
       Runtime.getRuntime().halt(1);
     }
@@ -62,7 +64,7 @@ public final class Server {
     if (code != 0) Runtime.getRuntime().halt(code);
   }
 
-  /** null: the process has not that role. */
+  /** Returns null if the process does not have that role. */
   private static Object part(KafkaRaftServer server, String name) throws ReflectiveOperationException {
     var field = KafkaRaftServer.class.getDeclaredField(name);
     field.setAccessible(true);

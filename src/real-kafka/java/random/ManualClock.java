@@ -3,7 +3,7 @@ package trial;
 import java.util.function.Supplier;
 import org.apache.kafka.common.utils.Time;
 
-/** Time that passes when a step says so. */
+/** A clock that advances only when a step tells it to. */
 public final class ManualClock implements Time {
   public long nanos = 0;
 

@@ -5,7 +5,10 @@ import java.util.PriorityQueue;
 import org.apache.kafka.server.util.timer.Timer;
 import org.apache.kafka.server.util.timer.TimerTask;
 
-/** Runs each task at its moment. Cancelled ones run, too: a coordinator's tasks check that they are still wanted. */
+/**
+ * Runs each task when it is due. Canceled tasks also run, because a coordinator's tasks check
+ * whether they still apply.
+ */
 public final class ManualTimer implements Timer {
   private record Due(long at, long order, Runnable task) {}
 

@@ -3,7 +3,7 @@ package trial;
 import java.lang.reflect.Field;
 import java.lang.reflect.Proxy;
 
-/** For where Kafka's classes have no seam. */
+/** Reflection helpers for Kafka classes that have no test hooks. */
 public final class Reflection {
   private Reflection() {}
 
@@ -24,7 +24,10 @@ public final class Reflection {
     }
   }
 
-  /** An instance on which no constructor has run: those of a broker's parts start threads. */
+  /**
+   * Creates an instance without running a constructor, because those of broker components start
+   * threads.
+   */
   public static <T> T blank(Class<T> type) {
     try {
       var unsafe = (sun.misc.Unsafe) field(sun.misc.Unsafe.class, "theUnsafe").get(null);

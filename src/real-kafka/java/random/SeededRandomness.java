@@ -6,13 +6,16 @@ import java.security.SecureRandomSpi;
 import java.security.Security;
 import java.util.Random;
 
-/** Random bytes that are the same in every run: ids of topics and members, and with them the order of hash maps. */
+/**
+ * Deterministic random bytes. They fix topic and member ids, and with them the iteration order of
+ * hash maps.
+ */
 public final class SeededRandomness extends SecureRandomSpi {
   private static final Random RANDOM = new Random();
-  /** -1: none. */
+  /** -1 if no number was dictated. */
   private static int dictated = -1;
 
-  /** Before anything asks for random bytes. */
+  /** Must be called before anything requests random bytes. */
   static void install() {
     Provider provider = new Provider("trial", "1", "") {};
     provider.put("SecureRandom.Seeded", SeededRandomness.class.getName());
@@ -24,7 +27,7 @@ public final class SeededRandomness extends SecureRandomSpi {
     dictated = -1;
   }
 
-  /** From now on the bytes are zeros with this number at their end: both sides can tell what a UUID will be. */
+  /** From now on, random bytes are zeros that end in this number, so both sides can predict a UUID. */
   public static void dictate(int number) {
     dictated = number;
   }

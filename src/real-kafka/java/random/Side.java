@@ -14,14 +14,18 @@ import org.apache.log4j.Level;
 import org.apache.log4j.Logger;
 
 /**
- * Kafka's side of a comparison by random steps. A run is a line {@code run ...}, then a line for each step: the
- * step, what the model answers, the model's state, with tabs between. {@code end} gets the one line of an answer:
- * {@code same}, or the number of the first step that differs with Kafka's answer and state.
+ * Kafka's side of a differential test. A run is a line {@code run ...}, then one line per step with
+ * three tab-separated fields: the step, the model's response and the model's state. The reply to
+ * {@code end} is {@code same}, or the number of the first step that differs, with Kafka's response
+ * and state.
  */
 public final class Side {
-  /** Classes of Kafka that take one step at a time. */
+  /** A set of Kafka classes that executes one step at a time. */
   public interface Subject {
-    /** The answer to one request. What it throws is an answer, too, and ends the run. */
+    /**
+     * Returns the response to one request. An exception also counts as a response, and ends the
+     * run.
+     */
     String decide(Step step) throws Exception;
 
     String state();
@@ -35,7 +39,7 @@ public final class Side {
     var in = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8), 1 << 16);
     var out = new PrintStream(new FileOutputStream(FileDescriptor.out), false, StandardCharsets.UTF_8);
     System.setOut(System.err);
-    // Unconfigured, it would put every debug message together, for nobody.
+    // Without configuration, Log4j would format every debug message and then discard it.
     Logger.getRootLogger().setLevel(Level.OFF);
     SeededRandomness.install();
     Subject subject = null;
@@ -70,7 +74,7 @@ public final class Side {
     }
   }
 
-  /** Of a fault the words count for nothing: the model has words of its own. */
+  /** The text of an exception is not compared, because the model uses its own wording. */
   private static boolean isSame(String said, String line, int from) {
     if (said.startsWith("fault\t")) return line.startsWith("fault\t", from);
     return line.length() - from == said.length() && line.startsWith(said, from);

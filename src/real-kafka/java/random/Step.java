@@ -5,7 +5,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** One request as a line says it: {@code heartbeat broker=2 wantShutDown=true}. */
+/** One request, parsed from a line such as {@code heartbeat broker=2 wantShutDown=true}. */
 public final class Step {
   public final String kind;
   private final Map<String, String> words = new HashMap<>();
@@ -19,7 +19,7 @@ public final class Step {
     }
   }
 
-  /** null: not said. */
+  /** Returns null if the field is absent. */
   public String text(String name) {
     return words.get(name);
   }

@@ -6,7 +6,10 @@ import kafka.server.KafkaServer;
 import org.apache.kafka.common.utils.Time;
 import scala.Option;
 
-/** A broker as `kafka.Kafka` starts it, which also says what it believes of a partition. Argument: its properties file. */
+/**
+ * Starts a broker as `kafka.Kafka` does, and reports its view of partitions. Argument: the
+ * properties file.
+ */
 public final class Broker {
   public static void main(String[] args) throws Exception {
     Properties properties = new Properties();
@@ -26,7 +29,7 @@ public final class Broker {
     try {
       server.startup();
     } catch (Throwable error) {
-      // As kafka.Kafka does: its supervisor starts it again.
+      // Exit as kafka.Kafka does. The supervisor restarts the process.
       error.printStackTrace();
       Runtime.getRuntime().halt(1);
     }

@@ -19,17 +19,17 @@ import org.apache.zookeeper.txn.SetDataTxn;
 import org.apache.zookeeper.txn.TxnHeader;
 
 /**
- * All that was ever written to ZooKeeper, read from its servers' own transaction logs: nothing is missed between two
- * looks, and it can be read while no server runs.
+ * Every write to ZooKeeper, read from the servers' transaction logs. No change is missed between
+ * two queries, and no server has to be running.
  */
 final class Metadata {
-  /** What a znode holds, by its last write. */
+  /** A znode as of its last write. */
   static final class Znode {
     public String data;
     public int version;
-    /** The zxid of its creation: a broker's epoch. */
+    /** The zxid of its creation, which is the broker epoch of a registration. */
     public long created;
-    /** Session that it ends with; 0 for none. */
+    /** The session that owns an ephemeral znode, or 0. */
     public long owner;
   }
 
@@ -42,7 +42,10 @@ final class Metadata {
     this.folders = folders;
   }
 
-  /** Of a znode, by its path: what it holds, or every state, also of former lives. */
+  /**
+   * Returns a znode's current state, or all its states, including those from before it was
+   * recreated.
+   */
   synchronized Object answer(String op, JsonNode question) {
     catchUp();
     String path = question.get("path").asText();
@@ -53,7 +56,7 @@ final class Metadata {
     void apply();
   }
 
-  /** A server that was away may lack a part: all logs together have it. */
+  /** A server that was down may lack some transactions, so all logs are merged. */
   private void catchUp() {
     Map<Long, Change> fresh = new TreeMap<>();
     for (File folder : folders) read(new File(folder, "version-2"), fresh);
@@ -75,7 +78,7 @@ final class Metadata {
       }
       at.close();
     } catch (IOException unfinished) {
-      // The end of a log that is being written: the rest is there at the next look.
+      // The log is being written. The next query reads the rest.
     }
   }
 

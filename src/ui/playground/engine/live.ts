@@ -1,8 +1,8 @@
 /**
- * One universe that is driven while somebody looks: a scene, and actions with their times.
+ * One live cluster of the playground, defined by a scene and a list of timed actions.
  *
- * It goes on from where it is; going back is a replay, never an undo. What happens in it is kept as a
- * reel, of which each answer holds what is new.
+ * It only runs forward. To go back, the worker replays it from the start. Everything that happens
+ * is recorded on a reel, and each response carries the new part.
  */
 import type { ModelDriver } from "../../../cluster/driver/model-driver.ts";
 import { Arguments } from "../../../stories/arguments.ts";
@@ -15,7 +15,7 @@ import { changesPicture, newsOf } from "./news.ts";
 import { Pictures } from "./picture.ts";
 import type { Action, Flight, Frame, News, Reel, Scene } from "./tape.ts";
 
-/** What follows from one thing at once. */
+/** When stepping, events within this many microseconds of the next one are shown together. */
 const AT_ONCE = 40_000;
 
 export class Live {
@@ -25,17 +25,17 @@ export class Live {
   readonly #driver: ModelDriver;
   readonly #pictures: Pictures;
   readonly #zero: number;
-  readonly #underWay = new Map<unknown, Flight[]>();
+  readonly #inFlight = new Map<unknown, Flight[]>();
   readonly #frames: Frame[] = [];
   readonly #flights: Flight[] = [];
   readonly #arrivals: (readonly [number, number])[] = [];
   readonly #news: News[] = [];
   #changed = true;
   #acts = false;
-  /** Lengths of the lists as they were told last. */
+  /** The lengths of the lists at the last response. */
   #reported = { frames: 0, flights: 0, arrivals: 0, news: 0 };
 
-  /** Throws StoryError. */
+  /** Throws a ClusterError if the scene is invalid. */
   constructor(scene: Scene) {
     this.scene = scene;
     const [cluster, ...commands] = scene;
@@ -53,8 +53,8 @@ export class Live {
     return this.#driver.world.now - this.#zero;
   }
 
-  /** Whether these actions can follow on what was done, without going back. */
-  canGoOn(scene: Scene, actions: readonly Action[]): boolean {
+  /** Whether these actions extend those already done, so that no replay is needed. */
+  canContinue(scene: Scene, actions: readonly Action[]): boolean {
     const { done } = this;
     if (scene.join("\n") !== this.scene.join("\n") || actions.length < done.length) return false;
     if (!done.every(([at, command], i) => actions[i]?.[0] === at && actions[i][1] === command)) {
@@ -64,7 +64,7 @@ export class Live {
     return next === undefined || next[0] < 0 || next[0] >= this.now;
   }
 
-  /** Acts when it is time to, and runs on. Throws StoryError. */
+  /** Runs until `until`, executing each action at its time. Throws a ClusterError. */
   play(actions: readonly Action[], until: number, next = false): void {
     for (const action of actions.slice(this.done.length)) {
       const [at, command] = action;
@@ -72,7 +72,7 @@ export class Live {
       this.run(at, false);
       this.done.push(action);
       this.#handedOver(command);
-      // A command may take its time, and what happens meanwhile is to be seen as well.
+      // A command may advance time, and frames must be recorded while it does.
       this.#acts = true;
       const lines = execute(this.#session, command);
       this.#acts = false;
@@ -82,7 +82,7 @@ export class Live {
     this.run(until, next);
   }
 
-  /** Records are the producer's from now on, whether or not it finds somebody to send them to. */
+  /** Reports records as sent when the producer accepts them, even if it cannot reach a broker. */
   #handedOver(command: string): void {
     const args = new Arguments(command);
     if (args.command !== "send") return;
@@ -92,7 +92,7 @@ export class Live {
     }
   }
 
-  /** Runs, and keeps a picture of each moment at which something changed. */
+  /** Advances time and records a frame at each change. */
   run(until: number, next: boolean): void {
     const { world } = this.#driver;
     const happened = () => this.#flights.length + this.#news.length;
@@ -105,7 +105,7 @@ export class Live {
     }
   }
 
-  /** What is new since it was last asked for, or all of it. */
+  /** Returns what is new since the last call, or everything. */
   reel(all = false): Reel {
     const since = all ? { frames: 0, flights: 0, arrivals: 0, news: 0 } : this.#reported;
     this.#reported = {
@@ -142,7 +142,7 @@ export class Live {
     this.#frames.push(frame);
   }
 
-  /** The record that somebody has read, wherever it still is. */
+  /** Looks up a consumed record on any replica that still has it. */
   #wordAt({
     partition: name,
     offset,
@@ -179,16 +179,16 @@ export class Live {
         const id = this.#flights.length;
         const flight: Flight = { id, ...names, sent: this.now, arrived: null, ...seen };
         this.#flights.push(flight);
-        this.#underWay.set(message, [...(this.#underWay.get(message) ?? []), flight]);
+        this.#inFlight.set(message, [...(this.#inFlight.get(message) ?? []), flight]);
       },
       arrived: (_from, to, _service, message) => {
         const { name } = world.node(to);
-        const waiting = this.#underWay.get(message);
+        const waiting = this.#inFlight.get(message);
         const flight = waiting?.find((one) => one.to === name);
         if (waiting === undefined || flight === undefined) return;
         const left = waiting.filter((one) => one !== flight);
-        if (left.length > 0) this.#underWay.set(message, left);
-        else this.#underWay.delete(message);
+        if (left.length > 0) this.#inFlight.set(message, left);
+        else this.#inFlight.delete(message);
         this.#arrivals.push([flight.id, this.now]);
         this.#change();
       },

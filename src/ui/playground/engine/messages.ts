@@ -1,4 +1,4 @@
-/** Which messages a learner wants to see fly, and what stands on them. */
+/** Selects the messages that the playground animates, and their labels. */
 import { textOf } from "../../../model/clients/serializers.ts";
 import type { Frame } from "../../../model/protocol/frame.ts";
 import type { FetchMetadataResponse } from "../../../model/protocol/quorum-messages.ts";
@@ -15,7 +15,7 @@ export interface Drawn {
 const NOT_ENOUGH_REPLICAS = 19;
 const NOT_ENOUGH_REPLICAS_AFTER_APPEND = 20;
 
-/** null: heartbeats, empty polls, and what goes on among Kafka's own topics. */
+/** Returns null for heartbeats, empty polls and the traffic of internal topics. */
 export function drawn(message: unknown): Drawn | null {
   const frame = message as Frame | null;
   if (frame === null || typeof frame !== "object" || !("api" in frame)) return null;
@@ -29,7 +29,7 @@ export function drawn(message: unknown): Drawn | null {
     case "AlterPartition":
       return response ? description("control", "agreed") : description("control", "changeIsr");
     case "LeaderAndIsr":
-      return response || !body.topicStates.some(({ topicName }) => isUsers(topicName))
+      return response || !body.topicStates.some(({ topicName }) => isUserTopic(topicName))
         ? null
         : description("control", "orders");
     case "JoinGroup":
@@ -52,13 +52,13 @@ function description(kind: FlightKind, name: string, value: string | number = ""
   return { kind, description: name, value: String(value) };
 }
 
-export function isUsers(topic: string): boolean {
+export function isUserTopic(topic: string): boolean {
   return !topic.startsWith("__");
 }
 
 function produceRequest({ topicData }: BodyOf<"Produce", false>): Drawn | null {
   const [first] = topicData;
-  if (first === undefined || !isUsers(first.name)) return null;
+  if (first === undefined || !isUserTopic(first.name)) return null;
   return description("produce", "", words(first.partitionData.map(({ records }) => records)));
 }
 
@@ -73,12 +73,14 @@ function produceAnswer({ responses }: BodyOf<"Produce", true>): Drawn | null {
 }
 
 function fetchRequest({ topics }: BodyOf<"Fetch", false>): Drawn | null {
-  const part = topics.find(({ topic }) => isUsers(topic))?.partitions[0];
+  const part = topics.find(({ topic }) => isUserTopic(topic))?.partitions[0];
   return part === undefined ? null : description("fetch", "from", part.fetchOffset);
 }
 
 function fetchAnswer({ responses }: BodyOf<"Fetch", true>): Drawn | null {
-  const parts = responses.filter(({ topic }) => isUsers(topic)).flatMap((one) => one.partitions);
+  const parts = responses
+    .filter(({ topic }) => isUserTopic(topic))
+    .flatMap((one) => one.partitions);
   const [first] = parts;
   if (first === undefined) return null;
   const carried = words(parts.flatMap(({ records }) => records));
@@ -88,11 +90,11 @@ function fetchAnswer({ responses }: BodyOf<"Fetch", true>): Drawn | null {
 }
 
 function commitRequest({ topics }: BodyOf<"OffsetCommit", false>): Drawn | null {
-  const part = topics.find(({ name }) => isUsers(name))?.partitions[0];
+  const part = topics.find(({ name }) => isUserTopic(name))?.partitions[0];
   return part === undefined ? null : description("group", "commit", part.committedOffset);
 }
 
-/** KRaft: brokers learn what the controller has decided by fetching its metadata. */
+/** With KRaft, brokers learn the controller's decisions by fetching metadata. */
 function isMetadataNews(message: unknown): boolean {
   const { api, response, body } = message as { api: string; response: boolean; body: object };
   if (api !== "FetchMetadata" || !response) return false;
@@ -100,14 +102,14 @@ function isMetadataNews(message: unknown): boolean {
   return records.some((batch) => JSON.stringify(batch).includes("Partition"));
 }
 
-/** At most three records by name. */
+/** Lists at most three records. */
 function words(batches: readonly RecordBatch[]): string {
   const all = batches.flatMap((batch) =>
-    batch.isControl ? ["✓"] : batch.records.map(({ key, value }) => wordOfBytes(key, value)),
+    batch.isControl ? ["✓"] : batch.records.map(({ key, value }) => formatBytes(key, value)),
   );
   return all.length > 3 ? `${all.slice(0, 2).join(" ")} … ${all.at(-1)}` : all.join(" ");
 }
 
-export function wordOfBytes(key: Bytes | null, value: Bytes | null): string {
+export function formatBytes(key: Bytes | null, value: Bytes | null): string {
   return formatRecord({ key: key && textOf(key), value: value && textOf(value) });
 }

@@ -1,12 +1,12 @@
-/** From what the model states to what a learner is told of; and what changes the picture. */
+/** Translates the model's observations into the events that the playground shows. */
 import type { ClientObservation } from "../../../model/clients/observations.ts";
 import type { KafkaObservation } from "../../../model/kafka/observations.ts";
 import type { NodeObservation, Observation } from "../../../sim/index.ts";
-import { isUsers, wordOfBytes } from "./messages.ts";
+import { formatBytes, isUserTopic } from "./messages.ts";
 import type { Life, News } from "./tape.ts";
 
 type Fact = KafkaObservation | ClientObservation | NodeObservation;
-type Told = News extends infer N ? (N extends News ? Omit<N, "t"> : never) : never;
+type Untimed = News extends infer N ? (N extends News ? Omit<N, "t"> : never) : never;
 
 const LIVES: { readonly [kind: string]: Life } = {
   NodeStarted: "up",
@@ -17,7 +17,7 @@ const LIVES: { readonly [kind: string]: Life } = {
   NodePoweredOff: "down",
 };
 
-/** Facts without words of their own that change what is to be seen. */
+/** Observations that have no message of their own but change the picture. */
 const SEEN = new Set([
   "BecameFollower",
   "LogAppended",
@@ -33,33 +33,33 @@ const SEEN = new Set([
 
 export function changesPicture(fact: Observation): boolean {
   const topic = "topic" in fact ? String(fact.topic) : "";
-  return SEEN.has(fact.kind) && isUsers(topic);
+  return SEEN.has(fact.kind) && isUserTopic(topic);
 }
 
-/** null: nothing to tell. */
-export function newsOf(observation: Observation, node: string): Told | null {
+/** Returns null if the observation is not shown. */
+export function newsOf(observation: Observation, node: string): Untimed | null {
   const fact = observation as Fact;
   const life = LIVES[fact.kind];
   if (life !== undefined) {
     return /^(probe|operator)/.test(node) ? null : { kind: "node", node, life };
   }
-  if ("topic" in fact && !isUsers(fact.topic)) return null;
+  if ("topic" in fact && !isUserTopic(fact.topic)) return null;
   return clientNews(fact) ?? clusterNews(fact, node);
 }
 
-function clientNews(fact: Fact): Told | null {
+function clientNews(fact: Fact): Untimed | null {
   switch (fact.kind) {
     case "RecordSent": {
-      const word = wordOfBytes(fact.key, fact.value);
+      const word = formatBytes(fact.key, fact.value);
       return { kind: "sent", word, attempt: fact.attempt, partition: nameOf(fact) };
     }
     case "RecordAcknowledged": {
       const { partition, offset, acks } = fact;
-      const word = wordOfBytes(fact.key, fact.value);
+      const word = formatBytes(fact.key, fact.value);
       return { kind: "acknowledged", word, partition, offset, acks };
     }
     case "RecordFailed":
-      return { kind: "failed", word: wordOfBytes(fact.key, fact.value), code: fact.code };
+      return { kind: "failed", word: formatBytes(fact.key, fact.value), code: fact.code };
     case "RecordsProcessed": {
       const { consumer: member, firstOffset: offset } = fact;
       return { kind: "processed", member, partition: nameOf(fact), offset, word: "" };
@@ -69,7 +69,7 @@ function clientNews(fact: Fact): Told | null {
   }
 }
 
-function clusterNews(fact: Fact, node: string): Told | null {
+function clusterNews(fact: Fact, node: string): Untimed | null {
   switch (fact.kind) {
     case "BecameLeader": {
       const { broker, leaderEpoch: epoch } = fact;

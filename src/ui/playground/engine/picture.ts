@@ -1,6 +1,6 @@
 /**
- * The cluster of a story at one moment, as data. What has not changed since the last picture is the same
- * object, so that little is copied to the page.
+ * A snapshot of the cluster as plain data. Unchanged parts reuse the previous objects, so little is
+ * copied to the page.
  */
 
 import { ModelMember } from "../../../cluster/driver/model-clients.ts";
@@ -12,10 +12,10 @@ import type {
 import type { PartitionView, ReplicaView } from "../../../observe/state/cluster-view.ts";
 import type { SimNode } from "../../../sim/index.ts";
 import { formatRecord } from "../../../stories/notation.ts";
-import { isUsers } from "./messages.ts";
+import { isUserTopic } from "./messages.ts";
 import type { Frame, Group, Life, Member, Partition, Replica } from "./tape.ts";
 
-/** So many records of a log are shown. */
+/** How many records of each log are shown. */
 const LAST_RECORDS = 14;
 
 export function lifeOf({ running, paused }: SimNode): Life {
@@ -58,7 +58,7 @@ export class Pictures {
 
   take(t: number): Frame {
     const { view, roles, world } = this.#driver.cluster;
-    const topics = [...view.topics].filter(([name]) => isUsers(name));
+    const topics = [...view.topics].filter(([name]) => isUserTopic(name));
     const machines = world.nodes.filter(({ name }) => !/^(probe|operator)/.test(name));
     const lives = Object.fromEntries(machines.map((node) => [node.name, lifeOf(node)]));
     return {
@@ -127,7 +127,8 @@ export class Pictures {
   #groupPicture(name: string): Group {
     const { groups } = this.#driver;
     const { members, committed } = this.#group(name);
-    // Who has left is in no assignment any more, also of an empty group.
+    // A member that has left is hidden, even if no new assignment followed because the group is
+    // empty.
     const present = groups.members(name);
     return this.#same(`group ${name}`, {
       name,
@@ -137,7 +138,7 @@ export class Pictures {
     });
   }
 
-  /** The object of before if it says the same. */
+  /** Returns the previous object if its content is unchanged. */
   #same<T>(key: string, value: T): T {
     const text = JSON.stringify(value);
     const known = this.#known.get(key);

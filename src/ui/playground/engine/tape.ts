@@ -1,36 +1,42 @@
-/** What the engine tells the page: plain data about one universe, in order of time. */
+/** The data that the engine sends to the page about one cluster, in time order. */
 
-/** Microseconds since the scene was ready, -1: when the act before has ended; then a command of a story. */
+/**
+ * A story command and its time, in microseconds since the scene was ready. -1 means right after the
+ * previous action.
+ */
 export type Action = readonly [at: number, command: string];
 
-/** The commands that make a universe before its time begins; the first one is `cluster`. */
+/** The commands that set up a cluster before its clock starts. The first one is `cluster`. */
 export type Scene = readonly string[];
 
 export type Life = "up" | "paused" | "down";
 
-/** A record in a log: offset, the word that `send` takes, the leader epoch in which it was written. */
+/**
+ * A record in a log: its offset, its text as `send` takes it, and the leader epoch in which it was
+ * written.
+ */
 export type Entry = readonly [offset: number, word: string, epoch: number];
 
-/** What one broker has of a partition, and takes itself for. */
+/** One broker's log of a partition, and the role that it believes it has. */
 export interface Replica {
   readonly broker: number;
   readonly role: "none" | "leader" | "follower";
-  /** Whom it follows; -1 for nobody. */
+  /** The leader that it follows, or -1. */
   readonly leader: number;
   readonly epoch: number;
-  /** As a leader: the ISR that it knows to be committed. */
+  /** On a leader, the ISR that it knows to be committed. */
   readonly isr: readonly number[];
   readonly start: number;
   readonly end: number;
   readonly highWatermark: number;
-  /** The last ones. */
+  /** The most recent records. */
   readonly log: readonly Entry[];
 }
 
 export interface Partition {
   readonly topic: string;
   readonly partition: number;
-  /** As decided: -1 while nobody leads. */
+  /** The elected leader, or -1. */
   readonly leader: number;
   readonly epoch: number;
   readonly isr: readonly number[];
@@ -39,7 +45,7 @@ export interface Partition {
 
 export interface Member {
   readonly name: string;
-  /** `orders-0` */
+  /** Names such as `orders-0`. */
   readonly partitions: readonly string[];
 }
 
@@ -51,7 +57,7 @@ export interface Group {
   readonly committed: { readonly [partition: string]: number };
 }
 
-/** An application: a member of a group reads by itself. */
+/** A client application. `group` is set for a member of a consumer group. */
 export interface Client {
   readonly type: string;
   readonly group: string | null;
@@ -62,12 +68,12 @@ export interface Frame {
   readonly t: number;
   /** `b1` with ZooKeeper, `ctl1` with KRaft. */
   readonly controller: string | null;
-  /** Brokers that the controller counts as alive. */
+  /** The brokers that the controller considers alive. */
   readonly registered: readonly number[];
-  /** Of every machine, by name. */
+  /** The status of each node, by name. */
   readonly lives: { readonly [machine: string]: Life };
   readonly clients: { readonly [name: string]: Client };
-  /** Machines whose links somebody cut. */
+  /** The nodes whose links are cut. */
   readonly cut: readonly string[];
   readonly partitions: readonly Partition[];
   readonly groups: readonly Group[];
@@ -83,27 +89,27 @@ export type FlightKind =
   | "control"
   | "group";
 
-/** A message worth to be drawn. */
+/** A message that is animated. */
 export interface Flight {
   readonly id: number;
   readonly from: string;
   readonly to: string;
   readonly sent: number;
-  /** null: under way, or lost. */
+  /** null while it is in flight, or if it was lost. */
   readonly arrived: number | null;
   readonly kind: FlightKind;
-  /** A name in the texts, or the records themselves. */
+  /** The key of its label in the page's texts, or the records that it carries. */
   readonly description: string;
   readonly value: string;
 }
 
-/** A thing that happened, in the order of its fields' names. */
+/** An event that the page reports to the user. */
 export type News = { readonly t: number } & (
   | {
       readonly kind: "sent";
       readonly word: string;
       readonly attempt: number;
-      /** `orders-0`; empty before the producer knows where to. */
+      /** Such as `orders-0`. Empty until the producer has chosen a partition. */
       readonly partition: string;
     }
   | {
@@ -144,7 +150,7 @@ export type News = { readonly t: number } & (
 
 export type NewsKind = News["kind"];
 
-/** What is new since the last answer; `arrivals` complete flights that were told before. */
+/** Everything new since the last response. `arrivals` complete flights from earlier responses. */
 export interface Reel {
   readonly now: number;
   readonly frames: readonly Frame[];
@@ -155,24 +161,24 @@ export interface Reel {
 
 export interface Ask {
   readonly id: number;
-  /** Universes are kept side by side, by number. */
+  /** Identifies one of the clusters that run side by side. */
   readonly lane: number;
   readonly scene: Scene;
   readonly actions: readonly Action[];
-  /** How far to run at most. */
+  /** The time to run to, at most. */
   readonly until: number;
-  /** No further than what happens next, with what follows from it at once. */
+  /** Whether to stop after the next event and its immediate consequences. */
   readonly next: boolean;
-  /** How much of this universe the page has; 0: nothing. */
+  /** The last `reported` value that the page received for this cluster, or 0. */
   readonly known: number;
 }
 
 export interface Answer {
   readonly id: number;
-  /** The reel begins anew. */
+  /** Whether the reel restarts from the beginning. */
   readonly anew: boolean;
   readonly reel: Reel | null;
-  /** Length of everything told so far, to be handed back as `known`. */
+  /** A counter of responses, which the page sends back as `known`. */
   readonly reported: number;
   readonly error: string | null;
 }

@@ -1,27 +1,30 @@
-/** The engine in a web worker: keeps universes side by side, and answers with what is new in one of them. */
+/**
+ * The playground's engine in a web worker. It keeps several clusters side by side and returns what
+ * is new in one of them.
+ */
 import { Live } from "./live.ts";
 import type { Answer, Ask } from "./tape.ts";
 
-const universes = new Map<number, { live: Live; reported: number }>();
+const clusters = new Map<number, { live: Live; reported: number }>();
 
 export function answer({ id, lane, scene, actions, until, next, known }: Ask): Answer {
-  let universe = universes.get(lane);
-  const goesOn = universe?.live.canGoOn(scene, actions) === true;
+  let cluster = clusters.get(lane);
+  const continues = cluster?.live.canContinue(scene, actions) === true;
   let error: string | null = null;
   try {
-    if (!goesOn) {
-      universes.delete(lane);
-      universe = { live: new Live(scene), reported: 0 };
-      universes.set(lane, universe);
+    if (!continues) {
+      clusters.delete(lane);
+      cluster = { live: new Live(scene), reported: 0 };
+      clusters.set(lane, cluster);
     }
-    universe?.live.play(actions, until, next);
+    cluster?.live.play(actions, until, next);
   } catch (problem) {
     error = problem instanceof Error ? problem.message : String(problem);
   }
-  if (universe === undefined) return { id, anew: false, reel: null, reported: 0, error };
-  const anew = !goesOn || known !== universe.reported;
-  universe.reported++;
-  return { id, anew, reel: universe.live.reel(anew), reported: universe.reported, error };
+  if (cluster === undefined) return { id, anew: false, reel: null, reported: 0, error };
+  const anew = !continues || known !== cluster.reported;
+  cluster.reported++;
+  return { id, anew, reel: cluster.live.reel(anew), reported: cluster.reported, error };
 }
 
 interface WorkerScope {

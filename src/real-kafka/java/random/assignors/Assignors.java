@@ -21,7 +21,7 @@ import org.apache.kafka.common.TopicPartition;
 import trial.Side;
 import trial.Step;
 
-/** One group, whose leader deals partitions by one of Kafka's assignors. */
+/** One consumer group, whose leader assigns partitions with one of Kafka's assignors. */
 public final class Assignors implements Side.Subject {
   private static final Node NODE = new Node(1, "b1", 9092);
 
@@ -65,7 +65,7 @@ public final class Assignors implements Side.Subject {
     return "ok";
   }
 
-  /** Who misses it goes on with what it had. */
+  /** Members that miss the rebalance keep their previous assignment. */
   private void rebalance(List<String> missing) {
     if (members.isEmpty()) return;
     generation++;

@@ -41,7 +41,7 @@ import trial.ManualClock;
 import trial.Side;
 import trial.Step;
 
-/** What the active controller of KRaft decides about brokers and partitions, without a quorum. */
+/** The active KRaft controller's decisions about brokers and partitions, without a quorum. */
 public final class Controller implements Side.Subject {
   private static final String MIN_ISR = "min.insync.replicas";
   private static final String UNCLEAN = "unclean.leader.election.enable";
@@ -53,7 +53,7 @@ public final class Controller implements Side.Subject {
   private static final ControllerRequestContext CONTEXT = new ControllerRequestContext(
       new RequestHeaderData().setRequestApiVersion((short) 3), KafkaPrincipal.ANONYMOUS, OptionalLong.empty());
   private static final long SESSION_NS = 9_000_000_000L;
-  /** A member of an ISR whose broker epoch is not said. */
+  /** Stands for an ISR member whose broker epoch is not given. */
   private static final int UNSAID = 9;
 
   private final ManualClock clock = new ManualClock();
@@ -79,7 +79,7 @@ public final class Controller implements Side.Subject {
     Side.serve(run -> new Controller(run.flag("elr")));
   }
 
-  /** Applies records as the controller does when it has written them. */
+  /** Replays records, as the controller does after writing them. */
   private void write(List<ApiMessageAndVersion> records) {
     for (ApiMessageAndVersion record : records) {
       ApiMessage message = record.message();
@@ -91,7 +91,7 @@ public final class Controller implements Side.Subject {
       else if (message instanceof PartitionChangeRecord one) replication.replay(one);
       else if (message instanceof RemoveTopicRecord one) replication.replay(one);
       else if (message instanceof ConfigRecord one) configs.replay(one);
-      else if (!Release.replay(replication, message)) throw new IllegalStateException("what is " + message);
+      else if (!Release.replay(replication, message)) throw new IllegalStateException("unexpected record " + message);
     }
   }
 
@@ -287,7 +287,8 @@ public final class Controller implements Side.Subject {
     return error(result.response().responses().get(0).partitions().get(0).errorCode());
   }
 
-  // --- what is compared ------------------------------------------------------------------------------
+  // --- the state that is compared
+  // --------------------------------------------------------------------
 
   private static void list(StringBuilder out, String name, int[] ids) {
     if (ids.length == 0 && !name.equals("isr")) return;

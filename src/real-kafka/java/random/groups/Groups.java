@@ -26,16 +26,16 @@ import trial.SeededRandomness;
 import trial.Side;
 import trial.Step;
 
-/** One group of the classic protocol, at the coordinator that a broker of this release runs by default. */
+/** One group that uses the classic protocol, on the default coordinator of this release. */
 public final class Groups implements Side.Subject {
   static final String GROUP = "g";
-  /** What all dictated UUIDs begin with. Steps have a dot in its place. */
+  /** The common prefix of all dictated UUIDs. Steps abbreviate it as a dot. */
   private static final String UUID_START = "-00000000-0000-4000-8000-0000000000";
 
   private final ManualTimer timer = new ManualTimer();
   private final GroupsRelease release;
   private final GroupCoordinator coordinator;
-  /** The answers that left during this step, to whichever request. */
+  /** The responses that were sent during this step, including those to earlier requests. */
   private final List<String> answers = new ArrayList<>();
 
   private Groups(Step setup) {

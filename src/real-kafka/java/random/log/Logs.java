@@ -25,13 +25,13 @@ import trial.Step;
 public final class Logs implements Side.Subject {
   static final File FOLDER = new File(System.getProperty("java.io.tmpdir"), "t-0");
   static final ProducerStateManagerConfig PRODUCERS = new ProducerStateManagerConfig(30_000, true);
-  /** Two bytes, with which a record is as long as the model reckons. */
+  /** Two bytes of padding that make a record as long as the model assumes. */
   private static final Header[] PADDING = {new RecordHeader("", null)};
 
   final ManualClock clock = new ManualClock();
   final LogConfig config;
   private final Queue<Runnable> background = new ArrayDeque<>();
-  /** What is to be done once is done at the end of the step; periodic work has steps of its own. */
+  /** One-time tasks run at the end of the step. Periodic tasks have their own steps. */
   final KafkaScheduler scheduler = new KafkaScheduler(1) {
     @Override
     public ScheduledFuture<?> schedule(String name, Runnable task, long delayMs, long periodMs) {
@@ -95,7 +95,7 @@ public final class Logs implements Side.Subject {
           log.maybeIncrementLogStartOffset(step.number("offset"), LogStartOffsetIncrementReason.ClientRecordDeletion);
       case "truncate" -> {
         log.truncateTo(step.number("offset"));
-        // As with the answer to the next fetch.
+        // As the next fetch response would.
         log.updateHighWatermark(log.highWatermark());
       }
       case "startAt" -> release.startAt(step.number("offset"));
@@ -144,7 +144,7 @@ public final class Logs implements Side.Subject {
         (short) step.number("epoch"), new EndTransactionMarker(type, step.number("coordinator")));
   }
 
-  /** A record for each letter; a capital is a tombstone. */
+  /** One record per letter. An uppercase letter is a tombstone. */
   private MemoryRecords batch(Step step) {
     var builder = MemoryRecords.builder(ByteBuffer.allocate(128), Compression.NONE, 0, step.number("producer"),
         (short) step.number("epoch"), step.number("sequence"), step.flag("transactional"));
@@ -169,11 +169,15 @@ public final class Logs implements Side.Subject {
     guards.clear();
     release = new LogRelease(this, step.number("start"), step.number("recoveryPoint"), step.flag("clean"));
     release.log.updateHighWatermark(step.number("highWatermark"));
-    // As the first check of retention does. A segment that is cut before that has only the timestamps of its index.
+    // The first retention check does the same. A segment truncated before that knows only the
+    // timestamps in its index.
     for (var segment : release.log.logSegments()) segment.maxTimestampSoFar();
   }
 
-  /** The offsets of all records from the batch of this one on, and the aborted transactions among them. */
+  /**
+   * The offsets of all records from the batch that contains `from`, and the aborted transactions
+   * among them.
+   */
   private String read(long from) throws IOException {
     var offsets = new StringJoiner(",");
     for (long at = from, before = -1; at > before && at < release.log.logEndOffset(); ) {

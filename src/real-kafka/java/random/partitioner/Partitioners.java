@@ -13,7 +13,10 @@ import org.apache.kafka.common.requests.MetadataResponse.PartitionMetadata;
 import trial.Side;
 import trial.Step;
 
-/** A producer's memory for one topic, without its sender: which partition each record goes to. */
+/**
+ * A producer's accumulator for one topic, without a sender. It shows which partition each record
+ * goes to.
+ */
 public final class Partitioners implements Side.Subject, RecordAccumulator.AppendCallbacks {
   static final String TOPIC = "t";
   private static final Node BROKER = new Node(0, "broker", 9092);
@@ -33,7 +36,10 @@ public final class Partitioners implements Side.Subject, RecordAccumulator.Appen
     Side.serve(Partitioners::new);
   }
 
-  /** The sender has always just looked at the queues: in a producer that is a race between two threads. */
+  /**
+   * Here the sender has always just checked the queues. In a real producer, this is a race between
+   * two threads.
+   */
   private int roll() {
     accumulator.ready(metadata, 0);
     return dice;
@@ -46,7 +52,7 @@ public final class Partitioners implements Side.Subject, RecordAccumulator.Appen
       all.add(new PartitionMetadata(Errors.NONE, new TopicPartition(TOPIC, all.size()),
           Optional.of(leader).filter(id -> id >= 0), Optional.empty(), List.of(), List.of(), List.of()));
     }
-    // In their order, where a producer has that of a hash map.
+    // Sorted by partition. A real producer has the order of a hash map.
     var ordered = all.stream().map(one -> MetadataResponse.toPartitionInfo(one, Map.of(0, BROKER))).toList();
     var cluster = new Cluster("", List.of(BROKER), ordered, Set.of(), Set.of());
     metadata = new MetadataSnapshot("", Map.of(0, BROKER), all, Set.of(), Set.of(), Set.of(), BROKER, Map.of(), cluster);

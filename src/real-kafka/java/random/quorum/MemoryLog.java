@@ -9,12 +9,12 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.record.MemoryRecords;
 import org.apache.kafka.common.record.RecordBatch;
 import org.apache.kafka.common.record.Records;
-// Since 4.x OffsetAndEpoch is there; before, this package had its own.
+// A wildcard import, because OffsetAndEpoch moved to this package in 4.x.
 import org.apache.kafka.server.common.*;
 import org.apache.kafka.snapshot.RawSnapshotReader;
 import org.apache.kafka.snapshot.RawSnapshotWriter;
 
-/** A metadata log in memory, without snapshots. Each release has its own name for the interface. */
+/** An in-memory metadata log without snapshots. The interface has a different name in each release. */
 abstract class MemoryLog {
   private static final TopicPartition PARTITION = new TopicPartition("__cluster_metadata", 0);
 
@@ -29,7 +29,7 @@ abstract class MemoryLog {
 
   public LogAppendInfo appendAsFollower(Records records, int epoch) {
     if (records.batches().iterator().next().baseOffset() != endOffset().offset()) {
-      throw new IllegalStateException("fetched records do not begin at the end of the log");
+      throw new IllegalStateException("fetched records do not start at the end of the log");
     }
     return appendAsLeader(records, epoch);
   }
@@ -59,7 +59,7 @@ abstract class MemoryLog {
   }
 
   public void truncateTo(long offset) {
-    if (offset < highWatermark.offset()) throw new IllegalArgumentException("a cut below the high watermark");
+    if (offset < highWatermark.offset()) throw new IllegalArgumentException("truncation below the high watermark");
     batches.removeIf(batch -> batch.lastOffset() >= offset);
   }
 

@@ -12,9 +12,9 @@ import trial.ManualTimer;
 import trial.Side;
 import trial.Step;
 
-/** Static voters and one broker, on a network that moves a message when a step says so. */
+/** Static voters and one broker, on a network that delivers a message only when a step tells it to. */
 public final class Quorum implements Side.Subject {
-  /** A request, and what has become of it. */
+  /** A request and its progress. */
   private static final class Exchange {
     RaftRequest.Outbound request;
     CompletableFuture<RaftResponse.Inbound> completion;
@@ -25,10 +25,10 @@ public final class Quorum implements Side.Subject {
 
   final ManualTimer timer = new ManualTimer();
   final int voters;
-  /** What random numbers are made of, on both sides. */
+  /** The step counter, from which both sides derive their random numbers. */
   int steps = 0;
   private final List<Replica> replicas = new ArrayList<>();
-  /** By link, such as {@code 1>2}: a new request takes the place of the one before. */
+  /** By link, such as {@code 1>2}. A new request replaces the previous one. */
   private final Map<String, Exchange> exchanges = new TreeMap<>();
 
   private Quorum(Step setup) {
@@ -87,7 +87,7 @@ public final class Quorum implements Side.Subject {
     });
   }
 
-  /** null: the connection is lost. */
+  /** A null response means that the connection was lost. */
   private void answer(String link, ApiMessage response) {
     Exchange exchange = exchanges.remove(link);
     var request = exchange.request;

@@ -20,14 +20,14 @@ import org.apache.kafka.server.common.KRaftVersion;
 import org.apache.kafka.snapshot.SnapshotReader;
 import trial.Reflection;
 
-/** One node with its disk, which outlives its processes. Node 0 is a broker. */
+/** One node and its disk, which persists across restarts. Node 0 is a broker. */
 final class Replica implements QuorumStateStore, ExpirationService, RaftClient.Listener<ApiMessageAndVersion> {
   static final ListenerName LISTENER = new ListenerName("CONTROLLER");
   static final ApiMessageAndVersion RECORD = new ApiMessageAndVersion(new NoOpRecord(), (short) 0);
-  /** Requests do not time out: steps let them fail. */
+  /** Requests never time out. Steps make them fail. */
   private static final QuorumConfig CONFIG = new QuorumConfig(
       new AbstractConfig(QuorumConfig.CONFIG_DEF, Map.of("controller.quorum.request.timeout.ms", "1000000000")));
-  /** Kafka asks for 8 MiB a batch. */
+  /** Kafka would allocate 8 MiB per batch. */
   private static final MemoryPool SMALL_BUFFERS = new BatchMemoryPool(0, 0) {
     @Override
     public ByteBuffer tryAllocate(int bytes) {
@@ -44,7 +44,10 @@ final class Replica implements QuorumStateStore, ExpirationService, RaftClient.L
   private final QuorumRelease.Log log = new QuorumRelease.Log();
   private QuorumRelease.Inbox inbox;
   private ElectionState election;
-  /** What its listener was told: the end of what is committed, and the last epoch that it was to lead. */
+  /**
+   * What the listener has been told: the end of the committed log, and the last epoch in which it
+   * became leader.
+   */
   private long committed;
   private int elected;
 
@@ -73,7 +76,7 @@ final class Replica implements QuorumStateStore, ExpirationService, RaftClient.L
         List.of(), listeners, new SupportedVersionRange((short) 0, (short) 1), QuorumRelease.CONTEXT, random, CONFIG);
     client.register(this);
     QuorumRelease.initialize(client, voters, this);
-    // A voter would also ask itself who leads. The model leaves that round trip out.
+    // A voter would also ask itself who the leader is. The model omits that round trip.
     Reflection.<List<Node>>get(Reflection.get(client, "requestManager"), "bootstrapServers").removeIf(node -> node.id() == id);
   }
 
@@ -81,7 +84,7 @@ final class Replica implements QuorumStateStore, ExpirationService, RaftClient.L
     return !inbox.isEmpty();
   }
 
-  /** Polls until it would sleep. */
+  /** Polls until the client would sleep. */
   void settle() {
     for (int polls = 0; polls < 20; polls++) {
       QuorumRelease.poll(client, quorum.timer.clock.milliseconds());
@@ -120,7 +123,7 @@ final class Replica implements QuorumStateStore, ExpirationService, RaftClient.L
     throw new UnsupportedOperationException();
   }
 
-  /** Of 4.x only. */
+  /** Exists only in 4.x. */
   public void handleLoadBootstrap(SnapshotReader<ApiMessageAndVersion> reader) {
     throw new UnsupportedOperationException();
   }

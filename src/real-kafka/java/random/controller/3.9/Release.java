@@ -14,12 +14,12 @@ import org.apache.kafka.metadata.KafkaConfigSchema;
 import org.apache.kafka.server.common.ApiMessageAndVersion;
 import org.apache.kafka.server.common.MetadataVersion;
 
-/** All that 3.9 does by other names than 4.x. */
+/** The 3.9 variant of the calls that differ between releases. */
 final class Release {
   private Release() {}
 
   static FeatureControlManager features(boolean keepsEligible) {
-    if (keepsEligible) throw new IllegalArgumentException("no stable metadata version of 3.9 has them");
+    if (keepsEligible) throw new IllegalArgumentException("no production metadata version of 3.9 supports eligible leader replicas");
     return new FeatureControlManager.Builder().setMetadataVersion(MetadataVersion.latestProduction()).build();
   }
 
@@ -42,7 +42,7 @@ final class Release {
 
   static void heard(ClusterControlManager cluster, int broker, long epoch) {}
 
-  /** Whether there may be more to do. */
+  /** Returns whether more brokers may need fencing. */
   static boolean fenceOne(ReplicationControlManager replication, List<ApiMessageAndVersion> records) {
     records.addAll(replication.maybeFenceOneStaleBroker().records());
     return !records.isEmpty();

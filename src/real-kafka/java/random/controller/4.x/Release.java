@@ -18,7 +18,7 @@ import org.apache.kafka.metadata.KafkaConfigSchema;
 import org.apache.kafka.server.common.ApiMessageAndVersion;
 import org.apache.kafka.server.common.MetadataVersion;
 
-/** All that 4.x does by other names than 3.9. */
+/** The 4.x variant of the calls that differ between releases. */
 final class Release {
   private Release() {}
 
@@ -55,7 +55,7 @@ final class Release {
     cluster.trackBrokerHeartbeat(broker, epoch);
   }
 
-  /** Whether there may be more to do. */
+  /** Returns whether more brokers may need fencing. */
   static boolean fenceOne(ReplicationControlManager replication, List<ApiMessageAndVersion> records) {
     ControllerResult<Boolean> result = replication.maybeFenceOneStaleBroker();
     records.addAll(result.records());

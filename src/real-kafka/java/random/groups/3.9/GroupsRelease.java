@@ -20,7 +20,7 @@ import trial.ManualTimer;
 import trial.Reflection;
 import trial.Step;
 
-/** The coordinator written in Scala: 3.9 has that of 4.x, too, but does not use it by default. */
+/** The Scala coordinator. 3.9 also contains the coordinator of 4.x, but does not use it by default. */
 final class GroupsRelease {
   static final BufferSupplier BUFFERS = BufferSupplier.NO_CACHING;
 

@@ -22,7 +22,10 @@ import scala.runtime.BoxedUnit;
 import trial.ManualTimer;
 import trial.Reflection;
 
-/** What the coordinator uses of a broker: one partition, in memory. The constructors are for the compiler only. */
+/**
+ * The part of a broker that the coordinator uses: one partition, in memory. The constructors only
+ * satisfy the compiler.
+ */
 final class Replicas extends ReplicaManager {
   String are;
   private ManualTimer timer;

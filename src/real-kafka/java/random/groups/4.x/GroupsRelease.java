@@ -22,7 +22,7 @@ import trial.ManualTimer;
 import trial.Reflection;
 import trial.Step;
 
-/** The coordinator since 4.0, with its runtime: on one thread, and on a log in memory. */
+/** The coordinator of 4.0 and later with its runtime, on a single thread and an in-memory log. */
 final class GroupsRelease implements PartitionWriter, CoordinatorLoader<CoordinatorRecord>, CoordinatorEventProcessor {
   static final BufferSupplier BUFFERS = BufferSupplier.NO_CACHING;
   private static final TopicPartition HOME = new TopicPartition("__consumer_offsets", 0);
@@ -75,7 +75,7 @@ final class GroupsRelease implements PartitionWriter, CoordinatorLoader<Coordina
     if (are.equals("following")) listener.onHighWatermarkUpdated(HOME, log.size());
   }
 
-  /** Also a group whose first record is not replicated yet. */
+  /** Includes a group whose first record has not been replicated yet. */
   CompletableFuture<List<DescribedGroup>> describe(RequestContext context) {
     return runtime.scheduleReadOperation(
         "describe", HOME, (shard, replicated) -> shard.describeGroups(context, List.of(Groups.GROUP), Long.MAX_VALUE));
@@ -83,7 +83,8 @@ final class GroupsRelease implements PartitionWriter, CoordinatorLoader<Coordina
 
   @Override
   public long append(TopicPartition partition, VerificationGuard guard, MemoryRecords records, short version) {
-    // A broker appends these with acks=1: too few replicas in sync hold the high watermark back, and refuse nothing.
+    // A broker appends these with acks=1, so too few in-sync replicas stall the high watermark but
+    // reject nothing.
     for (var record : records.records()) log.add(SERDE.deserialize(record.key(), record.value()));
     replicas(replicas);
     return log.size();

@@ -21,7 +21,7 @@ import org.apache.kafka.storage.internals.epoch.LeaderEpochFileCache;
 import org.apache.kafka.storage.internals.utils.Throttler;
 import scala.Option;
 
-/** The log as 3.9 has it, in Scala. It knows no versions of transactions. */
+/** The Scala log of 3.9, which has no transaction versions. */
 final class LogRelease {
   static final String SEGMENT_BYTES = "segment.bytes";
   private static final BrokerTopicStats STATS = new BrokerTopicStats(false);
@@ -76,7 +76,7 @@ final class LogRelease {
     log.truncateFullyAndStartAt(offset, Option.empty());
   }
 
-  /** Up to where the log is clean afterwards. */
+  /** Returns the offset up to which the log is now clean. */
   long compact(long cleanedUpTo, Time time) throws Exception {
     var offsets = LogCleanerManager.cleanableOffsets(log, Option.apply(cleanedUpTo), time.milliseconds());
     var dirty = new LogToClean(log.topicPartition(), log, offsets.firstDirtyOffset(), offsets.firstUncleanableDirtyOffset(), false);

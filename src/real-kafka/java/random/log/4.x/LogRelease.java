@@ -12,7 +12,7 @@ import org.apache.kafka.storage.internals.epoch.LeaderEpochFileCache;
 import org.apache.kafka.storage.internals.utils.Throttler;
 import org.apache.kafka.storage.log.metrics.BrokerTopicStats;
 
-/** The log as 4.x has it, in Java. */
+/** The Java log of 4.x. */
 final class LogRelease {
   static final String SEGMENT_BYTES = "internal.segment.bytes";
   private static final BrokerTopicStats STATS = new BrokerTopicStats(false);
@@ -67,7 +67,7 @@ final class LogRelease {
     log.truncateFullyAndStartAt(offset, Optional.empty());
   }
 
-  /** Up to where the log is clean afterwards. */
+  /** Returns the offset up to which the log is now clean. */
   long compact(long cleanedUpTo, Time time) throws Exception {
     var offsets = LogCleanerManager.cleanableOffsets(log, Optional.of(cleanedUpTo), time.milliseconds());
     var dirty = new LogToClean(log, offsets.firstDirtyOffset(), offsets.firstUncleanableDirtyOffset(), false);

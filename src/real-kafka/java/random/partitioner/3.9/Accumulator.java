@@ -8,7 +8,7 @@ import org.apache.kafka.common.metrics.Metrics;
 import org.apache.kafka.common.utils.Time;
 import org.apache.kafka.common.utils.LogContext;
 
-/** That of 3.9 with a producer's defaults, and with the steps' random numbers. */
+/** The RecordAccumulator of 3.9, with a producer's defaults and the random numbers of the steps. */
 final class Accumulator extends RecordAccumulator {
   private final IntSupplier dice;
 

@@ -9,7 +9,7 @@ import org.apache.kafka.common.network.ListenerName;
 import org.apache.kafka.common.utils.LogContext;
 import org.apache.kafka.raft.internals.BlockingMessageQueue;
 
-/** The surroundings of a node as 3.9 wants them. */
+/** Sets up a Raft node for 3.9. */
 final class QuorumRelease {
   static final LogContext CONTEXT = new LogContext();
   private static int correlationId = 0;
@@ -57,7 +57,7 @@ final class QuorumRelease {
     return request.completion;
   }
 
-  /** Without UpdateVoter, which the model leaves out: addresses and versions do not change. */
+  /** Suppresses UpdateVoter, which the model omits because addresses and versions do not change. */
   static void poll(KafkaRaftClient<?> client, long nowMs) {
     if (client.quorum().isFollower()) client.quorum().followerStateOrThrow().resetUpdateVoterPeriod(nowMs);
     client.poll();

@@ -11,7 +11,7 @@ import org.apache.kafka.common.network.ListenerName;
 import org.apache.kafka.common.utils.internals.LogContext;
 import org.apache.kafka.raft.internals.BlockingMessageQueue;
 
-/** The surroundings of a node as 4.x wants them. */
+/** Sets up a Raft node for 4.x. */
 final class QuorumRelease {
   static final LogContext CONTEXT = new LogContext();
   private static int correlationId = 0;
@@ -65,7 +65,7 @@ final class QuorumRelease {
     return client.handle(request);
   }
 
-  /** Without UpdateVoter, which the model leaves out: addresses and versions do not change. */
+  /** Suppresses UpdateVoter, which the model omits because addresses and versions do not change. */
   static void poll(KafkaRaftClient<?> client, long nowMs) {
     if (client.quorum().isFollower()) client.quorum().followerStateOrThrow().resetUpdateVoterSetPeriod(nowMs);
     client.poll();
