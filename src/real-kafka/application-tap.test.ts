@@ -11,7 +11,7 @@ const topicId = "E2sBNX0IQ5yCk1euFLmhCw";
 function tapped() {
   const heard: unknown[] = [];
   const tap = new ApplicationTap(
-    { asked: (_, request) => heard.push(request), responded: (_, [answer]) => heard.push(answer) },
+    { asked: (_, request) => heard.push(request), answered: (_, [answer]) => heard.push(answer) },
     (id) => (id === topicId ? "orders" : id),
   );
   const ask = (name: string, api: unknown, version: number, body: object) => {

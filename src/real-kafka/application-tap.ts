@@ -55,7 +55,7 @@ export class ApplicationTap {
     const correlationId = reader.int32();
     const asked = this.#asked.get(correlationId);
     this.#asked.delete(correlationId);
-    if (asked !== undefined) this.#listener.responded(asked.exchange, [asked.read(reader)]);
+    if (asked !== undefined) this.#listener.answered(asked.exchange, [asked.read(reader)]);
   }
 
   #request(name: string, reader: Reader): void {
@@ -77,9 +77,9 @@ export class ApplicationTap {
   }
 
   #ask(correlationId: number, api: ApiName, request: Read, read: Asked["read"]): void {
-    const responded = request.acks !== 0;
-    const exchange: Exchange = { api, requests: [request], responded, answer: () => null };
-    if (responded) this.#asked.set(correlationId, { exchange, read });
+    const answered = request.acks !== 0;
+    const exchange: Exchange = { api, requests: [request], answered, answer: () => null };
+    if (answered) this.#asked.set(correlationId, { exchange, read });
     this.#listener.asked(exchange, request as RequestBody[ApiName]);
   }
 

@@ -82,7 +82,7 @@ export class RealMachine {
         exited(code, reason);
       },
       disk: this.disk,
-      turnEnded: () => watcher.turnEnded(),
+      turned: () => watcher.turnEnded(),
     });
   }
 }
