@@ -1,11 +1,11 @@
-/** What weaker producers and consumers see [C-4, C-5, C-24, C-37, C-46]. */
+/** Waivers for producers with weak settings, and for consumers [C-4, C-5, C-24, C-37, C-46]. */
 import { describe, expect, it } from "vitest";
 import { historyFinding, Stream } from "../testing/stream.ts";
 
 describe("weaker producers", () => {
   const producer = { name: "p1", acks: 1, idempotent: false, maxInFlight: 5 } as const;
 
-  it("acks=1 excuses the loss of a tail that was never committed [C-4]", () => {
+  it("acks=1 waives the loss of a tail that was never committed [C-4]", () => {
     const stream = new Stream({ producers: [producer] }).committed("a").write(1, "x");
     stream.sent("p1", "x").acknowledged("p1", "x", 1, 1).kill(1);
     stream.isr(2, 1, [2, 3]).lead(2, 1, [2, 3]).restart(1, 2).follow(1, 2, 1).truncate(1, 1);
@@ -17,7 +17,7 @@ describe("weaker producers", () => {
     expect(stream.clauseOf(reused)).toBe("C-4");
   });
 
-  it("acks=1 excuses what its leader lost and came back without [C-4]", () => {
+  it("acks=1 waives records that the leader lost in a power failure [C-4]", () => {
     const back = (fail: "powerOff" | "kill") => {
       const stream = new Stream({ producers: [producer] }).committed("a").write(1, "x");
       stream.sent("p1", "x").acknowledged("p1", "x", 1, 1)[fail](1).restart(1, 1).lead(1, 0);
@@ -28,14 +28,14 @@ describe("weaker producers", () => {
     expect(back("kill")).toBe(null);
   });
 
-  it("acks=1 does not excuse a record that is still there [C-4]", () => {
+  it("acks=1 does not waive a record that is still in the log [C-4]", () => {
     const stream = new Stream({ producers: [producer] }).committed("a").write(1, "x");
     stream.sent("p1", "x").acknowledged("p1", "x", 1, 1);
     const finding = historyFinding("unseen", stream.at, { record: "x", offset: 1 });
     expect(stream.clauseOf(finding)).toBe(null);
   });
 
-  it("acks=1 excuses the lost offset of what was sent again and stood elsewhere [C-4]", () => {
+  it("acks=1 waives the lost offset of a retried record that is also stored elsewhere [C-4]", () => {
     const careful = { ...producer, maxInFlight: 1 };
     const story = (newLeader: boolean) => {
       const stream = new Stream({ producers: [careful] }).committed("a", "x").sent("p1", "x");
@@ -48,7 +48,7 @@ describe("weaker producers", () => {
     expect(story(false)).toBe(null);
   });
 
-  it("acks=1 excuses an offset given away anew, also where the leader began above it [C-42]", () => {
+  it("acks=1 waives a reused offset, even if the leader's log starts above it [C-42]", () => {
     const rewritten = (began: boolean) => {
       const stream = new Stream({ producers: [producer] }).committed("a").write(1, "x");
       stream.sent("p1", "x").acknowledged("p1", "x", 1, 1).isr(2, 1, [2, 3]).lead(2, 1, [2, 3]);
@@ -61,7 +61,7 @@ describe("weaker producers", () => {
     expect(rewritten(true)).toBe("C-4");
   });
 
-  it("acks=1 does not excuse the loss of a record that was committed [C-6]", () => {
+  it("acks=1 does not waive the loss of a committed record [C-6]", () => {
     const stream = new Stream({ producers: [producer] }).committed("a", "x");
     stream.sent("p1", "x").acknowledged("p1", "x", 1, 1).truncate(2, 1, "highWatermark");
     stream.isr(2, 1, [2]).lead(2, 1, [2]);
@@ -69,7 +69,7 @@ describe("weaker producers", () => {
     expect(stream.clauseOf(finding)).toBe(null);
   });
 
-  it("acks=0 excuses a loss around a change of leader, or a fault on the way [C-5]", () => {
+  it("acks=0 waives a loss near a leader change or a fault [C-5]", () => {
     const quiet = new Stream({ producers: [{ ...producer, acks: 0 }] }).committed("a");
     quiet.sent("p1", "x").acknowledged("p1", "x", -1, 0);
     const finding = () => historyFinding("lost-write", quiet.at, { record: "x" });
@@ -83,7 +83,7 @@ describe("weaker producers", () => {
     expect(quiet.clauseOf(finding())).toBe("C-5");
   });
 
-  it("no idempotence excuses duplicates and reordering after a retry [C-37] [C-24]", () => {
+  it("without idempotence, a retry waives duplicates and reordering [C-37] [C-24]", () => {
     const stream = new Stream({ producers: [producer] }).committed("b", "a");
     stream.sent("p1", "a").sent("p1", "b");
     const classify = (check: string) =>
@@ -99,7 +99,7 @@ describe("weaker producers", () => {
     expect(classify("OrderPerKey")).toBe("C-24");
   });
 
-  it("two leaders may swap what was in flight without any retry [C-23]", () => {
+  it("a leader change may reorder requests in flight without any retry [C-23]", () => {
     const order = (stream: Stream) =>
       stream.clauseOf(historyFinding("OrderPerKey", stream.at, { record: "a" }));
     const story = () => new Stream({ producers: [producer] }).committed("b").sent("p1", "a");
@@ -115,8 +115,8 @@ describe("weaker producers", () => {
   });
 });
 
-describe("a record that nobody could read yet", () => {
-  it("was not passed by who polled a log that was replaced since [C-8]", () => {
+describe("a record that was not readable yet", () => {
+  it("does not count as skipped by a consumer of a log that has since been replaced [C-8]", () => {
     const passed = (unclean: boolean) => {
       const stream = new Stream({ topic: { uncleanLeaderElection: unclean } }).committed("a");
       stream.isr(1, 1, [1]).lead(1, 1, [1]).write(1, "b").write(1, "beyond").commit(1, 3).kill(1);
@@ -136,7 +136,7 @@ describe("consumers", () => {
     stream.state({ kind: "ConsumerReset", ...place, strategy: "earliest", from: 1, to: 2 });
     const polledUpTo = (offset: number) =>
       stream.clauseOf(historyFinding("poll-skip", stream.at, { offset }));
-    // Where the reset took it is not beyond what it had polled: another skip.
+    // A skip from the offset that the consumer was reset to is a different skip.
     expect(polledUpTo(2)).toBe(null);
     return polledUpTo(0);
   };
@@ -150,7 +150,7 @@ describe("consumers", () => {
     expect(moved(stream.state({ ...start, logStartOffset: 2 }))).toBe("C-45");
   });
 
-  it("do not see what retention removed before they came to it, unless it was lost [C-45]", () => {
+  it("miss records that retention removed before they were read [C-45]", () => {
     const unseen = (stream: Stream) =>
       stream.clauseOf(historyFinding("unseen", stream.at, { offset: 0, record: "a" }));
     const place = { broker: 1, topic: "orders", partition: 0, reason: "retention" } as const;
@@ -160,7 +160,7 @@ describe("consumers", () => {
     expect(unseen(stream)).toBe("C-45");
   });
 
-  it("go back when what they passed over is lost, though not what they read [C-46]", () => {
+  it("go back when records that they skipped are lost, even if those they read remain [C-46]", () => {
     const back = (end: number) => {
       const place = { consumer: "c1", topic: "orders", partition: 0 };
       const records = [{ timestamp: 0, key: null, value: "a", headers: [] }];

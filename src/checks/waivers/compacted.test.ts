@@ -1,4 +1,4 @@
-/** A log that ends where compaction has left nothing, and so ends earlier after a restart. */
+/** A log whose last records were compacted away, so that it ends earlier after a restart. */
 import { describe, expect, it } from "vitest";
 import { newBatch, stampBatch, type WholeBatch } from "../../protocol/records.ts";
 import { Stream } from "../testing/stream.ts";
@@ -11,8 +11,8 @@ function batchOf(value: string, offset: number): WholeBatch {
   return stampBatch(newBatch({ records: [record] }), offset, 0);
 }
 
-describe("a committed record that was compacted away, and what superseded it cut off", () => {
-  /** "b" is superseded by "c", which broker 3 has to cut; then broker 3 restarts as the last of the ISR. */
+describe("a committed record that was compacted away, when the newer value is then truncated", () => {
+  /** "c" supersedes "b". Broker 3 truncates "c", and then restarts as the last member of the ISR. */
   const story = (compacted: "here" | "where it came from" | "nowhere", cut = true) => {
     const b = batchOf("b", 1);
     const c = batchOf("c", 2);
@@ -36,7 +36,7 @@ describe("a committed record that was compacted away, and what superseded it cut
     expect(story("where it came from")).toBe("C-9");
   });
 
-  it("has no excuse if it was on the disk, or if something there followed it", () => {
+  it("is not waived if it was on disk, or if a later record was", () => {
     expect(story("nowhere")).toBe(null);
     expect(story("here", false)).toBe(null);
   });

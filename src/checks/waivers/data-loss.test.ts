@@ -1,4 +1,4 @@
-/** What failures of disks and power may take, and what they may not [C-1]. */
+/** Which losses disk and power failures waive, and which they do not [C-1]. */
 import { describe, expect, it } from "vitest";
 import { newBatch, stampBatch } from "../../protocol/records.ts";
 import type { Finding } from "../finding.ts";
@@ -8,18 +8,21 @@ import { historyFinding, Stream } from "../testing/stream.ts";
 const LOST = "NoCommittedRecordLost";
 
 describe("data-losing failures [C-1]", () => {
-  /** ISR {1}, while 2 and 3 have the records and are out; 1 comes back with less and leads. */
+  /**
+   * The ISR is [1], although brokers 2 and 3 have the records. Broker 1 restarts with fewer and
+   * leads.
+   */
   const lastStanding = (fail: (stream: Stream) => Stream) => {
     const stream = new Stream().committed("a", "b").isr(1, 1, [1]).lead(1, 1, [1]);
     fail(stream).expire(1).isr(-1, 2, [1]).restart(1, 1).register(1);
     return stream.isr(1, 3, [1]).lead(1, 3, [1]);
   };
 
-  it("excuse the last replica standing [C-9]", () => {
+  it("waive a loss on the last replica standing [C-9]", () => {
     expect(lastStanding((stream) => stream.powerOff(1)).clause(LOST)).toBe("C-9");
   });
 
-  it("excuse a member of the ISR that lost them and has not registered again by the end [C-32]", () => {
+  it("waive a member of the ISR that lost records and has not registered again by the end [C-32]", () => {
     const ended = (fail: (stream: Stream) => Stream) => {
       const stream = new Stream().committed().write(1, "a").fetch(2, 1).fetch(3, 1).commit(1, 1);
       return fail(stream).restart(3, 0).finish().clause(LOST);
@@ -28,7 +31,7 @@ describe("data-losing failures [C-1]", () => {
     expect(ended((stream) => stream.kill(3))).toBe(null);
   });
 
-  it("take a record that a paused leader commits when its only follower has lost it [C-9]", () => {
+  it("waive a record that a paused leader commits after its only follower lost it [C-9]", () => {
     const paused = (copied: boolean) => {
       const stream = new Stream().committed("a").kill(3).expire(3).isr(1, 0, [1, 2]).write(1, "b");
       if (copied) stream.fetch(2, 1);
@@ -39,7 +42,7 @@ describe("data-losing failures [C-1]", () => {
     expect(paused(false)).toBe(null);
   });
 
-  it("excuse that one who was elected before counts what its successor lost [C-9] [REP-121]", () => {
+  it("waive a stale leader counting a copy that its successor lost [C-9] [REP-121]", () => {
     const late = (fail: (stream: Stream) => Stream) => {
       const stream = new Stream().committed("a").isr(1, 0, [1, 2]).write(1, "b").fetch(2, 1);
       stream.commit(1, 2).isr(2, 1, [2, 1]).isr(1, 2, [1]).lead(1, 2, [1]);
@@ -53,7 +56,7 @@ describe("data-losing failures [C-1]", () => {
     expect(late((stream) => stream.kill(1))).toBe(null);
   });
 
-  it("excuse what a leader lost while it led, and its deposed predecessor answers later [C-9]", () => {
+  it("waive a record that the leader lost and its predecessor acknowledges later [C-9]", () => {
     const late = (fail: (stream: Stream) => Stream) => {
       const stream = new Stream().committed("a", "b").isr(2, 1, [2]).lead(2, 1, [2]);
       fail(stream).restart(2, 1).answer(1, 1);
@@ -64,7 +67,7 @@ describe("data-losing failures [C-1]", () => {
     expect(late((stream) => stream.kill(2))).toBe(null);
   });
 
-  it("excuse the same of a record that only the deposed one commits: others had copies [C-9]", () => {
+  it("waive a record that only the stale leader commits, if other replicas had copies [C-9]", () => {
     const late = (copies: readonly number[]) => {
       const stream = new Stream().committed("a").write(1, "b");
       for (const broker of copies) stream.fetch(broker, 1);
@@ -76,7 +79,7 @@ describe("data-losing failures [C-1]", () => {
     expect(late([])).toBe(null);
   });
 
-  it("excuse what a leader committed before it heard that it was elected again [C-9]", () => {
+  it("waive records that a leader committed before it learned of its reelection [C-9]", () => {
     const again = (fail: (stream: Stream) => Stream) => {
       const stream = new Stream().committed("a").isr(1, 0, [1, 2]).write(1, "b").fetch(2, 1);
       stream.isr(2, 1, [1, 2]).lead(2, 1, [1, 2]).powerOff(2).restart(2, 1);
@@ -88,7 +91,7 @@ describe("data-losing failures [C-1]", () => {
     expect(again((stream) => stream.kill(1))).toBe(null);
   });
 
-  it("excuse it, too, where another had it until the ISR was left to the one without [C-9]", () => {
+  it("waive a record once the ISR has shrunk to the replica that lost it [C-9]", () => {
     const late = (left: readonly number[]) => {
       const stream = new Stream().committed("a").write(1, "b").fetch(2, 1).fetch(3, 1).powerOff(2);
       stream.isr(2, 1, [2, 3]).restart(2, 1).lead(2, 1, [2, 3]).commit(1, 2).isr(2, 2, left);
@@ -99,7 +102,7 @@ describe("data-losing failures [C-1]", () => {
     expect(late([2, 3])).toBe(null);
   });
 
-  it("excuse it in whoever has joined the ISR of the one without since [C-9] [REP-121]", () => {
+  it("waive a replica that has since joined the ISR of the leader that lost the record [C-9] [REP-121]", () => {
     const late = (fail: "powerOff" | "kill", left: readonly number[]) => {
       const stream = new Stream().committed("a").write(1, "b").fetch(2, 1).isr(1, 1, [1, 2]);
       stream[fail](2).isr(-1, 2, left).restart(2, 1).isr(2, 3, left).lead(2, 3, left);
@@ -115,11 +118,11 @@ describe("data-losing failures [C-1]", () => {
     };
     expect(late("powerOff", [2])).toEqual(["C-9", "C-9"]);
     expect(late("kill", [2])).toEqual([null, null]);
-    // Broker 1 was there to keep it.
+    // Broker 1 was in the ISR and still had the record.
     expect(late("powerOff", [1, 2])).toEqual([null, null]);
   });
 
-  it("excuse what its deposed predecessor answers while others have it, by how those lose it [C-9]", () => {
+  it("waive a stale leader's late acknowledgment only if the other copies are lost to a failure too [C-9]", () => {
     const late = (fail: (stream: Stream) => Stream) => {
       const stream = new Stream().committed("a").write(1, "b").fetch(2, 1).fetch(3, 1);
       stream
@@ -140,7 +143,7 @@ describe("data-losing failures [C-1]", () => {
     expect(late((stream) => stream.kill(3))).toBe(null);
   });
 
-  it("excuse a member that its leader took in when it was dead [C-1c, ISR-10]", () => {
+  it("waive a replica that was added to the ISR while it was down [C-1c, ISR-10]", () => {
     const joins = (when: "dead" | "alive") => {
       const stream = new Stream().committed("a", "b").register(2).isr(1, 0, [1, 3]).powerOff(2);
       if (when === "dead") stream.expire(2);
@@ -162,7 +165,7 @@ describe("data-losing failures [C-1]", () => {
     expect(stream.clause(LOST)).toBe(null);
   });
 
-  it("excuse a single copy that min.insync.replicas=1 allowed [C-2]", () => {
+  it("waive the loss of a single copy that min.insync.replicas=1 allowed [C-2]", () => {
     const alone = (minInsyncReplicas: number) => {
       const stream = new Stream({ topic: { minInsyncReplicas } }).committed().isr(1, 1, [1]);
       stream.lead(1, 1, [1]).write(1, "x").commit(1, 1).powerOff(1).isr(-1, 2, [1]);
@@ -172,7 +175,7 @@ describe("data-losing failures [C-1]", () => {
     expect(alone(2)).toBe(null);
   });
 
-  it("excuse the loss of all members of the ISR [C-1a]", () => {
+  it("waive a loss on all members of the ISR [C-1a]", () => {
     const both = (second: "powerOff" | "kill") => {
       const stream = new Stream().committed("a", "b").isr(1, 1, [1, 2]).lead(1, 1, [1, 2]);
       stream.powerOff(1)[second](2).expire(1).isr(-1, 2, [2]).expire(2);
@@ -186,14 +189,14 @@ describe("data-losing failures [C-1]", () => {
     expect(stream.isr(2, 3, [2]).lead(2, 3, [2]).clause(LOST)).toBe("C-1a");
   });
 
-  it("of one broker do not excuse a loss while another member of the ISR has the record", () => {
+  it("on one broker do not waive a loss while another member of the ISR has the record", () => {
     const stream = new Stream().committed("a", "b").powerOff(2).restart(2, 1).register(2);
-    // The controller knew the broker before and after, and elected it in spite of that.
+    // The controller saw the restart and elected the broker anyway.
     stream.isr(2, 1, [2, 1, 3]).lead(2, 1, [2, 1, 3]);
     expect(stream.clause(LOST)).toBe(null);
   });
 
-  it("excuse a restart that no controller could notice [C-1d]", () => {
+  it("waive a restart that no controller could notice [C-1d]", () => {
     const restart = (controller: (stream: Stream) => Stream) => {
       const stream = new Stream().committed("a", "b").powerOff(1);
       controller(stream).expire(1).restart(1, 1).register(1);
@@ -203,18 +206,18 @@ describe("data-losing failures [C-1]", () => {
     expect(restart((stream) => stream)).toBe(null);
   });
 
-  it("excuse two records of one offset and epoch after an unnoticed restart [C-22]", () => {
+  it("waive two records with the same offset and epoch after an unnoticed restart [C-22]", () => {
     const stream = new Stream().committed("a", "b").kill(3).powerOff(1).expire(1);
     stream.restart(1, 1).register(1).elect(2, 2).lead(1, 0).write(1, "other");
     expect(stream.clause("LogMatching")).toBe("C-1d");
-    // Also when all are in sync again: it is the same epoch still.
+    // This holds even when all replicas are in sync again, because the epoch has not changed.
     const whole = new Stream().committed("a", "b").kill(3).powerOff(1).expire(1).restart(1, 1);
     whole.register(1).elect(2, 2).lead(1, 0).follow(2, 1, 0).fetch(2, 1).follow(3, 1, 0);
     whole.fetch(3, 1).isr(1, 0, [1, 2, 3]).write(1, "other");
     expect(whole.clause("LogMatching")).toBe("C-1d");
   });
 
-  it("excuse an ISR change of a former life (KIP-903) [C-1c]", () => {
+  it("waive an ISR expansion proposed for a previous incarnation (KIP-903) [C-1c]", () => {
     const join = (when: "before" | "session lives" | "unregistered" | "registered") => {
       const stream = new Stream().committed("a").isr(1, 0, [1, 2]).write(1, "b").fetch(2, 1);
       stream.fetch(3, 1).commit(1, 2);
@@ -233,7 +236,7 @@ describe("data-losing failures [C-1]", () => {
       stream.powerOff(3);
       if (when !== "session lives") stream.expire(3);
       stream.restart(3, 0);
-      // A fetch of the former life was on its way.
+      // A fetch from the previous incarnation was still in flight.
       if (when === "unregistered" || when === "session lives") propose();
       if (when !== "session lives") stream.register(3);
       if (when === "registered") propose();
@@ -246,7 +249,7 @@ describe("data-losing failures [C-1]", () => {
     expect(join("registered")).toBe(null);
   });
 
-  it("excuse a member of the ISR that is back with less, until it joins anew [C-32]", () => {
+  it("waive a member of the ISR that restarted with fewer records, until it rejoins [C-32]", () => {
     const stream = new Stream().committed("a", "b").powerOff(3).restart(3, 0);
     stream.write(1, "c").fetch(2, 1).commit(1, 3);
     expect(stream.clause("HighWatermarkBelowIsr")).toBe("C-32");
@@ -255,11 +258,11 @@ describe("data-losing failures [C-1]", () => {
     expect(joined.clause("HighWatermarkBelowIsr")).toBe(null);
   });
 
-  it("excuse a restart that the active controller had not come to when it was deposed [C-1d]", () => {
+  it("waive a restart that the controller had not handled yet when it was replaced [C-1d]", () => {
     const restart = (what: "cut off" | "busy" | "told it") => {
       const stream = new Stream().committed("a", "b").powerOff(1).expire(1);
       stream.restart(1, 1).register(1);
-      // An election that it was at when the broker went: one event after the other [CTL-1].
+      // The controller handles one event at a time, and was busy with an election [CTL-1].
       if (what !== "cut off") stream.isr(2, 1, [1, 2, 3]);
       if (what === "told it") stream.follow(1, 2, 1);
       stream.elect(2, 2);
@@ -271,7 +274,7 @@ describe("data-losing failures [C-1]", () => {
     expect(restart("told it")).toBe(null);
   });
 
-  it("excuse a restart during a failover, whatever that controller did later [C-1d]", () => {
+  it("waive a restart during a failover, whatever that controller did later [C-1d]", () => {
     const restart = (order: "listed, back" | "back, listed") => {
       const controller = { broker: 2, controllerEpoch: 2 };
       const stream = new Stream().committed("a", "b");
@@ -292,7 +295,7 @@ describe("data-losing failures [C-1]", () => {
     expect(restart("listed, back")).toBe(null);
   });
 
-  it("excuse a hole in a log, which nothing in Kafka notices [LOG-30]", () => {
+  it("waive a hole in a log, which Kafka does not detect [LOG-30]", () => {
     const hole = (fail: (stream: Stream) => Stream) => {
       const stream = fail(new Stream().committed("a", "b", "c"));
       stream
@@ -310,7 +313,7 @@ describe("data-losing failures [C-1]", () => {
     expect(hole((stream) => stream.kill(2)).clause(LOST)).toBe(null);
   });
 
-  it("excuse what recovery cuts at a batch that an earlier failure had torn [LOG-26, LOG-30]", () => {
+  it("waive what recovery truncates at a batch that an earlier failure tore [LOG-26, LOG-30]", () => {
     const cut = (failure: "powerOff" | "kill") => {
       const stream = new Stream().committed("a", "b", "c")[failure](2);
       stream.load(2, 3, [{ from: 1, to: 2, torn: true }]).kill(2);
@@ -322,7 +325,7 @@ describe("data-losing failures [C-1]", () => {
     expect(cut("kill")).toBe(null);
   });
 
-  it("need a disk that lied where recovery leaves a torn batch [LOG-25]", () => {
+  it("waive a torn batch that survives recovery only if the disk ignored fsync [LOG-25]", () => {
     const torn = (lying: boolean) => {
       const stream = new Stream().committed("a", "b", "c");
       if (lying) stream.fault("lying-fsync", "b2");
@@ -335,7 +338,7 @@ describe("data-losing failures [C-1]", () => {
     expect(torn(false)).toBe(null);
   });
 
-  it("need a lying disk where every record is flushed [C-11]", () => {
+  it("waive a loss with flush.messages=1 only if the disk ignored fsync [C-11]", () => {
     const flushed = (lying: boolean) => {
       const stream = new Stream({ topic: { flushMessages: 1 } }).committed("a", "b");
       if (lying) stream.fault("lying-fsync", "b1");
@@ -361,7 +364,7 @@ describe("a batch of which only the first record was committed", () => {
 });
 
 describe("a high watermark from the checkpoint of a longer log [REP-101]", () => {
-  it("excuses what is acknowledged on the strength of it [C-1]", () => {
+  it("waives records that are acknowledged because of it [C-1]", () => {
     const story = (restored: boolean) => {
       const stream = new Stream().committed("a").write(1, "old").truncate(1, 1).write(1, "b");
       stream.kill(1).load(1, 2, [], restored ? 2 : 1);
@@ -381,12 +384,12 @@ describe("a leader that is deposed and elected again [C-1h]", () => {
     return stream.kill(1).isr(2, 3, [2]).lead(2, 3, [2]);
   };
 
-  it("excuses what it commits on the strength of a copy that was cut off behind it [REP-20]", () => {
+  it("waives records that it commits by counting a copy that has been truncated [REP-20]", () => {
     expect(story(false).clause("HighWatermarkBelowIsr")).toBe("C-1h");
     expect(story(false).clause(LOST)).toBe("C-1h");
   });
 
-  it("excuses nothing where it heard of its successor, and asked anew", () => {
+  it("waives nothing if it learned of its successor", () => {
     expect(story(true).clause("HighWatermarkBelowIsr")).toBe(null);
     expect(story(true).clause(LOST)).toBe(null);
   });

@@ -1,4 +1,4 @@
-/** What the records mean that retention had deleted, when a failure then shortens the leader's log. */
+/** Records that retention had deleted, when a failure then shortens the leader's log. */
 import { describe, expect, it } from "vitest";
 import { historyFinding, Stream } from "../testing/stream.ts";
 
@@ -18,17 +18,17 @@ function clause(stream: Stream, check: string, about: { offset?: number; record?
   return stream.clauseOf(historyFinding(check, stream.at, about));
 }
 
-describe("a leader's log that ends below what was deleted", () => {
+describe("a leader's log that ends below the deleted records", () => {
   const failed = reopened((stream) => stream.powerOff(1));
   const killed = reopened((stream) => stream.kill(1));
 
-  it("is no loss of committed records [C-1f, C-45]", () => {
+  it("does not count as a loss of committed records [C-1f, C-45]", () => {
     expect(failed.caught).not.toContain("NoCommittedRecordLost");
     expect(clause(failed, "lost-write", { record: "b" })).toBe("C-45");
     expect(clause(failed, "unseen", { record: "b" })).toBe("C-45");
   });
 
-  it("what was lost, stored again by a retry, and deleted then is deleted [C-45]", () => {
+  it("treats a record that was lost, retried and then deleted as deleted [C-45]", () => {
     const stream = new Stream().committed("a").isr(1, 1, [1]).lead(1, 1, [1]).powerOff(1);
     stream.expire(1).isr(-1, 2, [1]).restart(1, 0).register(1).isr(1, 3, [1]).lead(1, 3, [1]);
     expect(clause(stream, "lost-write", { record: "a" })).toBe("C-9");
@@ -38,13 +38,13 @@ describe("a leader's log that ends below what was deleted", () => {
     expect(clause(stream, "lost-write", { offset: 0, record: "a" })).not.toBe(null);
   });
 
-  it("gives offsets away anew, which only a data-losing failure excuses [C-42]", () => {
+  it("reuses offsets, which is waived only after a failure that loses data [C-42]", () => {
     expect(clause(failed, "inconsistent-offsets", { offset: 1 })).toBe("C-42");
     expect(clause(failed, "inconsistent-offsets", { offset: 0 })).toBe(null);
     expect(clause(killed, "inconsistent-offsets", { offset: 1 })).toBe(null);
   });
 
-  it("gives them away anew, too, when a restarted replica has no leader epochs left [C-42, REP-85]", () => {
+  it("also reuses offsets when a restarted replica has no leader epochs left [C-42, REP-85]", () => {
     const cut = (reason: "highWatermark" | "divergence") => {
       const stream = new Stream().committed("a", "b");
       const start = { broker: 1, ...PLACE, logStartOffset: 2, reason: "retention" } as const;
@@ -66,7 +66,7 @@ describe("a leader's log that ends below what was deleted", () => {
     expect(cut("divergence")).toBe(null);
   });
 
-  it("needs no other member of the ISR to lack them [C-42]", () => {
+  it("is waived even if another member of the ISR has the records [C-42]", () => {
     const others = (fail: (stream: Stream) => Stream) => {
       const stream = new Stream().committed("a", "b");
       const reason = "retention";
@@ -92,7 +92,7 @@ describe("a leader's log that ends below what was deleted", () => {
   });
 });
 
-describe("an unclean leader that offers other records where some were deleted", () => {
+describe("an unclean leader that has different records at deleted offsets", () => {
   const story = (logStartOffset: number) => {
     const stream = new Stream({ topic: { uncleanLeaderElection: true } }).committed("a");
     const moved = { kind: "LogStartMoved", ...PLACE, reason: "retention" } as const;
@@ -106,7 +106,7 @@ describe("an unclean leader that offers other records where some were deleted", 
     return stream.isr(2, 3, [2]).lead(2, 3, [2]).commit(2, 2);
   };
 
-  it("loses nothing: what was committed there had been deleted [C-45]", () => {
+  it("loses nothing, because the committed records had been deleted [C-45]", () => {
     expect(story(0).caught).not.toContain("NoCommittedRecordLost");
     expect(clause(story(2), "lost-write", { offset: 1, record: "b" })).toBe("C-45");
   });
@@ -118,8 +118,8 @@ describe("an unclean leader that offers other records where some were deleted", 
   });
 });
 
-describe("an unclean leader that hears late of its election, when part of what it lacks is deleted", () => {
-  it("loses the rest, which was committed since, by that election [C-8, REP-121]", () => {
+describe("an unclean leader that learns of its election after some of the records it lacks were deleted", () => {
+  it("loses the remaining records under that election's waiver [C-8, REP-121]", () => {
     const stream = new Stream({ topic: { uncleanLeaderElection: true } }).committed("a");
     stream.write(1, "b").isr(1, 1, [1]).lead(1, 1, [1]).commit(1, 2).isr(2, 2, [2]);
     stream.write(1, "c").commit(1, 3);
@@ -133,7 +133,7 @@ describe("an unclean leader that hears late of its election, when part of what i
 });
 
 describe("consumers that retention overtook", () => {
-  it("were reset before the log start moved on [C-45]", () => {
+  it("may have been reset before the log start offset advanced again [C-45]", () => {
     const stream = new Stream().committed("a", "b");
     const start = { kind: "LogStartMoved", broker: 1, ...PLACE, reason: "retention" } as const;
     stream.state({ ...start, logStartOffset: 2 });
@@ -143,7 +143,7 @@ describe("consumers that retention overtook", () => {
   });
 });
 
-describe("what a deposed leader commits before the uncleanly elected one takes over [REP-121]", () => {
+describe("records that a stale leader commits before an unclean leader takes over [REP-121]", () => {
   const story = (uncleanLeaderElection: boolean) => {
     const stream = new Stream({ topic: { uncleanLeaderElection } }).committed("a").kill(2).kill(3);
     stream.isr(1, 1, [1]).lead(1, 1, [1]).write(1, "b").commit(1, 2).isr(3, 2, [3]);
@@ -151,7 +151,7 @@ describe("what a deposed leader commits before the uncleanly elected one takes o
     return clause(stream, "lost-write", { offset: 2, record: "c" });
   };
 
-  it("is lost with what was committed before the election [C-8]", () => {
+  it("are lost along with those committed before the election [C-8]", () => {
     expect(story(true)).toBe("C-8");
     expect(story(false)).toBe(null);
   });
@@ -169,11 +169,11 @@ describe("consumers that one replica's retention overtook", () => {
     });
   };
 
-  it("go back to where another's log begins that leads since [C-45]", () => {
+  it("may go back to the log start offset of a later leader [C-45]", () => {
     expect(story({ retentionTo: 3, leader: 2 })).toBe("C-45");
   });
 
-  it("do not where their position had not been deleted", () => {
+  it("may not go back if their position had not been deleted", () => {
     expect(story({ retentionTo: 2, leader: 2 })).toBe(null);
   });
 });
@@ -186,13 +186,13 @@ describe("an unclean leader that failed before it led [C-8]", () => {
     return between(stream).isr(3, 4, [3]).lead(3, 4, [3]).clause("NoCommittedRecordLost");
   };
 
-  it("is excused when it is elected again as the last of its ISR", () => {
+  it("is still waived when it is reelected as the last member of the ISR", () => {
     expect(story((stream) => stream)).toBe("C-8");
   });
 });
 
 describe("a member of the ISR that lacks deleted records, too [I-7]", () => {
-  it("is judged by the first record that it has to have [C-32]", () => {
+  it("is checked from the first record that it must have [C-32]", () => {
     const lacking = (logStartOffset: number) => {
       const stream = new Stream().committed("a", "b", "c").fetch(3, 1).fetch(3, 2);
       const reason = "retention";
@@ -201,12 +201,12 @@ describe("a member of the ISR that lacks deleted records, too [I-7]", () => {
       return stream.clause("HighWatermarkBelowIsr");
     };
     expect(lacking(2)).toBe("C-32");
-    // What it cut itself is not excused by what it had lost before.
+    // An earlier loss does not waive records that the broker truncated itself.
     expect(lacking(1)).toBe(null);
   });
 });
 
-describe("what a deposed leader had committed alone and answers as a follower [REP-121]", () => {
+describe("a record that a stale leader committed alone and acknowledges as a follower [REP-121]", () => {
   it("is lost by the unclean election [C-8]", () => {
     const story = (uncleanLeaderElection: boolean) => {
       const stream = new Stream({ topic: { uncleanLeaderElection } }).committed("a");

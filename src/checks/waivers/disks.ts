@@ -1,6 +1,6 @@
 /**
- * What may have shortened a log when it is loaded: a power failure, a wiped disk, one that lied about fsync.
- * A process that is merely killed keeps its page cache [MOD-2].
+ * Tracks the disk failures that can explain a shorter log: power loss, a wiped or removed disk,
+ * ignored fsyncs and corruption. A process that is only killed keeps its page cache [MOD-2].
  */
 import type { KafkaObservation } from "../../model/kafka/observations.ts";
 import { formatTime, type Micros, type NodeObservation, type Observers } from "../../sim/index.ts";
@@ -10,7 +10,10 @@ import type { Shortening } from "../invariants/partition-ghost.ts";
 type BrokerStarting = Extract<KafkaObservation, { kind: "BrokerStarting" }>;
 type PoweredOff = Extract<NodeObservation, { kind: "NodePoweredOff" }>;
 
-/** As the fault injector states it; its own type lies on the same floor as the checks. */
+/**
+ * The fault injector's observation. It is declared here because the checks cannot import from the
+ * faults.
+ */
 export interface FaultFact {
   readonly kind: "FaultStarted" | "FaultEnded";
   readonly fault: { readonly kind: string };
@@ -25,13 +28,13 @@ interface Lie {
 
 export class Disks {
   readonly #facts: ClusterFacts;
-  /** The newest of each, by node id or by name such as `b1`, `zk2`. */
+  /** The latest of each, by node ID or by a name such as `b1` or `zk2`. */
   readonly #powerOffs = new Map<number, { readonly at: Micros; readonly before: Micros }>();
   readonly #wipes = new Map<string, Micros>();
-  /** All of them: a later one may come to a machine that is off already. */
+  /** Every period is kept, because a later one may start while the machine is already off. */
   readonly #lies = new Map<string, Lie[]>();
   readonly #rot = new Map<string, Micros>();
-  /** By broker: its log directories, and those that it lacks since a start. */
+  /** By broker: its log directories, and those that were missing at a restart. */
   readonly #directories = new Map<number, readonly string[]>();
   readonly #removed = new Map<number, { readonly at: Micros; readonly names: string }>();
 
@@ -66,8 +69,8 @@ export class Disks {
   }
 
   /**
-   * Why a broker came back with less than it had when its log was loaded before; null when nothing happened
-   * that may take records. Where every record is flushed, the disk must have lied [C-11].
+   * Why a broker has fewer records than before its restart, or null if no failure explains it. If
+   * every record is flushed, power loss explains it only on a disk that ignored fsync [C-11].
    */
   ofBroker(broker: number, node: number, loss: Shortening, topic: string): string | null {
     const wipe = this.#wiped(`b${broker}`, loss.since);
@@ -76,57 +79,57 @@ export class Disks {
     if (removal !== null) return removal;
     const at = this.#powerOff(node, loss.since);
     if (at !== null) {
-      const words = `broker ${broker} lost power and unflushed records at ${formatTime(at)}`;
+      const cause = `broker ${broker} lost power and unflushed records at ${formatTime(at)}`;
       const flushes = this.#facts.topics.find(({ name }) => name === topic)?.flushMessages === 1;
       const lie = this.#lie(`b${broker}`, node);
-      if (!flushes) return words;
+      if (!flushes) return cause;
       if (lie !== null) {
-        return `${words}, its disk having lied about fsync since ${formatTime(lie)}`;
+        return `${cause}, and its disk had lied about fsync since ${formatTime(lie)}`;
       }
     }
     const rot = this.rotOf(broker);
     if (rot !== null && loss.reason.startsWith("damaged")) {
-      return `the disk of broker ${broker} damaged what it held at ${formatTime(rot)}`;
+      return `the disk of broker ${broker} corrupted data at ${formatTime(rot)}`;
     }
     if (loss.reason !== "compacted") return null;
     return (
-      `compaction had left nothing of offsets ${loss.from} to ${loss.to - 1} in the log of broker ${broker}: ` +
-      `when it started at ${formatTime(loss.at)}, its log ended at ${loss.from}`
+      `compaction had removed offsets ${loss.from} to ${loss.to - 1} from the log of broker ${broker}, so ` +
+      `its log ended at ${loss.from} when it restarted at ${formatTime(loss.at)}`
     );
   }
 
-  /** Which log directories a broker lacks since a start after `since`; null: none. */
+  /** Describes the log directories that were removed from a broker after `since`, or returns null. */
   removalOf(broker: number, since: Micros): string | null {
     const removal = this.#removed.get(broker);
     if (removal === undefined || removal.at <= since) return null;
-    return `${removal.names} was taken out of the log directories of broker ${broker}, which started without it at ${formatTime(removal.at)}`;
+    return `broker ${broker} restarted without its log directory ${removal.names} at ${formatTime(removal.at)}`;
   }
 
-  /** What was wrong with its disk, other than that it lost power; null: nothing. */
+  /** Describes a failure of the broker's disk other than power loss, or returns null. */
   failureOf(broker: number, node: number): string | null {
     const lie = this.#lie(`b${broker}`, node);
     if (lie !== null)
-      return `the disk of broker ${broker} lied about fsync from ${formatTime(lie)} on`;
+      return `the disk of broker ${broker} started to lie about fsync at ${formatTime(lie)}`;
     const rot = this.rotOf(broker);
     if (rot === null) return null;
-    return `the disk of broker ${broker} damaged what it held at ${formatTime(rot)}`;
+    return `the disk of broker ${broker} corrupted data at ${formatTime(rot)}`;
   }
 
-  /** Why a machine may lack what it had synced; null: its disk has kept its word. */
+  /** Why a machine may lack data that it had synced, or null if its disk is healthy. */
   damageOf(name: string, node: number): string | null {
     const lie = this.#lie(name, node);
-    if (lie !== null) return `the disk of ${name} lied about fsync from ${formatTime(lie)} on`;
+    if (lie !== null) return `the disk of ${name} started to lie about fsync at ${formatTime(lie)}`;
     const rot = this.#rot.get(name);
     if (rot === undefined) return null;
-    return `the disk of ${name} damaged what it held at ${formatTime(rot)}`;
+    return `the disk of ${name} corrupted data at ${formatTime(rot)}`;
   }
 
-  /** When batches were damaged on the disk of a broker; null if none were. */
+  /** When the broker's disk last corrupted batches, or null if it never did. */
   rotOf(broker: number): Micros | null {
     return this.#rot.get(`b${broker}`) ?? null;
   }
 
-  /** The same of a ZooKeeper server, which fsyncs before it answers [ZFS-1]. */
+  /** Why a ZooKeeper server lost transactions, although it syncs them before it responds [ZFS-1]. */
   ofServer(server: number, node: number, since: Micros): string | null {
     const wipe = this.#wiped(`zk${server}`, since);
     if (wipe !== null) {
@@ -136,14 +139,14 @@ export class Disks {
     const lie = this.#lie(`zk${server}`, node);
     if (at === null || lie === null) return null;
     return (
-      `the disk of ZooKeeper server ${server} lied about fsync from ${formatTime(lie)} on, ` +
-      `and it lost power at ${formatTime(at)}`
+      `the disk of ZooKeeper server ${server} started to lie about fsync at ${formatTime(lie)}, ` +
+      `and the server lost power at ${formatTime(at)}`
     );
   }
 
   /**
-   * Why a controller came back with less metadata than it had: it flushes before it says what it has, but a
-   * single one answers before it has flushed [KRA-3].
+   * Why a controller restarted with less metadata. A voter flushes before it reports its log end,
+   * but a single voter responds before it has flushed [KRA-3].
    */
   ofController(name: string, node: number, since: Micros, isSingle: boolean): string | null {
     const wipe = this.#wiped(name, since);
@@ -153,11 +156,11 @@ export class Disks {
     const lie = this.#lie(name, node);
     if (lie === null) {
       if (!isSingle) return null;
-      return `${name}, the only controller, lost power before it had flushed, at ${formatTime(at)}`;
+      return `${name}, the only controller, lost power at ${formatTime(at)} before it had flushed`;
     }
     return (
-      `the disk of controller ${name} lied about fsync from ${formatTime(lie)} on, ` +
-      `and it lost power at ${formatTime(at)}`
+      `the disk of controller ${name} started to lie about fsync at ${formatTime(lie)}, ` +
+      `and the controller lost power at ${formatTime(at)}`
     );
   }
 
@@ -166,7 +169,7 @@ export class Disks {
     return at > since ? at : null;
   }
 
-  /** Since when the disk lied that its last power failure exposed: what came before is long lost. */
+  /** The start of the period of ignored fsyncs that the latest power loss exposed, or null. */
   #lie(target: string, node: number): Micros | null {
     const { at = -1, before = -1 } = this.#powerOffs.get(node) ?? {};
     const lies = this.#lies.get(target) ?? [];

@@ -11,7 +11,7 @@ describe("unclean election [C-8]", () => {
     return stream.isr(-1, 2, [1]).isr(2, 3, [2]).lead(2, 3, [2]);
   };
 
-  it("excuses the loss and the election where it is enabled", () => {
+  it("waives the loss and the election if it is enabled", () => {
     const stream = story(true);
     for (const check of stream.caught)
       expect([check, stream.clause(check)]).toEqual([check, "C-8"]);
@@ -20,7 +20,7 @@ describe("unclean election [C-8]", () => {
     expect(stream.waivers.outside(finding)?.because).toMatch(/broker 2 .* at 0\.\d+s/);
   });
 
-  it("excuses what the uncleanly elected had lost while it was down", () => {
+  it("waives records that the elected replica lost while it was down", () => {
     const down = () => {
       const stream = new Stream({ topic: { uncleanLeaderElection: true } }).committed("a", "b");
       stream.isr(1, 1, [1]).lead(1, 1, [1]).powerOff(2).kill(1).isr(-1, 2, [1]).isr(2, 3, [2]);
@@ -29,13 +29,13 @@ describe("unclean election [C-8]", () => {
     expect(down()).toBe("C-9");
   });
 
-  it("excuses nothing where it is not enabled", () => {
+  it("waives nothing if it is disabled", () => {
     const stream = story(false);
     expect(stream.clause("LeaderFromIsr")).toBe(null);
     expect(stream.clause(LOST)).toBe(null);
   });
 
-  it("does not excuse what is lost later and otherwise", () => {
+  it("does not waive a later loss with another cause", () => {
     const stream = story(true).write(2, "c").write(2, "d").fetch(3, 2).isr(2, 3, [2, 3]);
     stream.commit(2, 3).wait().truncate(2, 2).isr(2, 4, [2, 3]).lead(2, 4, [2, 3]);
     const finding = stream.findings.findLast(({ check }) => check === LOST)!;
@@ -43,7 +43,7 @@ describe("unclean election [C-8]", () => {
     expect(stream.clauseOf(finding)).toBe(null);
   });
 
-  it("excuses the loss to one who takes over when another has been elected since [REP-121]", () => {
+  it("waives a loss by a leader that takes over after another has been elected [REP-121]", () => {
     const late = (unclean: boolean) => {
       const stream = new Stream({ topic: { uncleanLeaderElection: unclean } }).committed("a");
       stream.isr(1, 1, [1]).lead(1, 1, [1]).write(1, "b").commit(1, 2).kill(1).isr(-1, 2, [1]);
@@ -53,7 +53,7 @@ describe("unclean election [C-8]", () => {
     expect(late(false)).toBe(null);
   });
 
-  it("excuses what is committed until the elected one, having failed, is elected again [REP-121]", () => {
+  it("waives records committed until the elected replica is reelected after a crash [REP-121]", () => {
     const again = (unclean: boolean, hadIt: boolean) => {
       const stream = new Stream({ topic: { uncleanLeaderElection: unclean } }).committed("a");
       stream.isr(1, 1, [1]).lead(1, 1, [1]).isr(-1, 2, [1]).isr(2, 3, [2]);
@@ -72,7 +72,7 @@ describe("unclean election [C-8]", () => {
     expect(again(true, true)).toBe(null);
   });
 
-  it("excuses what one elected before commits in its place, taking over late [REP-121]", () => {
+  it("waives records that a previously elected leader commits after taking over late [REP-121]", () => {
     const late = (unclean: boolean) => {
       const stream = new Stream({ topic: { uncleanLeaderElection: unclean } }).committed("a");
       stream.write(3, "other").isr(1, 1, [1]).lead(1, 1, [1]).write(1, "b").commit(1, 2).kill(1);
@@ -87,7 +87,7 @@ describe("unclean election [C-8]", () => {
     expect(late(false)).toBe(null);
   });
 
-  it("excuses what the deposed leader acknowledges alone [REP-121]", () => {
+  it("waives records that the stale leader acknowledges alone [REP-121]", () => {
     const zombie = (unclean: boolean) => {
       const stream = new Stream({
         topic: { uncleanLeaderElection: unclean, minInsyncReplicas: 1 },
@@ -102,7 +102,7 @@ describe("unclean election [C-8]", () => {
     expect(zombie(false)).toEqual([null, null]);
   });
 
-  it("excuses the same of one that has been elected again and has not heard of it [REP-121]", () => {
+  it("waives them even if the stale leader has been reelected without knowing it [REP-121]", () => {
     const zombie = (unclean: boolean) => {
       const stream = new Stream({ topic: { uncleanLeaderElection: unclean } }).committed("a");
       stream.isr(1, 1, [1]).lead(1, 1, [1]).isr(2, 3, [2]).lead(2, 3, [2]).write(2, "b");
@@ -114,7 +114,7 @@ describe("unclean election [C-8]", () => {
     expect(zombie(false)).toBe(null);
   });
 
-  it("excuses what a deposed leader let consumers see and never acknowledged", () => {
+  it("waives records that a stale leader exposed to consumers and never acknowledged", () => {
     const zombie = (unclean: boolean) => {
       const stream = new Stream({ topic: { uncleanLeaderElection: unclean } }).committed("a");
       stream.isr(1, 1, [1]).lead(1, 1, [1]).expire(1).isr(-1, 2, [1]).isr(2, 3, [2]);
@@ -126,7 +126,7 @@ describe("unclean election [C-8]", () => {
     expect(zombie(false)).toBe(null);
   });
 
-  it("excuses the lost write and the rewritten offset that clients see", () => {
+  it("waives the lost write and the reused offset that clients see", () => {
     const stream = story(true).write(2, "other");
     const { at } = stream;
     const lost = historyFinding("lost-write", at, { record: "b" });
@@ -144,7 +144,7 @@ describe("truncation by high watermark [C-16] [C-17]", () => {
     return stream.kill(2).isr(3, 2, [3]).lead(3, 2, [3]).clause(LOST);
   };
 
-  it("excuses a loss before 0.11 only", () => {
+  it("waives a loss only before 0.11", () => {
     expect(story("hw")).toBe("C-16");
     expect(story("epoch")).toBe(null);
   });
@@ -158,7 +158,7 @@ describe("ZooKeeper [C-1g]", () => {
     return stream.state({ kind: "ZkLogLoaded", server: 2, lastZxid: 0, prefixHash: 0 }, 2);
   };
 
-  it("a lying or wiped disk excuses the loss of committed transactions", () => {
+  it("a lying or wiped disk waives the loss of committed transactions", () => {
     expect(story("lying-fsync").clause("ZabCommittedLogDurability")).toBe("C-1g");
     expect(story("wipe-disk").clause("ZabCommittedLogDurability")).toBe("C-1g");
     expect(story("lying-fsync").isr(1, 1, [1, 2]).isr(1, 0, [1, 2]).caught).toContain(
@@ -166,7 +166,7 @@ describe("ZooKeeper [C-1g]", () => {
     );
   });
 
-  it("a disk that had lied or was wiped before an earlier failure excuses no later loss", () => {
+  it("a disk that lied or was wiped before an earlier restart waives no later loss", () => {
     const late = (kind: string) => {
       const stream = new Stream().register(1).fault(kind, "zk2");
       stream.state({ kind: "FaultEnded", fault: { kind }, targets: ["zk2"] } as never);
@@ -181,19 +181,20 @@ describe("ZooKeeper [C-1g]", () => {
     expect(late("wipe-disk")).toBe(null);
   });
 
-  it("a leader outside of the ISR follows from a state that went back", () => {
-    // The controller told broker 2 of a state that is lost now; its ISR goes into another.
+  it("a rolled-back state can leave the leader outside the ISR", () => {
+    // The controller sent broker 2 a state that is now lost, so its ISR is written into a different
+    // one.
     const leader = (fault: string | null, count: number) => {
       const stream = story(fault).zooKeeperForgets(2, count);
       return stream.isr(1, 0, [2]).clause("LeaderInIsr");
     };
     expect(leader("lying-fsync", 0)).toBe("C-1g");
     expect(leader(null, 0)).toBe(null);
-    // One server lost it, and the ensemble did not.
+    // One server lost the state, but the ensemble did not.
     expect(leader("lying-fsync", 1)).toBe(null);
   });
 
-  it("what was sent later may stand where a record that is lost stood", () => {
+  it("a later record may take the offset of a lost one", () => {
     const order = (fault: string | null) => {
       const stream = story(fault).zooKeeperForgets(2).committed("a", "b");
       stream.restart(2, 0).isr(2, 1, [2]).lead(2, 1, [2]);
@@ -205,7 +206,7 @@ describe("ZooKeeper [C-1g]", () => {
     expect(order(null)).toBe(null);
   });
 
-  it("leader epochs begin again below those that logs have", () => {
+  it("leader epochs may restart below those in the logs", () => {
     const append = (fault: string | null) => {
       const stream = story(fault).zooKeeperForgets(2).committed("a").lead(1, 4).write(1, "b");
       return stream.follow(2, 1, 1).fetch(2, 1).clause("EpochCache");
@@ -214,18 +215,18 @@ describe("ZooKeeper [C-1g]", () => {
     expect(append(null)).toBe(null);
   });
 
-  it("a power failure alone does not: servers fsync before they acknowledge [ZFS-1]", () => {
+  it("a power failure alone waives nothing, because servers fsync before they acknowledge [ZFS-1]", () => {
     expect(story(null).clause("ZabCommittedLogDurability")).toBe(null);
   });
 
-  it("a loss in ZooKeeper excuses nothing of what it does not decide", () => {
+  it("a loss in ZooKeeper does not waive checks that are independent of it", () => {
     const stream = story("lying-fsync");
     stream.commit(1, 1).commit(1, 0);
     expect(stream.clause("MonotonicHighWatermark")).toBe(null);
   });
 });
 
-describe("checks without exception", () => {
+describe("checks that have no waiver", () => {
   it("are violations whatever happened [C-7] [C-21] [C-25]", () => {
     const stream = new Stream({ topic: { uncleanLeaderElection: true } }).committed("a", "b");
     stream.powerOff(2).restart(2, 0).commit(1, 1).serve(1, 1).elect(1, 1);

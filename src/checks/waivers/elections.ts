@@ -27,7 +27,7 @@ export function watchElections(
     // Each election needs its own reason, and what the new leader commits is guaranteed again.
     ledger.open(id, { ...extent, checks: ["LeaderFromIsr"], until: write.at });
     const epochs = write.state.leaderEpoch - 1;
-    ledger.open(id, { ...extent, checks: LACKS, from, epochs, untilWhole: true });
+    ledger.open(id, { ...extent, checks: LACKS, from, epochs, untilInSync: true });
   };
   ghost.onStateWritten((partition, write) => {
     const { state, previous, at, agreed } = write;

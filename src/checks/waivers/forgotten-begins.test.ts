@@ -18,7 +18,7 @@ function write(stream: Stream, offset: number, ...brokers: number[]): void {
   }
 }
 
-/** Broker 2, then broker 3 coordinate the transaction; its producer writes in the time of broker 2. */
+/** Broker 2 and then broker 3 coordinate the transaction. The producer writes while broker 2 does. */
 function clause(...withRecord: number[]): string | null {
   const stream = new Stream().committed();
   write(stream, 0, 1, 2, 3);
@@ -34,7 +34,7 @@ function clause(...withRecord: number[]): string | null {
   return stream.finish().clause("NoHangingTransactions");
 }
 
-it("a coordinator goes by what its log has, which the next one may lack: the transaction hangs [C-59, TXN-32]", () => {
+it("a transaction hangs if the next coordinator lacks the record that started it [C-59, TXN-32]", () => {
   expect(clause(1, 2)).toBe("C-59");
   expect(clause(1, 2, 3)).toBe(null);
 });

@@ -1,6 +1,7 @@
 /**
- * Transactions that a second change of coordinator forgets. The first successor reads its log to the end and
- * goes by what it finds, replicated or not [TXN-32]; records of such a transaction stay open where they lie.
+ * Transactions that are forgotten at a second coordinator change. The first successor loads its
+ * whole log, including unreplicated records [TXN-32]. If the second lacks them, the transaction
+ * stays open in its partitions.
  */
 import type { TransactionsLoaded } from "../../model/kafka/coordinator/transaction/observations.ts";
 import type { TRANSACTIONS_TOPIC as TransactionsTopic } from "../../model/protocol/internal-topics.ts";
@@ -19,10 +20,13 @@ const TRANSACTIONS_TOPIC: typeof TransactionsTopic = "__transaction_state";
 
 type Read = TransactionsLoaded["transactions"][number];
 
-/** What the current coordinator found, but for what it has changed since: that is replicated. */
+/**
+ * The transactions that the current coordinator loaded and has not changed since. Its changes are
+ * replicated.
+ */
 interface CoordinatorTerm {
   readonly broker: number;
-  /** Where its log ended. */
+  /** The last batch in its log when it loaded them. */
   readonly last: RecordBatch | undefined;
   readonly found: Map<number, Read>;
 }
@@ -52,8 +56,8 @@ export function watchForgottenBegins(
           const open = [...openBatches(partition)].find((batch) => batch.producerId === producerId);
           if (open === undefined) continue;
           const because =
-            `broker ${before.broker} let the transaction of ${transactionalId} begin on ${partition.name} by a ` +
-            `record that only its own log had; broker ${broker} took over without it at ${time(at)}`;
+            `coordinator ${before.broker} accepted the transaction of ${transactionalId} on ${partition.name} based on an ` +
+            `unreplicated record, and broker ${broker} took over without that record at ${time(at)}`;
           ledger.open("begin-forgotten", { at, because, partition, from: open.baseOffset });
         }
       }

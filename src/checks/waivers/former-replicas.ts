@@ -1,7 +1,7 @@
 /**
- * Eligible leader replicas that are replicas no more [ELR-3]. Who is taken away while the ISR is too small
- * stays on the list of those that may lead, and deletes its log. Given back, it begins with nothing, and may
- * be elected.
+ * Bugs in eligible leader replicas [ELR-3]. A replica that is removed while the ISR is too small
+ * stays eligible, although it deletes its log. If it is added back, it can be elected while it is
+ * still empty.
  */
 
 import type { KafkaObservation, LogLoaded } from "../../model/kafka/observations.ts";
@@ -35,11 +35,11 @@ export function watchFormerReplicas(
     const elected = known.get(leader);
     if (elected !== undefined && isr.length === 1 && !before?.isr.includes(leader)) {
       const because =
-        `broker ${leader} was eligible as leader of ${partition.name} when it was taken away at ` +
-        `${time(elected.at)}, and deleted its log; it stayed eligible, was given back, and elected at ${time(at)}`;
+        `broker ${leader} was removed from ${partition.name} at ${time(elected.at)} but stayed eligible for leadership; ` +
+        `it was added back and elected at ${time(at)}, before it had caught up`;
       const extent = { at, because, partition, from: agreed[leader] ?? 0 };
       const epochs = state.leaderEpoch - 1;
-      ledger.open("former-replica-eligible", { ...extent, epochs, untilWhole: true });
+      ledger.open("former-replica-eligible", { ...extent, epochs, untilInSync: true });
     }
     for (const [id, { waiver }] of known) {
       if (eligible.includes(id)) continue;
@@ -48,7 +48,7 @@ export function watchFormerReplicas(
     }
     for (const id of eligible) {
       if (known.has(id) || partition.assigned?.includes(id) !== false) continue;
-      const because = `broker ${id} is no replica of ${partition.name} since ${time(at)}, and eligible as its leader`;
+      const because = `broker ${id} was removed from ${partition.name} at ${time(at)} but is still eligible for leadership`;
       const checks = ["EligibleReplicasComplete"];
       const extent = { at, because, partition, brokers: [id], checks };
       known.set(id, { at, waiver: ledger.open("former-replica-eligible", extent) });
@@ -101,19 +101,22 @@ function watchRemovedDisks(
     if (loss === undefined || !partition.state?.eligible?.includes(broker)) return;
     const removal = disks.removalOf(broker, loss.since);
     if (removal === null) return;
-    const because = `${removal}; it begins ${partition.name} anew, and is eligible as its leader still`;
+    const because = `${removal}, so its log of ${partition.name} is empty, but it is still eligible for leadership`;
     ledger.open("removed-disk-eligible", {
       at,
       because,
       partition,
       from: loss.from,
       epochs: partition.state.leaderEpoch,
-      untilWhole: true,
+      untilInSync: true,
     });
   });
 }
 
-/** Nobody leads, the ISR is empty, no replica is eligible: an unclean election helps [ELR-5, ELR-7]. */
+/**
+ * A partition with no leader, an empty ISR and no eligible replica needs an unclean election
+ * [ELR-5, ELR-7].
+ */
 function watchNobodyEligible(ghost: KafkaGhost, ledger: Ledger): void {
   const open = new Map<PartitionGhost, Waiver>();
   ghost.onStateWritten((partition, { state, before, at }) => {
@@ -131,9 +134,9 @@ function watchNobodyEligible(ghost: KafkaGhost, ledger: Ledger): void {
     } else if (known === undefined) {
       const who =
         eligible === undefined
-          ? "nobody is eligible"
-          : `[${eligible.join(", ")}] are eligible, and no replicas`;
-      const because = `the ISR of ${partition.name} is empty since ${time(at)}, and ${who}: nobody may be elected`;
+          ? "its eligible leader replicas were cleared"
+          : `the eligible brokers [${eligible.join(", ")}] are no longer replicas`;
+      const because = `at ${time(at)} the ISR of ${partition.name} was empty and ${who}, so no leader can be elected`;
       const bug = areStrangers ? "only-former-replicas-eligible" : "eligible-replicas-cleared";
       open.set(partition, ledger.open("nobody-eligible", { at, because, bug, partition }));
     }

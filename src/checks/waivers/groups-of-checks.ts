@@ -1,4 +1,4 @@
-/** Checks that the same facts excuse. */
+/** Groups of checks that the same causes waive. */
 
 /** A replica that leads, or is in the ISR, lacks committed records. */
 export const LACKS = [
@@ -11,7 +11,7 @@ export const LACKS = [
   "EligibleReplicasComplete",
 ] as const;
 export const LOGS_DIFFER = ["LogMatching", "EpochCache"] as const;
-/** A partition does not become whole, nor readable, nor do writes go on. */
+/** A partition does not get back in sync, cannot be read, or accepts no writes. */
 export const STALLED = [
   "Convergence",
   "EverybodyGoesOn",
@@ -27,7 +27,7 @@ export const STATES = [
   "OneCoordinatorPerEpoch",
   "PartitionStateMonotonic",
 ] as const;
-/** What the ZooKeeper servers have, and what they show of it. */
+/** The state of the ZooKeeper servers, and what clients read from them. */
 export const ENSEMBLE = [
   "ZabPrefixConsistency",
   "ZabTotalOrder",
@@ -38,7 +38,7 @@ export const ENSEMBLE = [
   "ZabMonotonicReads",
   "EphemeralLifetime",
 ] as const;
-/** What controllers and brokers have of the metadata log. */
+/** The copies of the metadata log on controllers and brokers. */
 export const QUORUM = [
   "QuorumLeaderPerEpoch",
   "QuorumVotesOnce",
@@ -57,7 +57,7 @@ export const ORDER = ["OrderPerKey", "nonmonotonic-send", "int-nonmonotonic-send
 
 /** An acknowledged record was never read. */
 export const GONE = ["lost-write", "unseen"] as const;
-/** What holds for records and offsets of one transaction. */
+/** The atomicity and isolation of transactions. */
 export const TRANSACTIONS = [
   "SumKept",
   "StreamedOnce",
@@ -66,16 +66,16 @@ export const TRANSACTIONS = [
   "AbortedNotRead",
   "OpenTransactionsHidden",
 ] as const;
-/** What a transaction wrote is missed at the end, record by record. */
+/** End-to-end checks that notice each missing record. */
 export const MISSED = ["SumKept", "StreamedOnce"] as const;
-/** Offsets mean something else than before. */
+/** Offsets now hold different records than before. */
 export const REWRITTEN = ["inconsistent-offsets", "duplicate", "G1b", ...ORDER] as const;
-/** A reader left records out. */
+/** A consumer skipped records. */
 export const SKIPS = ["poll-skip", "int-poll-skip"] as const;
-/** A reader went back. */
+/** A consumer went back to an earlier offset. */
 export const REPEATS = ["nonmonotonic-poll", "int-nonmonotonic-poll"] as const;
 
-/** What rests on the control plane, when that has lost what it had committed. */
+/** Checks that depend on the control plane keeping its committed state. */
 export const UNFOUNDED = [
   ...LACKS,
   ...LOGS_DIFFER,
@@ -93,15 +93,15 @@ export const UNFOUNDED = [
   ...REPEATS,
 ] as const;
 
-/** What a finding is about, besides the offset that it names. */
+/** What a waiver must cover, beyond the offset that the finding names. */
 type Aspect =
   /** One particular record: it was never read, is stored twice, or is out of order. */
   | "record"
-  /** All that a reader left out: each record must have its reason. */
+  /** Every offset that a consumer skipped. */
   | "skip"
-  /** Where a reader went on, too. */
+  /** The offset that a consumer went back to, as well. */
   | "repeat"
-  /** Two logs, whichever of them lacks the records; others name first who lacks them. */
+  /** Either of two logs that differ. Other findings list the broker that lacks the records first. */
   | "difference";
 
 const ASPECTS: ReadonlyMap<string, Aspect> = new Map([
@@ -115,7 +115,10 @@ export function aspectOf(check: string): Aspect | undefined {
   return ASPECTS.get(check);
 }
 
-/** Anomalies of the whole history, whatever ops they are told by: what happened later counts as well. */
+/**
+ * Anomalies of the history as a whole. A waiver counts for them even if it opened after the
+ * operations involved.
+ */
 export const OF_WHOLE_HISTORY: ReadonlySet<string> = new Set([
   ...GONE,
   "duplicate",

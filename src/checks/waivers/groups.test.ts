@@ -1,11 +1,11 @@
-/** A static leader that comes back, and what has been added meanwhile. */
+/** A static group leader that rejoins after partitions were added. */
 import { expect, it } from "vitest";
 import { Stream } from "../testing/stream.ts";
 
 const OF_GROUP = { broker: 1, home: 0, coordinatorEpoch: 0, group: "g", generation: 1 };
 const member = (id: string) => ({ memberId: `${id}-1`, groupInstanceId: id, clientId: id });
 
-/** Nobody in the group reads orders-0: it was added when the members had orders-1 and orders-2. */
+/** No member reads orders-0, which was added after orders-1 and orders-2 were assigned. */
 function clause(
   comesBack: string,
   change: { rebalance?: boolean; known?: boolean; recreated?: boolean } = {},
@@ -44,7 +44,7 @@ function clause(
   return stream.clauseOf({ ...what, at: stream.at + 1 });
 }
 
-it("nobody reads a partition that was added before a static leader came back [C-52, GRP-33]", () => {
+it("a partition that was added before a static leader rejoined stays unassigned [C-52, GRP-33]", () => {
   expect(clause("c1")).toBe("C-52");
   expect(clause("c2")).toBe(null);
   expect(clause("c1", { known: true })).toBe(null);
@@ -53,7 +53,7 @@ it("nobody reads a partition that was added before a static leader came back [C-
   expect(clause("c1", { recreated: true, rebalance: true })).toBe(null);
 });
 
-it("nor one of a topic that was not there when the members got what they have [C-52, GRP-33]", () => {
+it("a topic that did not exist at the last rebalance stays unassigned [C-52, GRP-33]", () => {
   const stream = new Stream().committed("a");
   const leader = member("c1");
   const begin = { ...OF_GROUP, protocol: "range", leader: leader.memberId, members: [leader] };

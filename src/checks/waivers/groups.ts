@@ -1,6 +1,6 @@
 /**
- * What a group does not notice. A static member that leads it and comes back is given its old assignment
- * without a rebalance; it takes the partitions that there are by then for assigned [GRP-33].
+ * A static group leader that rejoins gets its old assignment without a rebalance, and assumes that
+ * all current partitions are assigned [GRP-33].
  */
 import type {
   GenerationBegan,
@@ -14,16 +14,16 @@ import { beginsTopic } from "../invariants/partition-ghost.ts";
 import type { Ledger, Waiver } from "./ledger.ts";
 
 interface Generation {
-  /** Instance id of the leader; null: it is no static member. */
+  /** The leader's instance ID, or null if it is not a static member. */
   readonly leader: string | null;
-  /** By topic, what the members have. */
+  /** The assigned partitions, by topic. */
   readonly assigned: Map<string, Set<number>>;
   readonly waivers: Waiver[];
 }
 
 export function watchGroups(observers: Observers, ghost: KafkaGhost, ledger: Ledger): void {
   const generations = new Map<string, Generation>();
-  /** By group: whatever it has read since the beginning. */
+  /** By group: every topic that it has ever been assigned. */
   const topics = new Map<string, Set<string>>();
 
   function end(group: string, at: number): void {
@@ -59,14 +59,14 @@ export function watchGroups(observers: Observers, ghost: KafkaGhost, ledger: Led
       for (const partition of ghost.partitionsOf(topic)) {
         if (partition?.assigned == null || assigned?.has(partition.partition)) continue;
         const because =
-          `the last rebalance of group ${group} did not know ${partition.name}; ${groupInstanceId}, a static ` +
-          `member and its leader, came back at ${time(at)} without another, and takes it for assigned`;
+          `${partition.name} was not assigned in the last rebalance of group ${group}; its static leader ` +
+          `${groupInstanceId} rejoined at ${time(at)} without a rebalance and assumes that it is`;
         const waiver = ledger.open("added-unnoticed", { at, because, partition });
         generation.waivers.push(waiver);
       }
     }
   });
-  // It would notice other numbers of partitions only.
+  // The leader does not notice a recreated topic either, unless its partition count differs.
   ghost.onStateWritten((partition, write) => {
     if (!beginsTopic(write)) return;
     for (const { waivers } of generations.values()) {

@@ -1,10 +1,10 @@
-/** Idempotent producers whose records are stored twice or out of order, and what excuses it [C-38]. */
+/** When duplicates and reordering are waived for idempotent producers [C-38]. */
 import { describe, expect, it } from "vitest";
 import { historyFinding, Stream } from "../testing/stream.ts";
 
 const producers = [{ name: "p1", acks: -1, idempotent: true, maxInFlight: 5 }] as const;
 
-/** A leader takes a sequence for a gap, and the producer renumbers. */
+/** The leader rejects a batch as out of sequence, and the producer bumps its epoch. */
 function refuse(stream: Stream): Stream {
   return raise(stream.answer(1, -1, -1, 45));
 }
@@ -26,18 +26,18 @@ describe("a leader that remembers one batch instead of five [PID-11] [PRD-13]", 
   };
   const stored = () => new Stream({ producers }).committed().write(1, "a", { sequence: 0 });
 
-  it("excuses a duplicate that was renumbered since [C-38]", () => {
+  it("waives a duplicate that was renumbered afterward [C-38]", () => {
     expect(renumbered(stored().kill(1).restart(1, 1))).toBe("C-38");
     expect(renumbered(stored())).toBe(null);
   });
 
-  it("excuses a duplicate whatever was loaded later [C-38]", () => {
+  it("waives the duplicate even if the log is reloaded later [C-38]", () => {
     const stream = refuse(stored().kill(1).restart(1, 1)).sent("p1", "a", 2, 1);
     stream.write(1, "a", { sequence: 0, producerEpoch: 1 }).kill(1).restart(1, 2);
     expect(clause(stream, "duplicate", "a")).toBe("C-38");
   });
 
-  it("excuses it after a batch that no retry can fix, too [PRD-12] [C-38]", () => {
+  it("waives a duplicate after a non-retriable error, too [PRD-12] [C-38]", () => {
     const refused = (error: number) => {
       const stream = raise(stored().answer(1, -1, -1, error)).sent("p1", "a", 2, 1);
       return clause(stream.write(1, "a", { sequence: 0, producerEpoch: 1 }), "duplicate", "a");
@@ -56,12 +56,12 @@ describe("a leader that remembers one batch instead of five [PID-11] [PRD-13]", 
       .write(1, "a", { sequence: 0, producerEpoch: secondEpoch });
   };
 
-  it("excuses what was on its way when the producer renumbered, too [C-38]", () => {
+  it("waives records that were in flight when the producer bumped its epoch [C-38]", () => {
     expect(clause(onItsWay(1), "duplicate", "a")).toBe("C-38");
     expect(clause(onItsWay(0), "duplicate", "a")).toBe(null);
   });
 
-  it("excuses that the second place comes after what was sent later [C-38]", () => {
+  it("waives the second copy coming after a later record [C-38]", () => {
     expect(clause(onItsWay(1), "OrderPerKey", "b", "a")).toBe("C-38");
     expect(clause(onItsWay(0), "OrderPerKey", "b", "a")).toBe(null);
   });
@@ -69,8 +69,8 @@ describe("a leader that remembers one batch instead of five [PID-11] [PRD-13]", 
 
 describe("a leader that does not know that it was deposed [REP-121] [PRD-12] [PRD-13]", () => {
   /**
-   * "a" is stored, its answer lost; "b" reaches the successor, and "c" the deposed leader, which
-   * refuses it; all that is on its way is renumbered.
+   * "a" is stored but its response is lost. "b" reaches the new leader, and the stale leader
+   * rejects "c", so everything in flight is renumbered.
    */
   const story = (is: { elected?: boolean; refused?: boolean }) => {
     const stream = new Stream({ producers }).committed().write(1, "a", { sequence: 0 });
@@ -83,19 +83,22 @@ describe("a leader that does not know that it was deposed [REP-121] [PRD-12] [PR
     return [clause(stream, "duplicate", "a"), clause(stream, "OrderPerKey", "b", "a")];
   };
 
-  it("refuses what follows the successor's, and the retry is stored twice [C-38]", () => {
+  it("rejects the batch after its successor's, so the retry is stored twice [C-38]", () => {
     expect(story({})).toEqual(["C-38", "C-38"]);
   });
 
-  it("has to be deposed, and to have refused", () => {
+  it("waives nothing without both a leader change and a rejection", () => {
     const none = [null, null];
     expect(story({ elected: false })).toEqual(none);
     expect(story({ refused: false })).toEqual(none);
   });
 });
 
-describe("a leader that has taken too much since to remember what a former one stored [PID-2.6]", () => {
-  /** "a" is stored by broker 1, its answer lost; its successor takes what follows, then the retry. */
+describe("a leader that has accepted too many batches to remember one that its predecessor stored [PID-2.6]", () => {
+  /**
+   * Broker 1 stores "a" but its response is lost. Its successor accepts the following batches, and
+   * then gets the retry.
+   */
   const story = (is: { later: number; successor?: boolean; refused?: boolean }) => {
     const stream = new Stream({ producers }).committed().write(1, "a", { sequence: 0 });
     stream.write(1, "b", { sequence: 1 }).fetch(2, 1).sent("p1", "a").sent("p1", "b");
@@ -108,18 +111,21 @@ describe("a leader that has taken too much since to remember what a former one s
     return clause(stream, "duplicate", "b");
   };
 
-  it("refuses the retry; what stands behind it is stored twice [C-38] [PRD-13]", () => {
+  it("rejects the retry, so the batches after it are stored twice [C-38] [PRD-13]", () => {
     expect(story({ later: 4 })).toBe("C-38");
   });
 
-  it("comes after another leader, and has to be refused", () => {
+  it("waives nothing without both a leader change and a rejection", () => {
     expect(story({ later: 4, successor: false })).toBe(null);
     expect(story({ later: 4, refused: false })).toBe(null);
   });
 });
 
 describe("a leader without any state of the producer [PID-2.5]", () => {
-  /** Broker 2 starts over at the end of its leader's log, or does not, and leads then. */
+  /**
+   * Broker 2 becomes leader, optionally after restarting its log at the old leader's log end
+   * offset.
+   */
   const led = (reason: "reset" | null) => {
     const stream = new Stream({ producers }).committed().write(1, "a", { sequence: 0 });
     stream.write(1, "b", { sequence: 1 }).fetch(2, 1).commit(1, 2);
@@ -127,7 +133,7 @@ describe("a leader without any state of the producer [PID-2.5]", () => {
     return stream.isr(2, 1, [2]).lead(2, 1, [2]);
   };
 
-  it("stores the retry of what was appended before a second time [C-38] [PID-13]", () => {
+  it("stores a retried batch a second time [C-38] [PID-13]", () => {
     const retried = (stream: Stream, sequence: number) => {
       stream.sent("p1", "b", 2).write(2, "b", { sequence });
       return clause(stream, "duplicate", "b");
@@ -136,7 +142,7 @@ describe("a leader without any state of the producer [PID-2.5]", () => {
     expect(retried(led(null), 2)).toBe(null);
   });
 
-  it("stores what follows a second time as well [C-38]", () => {
+  it("stores the following batches a second time as well [C-38]", () => {
     const stream = led("reset").sent("p1", "a", 2).write(2, "a", { sequence: 0 });
     stream.sent("p1", "b", 2).write(2, "b", { sequence: 1 });
     expect(clause(stream, "duplicate", "a")).toBe("C-38");
@@ -144,12 +150,12 @@ describe("a leader without any state of the producer [PID-2.5]", () => {
     expect(clause(stream, "nonmonotonic-send", "b", "a")).toBe("C-38");
   });
 
-  it("stores once what was never sent again", () => {
+  it("must not duplicate a record that was never retried", () => {
     const stream = led("reset").sent("p1", "b").write(2, "b", { sequence: 1 });
     expect(clause(stream, "duplicate", "b")).toBe(null);
   });
 
-  it("takes a later batch before an earlier one, which is renumbered [C-38] [PRD-12]", () => {
+  it("accepts a later batch before an earlier one, which is then renumbered [C-38] [PRD-12]", () => {
     const story = (first: number) => {
       const stream = new Stream({ producers }).committed().sent("p1", "late").sent("p1", "early");
       stream.write(1, "early", { sequence: first });

@@ -5,7 +5,7 @@ import { historyFinding, Stream } from "../testing/stream.ts";
 const TRANSACTION = { transactionalId: "t1", producerId: 5, producerEpoch: -1 };
 const topics = [{ name: PLACE.topic, partitions: [PLACE.partition] }];
 
-/** t1 sends "a", asks for an end of its transaction, and the coordinator decides to commit it. */
+/** t1 sends "a" and asks to end its transaction. The coordinator decides to commit it. */
 function ended(call: "commit" | "abort", isAnswered: boolean): string | null {
   const stream = new Stream().committed();
   const calls = { kind: "TransactionCalled", producer: "t1", ...TRANSACTION } as const;
@@ -20,7 +20,7 @@ function ended(call: "commit" | "abort", isAnswered: boolean): string | null {
   return stream.clauseOf(historyFinding("G1a", stream.at, { offset: 0, record: "a" }));
 }
 
-it("an EndTxn that came late ended the transaction if its producer could not have sent one yet [C-59]", () => {
+it("a transaction was ended by a delayed EndTxn if its producer could not have sent that request yet [C-59]", () => {
   expect(ended("commit", false)).toBe("C-59");
   expect(ended("commit", true)).toBe(null);
   expect(ended("abort", true)).toBe("C-59");

@@ -1,9 +1,12 @@
-/** ISR changes that a leader of a deleted topic writes into the state of the new topic of that name. */
+/** ISR updates from the leader of a deleted topic that are written to the recreated topic. */
 import { describe, expect, it } from "vitest";
 import { PLACE } from "../testing/cluster-stream.ts";
 import { historyFinding, Stream } from "../testing/stream.ts";
 
-/** Broker 1 asks for [1, 2, 3] in the old topic; the new one, on [1, 2, 4], gets it in version 2. */
+/**
+ * Broker 1 proposes [1, 2, 3] in the old topic. It is written as version 2 of the new topic, which
+ * is on [1, 2, 4].
+ */
 function story(how: { asks: boolean; isr?: readonly number[]; version?: number }): Stream {
   const stream = new Stream().committed("a").isr(1, 0, [1, 2]);
   const isr = { isr: [1, 2], proposed: [1, 2, 3], leaderEpoch: 0, partitionEpoch: 1 };
@@ -17,12 +20,12 @@ function story(how: { asks: boolean; isr?: readonly number[]; version?: number }
 }
 
 describe("an ISR change of a deleted topic that reaches the new one [C-28, ISR-10, ZK-31]", () => {
-  it("leaves brokers in the ISR that are no replicas", () => {
+  it("leaves brokers in the ISR that are not replicas", () => {
     expect(story({ asks: true }).clause("IsrWithinReplicas")).toBe("C-28");
     expect(story({ asks: true }).isr(1, 1, [1, 2, 3]).clause("IsrWithinReplicas")).toBe("C-28");
   });
 
-  it("and members that lack what was committed, and lose it when they are elected", () => {
+  it("leaves members that lack committed records and lose them when they are elected", () => {
     const elected = (asks: boolean) => {
       const stream = story({ asks });
       stream.kill(1).isr(3, 1, [2, 3]).lead(3, 1, [2, 3]);
@@ -32,7 +35,7 @@ describe("an ISR change of a deleted topic that reaches the new one [C-28, ISR-1
     expect(elected(false)).toEqual([null, null]);
   });
 
-  it("and a leader that does not know the version, until the next LeaderAndIsr", () => {
+  it("leaves the leader with a stale version until the next LeaderAndIsr", () => {
     const convergence = (stream: Stream) =>
       stream.clauseOf(historyFinding("Convergence", stream.at + 1));
     expect(convergence(story({ asks: true }))).toBe("C-28");
@@ -40,7 +43,7 @@ describe("an ISR change of a deleted topic that reaches the new one [C-28, ISR-1
     expect(convergence(story({ asks: true }).isr(1, 1, [1, 2]).lead(1, 1, [1, 2]))).toBe(null);
   });
 
-  it("is what the old leader had asked for, and nothing else", () => {
+  it("is waived only if it matches the old leader's proposal", () => {
     expect(story({ asks: false }).clause("IsrWithinReplicas")).toBe(null);
     expect(story({ asks: true, isr: [1, 3] }).clause("IsrWithinReplicas")).toBe(null);
     expect(story({ asks: true, version: 3 }).clause("IsrWithinReplicas")).toBe(null);

@@ -1,8 +1,8 @@
 /**
- * The waivers that are open, and the question whether one of them covers a finding.
+ * Holds the waivers and finds the one that covers a finding.
  *
- * Each is opened when its fact happens, with what the fact can reach. A check that judges at once asks for a
- * waiver that is open now; one that judges the history, for one of the same life of the topic.
+ * A waiver opens when its cause happens. An invariant needs a waiver that is open at that moment. A
+ * history checker needs one from the same incarnation of the topic.
  */
 import type { Micros } from "../../sim/index.ts";
 import type { Finding } from "../finding.ts";
@@ -13,17 +13,17 @@ import { aspectOf, OF_WHOLE_HISTORY } from "./groups-of-checks.ts";
 import { type BugName, hasBug } from "./known-bugs.ts";
 import { WAIVERS, type WaiverId, type WaiverRow } from "./table.ts";
 
-/** A fact, what it can reach, and for how long. */
+/** A cause, what it can affect, and for how long. */
 export type Extent = Fact & OneOf<Everything | Offsets | Scattered | Records> & Span;
 
-/** A fact that reaches offsets of a partition. */
+/** A cause that affects a range of offsets in one partition. */
 export type OffsetsReached = Fact & Offsets;
 
 interface Fact {
   readonly at: Micros;
-  /** Which nodes did what, and when, in words; by finding where it reaches many records. */
+  /** Which nodes did what, and when. A function if the explanation differs from record to record. */
   readonly because: string | ((finding: Finding) => string);
-  /** Not all that its row waives. */
+  /** Restricts the waiver to some of the checks in its row. */
   readonly checks?: readonly string[];
   /** Which of its row's bugs opened it, if not the first. */
   readonly bug?: BugName | undefined;
@@ -34,18 +34,21 @@ interface Everything {
   readonly partition?: PartitionGhost;
 }
 
-/** Offsets [from, to) of a partition; absent: from its begin on, without an end. */
+/** Offsets [from, to) of a partition. A missing bound means no limit. */
 interface Offsets {
   readonly partition: PartitionGhost;
   readonly from?: number;
   readonly to?: number;
-  /** Only what was written in leader epochs up to this one. */
+  /** Covers only records written in leader epochs up to this one. */
   readonly epochs?: number;
-  /** Findings about one of these brokers only. */
+  /** Covers only findings about one of these brokers. */
   readonly brokers?: readonly number[];
   /**
-   * `former`: of a replica that outlived its topic, which only readers of the deleted topic meet. `any`: a
-   * reader's position, from which it may go on in a deleted topic, at a broker that still has that.
+   * Extends the waiver to deleted topics of the same name.
+   * - `former`: the cause is on a replica that outlived its topic, so only consumers of the deleted
+   *   topic are affected.
+   * - `any`: the cause is a consumer's position, which it may also use at a broker that still has
+   *   the deleted topic.
    */
   readonly readers?: "former" | "any";
 }
@@ -56,7 +59,10 @@ interface Scattered {
   readonly offsets: { has(offset: number): boolean };
 }
 
-/** Records by value; with `from` also findings that name none of them, from that offset on. */
+/**
+ * Records by value. With `from` and `to`, it also covers findings about those offsets, whichever
+ * record they name.
+ */
 interface Records {
   readonly partition?: PartitionGhost;
   readonly records: { has(value: string): boolean };
@@ -64,16 +70,16 @@ interface Records {
   readonly to?: number;
 }
 
-/** Absent: until it is ended by who opened it. */
+/** Without any of these fields, a waiver lasts until the code that opened it closes it. */
 interface Span {
   readonly until?: Micros;
-  /** Over as soon as all replicas are in sync again. */
-  readonly untilWhole?: boolean;
-  /** Whether it has come to that. */
+  /** Closes the waiver as soon as all replicas are in sync again. */
+  readonly untilInSync?: boolean;
+  /** Whether the cause is in effect right now, for a finding in the given partition. */
   readonly isReached?: (partition: PartitionGhost | null) => boolean;
 }
 
-/** One of several shapes: what belongs to the others only is absent. */
+/** One of several shapes, with the fields of the other shapes forbidden. */
 type OneOf<U, K extends PropertyKey = U extends unknown ? keyof U : never> = U extends unknown
   ? U & { readonly [N in Exclude<K, keyof U>]?: undefined }
   : never;
@@ -112,20 +118,20 @@ export class Waiver {
     return this.#checks.has(check) || (excusedAs !== undefined && this.#checks.has(excusedAs));
   }
 
-  /** Whether it reaches an offset, whatever is found there. */
+  /** Whether the waiver's range includes an offset. */
   reaches(offset: number): boolean {
     const { from = 0, to = Number.POSITIVE_INFINITY, offsets } = this.extent;
     return from <= offset && offset < to && (offsets === undefined || offsets.has(offset));
   }
 
-  /** Whether it is about a record of the finding itself, not only about its offset. */
+  /** Whether the waiver lists one of the finding's records by value. */
   names({ record, others = [] }: Finding): boolean {
     const { records } = this.extent;
     if (records === undefined) return false;
     return (record !== undefined && records.has(record)) || others.some((one) => records.has(one));
   }
 
-  /** Whether it counts for a check though it came after what that has found. */
+  /** Whether the waiver applies to findings of this check that predate it. */
   isLateFor(check: string): boolean {
     const { late = [] }: WaiverRow = WAIVERS[this.id];
     return late.includes(check);
@@ -147,7 +153,7 @@ export class Waiver {
   }
 }
 
-/** Of the rows. It decides who tells a finding, never whether there is an excuse. */
+/** The order of the rows. It decides which waiver is reported, never whether a finding is waived. */
 const ORDER = new Map(Object.keys(WAIVERS).map((id, index) => [id, index]));
 
 export class Ledger {
@@ -182,14 +188,14 @@ export class Ledger {
     return waiver;
   }
 
-  /** All replicas of a partition are in sync again. */
-  whole(partition: PartitionGhost, at: Micros): void {
+  /** Closes the waivers that last until all replicas of the partition are in sync. */
+  inSync(partition: PartitionGhost, at: Micros): void {
     for (const waiver of this.#ofPartition.get(partition) ?? []) {
-      if (waiver.extent.untilWhole) waiver.close(at);
+      if (waiver.extent.untilInSync) waiver.close(at);
     }
   }
 
-  /** The first row that covers a finding; null: it is a violation. */
+  /** The waiver that covers a finding, or null if the finding is a violation. */
   find(finding: Finding): Waiver | null {
     const { check, offset, wentOnAt, topic, partition } = finding;
     const of =
@@ -206,7 +212,7 @@ export class Ledger {
         check !== "unseen" || waiver.waives({ check: "lost-write" });
       return first(covering.filter(isOwn)) ?? first(covering.filter(isDirect)) ?? first(covering);
     }
-    // Each record that a reader left out must have its reason.
+    // Every offset that the consumer skipped needs its own waiver.
     const reasons = new Set<Waiver>();
     for (let between = offset + 1; between < wentOnAt; between++) {
       const reason = first(open.filter((waiver) => waiver.reaches(between)));
@@ -221,7 +227,7 @@ export class Ledger {
     const at = Math.min(finding.at, life?.until ?? finding.at);
     const isOver = OF_WHOLE_HISTORY.has(check);
     const latest = isOver ? (life?.until ?? Number.POSITIVE_INFINITY) : at;
-    const born = partition === null ? 0 : bornAt(partition, life?.from ?? at);
+    const born = partition === null ? 0 : topicCreatedAt(partition, life?.from ?? at);
     const own = partition === null ? [] : (this.#ofPartition.get(partition) ?? []);
     return own.concat(this.#ofCluster).filter((waiver) => {
       const { extent, until } = waiver;
@@ -235,7 +241,7 @@ export class Ledger {
   }
 }
 
-/** Of the first row; of several of one row the newest. */
+/** The waiver of the earliest row, and within that row the newest. */
 function first(waivers: readonly Waiver[]): Waiver | null {
   let best: Waiver | null = null;
   const rank = ({ id }: Waiver) => ORDER.get(id) ?? 0;
@@ -243,7 +249,10 @@ function first(waivers: readonly Waiver[]): Waiver | null {
   return best;
 }
 
-/** When the topic was created that there was at a time: a deleted one had the same offsets [C-28]. */
-export function bornAt({ writes }: PartitionGhost, at: Micros): Micros {
+/**
+ * When the incarnation of the topic that existed at `at` was created. Earlier ones used the same
+ * offsets [C-28].
+ */
+export function topicCreatedAt({ writes }: PartitionGhost, at: Micros): Micros {
   return writes.findLast((write) => write.at <= at && beginsTopic(write))?.at ?? 0;
 }

@@ -1,6 +1,6 @@
 /**
- * What clients see of records that were lost under a waiver: a record that is gone, offsets that mean
- * something else now, retries that the new log has no memory of. A loss without a waiver waives nothing.
+ * Extends a waived loss to its effects on clients: missing records, reused offsets, and retries
+ * that the new log does not recognize. A loss that is not waived has no such effect.
  */
 import type { BecameLeader, LogAppended, LogLoaded } from "../../model/kafka/observations.ts";
 import { type Micros, type Observers, formatTime as time } from "../../sim/index.ts";
@@ -25,8 +25,8 @@ export class Losses {
   readonly #streamed: string | undefined;
   readonly #cutsToHighWatermark: boolean;
   /**
-   * Committed by a deposed leader only, while others in the ISR had it, too: lost when the next one leads
-   * without it [REP-121].
+   * Records that only a stale leader committed. They are lost once a later leader lacks them
+   * [REP-121].
    */
   readonly #exposed = new Map<PartitionGhost, Loss[]>();
 
@@ -61,7 +61,7 @@ export class Losses {
     ghost.onStateWritten((partition, { at }) => this.#again(partition, at));
   }
 
-  /** Looks again at what was exposed: it may be lost by now. */
+  /** Checks whether any of the exposed records are lost by now. */
   #again(partition: PartitionGhost, at: Micros): void {
     const known = this.#exposed.get(partition);
     if (known === undefined || known.length === 0) return;
@@ -72,7 +72,10 @@ export class Losses {
     this.#exposed.set(partition, left);
   }
 
-  /** False if no waiver covers all of it. Its parts may have several causes. */
+  /**
+   * Waives the effects of each part of a loss that has a waiver. Returns whether every part has
+   * one.
+   */
   #lost(partition: PartitionGhost, loss: Loss, at: Micros): boolean {
     const parts: { cause: Waiver; because: string; loss: Loss }[] = [];
     let isCovered = true;
@@ -108,16 +111,15 @@ export class Losses {
     }
     this.#ledger.open(id, { at, because, bug, partition, records, checks: GONE });
     this.#ledger.open(id, { at, because, bug, partition, records, from, to, checks: REWRITTEN });
-    // The answer for what was committed may wait for another partition of its request, and leave much later.
+    // A produce response may wait for another partition of the same request, and be sent after the
+    // loss.
     const epochs = loss.batches.at(-1)?.partitionLeaderEpoch ?? -1;
     const answered = { from, to, epochs, checks: ["NoAcknowledgedWriteLost"] };
     this.#ledger.open(id, { at, because, bug, partition, ...answered });
     const how =
-      deposed === null
-        ? "were replaced"
-        : `were lost, committed by broker ${deposed} when deposed,`;
-    const words = `offsets ${from} to ${to - 1} of ${partition.name} ${how} at ${time(loss.at)}`;
-    const replaced = `${words} (${WAIVERS[id].clause}): ${because}`;
+      deposed === null ? "were replaced" : `were committed by stale leader ${deposed} and lost`;
+    const cause = `offsets ${from} to ${to - 1} of ${partition.name} ${how} at ${time(loss.at)}`;
+    const replaced = `${cause} (${WAIVERS[id].clause}): ${because}`;
     this.#ledger.open("log-replaced", {
       at,
       because: replaced,
@@ -133,7 +135,7 @@ export class Losses {
       partition.topic === TRANSACTION_LOG ||
       loss.batches.some(({ isTransactional }) => isTransactional);
     if (ofTransactions) this.#torn(partition, replaced, at);
-    // Other records under the offsets of those that a stream application has done.
+    // A stream application has already processed the records that were at these offsets.
     else if (partition.topic === this.#streamed) {
       this.#ledger.open("transactions-torn", { at, because: replaced, checks: ["StreamedOnce"] });
     }
@@ -156,23 +158,26 @@ export class Losses {
     this.#ledger.open("transactions-torn", { at, because, isReached });
   }
 
-  /** [C-42] Nobody has to have what was deleted: whatever shortened the leader's log will do. */
+  /**
+   * No replica has to keep deleted records, so any failure that shortened the leader's log explains
+   * this [C-42].
+   */
   #reopened(partition: PartitionGhost, loss: Loss): void {
     const { at, from, to, leader } = loss;
-    const words = this.#replicas.lostBy(partition, leader, from);
-    if (words === null) {
-      // Not shorter, but with other records there.
+    const cause = this.#replicas.lostBy(partition, leader, from);
+    if (cause === null) {
+      // The leader's log was not shortened, but has different records there.
       this.#lost(partition, loss, loss.at);
       return;
     }
     const because =
-      `${words}; its log of ${partition.name} ends below what had been deleted up to ${to}, and ` +
-      `offsets from ${from} on are given away anew`;
+      `${cause}; its log of ${partition.name} ends at ${from}, below the previous log start offset ${to}, ` +
+      "so those offsets are reused";
     this.#ledger.open("offsets-reopened", { at, because, partition, from, to });
   }
 }
 
-/** Of what a deposed leader committed others may have kept a part. */
+/** Splits a loss into its batches, because other replicas may have kept some of them. */
 function eachBatch(loss: Loss): Loss[] {
   return loss.batches.map((batch) => {
     const [from, to] = [Math.max(loss.from, batch.baseOffset), Math.min(loss.to, endOf(batch))];

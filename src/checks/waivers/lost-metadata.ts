@@ -102,7 +102,7 @@ export class LostMetadata {
     if (this.#misled.size > 0 || !this.#isRecoverable || cause === undefined) return;
     for (const waiver of this.#clusterWide.filter(isInEffect)) waiver.close(at);
     this.#clusterWide = this.#clusterWide.filter(({ until }) => until > at);
-    const extent = { at, because: cause.extent.because, checks: UNFOUNDED, untilWhole: true };
+    const extent = { at, because: cause.extent.because, checks: UNFOUNDED, untilInSync: true };
     for (const partition of ghost.partitions) {
       if (!isInSync(partition)) ledger.open("quorum-lost-metadata", { ...extent, partition });
     }

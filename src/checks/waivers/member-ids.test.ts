@@ -4,7 +4,7 @@ import { Stream } from "../testing/stream.ts";
 it.each([
   [false, "C-52"],
   [true, null],
-])("a static member is shut out; its generation was stored: %s", (isStored, clause) => {
+])("a static member is fenced; its generation was stored: %s", (isStored, clause) => {
   const who = { memberId: "c1-new", groupInstanceId: "c1" };
   const members = [{ ...who, clientId: "c1", partitions: [] }];
   const group = { broker: 1, home: 0, coordinatorEpoch: 0, group: "g", generation: 2, members };

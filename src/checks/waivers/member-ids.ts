@@ -1,7 +1,7 @@
 /**
- * A member that joins during a rebalance has its id before the group is stored with it [GRP-33, GRP-40]. If
- * its coordinator goes in between, the next one knows a static member by another id, and shuts it out.
- * So does a deposed coordinator that still answers.
+ * Static members that are fenced by mistake. A member that joins during a rebalance gets its ID
+ * before the group is stored [GRP-33, GRP-40]. If the coordinator fails in between, its successor
+ * knows the member by its old ID and fences it. A stale coordinator does the same.
  */
 import type { InstanceFenced } from "../../model/clients/observations.ts";
 import type { GenerationBegan, GroupAssigned } from "../../model/kafka/coordinator/observations.ts";
@@ -10,7 +10,10 @@ import type { KafkaGhost } from "../invariants/kafka-ghost.ts";
 import type { Ledger } from "./ledger.ts";
 
 export function watchMemberIds(observers: Observers, ghost: KafkaGhost, ledger: Ledger): void {
-  /** By id of a static member: the first generation with it; null once one of them is stored. */
+  /**
+   * By static member ID: the first generation that included it, or null once such a generation is
+   * stored.
+   */
   const unstored = new Map<string, GenerationBegan | null>();
   const homes = new Map<string, number>();
   observers.on<GenerationBegan>("GenerationBegan", (o) => {
@@ -26,13 +29,13 @@ export function watchMemberIds(observers: Observers, ghost: KafkaGhost, ledger: 
     const { replicas, newestLeader } = ghost.partition("__consumer_offsets", homes.get(group) ?? 0);
     const deposed = replicas.find((one) => one?.role === "leader" && one !== newestLeader);
     if (deposed !== undefined) {
-      const because = `broker ${deposed.broker} still takes itself for the coordinator of ${group}`;
+      const because = `broker ${deposed.broker} has not learned that it is no longer the coordinator of ${group}`;
       ledger.open("deposed-coordinator", { at, because, until: at });
     }
     const given = unstored.get(memberId);
     if (given == null) return;
     const because =
-      `${consumer} had its member id from broker ${given.broker}, which never stored generation ` +
+      `${consumer} got its member ID from broker ${given.broker}, which never stored generation ` +
       `${given.generation} of ${given.group}`;
     ledger.open("member-id-not-stored", { at, because, until: at });
   });

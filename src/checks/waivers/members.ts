@@ -1,6 +1,6 @@
 /**
- * Facts by which Kafka's own control plane lets a replica lead, or be in the ISR, without all that is
- * committed. No disk has to fail.
+ * Ways in which the control plane lets a replica lead, or stay in the ISR, without all committed
+ * records, although no disk has failed.
  */
 import type {
   BecameFollower,
@@ -15,7 +15,7 @@ import { type Micros, type Observers, formatTime as time } from "../../sim/index
 import type { KafkaGhost } from "../invariants/kafka-ghost.ts";
 import type { PartitionGhost, StateWrite } from "../invariants/partition-ghost.ts";
 import { STALLED } from "./groups-of-checks.ts";
-import { bornAt, type Ledger, type Waiver } from "./ledger.ts";
+import { type Ledger, topicCreatedAt, type Waiver } from "./ledger.ts";
 import { WAIVERS } from "./table.ts";
 
 type BrokerStarting = Extract<KafkaObservation, { kind: "BrokerStarting" }>;
@@ -29,7 +29,7 @@ export function watchMembers(observers: Observers, ghost: KafkaGhost, ledger: Le
   watchEmptiedLogs(observers, ghost, ledger);
 }
 
-/** The value of a key; made if there is none. */
+/** Returns the value for a key, creating it if necessary. */
 function madeIn<K, V>(map: Map<K, V>, key: K, make: () => V): V {
   let value = map.get(key);
   if (value === undefined) {
@@ -39,11 +39,14 @@ function madeIn<K, V>(map: Map<K, V>, key: K, make: () => V): V {
   return value;
 }
 
-/** [C-28, ISR-10] A change of an ISR names a version and nothing else, and the new topic's node came to the same. */
+/**
+ * An ISR update is conditional only on the znode version, which the recreated topic can reach too
+ * [C-28, ISR-10].
+ */
 function watchLateWrites(observers: Observers, ghost: KafkaGhost, ledger: Ledger): void {
-  /** What each broker asked for last as leader. */
+  /** Each leader's latest proposal. */
   const asked = new Map<PartitionGhost, Map<number, { proposal: IsrProposed; at: Micros }>>();
-  /** Ends when a leader is told anew. */
+  /** Stall waivers, which end when the leader receives a new state. */
   const unreported = new Map<PartitionGhost, Waiver>();
   observers.on<IsrProposed>("IsrProposed", (proposal, _node, at) => {
     const partition = ghost.partition(proposal.topic, proposal.partition);
@@ -59,22 +62,25 @@ function watchLateWrites(observers: Observers, ghost: KafkaGhost, ledger: Ledger
       proposal.leaderEpoch === state.leaderEpoch &&
       proposal.partitionEpoch + 1 === state.version &&
       proposal.proposed.join() === state.isr.join();
-    if (!isIt || askedAt >= bornAt(partition, at)) return;
+    if (!isIt || askedAt >= topicCreatedAt(partition, at)) return;
     const because =
-      `the ISR [${state.isr.join(", ")}] that broker ${state.leader} had asked for at ${time(askedAt)}, as ` +
-      `leader of ${partition.name} of a deleted topic, was written at ${time(at)} into the state of the ` +
-      "new topic of that name, which had come to the same version";
+      `broker ${state.leader} proposed the ISR [${state.isr.join(", ")}] for ${partition.name} at ${time(askedAt)}, before ` +
+      `the topic was deleted; the update was written at ${time(at)} to the recreated topic, ` +
+      "whose state had the same version";
     const [stalled, others] = [STALLED, WAIVERS["late-isr-write"].waives] as const;
     const extent = { at, because, partition };
     const checks = others.filter((check) => !stalled.some((one) => one === check));
-    ledger.open("late-isr-write", { ...extent, checks, untilWhole: true });
+    ledger.open("late-isr-write", { ...extent, checks, untilInSync: true });
     unreported.set(partition, ledger.open("late-isr-write", { ...extent, checks: stalled }));
   });
 }
 
-/** [CTL-84] The leader commits without those who leave, and the next controller counts them in. */
+/**
+ * The leader commits without the departing replicas, but the next controller keeps them in the ISR
+ * [CTL-84].
+ */
 function watchLeaving(ghost: KafkaGhost, ledger: Ledger): void {
-  /** Told the leader to do without members who are in the ISR still. */
+  /** The write that told the leader to stop waiting for replicas that are still in the ISR. */
   const reported = new Map<PartitionGhost, StateWrite>();
   ghost.onStateWritten((partition, write) => {
     const { state, before, leaving, at } = write;
@@ -83,11 +89,17 @@ function watchLeaving(ghost: KafkaGhost, ledger: Ledger): void {
     if (left !== undefined && member === undefined) reported.delete(partition);
     else if (left !== undefined && state.controllerEpoch > left.state.controllerEpoch) {
       const because =
-        `broker ${left.state.leader}, leader of ${partition.name}, was told at ${time(left.at)} of the target ` +
-        `of a reassignment, to which broker ${member} does not belong, and commits without it since; the ` +
-        `controller failed before it had taken broker ${member} out of the ISR, in which the next one kept ` +
-        `it at ${time(at)}`;
-      const extent = { at, because, partition, from: left.committedEnd, untilWhole: true } as const;
+        `broker ${left.state.leader}, the leader of ${partition.name}, learned at ${time(left.at)} that a reassignment ` +
+        `removes broker ${member}, and stopped waiting for it; the ` +
+        `controller failed before it removed broker ${member} from the ISR, and the next one kept ` +
+        `it there at ${time(at)}`;
+      const extent = {
+        at,
+        because,
+        partition,
+        from: left.committedEnd,
+        untilInSync: true,
+      } as const;
       ledger.open("reassignment-cut-short", extent);
     }
     const raised = before !== null && state.leaderEpoch > before.leaderEpoch;
@@ -95,14 +107,14 @@ function watchLeaving(ghost: KafkaGhost, ledger: Ledger): void {
   });
 }
 
-/** Whoever adds partitions writes the whole topic, whatever it is by now [CTL-72]. */
+/** Adding partitions rewrites the topic's whole assignment without checking its version [CTL-72]. */
 function watchOverwritten(observers: Observers, ghost: KafkaGhost, ledger: Ledger): void {
   const open: Waiver[] = [];
   // The next controller reads the assignment from ZooKeeper, after which the partition can recover.
   observers.on("ControllerTookOver", (_o, _node, at) => {
     for (const waiver of open.splice(0)) {
       waiver.close(at);
-      ledger.open(waiver.id, { ...waiver.extent, at, untilWhole: true });
+      ledger.open(waiver.id, { ...waiver.extent, at, untilInSync: true });
     }
   });
   ghost.view.onAssigned((view, before, { at, fenced, restored }) => {
@@ -112,22 +124,22 @@ function watchOverwritten(observers: Observers, ghost: KafkaGhost, ledger: Ledge
     if (had === has) return;
     const partition = ghost.partition(view.topic, view.partition);
     const because =
-      `partitions were added to ${view.topic} at ${time(at)} by a write that put the replicas [${has}] of ` +
-      `${partition.name} back; its controller goes on with [${had}], to which it had reassigned them`;
+      `the write that added partitions to ${view.topic} at ${time(at)} restored the replicas [${has}] of ` +
+      `${partition.name}, but the controller had reassigned it to [${had}] and keeps using those`;
     open.push(ledger.open("reassignment-overwritten", { at, because, partition }));
   });
 }
 
-/** [C-34, CTL-82] Replicas that a cancelled reassignment had deleted. */
+/** Replicas that a canceled reassignment has deleted [C-34, CTL-82]. */
 function watchDeletedMembers(observers: Observers, ghost: KafkaGhost, ledger: Ledger): void {
   /** By broker: when it deleted its replica. */
   const deletions = new Map<PartitionGhost, Map<number, Micros>>();
   const open = (partition: PartitionGhost, broker: number, how: string, at: Micros) => {
     const deleted = deletions.get(partition)?.get(broker) ?? at;
     const because =
-      `the reassignment that had added broker ${broker} to ${partition.name} was cancelled, and its replica ` +
-      `deleted at ${time(deleted)}; ${how}`;
-    ledger.open("deleted-replica-in-isr", { at, because, partition, untilWhole: true });
+      `broker ${broker} was removed from ${partition.name} by a change of its reassignment, and deleted its ` +
+      `replica at ${time(deleted)}; ${how}`;
+    ledger.open("deleted-replica-in-isr", { at, because, partition, untilInSync: true });
   };
   observers.on<ReplicaStopped>("ReplicaStopped", (o, _node, at) => {
     const partition = ghost.partition(o.topic, o.partition);
@@ -135,21 +147,21 @@ function watchDeletedMembers(observers: Observers, ghost: KafkaGhost, ledger: Le
     madeIn(deletions, partition, () => new Map()).set(o.broker, at);
     const isr = partition.state?.isr ?? [];
     if (isr.length !== 1 || isr[0] !== o.broker) return;
-    open(partition, o.broker, "it was the last of the ISR, and stayed in it", at);
+    open(partition, o.broker, "it was the last member of the ISR and stayed in it", at);
   });
   ghost.onStateWritten((partition, { leaving, before, state, at }) => {
     const deleted = deletions.get(partition);
     for (const id of leaving) {
       if (!deleted?.has(id) || before?.isr.includes(id)) continue;
-      const how = `broker ${state.leader}, which did not know it yet, took it into the ISR`;
+      const how = `broker ${state.leader} did not know that yet and added it to the ISR`;
       open(partition, id, how, at);
     }
   });
 }
 
-/** Leaders that were deposed and heard nothing of it [REP-20]. */
+/** Leaders that were replaced and reelected without noticing [REP-20]. */
 function watchDeposed(observers: Observers, ghost: KafkaGhost, ledger: Ledger): void {
-  /** By broker: in which epoch it leads in its own eyes. */
+  /** By broker: the epoch in which it believes that it leads. */
   const leaders = new Map<PartitionGhost, Map<number, number>>();
   observers.on<BecameLeader>("BecameLeader", (o, _node, at) => {
     const partition = ghost.partition(o.topic, o.partition);
@@ -157,7 +169,7 @@ function watchDeposed(observers: Observers, ghost: KafkaGhost, ledger: Ledger): 
     const before = leads.get(o.broker) ?? o.leaderEpoch;
     leads.set(o.broker, o.leaderEpoch);
     if (o.leaderEpoch <= before + 1) return;
-    const writes = partition.writes.filter((write) => write.at >= bornAt(partition, at));
+    const writes = partition.writes.filter((write) => write.at >= topicCreatedAt(partition, at));
     const successor = writes.findLast(({ state: { leader, leaderEpoch } }) => {
       return (
         leader >= 0 && leader !== o.broker && before < leaderEpoch && leaderEpoch < o.leaderEpoch
@@ -171,7 +183,7 @@ function watchDeposed(observers: Observers, ghost: KafkaGhost, ledger: Ledger): 
       "relies on its followers' old log end offsets";
     // The followers' old positions cannot be beyond the end of its own log.
     const offsets = { from: election?.committedEnd ?? 0, to: o.logEndOffset };
-    ledger.open("missed-deposition", { at, because, partition, ...offsets, untilWhole: true });
+    ledger.open("missed-deposition", { at, because, partition, ...offsets, untilInSync: true });
   });
   const hears = (o: BecameFollower | ReplicaStopped) => {
     leaders.get(ghost.partition(o.topic, o.partition))?.delete(o.broker);
@@ -183,11 +195,14 @@ function watchDeposed(observers: Observers, ghost: KafkaGhost, ledger: Ledger): 
   });
 }
 
-/** Logs without anything to compare, because all of it was deleted [LOG-30, EPO-4]. */
+/** Logs with no leader epoch to compare, because all their records were deleted [LOG-30, EPO-4]. */
 function watchEmptiedLogs(observers: Observers, ghost: KafkaGhost, ledger: Ledger): void {
-  /** By broker: where its log begins because of deletions. */
+  /** By broker: its log start offset. */
   const starts = new Map<PartitionGhost, Map<number, number>>();
-  /** A log that began anew, behind the leader's first offset, lacks what was before [C-45, REP-88, REP-90]. */
+  /**
+   * A log that restarts above the leader's log start offset lacks the earlier records [C-45,
+   * REP-88, REP-90].
+   */
   const restartedLog = (
     o: BecameFollower | LogTruncated | LogStartMoved,
     from: number,
@@ -196,8 +211,8 @@ function watchEmptiedLogs(observers: Observers, ghost: KafkaGhost, ledger: Ledge
     const partition = ghost.partition(o.topic, o.partition);
     const had = starts.get(partition)?.get(o.broker) ?? 0;
     const because =
-      `broker ${o.broker} had deleted all of its ${partition.name} up to ${had}, and went on at ${from} at ` +
-      `${time(at)}, without what its leader has below`;
+      `broker ${o.broker} had deleted its whole log of ${partition.name}, up to offset ${had}, and continued at ${from} at ` +
+      `${time(at)} without fetching the earlier records`;
     ledger.open("restarted-log", { at, because, partition, to: from, brokers: [o.broker] });
   };
   observers.on<LogStartMoved>("LogStartMoved", (o, _node, at) => {
@@ -208,8 +223,8 @@ function watchEmptiedLogs(observers: Observers, ghost: KafkaGhost, ledger: Ledge
     own.set(o.broker, start);
   });
   /**
-   * Its log ends where it begins, or after a power loss even below: it has no leader epoch, and goes on
-   * there, whatever its leader has below.
+   * The log ends at its start offset, or below it after a power loss. It has no leader epoch, so
+   * the follower continues from there whatever the leader has below.
    */
   const emptied = (o: BecameFollower | LogTruncated, end: number, at: Micros) => {
     const had = starts.get(ghost.partition(o.topic, o.partition))?.get(o.broker) ?? 0;

@@ -1,17 +1,17 @@
-/** Readers go over offsets at which the log has nothing, and are not told. */
+/** Consumers silently skip offsets at which the log has no record. */
 import { describe, expect, it } from "vitest";
 import { newBatch, stampBatch } from "../../protocol/records.ts";
 import type { Finding } from "../finding.ts";
 import { PLACE } from "../testing/cluster-stream.ts";
 import { historyFinding, Stream } from "../testing/stream.ts";
 
-/** Who polled "a" at offset 0 goes on at another offset. */
+/** A consumer that polled "a" at offset 0 continues at `wentOnAt`. */
 function skip(stream: Stream, wentOnAt: number, at = stream.at): string | null {
   const finding: Finding = { ...historyFinding("poll-skip", at, { offset: 0 }), wentOnAt };
   return stream.clauseOf(finding);
 }
 
-/** Only the leader has "b" to "e", and "b" and "c" are missing when it is back. */
+/** Only the leader has "b" to "e", and it restarts without "b" and "c". */
 function holed(failure: "powerOff" | "kill", torn = false): Stream {
   const stream = new Stream().committed("a").isr(1, 1, [1]).lead(1, 1, [1]);
   stream.write(1, "b").write(1, "c").write(1, "d").write(1, "e")[failure](1);
@@ -28,7 +28,7 @@ function compact(stream: Stream, value: string, offset: number): Stream {
 describe("a hole in a leader's log, of records that were never committed [C-1, LOG-30]", () => {
   const led = (stream: Stream) => stream.isr(1, 2, [1]).lead(1, 2, [1]).commit(1, 5);
 
-  it("is passed over by readers if a failure left it", () => {
+  it("may be skipped by consumers if a failure caused it", () => {
     const stream = led(holed("powerOff"));
     expect(stream.caught).not.toContain("NoCommittedRecordLost");
     expect(skip(stream, 3)).toBe("C-1");
@@ -47,7 +47,7 @@ describe("a hole in a leader's log, of records that were never committed [C-1, L
     expect(missed(led(holed("kill")), 1)).toBe(null);
   });
 
-  it("is read by nobody, also when all replicas are in sync again", () => {
+  it("stays unread even when all replicas are in sync again", () => {
     const stream = holed("powerOff").register(1).isr(1, 2, [1, 2, 3]).lead(1, 2, [1, 2, 3]).wait();
     const unread = (offset: number) => {
       return stream.clauseOf(historyFinding("unseen", stream.at, { offset, record: "x" }));
@@ -55,7 +55,7 @@ describe("a hole in a leader's log, of records that were never committed [C-1, L
     expect([1, 2, 3].map(unread)).toEqual(["C-1", "C-1", null]);
   });
 
-  it("holds back what lies before it as long as that is not committed [REP-41]", () => {
+  it("keeps the uncommitted records before it from being read [REP-41]", () => {
     const stream = new Stream().committed("a").isr(1, 1, [1]).lead(1, 1, [1]);
     stream
       .write(1, "b")
@@ -71,11 +71,11 @@ describe("a hole in a leader's log, of records that were never committed [C-1, L
     expect(unread(1)).toBe(null);
   });
 
-  it("excuses nothing that was left out beyond it", () => {
+  it("does not waive records skipped beyond it", () => {
     expect(skip(led(holed("powerOff")), 4)).toBe(null);
   });
 
-  it("is not passed over if it begins with a torn batch", () => {
+  it("may not be skipped if it starts with a torn batch", () => {
     expect(skip(led(holed("powerOff", true)), 3)).toBe(null);
   });
 
@@ -86,7 +86,7 @@ describe("a hole in a leader's log, of records that were never committed [C-1, L
 });
 
 describe("records that compaction removed", () => {
-  it("have no effect if a stream application had not done them [C-44]", () => {
+  it("may be missing from the output if a stream application had not processed them [C-44]", () => {
     const story = (done: number) => {
       const stream = new Stream().committed("a", "b", "c", "d");
       const what = { broker: 1, home: 0, coordinatorEpoch: 0, group: "s", generation: 1 };
@@ -100,7 +100,7 @@ describe("records that compaction removed", () => {
     expect(story(2)).toBe(null);
   });
 
-  it("are passed over if all of them are [C-43]", () => {
+  it("may be skipped if every skipped offset was removed [C-43]", () => {
     const stream = compact(new Stream().committed("a", "b", "c", "d"), "b", 1);
     expect(skip(stream, 2)).toBe("C-43");
     expect(skip(stream, 3)).toBe(null);

@@ -1,6 +1,6 @@
 /**
- * How old the positions of consumers are: since when somebody has read what lies before them. Who begins at a
- * committed offset takes over that of whoever committed it.
+ * Tracks the age of each consumer's position: when the record before it was read. A consumer that
+ * starts from a committed offset inherits the age of the position that was committed.
  */
 import type { ConsumerReset, TransactionCalled } from "../../model/clients/observations.ts";
 import type {
@@ -26,7 +26,7 @@ export class Positions {
   readonly #committed = new Map<string, Map<PartitionGhost, Committed>>();
 
   constructor(observers: Observers, ghost: KafkaGhost) {
-    /** By producer id: a stream application reads and writes under one name. */
+    /** Client names by producer ID. A stream application uses one name for reading and writing. */
     const clients = new Map<number, string>();
     observers.on<TransactionCalled>("TransactionCalled", ({ producerId, producer }) => {
       clients.set(producerId, producer);
@@ -48,7 +48,10 @@ export class Positions {
     });
   }
 
-  /** The consumer reads on; undefined: from where it was reset to, or nobody knows. */
+  /**
+   * Records a poll, and returns when the previous one happened. Returns undefined after a reset, or
+   * if unknown.
+   */
   readOn(consumer: string, partition: PartitionGhost, at: Micros): Micros | undefined {
     const own = mapIn(this.#since, consumer);
     const since = own.get(partition);

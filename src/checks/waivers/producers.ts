@@ -1,6 +1,6 @@
 /**
- * Facts about producers: weak acknowledgements whose leader is gone, retries without idempotence, and
- * idempotent producers that a leader no longer knew. Records are told apart by their value.
+ * Waivers for producers: records acknowledged with acks=0 or acks=1, and retries without
+ * idempotence. Records are identified by their value.
  */
 import type { RecordAcknowledged, RecordSent } from "../../model/clients/observations.ts";
 import type { BecameLeader } from "../../model/kafka/observations.ts";
@@ -11,7 +11,7 @@ import type { ClusterFacts, ProducerFacts } from "../invariants/facts.ts";
 import type { KafkaGhost } from "../invariants/kafka-ghost.ts";
 import type { PartitionGhost, StateWrite } from "../invariants/partition-ghost.ts";
 import type { FaultFact } from "./disks.ts";
-import { bornAt, type Ledger } from "./ledger.ts";
+import { type Ledger, topicCreatedAt } from "./ledger.ts";
 import { METADATA_AGE, Renumberings } from "./renumberings.ts";
 import type { ReplicaFacts } from "./replicas.ts";
 import type { WaiverId } from "./table.ts";
@@ -19,37 +19,40 @@ import type { WaiverId } from "./table.ts";
 interface Acknowledged {
   readonly offset: number;
   readonly at: Micros;
-  /** Who led then, if it had the record. */
+  /** The leader at that time, or -1 if it did not have the record. */
   readonly leader: number;
 }
 
-/** Records of one partition of one topic, by value. */
+/** The records sent to one partition in one incarnation of its topic, by value. */
 interface SentByProducer {
   readonly at: Micros;
   /** Acknowledged with acks=1, and not known to be committed. */
   readonly weak: Map<string, Acknowledged>;
-  /** Sent with acks=0, and when. */
-  readonly unheard: Map<string, Micros>;
-  /** Of unheard ones: the trouble that they met. */
+  /** Sent with acks=0, with the time of sending. */
+  readonly unconfirmed: Map<string, Micros>;
+  /** Records sent with acks=0, with the fault or leader change that they ran into. */
   readonly troubled: Map<string, string>;
-  /** Of producers without idempotence that have several requests in flight. */
+  /** Sent by producers without idempotence that allow several requests in flight. */
   readonly loose: Map<string, ProducerFacts>;
   /** When each of those was acknowledged. */
   readonly looseUntil: Map<string, Micros>;
-  /** Sent again, and how: without idempotence, and with it. */
+  /**
+   * Retried without idempotence, with an explanation. `overtaken` has those that may also be
+   * reordered.
+   */
   readonly again: Map<string, string>;
   readonly overtaken: Map<string, string>;
   /** Records of idempotent producers that a leader could not recognize as retries. */
   readonly renumbered: Map<string, string>;
 }
 
-/** As of a producer of the model, read off the bytes that an application sends. */
+/** The equivalent of `RecordSent` for an application, decoded from the bytes that it sends. */
 interface ApplicationSent extends Pick<RecordSent, "topic" | "partition" | "value" | "attempt"> {
   readonly kind: "ApplicationSent";
   readonly idempotent: boolean;
 }
 
-/** What clients have sent, by partition, and what became of it. */
+/** The records that clients have sent, by partition. */
 class SentRecords {
   readonly #ledger: Ledger;
   readonly #sent = new Map<PartitionGhost, SentByProducer>();
@@ -58,7 +61,7 @@ class SentRecords {
     this.#ledger = ledger;
   }
 
-  /** undefined: nothing that matters. */
+  /** Undefined if no record of interest has been sent to the partition. */
   known(partition: PartitionGhost): SentByProducer | undefined {
     return this.#sent.get(partition);
   }
@@ -67,15 +70,15 @@ class SentRecords {
     return this.#sent.values();
   }
 
-  /** Of the topic that there is at a time. */
+  /** The records for the incarnation of the topic that exists at `at`. */
   of(partition: PartitionGhost, at: Micros): SentByProducer {
     const known = this.#sent.get(partition);
-    if (known !== undefined && known.at >= bornAt(partition, at)) return known;
+    if (known !== undefined && known.at >= topicCreatedAt(partition, at)) return known;
     const map = () => new Map<string, string>();
     const own: SentByProducer = {
       at,
       weak: new Map(),
-      unheard: new Map(),
+      unconfirmed: new Map(),
       troubled: map(),
       loose: new Map(),
       looseUntil: new Map(),
@@ -85,7 +88,7 @@ class SentRecords {
     };
     this.#sent.set(partition, own);
     const open = (id: WaiverId, records: Map<string, string>) => {
-      const because = (finding: Finding) => reported(records, finding);
+      const because = (finding: Finding) => explanationFor(records, finding);
       this.#ledger.open(id, { at, partition, records, because });
     };
     open("acks-0", own.troubled);
@@ -108,7 +111,7 @@ export function watchProducers(observers: Observers, facts: ClusterFacts, parts:
     sent.of(partition, at).renumbered.set(value, because);
   });
   watchRetries(observers, facts, { ...parts, sent });
-  new WeakAnswers(observers, parts, sent);
+  new WeakAcknowledgments(observers, parts, sent);
 }
 
 function watchRetries(
@@ -129,8 +132,8 @@ function watchRetries(
     const again = `sent "${o.value}" again at ${time(at)}`;
     own.again.set(o.value, `producer ${producer.name} is not idempotent, and ${again}`);
     if (producer.maxInFlight <= 1) return;
-    const words = `producer ${producer.name} is not idempotent, has up to ${producer.maxInFlight} requests in`;
-    own.overtaken.set(o.value, `${words} flight, and ${again}`);
+    const cause = `producer ${producer.name} is not idempotent, has up to ${producer.maxInFlight} requests in`;
+    own.overtaken.set(o.value, `${cause} flight, and ${again}`);
   });
   if (facts.producers.some(({ idempotent }) => !idempotent)) {
     observers.on<RecordAcknowledged>("RecordAcknowledged", (o, _node, at) => {
@@ -140,27 +143,30 @@ function watchRetries(
       if (own?.loose.has(o.value)) own.looseUntil.set(o.value, at);
     });
   }
-  // Applications are known by what they send alone.
+  // An application's settings are unknown, so only its requests can show that it is not idempotent.
   observers.on<ApplicationSent>("ApplicationSent", (o, _node, at) => {
     if (o.attempt === 1 || o.idempotent || o.value === null) return;
-    const words = `its producer is not idempotent, and sent "${o.value}" again at ${time(at)}`;
+    const cause = `its producer is not idempotent, and sent "${o.value}" again at ${time(at)}`;
     const own = sent.of(ghost.partition(o.topic, o.partition), at);
-    own.again.set(o.value, words);
-    own.overtaken.set(o.value, words);
+    own.again.set(o.value, cause);
+    own.overtaken.set(o.value, cause);
   });
 }
 
-/** Anything on the way of acks=0, and until when it may have an effect. */
+/** A fault that can affect records sent with acks=0, and until when. */
 interface ProducerTrouble {
-  readonly words: string;
+  readonly cause: string;
   readonly until: Micros;
 }
 
-/** Answers that promise little: of the leader alone with acks=1, and none at all with acks=0. */
-class WeakAnswers {
+/**
+ * Acknowledgments that guarantee little: from the leader alone with acks=1, and from no broker with
+ * acks=0.
+ */
+class WeakAcknowledgments {
   readonly #parts: Parts;
   readonly #sent: SentRecords;
-  /** By fault and its targets: when it began. */
+  /** When each fault started, by its kind and targets. */
   readonly #faults = new Map<string, Micros>();
   #trouble: ProducerTrouble | null = null;
 
@@ -173,7 +179,7 @@ class WeakAnswers {
         this.#answered(o, at),
       );
     }
-    // What was committed is lost for other reasons.
+    // The loss of a committed record needs another waiver.
     ghost.onLoss((partition, loss) => {
       const weak = sent.known(partition)?.weak;
       if (weak === undefined || weak.size === 0) return;
@@ -196,9 +202,9 @@ class WeakAnswers {
     const partition = this.#parts.ghost.partition(o.topic, o.partition);
     const own = this.#sent.of(partition, at);
     if (o.acks === 0) {
-      own.unheard.set(o.value, at);
+      own.unconfirmed.set(o.value, at);
       const trouble = this.#trouble;
-      if (trouble !== null && at <= trouble.until) meet(own, at, trouble.words);
+      if (trouble !== null && at <= trouble.until) waiveSince(own, at, trouble.cause);
       return;
     }
     const { newestLeader: leader } = partition;
@@ -208,7 +214,7 @@ class WeakAnswers {
     if (!had && elected >= at - METADATA_AGE) this.#gone(partition, at);
   }
 
-  /** acks=1: another leader is elected without what the last one had acknowledged alone. */
+  /** With acks=1, a new leader may lack records that only the previous leader had. */
   #gone(partition: PartitionGhost, at: Micros): void {
     const { newestLeader: leader, committed, name } = partition;
     const weak = this.#sent.known(partition)?.weak;
@@ -218,12 +224,13 @@ class WeakAnswers {
     let to = 0;
     for (const [value, { offset, at: answered, leader: answering }] of weak) {
       if (leader.log.valueAt(offset) === value) {
-        // A deposed leader may have committed something else there.
+        // A stale leader may have committed a different record at that offset.
         if (committed.log.valueAt(offset) === value) weak.delete(value);
         continue;
       }
       const failure = this.#parts.replicas.lostBy(partition, leader.broker, offset);
-      // It had the record itself, and neither a failure took it, nor a leader in between.
+      // This broker acknowledged the record, so it needs a failure or an intervening leader to have
+      // lost it.
       const wasCut = leader.shortenings.some((cut) => {
         return cut.reason === "divergence" && cut.at >= answered && cut.from <= offset;
       });
@@ -232,38 +239,41 @@ class WeakAnswers {
       from = Math.min(from, offset);
       to = Math.max(to, offset + 1);
       const elected = time(leader.terms.at(-1)?.at ?? at);
-      const how = failure ?? `at ${elected} broker ${leader.broker} was elected without it`;
-      const words = `"${value}" was acknowledged with acks=1 at ${time(answered)} by the leader of ${name} alone`;
-      records.set(value, `${words}, and never committed; ${how}`);
+      const how = failure ?? `broker ${leader.broker} was elected without it at ${elected}`;
+      const cause = `"${value}" was acknowledged with acks=1 at ${time(answered)} by the leader of ${name} alone`;
+      records.set(value, `${cause} and was never committed; ${how}`);
     }
     if (records.size === 0) return;
-    const because = (finding: Finding) => reported(records, finding);
+    const because = (finding: Finding) => explanationFor(records, finding);
     this.#parts.ledger.open("acks-1", { at, because, partition, records, from, to });
   }
 
-  /** acks=0: nobody answers, so any trouble on the way is enough. */
+  /**
+   * With acks=0 there is no response, so any fault between the producer and the log can lose a
+   * record.
+   */
   #disturbed(o: FaultFact, at: Micros): void {
     if (o.targets.every((target) => target.startsWith("zk"))) return;
     const name = `${o.fault.kind} on ${o.targets.join(", ")}`;
     const began = o.kind === "FaultStarted" ? at : (this.#faults.get(name) ?? at);
     this.#faults.set(name, began);
-    const words = `${name} from ${time(began)} on`;
-    this.#trouble = { words, until: at + METADATA_AGE };
-    for (const own of this.#sent.all()) meet(own, began - METADATA_AGE, words);
+    const cause = `${name} started at ${time(began)}`;
+    this.#trouble = { cause, until: at + METADATA_AGE };
+    for (const own of this.#sent.all()) waiveSince(own, began - METADATA_AGE, cause);
   }
 
   #written(partition: PartitionGhost, { before, state, at }: StateWrite): void {
     const own = this.#sent.known(partition);
     if (own === undefined || before === null || before.leader === state.leader) return;
     const change = `the leader of ${partition.name} changed at ${time(at)}`;
-    const who = `${change} from ${whoLed(before.leader)} to ${whoLed(state.leader)}`;
-    meet(own, at - METADATA_AGE, who);
-    // What waits on the way to one leader is overtaken by what goes to the next [C-23].
+    const who = `${change} from ${leaderName(before.leader)} to ${leaderName(state.leader)}`;
+    waiveSince(own, at - METADATA_AGE, who);
+    // Requests to the new leader can overtake those still in flight to the old one [C-23].
     if (own.loose.size === 0) return;
     const because = ({ record = "" }: Finding) => {
       const producer = own.loose.get(record) ?? own.loose.values().next().value;
-      const words = `producer ${producer?.name} is not idempotent and has up to ${producer?.maxInFlight}`;
-      return `${words} requests in flight; ${change} while they were`;
+      const cause = `producer ${producer?.name} is not idempotent and has up to ${producer?.maxInFlight}`;
+      return `${cause} requests in flight, and ${change}`;
     };
     const until = at + METADATA_AGE;
     const has = (value: string): boolean =>
@@ -273,25 +283,28 @@ class WeakAnswers {
   }
 }
 
-/** ProducerTrouble since a time, for those that nobody answers. */
-function meet(own: SentByProducer, since: Micros, words: string): void {
-  for (const [value, at] of own.unheard) {
+/** Waives the records sent with acks=0 since the given time. */
+function waiveSince(own: SentByProducer, since: Micros, cause: string): void {
+  for (const [value, at] of own.unconfirmed) {
     if (at < since) continue;
-    const how = `sent with acks=0 at ${time(at)}, and nobody was to answer; ${words}`;
+    const how = `the record was sent with acks=0 at ${time(at)}; ${cause}`;
     own.troubled.set(value, how);
-    own.unheard.delete(value);
+    own.unconfirmed.delete(value);
   }
 }
 
-/** What befell the record of a finding. */
-function reported(records: ReadonlyMap<string, string>, { record, others = [] }: Finding): string {
+/** The explanation for one of the finding's records. */
+function explanationFor(
+  records: ReadonlyMap<string, string>,
+  { record, others = [] }: Finding,
+): string {
   for (const value of [record ?? "", ...others]) {
-    const words = records.get(value);
-    if (words !== undefined) return words;
+    const cause = records.get(value);
+    if (cause !== undefined) return cause;
   }
   return records.values().next().value ?? "";
 }
 
-function whoLed(leader: number): string {
-  return leader < 0 ? "nobody" : `broker ${leader}`;
+function leaderName(leader: number): string {
+  return leader < 0 ? "no leader" : `broker ${leader}`;
 }

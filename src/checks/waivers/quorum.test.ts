@@ -8,7 +8,7 @@ import { Stream } from "../testing/stream.ts";
 
 const KRAFT = { features: { kraft: true } };
 
-/** Broker 1 runs on node 11, and is started as often as it says. */
+/** Starts the given incarnation of broker 1, which runs on node 11. */
 function start(stream: Stream, incarnation: number): Stream {
   stream.observers.emit({ kind: "NodeStarted", incarnation } as Observation, 11, stream.at);
   return stream.state({ kind: "BrokerStarting", broker: 1, clean: false }, 11);
@@ -29,7 +29,7 @@ function register(stream: Stream, baseOffset: number, incarnation: number): Stre
   return stream;
 }
 
-it("a registration of a former process keeps the present one out, until the next one starts [K-19, BRK-7]", () => {
+it("a registration from a previous incarnation locks the broker out until it restarts [K-19, BRK-7]", () => {
   const standsStill = (stream: Stream) =>
     stream.clauseOf({
       check: "Convergence",
@@ -43,7 +43,7 @@ it("a registration of a former process keeps the present one out, until the next
   expect(standsStill(start(stream.wait(), 3).wait())).toBe(null);
 });
 
-it("the only voter that is left may lose what it had committed before it flushed it [K-1, KRA-3]", () => {
+it("the only remaining voter may lose committed metadata that it had not flushed [K-1, KRA-3]", () => {
   const batch = { baseOffset: 0, epoch: 1, records: [{ type: "NoOp" }], prefixHash: 7 } as const;
   const story = (voters: number[], role = "leader") => {
     const stream = new Stream(KRAFT).wait();
@@ -64,12 +64,12 @@ it("the only voter that is left may lose what it had committed before it flushed
   };
   expect(story([3001])).toBe("K-1");
   expect(story([3001, 3002])).toBe(null);
-  // It counts on a vote that the other refuses to the shorter log.
+  // It needs a vote that the other controller denies to a shorter log.
   expect(story([3001], "candidate")).toBe("K-1");
   expect(story([3001, 3002], "candidate")).toBe(null);
 });
 
-it("a broker without some of its records may lead in its former epoch again, by old metadata [K-20]", () => {
+it("a broker that lost records may lead in its old epoch again while it replays metadata [K-20]", () => {
   const comesBack = (controllers: boolean) => {
     const stream = new Stream(KRAFT).committed("a", "b");
     const log = { logEndOffset: 0, lastEpoch: 0, prefixHash: 0 };
@@ -82,7 +82,7 @@ it("a broker without some of its records may lead in its former epoch again, by 
   expect(comesBack(false)).toBe(null);
 });
 
-it("what a clock that is set back holds up excuses a marker that has not come, and no wrong one [K-10]", () => {
+it("a clock that is set back waives a missing marker, but not a wrong one [K-10]", () => {
   const of = { broker: 1, partition: 3, leaderEpoch: 0 };
   const producer = { transactionalId: "t1", producerId: 5, producerEpoch: 0 };
   const topics = [{ name: "orders", partitions: [0] }];
@@ -101,7 +101,7 @@ it("what a clock that is set back holds up excuses a marker that has not come, a
   expect(marked.clause(check)).toBe(null);
 });
 
-it("who is elected as eligible after a restart that nobody has heard of may lack records [C-9, ELR-6]", () => {
+it("an eligible replica may lack records if it is elected before its restart is noticed [C-9, ELR-6]", () => {
   const story = (failure: "powerOff" | "kill") => {
     const stream = new Stream(KRAFT);
     let end = 0;
@@ -128,7 +128,7 @@ it("who is elected as eligible after a restart that nobody has heard of may lack
   expect(story("kill")).toBe(null);
 });
 
-it("a clock that was set back holds things up until it has caught up, and its timers have run [K-10]", () => {
+it("a clock that is set back waives stalls until it has caught up and its timers have fired [K-10]", () => {
   const stream = new Stream(KRAFT).wait();
   const { at: from } = stream;
   const fact = { kind: "QuorumClockSetBack", name: "ctl1", by: 60_000 };
@@ -143,7 +143,7 @@ it("a clock that was set back holds things up until it has caught up, and its ti
   expect([1, 60.1, 64].map(clauseAfter)).toEqual(["K-10", "K-10", null]);
 });
 
-it("a node that never starts again is excused by a disk that lied, and by nothing else [K-1]", () => {
+it("a node that cannot start is waived only if its disk lied [K-1]", () => {
   const clauseAfter = (kind: string, failedStarts: number) => {
     const stream = new Stream(KRAFT);
     const tell = (fact: object) =>

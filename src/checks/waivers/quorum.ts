@@ -23,7 +23,7 @@ import { watchVoters } from "./voters.ts";
 type BrokerStarting = Extract<KafkaObservation, { kind: "BrokerStarting" }>;
 type NodeStarted = Extract<NodeObservation, { kind: "NodeStarted" }>;
 
-/** By then no former session is in the way, not even ZooKeeper's. */
+/** After this many failed starts, the cause cannot be the previous incarnation's session. */
 const HOPELESS_STARTS = 6;
 
 export function watchQuorum(
@@ -44,9 +44,9 @@ export function watchQuorum(
 }
 
 /**
- * [MET-6] Until the next metadata come the controller has a member in the ISR for whom the leader does
- * not wait; the one that had joined with the records up to the high watermark of then may lack what is
- * committed since.
+ * A leader that forgets its proposal does not wait for the new member, although the controller may
+ * have added it to the ISR. That member may lack what is committed until the next metadata update
+ * arrives [MET-6].
  */
 function watchProposals(
   observers: Observers,
@@ -63,7 +63,8 @@ function watchProposals(
   });
   /** Leaders that have forgotten a proposal and heard of nothing newer, by partition. */
   const forgetful = new Map<PartitionGhost, { readonly waiver: Waiver; readonly epoch: number }>();
-  // Until then the leader goes by the old ISR, whole or not; afterwards others may lack what it committed.
+  // Until it gets a newer state, the leader commits with the old ISR. Afterward, only those records
+  // are at risk.
   const hears = (partition: PartitionGhost, at: Micros) => {
     const { waiver } = forgetful.get(partition) ?? {};
     if (waiver === undefined) return;
@@ -72,7 +73,7 @@ function watchProposals(
     const { because, from = 0 } = waiver.extent;
     const to = partition.committed.end;
     if (from < to)
-      ledger.open("proposal-forgotten", { at, because, partition, from, to, untilWhole: true });
+      ledger.open("proposal-forgotten", { at, because, partition, from, to, untilInSync: true });
   };
   observers.on<BecameLeader>("BecameLeader", (o, _node, at) => {
     hears(ghost.partition(o.topic, o.partition), at);
@@ -89,18 +90,18 @@ function watchProposals(
     // Forgetting a proposed shrink is harmless: the leader then waits for more replicas, not fewer.
     if (proposed.every((id) => isr.includes(id))) return;
     const because =
-      `broker ${o.broker}, leader of ${partition.name}, had proposed the ISR [${proposed.join(", ")}]; at ${time(at)} ` +
-      "it read metadata that it knew already, and forgot that";
+      `broker ${o.broker}, the leader of ${partition.name}, had proposed the ISR [${proposed.join(", ")}]; at ${time(at)} ` +
+      "it replayed a state that it already knew and forgot the proposal";
     const waiver = ledger.open("proposal-forgotten", { at, because, partition, from: known.from });
     forgetful.set(partition, { waiver, epoch: o.partitionEpoch });
   });
 }
 
-/** [BRK-7] The broker goes on with heartbeats that are refused, until its process is started again. */
+/** The displaced broker keeps sending heartbeats that are rejected, until it is restarted [BRK-7]. */
 function watchTakeovers(observers: Observers, { view }: KafkaGhost, ledger: Ledger): void {
-  /** By node: how often it has been started. */
+  /** By node: its current incarnation. */
   const starts = new Map<number, number>();
-  /** By broker: which start its present process comes from. */
+  /** By broker: the incarnation of its running process. */
   const present = new Map<number, number>();
   const open = new Map<number, Waiver>();
   const over = (broker: number, at: Micros) => {
@@ -122,8 +123,8 @@ function watchTakeovers(observers: Observers, { view }: KafkaGhost, ledger: Ledg
       over(brokerId, at);
       if (incarnationId.endsWith(`-${present.get(brokerId)}`)) continue;
       const because =
-        `a registration that a former process of broker ${brokerId} had sent was committed at ${time(at)}, ` +
-        "and its present process is refused since";
+        `a delayed registration from a previous incarnation of broker ${brokerId} was committed at ${time(at)}, ` +
+        "so the controller rejects the running one";
       open.set(brokerId, ledger.open("registration-taken-over", { at, because }));
     }
   });

@@ -1,6 +1,6 @@
 /**
- * Facts that move readers: records that retention or compaction removed, logs that were replaced under them,
- * topics that were created anew.
+ * Waivers for consumers: records that retention or compaction removed, logs that were truncated
+ * after being read, and recreated topics.
  */
 import type {
   ConsumerReset,
@@ -14,24 +14,24 @@ import type { Finding } from "../finding.ts";
 import type { KafkaGhost } from "../invariants/kafka-ghost.ts";
 import type { PartitionGhost, ReplicaGhost } from "../invariants/partition-ghost.ts";
 import { REPEATS } from "./groups-of-checks.ts";
-import { bornAt, type Ledger } from "./ledger.ts";
+import { type Ledger, topicCreatedAt } from "./ledger.ts";
 import { Positions } from "./positions.ts";
 import { WAIVERS } from "./table.ts";
 
 const REPEATED: ReadonlySet<string> = new Set(REPEATS);
 
-/** The last record that a consumer has polled of a partition. */
+/** The last record that a consumer has polled from a partition. */
 interface LastRead {
   readonly offset: number;
   readonly value: string | null;
   readonly at: Micros;
 }
 
-/** What compaction removed of a partition, and how. */
+/** The records that compaction removed from a partition, each with an explanation. */
 interface Removed {
   readonly at: Micros;
   readonly offsets: Map<number, string>;
-  /** Those that no stream application had done. */
+  /** Those that no stream application had processed. */
   readonly unread: Map<number, string>;
   readonly records: Map<string, string>;
 }
@@ -43,7 +43,10 @@ export function watchReaders(observers: Observers, ghost: KafkaGhost, ledger: Le
   new Compactions(observers, ghost, ledger);
 }
 
-/** [C-28, CON-5] Fetches go by topic and offset, whichever topic that is by now. */
+/**
+ * A consumer's position is an offset in a topic name, whichever incarnation has that name now
+ * [C-28, CON-5].
+ */
 function watchOutlived(observers: Observers, ghost: KafkaGhost, ledger: Ledger): void {
   const positions = new Positions(observers, ghost);
   observers.on<RecordsPolled>("RecordsPolled", (o, _node, at) => {
@@ -53,18 +56,21 @@ function watchOutlived(observers: Observers, ghost: KafkaGhost, ledger: Ledger):
     const newest = partition.writes.at(-1);
     if (since === undefined || firstOffset <= 0 || newest === undefined || newest.at <= since)
       return;
-    const born = bornAt(partition, at);
+    const born = topicCreatedAt(partition, at);
     if (born <= since) return;
     const because =
-      `${partition.name} was deleted and created again at ${time(born)}; consumer ${consumer} had a ` +
-      `position in the deleted one, and went on at ${firstOffset} at ${time(at)}`;
+      `${partition.name} was recreated at ${time(born)}; consumer ${consumer} kept its ` +
+      `position from the deleted topic and continued at offset ${firstOffset} at ${time(at)}`;
     ledger.open("position-of-deleted-topic", { at, because, partition, to: firstOffset });
     const records = madeOf(partition);
     ledger.open("position-of-deleted-topic", { at, because, records, checks: ["StreamedOnce"] });
   });
 }
 
-/** What a stream application makes of a partition names it, wherever it is written. */
+/**
+ * Matches a stream application's output for a partition. Each output value names its input
+ * partition.
+ */
 function madeOf({ name }: PartitionGhost) {
   return { has: (value: string) => value.includes(`/${name}@`) };
 }
@@ -75,16 +81,19 @@ interface Move {
   readonly at: Micros;
   readonly from: number;
   readonly to: number;
-  readonly words: string;
-  /** Leader epoch of the last record that it had read, as far as it asked by that. */
+  readonly cause: string;
+  /** The leader epoch of the last record read, if the consumer validated its position with it. */
   readonly epoch?: number;
 }
 
-/** Readers whose position was gone: deleted by some replica, or not what the leader has there. */
+/**
+ * Consumers whose position became invalid, because a replica deleted it or the leader has different
+ * records.
+ */
 class Moves {
   readonly #ledger: Ledger;
   readonly #lastReads = new Map<string, Map<PartitionGhost, LastRead>>();
-  /** With how much of the log somebody began to lead. */
+  /** Each leader's log end offset when it took over. */
   readonly #begun = new Map<PartitionGhost, { broker: number; end: number; at: Micros }[]>();
 
   constructor(observers: Observers, ghost: KafkaGhost, ledger: Ledger) {
@@ -103,22 +112,22 @@ class Moves {
     });
     observers.on<ConsumerReset>("ConsumerReset", (o, _node, at) => {
       const { consumer, from, to } = o;
-      const words = `consumer ${consumer} was reset to the ${o.strategy} offset ${to} at ${time(at)}`;
+      const cause = `consumer ${consumer} was reset to the ${o.strategy} offset ${to} at ${time(at)}`;
       const partition = ghost.partition(o.topic, o.partition);
-      if (from >= 0) this.#moved({ consumer, partition, at, from, to, words });
+      if (from >= 0) this.#moved({ consumer, partition, at, from, to, cause });
     });
     observers.on<TruncationDetected>("TruncationDetected", (o, _node, at) => {
       const { consumer, position: from, divergentOffset: to, offsetEpoch: epoch } = o;
-      const words = `consumer ${consumer} found its position ${from} truncated at ${time(at)}`;
+      const cause = `consumer ${consumer} detected a truncation below its position ${from} at ${time(at)}`;
       const partition = ghost.partition(o.topic, o.partition);
-      if (to >= 0) this.#moved({ consumer, partition, at, from, to, words, epoch });
+      if (to >= 0) this.#moved({ consumer, partition, at, from, to, cause, epoch });
     });
   }
 
   #moved(move: Move): void {
-    const { at, words, consumer, partition } = move;
+    const { at, cause, consumer, partition } = move;
     const last = this.#lastReads.get(consumer)?.get(partition);
-    // It may have been moved before, and have read nothing since.
+    // The consumer may have been moved before, without reading anything since.
     const from = Math.min(move.from, move.to);
     const to = Math.max(move.from, move.to, (last?.offset ?? -1) + 1);
     const extent = { at, partition, from, to, readers: "any" } as const;
@@ -127,8 +136,8 @@ class Moves {
     );
     if (deleted !== undefined) {
       const because =
-        `the log of ${partition.name} on broker ${deleted.broker} begins at ` +
-        `${deleted.logStartOffset} since retention; ${words}`;
+        `the log start offset of ${partition.name} on broker ${deleted.broker} had advanced to ` +
+        `${deleted.logStartOffset}; ${cause}`;
       const readers = deleted.stray ? "former" : "any";
       this.#ledger.open("deleted-unread", { ...extent, because, readers });
       if (move.to < move.from) {
@@ -141,31 +150,32 @@ class Moves {
     if (because !== null) this.#ledger.open("log-replaced", { ...extent, because });
   }
 
-  /** What became of the log that it had read; null: nothing. */
+  /** Explains how the log that the consumer had read was replaced, or returns null if it was not. */
   #replaced(move: Move, last: LastRead): string | null {
-    const { partition, consumer, words } = move;
+    const { partition, consumer, cause } = move;
     const leader = partition.replicas.find(
       (replica) => replica !== undefined && hasOther(partition, replica, move, last),
     );
     if (leader !== undefined) {
       const gone = Math.min(last.offset, leader.log.end);
       return (
-        `offset ${gone} of ${partition.name}, which consumer ${consumer} had read, is not in the log ` +
-        `of broker ${leader.broker} any more; ${words}`
+        `offset ${gone} of ${partition.name}, which consumer ${consumer} had read, is no longer in the log ` +
+        `of broker ${leader.broker}; ${cause}`
       );
     }
-    // Or one who lacked it said so, and another leads by the time that the consumer asks where to go on.
+    // A leader with a shorter log may have rejected the position, and been replaced before the
+    // reset completed.
     const terms = this.#begun.get(partition);
     const shorter = terms?.find(({ end, at }) => at > last.at && end < move.from);
     if (shorter === undefined) return null;
     return (
-      `broker ${shorter.broker} led ${partition.name} from ${time(shorter.at)} on with a log that ended at ` +
-      `${shorter.end}, before the position ${move.from} of consumer ${consumer}; ${words}`
+      `broker ${shorter.broker} became leader of ${partition.name} at ${time(shorter.at)} with a log that ended at ` +
+      `${shorter.end}, before the position ${move.from} of consumer ${consumer}; ${cause}`
     );
   }
 }
 
-/** Whether a leader, which may not know yet that it is deposed, lacks what a consumer had read. */
+/** Whether a leader, possibly a stale one, lacks what a consumer had read. */
 function hasOther(
   { newestLeader }: PartitionGhost,
   replica: ReplicaGhost,
@@ -174,9 +184,9 @@ function hasOther(
 ): boolean {
   if (replica !== newestLeader && replica.role !== "leader") return false;
   const { log } = replica;
-  // Or it is there again, sent once more.
+  // The same record may be at the same offset again, retried in a later epoch.
   const isOther = epoch !== undefined && log.batchAt(last.offset)?.partitionLeaderEpoch !== epoch;
-  // Or only what nobody gets has gone: markers and aborted records behind it.
+  // The lost records may all be markers and aborted records, which the consumer had skipped.
   return isOther || log.end < from || log.valueAt(last.offset) !== last.value;
 }
 
@@ -187,8 +197,8 @@ function watchRetention(observers: Observers, ghost: KafkaGhost, ledger: Ledger)
     const partition = ghost.partition(o.topic, o.partition);
     const { logStartOffset: to } = o;
     const because =
-      `the log start of ${partition.name} on broker ${o.broker} moved to ${to} at ` +
-      `${time(at)} (${o.reason}), before anybody had read it`;
+      `the log start offset of ${partition.name} on broker ${o.broker} advanced to ${to} at ` +
+      `${time(at)} (${o.reason})`;
     const { stray } = partition.replica(o.broker);
     const former = stray ? ({ readers: "former" } as const) : {};
     ledger.open("deleted-unread", { at, because, partition, to, checks, ...former });
@@ -198,7 +208,7 @@ function watchRetention(observers: Observers, ghost: KafkaGhost, ledger: Ledger)
 class Compactions {
   readonly #ledger: Ledger;
   readonly #removed = new Map<PartitionGhost, Removed>();
-  /** Up to where stream applications have done their input. */
+  /** The input offsets that stream applications have committed. */
   readonly #done = new Map<PartitionGhost, { readonly at: Micros; readonly to: number }>();
 
   constructor(observers: Observers, ghost: KafkaGhost, ledger: Ledger) {
@@ -214,22 +224,22 @@ class Compactions {
   #cleaned(partition: PartitionGhost, o: LogCleaned, at: Micros): void {
     const { offsets, unread, records } = this.#of(partition, at);
     const last = this.#done.get(partition);
-    const doneTo = last !== undefined && last.at >= bornAt(partition, at) ? last.to : 0;
+    const doneTo = last !== undefined && last.at >= topicCreatedAt(partition, at) ? last.to : 0;
     for (const { batch, positions } of o.removed) {
       for (const position of positions) {
         const { key = null, value = null } = batch.records[position] ?? {};
         const offset = batch.baseOffset + position;
-        const words = `broker ${o.broker} compacted offset ${offset} of key "${key}" away at ${time(at)}`;
-        if (!offsets.has(offset)) offsets.set(offset, words);
-        if (offset >= doneTo && !unread.has(offset)) unread.set(offset, words);
-        if (value !== null && !records.has(value)) records.set(value, words);
+        const cause = `broker ${o.broker} removed offset ${offset} (key "${key}") by compaction at ${time(at)}`;
+        if (!offsets.has(offset)) offsets.set(offset, cause);
+        if (offset >= doneTo && !unread.has(offset)) unread.set(offset, cause);
+        if (value !== null && !records.has(value)) records.set(value, cause);
       }
     }
   }
 
   #of(partition: PartitionGhost, at: Micros): Removed {
     const known = this.#removed.get(partition);
-    if (known !== undefined && known.at >= bornAt(partition, at)) return known;
+    if (known !== undefined && known.at >= topicCreatedAt(partition, at)) return known;
     const removed = { at, offsets: new Map(), unread: new Map(), records: new Map() };
     this.#removed.set(partition, removed);
     const { offsets, unread, records } = removed;
@@ -238,7 +248,7 @@ class Compactions {
     const named = ({ record = "" }: Finding) => `"${record}": ${records.get(record)}`;
     this.#ledger.open("compacted", { at, because: gap, partition, offsets });
     this.#ledger.open("compacted-unread", { at, because: named, partition, records });
-    // What a stream application would have made of a record is missed where that was.
+    // A stream application's missing output is reported at the offset of its input.
     const extent = { at, because: there, partition, offsets: unread };
     this.#ledger.open("compacted-unread", { ...extent, checks: ["StreamedOnce"] });
     return removed;

@@ -1,8 +1,11 @@
-/** A controller that fails between the leader's new replicas and the end of a reassignment. */
+/** Waivers for reassignments with the ZooKeeper-based controller. */
 import { describe, expect, it } from "vitest";
 import { Stream } from "../testing/stream.ts";
 
-/** From [1, 2, 3] to [1, 2]: the leader knows it, then broker 3 misses what is committed. */
+/**
+ * The partition moves from [1, 2, 3] to [1, 2]. The leader learns that and commits without broker
+ * 3.
+ */
 function story(how: { nextController: boolean; committedBefore: boolean }): Stream {
   const stream = new Stream().committed("a");
   const data = { version: 3, partitions: { "0": [1, 2, 3] }, removing_replicas: { "0": [3] } };
@@ -19,19 +22,19 @@ function story(how: { nextController: boolean; committedBefore: boolean }): Stre
   return stream.kill(1).expire(1).isr(-1, 2, [2, 3]);
 }
 
-describe("a member of the ISR that the leader had been told to do without [C-34, CTL-84]", () => {
-  it("may lack what was committed since if the controller failed then", () => {
+describe("a member of the ISR that the leader was told to stop waiting for [C-34, CTL-84]", () => {
+  it("may lack later records if the controller failed over", () => {
     const stream = story({ nextController: true, committedBefore: false });
     expect(stream.clause("HighWatermarkBelowIsr")).toBe("C-34");
   });
 
-  it("may be elected then", () => {
+  it("may be elected after the failover", () => {
     const stream = story({ nextController: true, committedBefore: false });
     stream.kill(2).expire(2).isr(3, 3, [3]).lead(3, 3, [3]);
     expect(stream.clause("NoCommittedRecordLost")).toBe("C-34");
   });
 
-  it("must not under the same controller, which takes it out", () => {
+  it("must not lack them under the same controller, which removes it", () => {
     const stream = story({ nextController: false, committedBefore: false });
     expect(stream.clause("HighWatermarkBelowIsr")).toBe(null);
   });
@@ -42,8 +45,8 @@ describe("a member of the ISR that the leader had been told to do without [C-34,
   });
 });
 
-describe("a member of the ISR whose replica was deleted by a cancelled reassignment [C-34, CTL-82]", () => {
-  /** Broker 4 is added, and taken in by the leader when that has been cancelled. */
+describe("a member of the ISR whose replica was deleted by a canceled reassignment [C-34, CTL-82]", () => {
+  /** Broker 4 is added. The leader adds it to the ISR after the reassignment has been canceled. */
   const cancelled = (how: { joins: "late" | "in time"; fetches?: boolean }) => {
     const stream = new Stream().committed("a").boot(4);
     const topic = (replicas: readonly number[], adding: readonly number[]) => {
@@ -64,13 +67,13 @@ describe("a member of the ISR whose replica was deleted by a cancelled reassignm
     return stream.isr(4, 3, [4]).lead(4, 3, [4]);
   };
 
-  it("is in it with an empty log when it is added anew, and may be elected", () => {
+  it("is in the ISR with an empty log when it is added again, and may be elected", () => {
     const stream = cancelled({ joins: "late" });
     expect(stream.clause("HighWatermarkBelowIsr")).toBe("C-34");
     expect(stream.clause("NoCommittedRecordLost")).toBe("C-34");
   });
 
-  it("must be out of it if it was in it before", () => {
+  it("must leave the ISR if it had joined before the cancellation", () => {
     expect(cancelled({ joins: "in time" }).clause("NoCommittedRecordLost")).toBe(null);
   });
 
@@ -80,8 +83,11 @@ describe("a member of the ISR whose replica was deleted by a cancelled reassignm
   });
 });
 
-describe("a reassignment that a write of the whole topic puts back [C-34, CTL-72]", () => {
-  /** To [1, 2, 3, 4] and back to [1, 2, 3] in ZooKeeper; the controller takes broker 4 for a replica still. */
+describe("a reassignment that a write of the whole topic undoes [C-34, CTL-72]", () => {
+  /**
+   * ZooKeeper goes to [1, 2, 3, 4] and back to [1, 2, 3], but the controller still considers broker
+   * 4 a replica.
+   */
   const putBack = (how: { byController: boolean }) => {
     const stream = new Stream().committed("a").boot(4);
     const write = (replicas: readonly number[], fenced: boolean) => {
@@ -96,11 +102,11 @@ describe("a reassignment that a write of the whole topic puts back [C-34, CTL-72
     return stream.isr(4, 2, [4]);
   };
 
-  it("lets the controller elect whom ZooKeeper does not know as a replica", () => {
+  it("lets the controller elect a broker that is not a replica in ZooKeeper", () => {
     expect(putBack({ byController: false }).clause("IsrWithinReplicas")).toBe("C-34");
   });
 
-  it("is no excuse for a controller that has written it itself", () => {
+  it("is not waived if the controller made the write itself", () => {
     expect(putBack({ byController: true }).clause("IsrWithinReplicas")).toBe(null);
   });
 });

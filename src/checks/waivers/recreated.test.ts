@@ -1,4 +1,4 @@
-/** A topic of the same name as one that was deleted: what befell that one is no excuse, and no reason. */
+/** Waivers of a deleted topic do not carry over to a recreated topic of the same name. */
 import { describe, expect, it } from "vitest";
 import { SECOND } from "../../sim/index.ts";
 import type { TopicLife } from "../finding.ts";
@@ -8,14 +8,14 @@ import { historyFinding, Stream } from "../testing/stream.ts";
 const CALL = { transactionalId: "c1", producerId: 5, call: "commit" } as const;
 const UNCLEAN = { topic: { uncleanLeaderElection: true } };
 
-/** Broker 3 is elected out of an ISR without it, and lacks "b". */
+/** Broker 3 is elected from outside the ISR, and lacks "b". */
 function uncleanly(stream: Stream, epoch: number): Stream {
   stream.isr(1, epoch, [1]).lead(1, epoch, [1]).write(1, "b").commit(1, 2);
   return stream.isr(3, epoch + 1, [3]).lead(3, epoch + 1, [3]);
 }
 
-describe("a topic that is created anew [C-28]", () => {
-  it("loses by unclean election what it has, whoever led the deleted one in later epochs [C-8]", () => {
+describe("a recreated topic [C-28]", () => {
+  it("has its own unclean elections waived, even if the deleted topic reached later epochs [C-8]", () => {
     const stream = uncleanly(new Stream(UNCLEAN).committed("a"), 5).recreated();
     const before = stream.findings.length;
     stream.write(1, "a").fetch(2, 1).fetch(3, 1).commit(1, 1);
@@ -26,11 +26,11 @@ describe("a topic that is created anew [C-28]", () => {
     expect(new Set(clauses)).toEqual(new Set(["C-8"]));
   });
 
-  it("has no excuse in an unclean election of the deleted one", () => {
+  it("is not covered by an unclean election in the deleted topic", () => {
     const stream = uncleanly(new Stream(UNCLEAN).committed("a"), 5).recreated();
     const before = stream.findings.length;
     stream.write(1, "a").fetch(2, 1).commit(1, 1).isr(3, 6, [1, 2, 3]).lead(3, 6);
-    // Deposed without having heard of it.
+    // Broker 1 does not know that it has been replaced.
     stream.write(1, "b").commit(1, 2).answer(1, 1);
     const found = stream.findings.slice(before);
     expect(found.map(({ check }) => check)).toContain("NoAcknowledgedWriteLost");
@@ -38,8 +38,8 @@ describe("a topic that is created anew [C-28]", () => {
   });
 });
 
-describe("what befell a deleted topic [C-28]", () => {
-  /** Broker 1 loses "b" as the last of the ISR, and has deleted "a"; then the topic is created anew. */
+describe("a waiver of a deleted topic [C-28]", () => {
+  /** Broker 1 deletes "a" and loses "b" as the last member of the ISR. Then the topic is recreated. */
   const story = () => {
     const stream = new Stream().committed("a", "b").isr(1, 1, [1]).lead(1, 1, [1]).powerOff(1);
     stream.restart(1, 1).isr(-1, 2, [1]).isr(1, 3, [1]).lead(1, 3, [1]);
@@ -57,7 +57,7 @@ describe("what befell a deleted topic [C-28]", () => {
     return { clause, deleted, present: { from: stream.at, until: null } };
   };
 
-  it("is no excuse for what is seen of the next one of its name", () => {
+  it("does not cover findings in the recreated topic", () => {
     const { clause, present } = story();
     for (const life of [undefined, present]) {
       expect(clause("nonmonotonic-poll", 1, life)).toBe(null);
@@ -67,7 +67,7 @@ describe("what befell a deleted topic [C-28]", () => {
     }
   });
 
-  it("excuses what is seen of it at the end, when there is another [C-9]", () => {
+  it("still covers findings about the deleted topic at the end of the trial [C-9]", () => {
     const { clause, deleted } = story();
     expect(clause("inconsistent-offsets", 1, deleted)).toBe("C-9");
     // Only a record that was itself lost can be stored twice.
@@ -76,7 +76,7 @@ describe("what befell a deleted topic [C-28]", () => {
 });
 
 describe("a consumer whose topic was deleted and created again [C-46, CON-5]", () => {
-  /** Polls records that follow one another, from an offset on. */
+  /** Polls consecutive records, starting at `offset`. */
   const poll = (stream: Stream, consumer: string, offset: number, ...values: string[]) => {
     const records = values.map((value) => ({ timestamp: 0, key: null, value, headers: [] }));
     const offsets = values.map((_, i) => offset + i);
@@ -88,7 +88,7 @@ describe("a consumer whose topic was deleted and created again [C-46, CON-5]", (
     const strategy = to === 0 ? "earliest" : "latest";
     return stream.state({ kind: "ConsumerReset", consumer, ...PLACE, strategy, from: -1, to });
   };
-  /** "c1" has read `until` records of the deleted topic; the next one has "v" to "z". */
+  /** "c1" has read `until` records of the deleted topic. The recreated one has "v" to "z". */
   const begin = (until: number, how: { recreated?: false; written?: true } = {}) => {
     const old = ["a", "b", "c"];
     const stream = poll(new Stream().committed(...old), "c1", 0, ...old.slice(0, until));
@@ -102,7 +102,7 @@ describe("a consumer whose topic was deleted and created again [C-46, CON-5]", (
     return stream.clauseOf(finding);
   };
 
-  it("goes on where it was, and leaves out what is below", () => {
+  it("continues at its old position and skips the records below it", () => {
     expect(clause(poll(begin(2), "c1", 2, "x"), "w")).toBe("C-46");
     expect(clause(poll(begin(2, { written: true }), "c1", 2, "x"), "w")).toBe("C-46");
     expect(clause(poll(reset(begin(2), "c1", 0), "c1", 2, "x"), "w")).toBe(null);
@@ -111,7 +111,7 @@ describe("a consumer whose topic was deleted and created again [C-46, CON-5]", (
     }
   });
 
-  it("or where somebody committed it, and the next one begins", () => {
+  it("may continue at an offset that was committed for the deleted topic", () => {
     const of = { broker: 1, home: 0, coordinatorEpoch: 0, group: "g", generation: 1, ...PLACE };
     const commit = { ...of, offset: 2, appendedAt: 7 };
     const story = (client: string) => {
@@ -120,16 +120,16 @@ describe("a consumer whose topic was deleted and created again [C-46, CON-5]", (
       return poll(stream.state({ kind: "OffsetsServed", ...commit, client: "c2" }), "c2", 2, "x");
     };
     expect(["w", "x"].map((record) => clause(story("c1"), record))).toEqual(["C-46", null]);
-    // It has read nothing of the deleted topic.
+    // This consumer has read nothing from the deleted topic.
     expect(clause(story("c3"), "w")).toBe(null);
   });
 
-  it("or where the new log ends for the epoch that it has read last", () => {
+  it("may continue where its last leader epoch ends in the new log", () => {
     const found = { consumer: "c1", ...PLACE, position: 3, offsetEpoch: 0, divergentOffset: 1 };
     const stream = begin(3).state({ kind: "TruncationDetected", ...found });
     poll(stream, "c1", 1, "w");
     expect(["v", "x"].map((record) => clause(stream, record))).toEqual(["C-46", null]);
-    // A broker that still has the deleted one serves it from there again.
+    // A broker that still has the deleted topic serves it from that offset.
     const life: TopicLife = { from: 0, until: SECOND / 1000 };
     const back = { ...historyFinding("nonmonotonic-poll", stream.at, { offset: 2 }), wentOnAt: 1 };
     expect(stream.clauseOf({ ...back, life })).toBe("C-46");
@@ -137,10 +137,10 @@ describe("a consumer whose topic was deleted and created again [C-46, CON-5]", (
   });
 });
 
-it("readers of a deleted topic are overtaken by retention at a broker that still has it [C-45]", () => {
+it("may be overtaken by retention at a broker that still has the deleted topic [C-45]", () => {
   const stream = new Stream().committed("a", "b", "c");
   const until = stream.at;
-  // Broker 1 hears of neither.
+  // Broker 1 learns of neither the deletion nor the new topic.
   stream.delete(2).delete(3).unassign().load(2, 0).load(3, 0).assign(2, 3);
   stream.isr(2, 0, [2, 3], { version: 0 }).lead(2, 0, [2, 3]).write(2, "x").write(2, "y");
   const start = { broker: 1, ...PLACE, logStartOffset: 2, reason: "retention" } as const;
@@ -161,7 +161,7 @@ describe("a topic whose deletion has begun", () => {
     stream.state({ kind: "TopicDeletionStarted", broker: 2, topic: "orders" });
     return stream.lead(1, 3, [1]);
   };
-  it("has lost nothing that anybody promised to keep", () => {
+  it("is not required to keep its records", () => {
     expect(story("powerOff").caught).not.toContain("NoCommittedRecordLost");
   });
 });

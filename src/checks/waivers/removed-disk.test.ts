@@ -1,10 +1,10 @@
-/** A disk that is taken out of a broker, and what Kafka promises of what it held. */
+/** What happens to a partition when one of a broker's disks is removed. */
 import { expect, it } from "vitest";
 import { resolveScenario } from "../../scenario/scenario.ts";
 import { parseScenarioFile } from "../../scenario/scenario-file.ts";
 import { runTrial } from "../../trial/trial.ts";
 
-/** Broker 3 loses the directory of orders-1 while broker 2 is away; then broker 1 is restarted. */
+/** Broker 3 loses the directory of orders-1 while broker 2 is down. Then broker 1 is restarted. */
 const trialOf = (config: string) => {
   const text = `name: t
 description: A disk is taken out of a broker.
@@ -26,12 +26,12 @@ faults:
   return runTrial({ scenario, seed: "1", variant: null, plan: null });
 };
 
-it("an eligible replica that begins anew on another disk is elected: a known bug [K-31]", () => {
+it("an eligible replica that restarts empty on another disk is elected: a known bug [K-31]", () => {
   const { verdict, outcome, outside } = trialOf("eligible.leader.replicas.enable: true");
   expect({ verdict, isLost: outcome.lost > 20 }).toEqual({ verdict: "held", isLost: true });
   const [first] = outside;
   expect(first?.waiver).toBe("removed-disk-eligible");
-  expect(first?.because).toContain("data2 was taken out of the log directories of broker 3");
+  expect(first?.because).toContain("broker 3 restarted without its log directory data2");
 });
 
 it("without eligible replicas nothing is lost: the partition waits for its leader", () => {

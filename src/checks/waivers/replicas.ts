@@ -1,9 +1,8 @@
 /**
- * Facts by which a replica may lead, or be in the ISR, without committed records: an unclean election, and
- * logs that came back from their disks with less.
+ * Waivers for replicas that lost records in a disk failure, or by truncating to the high watermark.
  *
- * What a broker lost matters only where it counts as in sync, so each such loss is looked at when the log
- * is loaded and whenever the ISR changes after it.
+ * A loss matters only while the broker counts as in sync, so it is evaluated when the log is loaded
+ * and again at each later ISR change.
  */
 import type {
   HighWatermarkMoved,
@@ -26,7 +25,7 @@ import type { WaiverId } from "./table.ts";
 /** Twice the default of `replica.high.watermark.checkpoint.interval.ms`. */
 const CHECKPOINT_AGE = 10 * SECOND;
 
-/** Records from `from` on that a broker's log had, until it went through a failure. */
+/** Offsets [from, to) that a broker lost in a failure. */
 interface Lost {
   readonly broker: number;
   readonly at: Micros;
@@ -34,9 +33,9 @@ interface Lost {
   readonly to: number;
   /** The leader epoch of the last lost batch. Records of later epochs are not affected. */
   readonly epochs: number;
-  readonly words: string;
+  readonly cause: string;
   readonly reported: Map<WaiverId, Waiver>;
-  /** Out of the ISR since: it has to catch up to come back. */
+  /** The broker has left the ISR since, so it must catch up before it rejoins. */
   left: boolean;
 }
 
@@ -46,24 +45,24 @@ interface Mark {
   readonly newest: number;
 }
 
-interface Follows {
+interface Consequence {
   readonly id: WaiverId;
   readonly because: string;
-  /** Where not all that was lost is meant. */
+  /** Set if the waiver covers only part of the loss. */
   readonly from?: number;
   readonly brokers?: readonly number[];
 }
 
-/** What is known of a partition until all its replicas are in sync. */
+/** What is tracked for a partition until all its replicas are in sync. */
 interface ReplicaTrouble {
   readonly lost: Lost[];
   /** By broker, before 0.11 only: a high watermark that must have been checkpointed by now. */
   readonly marks: Map<number, Mark>;
-  /** When a leader asked last for a broker's joining. */
+  /** By broker: when a leader last proposed adding it to the ISR. */
   readonly asked: Map<number, Micros>;
-  /** By broker: why its log came to be shorter last, by a failure or for want of leader epochs [REP-85]. */
-  readonly shortened: Map<number, { readonly from: number; readonly words: string }>;
-  /** Taken into the ISR when they were not registered any more, and how. */
+  /** By broker: why its log was last shortened, by a failure or for lack of leader epochs [REP-85]. */
+  readonly shortened: Map<number, { readonly from: number; readonly cause: string }>;
+  /** Brokers that were added to the ISR after their session had ended, with an explanation. */
   readonly joinedDead: Map<number, string>;
 }
 
@@ -84,7 +83,7 @@ export class ReplicaFacts {
     this.#disks = disks;
     this.#restarts = new Restarts(observers, ghost, (broker, at) => {
       for (const [partition, { lost }] of this.#troubles) {
-        if (lost.some((one) => one.broker === broker)) this.#judge(partition, at);
+        if (lost.some((one) => one.broker === broker)) this.#openForLosses(partition, at);
       }
     });
     observers.on<IsrProposed>("IsrProposed", (o, _node, at) => {
@@ -116,10 +115,10 @@ export class ReplicaFacts {
     return this.#facts.topics.find((topic) => topic.name === name);
   }
 
-  /** What made the log of a broker end below an offset that it had; null if no failure did. */
+  /** Describes the failure that made a broker's log end at or below `offset`, or returns null. */
   lostBy(partition: PartitionGhost, broker: number, offset: number): string | null {
     const last = this.#trouble(partition).shortened.get(broker);
-    return last === undefined || last.from > offset ? null : last.words;
+    return last === undefined || last.from > offset ? null : last.cause;
   }
 
   /** Without leader epochs nothing ever reconciles the logs. They stall only while they really differ. */
@@ -154,22 +153,22 @@ export class ReplicaFacts {
         const extent = { at, because: failure, partition, brokers: [broker] };
         this.#ledger.open("hole-in-log", { ...extent, checks: ["TornBatchesCut"] });
       }
-      const words = this.#disks.ofBroker(broker, node, loss, partition.topic);
-      if (words === null) continue;
-      // Who is elected as eligible without its disk has a waiver of its own [ELR-3].
+      const cause = this.#disks.ofBroker(broker, node, loss, partition.topic);
+      if (cause === null) continue;
+      // An eligible replica whose disk was removed has its own waiver [ELR-3].
       const isEligible = partition.state?.eligible?.includes(broker) === true;
       if (isEligible && this.#disks.removalOf(broker, loss.since) !== null) continue;
-      this.#trouble(partition).shortened.set(broker, { from: loss.from, words });
-      if (loss.kind === "hole") this.#hole(partition, loss, { broker, words });
+      this.#trouble(partition).shortened.set(broker, { from: loss.from, cause });
+      if (loss.kind === "hole") this.#hole(partition, loss, { broker, cause });
       else {
         const left = !partition.state?.isr.includes(broker);
         const epochs =
           loss.batches?.at(-1)?.partitionLeaderEpoch ?? partition.state?.leaderEpoch ?? 0;
         const records = { from: loss.from, to: loss.to, epochs };
-        const lost = { broker, at, ...records, words, reported: new Map(), left };
+        const lost = { broker, at, ...records, cause, reported: new Map(), left };
         this.#trouble(partition).lost.push(lost);
         if (this.#facts.features.truncation === "epoch") continue;
-        const because = `truncation goes by high watermark (before 0.11), and ${words}`;
+        const because = `replicas have no leader epochs before Kafka 0.11, and ${cause}`;
         this.openTwoHistories({ at, because, partition, from: loss.from });
       }
     }
@@ -179,59 +178,60 @@ export class ReplicaFacts {
       raise !== undefined && from < raise.to && raise.to <= to;
     if (raise?.at === at && shortenings.some(wasLonger)) {
       const because =
-        `broker ${broker} restarted at ${time(at)} with the high watermark of a longer log that it had had ` +
-        `before, and took offsets ${raise.from} to ${raise.to - 1} of ${partition.name} for committed`;
+        `broker ${broker} restarted at ${time(at)} with a high watermark that it had checkpointed for a longer log, ` +
+        `and treated offsets ${raise.from} to ${raise.to - 1} of ${partition.name} as committed`;
       const { from, to } = raise;
       this.#open("high-watermark-of-longer-log", { at, because, partition, from, to });
     }
-    this.#judge(partition, at);
+    this.#openForLosses(partition, at);
   }
 
-  /** [LOG-30] Readers go on behind it; at a torn batch they get stuck [LOG-26]. */
+  /** Readers skip a hole [LOG-30], but get stuck at a torn batch [LOG-26]. */
   #hole(
     partition: PartitionGhost,
     { at, from, to, reason }: Shortening,
-    { broker, words }: Pick<Lost, "broker" | "words">,
+    { broker, cause }: Pick<Lost, "broker" | "cause">,
   ): void {
     const because =
-      `${words}: offsets ${from} to ${to - 1}, below the end of its log of ${partition.name}, are ` +
-      `${reason}, and nothing in Kafka notices`;
+      `${cause}; offsets ${from} to ${to - 1} in the middle of its log of ${partition.name} are ` +
+      `${reason}, which Kafka does not detect`;
     const extent = { at, because, partition, from };
     const inHole = { ...extent, to };
     // No replica can fetch past a torn batch, so the records after it are at risk too.
     const atRisk = reason === "torn" ? extent : inHole;
     const lacks = LACKS.filter((check) => check !== "EnoughCopies");
-    this.#ledger.open("hole-in-log", { ...atRisk, checks: lacks, untilWhole: true });
-    this.#ledger.open("hole-in-log", { ...extent, checks: ["EpochCache"], untilWhole: true });
+    this.#ledger.open("hole-in-log", { ...atRisk, checks: lacks, untilInSync: true });
+    this.#ledger.open("hole-in-log", { ...extent, checks: ["EpochCache"], untilInSync: true });
     const isReached = (): boolean =>
       partition.newestLeader?.broker === broker || hasDivergedReplica(partition);
     const stalls = ["Convergence", "unseen", "WritesProceed"];
-    this.#ledger.open("hole-in-log", { ...extent, checks: stalls, isReached, untilWhole: true });
-    // Nobody follows its leader past it: with too few in the ISR nothing more is committed [REP-41].
+    this.#ledger.open("hole-in-log", { ...extent, checks: stalls, isReached, untilInSync: true });
+    // No follower gets past the hole, so the ISR can stay too small to commit even the records
+    // before it [REP-41].
     const offsets = {
       has(offset: number) {
         const { newestLeader: leader } = partition;
         return leader?.broker === broker && leader.highWatermark <= Math.min(offset, from);
       },
     };
-    const held = { at, because, partition, offsets, checks: ["unseen"], untilWhole: true };
+    const held = { at, because, partition, offsets, checks: ["unseen"], untilInSync: true };
     this.#ledger.open("hole-in-log", held);
-    // Behind it the log has to be that of the others.
-    this.#ledger.open("hole-in-log", { ...inHole, checks: ["LogMatching"], untilWhole: true });
+    // After the hole, the log must match the others.
+    this.#ledger.open("hole-in-log", { ...inHole, checks: ["LogMatching"], untilInSync: true });
     if (reason === "torn") return;
     const skipped = [...SKIPS, ...GONE, ...MISSED];
     this.#ledger.open("hole-in-log", { ...inHole, checks: skipped });
   }
 
-  /** Cutting a log at the high watermark, as before leader epochs, may cut committed records [C-16, C-17]. */
+  /** Truncating to the high watermark can drop committed records [C-16, C-17]. */
   #truncated(partition: PartitionGhost, o: LogTruncated, at: Micros): void {
     if (o.reason !== "highWatermark" || o.to >= o.from) return;
     if (this.#facts.features.truncation === "epoch") {
-      const words = `broker ${o.broker}, without leader epochs, cut its log to its high watermark at ${time(at)}`;
-      this.#trouble(partition).shortened.set(o.broker, { from: o.to, words });
+      const cause = `broker ${o.broker} had no leader epochs and truncated its log to its high watermark at ${time(at)}`;
+      this.#trouble(partition).shortened.set(o.broker, { from: o.to, cause });
     } else {
       const because =
-        `brokers cut their logs to their own high watermark (before 0.11): broker ${o.broker} cut ` +
+        `followers truncate to their high watermark before Kafka 0.11, and broker ${o.broker} truncated ` +
         `${partition.name} from ${o.from} to ${o.to} at ${time(at)}`;
       // Its high watermark cannot be older than the last checkpoint.
       const { checkpointed = 0 } = this.#trouble(partition).marks.get(o.broker) ?? {};
@@ -249,7 +249,7 @@ export class ReplicaFacts {
       if (this.#joined(partition, write, id)) isBehind = true;
     }
     for (const lost of trouble.lost) {
-      // Elected as eligible, by a controller that has not heard of its restart [ELR-6].
+      // It was elected as an eligible replica before the controller learned of its restart [ELR-6].
       if (lost.left && before?.eligible?.includes(lost.broker) && state.isr.includes(lost.broker)) {
         lost.left = false;
         lost.reported.delete("disk-lost-records");
@@ -261,49 +261,51 @@ export class ReplicaFacts {
     for (const id of trouble.joinedDead.keys()) {
       if (!state.isr.includes(id)) trouble.joinedDead.delete(id);
     }
-    this.#judge(partition, at);
-    // Who has just joined with less than it had may have all that is committed now, and not what is next.
+    this.#openForLosses(partition, at);
+    // A replica that just joined after a loss may have every committed record now, and still lack
+    // the next ones.
     if (isBehind || state.isr.some((id) => this.#restarts.down.has(id))) return;
     if (!isInSync(partition)) return;
-    this.#ledger.whole(partition, at);
+    this.#ledger.inSync(partition, at);
     trouble.lost.length = 0;
     trouble.joinedDead.clear();
   }
 
-  /** Was it asked for in a former life of the broker, or written when that had ended [C-1c]? */
+  /** Whether the broker joined the ISR because of fetches from its previous incarnation [C-1c]. */
   #joined(partition: PartitionGhost, { state, at, byController }: StateWrite, id: number): boolean {
     const { asked, joinedDead, lost } = this.#trouble(partition);
     const registered = this.#restarts.registered.get(id);
-    // The controller takes it in only if it has not heard yet that the session ended.
+    // The controller accepts it only if it has not yet seen the session end.
     if (registered === undefined && !byController && usesZooKeeper(this.#facts)) {
-      const words =
-        `broker ${state.leader} took broker ${id} into the ISR of ${partition.name} at ${time(at)}, when its ` +
-        "session had ended; it came back without the records";
-      joinedDead.set(id, words);
+      const cause =
+        `broker ${state.leader} added broker ${id} to the ISR of ${partition.name} at ${time(at)}, after its ` +
+        `session had ended, and broker ${id} restarted without the records`;
+      joinedDead.set(id, cause);
     }
     const loss = lost.findLast((one) => one.broker === id);
     const askedAt = asked.get(id);
     asked.delete(id);
     // A broker that enters the ISR by being elected was not proposed by anyone.
     if (loss === undefined || askedAt === undefined || state.leader === id) return false;
-    // What it fetches counts from its next registration on; before, the leader may find old requests.
+    // Until the broker registers again, the leader may still be acting on fetches from before the
+    // restart.
     const isBack = registered !== undefined && registered > loss.at;
     if (isBack && askedAt > registered) return false;
     const because =
-      `${loss.words}; its joining the ISR of ${partition.name}, asked for at ${time(askedAt)} in its ` +
-      `former life, was committed at ${time(at)}`;
+      `${loss.cause}; it was proposed for the ISR of ${partition.name} at ${time(askedAt)}, before it had ` +
+      `registered again, and was added at ${time(at)}`;
     const { from, to, epochs } = loss;
     this.#open("joined-on-former-log", { at, because, partition, from, to, epochs });
     return true;
   }
 
-  /** Looks at each loss of a member of the ISR, and opens what it waives now. */
-  #judge(partition: PartitionGhost, at: Micros): void {
+  /** Opens the waivers that now apply to the losses of ISR members. */
+  #openForLosses(partition: PartitionGhost, at: Micros): void {
     const isr = partition.state?.isr ?? [];
     for (const lost of this.#trouble(partition).lost) {
       if (lost.left || !isr.includes(lost.broker)) continue;
       const { from, to, epochs, reported } = lost;
-      for (const found of this.#whatFollows(partition, lost, isr)) {
+      for (const found of this.#waiversFor(partition, lost, isr)) {
         const { id, ...what } = found;
         if (reported.has(id)) continue;
         const extent = { at, partition, from, ...what };
@@ -324,71 +326,75 @@ export class ReplicaFacts {
       ...extent,
       checks: STALLED,
       isReached,
-      untilWhole: true,
+      untilInSync: true,
     });
     const epochs = partition.state?.leaderEpoch ?? 0;
     const checks = [...LACKS, ...LOGS_DIFFER];
     return this.#ledger.open("restart-unnoticed", { ...extent, epochs, checks });
   }
 
-  /** Until all replicas are in sync again; what is written in later epochs has nothing to do with it. */
+  /** Opens a waiver that lasts until all replicas are in sync, and excludes records of later epochs. */
   #open(id: WaiverId, extent: OffsetsReached): Waiver {
     const epochs = extent.partition.state?.leaderEpoch ?? 0;
     const isKRaftJoin = id === "joined-on-former-log" && !usesZooKeeper(this.#facts);
     const bug = isKRaftJoin ? "follower-without-broker-epoch" : undefined;
-    return this.#ledger.open(id, { epochs, bug, ...extent, untilWhole: true });
+    return this.#ledger.open(id, { epochs, bug, ...extent, untilInSync: true });
   }
 
   *#onlyCopy(
     partition: PartitionGhost,
-    { broker, words }: Lost,
+    { broker, cause }: Lost,
     single: number,
-  ): Iterable<Follows> {
+  ): Iterable<Consequence> {
     const { minInsyncReplicas = 1, replicationFactor = 1 } = this.topic(partition.topic) ?? {};
     const required = Math.min(minInsyncReplicas, replicationFactor);
     if (this.#facts.features.hwGatedByMinIsr && required > 1) return;
     const because =
-      `${words}; broker ${broker} had been alone in the ISR of ${partition.name} when offset ${single} was ` +
-      `committed, and min.insync.replicas=${minInsyncReplicas} allowed it`;
+      `${cause}; it had the only copy of offset ${single} of ${partition.name} when that was ` +
+      `committed, which min.insync.replicas=${minInsyncReplicas} allows`;
     yield { id: "only-copy-lost", because, from: single };
   }
 
-  *#whatFollows(partition: PartitionGhost, lost: Lost, isr: readonly number[]): Iterable<Follows> {
-    const { broker, from, words } = lost;
+  *#waiversFor(
+    partition: PartitionGhost,
+    lost: Lost,
+    isr: readonly number[],
+  ): Iterable<Consequence> {
+    const { broker, from, cause } = lost;
     const { name, committed } = partition;
     const trouble = this.#trouble(partition);
     const others = isr.filter((id) => id !== broker);
     const back = this.#restarts.unnoticedSince(broker, lost.at);
     if (back !== null) {
       const because =
-        `${words}, and was registered again at ${time(back)} without any controller that dealt with ` +
-        `it: it stayed in the ISR [${isr.join(", ")}]`;
+        `${cause}; it registered again at ${time(back)} before any controller noticed, so ` +
+        `it stayed in the ISR [${isr.join(", ")}]`;
       yield { id: "restart-unnoticed", because };
     }
     if (others.length === 0) {
       const single = firstSingle(partition, from);
-      const because = `${words}; it was the last member of the ISR of ${name}`;
+      const because = `${cause}; it was the last member of the ISR of ${name}`;
       if (single !== from) yield { id: "last-replica-lost-records", because };
       if (single !== null) yield* this.#onlyCopy(partition, lost, single);
       return;
     }
     const lossOf = (id: number) =>
       trouble.lost.findLast((one) => one.broker === id && one.from <= from);
-    // Or it has cut its log to that of one who lost it.
+    // A member may also have truncated its log to match a leader that lost the records.
     const lacks = (id: number) => from < committed.end && !partition.has(id, from + 1);
     if (others.every((id) => lossOf(id) !== undefined || lacks(id))) {
-      const all = [words, ...others.map((id) => lossOf(id)?.words ?? [])].flat().join("; ");
-      const because = `${all}: nobody in the ISR [${isr.join(", ")}] had it left`;
+      const all = [cause, ...others.map((id) => lossOf(id)?.cause ?? [])].flat().join("; ");
+      const because = `${all}; no member of the ISR [${isr.join(", ")}] still had the records`;
       yield { id: "all-replicas-lost-records", because };
     }
     const dead = trouble.joinedDead.get(broker);
     if (dead !== undefined) yield { id: "joined-on-former-log", because: dead };
-    const because = `${words}, and is in the ISR of ${name} still`;
+    const because = `${cause}, and is still in the ISR of ${name}`;
     yield { id: "disk-lost-records", because, brokers: [broker] };
   }
 }
 
-/** The first offset of the committed log, from one on, that was on one replica only when it was committed. */
+/** The first committed offset, at or after `from`, that had only one copy when it was committed. */
 function firstSingle({ committed }: PartitionGhost, from: number): number | null {
   const { log, copies } = committed;
   for (let i = log.indexOf(from); i < copies.length; i++) {

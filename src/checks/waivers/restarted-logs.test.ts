@@ -1,10 +1,10 @@
-/** A log that was deleted to its end and began anew at the end of its leader's. */
+/** A log whose records were all deleted, and that restarts at its leader's log end offset. */
 import { describe, expect, it } from "vitest";
 import { historyFinding, Stream } from "../testing/stream.ts";
 
 const PLACE = { topic: "orders", partition: 0 };
 
-describe("a replica that had deleted all it had, beyond its new leader's end", () => {
+describe("a replica that had deleted its whole log, past its new leader's log end offset", () => {
   const story = (deletedUpTo: number, offset: number, check = "LogMatching") => {
     const stream = new Stream().committed("a", "b", "c");
     const start = { kind: "LogStartMoved", broker: 3, ...PLACE } as const;
@@ -16,18 +16,18 @@ describe("a replica that had deleted all it had, beyond its new leader's end", (
     return [of(3), of(2), of(2, 3)];
   };
 
-  it("lacks what lies below its new start, and nobody else does [C-45, REP-88]", () => {
+  it("may lack records below its new start, but other replicas may not [C-45, REP-88]", () => {
     expect(story(3, 1).slice(0, 2)).toEqual(["C-45", null]);
   });
 
-  it("differs from others there, also where it is they who append [C-45, REP-88]", () => {
+  it("may differ from other replicas there, whichever of them appends [C-45, REP-88]", () => {
     expect(story(3, 1)[2]).toBe("C-45");
     expect(story(3, 2)[2]).toBe(null);
-    // What another one lacks has nothing to do with it.
+    // Records that another replica lacks are unrelated.
     expect(story(3, 1, "HighWatermarkBelowIsr")).toEqual(["C-45", null, null]);
   });
 
-  it("leads, and all delete what lies below; what it had there itself is no better off [C-45]", () => {
+  it("may become leader, which loses the records below its start on every replica [C-45]", () => {
     const stream = new Stream().committed("a", "b", "c").isr(1, 1, [1]).lead(1, 1, [1]).kill(1);
     stream.expire(1).isr(-1, 2, [1]).restart(1, 1).register(1).isr(1, 3, [1]).lead(1, 3, [1]);
     stream.write(1, "x").commit(1, 2).truncate(3, 2, "reset");
@@ -44,17 +44,17 @@ describe("a replica that had deleted all it had, beyond its new leader's end", (
     expect(clause("x")).toBe("C-45");
   });
 
-  it("has to have everything above it", () => {
+  it("must have every record above its new start", () => {
     expect(story(3, 3)).toEqual([null, null, null]);
     expect(story(3, 2)).toEqual([null, null, null]);
   });
 
-  it("has no excuse if its log had not been deleted so far", () => {
+  it("is not waived if it had not deleted that far", () => {
     expect(story(1, 1)).toEqual([null, null, null]);
   });
 });
 
-describe("a replica that had deleted all it had, up to where its new leader has other records", () => {
+describe("a replica that had deleted its whole log, where its new leader has different records", () => {
   /** Broker 1 comes back as the last of the ISR with "a" only, and broker 3 with an empty log. */
   const story = (how: {
     deletedUpTo: number;
@@ -77,24 +77,24 @@ describe("a replica that had deleted all it had, up to where its new leader has 
     return stream.clauseOf({ ...finding, brokers: [3] });
   };
 
-  it("goes on there without what lies below [C-45, REP-90]", () => {
+  it("continues there without the earlier records [C-45, REP-90]", () => {
     const stream = story({ deletedUpTo: 3 });
     expect([1, 2, 3].map((offset) => clause(stream, offset))).toEqual(["C-45", "C-45", null]);
   });
 
-  it("also where it had started over there, since a leader had nothing below [C-45, REP-88]", () => {
+  it("does so even if it had restarted its log at an earlier leader's log start offset [C-45, REP-88]", () => {
     expect(clause(story({ deletedUpTo: 3, reason: "truncation" }), 1)).toBe("C-45");
   });
 
-  it("also where it hears of the election before the elected one does [C-45]", () => {
+  it("does so even if it learns of the election before the new leader does [C-45]", () => {
     expect(clause(story({ deletedUpTo: 3, hears: "before its leader" }), 1)).toBe("C-45");
   });
 
-  it("has no excuse if its log had an epoch to compare", () => {
+  it("is not waived if its log had an epoch to compare", () => {
     expect(clause(story({ deletedUpTo: 2 }), 1)).toBe(null);
   });
 
-  it("or after it cut what it had above [C-45, REP-86]", () => {
+  it("does so after truncating all its remaining records [C-45, REP-86]", () => {
     const story = (to: number) => {
       const stream = new Stream({ topic: { uncleanLeaderElection: true } }).committed("a");
       stream.kill(2).expire(2).isr(1, 1, [1, 3]).lead(1, 1, [1, 3]).write(1, "b").write(1, "c");

@@ -1,9 +1,10 @@
 /**
- * Brokers that were registered again without a controller noticing [C-1d].
+ * Brokers that registered again without any controller noticing the restart [C-1d].
  *
- * A controller notices by comparing the list of brokers with the one before. One that still fails over has
- * none; one that is active may be busy, and end before it comes to it [CTL-1]. When it gives the broker a
- * role, it has dealt with it: a request that is meant for the former life is refused [CTL-36].
+ * A controller notices a restart by comparing the list of brokers with the previous one. During a
+ * failover it has no previous list, and a busy controller may be replaced before it handles the
+ * change [CTL-1]. Once it has given the broker a role it has noticed, because requests for the
+ * previous incarnation are rejected [CTL-36].
  */
 import type {
   BecameFollower,
@@ -17,14 +18,14 @@ import type { KafkaGhost } from "../invariants/kafka-ghost.ts";
 type Kafka<K extends KafkaObservation["kind"]> = Extract<KafkaObservation, { kind: K }>;
 
 export class Restarts {
-  /** When each broker was registered last; only while it is. */
+  /** When each currently registered broker registered. */
   readonly registered = new Map<number, Micros>();
-  /** Those whose process ended, until they are registered again with what their disks have. */
+  /** Brokers whose process has ended and that have not registered again. */
   readonly down = new Set<number>();
-  /** Registered, and no controller has dealt with it yet. */
+  /** Registrations that no controller has handled yet. */
   readonly #pending = new Map<number, Micros>();
   readonly #unnoticed = new Map<number, Micros>();
-  /** null: nobody. `ready`: it has read the list of brokers. */
+  /** The current controller, if any. `ready` means that it has read the list of brokers. */
   #controller: { readonly broker: number; readonly epoch: number; ready: boolean } | null = null;
   readonly #tell: (broker: number, at: Micros) => void;
 
@@ -62,7 +63,7 @@ export class Restarts {
     });
     this.#watchQuorum(ghost);
     ghost.onStateWritten((_partition, { byController, state }) => {
-      // It has come as far as to write states [CTL-10].
+      // A controller that writes partition states has read the list [CTL-10].
       if (byController && state.controllerEpoch === this.#controller?.epoch) {
         this.#controller.ready = true;
       }
@@ -74,7 +75,10 @@ export class Restarts {
     observers.on<BecameLeader>("BecameLeader", reported);
   }
 
-  /** In KRaft one comes back unnoticed that registers anew before it was fenced [BRK-11]. */
+  /**
+   * In KRaft, a restart goes unnoticed if the broker registers again before it has been fenced
+   * [BRK-11].
+   */
   #watchQuorum({ view }: KafkaGhost): void {
     const lives = new Map<number, { readonly incarnation: string; fenced: boolean }>();
     view.quorum.onCommitted(({ records }, at) => {
@@ -83,7 +87,7 @@ export class Restarts {
           const { brokerId, incarnationId: incarnation, fenced } = record;
           const before = lives.get(brokerId);
           if (before?.incarnation === incarnation) continue;
-          // Until it is fenced as such it stays in the ISRs of its former life.
+          // It stays in its previous incarnation's ISRs until it is explicitly fenced.
           lives.set(brokerId, { incarnation, fenced: before?.fenced ?? fenced });
           this.registered.set(brokerId, at);
           this.down.delete(brokerId);
@@ -96,7 +100,7 @@ export class Restarts {
     });
   }
 
-  /** When the broker came back unnoticed after a time; null if it did not. */
+  /** When the broker had an unnoticed restart after `since`, or null. */
   unnoticedSince(broker: number, since: Micros): Micros | null {
     const at = this.#unnoticed.get(broker);
     return at === undefined || at < since ? null : at;

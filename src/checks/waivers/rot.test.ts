@@ -1,11 +1,11 @@
 import { describe, expect, it } from "vitest";
 import { historyFinding, Stream } from "../testing/stream.ts";
 
-describe("bit rot on a disk that serves [LOG-16]", () => {
-  /** The clause for a record that nobody reads, when this broker's disk was damaged. */
+describe("bit rot on a running broker [LOG-16]", () => {
+  /** The clause for a record that is never read. */
   const unseen = (stream: Stream) => stream.clauseOf(historyFinding("unseen", stream.at));
 
-  it("waives what the leader cannot give any more, while it leads", () => {
+  it("waives records that the leader can no longer serve, while it leads", () => {
     const stream = new Stream().committed("a", "b").fault("bit-rot", "b1");
     expect(unseen(stream)).toBe("C-1");
     expect(stream.clauseOf(historyFinding("Convergence", stream.at))).toBe("C-1");
@@ -17,7 +17,7 @@ describe("bit rot on a disk that serves [LOG-16]", () => {
     expect(unseen(new Stream().committed("a").fault("bit-rot", "b2"))).toBeNull();
   });
 
-  it("is why a broker comes back with less [C-32]", () => {
+  it("explains why a broker restarts with fewer records [C-32]", () => {
     const stream = new Stream().committed("a", "b").fault("bit-rot", "b2").kill(2);
     stream.state({ kind: "BrokerStarting", broker: 2, clean: false }, 12);
     const place = { broker: 2, topic: "orders", partition: 0, prefixHash: 0 };

@@ -1,6 +1,6 @@
 /**
- * Damage on a disk that serves: followers refuse the batch, consumers get an error at it, and the leader
- * finds out only when it starts the next time [LOG-16].
+ * Corruption on a running broker's disk. Followers reject the batch and consumers get an error, but
+ * the leader finds out only at its next start [LOG-16].
  */
 import type { LogLoaded } from "../../model/kafka/observations.ts";
 import { type Observers, formatTime as time } from "../../sim/index.ts";
@@ -25,8 +25,8 @@ export function watchRot(observers: Observers, ghost: KafkaGhost, ledger: Ledger
         const { broker } = replica;
         if (!targets.includes(`b${broker}`)) continue;
         const because =
-          `the disk of broker ${broker} damaged what it held at ${time(at)}, and broker ${broker} leads ` +
-          `${partition.name}: what lies behind a damaged batch is neither read nor copied`;
+          `the disk of broker ${broker} corrupted data at ${time(at)}, and that broker leads ` +
+          `${partition.name}; records after a corrupt batch cannot be read or replicated`;
         const isReached = () => partition.newestLeader?.broker === broker;
         const waiver = ledger.open("unreadable-batch", { at, because, partition, isReached });
         open.set(replica, [...(open.get(replica) ?? []), waiver]);

@@ -1,7 +1,8 @@
 /**
- * KRaft: a broker comes back with less than it had, and by metadata from before its fencing leads once more
- * in its former epoch [BRK-1, MET-1]. No client reaches it yet, but its coordinators write: a record under an
- * offset and an epoch that the others have something else for. As a follower it does not notice it.
+ * In KRaft, a broker that restarts with fewer records can briefly lead in its old epoch while it
+ * replays old metadata [BRK-1, MET-1]. Clients cannot reach it yet, but its coordinators can write.
+ * Their records have the same offset and epoch as different records on other replicas, which it
+ * does not detect as a follower.
  */
 import type { BecameLeader, KafkaObservation } from "../../model/kafka/observations.ts";
 import { type Observers, formatTime as time } from "../../sim/index.ts";
@@ -25,14 +26,15 @@ export function watchStaleLeadership(
     const lost = replicas.lostBy(partition, broker, from);
     if (lost === null) return;
     const because =
-      `${lost}; at ${time(at)} it led ${partition.name} in epoch ${epochs} again, by metadata from before epoch ` +
+      `${lost}; at ${time(at)} it replayed old metadata and led ${partition.name} in epoch ${epochs} again, although the current epoch was ` +
       `${present}`;
     const checks = [...LACKS, ...LOGS_DIFFER];
     ledger.open("stale-leadership", { at, because, partition, from, epochs, checks });
     const isReached = () => stuck.has(keyOf(o)) && hasDivergedReplica(partition);
     ledger.open("stale-leadership", { at, because, partition, checks: ["Convergence"], isReached });
   });
-  // What it wrote may end within a batch of the others: it can't append that, and follows no more [LOG-15].
+  // Its log may now end in the middle of one of the leader's batches, so it cannot append and stops
+  // fetching [LOG-15].
   const stuck = new Set<string>();
   const keyOf = (o: BecameLeader | FollowerFailed) => `${o.broker} ${o.topic} ${o.partition}`;
   observers.on<FollowerFailed>("FollowerFailed", (o) => {

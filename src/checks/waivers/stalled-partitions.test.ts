@@ -1,4 +1,4 @@
-/** Clusters that cannot converge: when Kafka itself stands still, and when it is a violation. */
+/** When a cluster that does not converge is waived, and when it is a violation. */
 import { describe, expect, it } from "vitest";
 import { Stream } from "../testing/stream.ts";
 
@@ -24,8 +24,8 @@ const gaveUp = (stream: Stream, leaderEpoch: number) =>
     reason: "append",
   });
 
-describe("a cluster that does not converge is outside", () => {
-  it("behind a leader that lost data and kept its epoch [C-1d, LOG-15]", () => {
+describe("a failure to converge is waived", () => {
+  it("if the leader lost data and kept its epoch [C-1d, LOG-15]", () => {
     const story = (dataLoss: boolean) => {
       const stream = new Stream().committed("a", "b").kill(3);
       if (dataLoss) stream.powerOff(1);
@@ -42,7 +42,7 @@ describe("a cluster that does not converge is outside", () => {
     expect(story(false)).toBe(null);
   });
 
-  it("behind a leader that restarted with an older log start than its leader epochs know [C-47, EPO-4]", () => {
+  it("if the leader restarted with a log start offset below its first leader epoch [C-47, EPO-4]", () => {
     const story = (forgotten: boolean) => {
       const stream = new Stream().committed("a").write(1, "b").fetch(2, 1).kill(1).kill(2);
       stream.isr(3, 1, [3]).lead(3, 1, [3]).write(3, "x").write(3, "y").commit(3, 3);
@@ -55,7 +55,7 @@ describe("a cluster that does not converge is outside", () => {
     expect(story(false)).toBe(null);
   });
 
-  it("with a log whose records were all deleted, and its leader epochs with them [C-47, EPO-4]", () => {
+  it("if a follower's records and leader epochs were all deleted [C-47, EPO-4]", () => {
     const story = (logStartOffset: number) => {
       const stream = new Stream().committed("a", "b", "c");
       const start = { kind: "LogStartMoved", broker: 2, topic: "orders", partition: 0 } as const;
@@ -76,7 +76,7 @@ describe("a cluster that does not converge is outside", () => {
     expect(story(1)).toEqual([null, null, null]);
   });
 
-  it("behind a leader that had cut what the follower keeps, without any data loss [C-16, C-17]", () => {
+  it("if the leader had truncated records that a follower keeps, without any disk failure [C-16, C-17]", () => {
     const story = (truncation: "hw" | "epoch") => {
       const stream = new Stream({ features: { truncation } }).committed("a", "b").kill(1);
       stream.isr(2, 1, [2, 3]).lead(2, 1, [2, 3]).follow(3, 2, 1).truncate(3, 1, "highWatermark");
@@ -97,7 +97,7 @@ describe("a cluster that does not converge is outside", () => {
     expect(story("epoch")).toEqual([null, null]);
   });
 
-  it("when the answer to an ISR change was lost on its way [C-65, ISR-6]", () => {
+  it("if the response to an ISR update was lost [C-65, ISR-6]", () => {
     /** Broker 3, on node 13, is the controller. */
     const story = (brokenConnection: number | null, reported: boolean) => {
       const stream = new Stream().committed("a");
@@ -133,7 +133,7 @@ describe("a cluster that does not converge is outside", () => {
     expect(story(13, true)).toBe(null);
   });
 
-  it("when the last change of a reassignment's ISR was written and not answered [C-65, CTL-83]", () => {
+  it("if the response to a reassignment's last ISR update was lost [C-65, CTL-83]", () => {
     const story = (reported: { broken: boolean; successor?: boolean; isr?: readonly number[] }) => {
       const stream = new Stream().committed("a").isr(1, 0, [1, 2]);
       const what = { broker: 1, topic: "orders", partition: 0 };
@@ -153,12 +153,13 @@ describe("a cluster that does not converge is outside", () => {
     };
     expect(story({ broken: true })).toBe("C-65");
     expect(story({ broken: false })).toBe(null);
-    // Another controller looks again, and what was not written has not completed anything.
+    // A new controller checks the reassignment again, and an update that was never written
+    // completes nothing.
     expect(story({ broken: true, successor: true })).toBe(null);
     expect(story({ broken: true, isr: [1, 2] })).toBe(null);
   });
 
-  it("when a reassignment was cancelled and only an added replica was in the ISR [C-10, CTL-82]", () => {
+  it("if a reassignment was canceled while only an added replica was in the ISR [C-10, CTL-82]", () => {
     const story = (to: readonly number[], replaces: boolean) => {
       const stream = new Stream().committed("a").isr(-1, 2, [3]);
       const lists = { addingReplicas: [], removingReplicas: [], replaces };
@@ -170,7 +171,7 @@ describe("a cluster that does not converge is outside", () => {
     expect(story([1, 2], false)).toBe(null);
   });
 
-  it("when a reassignment was taken back by naming the old replicas [K-31, QCT-40]", () => {
+  it("if a reassignment was rolled back by naming the old replicas [K-31, QCT-40]", () => {
     const story = (removingReplicas: readonly number[], ended: boolean) => {
       const what = { broker: 1, topic: "orders", partition: 0, replicas: [1, 2, 3] };
       const lists = { addingReplicas: [3], removingReplicas, replaces: true };
@@ -186,7 +187,7 @@ describe("a cluster that does not converge is outside", () => {
     expect(story([3], true)).toBe(null);
   });
 
-  it("behind a leader whose log lost its end, and goes on in an empty segment [C-1, LOG-30]", () => {
+  it("if the leader lost the end of its log and continues in an empty segment [C-1, LOG-30]", () => {
     const story = (failure: "powerOff" | "kill") => {
       const stream = new Stream().committed("a", "b", "c").isr(1, 1, [1]).lead(1, 1, [1]);
       stream[failure](1).load(1, 3, [{ from: 1, to: 3 }]);
@@ -197,7 +198,7 @@ describe("a cluster that does not converge is outside", () => {
     expect(story("kill")).toBe(null);
   });
 
-  it("behind a leader with a torn batch, whatever it has behind that [C-1, LOG-26, REP-83]", () => {
+  it("if the leader has a torn batch, whatever follows it [C-1, LOG-26, REP-83]", () => {
     const story = (failure: "powerOff" | "kill") => {
       const stream = new Stream().committed("a", "b", "c").isr(1, 1, [1]).lead(1, 1, [1]);
       stream[failure](1).load(1, 3, [{ from: 2, to: 3, torn: true }]);
@@ -208,7 +209,7 @@ describe("a cluster that does not converge is outside", () => {
     expect(story("kill")).toBe(null);
   });
 
-  it("when ZooKeeper lost what the brokers rest on [C-1g, C-63]", () => {
+  it("if ZooKeeper lost committed state [C-1g, C-63]", () => {
     const story = (isLost: boolean) => {
       const stream = new Stream().committed("a").isr(1, 1, [1, 2]);
       if (isLost) stream.fault("wipe-disk", "zk2");
@@ -222,7 +223,7 @@ describe("a cluster that does not converge is outside", () => {
     expect(convergence(new Stream().committed("a").powerOff(1))).toBe(null);
   });
 
-  it("behind a StopReplica of a deleted topic that reached the new one [C-28, CTL-36]", () => {
+  it("if a StopReplica for a deleted topic reached the recreated one [C-28, CTL-36]", () => {
     const place = { topic: "orders", partition: 0 };
     const story = (how: { deletes: boolean; restarts: boolean }) => {
       const stream = new Stream().committed("a");
@@ -240,7 +241,7 @@ describe("a cluster that does not converge is outside", () => {
     expect(story({ deletes: false, restarts: false })).toBe(null);
   });
 
-  it("around a broker that late metadata keep from following its new leader [C-36, CTL-37]", () => {
+  it("if stale metadata keeps a broker from following its new leader [C-36, CTL-37]", () => {
     const stream = new Stream().committed("a").isr(2, 1, [1, 2, 3]).lead(2, 1, [1, 2, 3]);
     expect(convergence(stream)).toBe(null);
     const place = { topic: "orders", partition: 0 };

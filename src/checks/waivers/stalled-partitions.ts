@@ -1,6 +1,6 @@
 /**
- * Facts after which a partition stands still until somebody is told anew: what a deleted topic leaves to the
- * new one of its name, a reassignment that was cancelled, answers of ZooKeeper that were lost.
+ * Bugs that stall a partition until the controller sends its state again: leftovers of a deleted
+ * topic, canceled reassignments, and lost ZooKeeper responses.
  */
 import type {
   BecameFollower,
@@ -31,18 +31,21 @@ export function watchStalledPartitions(
   ghost: KafkaGhost,
   ledger: Ledger,
 ): void {
-  new Untold(observers, ghost, ledger);
+  new IdleReplicas(observers, ghost, ledger);
   watchLeaderless(observers, ghost, ledger);
   watchRollbacks(observers, ghost, ledger);
   watchDeletions(observers, ghost, ledger);
-  new LostAnswers(observers, ghost, ledger);
+  new LostResponses(observers, ghost, ledger);
 }
 
-/** Each UpdateMetadata of a topic that is queued for deletion makes its leader refuse the new replicas. */
+/**
+ * Once a topic is queued for deletion, each UpdateMetadata request makes its leader reject the new
+ * replicas.
+ */
 function watchDeletions(observers: Observers, { view }: KafkaGhost, ledger: Ledger): void {
   observers.on<Kafka<"TopicDeletionIneligible">>("TopicDeletionIneligible", (o, _node, at) => {
     if (o.reason !== "reassignment") return;
-    const because = `the deletion of ${o.topic} has waited for a reassignment since ${time(at)}`;
+    const because = `the deletion of ${o.topic} has been waiting for a reassignment since ${time(at)}`;
     const isReached = () =>
       view.deletions.has(o.topic) &&
       (view.topics.get(o.topic) ?? []).some(({ assignment }) => assignment?.addingReplicas.length);
@@ -56,22 +59,22 @@ interface OfReplica {
   readonly partition: number;
 }
 
-/** What one broker knows of a partition. */
+/** The state of one replica. */
 interface Role {
-  /** Ends when the broker takes the partition on anew. */
-  unreported: Waiver | null;
-  /** The highest log start that it has had. */
+  /** The open waiver, which ends when the broker is given its role again. */
+  idleWaiver: Waiver | null;
+  /** The highest log start offset that it has had. */
   start: number;
   /** The log end offset at which the log last lost all its leader epochs, or -1. */
   withoutEpochsAt: number;
   /** The log start offset with which the log was last loaded. */
   loadedStart: number;
-  /** When it took the partition on; -1: it has not. */
+  /** When it was given its role, or -1 if it has none. */
   taken: Micros;
 }
 
-/** Replicas that do nothing until somebody tells them their role anew. */
-class Untold {
+/** Replicas that do nothing until they are given their role again. */
+class IdleReplicas {
   readonly #ghost: KafkaGhost;
   readonly #ledger: Ledger;
   readonly #roles = new Map<PartitionGhost, Map<number, Role>>();
@@ -100,19 +103,19 @@ class Untold {
     });
     const reported = (o: BecameFollower | BecameLeader, _node: number, at: Micros) => {
       const role = this.#role(o);
-      role.unreported?.close(at);
-      role.unreported = null;
+      role.idleWaiver?.close(at);
+      role.idleWaiver = null;
       role.taken = at;
     };
     observers.on<BecameFollower>("BecameFollower", reported);
     observers.on<BecameLeader>("BecameLeader", reported);
-    // A process that starts is told of everything.
+    // A restarted broker is sent the state of all its partitions.
     observers.on<Kafka<"BrokerStarting">>("BrokerStarting", ({ broker }, _node, at) => {
-      for (const roles of this.#roles.values()) roles.get(broker)?.unreported?.close(at);
+      for (const roles of this.#roles.values()) roles.get(broker)?.idleWaiver?.close(at);
     });
   }
 
-  /** What a deleted topic leaves to the new one of its name [C-28]. */
+  /** Leftovers of a deleted topic that affect the recreated one [C-28]. */
   #watchFormerTopics(observers: Observers): void {
     observers.on<Kafka<"TopicDeletionStarted">>("TopicDeletionStarted", ({ topic }, _node, at) => {
       this.#deletions.set(topic, { running: true, at });
@@ -123,20 +126,20 @@ class Untold {
     observers.on<ReplicaStopped>("ReplicaStopped", (o, _node, at) => this.#stopped(o, at));
     observers.on<StrayReplica>("StrayReplica", (o, _node, at) => {
       const because =
-        `broker ${o.broker} still holds ${nameOf(o)} of a deleted topic of that name, because no ` +
-        `StopReplica ever reached it, and refuses the new one since ${time(at)}: topic ids differ`;
+        `broker ${o.broker} still has ${nameOf(o)} from a deleted topic of the same name, and ` +
+        `rejected the new replica at ${time(at)} because the topic IDs differ`;
       this.#open("replica-left-behind", o, { at, because });
     });
     observers.on<LeaderTakenForDead>("LeaderTakenForDead", (o, _node, at) => {
       const because =
-        `an UpdateMetadata that came late took broker ${o.leader} out of the live ones that broker ${o.broker} ` +
-        `knows; told at ${time(at)} that it leads ${nameOf(o)}, broker ${o.broker} changed nothing`;
+        `broker ${o.leader} was missing from the live brokers known to broker ${o.broker}, so at ` +
+        `${time(at)} broker ${o.broker} ignored the request to follow it for ${nameOf(o)}`;
       this.#open("live-leader-taken-for-dead", o, { at, because });
     });
     observers.on<Kafka<"TopicSetBack">>("TopicSetBack", (o, _node, at) => {
       const because =
-        `an UpdateMetadata of the deleted topic ${o.topic} came late, and since ${time(at)} broker ${o.broker} does ` +
-        "not know the new one: it refuses to serve it";
+        `broker ${o.broker} applied a delayed UpdateMetadata request for the deleted topic ${o.topic} at ${time(at)}, ` +
+        "and no longer serves the recreated topic";
       this.#open("topic-set-back", o, { at, because });
     });
   }
@@ -151,7 +154,7 @@ class Untold {
     let role = roles.get(broker);
     if (role === undefined) {
       role = {
-        unreported: null,
+        idleWaiver: null,
         start: 0,
         withoutEpochsAt: -1,
         loadedStart: Number.POSITIVE_INFINITY,
@@ -164,9 +167,9 @@ class Untold {
 
   #open(id: WaiverId, o: OfReplica, fact: { readonly at: Micros; readonly because: string }): void {
     const role = this.#role(o);
-    role.unreported?.close(fact.at);
+    role.idleWaiver?.close(fact.at);
     const partition = this.#ghost.partition(o.topic, o.partition);
-    role.unreported = this.#ledger.open(id, { ...fact, partition });
+    role.idleWaiver = this.#ledger.open(id, { ...fact, partition });
   }
 
   #stopped(o: ReplicaStopped, at: Micros): void {
@@ -177,13 +180,16 @@ class Untold {
     if (deletion === undefined || deletion.running || since < deletion.at) return;
     if (!this.#ghost.partition(o.topic, o.partition).assigned?.includes(o.broker)) return;
     const because =
-      `${o.topic} was deleted and created anew; a StopReplica of the deleted topic reached broker ` +
-      `${o.broker} at ${time(at)} only, and stopped its new replica of ${nameOf(o)}, which waits for ` +
-      "the next LeaderAndIsr";
+      `${o.topic} was deleted and recreated; a delayed StopReplica request reached broker ` +
+      `${o.broker} at ${time(at)} and stopped its new replica of ${nameOf(o)}, which waits for ` +
+      "the next LeaderAndIsr request";
     this.#open("late-stop", o, { at, because });
   }
 
-  /** A leader or its follower that forgot how much of its log is deleted [LOG-32, EPO-4]. */
+  /**
+   * A follower stops fetching because it or its leader lost the leader epochs of deleted records
+   * [LOG-32, EPO-4].
+   */
   #failed(o: Kafka<"FollowerFailed">, at: Micros): void {
     const partition = this.#ghost.partition(o.topic, o.partition);
     const leader = partition.newestLeader;
@@ -191,17 +197,17 @@ class Untold {
     const position = partition.replica(o.broker).log.end;
     if (position > 0 && this.#role(o).withoutEpochsAt === position) {
       const because =
-        `all records of ${partition.name} on broker ${o.broker} had been deleted, and its leader epochs with them, ` +
-        `so nothing told it that its log, which ends at ${position}, is another one: it gave the partition up at ${time(at)}`;
+        `broker ${o.broker} had deleted all its records of ${partition.name} and lost their leader epochs, so it could ` +
+        `not detect that its log, which ends at ${position}, had diverged; it stopped fetching at ${time(at)}`;
       this.#open("log-start-forgotten", o, { at, because });
       return;
     }
     const { start, loadedStart } = this.#role({ ...o, broker: leader.broker });
     if (position <= Math.max(loadedStart, leader.logStartOffset) || position >= start) return;
     const because =
-      `the log of ${partition.name} on broker ${leader.broker} had begun at ${start}, and begins at ` +
-      `${leader.logStartOffset} since a restart; the leader epochs up to ${start} are gone, so nothing told broker ` +
-      `${o.broker} that its log, which ends at ${position}, is another one: it gave the partition up at ${time(at)}`;
+      `a restart moved the log start offset of ${partition.name} on broker ${leader.broker} back from ${start} to ` +
+      `${leader.logStartOffset}, without the leader epochs in between, so broker ` +
+      `${o.broker} could not detect that its log, which ends at ${position}, had diverged; it stopped fetching at ${time(at)}`;
     this.#open("log-start-forgotten", o, { at, because });
   }
 }
@@ -210,11 +216,11 @@ function nameOf({ topic, partition }: OfReplica): string {
   return `${topic}-${partition}`;
 }
 
-/** Nobody leads, or nobody was told who does. */
+/** Partitions that have no leader, or whose leader was never announced. */
 function watchLeaderless(observers: Observers, ghost: KafkaGhost, ledger: Ledger): void {
-  /** Ends with the next state. */
+  /** These end with the next state write. */
   const first = new Map<PartitionGhost, Waiver>();
-  /** Ends with a state in which somebody of these may lead. */
+  /** These end when one of the target replicas is in the ISR. */
   const nobody = new Map<PartitionGhost, { waiver: Waiver; target: readonly number[] }>();
   /** Nodes that have lost their connection to ZooKeeper since they were last elected controller. */
   const disconnected = new Set<number>();
@@ -226,8 +232,8 @@ function watchLeaderless(observers: Observers, ghost: KafkaGhost, ledger: Ledger
     if (!disconnected.has(node)) return;
     const partition = ghost.partition(o.topic, o.partition);
     const because =
-      `the controller wrote the first state of ${partition.name}, lost the answer, and took the node that it ` +
-      `then found for somebody else's at ${time(at)}; nobody was told of the leader`;
+      `the controller wrote the first state of ${partition.name} and lost its connection to ZooKeeper; at ` +
+      `${time(at)} its retry found the znode already there, so it never announced the leader`;
     first.set(partition, ledger.open("first-state-unanswered", { at, because, partition }));
   });
   observers.on<ReassignmentStarted>("ReassignmentStarted", (o, _node, at) => {
@@ -235,9 +241,9 @@ function watchLeaderless(observers: Observers, ghost: KafkaGhost, ledger: Ledger
     const isr = partition.state?.isr ?? [];
     if (!o.replaces || isr.some((id) => o.replicas.includes(id))) return;
     const because =
-      `a running reassignment of ${partition.name} was cancelled or replaced at ${time(at)} when only ` +
-      `[${isr.join(", ")}], which it took down, was in the ISR; none of the replicas ` +
-      `[${o.replicas.join(", ")}] may be elected`;
+      `a reassignment of ${partition.name} was canceled or replaced at ${time(at)}, when the ISR held only ` +
+      `the replicas [${isr.join(", ")}] that this removed; none of the remaining replicas ` +
+      `[${o.replicas.join(", ")}] can be elected`;
     const waiver = ledger.open("nobody-left-to-elect", { at, because, partition });
     nobody.set(partition, { waiver, target: o.replicas });
   });
@@ -248,7 +254,10 @@ function watchLeaderless(observers: Observers, ghost: KafkaGhost, ledger: Ledger
   });
 }
 
-/** A replica that is added and removed at once is waited for, and never counts [QCT-40]. */
+/**
+ * The controller waits for a replica that is both added and removed, but never counts it as caught
+ * up [QCT-40].
+ */
 function watchRollbacks(observers: Observers, ghost: KafkaGhost, ledger: Ledger): void {
   const endless = new Map<PartitionGhost, Waiver>();
   observers.on<ReassignmentStarted>("ReassignmentStarted", (o, _node, at) => {
@@ -257,8 +266,8 @@ function watchRollbacks(observers: Observers, ghost: KafkaGhost, ledger: Ledger)
     const both = o.addingReplicas.filter((id) => o.removingReplicas.includes(id));
     if (both.length === 0) return;
     const because =
-      `the reassignment of ${partition.name} was taken back at ${time(at)} by naming [${o.replicas.join(", ")}], ` +
-      `and broker ${both.join(", ")} is added and removed at once: that ends only when it is cancelled`;
+      `the reassignment of ${partition.name} was rolled back to [${o.replicas.join(", ")}] at ${time(at)}; ` +
+      `broker ${both.join(", ")} is now both added and removed, so it cannot complete and has to be canceled`;
     endless.set(partition, ledger.open("endless-rollback", { at, because, partition }));
   });
   observers.on<ReassignmentCompleted>("ReassignmentCompleted", (o, _node, at) => {
@@ -266,17 +275,20 @@ function watchRollbacks(observers: Observers, ghost: KafkaGhost, ledger: Ledger)
   });
 }
 
-/** An ISR change that the leader has no answer to, and the waiver for an answer that was lost. */
+/** A leader's pending ISR update, and the waiver for a lost response. */
 interface Proposed {
   pending: { readonly proposal: IsrProposed; readonly at: Micros } | null;
   unanswered: Waiver | null;
 }
 
-/** The answer to a write of the ISR is lost, and sent again it fails [ZK-2, ISR-6]. */
-class LostAnswers {
+/**
+ * The response to an ISR write is lost, and the retry fails on the version that the write bumped
+ * [ZK-2, ISR-6].
+ */
+class LostResponses {
   readonly #ledger: Ledger;
   readonly #proposed = new Map<PartitionGhost, Proposed>();
-  /** Node of the controller, when its connection to ZooKeeper broke last, and when it was elected. */
+  /** The controller's node, when its ZooKeeper connection last broke, and when it was elected. */
   #controller = -1;
   #brokenAt = -1;
   #electedAt = -1;
@@ -314,7 +326,7 @@ class LostAnswers {
   }
 
   /**
-   * The leader ignores what it is told of its own epoch, by whomever [CTL-36]; the controller does not look
+   * The leader ignores any state for its current epoch [CTL-36]. This controller does not check
    * again whether a reassignment is complete, but the next one does [CTL-83].
    */
   #settled(partition: PartitionGhost, { unanswered }: Proposed, at: Micros): void {
@@ -331,9 +343,9 @@ class LostAnswers {
     if (state.version !== proposal.partitionEpoch + 1) return;
     if (state.isr.join() !== proposal.proposed.join()) return;
     const because =
-      `the ISR [${state.isr.join(", ")}] that broker ${proposal.broker} asked for was written; its ` +
-      `controller's connection to ZooKeeper broke at ${time(this.#brokenAt)}, the write was sent again and failed, ` +
-      `and the leader of ${partition.name} waits for its next epoch`;
+      `the ISR [${state.isr.join(", ")}] that broker ${proposal.broker} proposed was written, but the ` +
+      `controller's connection to ZooKeeper broke at ${time(this.#brokenAt)} before the leader was told, ` +
+      `so the leader of ${partition.name} waits for its next epoch`;
     known.unanswered?.close(at);
     const epochs = proposal.leaderEpoch;
     known.unanswered = this.#ledger.open("isr-write-unanswered", {

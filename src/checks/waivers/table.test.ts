@@ -1,4 +1,4 @@
-/** Waivers by the words that people type, and by those of earlier releases. */
+/** Looking up waivers by name, by clause, and by the names of earlier releases. */
 import { expect, it } from "vitest";
 import { isUnder, WAIVERS, waiversOf } from "./table.ts";
 
@@ -10,7 +10,7 @@ it("knows a waiver by its name, its clause and its former name", () => {
   expect(waiversOf("deposed-unheart")).toEqual([]);
 });
 
-it("finds what an earlier release has noted under the name of this one, and the reverse", () => {
+it("matches a finding stored under a former name by any of its names", () => {
   const noted = { clause: "C-45", waiver: "log-begun-anew" };
   for (const code of ["restarted-log", "log-begun-anew", "C-45"]) {
     expect(isUnder(noted, code)).toBe(true);

@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { Stream } from "../testing/stream.ts";
 
-it("who read a new topic's configuration too early acknowledges alone, until it hears of a change [C-3]", () => {
+it("a broker that read a new topic's configuration too early acknowledges alone until it changes [C-3]", () => {
   const read = { broker: 1, topic: "orders", minInsyncReplicas: 1 };
   const alone = (stream: Stream) =>
     stream.isr(1, 1, [1]).lead(1, 1, [1]).write(1, "b").commit(1, 2).answer(1, 1);

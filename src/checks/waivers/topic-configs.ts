@@ -1,7 +1,7 @@
 /**
- * What a broker knows of a topic's configuration. It asks ZooKeeper once, when it gets its first replica, and
- * whatever server it is connected to answers with what it has. A topic is made without a notification, so
- * nothing repairs what that server did not know yet.
+ * A broker reads a topic's configuration once, when it gets its first replica, from a ZooKeeper
+ * server that may be lagging. Creating a topic sends no change notification, so nothing corrects a
+ * stale read.
  */
 import type { BecameLeader, KafkaObservation } from "../../model/kafka/observations.ts";
 import { type Observers, formatTime as time } from "../../sim/index.ts";
@@ -33,8 +33,8 @@ export function watchTopicConfigs(
     const asked = facts.topics.find(({ name }) => name === topic)?.minInsyncReplicas ?? 1;
     if (minInsyncReplicas >= asked) return;
     const because =
-      `at ${time(at)} the ZooKeeper server of broker ${broker} did not know the configuration of ${topic} yet: ` +
-      `the broker leads it with min.insync.replicas=${minInsyncReplicas} instead of ${asked}`;
+      `at ${time(at)} broker ${broker} read the configuration of ${topic} from a lagging ZooKeeper server, so ` +
+      `it uses min.insync.replicas=${minInsyncReplicas} instead of ${asked}`;
     const topics = unseen.get(broker) ?? new Map<string, Unseen>();
     unseen.set(broker, topics.set(topic, { because, waivers: [] }));
   });

@@ -1,7 +1,7 @@
 /**
- * Facts about transactions that no fence of Kafka 3.9 covers: the producer's epoch is the same from one to
- * the next, so what comes late counts for the next one; and a coordinator may not know a partition. And what
- * readers pass over in every log with transactions.
+ * Waivers for transactions. Before KIP-890 a producer keeps its epoch from one transaction to the
+ * next, so a delayed request counts for the next one. A coordinator may also not know a partition.
+ * Finally, consumers skip markers and aborted records in every log that has transactions.
  */
 import type {
   ProducerIdAssigned,
@@ -23,24 +23,24 @@ import type { KafkaGhost } from "../invariants/kafka-ghost.ts";
 import type { PartitionGhost } from "../invariants/partition-ghost.ts";
 import { endOf } from "../invariants/replica-log.ts";
 import { commits, coordinatorEpochOf, transactionOf } from "../invariants/transactions.ts";
-import { bornAt, type Ledger } from "./ledger.ts";
+import { type Ledger, topicCreatedAt } from "./ledger.ts";
 
-/** Offsets of one partition that readers pass over. */
+/** The offsets of one partition that consumers skip. */
 interface Hidden {
   readonly at: Micros;
   readonly offsets: Set<number>;
 }
 
-/** A transactional producer, over all its lives. */
+/** A transactional producer, across its restarts. */
 interface Writer {
   producerEpoch: number;
-  /** What its application asked for last. */
+  /** Its application's latest call. */
   call: TransactionCalled["call"];
-  /** Values that it has sent in its present transaction. */
+  /** The values that it has sent in its current transaction. */
   values: Set<string>;
-  /** Of these, what it waits for: it sends no EndTxn before. */
+  /** Those that have no outcome yet. It sends no EndTxn until they do. */
   readonly unanswered: Set<string>;
-  /** Those of earlier ones. */
+  /** The values of its earlier transactions. */
   readonly former: Set<string>;
 }
 
@@ -57,7 +57,7 @@ export function watchTransactions(
 ): void {
   const hidden = new HiddenOffsets(observers, { ghost, ledger });
   const areVerified = features.transactionsVerified !== false;
-  const late = new Latecomers(observers, { ghost, ledger, areVerified, startDate });
+  const late = new DelayedRequests(observers, { ghost, ledger, areVerified, startDate });
   observers.on<LogAppended>("LogAppended", (o, _node, at) => {
     const { batch, asLeader } = o;
     if (!asLeader || !batch.isTransactional) return;
@@ -68,18 +68,18 @@ export function watchTransactions(
       hidden.marked(partition, o, at);
     }
   });
-  // No marker goes to a partition that the coordinator's metadata do not have [TXN-22].
+  // The coordinator writes no marker to a partition that is missing from its metadata [TXN-22].
   observers.on<PartitionTakenForDeleted>("PartitionTakenForDeleted", (o, _node, at) => {
     const partition = ghost.partition(o.topic, o.partition);
     if (partition.deleting || partition.assigned === null) return;
     const because =
-      `broker ${o.broker}, coordinator of ${o.transactionalId}, did not know ${partition.name} at ` +
-      `${time(at)}, and wrote no marker there`;
+      `broker ${o.broker}, the coordinator of ${o.transactionalId}, had no metadata for ${partition.name} at ` +
+      `${time(at)} and wrote no marker to it`;
     ledger.open("taken-for-deleted", { at, because, partition });
   });
 }
 
-/** What readers pass over [TXN-42]. */
+/** Markers and aborted records, which consumers skip [TXN-42]. */
 class HiddenOffsets {
   readonly #parts: Parts;
   readonly #hidden = new Map<PartitionGhost, Hidden>();
@@ -102,15 +102,18 @@ class HiddenOffsets {
 
   #in(partition: PartitionGhost, at: Micros): Set<number> {
     const known = this.#hidden.get(partition);
-    if (known !== undefined && known.at >= bornAt(partition, at)) return known.offsets;
+    if (known !== undefined && known.at >= topicCreatedAt(partition, at)) return known.offsets;
     const offsets = new Set<number>();
     this.#hidden.set(partition, { at, offsets });
-    const because = `${partition.name} has transactions: markers, and what was aborted, are left out`;
+    const because = `consumers skip the transaction markers and aborted records in ${partition.name}`;
     this.#parts.ledger.open("not-handed-out", { at, because, partition, offsets });
     return offsets;
   }
 
-  /** [PID-11] Snapshots tell of open transactions only. */
+  /**
+   * Producer snapshots record only open transactions, not those whose marker is still unreplicated
+   * [PID-11].
+   */
   #reloaded(o: LogLoaded | LogTruncated, at: Micros): void {
     const { ghost, ledger } = this.#parts;
     const partition = ghost.partition(o.topic, o.partition);
@@ -123,14 +126,14 @@ class HiddenOffsets {
       const from = transactionOf(log, marker).at(-1)?.baseOffset;
       if (from === undefined) continue;
       const because =
-        `broker ${o.broker} read its log of ${partition.name} again at ${time(at)}, and took the transaction ` +
-        `from offset ${from} on for ended, whose marker at ${marker.baseOffset} was still to be replicated`;
+        `broker ${o.broker} reloaded ${partition.name} at ${time(at)} and treated the transaction that starts ` +
+        `at offset ${from} as complete, although its marker at ${marker.baseOffset} was above the high watermark`;
       ledger.open("end-forgotten", { at, because, partition, from, to: marker.baseOffset });
     }
   }
 }
 
-/** What transactional producers ask for. */
+/** Tracks the calls and records of transactional producers. */
 class Writers {
   readonly #byClient = new Map<string, Writer>();
   readonly #byTransaction = new Map<string, Writer>();
@@ -183,15 +186,15 @@ class Writers {
   }
 }
 
-/** What comes late, and counts for the next transaction [TXN-52]. */
-class Latecomers {
+/** Delayed requests that count for the next transaction [TXN-52]. */
+class DelayedRequests {
   readonly #ghost: KafkaGhost;
   readonly #ledger: Ledger;
   readonly #writers: Writers;
   /** Leaders ask the coordinator whether a record is in a transaction. */
   readonly #areVerified: boolean;
   readonly #startDate: number;
-  /** By producer id: what its coordinator told last. */
+  /** By producer ID: the latest state change at its coordinator. */
   readonly #reported = new Map<number, TransactionChanged>();
 
   constructor(
@@ -210,14 +213,14 @@ class Latecomers {
     });
   }
 
-  /** [TXN-30] Its time-out comes by the clock of whoever coordinates then. */
+  /** The transaction times out by the clock of whichever broker is its coordinator by then [TXN-30]. */
   #begun(o: TransactionChanged, at: Micros): void {
     const { producerId, startTimestamp, topics } = o;
     const ahead = Math.floor((startTimestamp - this.#startDate) / 1000 - at / SECOND);
     if (ahead < 1) return;
     const because =
-      `the clock of broker ${o.broker} was ${ahead} s ahead when the transaction of ${o.transactionalId} began, ` +
-      "and its time-out comes so much later";
+      `the clock of broker ${o.broker} was ${ahead} s ahead when the transaction of ${o.transactionalId} started, ` +
+      "so it times out that much later";
     const isReached = () => this.#reported.get(producerId)?.startTimestamp === startTimestamp;
     for (const { name, partitions } of topics) {
       for (const index of partitions) {
@@ -227,23 +230,26 @@ class Latecomers {
     }
   }
 
-  /** KAFKA-17754. */
+  /**
+   * The coordinator has made a decision that the producer did not ask for in this transaction
+   * (KAFKA-17754).
+   */
   #decided(o: TransactionChanged, at: Micros): void {
     const writer = this.#writers.ofTransaction(o.transactionalId);
-    // A fence raises the epoch.
+    // Fencing bumps the epoch, and is not a delayed request.
     if (writer === undefined || o.producerEpoch !== writer.producerEpoch) return;
     const wanted = o.to === "PrepareCommit" ? "commit" : "abort";
     if (writer.call === wanted && writer.unanswered.size === 0) return;
     const because =
-      `the transaction of ${o.transactionalId} was ended at ${time(at)} by a request to ${wanted} the one ` +
-      "before it, which came late";
+      `the transaction of ${o.transactionalId} was ended at ${time(at)} by a delayed request to ${wanted} ` +
+      "an earlier one";
     this.#ledger.open("late-end-of-transaction", { at, because, records: writer.values });
   }
 
-  /** A network may keep a request for longer than its sender waits for the answer. */
+  /** A marker can arrive after its sender has timed out and retried. */
   lateMarker(partition: PartitionGhost, batch: RecordBatch, at: Micros): void {
     const { to: state, coordinatorEpoch = -1 } = this.#reported.get(batch.producerId) ?? {};
-    // What a newer coordinator sends is not late.
+    // A marker from a newer coordinator is not delayed.
     if (coordinatorEpochOf(batch) > coordinatorEpoch) return;
     const itsOwn = commits(batch) ? "PrepareCommit" : "PrepareAbort";
     const isOpen = state === "Ongoing" || state === "PrepareCommit" || state === "PrepareAbort";
@@ -251,24 +257,24 @@ class Latecomers {
     if (!isOpen || state === itsOwn || writer === undefined) return;
     const { baseOffset: from } = batch;
     const because =
-      `a marker for an earlier transaction of producer ${batch.producerId} reached ${partition.name} at ` +
-      `${time(at)} only, and ended its part of the present one`;
+      `a delayed marker for an earlier transaction of producer ${batch.producerId} reached ${partition.name} at ` +
+      `${time(at)} and ended the current transaction there`;
     this.#ledger.open("late-end-of-transaction", { at, because, partition, from, to: from + 1 });
     this.#ledger.open("late-end-of-transaction", { at, because, records: writer.values });
   }
 
-  /** KIP-890's gaps: it opens a transaction that nobody ends, where no leader asks, or joins the next one. */
+  /** A delayed record opens a transaction that never ends, or joins the next one (KIP-890). */
   lateRecord(partition: PartitionGhost, batch: RecordBatch, at: Micros): void {
     const hangs = !isIn(this.#reported.get(batch.producerId), partition);
-    // Leaders that ask the coordinator let nothing in that is in no transaction.
+    // A leader that verifies transactions rejects records that belong to none.
     if (hangs && this.#areVerified) return;
     const value = batch.records[0]?.value ?? null;
     const writer = this.#writers.ofProducerId(batch.producerId);
     const isFormer = value !== null && writer?.former.has(value) === true;
-    const when = `"${value}" reached ${partition.name} at ${time(at)} only, when its`;
+    const when = `"${value}" was delayed and reached ${partition.name} at ${time(at)}, when its`;
     const id = hangs ? "hanging-transaction" : "late-record-of-transaction";
     const because = hangs
-      ? `${when} transaction was over, and opened another one that no coordinator knows of`
+      ? `${when} transaction had ended, and opened another that no coordinator knows of`
       : `${when} producer was in the next transaction under the same epoch`;
     if (hangs) this.#ledger.open(id, { at, because, partition, from: batch.baseOffset });
     if (writer === undefined || !isFormer) return;

@@ -1,8 +1,8 @@
-/** A ZooKeeper server that leads with znodes of transactions that it has cut off [ZAB-24]. */
+/** A ZooKeeper server that leads with znodes from transactions that it has truncated [ZAB-24]. */
 import { describe, expect, it } from "vitest";
 import { Stream } from "../testing/stream.ts";
 
-/** A session that nobody knows ends, and takes the registration of broker 1 along. */
+/** An unknown session ends and deletes the registration of broker 1. */
 function ending(facts: (stream: Stream) => void): string | null {
   const stream = new Stream().committed("a");
   facts(stream);
@@ -16,11 +16,11 @@ const leads = (stream: Stream, server: number) =>
   stream.state({ kind: "ZkLeaderServing", server, epoch: 1, lastZxid: 0, prefixHash: 0 });
 
 describe("a snapshot that holds more than the log", () => {
-  it("decides what is there as soon as its server leads", () => {
+  it("is waived once its server leads", () => {
     expect(ending((stream) => leads(kept(stream), 1))).toBe("C-1g");
   });
 
-  it("does not matter before, nor under another leader", () => {
+  it("is not waived before that, or under another leader", () => {
     expect(ending(kept)).toBe(null);
     expect(ending((stream) => leads(kept(stream), 2))).toBe(null);
   });

@@ -1,6 +1,6 @@
 /**
- * Quorums of KRaft that nobody can lead any more, though all controllers run, where voters may change
- * [KRA-27]: too many of them have another disk, or the leader of two has taken itself out.
+ * Dynamic KRaft quorums that cannot elect a leader although every controller is running [KRA-27].
+ * Either too many voters have new disks, or the leader of two voters has removed itself.
  */
 import type {
   MetadataAppended,
@@ -28,7 +28,7 @@ export function watchVoters(observers: Observers, quorum: QuorumView, ledger: Le
   watchRemovals(observers, quorum, ledger);
 }
 
-/** It has no vote, though the set that it knows names it: that means its former disk. */
+/** A controller without a vote that is still listed as a voter is listed with its previous disk. */
 function hasNewDisk({ id, hasVote, log }: VoterView): boolean {
   if (hasVote) return false;
   const sets = log.flatMap(({ records }) => records.filter((record) => record.type === "Voters"));
@@ -36,8 +36,8 @@ function hasNewDisk({ id, hasVote, log }: VoterView): boolean {
 }
 
 /**
- * [K-12] Each of the two needs the other: the one refuses its vote to a log without the record, and does not
- * stand for election, since by that record it has no vote.
+ * The old leader no longer stands for election, and denies its vote to the other voter, whose log
+ * lacks the removal. The other voter still needs that vote [K-12].
  */
 function watchRemovals(observers: Observers, quorum: QuorumView, ledger: Ledger): void {
   let open: Waiver | null = null;
@@ -49,8 +49,8 @@ function watchRemovals(observers: Observers, quorum: QuorumView, ledger: Ledger)
         if (record.voters.some(({ voterId }) => voterId === controller)) continue;
         const other = quorum.voterIds.find((id) => id !== controller) ?? controller;
         const because =
-          `${controllerName(controller)}, leader of two voters, took itself out at ${time(at)}, and ` +
-          `${controllerName(other)} never heard of it`;
+          `${controllerName(controller)}, the leader of two voters, removed itself at ${time(at)}, and ` +
+          `the change was not committed by ${controllerName(other)}`;
         const isReached = () => quorum.leader === null;
         open = ledger.open("leader-removed-itself", { at, because, isReached });
       }

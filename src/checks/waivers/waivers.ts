@@ -38,7 +38,10 @@ export class Waivers {
   readonly #ledger: Ledger;
   readonly #meter: ExposureMeter;
 
-  /** Must listen after `ghost` and before the checks: these ask in the turn in which something happens. */
+  /**
+   * Construct this after `ghost` and before the checks, which ask about findings as soon as they
+   * happen.
+   */
   constructor(observers: Observers, facts: ClusterFacts, ghost: KafkaGhost) {
     const ledger = new Ledger(ghost, facts);
     this.#ledger = ledger;
@@ -78,7 +81,7 @@ export class Waivers {
     return this.#meter.result();
   }
 
-  /** null: no open waiver covers the finding; it is a violation. */
+  /** Why a finding is waived, or null if it is a violation. */
   outside(finding: Finding): Outside | null {
     const waiver = this.#ledger.find(finding);
     if (waiver === null) return null;

@@ -1,7 +1,7 @@
 /**
- * Committed state that the ensemble lost. Servers fsync before they answer, so a disk must have lied, or have
- * been wiped [C-1g]; a majority of intact disks must not let it come to that [I-15]. And state that nobody
- * committed, and a leader has all the same [ZAB-24].
+ * Committed state that the ZooKeeper ensemble lost, and uncommitted state that a leader kept
+ * [ZAB-24]. Servers fsync before they respond, so a loss needs a disk that lied or was wiped
+ * [C-1g], and a majority of healthy disks must prevent it [I-15].
  */
 import type { ZooKeeperObservation } from "../../model/zookeeper/observations.ts";
 import { type Micros, type Observers, formatTime as time } from "../../sim/index.ts";
@@ -16,7 +16,7 @@ export function watchZooKeeper(
   observers: Observers,
   { ghost, ledger, disks }: { ghost: KafkaGhost; ledger: Ledger; disks: Disks },
 ): void {
-  /** Some server's disk has lost what was committed. */
+  /** Whether some server's disk has lost committed transactions. */
   let isLost = false;
   observers.on<Of<"ZkLogLoaded">>("ZkLogLoaded", ({ server }, node, at) => {
     const drop = ghost.zooKeeper.drops.at(-1);
@@ -26,7 +26,7 @@ export function watchZooKeeper(
     ledger.open("zookeeper-lost-state", { at, because, checks: ENSEMBLE });
     if (isLost) return;
     isLost = true;
-    // What rests on it falls back in the turn in which a server leads without it.
+    // Kafka's state rolls back only when a server leads without those transactions.
     const { forgotten } = ghost.zooKeeper;
     const reported = () => {
       const { server: leader, at: since } = forgotten[0] ?? { server, at };
@@ -36,7 +36,7 @@ export function watchZooKeeper(
     ledger.open("zookeeper-lost-state", { at, because: reported, isReached });
   });
 
-  /** Servers with znodes that nobody committed, since when. */
+  /** Servers that have uncommitted znodes, and since when. */
   const astray = new Map<number, Micros>();
   observers.on<Of<"ZkUncommittedKept">>("ZkUncommittedKept", ({ server }, _node, at) => {
     astray.set(server, at);
@@ -48,8 +48,8 @@ export function watchZooKeeper(
     const since = astray.get(server);
     if (since === undefined) return;
     const because =
-      `ZooKeeper server ${server} cut its log at ${time(since)}, and kept a snapshot with transactions that it ` +
-      `had cut off; it leads with them since ${time(at)}`;
+      `ZooKeeper server ${server} truncated its log at ${time(since)} but kept a snapshot with the truncated ` +
+      `transactions, and became leader at ${time(at)}`;
     ledger.open("zookeeper-kept-uncommitted", { at, because });
   });
 }

@@ -25,7 +25,7 @@ export const CLIENT_WAIVERS = {
     clause: "C-4",
     reason: "acks=1 does not wait for replication",
     fact: "with `acks=1` only the leader had the record, and the next leader did not",
-    reach: "those records and the records that reuse their offsets",
+    reach: "those records, and findings about their reused offsets",
     waives: [...GONE, ...REWRITTEN],
   },
   "overtaken-retry": {
@@ -66,7 +66,7 @@ export const CLIENT_WAIVERS = {
     clause: "C-42",
     reason: "a log lost unflushed records that retention had already passed",
     fact: "after a restart a log ends below its previous log start offset, so offsets are reused",
-    reach: "the partition from the end of that log",
+    reach: "the reused offsets",
     waives: [...REWRITTEN, ...SKIPS],
   },
   compacted: {
@@ -141,7 +141,8 @@ export const CLIENT_WAIVERS = {
     clause: "C-55",
     reason: "records of a transaction were lost",
     fact: "records of a transaction, or its coordinator's decision, were lost",
-    reach: "all transactions from then on",
+    reach:
+      "the transactions in that partition, or all transactions if the transaction log lost records, from then on",
     waives: [...TRANSACTIONS, "G1a", "G1b", "inconsistent-offsets", ...ORDER, ...GONE, ...SKIPS],
     // The new log may have a record where a consumer had skipped a marker.
     late: SKIPS,
@@ -161,8 +162,7 @@ export const CLIENT_WAIVERS = {
     clause: "C-55",
     reason: "a coordinator skipped a transaction marker",
     fact: "a coordinator with stale metadata considered a partition deleted and wrote no marker to it",
-    reach:
-      "the partition, where the transaction stays open until its producer completes another one",
+    reach: "the partition from then on",
     waives: [...TRANSACTIONS, "G1a", "G1b", ...GONE, ...SKIPS, ...STALLED],
   },
   "open-until-time-out": {
@@ -197,8 +197,7 @@ export const CLIENT_WAIVERS = {
     clause: "C-59",
     reason: "a new coordinator did not know of an open transaction",
     fact: "a coordinator loaded the start of a transaction from an unreplicated record, which the next coordinator did not have",
-    reach:
-      "the partition, where the transaction stays open until its producer completes another one",
+    reach: "the partition from the open transaction's first record",
     waives: [...TRANSACTIONS, "G1a", "G1b", ...GONE, ...STALLED],
   },
   "late-record-of-transaction": {

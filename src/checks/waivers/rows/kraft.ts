@@ -8,7 +8,8 @@ export const KRAFT_WAIVERS = {
     clause: "K-1",
     reason: "the controllers' disks lost committed metadata",
     fact: "the KRaft quorum lost committed metadata because a disk ignored fsync or was wiped, or the only controller lost power",
-    reach: "the cluster from then on",
+    reach:
+      "the cluster until every broker follows the new metadata log, and from then on whatever the lost records had changed",
     waives: [...QUORUM, ...UNFOUNDED],
   },
   "files-unreadable": {
@@ -16,7 +17,7 @@ export const KRAFT_WAIVERS = {
     clause: "K-1",
     reason: "a disk corrupted files that a node needs to start",
     fact: "a real Kafka node can no longer start because its disk ignored fsync or corrupted a file",
-    reach: "the cluster, until that node starts",
+    reach: "the cluster from then on",
     waives: STALLED,
   },
   "proposal-forgotten": {
@@ -25,7 +26,8 @@ export const KRAFT_WAIVERS = {
     clause: "K-20",
     reason: "a leader forgot a pending ISR expansion",
     fact: "a leader replayed a partition state that it already knew and forgot the replica that it had proposed for the ISR",
-    reach: "records committed from then on, until all replicas are in sync again",
+    reach:
+      "records committed before the leader gets a newer state, until all replicas are in sync again",
     waives: LACKS,
   },
   "former-replica-eligible": {
@@ -72,7 +74,7 @@ export const KRAFT_WAIVERS = {
     clause: "K-31",
     reason: "every controller fails on a broker's request",
     fact: "the active controller throws and resigns on a broker's request, because its state refers to a deleted topic or a removed replica",
-    reach: "the cluster from then on",
+    reach: "the cluster, until that broker is unfenced",
     waives: [...STALLED, "BrokersComeAndGo"],
   },
   "registration-taken-over": {
@@ -116,7 +118,7 @@ export const KRAFT_WAIVERS = {
     clause: "K-10",
     reason: "a clock was set back, which freezes KRaft's timers",
     fact: "setting a node's clock back freezes its KRaft timers until the clock has caught up",
-    reach: "the cluster, until the clock has caught up",
+    reach: "the cluster, until the clock has caught up or the process restarts",
     waives: [
       ...STALLED,
       "QuorumLeadersAreHeard",

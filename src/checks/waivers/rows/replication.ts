@@ -11,8 +11,7 @@ import {
 } from "../groups-of-checks.ts";
 import type { WaiverRows } from "./row.ts";
 
-const UNTIL_IN_SYNC =
-  "the partition from the first lost offset, until all replicas are in sync again";
+const UNTIL_IN_SYNC = "the lost records, until all replicas are in sync again";
 
 export const REPLICATION_WAIVERS = {
   "unclean-election": {
@@ -61,7 +60,7 @@ export const REPLICATION_WAIVERS = {
     kind: "known-bug",
     bugs: ["stale-replica-joins-isr", "follower-without-broker-epoch"],
     clause: "C-1c",
-    reason: "a replica joined the ISR on the strength of a log that it had lost",
+    reason: "a replica joined the ISR based on records that it had lost",
     fact: "a replica was added to the ISR because of fetches that it made before it lost records",
     reach: UNTIL_IN_SYNC,
     waives: LACKS,
@@ -96,7 +95,7 @@ export const REPLICATION_WAIVERS = {
     clause: "C-1",
     reason: "a batch on the leader's disk is corrupt",
     fact: "a batch on the leader's disk is corrupt, so the records after it cannot be read or replicated",
-    reach: "the partitions of that broker, while it leads them",
+    reach: "the partitions that the broker leads, until it has recovered or replaced their logs",
     waives: STALLED,
   },
   "high-watermark-of-longer-log": {
@@ -123,7 +122,7 @@ export const REPLICATION_WAIVERS = {
     clause: "C-1h",
     reason: "a leader did not notice that it had been replaced and reelected",
     fact: "a leader was replaced and reelected without noticing, and counts copies that its followers have since truncated",
-    reach: "records committed from then on, until all replicas are in sync again",
+    reach: "records that were uncommitted at its reelection, until all replicas are in sync again",
     waives: LACKS,
   },
   "cut-to-high-watermark": {
@@ -169,8 +168,7 @@ export const REPLICATION_WAIVERS = {
     clause: "C-34",
     reason: "adding partitions overwrote a reassignment",
     fact: "a write that added partitions overwrote a concurrent reassignment in ZooKeeper",
-    reach:
-      "the partition from then on, because the controller and ZooKeeper disagree about its replicas",
+    reach: "the partition, until another controller has taken over and all replicas are in sync",
     waives: [...STATES, ...STALLED],
   },
   "restarted-log": {

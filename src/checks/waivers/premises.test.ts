@@ -1,0 +1,37 @@
+/** Every waiver needs its premise: in a similar situation without it, the finding is a violation. */
+import { existsSync, readFileSync } from "node:fs";
+import { describe, expect, it } from "vitest";
+import { KNOWN_BUGS } from "./known-bugs.ts";
+import { WAIVERS, type WaiverRow } from "./table.ts";
+import { CLIENT_PREMISES } from "./testing/client-premises.ts";
+import { KRAFT_PREMISES } from "./testing/kraft-premises.ts";
+import { REPLICATION_PREMISES } from "./testing/replication-premises.ts";
+
+const PREMISES = Object.entries({ ...REPLICATION_PREMISES, ...KRAFT_PREMISES, ...CLIENT_PREMISES });
+
+it("every waiver has a negative test", () => {
+  const tested = PREMISES.filter(([, cases]) => Object.keys(cases).length > 0).map(([id]) => id);
+  expect(tested.sort()).toEqual(Object.keys(WAIVERS).sort());
+});
+
+describe.each(PREMISES)("%s", (id, cases) => {
+  it.each(Object.entries(cases))("applies only if %s", (_premise, play) => {
+    expect([play(true), play(false)]).toEqual([id, null]);
+  });
+});
+
+describe("known bugs", () => {
+  it("each belong to a waiver", () => {
+    const named = Object.values<WaiverRow>(WAIVERS).flatMap(({ bugs = [] }) => bugs);
+    expect([...new Set(named)].sort()).toEqual(KNOWN_BUGS.map(({ name }) => name).sort());
+  });
+
+  it.each(KNOWN_BUGS.filter(({ report }) => !report.startsWith("https://")))(
+    "$name is described in the manual",
+    ({ name, summary, versions, report }) => {
+      expect(existsSync(report)).toBe(true);
+      if (!report.includes("/model/")) return;
+      expect(readFileSync(report, "utf8")).toContain(`| \`${name}\` | ${versions} | ${summary} |`);
+    },
+  );
+});

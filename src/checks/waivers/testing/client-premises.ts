@@ -1,0 +1,332 @@
+/** For each waiver in rows/clients.ts: the same situation with and without its premise. */
+import { markerBatch } from "../../../model/protocol/transaction-marker.ts";
+import { newBatch, stampBatch } from "../../../protocol/records.ts";
+import type { ClusterFacts, ProducerFacts } from "../../invariants/facts.ts";
+import { Stream } from "../../testing/stream.ts";
+import type { CLIENT_WAIVERS } from "../rows/clients.ts";
+import { crash, emit, type PremiseCases, stall, waiverOf } from "./premises.ts";
+
+const PRODUCER = { name: "p1", acks: 1, idempotent: false, maxInFlight: 5 } as const;
+const producing = (settings: Partial<ProducerFacts> = {}): Stream =>
+  new Stream({ producers: [{ ...PRODUCER, ...settings }] }).committed("a");
+const idempotent = (): Stream => producing({ acks: -1, idempotent: true });
+const cluster = (features: Partial<ClusterFacts["features"]> = {}): Stream =>
+  new Stream({ features }).committed("a");
+const X = { record: "x", offset: 1 };
+const OFFSETS = { topic: "__consumer_offsets", partition: 0 };
+const TRANSACTION_LOG = { topic: "__transaction_state", partition: 0 };
+const ORDERS = [{ name: "orders", partitions: [0] }];
+const T1 = { transactionalId: "t1", producerId: 5, producerEpoch: -1 };
+const GROUP = {
+  broker: 1,
+  home: 0,
+  coordinatorEpoch: 0,
+  group: "g",
+  generation: 1,
+  protocol: "range",
+};
+const MEMBER = {
+  memberId: "c1-1",
+  groupInstanceId: "c1",
+  clientId: "c1",
+  partitions: [{ topic: "orders", partition: 1 }],
+};
+
+const recordsOf = (value: string) => [{ timestamp: 0, key: "k", value, headers: [] }];
+const batchAt = (offset: number, value: string, isTransactional = false) =>
+  stampBatch(
+    newBatch({ records: recordsOf(value), producerId: 5, producerEpoch: 0, isTransactional }),
+    offset,
+    0,
+  );
+const transactional = (stream: Stream): Stream => stream.append(1, batchAt(1, "x", true), true);
+const ended = (stream: Stream, committed: boolean): Stream => {
+  const marker = markerBatch(
+    { producerId: 5, producerEpoch: 0, committed, coordinatorEpoch: 0 },
+    0,
+  );
+  return stream.append(1, stampBatch(marker, 2, 0), true);
+};
+const called = (stream: Stream, call: string): Stream =>
+  emit(stream, "TransactionCalled", { producer: "t1", ...T1, call });
+const changed = (stream: Stream, to: string, startTimestamp = 0): Stream =>
+  emit(stream, "TransactionChanged", {
+    broker: 1,
+    home: 0,
+    coordinatorEpoch: 0,
+    ...T1,
+    from: "Ongoing",
+    to,
+    topics: ORDERS,
+    startTimestamp,
+  });
+const polled = (stream: Stream, offset: number, value: string): Stream =>
+  emit(stream, "RecordsPolled", {
+    consumer: "c1",
+    firstOffset: offset,
+    lastOffset: offset,
+    offsets: [offset],
+    records: recordsOf(value),
+  });
+const skip = (stream: Stream, from: number, to: number): string | null =>
+  waiverOf(stream, "poll-skip", { offset: from, wentOnAt: to });
+const retention = (stream: Stream, logStartOffset: number): Stream =>
+  emit(stream, "LogStartMoved", { broker: 1, logStartOffset, reason: "retention" });
+const compacted = (): Stream =>
+  emit(producing().write(1, "x"), "LogCleaned", {
+    broker: 1,
+    removed: [{ batch: batchAt(1, "x"), positions: [0], whole: true }],
+  });
+const generation = (stream: Stream): Stream =>
+  emit(stream, "GenerationBegan", { ...GROUP, leader: "c1-1", members: [MEMBER] });
+const stored = (stream: Stream): Stream =>
+  emit(stream, "GroupAssigned", { ...GROUP, members: [MEMBER] });
+const fenced = (stream: Stream): string | null =>
+  waiverOf(
+    emit(stream, "InstanceFenced", { consumer: "c1", group: "g", ...MEMBER }),
+    "FencedByReplacement",
+  );
+const leads = (stream: Stream, place: object, broker: number, leaderEpoch: number): Stream =>
+  emit(stream, "BecameLeader", {
+    ...place,
+    broker,
+    leaderEpoch,
+    topicId: "id",
+    isr: [broker],
+    logEndOffset: 0,
+    highWatermark: 0,
+  });
+
+/** Broker 1, alone in the ISR, restarts without its last record and leads again. */
+function lastRecordLost(stream: Stream, losesPower: boolean): Stream {
+  stream.fetch(2, 1).commit(1, 2).isr(1, 1, [1]).lead(1, 1, [1]);
+  return crash(stream, 1, losesPower).restart(1, 1).isr(1, 2, [1]).lead(1, 2, [1]);
+}
+
+/** "x" is sent twice. The leader that has stored it restarts, and then answers with `errorCode`. */
+function renumbered(errorCode: number, retriedInEpoch: number): string | null {
+  const stream = idempotent().sent("p1", "x", 1, 0).write(1, "x", { sequence: 0 }).restart(1, 2);
+  emit(stream.answer(1, -1, -1, errorCode), "ProducerIdAssigned", {
+    producer: "p1",
+    producerId: 7,
+    producerEpoch: 1,
+  });
+  return waiverOf(stream.sent("p1", "x", 2, retriedInEpoch), "duplicate", X);
+}
+
+export const CLIENT_PREMISES: PremiseCases<typeof CLIENT_WAIVERS> = {
+  "acks-0": {
+    "a fault was on the way": (premise) => {
+      const stream = producing({ acks: 0 }).acknowledged("p1", "x", -1, 0);
+      return waiverOf(stream.fault("kill", premise ? "b1" : "zk1"), "lost-write", X);
+    },
+  },
+  "acks-1": {
+    "the new leader lacks the record": (premise) => {
+      const stream = producing().write(1, "x").acknowledged("p1", "x", 1, 1);
+      if (!premise) stream.fetch(2, 1);
+      return waiverOf(stream.isr(2, 1, [2, 3]).lead(2, 1), "lost-write", X);
+    },
+    "the offset is that of a lost record": (premise) => {
+      const stream = producing()
+        .write(1, "x")
+        .acknowledged("p1", "x", 1, 1)
+        .isr(2, 1, [2, 3])
+        .lead(2, 1);
+      return waiverOf(stream, "inconsistent-offsets", { offset: premise ? 1 : 2 });
+    },
+  },
+  "overtaken-retry": {
+    "several requests may be in flight": (premise) =>
+      waiverOf(producing({ maxInFlight: premise ? 5 : 1 }).sent("p1", "x", 2), "OrderPerKey", X),
+  },
+  "two-leaders": {
+    "the record was in flight when the leader changed": (premise) => {
+      const stream = producing().sent("p1", "x");
+      if (!premise) stream.write(1, "x").acknowledged("p1", "x", 1, 1);
+      return waiverOf(stream.isr(2, 1, [2, 3]), "OrderPerKey", X);
+    },
+  },
+  "sent-again": {
+    "the producer is not idempotent": (premise) =>
+      waiverOf((premise ? producing() : idempotent()).sent("p1", "x", 2), "duplicate", X),
+  },
+  "producer-renumbered": {
+    "the leader rejected a sequence number": (premise) => renumbered(premise ? 45 : 6, 1),
+    "the retry has a new epoch": (premise) => renumbered(45, premise ? 1 : 0),
+    "the leader has no state for this producer": (premise) => {
+      const stream = idempotent().write(1, "x", { sequence: 0 });
+      if (premise) stream.truncate(1, 2, "reset");
+      stream.sent("p1", "x", 2, 0).write(1, "x", { sequence: 0 });
+      // Another producer's first write says nothing about this one.
+      return waiverOf(stream.append(1, batchAt(3, "other"), true), "duplicate", X);
+    },
+  },
+  "offsets-reopened": {
+    "the leader lost power": (premise) => {
+      const stream = retention(cluster().write(1, "x").commit(1, 2), 2);
+      return waiverOf(lastRecordLost(stream, premise), "inconsistent-offsets", { offset: 1 });
+    },
+  },
+  compacted: {
+    "every skipped offset was removed": (premise) => skip(compacted(), 0, premise ? 2 : 3),
+  },
+  "not-handed-out": {
+    "the skipped transaction was aborted": (premise) =>
+      skip(ended(transactional(cluster()), !premise), 0, 3),
+  },
+  "compacted-unread": {
+    "the record was removed": (premise) =>
+      waiverOf(compacted(), "lost-write", { record: premise ? "x" : "a" }),
+  },
+  "deleted-unread": {
+    "the record is below the log start": (premise) =>
+      waiverOf(retention(cluster(), 1), "lost-write", { offset: premise ? 0 : 1 }),
+  },
+  "log-replaced": {
+    "the leader no longer has what the consumer read": (premise) => {
+      const stream = polled(cluster().write(1, "x"), 1, "x")
+        .powerOff(1)
+        .restart(1, premise ? 1 : 2);
+      emit(stream, "ConsumerReset", { consumer: "c1", strategy: "earliest", from: 2, to: 0 });
+      return waiverOf(stream, "nonmonotonic-poll", { offset: 1 });
+    },
+  },
+  "members-forgotten": {
+    "the loss of the group's records was itself waived": (premise) => {
+      const stream = cluster();
+      const at = { ...OFFSETS, broker: 1, leaderEpoch: 0 };
+      emit(leads(stream, OFFSETS, 1, 0), "LogAppended", {
+        ...at,
+        asLeader: true,
+        batch: batchAt(0, "group"),
+      });
+      emit(stream, "HighWatermarkMoved", {
+        ...at,
+        from: 0,
+        to: 1,
+        isLeader: true,
+        logEndOffset: 1,
+      });
+      // Broker 2 starts over after retention, or just lacks the record.
+      for (const [logStartOffset, reason] of [
+        [premise ? 2 : 0, "retention"],
+        [1, "truncation"],
+      ]) {
+        emit(stream, "LogStartMoved", { ...OFFSETS, broker: 2, logStartOffset, reason });
+      }
+      emit(stream, "LogStartMoved", { ...OFFSETS, broker: 2, logStartOffset: 0, reason: "leader" });
+      return waiverOf(leads(stream, OFFSETS, 2, 1), "GroupSteps", OFFSETS);
+    },
+  },
+  "member-id-not-stored": {
+    "the generation was never stored": (premise) =>
+      fenced(premise ? generation(cluster()) : stored(generation(cluster()))),
+  },
+  "deposed-coordinator": {
+    "two brokers consider themselves coordinator": (premise) =>
+      fenced(leads(leads(cluster(), OFFSETS, premise ? 1 : 2, 0), OFFSETS, 2, 1)),
+  },
+  "transactions-torn": {
+    "the lost record was transactional": (premise) =>
+      waiverOf(
+        lastRecordLost(cluster().append(1, batchAt(1, "x", premise), true), true),
+        "AbortedNotRead",
+      ),
+    "the finding is in the same partition": (premise) =>
+      waiverOf(lastRecordLost(transactional(cluster()), true), "AbortedNotRead", {
+        partition: premise ? 0 : 1,
+      }),
+  },
+  "end-forgotten": {
+    "the marker was not replicated yet": (premise) =>
+      waiverOf(
+        ended(transactional(cluster()), true).load(1, 3, [], premise ? 1 : 3),
+        "OpenTransactionsHidden",
+        X,
+      ),
+  },
+  "taken-for-deleted": {
+    "the partition exists": (premise) => {
+      const stream = premise ? cluster() : cluster().unassign();
+      return waiverOf(
+        emit(stream, "PartitionTakenForDeleted", { broker: 2, ...T1 }),
+        "NoHangingTransactions",
+      );
+    },
+  },
+  "open-until-time-out": {
+    "the coordinator's clock was ahead": (premise) =>
+      stall(changed(cluster(), "Ongoing", premise ? 60_000 : 0)),
+  },
+  "late-end-of-transaction": {
+    "the producer had not asked for this outcome": (premise) => {
+      const stream = called(cluster(), "begin").sent("t1", "x").acknowledged("t1", "x", 1);
+      return waiverOf(
+        changed(called(stream, premise ? "abort" : "commit"), "PrepareCommit"),
+        "G1a",
+        X,
+      );
+    },
+    "transactions do not bump the epoch": (premise) => {
+      const stream = called(cluster({ transactionsV2: !premise }), "begin").sent("t1", "x");
+      return waiverOf(changed(stream, "PrepareCommit"), "G1a", X);
+    },
+  },
+  "hanging-transaction": {
+    "leaders do not verify transactions": (premise) =>
+      waiverOf(
+        transactional(cluster({ transactionsVerified: !premise })),
+        "NoHangingTransactions",
+        X,
+      ),
+  },
+  "begin-forgotten": {
+    "the next coordinator lacks the record": (premise) => {
+      const stream = cluster();
+      for (const broker of premise ? [2] : [2, 3]) {
+        emit(stream, "LogAppended", {
+          ...TRANSACTION_LOG,
+          broker,
+          leaderEpoch: 0,
+          batch: batchAt(0, "begin"),
+        });
+      }
+      const begun = { ...T1, state: "Ongoing", topics: ORDERS };
+      emit(stream, "TransactionsLoaded", { broker: 2, leaderEpoch: 1, transactions: [begun] });
+      emit(transactional(stream), "TransactionsLoaded", {
+        broker: 3,
+        leaderEpoch: 2,
+        transactions: [],
+      });
+      return waiverOf(stream, "NoHangingTransactions", X);
+    },
+  },
+  "late-record-of-transaction": {
+    "the record was sent in an earlier transaction": (premise) => {
+      const stream = called(cluster(), "begin").sent("t1", "x");
+      if (premise) called(stream, "begin");
+      return waiverOf(transactional(changed(stream, "Ongoing")), "G1a", X);
+    },
+  },
+  "added-unnoticed": {
+    "the member that came back leads the group": (premise) => {
+      const member = { ...MEMBER, groupInstanceId: premise ? "c1" : "c2" };
+      return stall(
+        emit(stored(generation(cluster())), "MemberRemoved", {
+          ...GROUP,
+          member,
+          reason: "replaced",
+        }),
+      );
+    },
+  },
+  "position-of-deleted-topic": {
+    "the topic was recreated between the polls": (premise) => {
+      const stream = polled(cluster(), 0, "a");
+      return waiverOf(polled(premise ? stream.recreated() : stream, 1, "y"), "lost-write", {
+        offset: 0,
+      });
+    },
+  },
+};

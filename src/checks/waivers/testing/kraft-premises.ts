@@ -1,0 +1,197 @@
+/** For each waiver in rows/kraft.ts: the same situation with and without its premise. */
+import type { MetadataRecord } from "../../../model/protocol/metadata-records.ts";
+import type { ClusterFacts } from "../../invariants/facts.ts";
+import { Stream } from "../../testing/stream.ts";
+import type { KRAFT_WAIVERS } from "../rows/kraft.ts";
+import { crash, emit, KRaftStory, loss, type PremiseCases, stall, waiverOf } from "./premises.ts";
+
+function cluster(features: Partial<ClusterFacts["features"]> = {}): KRaftStory {
+  return new KRaftStory(
+    new Stream({ features: { kraft: true, eligibleLeaderReplicas: true, ...features } }),
+  );
+}
+
+const batchOf = (record: MetadataRecord, prefixHash = 7) => ({
+  baseOffset: 0,
+  epoch: 1,
+  records: [record],
+  prefixHash,
+});
+
+/** The only controller commits `record`, restarts without it, and leads again. */
+function lostMetadata(record: MetadataRecord, losesPower: boolean): Stream {
+  const stream = new Stream({ features: { kraft: true } }).wait();
+  const batches = [batchOf(record)];
+  emit(stream, "MetadataAppended", { controller: 3001, batches, epoch: 1 });
+  emit(stream, "MetadataCommitted", { controller: 3001, epoch: 1, highWatermark: 1, batches });
+  emit(stream, losesPower ? "NodePoweredOff" : "NodeKilled", { losses: [] });
+  emit(stream, "MetadataLoaded", { controller: 3001, logEndOffset: 0, prefixHash: 0 });
+  return emit(stream, "QuorumRoleChanged", {
+    controller: 3001,
+    role: "leader",
+    epoch: 2,
+    leader: 3001,
+  });
+}
+
+/** Broker 2 is eligible while the partition is reduced to `replicas`, and is elected after it grows again. */
+function rebuilt(story: KRaftStory, replicas: number[]): string | null {
+  story.change({ replicas, isr: [1], eligibleLeaderReplicas: [2] }).stream.delete(2);
+  story
+    .change({ replicas: [1, 2, 3] })
+    .change({ leader: 2, isr: [2], eligibleLeaderReplicas: [1] });
+  return loss(story.stream, 2, 0);
+}
+
+function forgottenProposal(story: KRaftStory, proposed: number[]): string | null {
+  const state = { broker: 1, isr: [1, 2], leaderEpoch: 0, partitionEpoch: 1 };
+  emit(story.change({ isr: [1, 2] }).stream, "IsrProposed", { ...state, proposed });
+  return loss(emit(story.stream, "IsrCommitted", state), 3, 2);
+}
+
+const controllerFault = (story: KRaftStory, reason: string): Stream =>
+  emit(story.stream, "ControllerFault", { broker: 3001, caller: 2, reason });
+const STALE_INDEX = "it had been eligible in a topic that is deleted";
+const setBack = (): Stream =>
+  emit(cluster().stream, "QuorumClockSetBack", { name: "ctl1", by: 60_000 }, 30);
+
+export const KRAFT_PREMISES: PremiseCases<typeof KRAFT_WAIVERS> = {
+  "quorum-lost-metadata": {
+    "the only controller lost power": (premise) => stall(lostMetadata({ type: "NoOp" }, premise)),
+    "the cluster cannot recover from what was lost": (premise) => {
+      const topic = { type: "Topic", name: "orders", topicId: "id" } as const;
+      const stream = lostMetadata(premise ? topic : { type: "NoOp" }, true);
+      const batches = [batchOf({ type: "NoOp" }, 8)];
+      return stall(
+        emit(stream, "MetadataCommitted", {
+          controller: 3001,
+          epoch: 2,
+          highWatermark: 1,
+          batches,
+        }),
+      );
+    },
+  },
+  "files-unreadable": {
+    "the disk ignored fsync": (premise) => {
+      const stream = cluster()
+        .stream.fault(premise ? "lying-fsync" : "slow-disk", "b1")
+        .powerOff(1);
+      return stall(
+        emit(stream, "QuorumNodeHalted", { name: "b1", reason: "", failedStarts: 6 }, 11),
+      );
+    },
+  },
+  "proposal-forgotten": {
+    "the proposal expands the ISR": (premise) =>
+      forgottenProposal(cluster(), premise ? [1, 2, 3] : [1]),
+    "the release has the bug": (premise) =>
+      forgottenProposal(cluster({ knownStateIsNoNews: !premise }), [1, 2, 3]),
+  },
+  "former-replica-eligible": {
+    "the broker was removed from the partition": (premise) =>
+      rebuilt(cluster(), premise ? [1] : [1, 2]),
+    "the release has the bug": (premise) =>
+      rebuilt(cluster({ onlyReplicasAreEligible: !premise }), [1]),
+  },
+  "removed-disk-eligible": {
+    "a log directory was removed": (premise) => {
+      const { stream } = cluster().change({ isr: [1], eligibleLeaderReplicas: [3] });
+      emit(stream, "BrokerStarting", { broker: 3, directories: ["a", "b"] }, 13);
+      emit(stream, "BrokerStarting", { broker: 3, directories: premise ? ["a"] : ["a", "b"] }, 13);
+      return loss(stream.load(3, 0), 3, 0);
+    },
+  },
+  "nobody-eligible": {
+    "no eligible broker is a replica": (premise) => {
+      const replicas = premise ? [1] : [1, 2];
+      return stall(
+        cluster().change({ replicas, leader: -1, isr: [], eligibleLeaderReplicas: [2] }).stream,
+      );
+    },
+  },
+  "endless-rollback": {
+    "the release has the bug": (premise) => {
+      const lists = {
+        replicas: [1, 2, 3],
+        addingReplicas: [3],
+        removingReplicas: [3],
+        replaces: true,
+      };
+      return stall(
+        emit(cluster({ reassignmentAwaitsAdded: premise }).stream, "ReassignmentStarted", lists),
+      );
+    },
+  },
+  "broker-locked-out": {
+    "the exception is a known one": (premise) =>
+      stall(controllerFault(cluster(), premise ? STALE_INDEX : "other")),
+    "the broker is still fenced": (premise) => {
+      const story = cluster();
+      controllerFault(story, STALE_INDEX);
+      story.commit({
+        type: "BrokerRegistrationChange",
+        brokerId: premise ? 1 : 2,
+        brokerEpoch: 1,
+        fenced: false,
+      });
+      return stall(story.stream.wait(60));
+    },
+  },
+  "registration-taken-over": {
+    "the registration is from a previous incarnation": (premise) => {
+      const story = cluster();
+      emit(story.stream, "NodeStarted", { incarnation: 2 }, 11).restart(1, 2);
+      return stall(story.register(1, premise ? 1 : 2).stream);
+    },
+  },
+  "stale-leadership": {
+    "the broker lost power": (premise) => {
+      const { stream } = cluster().change({ leader: 2, isr: [2, 3] });
+      return waiverOf(crash(stream, 1, premise).restart(1, 1).lead(1, 0), "LogMatching", {
+        offset: 1,
+      });
+    },
+  },
+  "voters-without-disks": {
+    "a majority lost their disks": (premise) => {
+      const { stream } = cluster();
+      emit(stream, "QuorumVotersChanged", { controller: 3001, voters: [3001, 3002, 3003] });
+      for (const controller of premise ? [3002, 3003] : [3003]) {
+        emit(stream, "QuorumRoleChanged", {
+          controller,
+          role: "unattached",
+          epoch: 0,
+          leader: -1,
+          isObserver: true,
+        });
+      }
+      return stall(stream);
+    },
+  },
+  "leader-removed-itself": {
+    "the removed voter is the leader": (premise) => {
+      const { stream } = cluster();
+      emit(stream, "QuorumVotersChanged", { controller: 3001, voters: [3001, 3002] });
+      const record = { type: "Voters", voters: [{ voterId: premise ? 3002 : 3001 }] };
+      emit(stream, "MetadataAppended", {
+        controller: 3001,
+        epoch: 1,
+        batches: [batchOf(record as never)],
+      });
+      return stall(
+        emit(stream, "QuorumRoleChanged", {
+          controller: 3001,
+          role: "resigned",
+          epoch: 1,
+          leader: -1,
+        }),
+      );
+    },
+  },
+  "quorum-clock-set-back": {
+    "the clock has not caught up": (premise) => stall(setBack().wait(premise ? 30 : 70)),
+    "the process has not restarted": (premise) =>
+      stall(emit(setBack(), "NodeStarted", { incarnation: 2 }, premise ? 31 : 30).wait(30)),
+  },
+};

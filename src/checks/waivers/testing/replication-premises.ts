@@ -1,0 +1,277 @@
+/** For each waiver in rows/replication.ts: the same situation with and without its premise. */
+import type { StreamOptions } from "../../testing/cluster-stream.ts";
+import { Stream } from "../../testing/stream.ts";
+import type { REPLICATION_WAIVERS } from "../rows/replication.ts";
+import {
+  crash,
+  emit,
+  KRaftStory,
+  LOST,
+  loss,
+  type PremiseCases,
+  stall,
+  waiverOf,
+} from "./premises.ts";
+
+const cluster = (options: StreamOptions = {}): Stream => new Stream(options).committed("a", "b");
+const alone = (options?: StreamOptions): Stream => cluster(options).isr(1, 1, [1]).lead(1, 1, [1]);
+const unclean = (isEnabled: boolean): Stream =>
+  alone({ topic: { uncleanLeaderElection: isEnabled } })
+    .write(1, "c")
+    .commit(1, 3)
+    .isr(2, 2, [2]);
+
+/** The ISR empties with `eligible` left, and `elected` becomes leader. Broker 1 led last. */
+function electedFromEmptyIsr(elected: number, eligible: number[]): string | null {
+  const story = new KRaftStory(
+    new Stream({ features: { kraft: true, eligibleLeaderReplicas: true } }),
+  );
+  story.change({ leader: -1, isr: [], eligibleLeaderReplicas: eligible, lastKnownElr: [1] });
+  story.change({ leader: elected, isr: [elected], eligibleLeaderReplicas: [], lastKnownElr: [] });
+  return waiverOf(story.stream, "LeaderFromIsr");
+}
+
+/** Broker 1 loses "b" and registers again, while the controller (broker 3) is up or down. */
+function restarted(isControllerDown: boolean): Stream {
+  const stream = cluster().powerOff(1);
+  if (isControllerDown) stream.kill(3);
+  return stream.expire(1).restart(1, 1).register(1).lead(1, 0);
+}
+
+function assigned(
+  stream: Stream,
+  replicas: number[],
+  lists: object = {},
+  isFenced = false,
+): Stream {
+  const data = JSON.stringify({ version: 3, partitions: { "0": replicas }, ...lists });
+  const write = { type: "setData", path: "/brokers/topics/orders", data, version: 1 } as const;
+  const check = { type: "check", path: "/controller_epoch", version: 1 } as const;
+  return stream.txn(isFenced ? { type: "multi", txns: [check, write] } : write);
+}
+
+function proposed(stream: Stream, isr: number[], to: number[]): Stream {
+  const { partitionEpoch } = stream;
+  return emit(stream, "IsrProposed", {
+    broker: 1,
+    isr,
+    proposed: to,
+    leaderEpoch: 0,
+    partitionEpoch,
+  });
+}
+
+const retention = (stream: Stream, broker: number, logStartOffset: number): Stream =>
+  emit(stream, "LogStartMoved", { broker, logStartOffset, reason: "retention" });
+const disconnected = (stream: Stream, node: number): Stream =>
+  emit(stream, "ZkClientState", { session: 1, state: "disconnected" }, node);
+
+/** Broker 2 is stuck because of `kind` until the controller sends it its role again. */
+const untilTold = (kind: string) => ({
+  "the broker has not been sent its role since": (premise: boolean) => {
+    const stream = emit(cluster(), kind, { broker: 2, leader: 1 });
+    return stall(premise ? stream : stream.follow(2, 1, 1));
+  },
+});
+
+export const REPLICATION_PREMISES: PremiseCases<typeof REPLICATION_WAIVERS> = {
+  "unclean-election": {
+    "unclean election is enabled": (premise) => loss(unclean(premise), 2, 2),
+    "the new leader lacks the record": (premise) => loss(unclean(true), 2, premise ? 2 : 1),
+    "the record predates the election": (premise) =>
+      waiverOf(unclean(true), LOST, { offset: 2, writtenIn: premise ? 1 : 2 }),
+  },
+  "only-copy-lost": {
+    "min.insync.replicas is 1": (premise) => {
+      const stream = alone({ topic: { minInsyncReplicas: premise ? 1 : 2 } });
+      return loss(stream.write(1, "c").commit(1, 3).powerOff(1).restart(1, 2), 1, 2);
+    },
+  },
+  "all-replicas-lost-records": {
+    "every member lost the record": (premise) => {
+      const stream = cluster().isr(1, 1, [1, 2]).powerOff(1).powerOff(2);
+      return loss(stream.restart(2, premise ? 1 : 2).restart(1, 1), 1, 1);
+    },
+  },
+  "last-known-leader": {
+    "the elected broker led last": (premise) => electedFromEmptyIsr(premise ? 1 : 2, []),
+    "no replica is eligible": (premise) => electedFromEmptyIsr(1, premise ? [] : [3]),
+  },
+  "last-replica-lost-records": {
+    "the broker lost power": (premise) => loss(crash(alone(), 1, premise).restart(1, 1), 1, 1),
+    "the record is one that it lost": (premise) =>
+      loss(alone().powerOff(1).restart(1, 1), 1, premise ? 1 : 2),
+  },
+  "joined-on-former-log": {
+    "the proposal predates the restart": (premise) => {
+      const stream = cluster().isr(1, 0, [1, 2]);
+      if (premise) proposed(stream, [1, 2], [1, 2, 3]);
+      stream.powerOff(3).expire(3).restart(3, 0).register(3);
+      if (!premise) proposed(stream, [1, 2], [1, 2, 3]);
+      return loss(stream.isr(1, 0, [1, 2, 3]), 3, 1);
+    },
+  },
+  "restart-unnoticed": {
+    "no controller was active": (premise) => loss(restarted(premise), 1, 1),
+    "a follower's log differs from the leader's": (premise) =>
+      stall(premise ? restarted(true) : restarted(true).truncate(2, 1).truncate(3, 1)),
+  },
+  "disk-lost-records": {
+    "the finding is about the replica that lost records": (premise) => {
+      const about = { offset: 1, brokers: [premise ? 3 : 2] };
+      return waiverOf(cluster().powerOff(3).restart(3, 1), "HighWatermarkBelowIsr", about);
+    },
+  },
+  "hole-in-log": {
+    "the broker lost power": (premise) =>
+      loss(crash(cluster(), 2, premise).load(2, 2, [{ from: 0, to: 1 }]), 2, 0),
+    "the record is in the hole": (premise) =>
+      loss(
+        cluster()
+          .powerOff(2)
+          .load(2, 2, [{ from: 0, to: 1 }]),
+        2,
+        premise ? 0 : 1,
+      ),
+  },
+  "unreadable-batch": {
+    "the corrupt disk is the leader's": (premise) =>
+      stall(cluster().fault("bit-rot", premise ? "b1" : "b2")),
+    "the log has not been replaced": (premise) =>
+      stall(
+        cluster()
+          .fault("bit-rot", "b1")
+          .restart(1, premise ? 2 : 0),
+      ),
+  },
+  "high-watermark-of-longer-log": {
+    "the log was once that long": (premise) => {
+      const stream = cluster();
+      if (premise) stream.write(1, "old").truncate(1, 2);
+      return loss(stream.write(1, "c").kill(1).load(1, 3, [], 3), 1, 2);
+    },
+  },
+  "topic-config-unseen": {
+    "the leader is the broker that missed it": (premise) => {
+      const stream = emit(cluster(), "TopicConfigUnseen", {
+        broker: premise ? 1 : 2,
+        minInsyncReplicas: 1,
+      });
+      return waiverOf(stream.lead(1, 0), "EnoughCopies", { brokers: [1] });
+    },
+  },
+  "missed-deposition": {
+    "another broker led in between": (premise) => {
+      const stream = cluster()
+        .write(1, "c")
+        .isr(premise ? 3 : 1, 1, [1, 2, 3]);
+      return loss(stream.isr(1, 2, [1, 2]).lead(1, 2, [1, 2]), 2, 2);
+    },
+  },
+  "cut-to-high-watermark": {
+    "the release has no leader epochs": (premise) => {
+      const stream = cluster({ features: { truncation: premise ? "hw" : "epoch" } });
+      return loss(stream.truncate(3, 1, "highWatermark"), 3, 1);
+    },
+  },
+  "two-histories": {
+    "the release has no leader epochs": (premise) => {
+      const stream = cluster({ features: { truncation: premise ? "hw" : "epoch" } });
+      return waiverOf(stream.powerOff(3).restart(3, 1), "LogMatching", { offset: 1 });
+    },
+  },
+  "reassignment-cut-short": {
+    "the controller failed over": (premise) => {
+      const stream = assigned(cluster(), [1, 2, 3], { removing_replicas: { "0": [3] } });
+      stream.isr(1, 1, [1, 2, 3]).lead(1, 1);
+      return loss(stream.isr(-1, 2, [2, 3], { controllerEpoch: premise ? 2 : 1 }), 3, 2);
+    },
+  },
+  "deleted-replica-in-isr": {
+    "the deleted replica was the last in the ISR": (premise) =>
+      loss(
+        cluster()
+          .isr(-1, 1, premise ? [3] : [2, 3])
+          .delete(3),
+        3,
+        0,
+      ),
+  },
+  "reassignment-overwritten": {
+    "the write was not the controller's": (premise) =>
+      stall(assigned(assigned(cluster(), [1, 2, 4], {}, true), [1, 2, 3], {}, !premise)),
+  },
+  "restarted-log": {
+    "retention had emptied the log": (premise) =>
+      loss(retention(cluster(), 3, premise ? 2 : 1).follow(3, 1, 1), 3, 1),
+  },
+  "late-isr-write": {
+    "the deleted topic's leader proposed that ISR": (premise) => {
+      const stream = proposed(cluster(), [1, 2, 3], premise ? [1, 2] : [1, 3]);
+      return stall(stream.recreated().isr(1, 0, [1, 2]));
+    },
+  },
+  "replica-left-behind": untilTold("StrayReplica"),
+  "late-stop": {
+    "the topic had been deleted": (premise) => {
+      const stream = premise ? emit(cluster(), "TopicDeleted", { broker: 3 }) : cluster();
+      return stall(emit(stream.follow(2, 1, 0), "ReplicaStopped", { broker: 2, deleted: false }));
+    },
+  },
+  "live-leader-taken-for-dead": untilTold("LeaderTakenForDead"),
+  "topic-set-back": untilTold("TopicSetBack"),
+  "log-start-forgotten": {
+    "the emptied follower restarted": (premise) => {
+      const stream = retention(cluster(), 2, 2);
+      if (premise) stream.kill(2).restart(2, 2);
+      return stall(emit(stream.follow(2, 1, 0), "FollowerFailed", { broker: 2, reason: "append" }));
+    },
+  },
+  "deleted-during-reassignment": {
+    "the reassignment is still running": (premise) => {
+      const stream = assigned(cluster(), [1, 2, 3], {
+        adding_replicas: premise ? { "0": [3] } : {},
+      });
+      const node = { data: "", ephemeralOwner: 0, parentCversion: 0 };
+      stream.txn({ type: "create", path: "/admin/delete_topics/orders", ...node });
+      return stall(emit(stream, "TopicDeletionIneligible", { broker: 3, reason: "reassignment" }));
+    },
+  },
+  "nobody-left-to-elect": {
+    "no remaining replica is in the ISR": (premise) => {
+      const lists = { replicas: [1, 2], addingReplicas: [], removingReplicas: [], replaces: true };
+      return stall(
+        emit(cluster().isr(-1, 1, premise ? [3] : [2, 3]), "ReassignmentStarted", lists),
+      );
+    },
+  },
+  "first-state-unanswered": {
+    "the controller's connection broke": (premise) =>
+      stall(
+        emit(disconnected(cluster(), premise ? 13 : 12), "FirstElectionFailed", { broker: 3 }, 13),
+      ),
+  },
+  "isr-write-unanswered": {
+    "the controller's connection broke": (premise) =>
+      stall(
+        disconnected(proposed(cluster(), [1, 2, 3], [1, 2]), premise ? 13 : 12).isr(1, 0, [1, 2]),
+      ),
+  },
+  "zookeeper-kept-uncommitted": {
+    "the server that kept them leads": (premise) => {
+      const stream = emit(cluster(), "ZkUncommittedKept", { server: premise ? 1 : 2 });
+      return stall(
+        emit(stream, "ZkLeaderServing", { server: 1, epoch: 2, ...stream.zooKeeperEnd }, 1),
+      );
+    },
+  },
+  "zookeeper-lost-state": {
+    "the server's disk was wiped": (premise) =>
+      stall(
+        cluster()
+          .isr(1, 1, [1, 2])
+          .fault(premise ? "wipe-disk" : "kill", "zk2")
+          .zooKeeperForgets(2, 5),
+      ),
+  },
+};
