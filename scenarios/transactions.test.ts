@@ -35,7 +35,7 @@ describe.each(["2"])("seed %s", (seed) => {
   it("clicks-forgotten: an instance that restores from a truncated changelog misses counts", () => {
     const { streams } = run("clicks-forgotten", seed);
     expect(streams?.episodes.find(({ fate }) => fate === "missed")?.description).toContain(
-      "from streams-counts-changelog-0, where what s1 had counted was missing",
+      "from streams-counts-changelog-0, which lacked the counts of s1",
     );
   });
 
@@ -47,7 +47,7 @@ describe.each(["2"])("seed %s", (seed) => {
       .map(({ fate, description }) => `${fate} ${description}`)
       .join("\n");
     expect(reported).toMatch(/^once t1 was killed at .*; its commit was decided at /m);
-    expect(reported).toMatch(/^never t2 .* when its transaction.timeout.ms was over$/m);
+    expect(reported).toMatch(/^never t2 .* when its transaction.timeout.ms expired$/m);
   });
 
   it("transfers-coordinator-crash: no transfer is partially applied", () => {

@@ -40,7 +40,7 @@ it("each transfer took effect once or never, and each of those in doubt says why
     "once: t1 was killed at -; its commit was decided at -",
     "never: aborted on purpose",
     "never: t2 got PRODUCER_FENCED at -, before it could commit; " +
-      "it was aborted at -, when its transaction.timeout.ms was over",
+      "it was aborted at -, when its transaction.timeout.ms expired",
   ]);
   // What is aborted was not refused, and who waits for the end of a transaction is told whose it is.
   expect([outcome.refused, outcome.indeterminate]).toEqual([0, 0]);

@@ -1,6 +1,6 @@
 /**
- * ReplicasAsAssigned: in KRaft every broker reads from the metadata what it holds, and nobody has to tell it.
- * So in the end no broker leads or follows a partition that the metadata do not give it [MET-5].
+ * ReplicasAsAssigned. In KRaft each broker learns its replicas from the metadata log, so at the end
+ * of a trial no broker should host a partition that is not assigned to it [MET-5].
  */
 import { SECOND } from "../../sim/index.ts";
 import { Calm } from "./calm.ts";
@@ -10,16 +10,16 @@ export const ASSIGNED_REPLICAS: Invariants = {
   judges: {
     ReplicasAsAssigned: {
       description:
-        "With KRaft no broker holds a replica in the end that the metadata do not give it.",
+        "In KRaft, at the end of a trial each broker hosts only the replicas that the metadata assigns to it.",
       source: "[MET-5], [MET-11], KAFKA-13198",
-      promisedWhen: "the broker is registered, and nothing has been broken for a while",
+      promisedWhen: "the broker is registered and no fault has been active for a while",
       clauses: ["C-26"],
     },
   },
   watch: watchAssignedReplicas,
 };
 
-/** Until everybody has applied what is committed, by far. */
+/** Ample time for all brokers to apply the committed metadata. */
 const PATIENCE = 5 * SECOND;
 
 function watchAssignedReplicas({ observers, kafka, facts, check, onFinish }: CheckContext): void {
@@ -37,7 +37,7 @@ function watchAssignedReplicas({ observers, kafka, facts, check, onFinish }: Che
         if (replica.role === "none" || replicas.includes(replica.broker)) continue;
         const { broker, role } = replica;
         const observed =
-          `broker ${broker} takes itself for a ${role} of ${partition.name}, whose replicas are ` +
+          `broker ${broker} acts as a ${role} of ${partition.name}, whose replicas are ` +
           `[${replicas.join(", ")}]`;
         assigned.fail(at, observed, { partition, brokers: [broker] });
       }

@@ -1,24 +1,24 @@
 /**
- * Batches that retention has deleted from every replica, in columns: some 100 bytes for a record that
- * takes 500 as objects in the ghosts of all logs. Nothing of them is forgotten: each can be built again
- * as it was, and looked up by its offset. Judges nothing.
+ * Columnar storage for batches that retention has deleted from every replica. A record takes about
+ * 100 bytes here instead of 500 as objects in the shadow logs. Each batch can be looked up by
+ * offset and rebuilt exactly.
  */
 
 import { grown, HistoryValues } from "../../observe/history/values.ts";
 import type { Record, RecordBatch } from "../../protocol/records.ts";
 
 const FIRST = 1024;
-/** Texts of keys and of values are numbered apart. */
+/** Keys and values are interned separately. */
 const KEYS = 0;
 const VALUES = 1;
 const NO_KEY = -1;
-/** Columns of whole numbers per batch. */
+/** Integer columns, one row per batch. */
 const EPOCH = 0;
 const CRC = 1;
 const PRODUCER_EPOCH = 2;
 const BASE_SEQUENCE = 3;
 const SIZE = 4;
-/** Its records end before this row. */
+/** The record row after the batch's last record. */
 const RECORDS_END = 5;
 const COPIES = 6;
 const ACKNOWLEDGED = 7;
@@ -35,10 +35,13 @@ export class BatchArchive {
   #key = new Int32Array(FIRST);
   #value = new Int32Array(FIRST);
   readonly #texts = new HistoryValues();
-  /** What does not fit into the columns (markers, compaction, headers, values of null), by index. */
+  /**
+   * Batches that do not fit the columns (markers, compacted batches, headers, null values), by
+   * index.
+   */
   readonly #others = new Map<number, RecordBatch>();
 
-  /** In order of offsets, with what the committed log knows of it and its hash up to and including it. */
+  /** Batches must be added in offset order. `hash` covers the log up to and including the batch. */
   add(
     batch: RecordBatch,
     known: { readonly copies: number; readonly acknowledged: boolean; readonly hash: number },
@@ -62,7 +65,7 @@ export class BatchArchive {
     numbers[at + HASH] = known.hash;
   }
 
-  /** The batch as it was. */
+  /** Rebuilds the original batch. */
   at(index: number): RecordBatch {
     const other = this.#others.get(index);
     if (other !== undefined) return other;
@@ -115,7 +118,7 @@ export class BatchArchive {
     return this.#number(index, ACKNOWLEDGED) === 1;
   }
 
-  /** Index of the last batch that begins at or below `offset`; -1 if none does. */
+  /** Index of the last batch that starts at or below `offset`, or -1. */
   indexOf(offset: number): number {
     let low = 0;
     let high = this.length;
@@ -151,7 +154,7 @@ export class BatchArchive {
   }
 }
 
-/** Whether the columns hold all there is to a batch. */
+/** Whether the columns can represent the batch without loss. */
 function fits(batch: RecordBatch): boolean {
   const { records } = batch;
   if (

@@ -1,18 +1,21 @@
-/** Since when nothing is broken: no fault is in force, and none has begun or ended. */
+/** Tracks how long the cluster has been free of faults. */
 import type { Micros, Observers } from "../../sim/index.ts";
 
-/** As the fault injector states it; its own type lies on the same floor as the checks. */
+/** Repeats the fault injector's type, which the checks' layer may not import. */
 type FaultStarted = { readonly kind: string; readonly fault: { readonly duration?: unknown } };
 
 export class Calm {
   #faults = 0;
   #since: Micros = 0;
 
-  /** `onFault` is called before one counts: what was due until now is judged by what was so far. */
+  /**
+   * `onFault` runs before the new fault is recorded, so it can check the quiet period that just
+   * ended.
+   */
   constructor(observers: Observers, onFault: (at: Micros) => void = () => {}) {
     observers.on<FaultStarted>("FaultStarted", ({ fault }, _node, at) => {
       onFault(at);
-      // What strikes once has no end.
+      // An instantaneous fault has no FaultEnded.
       if (fault.duration !== 0) this.#faults++;
       this.#since = at;
     });
@@ -22,7 +25,7 @@ export class Calm {
     });
   }
 
-  /** Infinite while a fault is in force. */
+  /** Infinity while a fault is active. */
   get since(): Micros {
     return this.#faults > 0 ? Number.POSITIVE_INFINITY : this.#since;
   }

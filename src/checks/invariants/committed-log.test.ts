@@ -8,13 +8,13 @@ function batch(offset: number, ...values: string[]): RecordBatch {
   return stampBatch(newBatch({ records }), offset, 0);
 }
 
-it("follows a leader that ends where the committed log has offsets, but no batch any more", () => {
+it("follows a leader whose log ends at an offset where the committed log no longer has a batch", () => {
   const committed = new CommittedLog();
   const log = new ReplicaLog();
   log.append(batch(0, "a"));
   log.append(batch(1, "b", "c"));
   committed.extend(log, 3, 3);
-  // Truncation drops the whole batch, and leaves the end where it was asked for [REP-87].
+  // Truncation drops the whole batch but leaves the log end at the requested offset [REP-87].
   committed.log.truncate(2);
   log.truncate(1);
   const who = { at: 1, broker: 1, leaderEpoch: 1, deletedBelow: 0, logStartOffset: 0 };

@@ -1,37 +1,43 @@
 /**
- * The committed log of a partition, as an all-knowing observer writes it down: every record that was
- * ever below the high watermark of a leader, or acknowledged with acks=all.
+ * The committed log of a partition: every record that was ever below a leader's high watermark or
+ * acknowledged with acks=all.
  *
- * A record stays in it until a leader takes over without it; then the loss is written down and the
- * log follows the new leader, so that one loss is one finding.
+ * A record stays until a leader takes over without it. The loss is then recorded and the log
+ * follows the new leader, so each loss produces one finding.
  */
 import type { RecordBatch } from "../../protocol/records.ts";
 import type { Micros } from "../../sim/index.ts";
 import type { BatchArchive } from "./batch-archive.ts";
 import { endOf, ReplicaLog } from "./replica-log.ts";
 
-/** Committed records that a leader took over without. */
+/** Committed records that a new leader lacked. */
 export interface Loss {
   readonly at: Micros;
   readonly leader: number;
   readonly leaderEpoch: number;
-  /** The former leader that acknowledged them when `leader` led already; null for a real take-over. */
+  /**
+   * The deposed leader that acknowledged the records after `leader` took over, or null for an
+   * ordinary election.
+   */
   readonly deposed: number | null;
   /**
-   * True if the records had been deleted on purpose, so that nothing of worth is lost; but the log
-   * of `leader` ends below them, and their offsets are given away anew, or offers others there.
+   * True if the records had been deleted on purpose. No data is lost then, but `leader` reuses
+   * their offsets or serves different records at them.
    */
   readonly deleted: boolean;
   /** The lost offsets: [from, to). */
   readonly from: number;
   readonly to: number;
-  /** True if the leader has other records at `from` rather than none. */
+  /** True if the leader has different records at `from`, false if it has none. */
   readonly replaced: boolean;
   readonly batches: readonly RecordBatch[];
-  /** First lost offset that was below a high watermark, acknowledged with acks=all; null if none. */
+  /**
+   * The first lost offset that was below a high watermark, and the first that was acknowledged with
+   * acks=all; null if none.
+   */
   readonly committedFrom: number | null;
   readonly acknowledgedFrom: number | null;
-  /** On how many replicas each of `batches` was when it was committed. */
+  /** For each of `batches`, how many replicas had it when it was committed. */
   readonly copies: readonly number[];
 }
 
@@ -39,30 +45,29 @@ interface NewLeader {
   readonly at: Micros;
   readonly broker: number;
   readonly leaderEpoch: number;
-  /** What lies below was deleted on purpose. */
+  /** Records below this offset were deleted on purpose. */
   readonly deletedBelow: number;
-  /** Where its own log begins. */
   readonly logStartOffset: number;
 }
 
 export class CommittedLog {
   readonly log = new ReplicaLog();
-  /** Highest high watermark of any leader so far. Invariant: at most `log.end`. */
+  /** The highest high watermark of any leader so far; at most `log.end`. */
   highWatermark = 0;
-  /** By batch: on how many replicas it was when it was committed. */
+  /** For each batch, how many replicas had it when it was committed. */
   readonly copies: number[] = [];
-  /** By batch: whether an acks=all answer for it was sent. */
+  /** For each batch, whether it was acknowledged with acks=all. */
   readonly acknowledged: boolean[] = [];
-  /** Deleted on purpose, and unknown to the log of a later leader: it begins above. */
+  /** Batches that were deleted on purpose and lie below the log start of a later leader. */
   readonly deleted: RecordBatch[] = [];
-  /** What was folded away; null before the first time. */
+  /** Archived batches; null until the first are archived. */
   archive: BatchArchive | null = null;
 
   get end(): number {
     return this.log.end;
   }
 
-  /** Takes over what `leader` has up to `to`. False when the two logs do not fit together. */
+  /** Copies the leader's batches up to `to`. Returns false if the two logs disagree. */
   extend(leader: ReplicaLog, to: number, copies: number): boolean {
     const { log } = this;
     if (to <= log.end) return true;
@@ -73,7 +78,7 @@ export class CommittedLog {
     for (let i = leader.indexOf(log.end); i < leader.batches.length; i++) {
       const batch = leader.batches[i] as RecordBatch;
       if (batch.baseOffset >= to) break;
-      // The leader may have deleted what lies between: from there on this is its log.
+      // The leader may have deleted the batches in between, so adopt its hashes from here on.
       if (leader.prefixKnown) log.adopt(batch, leader.hashes[i] as number);
       else log.append(batch);
       this.copies.push(copies);
@@ -82,7 +87,7 @@ export class CommittedLog {
     return true;
   }
 
-  /** Moves the first `count` batches into the archive, which must be there. */
+  /** Moves the first `count` batches into the archive, which must exist. */
   fold(count: number): void {
     const { log, copies, acknowledged } = this;
     const archive = this.archive as BatchArchive;
@@ -98,21 +103,21 @@ export class CommittedLog {
     acknowledged.splice(0, count);
   }
 
-  /** Hash of the log up to this batch; undefined when it has another one there, or none. */
+  /** Hash of the log up to this batch, or undefined if the log does not contain it. */
   hashOf(baseOffset: number, epoch: number): number | undefined {
     const batch = this.log.batchAt(baseOffset);
     if (batch?.baseOffset !== baseOffset || batch.partitionLeaderEpoch !== epoch) return undefined;
     return this.log.hashAt(endOf(batch)) ?? undefined;
   }
 
-  /** On how many replicas the batch at an offset was when it was committed; undefined if unknown. */
+  /** How many replicas had the batch at `offset` when it was committed, if known. */
   copiesAt(offset: number): number | undefined {
     if (offset >= this.log.start) return this.copies[this.log.indexOf(offset)];
     const index = this.archive?.indexOf(offset) ?? -1;
     return index < 0 ? undefined : this.archive?.copiesAt(index);
   }
 
-  /** Takes back what was folded. Other logs go on with the archive that they share. */
+  /** Restores the archived batches. Other logs keep using the shared archive. */
   #unfold(): void {
     const { archive } = this;
     if (archive === null || this.log.unfold() === 0) return;
@@ -136,10 +141,10 @@ export class CommittedLog {
   }
 
   /**
-   * Follows a new leader, and says what it lacks; nothing when it has everything. A record that it has
-   * at its offset, of the same epoch, is not lost, even if what lies below differs; nor is one below
-   * `deletedBelow`, which was removed on purpose: it is told of only if its offset is free again, or
-   * the leader offers another record there.
+   * Switches to a new leader's log and returns the committed records that it lacks. A record that
+   * the leader has at the same offset and epoch is not lost, even if earlier records differ. A
+   * record below `deletedBelow` is reported only if its offset is free again or holds a different
+   * record.
    */
   follow(leader: ReplicaLog, who: NewLeader): readonly Loss[] {
     const { log, highWatermark } = this;
@@ -167,7 +172,7 @@ export class CommittedLog {
       this.highWatermark = Math.min(highWatermark, log.end);
       return deleted === null ? [] : [{ ...deleted, deleted: true }];
     }
-    // What lies behind a hole is committed still.
+    // Records after a hole are still committed.
     if (leader.has(batches.at(-1) as RecordBatch))
       this.#keep(leader, { batches, copies, acknowledged });
     const { from } = lost;
@@ -188,18 +193,18 @@ export class CommittedLog {
     this.acknowledged.length = this.log.batches.length;
   }
 
-  /** Takes over a leader's log with all that was known of the batches cut before. */
+  /** Adopts the leader's log, keeping what was known about the batches that were just truncated. */
   #keep(
     leader: ReplicaLog,
     known: { batches: RecordBatch[]; copies: number[]; acknowledged: boolean[] },
   ): void {
     const last = known.batches.at(-1);
-    // Behind the last batch there may have been nothing but offsets that are gone.
+    // The truncated range may have contained no batches.
     if (last === undefined) return;
     this.extend(leader, endOf(last), 1);
     for (const [i, batch] of known.batches.entries()) {
       const index = this.log.indexOf(batch.baseOffset);
-      // Of what is deleted the leader may have nothing.
+      // The leader may lack deleted batches.
       if (this.log.batches[index]?.baseOffset !== batch.baseOffset) continue;
       this.copies[index] = known.copies[i] ?? 1;
       this.acknowledged[index] = known.acknowledged[i] ?? false;
@@ -207,7 +212,10 @@ export class CommittedLog {
   }
 }
 
-/** Those of the batches that `which` chooses, as a loss of nothing that was promised; null if none. */
+/**
+ * Describes the batches selected by `which` as a loss with no committed or acknowledged range; null
+ * if there are none.
+ */
 function lossOf(
   known: { batches: readonly RecordBatch[]; copies: readonly number[] },
   which: (batch: RecordBatch) => boolean,
@@ -238,7 +246,7 @@ function lossOf(
   };
 }
 
-/** The lost batch that an offset is in. */
+/** The lost batch that contains `offset`. */
 export function batchOf({ batches }: Loss, offset: number): RecordBatch | undefined {
   return batches.find((batch) => offset >= batch.baseOffset && offset < endOf(batch));
 }

@@ -1,9 +1,9 @@
 /**
- * NoCommittedRecordLost, NoAcknowledgedWriteLost and the committed half of OffsetImmutability.
+ * NoCommittedRecordLost, NoAcknowledgedWriteLost and the committed part of OffsetImmutability.
  *
- * Whenever a leader takes over it must have the whole committed log [C-6]; at the end every member of
- * the ISR must. An acks=all answer may leave only when every member of the ISR in ZooKeeper has the
- * records [I-8].
+ * Each new leader must have the whole committed log [C-6], and so must every ISR member at the end
+ * of the trial. An acks=all write may be acknowledged only when every member of the committed ISR
+ * has the records [I-8].
  */
 import type { ProduceAnswered, ReplicaStopped } from "../../model/kafka/observations.ts";
 import type { Micros } from "../../sim/index.ts";
@@ -25,12 +25,11 @@ export const COMMITTED_RECORDS: Invariants = {
       description:
         "A record that was once below a leader's high watermark is on every later leader.",
       source: "Vanlightly NoCommittedRecordLostGlobally, LeaderCompleteness",
-      promisedWhen: `${KEPT_COPIES}; for acks=0 and 1 from the moment of commit on`,
+      promisedWhen: `${KEPT_COPIES}; for acks=0 and acks=1, once the record is committed`,
       clauses: ["C-1", "C-2", "C-6", "C-8", "C-9", "C-16"],
     },
     OffsetImmutability: {
-      description:
-        "The record at an offset never changes once it is committed, and no log is written over.",
+      description: "A committed record never changes, and no append overwrites existing records.",
       source: "C-42, Vanlightly ConsistentRead",
       promisedWhen: NO_DATA_LOSS,
       clauses: ["C-1", "C-8", "C-42"],
@@ -43,7 +42,10 @@ class CommittedRecords {
   readonly #committed: Check;
   readonly #acknowledged: Check;
   readonly #immutable: Check;
-  /** Who has deleted a log. What was committed there may still be answered, with others of its request. */
+  /**
+   * Replicas whose log was deleted. Their earlier writes may still be acknowledged with the rest of
+   * a request.
+   */
   readonly #deleted = new Set<string>();
 
   constructor({ kafka, observers, check, onFinish }: CheckContext) {
@@ -86,7 +88,7 @@ class CommittedRecords {
     const words = (from: number, one: string, several: string) => {
       const single = from === loss.to - 1;
       const lacks = single ? "without it" : "without them";
-      const how = loss.replaced ? "with other records there" : lacks;
+      const how = loss.replaced ? "with different records there" : lacks;
       return `${single ? `offset ${from} ${one}` : `offsets ${from} to ${loss.to - 1} ${several}`}; ${who} ${how}`;
     };
     if (loss.committedFrom !== null) {
@@ -105,7 +107,10 @@ class CommittedRecords {
     }
   }
 
-  /** The answer is ahead of every high watermark seen: then all of the ISR must have the records. */
+  /**
+   * An acknowledgment above every observed high watermark requires all ISR members to have the
+   * records.
+   */
   #judgeAnswer(partition: PartitionGhost, o: ProduceAnswered, at: Micros): void {
     const { state } = partition;
     const { log, stray } = partition.replica(o.broker);
@@ -115,7 +120,7 @@ class CommittedRecords {
       if (member === o.broker) continue;
       const replica = partition.replica(member);
       if (partition.shared(log, end, replica.log) || partition.isLeaving(member)) continue;
-      // What lies below, and may differ, is not what was answered.
+      // Only the acknowledged range matters; earlier records may differ.
       if (log.sharedBetween(o.baseOffset, end, replica.log)) continue;
       const observed =
         `broker ${o.broker} acknowledged offset ${o.lastOffset} of ${partition.name} to acks=all; ` +
@@ -137,9 +142,10 @@ class CommittedRecords {
     const members = partition.state?.isr ?? (newestLeader === null ? [] : [newestLeader.broker]);
     for (const member of members) {
       this.#committed.evaluated++;
-      // Who left the assignment is no candidate, even if a late write of the leader kept it in [I-1].
+      // A replica that left the assignment cannot be elected, even if a late write by the leader
+      // kept it in the ISR [I-1].
       if (partition.has(member, ghost.end) || partition.isLeaving(member)) continue;
-      // By its own clock it may have deleted more than its leader [C-45].
+      // Its own retention may have deleted more than the leader's [C-45].
       const { log, deletedByItself: start } = partition.replica(member);
       if (start > partition.deletedBelow && ghost.log.sharedBetween(start, ghost.end, log))
         continue;
@@ -157,17 +163,17 @@ class CommittedRecords {
       writtenIn: ghost.log.batchAt(from)?.partitionLeaderEpoch,
       brokers: [member],
       record: ghost.log.valueAt(from),
-      // It does not lead: nothing is lost yet, and it may be on its way out of the ISR.
+      // It is not the leader, so nothing is lost yet, and it may be about to leave the ISR.
       excusedAs: "HighWatermarkBelowIsr",
     };
     const lack = (check: Check, what: string) => {
       const observed =
         `at the end broker ${member} is in the ISR of ${partition.name} and lacks ${what} ` +
-        `records from offset ${from} on`;
+        `records starting at offset ${from}`;
       check.fail(at, observed, subject);
     };
     const first = ghost.log.indexOf(from);
-    // What was acknowledged was committed, too: that is one loss.
+    // Acknowledged records are also committed, so report only one loss.
     if (ghost.acknowledged.indexOf(true, first) >= 0) lack(this.#acknowledged, "acknowledged");
     else if (from < ghost.highWatermark) lack(this.#committed, "committed");
   }

@@ -5,8 +5,8 @@ import { Stream } from "../testing/stream.ts";
 const PLACE = { topic: "orders", partition: 0 } as const;
 
 /**
- * Broker 1 leads and has a batch of producer 9 for each `key=value`, committed below `commit`. Then it follows
- * somebody, and its high watermark goes to `fallen`.
+ * Broker 1 leads with one batch of producer 9 per `key=value`, committed below `commit`. It then
+ * becomes a follower and its high watermark drops to `fallen`.
  */
 function compacted(pairs: readonly string[], commit: number, fallen = commit) {
   const stream = new Stream().committed().lead(1, 0, [1, 2, 3]);
@@ -49,24 +49,24 @@ describe("compaction", () => {
     expect(compacted(["a=1", "b=2", "a=3"], 3).clean(0)).toEqual([]);
   });
 
-  it("must keep the latest value, and what only an uncommitted one follows [LOG-50]", () => {
+  it("must keep the latest value, and a value superseded only by an uncommitted one [LOG-50]", () => {
     expect(compacted(["a=1", "b=2", "a=3"], 3).clean(1)).toEqual(["CompactionKeepsLatest"]);
     expect(compacted(["a=1", "b=2", "a=3"], 2).clean(0)).toEqual(["CompactionKeepsLatest"]);
   });
 
-  it("goes on with what was committed when it began, although the high watermark falls [LOG-50]", () => {
+  it("uses the high watermark from when cleaning started, even if it drops later [LOG-50]", () => {
     expect(compacted(["a=1", "b=2", "a=3"], 3, 1).clean(0)).toEqual([]);
     expect(compacted(["a=1", "b=2", "a=3"], 2, 1).clean(0)).toEqual(["CompactionKeepsLatest"]);
   });
 
-  it("must keep the last batch of a producer, if need be empty [LOG-54]", () => {
+  it("must keep the last batch of a producer, even if empty [LOG-54]", () => {
     const last = ["a=1", "b=2", "b=3"];
     expect(compacted(last, 3).clean(2)).toContain("CompactionKeepsSequences");
     expect(compacted(last, 3).clean(2, false)).not.toContain("CompactionKeepsSequences");
     expect(compacted(last, 3).clean(1)).toEqual([]);
   });
 
-  it("may go on by what was the last one before a cut, once [LOG-54]", () => {
+  it("may use the producer's last batch from before a truncation, once [LOG-54]", () => {
     const { clean, cut } = compacted(["a=1", "b=2", "b=3"], 3);
     cut(2);
     expect(clean(1)).not.toContain("CompactionKeepsSequences");

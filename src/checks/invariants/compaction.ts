@@ -1,11 +1,10 @@
 /**
- * CompactionKeepsLatest, CompactionKeepsSequences and MarkersOutliveRecords: what the cleaner may take
- * away [C-44, LOG-53, LOG-54].
+ * Invariants for what the log cleaner may remove [C-44, LOG-53, LOG-54], checked at each removal.
  *
- * Judged at each removal: a record may go only if the same log has a later one with its key below the high
- * watermark when the cleaning began [LOG-50], or if it was aborted; a marker, when nothing of its
- * transaction is left; the last batch of a producer stays, if need be without records. Left out: how long
- * tombstones stay [LOG-52], and that records without key go.
+ * A record may be removed only if it was aborted, or if a later record with its key was below the
+ * high watermark when cleaning started [LOG-50]. A marker may be removed only after all records of
+ * its transaction. A producer's last batch stays, even if empty. Not checked: tombstone retention
+ * [LOG-52] and the removal of records without a key.
  */
 import type {
   HighWatermarkMoved,
@@ -32,7 +31,7 @@ export const COMPACTION: Invariants = {
     },
     CompactionKeepsSequences: {
       description:
-        "Compaction keeps the last batch of each producer, be it empty: its sequence is not forgotten.",
+        "Compaction keeps the last batch of each producer, even if empty, to preserve its sequence number.",
       source: "[LOG-54], KAFKA-5490",
       promisedWhen: ALWAYS,
       clauses: [],
@@ -47,7 +46,7 @@ export const COMPACTION: Invariants = {
   watch: watchCompaction,
 };
 
-/** The cleaning of a group of segments takes no longer; the next one begins later. */
+/** The longest time that cleaning one group of segments takes. */
 const CLEANING = SECOND;
 
 function watchCompaction(context: CheckContext): void {
@@ -56,7 +55,7 @@ function watchCompaction(context: CheckContext): void {
   const sequences = context.check("CompactionKeepsSequences");
   const markers = context.check("MarkersOutliveRecords");
   const fallen = watchFalls(observers, kafka);
-  /** When a log was cut that has not told of a cleaning since. */
+  /** Time of each log's last truncation, if it has not been cleaned since. */
   const cut = new Map<ReplicaGhost, Micros>();
   observers.on<LogTruncated>("LogTruncated", (o, _node, at) => {
     cut.set(kafka.partition(o.topic, o.partition).replica(o.broker), at);
@@ -67,8 +66,8 @@ function watchCompaction(context: CheckContext): void {
     const replica = partition.replica(o.broker);
     const highWatermark = Math.max(replica.highWatermark, fallen.get(replica) ?? 0);
     const latest = latestBelow(highWatermark, replica);
-    // Kafka asks once for each group of segments which batches are the producers' last: a cut of the active
-    // segment meanwhile makes others the last, and does not stop the cleaner [LOG-54].
+    // Kafka looks up the producers' last batches once per group of segments. Truncating the active
+    // segment in the meantime changes them but does not stop the cleaner [LOG-54].
     const isOvertaken = at - (cut.get(replica) ?? Number.NEGATIVE_INFINITY) < CLEANING;
     cut.delete(replica);
     for (const { batch, positions, whole, aborted = false } of o.removed) {
@@ -92,11 +91,11 @@ function watchCompaction(context: CheckContext): void {
         if (positions.length === 0 || left === undefined) continue;
         const observed =
           `broker ${o.broker} removed the marker at offset ${batch.baseOffset} of ${partition.name}, and ` +
-          `records of its transaction are left at offset ${left.baseOffset}`;
+          `records of its transaction remain at offset ${left.baseOffset}`;
         markers.fail(at, observed, { partition, offset: batch.baseOffset, brokers: [o.broker] });
         continue;
       }
-      // What was aborted has no part in the history of its key.
+      // Aborted records are not part of their key's history.
       if (aborted && !isCommitted(replica, batch)) continue;
       for (const position of positions) {
         const record = batch.records[position];
@@ -120,7 +119,10 @@ function isCommitted({ log }: ReplicaGhost, batch: RecordBatch): boolean {
   return marker !== null && commits(marker);
 }
 
-/** A marker with a higher epoch has made its sequences void: the marker stays instead [LOG-54]. */
+/**
+ * A marker with a higher epoch resets the producer's sequence, and the cleaner keeps the marker
+ * instead [LOG-54].
+ */
 function isFenced({ log }: ReplicaGhost, { producerId, producerEpoch }: RecordBatch): boolean {
   return log.batches.some(
     (one) => one.isControl && one.producerId === producerId && one.producerEpoch > producerEpoch,
@@ -128,8 +130,8 @@ function isFenced({ log }: ReplicaGhost, { producerId, producerEpoch }: RecordBa
 }
 
 /**
- * High watermarks that fell without a cut: a follower takes over what its new leader knows, and a cleaning
- * that has begun goes on.
+ * Tracks high watermarks that dropped without a truncation. A follower adopts its new leader's
+ * lower value while a cleaning in progress continues.
  */
 function watchFalls(observers: Observers, kafka: KafkaGhost): ReadonlyMap<ReplicaGhost, number> {
   const fallen = new Map<ReplicaGhost, number>();
@@ -151,7 +153,7 @@ function watchFalls(observers: Observers, kafka: KafkaGhost): ReadonlyMap<Replic
   return fallen;
 }
 
-/** By key: greatest offset below a high watermark. */
+/** The highest offset of each key below the high watermark. */
 function latestBelow(highWatermark: number, { log }: ReplicaGhost): ReadonlyMap<string, number> {
   const latest = new Map<string, number>();
   for (const { baseOffset, records } of log.batches) {

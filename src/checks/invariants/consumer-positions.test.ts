@@ -4,7 +4,7 @@ import { Stream } from "../testing/stream.ts";
 
 const C1 = { consumer: "c1", ...PLACE } as const;
 
-it("a consumer's truncation needs a leader that lacked what it had read", () => {
+it("a consumer may detect truncation only if a leader lacked what it had read", () => {
   const found = { ...C1, position: 2, offsetEpoch: 0, divergentOffset: 1 };
   const caught = (left: number) => {
     const stream = new Stream().committed("a", "b").powerOff(2).restart(2, left);
@@ -19,7 +19,7 @@ it("a consumer's truncation needs a leader that lacked what it had read", () => 
   expect(caught(1)).not.toContain("TruncationIsReal");
 });
 
-it("after a reset it reads on there, unless its application seeks", () => {
+it("a consumer resumes at the reset offset unless its application seeks", () => {
   const caught = (offset: number, seeks = false) => {
     const stream = new Stream().committed("a", "b", "c");
     stream.state({ kind: "ConsumerReset", ...C1, strategy: "earliest", from: -1, to: 1 });

@@ -1,9 +1,9 @@
 /**
- * TruncationIsReal and ReadsFromReset: a consumer that moves its own position has a reason, and goes on
- * where it said [CON-1, CON-5].
+ * TruncationIsReal and ReadsFromReset: a consumer moves its own position only for a reason, and
+ * resumes at the new position [CON-1, CON-5].
  *
- * The history shows neither: a reader that is moved in vain may read the same records, and one whose
- * position was deleted is excused for what it skips.
+ * The history cannot show either problem. A consumer that moved needlessly may read the same
+ * records, and skips after a deleted position are waived.
  */
 import type {
   AssignmentChanged,
@@ -21,15 +21,15 @@ export const CONSUMER_POSITIONS: Invariants = {
   judges: {
     TruncationIsReal: {
       description:
-        "A consumer finds its position truncated only where a leader lacked what it had read.",
+        "A consumer detects log truncation only if a leader lacked records that it had read.",
       source: "KIP-320, [CON-5]",
-      promisedWhen: "the topic is the one that it had read",
+      promisedWhen: "the topic was not deleted and re-created",
       clauses: ["C-46"],
     },
     ReadsFromReset: {
-      description: "After a reset a consumer reads on from the offset that it was reset to.",
+      description: "After a reset, a consumer resumes at the offset that it was reset to.",
       source: "[CON-1]",
-      promisedWhen: "the log has a record there that may be handed out",
+      promisedWhen: "the log has a readable record at that offset",
       clauses: ["C-43", "C-46"],
     },
   },
@@ -44,7 +44,7 @@ export const CONSUMER_POSITIONS: Invariants = {
 type IsIntact = (partition: PartitionGhost, below: number) => boolean;
 
 function watchIntact({ kafka, observers }: CheckContext): IsIntact {
-  // Consumers know a topic by its name: their positions outlive it [C-28].
+  // Consumers identify a topic by name, so their positions survive its deletion [C-28].
   const deleted = new Set<string>();
   kafka.view.onAssigned(({ topic }) => {
     if (!kafka.view.topics.has(topic)) deleted.add(topic);
@@ -54,7 +54,8 @@ function watchIntact({ kafka, observers }: CheckContext): IsIntact {
   const lacks = (partition: PartitionGhost, from: number) =>
     lacked.set(partition, Math.min(from, lacked.get(partition) ?? from));
   kafka.onLoss((partition, { from }) => void lacks(partition, from));
-  // One that is deposed before it hears of its election loses nothing, and answers consumers all the same.
+  // A leader that was deposed before it learned of its election causes no loss, but still responds
+  // to consumers.
   observers.on<BecameLeader>("BecameLeader", (o) => {
     const partition = kafka.partition(o.topic, o.partition);
     const { log, end } = partition.committed;
@@ -72,12 +73,12 @@ function watchTruncations(context: CheckContext, isIntact: IsIntact): void {
   context.observers.on<TruncationDetected>("TruncationDetected", (o, _node, at) => {
     const partition = context.kafka.partition(o.topic, o.partition);
     check.evaluated++;
-    // An operator may commit any offset for a group, also one beyond the log.
+    // An operator may commit any offset for a group, even one beyond the log end.
     if (o.position > partition.committed.end || !isIntact(partition, o.position)) return;
     const where = o.divergentOffset < 0 ? "" : ` at ${o.divergentOffset}`;
     const observed =
-      `${o.consumer} takes ${partition.name} for truncated${where}, having asked for the end of epoch ` +
-      `${o.offsetEpoch}; every leader has had all that it read, up to ${o.position}`;
+      `${o.consumer} detected truncation of ${partition.name}${where} after requesting the end of epoch ` +
+      `${o.offsetEpoch}, but every leader had all records below its position ${o.position}`;
     check.fail(at, observed, { partition, offset: o.position - 1, excusedAs: "LogMatching" });
   });
 }
@@ -85,7 +86,7 @@ function watchTruncations(context: CheckContext, isIntact: IsIntact): void {
 function watchResets(context: CheckContext, isIntact: IsIntact): void {
   const { observers, kafka } = context;
   const check = context.check("ReadsFromReset");
-  /** By partition and consumer: where it was reset to, until it has read something. */
+  /** The reset offset by partition and consumer, until the next poll returns records. */
   const resets = new Map<PartitionGhost, Map<string, number>>();
   const compacted = new Set<string>();
   const forget = (consumer: string, at: { topic: string; partition: number }) =>
@@ -112,7 +113,7 @@ function watchResets(context: CheckContext, isIntact: IsIntact): void {
     const isPlain = partition.committed.log.batchAt(to)?.isTransactional === false;
     const isThere = isPlain && !compacted.has(o.topic) && isIntact(partition, o.firstOffset);
     if (o.firstOffset > to && !isThere) return;
-    const observed = `${o.consumer} was reset to offset ${to} of ${partition.name}, and read on at ${o.firstOffset}`;
+    const observed = `${o.consumer} was reset to offset ${to} of ${partition.name}, but resumed at ${o.firstOffset}`;
     check.fail(at, observed, { partition, offset: to, excusedAs: "LogMatching" });
   });
 }

@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { Stream } from "../testing/stream.ts";
 
 describe("leaders and ISRs in ZooKeeper", () => {
-  it("are silent over elections from the ISR, offline partitions and expansions [I-1] [I-2]", () => {
+  it("report nothing for elections from the ISR, offline partitions and expansions [I-1] [I-2]", () => {
     const stream = new Stream().committed("a");
     stream.isr(1, 1, [1, 2]).isr(-1, 2, [2]).isr(2, 3, [2]).lead(2, 3, [2]).isr(2, 3, [2, 1]);
     expect(stream.finish().caught).toEqual([]);
@@ -17,7 +17,7 @@ describe("leaders and ISRs in ZooKeeper", () => {
     expect(new Stream().committed("a").lead(2, 0).caught).toEqual(["SingleLeaderPerEpoch"]);
   });
 
-  it("LeaderFromIsr catches a leader from outside of the ISR (KAFKA-1028)", () => {
+  it("LeaderFromIsr catches a leader from outside the ISR (KAFKA-1028)", () => {
     const stream = new Stream().committed("a").isr(1, 1, [1]).isr(2, 2, [2]);
     expect(stream.caught).toEqual(["LeaderFromIsr"]);
   });
@@ -34,7 +34,7 @@ describe("leaders and ISRs in ZooKeeper", () => {
     expect(stream.caught).toEqual(["PartitionStateMonotonic"]);
   });
 
-  it("begin anew with a topic of the same name [C-28]", () => {
+  it("start over for a new topic with the same name [C-28]", () => {
     const stream = new Stream().committed("a").isr(2, 1, [2, 3]);
     for (const broker of [1, 2, 3]) {
       const place = { topic: "orders", partition: 0, broker, deleted: true };
@@ -47,7 +47,7 @@ describe("leaders and ISRs in ZooKeeper", () => {
 });
 
 describe("controllers", () => {
-  it("are silent when each election raises the epoch and writes are its own [I-3] [I-16]", () => {
+  it("report nothing when each election raises the epoch and writes use it [I-3] [I-16]", () => {
     const stream = new Stream().committed().controllerEpochWritten(1, 1);
     stream.controllerEpochWritten(2, 2).elect(1, 2).isr(2, 1, [2, 3], { controllerEpoch: 2 });
     expect(stream.caught).toEqual([]);
@@ -57,7 +57,7 @@ describe("controllers", () => {
     expect(new Stream().elect(1, 1).elect(3, 3).elect(2, 2).caught).toEqual([]);
   });
 
-  it("ControllerEpochMonotonic catches an election that raises nothing (KAFKA-1096)", () => {
+  it("ControllerEpochMonotonic catches an election that does not raise the epoch (KAFKA-1096)", () => {
     expect(new Stream().elect(1, 1).elect(2, 1).caught).toEqual(["ControllerEpochMonotonic"]);
     const stream = new Stream().controllerEpochWritten(1, 1).controllerEpochWritten(1, 2);
     expect(stream.caught).toEqual(["ControllerEpochMonotonic"]);
@@ -89,7 +89,7 @@ describe("BrokerEpochsMonotonic", () => {
     expect(stream.follow(3, 1, 0).caught).toEqual(["BrokerEpochsMonotonic"]);
   });
 
-  it("lets a new process begin where it is told [I-5]", () => {
+  it("lets a restarted broker start at any epoch [I-5]", () => {
     const stream = new Stream().committed().isr(2, 1, [2, 3]).follow(3, 2, 1);
     expect(stream.kill(3).restart(3, 0).follow(3, 1, 0).caught).toEqual([]);
   });

@@ -1,5 +1,5 @@
 /**
- * Who is controller in KRaft, and what it may tell: ControllersLeadTheQuorum, LoneControllerLeads and
+ * Invariants for the active KRaft controller: ControllersLeadTheQuorum, LoneControllerLeads and
  * ControllersAnswerCommitted.
  */
 import type {
@@ -17,20 +17,19 @@ type Of<K extends KafkaObservation["kind"]> = Extract<KafkaObservation, { kind: 
 export const CONTROLLER_TERMS: Invariants = {
   judges: {
     ControllersLeadTheQuorum: {
-      description:
-        "Whoever takes over as controller leads the quorum, and knows all metadata that are committed.",
+      description: "A new active controller is the quorum leader and has all committed metadata.",
       source: "[QCT-10], KAFKA-17333, KAFKA-15345",
       promisedWhen: CONTROLLERS_SYNCED,
       clauses: ["K-1"],
     },
     LoneControllerLeads: {
-      description: "The only controller leads until it stops.",
+      description: "A single controller stays leader until it stops.",
       source: "[KRA-16], KAFKA-16144",
       promisedWhen: ALWAYS,
       clauses: [],
     },
     ControllersAnswerCommitted: {
-      description: "What the controller tells a broker to be done is committed.",
+      description: "The controller reports a change to a broker only after it is committed.",
       source: "[QCT-2]",
       promisedWhen: CONTROLLERS_SYNCED,
       clauses: ["K-1"],
@@ -56,20 +55,23 @@ function watchElected({ observers, kafka, check }: CheckContext): void {
     const last = quorum.committed.at(-1);
     const who = `${controllerName(o.broker)} took over in quorum epoch ${o.controllerEpoch}`;
     if (role !== "leader" || epoch !== o.controllerEpoch) {
-      leads.fail(at, `${who}, and is ${role} in epoch ${epoch}`);
+      leads.fail(at, `${who}, but is ${role} in epoch ${epoch}`);
     } else if (o.metadataEnd < quorum.endOffset && (last?.epoch ?? 0) <= epoch) {
       const end = quorum.endOffset;
-      leads.fail(at, `${who} with metadata up to ${o.metadataEnd}; up to ${end} were committed`);
+      leads.fail(
+        at,
+        `${who} with metadata up to ${o.metadataEnd}, but the committed log ends at ${end}`,
+      );
     }
   });
 }
 
-/** [KRA-16] It has nobody to hear. */
+/** A single controller needs no contact with others to stay leader [KRA-16]. */
 function watchLone({ observers, kafka, check }: CheckContext): void {
   const { quorum } = kafka.view;
   const lone = check("LoneControllerLeads");
   const stopping = new Set<number>();
-  /** The node of the one that leads; -1: nobody does, or it has just started. */
+  /** The leader's node; -1 if there is no leader or it has just started. */
   let leader = -1;
   observers.on("NodeStopping", (_o, node) => void stopping.add(node));
   observers.on<MetadataLoaded>("MetadataLoaded", (_o, node) => {
@@ -83,14 +85,11 @@ function watchLone({ observers, kafka, check }: CheckContext): void {
     if (!led) return;
     lone.evaluated++;
     if (stopping.has(node)) return;
-    lone.fail(
-      at,
-      `${controllerName(controller)}, the only controller, gave up leading epoch ${epoch}`,
-    );
+    lone.fail(at, `${controllerName(controller)}, the only controller, resigned in epoch ${epoch}`);
   });
 }
 
-/** What a broker was told that the controller did is in committed metadata by then [QCT-2]. */
+/** A change must be committed by the time a broker learns of it [QCT-2]. */
 function watchAnswers({ observers, kafka, check }: CheckContext): void {
   const { quorum } = kafka.view;
   const answers = check("ControllersAnswerCommitted");
@@ -105,10 +104,10 @@ function watchAnswers({ observers, kafka, check }: CheckContext): void {
     if (quorum.voters.size === 0) return;
     answers.evaluated++;
     if (registered.has(brokerEpoch)) return;
-    const observed = `broker ${broker} was told of its epoch ${brokerEpoch}, which was not committed`;
+    const observed = `broker ${broker} received broker epoch ${brokerEpoch}, which was not committed`;
     answers.fail(at, observed, { brokers: [broker] });
   });
-  /** As which topic a broker leads a partition: one of the same name may have come since. */
+  /** The topic id under which each broker leads a partition. The name may have been reused since. */
   const led = new Map<string, string>();
   observers.on<BecameLeader>("BecameLeader", (o) => {
     if (quorum.voters.size > 0) led.set(`${o.broker} ${o.topic}-${o.partition}`, o.topicId);
@@ -121,8 +120,8 @@ function watchAnswers({ observers, kafka, check }: CheckContext): void {
     answers.evaluated++;
     if (state.version >= o.partitionEpoch) return;
     const observed =
-      `broker ${o.broker} was told of partition epoch ${o.partitionEpoch} of ${partition.name}; ` +
-      `committed was ${state.version}`;
+      `broker ${o.broker} received partition epoch ${o.partitionEpoch} of ${partition.name}; ` +
+      `the committed epoch was ${state.version}`;
     answers.fail(at, observed, { partition, brokers: [o.broker] });
   });
 }

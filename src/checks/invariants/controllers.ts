@@ -1,9 +1,9 @@
 /**
- * ControllerEpochMonotonic, ControllerFencing and BrokerEpochsMonotonic: fencing of those who command
- * by those who came after them [I-3, I-16, I-5].
+ * ControllerEpochMonotonic, ControllerFencing and BrokerEpochsMonotonic: newer controllers and
+ * epochs fence older ones [I-3, I-16, I-5].
  *
- * A write is taken for a controller's when it creates a `state` znode, raises its leader epoch, or is
- * checked against /controller_epoch; the direct ISR write of old versions does none of these
+ * A write counts as a controller's if it creates a `state` znode, raises the leader epoch, or is
+ * conditional on /controller_epoch. A leader's direct ISR write in old versions does none of these
  * [ISR-10].
  */
 import type {
@@ -28,7 +28,7 @@ export const CONTROLLERS: Invariants = {
       clauses: ["C-25"],
     },
     ControllerFencing: {
-      description: "A controller's write is accepted only while nobody newer has been elected.",
+      description: "A controller's write is accepted only until a newer controller is elected.",
       source: "KAFKA-6082",
       promisedWhen: ALWAYS,
       clauses: ["C-25"],
@@ -44,7 +44,7 @@ function watchControllers(context: CheckContext): void {
   /** As committed in ZooKeeper; null before the first write. */
   let epoch: number | null = null;
   let version = -1;
-  /** Who was elected with which epoch. A winner may learn late that it won, and was deposed since. */
+  /** The broker elected in each epoch. A broker may learn that it won only after it was deposed. */
   const electedBy = new Map<number, number>();
 
   observers.on<Elected>("ControllerElected", (o, _node, at) => {
@@ -53,7 +53,7 @@ function watchControllers(context: CheckContext): void {
     if (other !== undefined) {
       const observed =
         `broker ${o.broker} became controller with epoch ${o.controllerEpoch}, ` +
-        `with which broker ${other} had been elected`;
+        `in which broker ${other} had already been elected`;
       monotonic.fail(at, observed, { brokers: [o.broker, other] });
     }
     electedBy.set(o.controllerEpoch, o.broker);
@@ -117,7 +117,7 @@ export const BROKER_EPOCHS: Invariants = {
   watch: watchBrokerEpochs,
 };
 
-/** [I-5], judged on what a process applies; the ghost forgets the epochs when a process starts. */
+/** Checks the epochs that each incarnation of a broker applies [I-5]. */
 function watchBrokerEpochs(context: CheckContext): void {
   const { kafka, observers } = context;
   const check = context.check("BrokerEpochsMonotonic");

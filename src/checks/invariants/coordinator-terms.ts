@@ -1,6 +1,6 @@
 /**
- * Who coordinates which transactions: a coordinator that was deposed may hear late that its records were
- * replicated, when its successor has long carried out what they say [TXN-32].
+ * Filters out observations from deposed transaction coordinators. One may learn that its records
+ * were replicated long after its successor acted on them [TXN-32].
  */
 import type {
   TransactionChanged,
@@ -9,7 +9,7 @@ import type {
 import type { Micros, Observers } from "../../sim/index.ts";
 import type { PartitionGhost } from "./partition-ghost.ts";
 
-/** What a coordinator read as it took over; one that is late reads what its successor has done. */
+/** Reports loads, except late ones by a deposed coordinator. */
 export function onTransactionsLoaded(
   observers: Observers,
   listen: (o: TransactionsLoaded, at: Micros) => void,
@@ -38,7 +38,7 @@ export function onTransactionChanged(
   });
 }
 
-/** Whether a coordinator has a partition in a transaction that it knows. */
+/** Whether the coordinator's transaction includes the partition. */
 export function isIn(
   transaction: Pick<TransactionChanged, "topics"> | undefined,
   { topic, partition }: PartitionGhost,

@@ -1,6 +1,6 @@
 /**
- * EnoughCopies: what `min.insync.replicas` promises. An acks=all answer leaves only when so many replicas
- * have the record [REP-32]; that no leader lacks it later is for others to judge.
+ * EnoughCopies: an acks=all write is acknowledged only when `min.insync.replicas` replicas have it
+ * [REP-32]. Other invariants check that later leaders keep it.
  */
 import type { ProduceAnswered } from "../../model/kafka/observations.ts";
 import type { CheckContext, Invariants } from "./invariant.ts";
@@ -11,7 +11,7 @@ export const COPIES: Invariants = {
       description:
         "A record acknowledged with acks=all is on min.insync.replicas replicas at that moment.",
       source: "KAFKA-1555, [REP-32]",
-      promisedWhen: "no replica cuts or loses it again before the answer leaves",
+      promisedWhen: "no replica truncates or loses it before the response is sent",
       clauses: ["C-2"],
     },
   },
@@ -27,7 +27,7 @@ function watchCopies(context: CheckContext): void {
     const least = topic ? Math.min(topic.minInsyncReplicas, topic.replicationFactor) : 1;
     if (least <= 1) return;
     const partition = kafka.partition(o.topic, o.partition);
-    // Who was deposed answers for a log that others have cut since.
+    // A deposed leader responds for records that its followers may have truncated since.
     if (partition.deleting || partition.newestLeader?.broker !== o.broker) return;
     const batch = partition.replica(o.broker).log.batchAt(o.lastOffset);
     if (batch === null) return;
@@ -35,14 +35,14 @@ function watchCopies(context: CheckContext): void {
     let copies = 0;
     for (const replica of partition.replicas) {
       if (replica === undefined) continue;
-      // Who begins anew behind what was deleted counts as having it [C-45].
+      // A replica whose log restarted after the deleted record counts as having it [C-45].
       const isBehind = replica.log.start > o.lastOffset;
       if (isBehind || replica.log.has(batch) || replica.hasLost(batch)) copies++;
     }
     if (copies >= least) return;
     const observed =
       `broker ${o.broker} acknowledged offset ${o.lastOffset} of ${partition.name} to acks=all with ` +
-      `${copies} of ${least} copies that min.insync.replicas asks for`;
+      `${copies} of the ${least} copies that min.insync.replicas requires`;
     const record = partition.replica(o.broker).log.valueAt(o.lastOffset);
     check.fail(at, observed, { partition, offset: o.lastOffset, brokers: [o.broker], record });
   });

@@ -1,4 +1,4 @@
-/** DecisionsCarriedOut: whether every partition of a transaction hears of its coordinator's decision. */
+/** DecisionsCarriedOut: every partition of a transaction receives the coordinator's decision. */
 import type { TransactionChanged } from "../../model/kafka/coordinator/transaction/observations.ts";
 import type { BecameLeader, IsrCommitted, LogAppended } from "../../model/kafka/observations.ts";
 import type { RecordBatch } from "../../protocol/records.ts";
@@ -8,16 +8,19 @@ import type { Check, CheckContext, Invariants } from "./invariant.ts";
 import { beginsTopic, type PartitionGhost } from "./partition-ghost.ts";
 import { commits, transactionOf } from "./transactions.ts";
 
-/** What was decided, and which partitions have not heard of it. */
+/** A commit or abort decision, and the partitions that still lack its marker. */
 interface Decision {
   readonly at: Micros;
   readonly transactionalId: string;
   readonly committed: boolean;
   readonly producerEpoch: number;
   readonly unmarked: Set<PartitionGhost>;
-  /** A coordinator read it, and it may be the one before, which has all its markers. */
+  /**
+   * A new coordinator loaded it, and it may be the previous decision, whose markers are all
+   * written.
+   */
   readonly mayBeOver: boolean;
-  /** Its coordinator saw it replicated. Who only reads it may have a log that nobody else has. */
+  /** Its coordinator saw it replicated. A decision that was only loaded may exist in just one log. */
   readonly isFinal: boolean;
 }
 
@@ -25,7 +28,7 @@ export const DECISIONS: Invariants = {
   judges: {
     DecisionsCarriedOut: {
       description:
-        "Every partition of a transaction gets the marker that was decided, before it is complete.",
+        "Every partition of a transaction gets the decided marker before the transaction completes.",
       source: "[TXN-22], [TXN-23]",
       promisedWhen: "the log of __transaction_state keeps the decision",
       clauses: ["C-55", "C-56"],
@@ -34,15 +37,15 @@ export const DECISIONS: Invariants = {
   watch: (context) => void new Decisions(context),
 };
 
-/** The decision is the same on every partition, and on all of them before the transaction is over. */
+/** Checks that all partitions get the same decision, before the transaction completes. */
 class Decisions {
   readonly #context: CheckContext;
   readonly #check: Check;
-  /** The latest by producer id. */
+  /** The latest decision by producer id. */
   readonly #decisions = new Map<number, Decision>();
-  /** Whether the ISR, as the leader has it, suffices for acks=all. */
+  /** Whether the leader's ISR is large enough for acks=all. */
   readonly #takers = new Map<PartitionGhost, boolean>();
-  /** What a deposed leader has carried out: it counts if that one is elected again, and keeps it. */
+  /** Markers written by a deposed leader. They count if it is reelected and keeps them. */
   readonly #outsideTerms = new Map<PartitionGhost, { batch: RecordBatch; decision: Decision }[]>();
 
   constructor(context: CheckContext) {
@@ -55,7 +58,8 @@ class Decisions {
     });
     observers.on<IsrCommitted>("IsrCommitted", (o) => this.#noteIsr(o));
     onTransactionsLoaded(observers, ({ transactions }, at) => {
-      // A decision that its coordinator never saw replicated is one for the next [TXN-32].
+      // The next coordinator may act on a decision that its predecessor never saw replicated
+      // [TXN-32].
       for (const one of transactions) {
         const known = this.#decisions.get(one.producerId);
         const isOver = known?.mayBeOver && !isDecided(one.state);
@@ -120,12 +124,15 @@ class Decisions {
     const [partition] = missing;
     if (partition === undefined) return;
     const observed =
-      `the transaction of ${o.transactionalId} was complete before its marker was on ` +
+      `the transaction of ${o.transactionalId} completed before its marker was on ` +
       missing.map(({ name }) => name).join(", ");
     this.#check.fail(at, observed, { partition, brokers: [o.broker] });
   }
 
-  /** A leader of old metadata can still have its marker replicated, while its followers lag as well. */
+  /**
+   * A leader with stale metadata can still replicate its marker while its followers are equally
+   * stale.
+   */
   #isReplicated(partition: PartitionGhost, of: Decision): boolean {
     return (this.#outsideTerms.get(partition) ?? []).some(({ batch, decision }) => {
       if (decision !== of || commits(batch) !== of.committed) return false;
@@ -139,7 +146,7 @@ class Decisions {
     const partition = this.#context.kafka.partition(topic, index);
     const decision = this.#decisions.get(batch.producerId);
     if (decision === undefined || decision.producerEpoch !== batch.producerEpoch) return;
-    // Who does not know yet that it is deposed carries out what was decided before, and may cut it off again.
+    // A leader that does not know it is deposed may write the marker and truncate it later.
     if (partition.newestLeader?.broker !== broker) {
       const known = this.#outsideTerms.get(partition) ?? [];
       this.#outsideTerms.set(partition, [...known, { batch, decision }]);
@@ -149,26 +156,26 @@ class Decisions {
     const isAwaited = decision.unmarked.delete(partition);
     const committed = commits(batch);
     if (committed === decision.committed) return;
-    // One that comes late may find nothing to end [TXN-24].
+    // A late marker may have no transaction to end [TXN-24].
     if (!isAwaited && transactionOf(partition.replica(broker).log, batch).length === 0) return;
     const [was, came] = committed ? ["abort", "commit"] : ["commit", "abort"];
     const offset = batch.baseOffset;
     const observed =
-      `${decision.transactionalId} had decided to ${was}, and ${partition.name} got the marker to ` +
+      `${decision.transactionalId} had decided to ${was}, but ${partition.name} got a marker to ` +
       `${came} at offset ${offset}`;
     this.#check.fail(at, observed, { partition, offset, brokers: [broker] });
   }
 
   #judgeEnd(at: Micros): void {
     for (const decision of this.#decisions.values()) {
-      // Its markers may be on their way.
+      // Its markers may be in flight.
       if (at - decision.at < this.#context.facts.patience.commit) continue;
-      // A partition that takes nothing, for want of replicas, takes no marker either.
+      // A partition with too few in-sync replicas rejects markers too.
       for (const partition of unmarkedOf(decision)) {
         if (this.#takers.get(partition) !== true) continue;
         const { transactionalId } = decision;
-        const observed = `the transaction of ${transactionalId} is decided, and has no marker on ${partition.name}`;
-        // Whatever has its partition stand still keeps the marker away, too.
+        const observed = `the transaction of ${transactionalId} is decided but has no marker on ${partition.name}`;
+        // Anything that stalls the partition also blocks the marker.
         this.#check.fail(at, observed, { partition, excusedAs: "WritesProceed" });
       }
     }
@@ -179,7 +186,7 @@ function isDecided(state: TransactionChanged["to"]): boolean {
   return state === "PrepareCommit" || state === "PrepareAbort";
 }
 
-/** Deleted topics need no marker, and later ones of their names have nothing to do with it [TXN-22]. */
+/** A deleted topic needs no marker, and neither does a later topic with its name [TXN-22]. */
 function unmarkedOf({ at, unmarked }: Decision): PartitionGhost[] {
   return [...unmarked].filter(({ deleting, assigned, writes }) => {
     const isGone = deleting || assigned === null;

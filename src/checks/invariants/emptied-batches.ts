@@ -1,10 +1,9 @@
 /**
- * Batches of a replica's log of which compaction has left no record [LOG-51].
+ * Tracks the batches of a replica's log that compaction has emptied [LOG-51].
  *
- * The ghost of the log goes on knowing them, but on the disk there is nothing. As long as others follow, that
- * makes no difference. When those are cut off [REP-87], the log ends where the cut was made for as long as
- * the process lives, and after its restart where its last batch ends [LOG-30]: below the cut (known
- * weakness).
+ * The shadow log keeps them although they are gone from disk. This matters only if all later
+ * batches are truncated [REP-87]. The log then ends at the truncation offset until the broker
+ * restarts, and at its last remaining batch afterwards (known weakness) [LOG-30].
  */
 import type { LogCleaned } from "../../model/kafka/observations.ts";
 import type { TracedBatch } from "../../model/protocol/traced.ts";
@@ -21,7 +20,7 @@ export class EmptiedBatches {
     }
   }
 
-  /** Another replica's compaction counts for what is copied from it afterwards. */
+  /** Batches copied from another replica carry the effects of that replica's compaction. */
   appended({ baseOffset, cleaned }: TracedBatch): void {
     if (this.#offsets.size > 0) this.#offsets.delete(baseOffset);
     if (cleaned === null) return;

@@ -1,4 +1,4 @@
-/** What the checks must know of a trial's configuration: types only. */
+/** The parts of a trial's configuration that the checks need. Types only. */
 import type { Micros } from "../../sim/index.ts";
 
 export interface TopicFacts {
@@ -6,7 +6,7 @@ export interface TopicFacts {
   readonly partitions: number;
   readonly replicationFactor: number;
   readonly minInsyncReplicas: number;
-  /** The largest that an operator ever gives it; absent: it stays. */
+  /** The largest value that an operator ever sets; absent if it never changes. */
   readonly strictestMinIsr?: number;
   readonly uncleanLeaderElection: boolean;
   /** `flush.messages`. */
@@ -14,7 +14,7 @@ export interface TopicFacts {
 }
 
 export interface ProducerFacts {
-  /** As client observations name it. */
+  /** The name used in client observations. */
   readonly name: string;
   readonly acks: -1 | 0 | 1;
   readonly idempotent: boolean;
@@ -22,25 +22,28 @@ export interface ProducerFacts {
   readonly maxInFlight: number;
 }
 
-/** How long things take at most that nothing disturbs, as the settings have it; in microseconds. */
+/**
+ * Upper bounds on how long things take without faults, derived from the configuration, in
+ * microseconds.
+ */
 export interface Patience {
   /** `replica.high.watermark.checkpoint.interval.ms`. */
   readonly checkpoint: Micros;
-  /** Until a leader has committed what it appended, whoever of its followers is away. */
+  /** Until a leader commits an append, even if followers are down. */
   readonly commit: Micros;
-  /** Until somebody is elected in the place of a dead leader. */
+  /** Until a dead leader is replaced. */
   readonly election: Micros;
-  /** Until a ZooKeeper server that hears nothing of its leader gives it up. */
+  /** Until a ZooKeeper follower abandons a silent leader. */
   readonly silence: Micros;
-  /** KRaft: until a quorum leader that hears no majority gives up. */
+  /** KRaft: until a quorum leader without contact to a majority resigns. */
   readonly contact: Micros;
   /** KRaft: between two heartbeats of a broker. */
   readonly heartbeat: Micros;
-  /** KRaft: until a broker is fenced that is not heard of. */
+  /** KRaft: until a silent broker is fenced. */
   readonly session: Micros;
   /** Until the first members of a group have their partitions. */
   readonly joining: Micros;
-  /** Delays of messages up to this are taken for usual ones. */
+  /** Message delays up to this value count as normal. */
   readonly delay: Micros;
 }
 
@@ -48,7 +51,7 @@ export interface StreamFacts {
   /** Topics that the stream application reads and writes. */
   readonly from: string;
   readonly to: string;
-  /** Milliseconds of a window; null: each record has a result of its own. */
+  /** Window size in milliseconds; null if each record produces its own result. */
   readonly window: number | null;
   readonly changelog: string | null;
   /** Results and offsets are committed in one transaction. */
@@ -60,13 +63,19 @@ export interface ClusterFacts {
   readonly topics: readonly TopicFacts[];
   readonly producers: readonly ProducerFacts[];
   readonly features: {
-    /** Leaders ask whether a record belongs to an open transaction [TXN-50]; absent: they do. */
+    /**
+     * Whether leaders verify that a write belongs to an open transaction [TXN-50]. Defaults to
+     * true.
+     */
     readonly transactionsVerified?: boolean;
     readonly hwGatedByMinIsr: boolean;
     readonly truncation: "hw" | "epoch";
-    /** `min.insync.replicas` counts up to the number of replicas only; absent: it does. */
+    /** Whether `min.insync.replicas` is capped at the number of replicas. Defaults to true. */
     readonly minIsrCapped?: boolean;
-    /** A reassignment waits for the replicas that it adds; absent: for all that are to stay [QCT-40]. */
+    /**
+     * Whether a reassignment waits only for the added replicas. By default it waits for all target
+     * replicas [QCT-40].
+     */
     readonly reassignmentAwaitsAdded?: boolean;
     /** The cluster runs KRaft, not ZooKeeper. This flag and the following ones are false if absent. */
     readonly kraft?: boolean;
@@ -88,6 +97,9 @@ export interface ClusterFacts {
   readonly brokers: number;
   /** Ids of the ensemble's servers. */
   readonly zookeeperServers: readonly number[];
-  /** What a right wall clock shows at the beginning, in milliseconds since 1970; absent: 0. */
+  /**
+   * The correct wall clock time at the start of the trial, in milliseconds since 1970. Defaults to
+   * 0.
+   */
   readonly startDate?: number;
 }

@@ -1,6 +1,7 @@
 /**
- * SequencesBeginAtZero: a producer that raises its epoch counts from 0 again, in all partitions [PRD-12].
- * Leaders refuse any other beginning, so no log shows it: the producer loses time, or its transaction.
+ * SequencesBeginAtZero: after an epoch bump, a producer restarts its sequences at 0 in all
+ * partitions [PRD-12]. Leaders reject any other start, so the bug never reaches a log. It costs the
+ * producer time or its transaction.
  */
 import type {
   ProducerIdAssigned,
@@ -17,7 +18,7 @@ export const FIRST_SEQUENCES: Invariants = {
       description: "In each of its epochs a producer numbers the records of a partition from 0.",
       source: "KIP-360, KAFKA-12152, [PRD-12]",
       promisedWhen:
-        "nothing was in flight there: such batches get the first numbers, sent again or not",
+        "no batch was in flight to the partition; such batches take the first sequence numbers even if they are not resent",
       clauses: [],
     },
   },
@@ -28,7 +29,7 @@ export const FIRST_SEQUENCES: Invariants = {
 interface Sends {
   /** Values without an outcome. */
   readonly open: (string | null)[];
-  /** There were none when its epoch began, and it has sent nothing since. */
+  /** No value was open when the epoch started, and nothing has been sent since. */
   isFirst: boolean;
 }
 
@@ -63,7 +64,7 @@ function watchFirstSequences({ kafka, observers, check: checkOf }: CheckContext)
     sends.isFirst = false;
     check.evaluated++;
     if (o.sequence === 0) return;
-    const observed = `${o.producer} begins epoch ${o.producerEpoch} on ${partition.name} with sequence ${o.sequence}`;
+    const observed = `${o.producer} starts epoch ${o.producerEpoch} on ${partition.name} with sequence ${o.sequence}`;
     check.fail(at, observed, { partition });
   });
 }

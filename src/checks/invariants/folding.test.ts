@@ -1,4 +1,4 @@
-/** What all replicas have deleted is folded away, and nothing is judged otherwise for it. */
+/** Archiving the batches that all replicas have deleted must not change any check's result. */
 import { describe, expect, it } from "vitest";
 import { PartitionView } from "../../observe/state/partition-view.ts";
 import { newBatch, type RecordBatch, stampBatch } from "../../protocol/records.ts";
@@ -11,7 +11,7 @@ import { markerAfter } from "./transactions.ts";
 
 const COUNT = FOLDED_AT_ONCE * 2;
 
-/** Batches of one to three records by two producers, of an epoch that rises now and then. */
+/** Batches of one to three records from two producers, with an occasional new leader epoch. */
 function batches(count: number): RecordBatch[] {
   const made: RecordBatch[] = [];
   let offset = 0;
@@ -35,7 +35,7 @@ function logOf(content: readonly RecordBatch[]): ReplicaLog {
   return log;
 }
 
-/** Three brokers that have all of it, everything committed, deleted below the batch at `deleted`. */
+/** Three brokers with all batches committed, and deleted below the batch at `deleted`. */
 function partitionOf(content: readonly RecordBatch[], deleted: number): PartitionGhost {
   const partition = new PartitionGhost(new PartitionView("orders", 0));
   const { committed } = partition;
@@ -60,7 +60,7 @@ const content = batches(COUNT);
 const DELETED = FOLDED_AT_ONCE + 10;
 
 describe("BatchArchive", () => {
-  it("gives every batch back as it was", () => {
+  it("rebuilds every batch exactly", () => {
     const archive = new BatchArchive();
     for (const [i, batch] of content.entries())
       archive.add(batch, { copies: i % 4, acknowledged: i % 2 === 0, hash: -i });
@@ -96,7 +96,7 @@ describe("folding", () => {
     expect([log.hash, log.end]).toEqual([whole.hash, whole.end]);
   });
 
-  it("finds the end of a transaction in what is folded [TXN-42]", () => {
+  it("finds a transaction's marker among archived batches [TXN-42]", () => {
     const ended = content.map((batch, i) => ({ ...batch, isControl: i % 8 === 1 }));
     const partition = partitionOf(ended, DELETED);
     foldDeleted(partition);
@@ -107,7 +107,7 @@ describe("folding", () => {
     }
   });
 
-  it("waits for the last replica that has not deleted it, and for one that differs", () => {
+  it("waits until every replica has deleted the batches and agrees on them", () => {
     const late = partitionOf(content, DELETED);
     late.replica(3).view.logStartOffset = 10;
     foldDeleted(late);
@@ -118,7 +118,7 @@ describe("folding", () => {
     expect(other.committed.log.batches.length).toBe(COUNT);
   });
 
-  it("finds where logs part below it, and what stood there [I-9]", () => {
+  it("finds a divergence among archived batches, and the records there [I-9]", () => {
     const partition = partitionOf(content, DELETED);
     foldDeleted(partition);
     const { committed } = partition;
@@ -132,7 +132,7 @@ describe("folding", () => {
     expect(partition.hashOf(part.baseOffset, 3)).toBeUndefined();
   });
 
-  it("is undone for a log that falls back below it", () => {
+  it("is undone for a log that is truncated into the archived range", () => {
     const partition = partitionOf(content, DELETED);
     foldDeleted(partition);
     const { log } = partition.replica(2);
@@ -141,13 +141,13 @@ describe("folding", () => {
     whole.truncate(700);
     expect([log.start, log.end, log.hash]).toEqual([0, whole.end, whole.hash]);
     expect(log.batches).toEqual(whole.batches);
-    // It has to be folded with the others' archive again later.
+    // It must be archived again later, into the shared archive.
     for (const batch of content) if (batch.baseOffset >= log.end) log.append(batch);
     log.fold(partition.committed.log.start, partition.committed.archive as BatchArchive);
     expect([...log.everything()].length).toBe([...log.batches].length + DELETED);
   });
 
-  it("tells of the same losses when a log begins anew, and folds again after it [C-45]", () => {
+  it("reports the same losses when a log starts over, and resumes afterwards [C-45]", () => {
     const folded = partitionOf(content, DELETED);
     const plain = partitionOf(content, DELETED);
     foldDeleted(folded);
@@ -167,7 +167,7 @@ describe("folding", () => {
     expect(folded.committed.archive).toBeNull();
   });
 
-  it("keeps the last batch of each producer, and what truncation undoes above [PID-2]", () => {
+  it("keeps each producer's last batch, and the later ones that a truncation can remove [PID-2]", () => {
     const stack = new SequenceStack();
     for (const batch of content) stack.push(batch);
     const to = (content[DELETED] as RecordBatch).baseOffset;

@@ -1,18 +1,17 @@
 /**
- * Folds away what every replica has deleted: the ghosts of a long trial under load keep columns of it
- * instead of objects in the log of each replica.
+ * Archives ("folds") the batches that every replica has deleted, to save memory in long trials.
  *
- * Only where all logs agree with the committed log, so that one archive stands for all of them; and
- * never in small portions, so that it costs little and short trials know nothing of it. A log that
- * falls back below what was folded gets it back first: nothing is judged otherwise for it.
+ * This happens only where all logs agree with the committed log, so that they can share one
+ * archive, and only in large chunks, so short trials never do it. A log that is truncated into the
+ * archived range is restored first, so no check's result changes.
  */
 import { BatchArchive } from "./batch-archive.ts";
 import type { PartitionGhost } from "./partition-ghost.ts";
 
-/** So many batches are folded at once, at least. */
+/** The minimum number of batches to archive at once. */
 export const FOLDED_AT_ONCE = 1024;
 
-/** Folds what lies below the log starts of all replicas, if it is worth while. */
+/** Archives the batches below all replicas' log starts, if there are enough. */
 export function foldDeleted(partition: PartitionGhost): void {
   const { committed, replicas, deletedBelow } = partition;
   const { log } = committed;
@@ -22,7 +21,7 @@ export function foldDeleted(partition: PartitionGhost): void {
     if (replica === undefined || replica.log.end === 0) continue;
     below = Math.min(below, replica.logStartOffset);
   }
-  // Up to a batch boundary, and not all of the log.
+  // Stop at a batch boundary and keep at least one batch.
   const count = Math.min(log.indexOf(below), log.batches.length - 1);
   if (count < FOLDED_AT_ONCE) return;
   const to = (log.batches[count] as { readonly baseOffset: number }).baseOffset;

@@ -11,16 +11,16 @@ describe("FollowerHighWatermark", () => {
     expect(stream.findings[0]?.offset).toBe(2);
   });
 
-  it("lets a follower believe a deposed leader whose successor lost records [REP-121]", () => {
+  it("lets a follower trust a deposed leader whose successor lost records [REP-121]", () => {
     const stream = new Stream().committed("a").write(1, "b").fetch(2, 1).fetch(3, 1);
     stream.isr(2, 1, [1, 2, 3]).lead(2, 1, [1, 2, 3]).powerOff(2).restart(2, 1);
     expect(stream.commit(1, 2).commit(3, 2, false).caught).not.toContain("FollowerHighWatermark");
-    // Nobody told it this.
+    // No leader sent this high watermark.
     stream.write(1, "c").fetch(3, 1).commit(3, 3, false);
     expect(stream.caught).toContain("FollowerHighWatermark");
   });
 
-  it("lets it believe one step over what the successor kept and what it lost [REP-121]", () => {
+  it("accepts one advance that covers both kept and lost records [REP-121]", () => {
     const stream = new Stream().committed("a").write(1, "b").write(1, "c").fetch(2, 1).fetch(3, 1);
     stream.isr(2, 1, [1, 2, 3]).lead(2, 1, [1, 2, 3]).powerOff(2).restart(2, 2);
     expect(stream.commit(1, 3).commit(3, 3, false).caught).not.toContain("FollowerHighWatermark");
@@ -34,16 +34,16 @@ describe("FollowerHighWatermark", () => {
 });
 
 describe("HighWatermarkRemembered", () => {
-  /** Broker 1 ends so long after its last progress, and begins with this high watermark. */
+  /** Broker 1 is killed `seconds` after its last progress and restarts with `highWatermark`. */
   const begins = (seconds: number, highWatermark: number) =>
     new Stream().committed("a", "b").wait(seconds).kill(1).load(1, 2, [], highWatermark).caught;
 
-  it("catches a broker that forgot what it had written down [REP-100]", () => {
+  it("catches a broker that forgot its checkpoint [REP-100]", () => {
     expect(begins(6, 2)).toEqual([]);
     expect(begins(6, 1)).toEqual(["HighWatermarkRemembered"]);
   });
 
-  it("expects nothing of what was known for less than an interval, or while it stood still", () => {
+  it("ignores a value known for less than one interval, or only during a pause", () => {
     expect(begins(4, 0)).toEqual([]);
     const paused = new Stream().committed("a").wait(1).state({ kind: "NodePaused" }, 11).wait(60);
     expect(paused.kill(1).load(1, 1, [], 0).caught).toEqual([]);
@@ -51,7 +51,7 @@ describe("HighWatermarkRemembered", () => {
 });
 
 describe("EnoughCopies", () => {
-  it("catches an answer to acks=all that the leader alone stands for [REP-32]", () => {
+  it("catches an acks=all acknowledgment of a record that only the leader has [REP-32]", () => {
     const stream = new Stream().committed("a").isr(1, 1, [1]).lead(1, 1, [1]).write(1, "b");
     expect(stream.commit(1, 2).answer(1, 1).caught).toEqual(["EnoughCopies"]);
     const safe = new Stream().committed("a").write(1, "b").fetch(2, 1);

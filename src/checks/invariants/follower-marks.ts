@@ -1,10 +1,10 @@
 /**
- * FollowerHighWatermark and HighWatermarkRemembered: what a replica takes for committed while nobody reads
- * from it, and what it still knows of that after a restart.
+ * FollowerHighWatermark and HighWatermarkRemembered: a follower's high watermark, and what survives
+ * a restart.
  *
- * A follower learns its high watermark from its leader, and may lag behind it [REP-41]; what lies below is
- * committed all the same, and a replica that is elected goes on from there. Checkpoints are written at an
- * interval [REP-100]: what was known that long before the process ended is known to the next one.
+ * A follower's high watermark may lag its leader's [REP-41], but everything below it must be
+ * committed, because the follower starts from it when elected. Checkpoints are periodic [REP-100],
+ * so a value known one interval before a crash must survive it.
  */
 import type {
   HighWatermarkMoved,
@@ -24,7 +24,7 @@ export const FOLLOWER_HIGH_WATERMARK: Invariants = {
   judges: {
     FollowerHighWatermark: {
       description:
-        "Everything below a follower's high watermark is committed, read or not, and stands in its log.",
+        "Everything below a follower's high watermark is committed and present in its log.",
       source: "[REP-41], TLA+ ValidHighWatermark",
       promisedWhen: NO_DATA_LOSS,
       clauses: ["C-1", "C-8", "C-9", "C-16"],
@@ -44,7 +44,7 @@ function watchFollowerHighWatermark(context: CheckContext): void {
     check.evaluated++;
     if (partition.has(o.broker, o.to)) return;
     const { log, leader } = partition.replica(o.broker);
-    // A leader that restarted goes on with the high watermark that it had written down.
+    // A restarted leader continues from its checkpointed high watermark.
     const head = partition.newestLeader;
     const isTold = head !== null && head.broker === leader && head.highWatermark >= o.to;
     if (isTold && head.log.sharedBelow(o.to, log)) return;
@@ -53,8 +53,8 @@ function watchFollowerHighWatermark(context: CheckContext): void {
     if (from >= o.to || exposedEnd(partition, leader, from) >= o.to) return;
     const there =
       from < committed.end
-        ? "another record is committed there"
-        : `nothing is committed from offset ${committed.end} on`;
+        ? "a different record is committed there"
+        : `the committed log ends at offset ${committed.end}`;
     const observed =
       `broker ${o.broker}, which follows broker ${leader}, raised its high watermark of ` +
       `${partition.name} to ${o.to} over offset ${from}; ${there}`;
@@ -69,8 +69,8 @@ function watchFollowerHighWatermark(context: CheckContext): void {
 }
 
 /**
- * Up to where, from an offset on, a deposed leader committed what the newest one lacks. Its followers believe
- * it; whether the records are lost is judged by what becomes of them [REP-121].
+ * The end of the range from `offset` that a deposed leader committed and the newest leader lacks.
+ * Its followers trust it; other checks decide whether the records are lost [REP-121].
  */
 function exposedEnd({ losses }: PartitionGhost, leader: number, offset: number): number {
   let end = offset;
@@ -80,36 +80,35 @@ function exposedEnd({ losses }: PartitionGhost, leader: number, offset: number):
   return end;
 }
 
-/** A value and since when it has been valid. */
+/** A high watermark and the time it was reached. */
 interface Mark {
   readonly at: Micros;
   readonly offset: number;
 }
 
-/** Clocks drift, and a write takes its time. */
+/** Allows for clock drift and write latency. */
 const LATENESS = 100 * MILLISECOND;
 
 export const HIGH_WATERMARK_CHECKPOINTS: Invariants = {
   judges: {
     HighWatermarkRemembered: {
-      description:
-        "A broker that starts knows at least the high watermarks that it had written down.",
+      description: "A restarted broker's high watermarks are at least the checkpointed ones.",
       source: "[REP-100]",
-      promisedWhen: "its disk has taken the writes",
+      promisedWhen: "the checkpoint writes reached its disk",
       clauses: [],
     },
   },
   watch: watchHighWatermarkCheckpoints,
 };
 
-/** When the processes of nodes could write for the last time. */
+/** Tracks the last time at which each node's process could write. */
 class LastWrites {
-  /** By node, until its next process begins to write. */
+  /** By node, until its next incarnation starts to write. */
   readonly #ended = new Map<number, Micros>();
   readonly #pauses = new Map<number, { readonly from: Micros; readonly to: Micros }>();
-  /** By node: when it began to stop; from then on nothing is written at intervals. */
+  /** When each node started a graceful shutdown, which ends periodic checkpoints. */
   readonly #stopping = new Map<number, Micros>();
-  /** Nodes without a process: a power failure takes nothing more from them. */
+  /** Nodes without a running process. A power loss changes nothing more for them. */
   readonly #down = new Set<number>();
 
   constructor(observers: Observers) {
@@ -123,13 +122,13 @@ class LastWrites {
     for (const kind of ["NodeKilled", "NodeExited", "NodePoweredOff"]) {
       observers.on(kind, (_, node, at) => this.#ends(node, at));
     }
-    // A process that ends before it has a log writes nothing down.
+    // A process that ends before it has a log writes no checkpoint.
     for (const kind of ["LogLoaded", "BecameLeader", "BecameFollower"]) {
       observers.on(kind, (_, node) => void this.#down.delete(node));
     }
   }
 
-  /** undefined: it has not ended yet. */
+  /** Returns undefined if the process has not ended yet. */
   of(node: number): Micros | undefined {
     return this.#ended.get(node);
   }
@@ -150,9 +149,9 @@ function watchHighWatermarkCheckpoints(context: CheckContext): void {
   const check = context.check("HighWatermarkRemembered");
   const interval = Math.floor(facts.patience.checkpoint * 1.1) + LATENESS;
   const lastWrites = new LastWrites(observers);
-  /** The high watermarks of a running process, as far back as a checkpoint may be. */
+  /** Recent high watermarks of each running replica, going back one checkpoint interval. */
   const marks = new Map<ReplicaGhost, Mark[]>();
-  // A directory that refuses writes has its last checkpoint for good.
+  // A failed log directory never gets another checkpoint.
   observers.on<DirectoryFailed>("LogDirectoryFailed", ({ broker }) => {
     for (const replica of marks.keys()) if (replica.broker === broker) marks.delete(replica);
   });
@@ -167,7 +166,7 @@ function watchHighWatermarkCheckpoints(context: CheckContext): void {
       known = [];
       marks.set(replica, known);
     }
-    // It fell: whatever was written before, the next checkpoint says this.
+    // If it dropped, the next checkpoint overwrites any higher value.
     while (known.length > 0 && (known[known.length - 1] as Mark).offset >= offset) known.pop();
     known.push({ at, offset });
     if (known.length % 64 !== 0) return;
@@ -188,8 +187,8 @@ function watchHighWatermarkCheckpoints(context: CheckContext): void {
     check.evaluated++;
     if (o.highWatermark >= Math.min(written.offset, o.logEndOffset)) return;
     const observed =
-      `broker ${o.broker} began with high watermark ${o.highWatermark} of ${partition.name}; it had known ` +
-      `${written.offset} since ${time(written.at)}, and writes it down every ` +
+      `broker ${o.broker} restarted with high watermark ${o.highWatermark} of ${partition.name}; it had known ` +
+      `${written.offset} since ${time(written.at)} and checkpoints every ` +
       `${facts.patience.checkpoint / MILLISECOND} ms`;
     check.fail(at, observed, { partition, offset: o.highWatermark, brokers: [o.broker] });
   });

@@ -1,4 +1,7 @@
-/** ReassignmentInSync, JoinsCaughtUp and TruncationByLeader: silent on what is right, and not asleep. */
+/**
+ * ReassignmentInSync, JoinsCaughtUp and TruncationByLeader accept correct behavior and catch
+ * violations.
+ */
 import { describe, expect, it } from "vitest";
 import { PLACE } from "../testing/cluster-stream.ts";
 import { Stream } from "../testing/stream.ts";
@@ -21,16 +24,16 @@ describe("ReassignmentInSync", () => {
       .follow(4, 1, 0)
       .fetch(4, 1);
 
-  it("is silent when the new replica was in the ISR, be it for a moment [CTL-84]", () => {
+  it("reports nothing if the new replica was in the ISR, even briefly [CTL-84]", () => {
     const stream = begun().isr(1, 0, [1, 2, 3, 4]).isr(1, 0, [1, 2, 3]);
     expect(complete(stream, 4, 2, 3).caught).not.toContain("ReassignmentInSync");
   });
 
-  it("catches an end before the new replica is in sync [CTL-83]", () => {
+  it("catches completion before the new replica is in sync [CTL-83]", () => {
     expect(complete(begun(), 4, 2, 3).caught).toContain("ReassignmentInSync");
   });
 
-  it("asks only for the added replica since 4.3, unless there are to be fewer [QCT-40]", () => {
+  it("requires only the added replica since 4.3, unless the replica set shrinks [QCT-40]", () => {
     const features = { reassignmentAwaitsAdded: true };
     const moved = (removing: number[]) => {
       const stream = new Stream({ features }).committed("a").assign(4, 2, 3, 1);
@@ -41,7 +44,7 @@ describe("ReassignmentInSync", () => {
     expect(moved([1, 3])).toContain("ReassignmentInSync");
   });
 
-  it("asks nothing of another order of the same replicas [CTL-80]", () => {
+  it("requires nothing when the same replicas are only reordered [CTL-80]", () => {
     const ordered = (addingReplicas: readonly number[]) => {
       const stream = new Stream().committed("a").isr(1, 0, [1, 3]);
       complete(stream, 1, 3).isr(1, 0, [1, 3]);
@@ -53,12 +56,12 @@ describe("ReassignmentInSync", () => {
     expect(ordered([2])).toContain("ReassignmentInSync");
   });
 
-  it("counts nobody who was in sync only before the last one was complete [CTL-84]", () => {
+  it("ignores a replica that was in sync only before the previous reassignment completed [CTL-84]", () => {
     const stream = complete(begun().isr(1, 0, [1, 2, 3, 4]), 4, 2, 3);
     stream.isr(1, 0, [1, 2, 3]).isr(1, 0, [2, 3, 1]).isr(1, 0, [1, 2, 3]);
     complete(start(stream, [1], [4]), 1, 2, 3);
     expect(stream.caught).not.toContain("ReassignmentInSync");
-    // To the list that there is: nothing begins, and nobody is waited for.
+    // Reassigning to the current list starts nothing and waits for nothing.
     expect(complete(stream, 4, 2, 3).caught).not.toContain("ReassignmentInSync");
     expect(complete(start(stream, [4], [1]), 4, 2, 3).caught).toContain("ReassignmentInSync");
   });
@@ -82,7 +85,7 @@ describe("JoinsCaughtUp", () => {
     return stream.lead(2, 1, [2]).follow(3, 2, 1);
   };
 
-  it("is silent once the follower has what its leader began with [REP-53] [C-33]", () => {
+  it("reports nothing once the follower has reached the leader's epoch start [REP-53] [C-33]", () => {
     expect(proposes(lagging().write(2, "c").fetch(3, 2), 1).caught).not.toContain("JoinsCaughtUp");
   });
 
@@ -95,17 +98,17 @@ describe("JoinsCaughtUp", () => {
     expect(proposes(stream, 1).caught).toContain("JoinsCaughtUp");
   });
 
-  it("judges by what a leader has that lost records and leads on in its epoch [C-1d]", () => {
+  it("uses the current log of a leader that lost records and kept its epoch [C-1d]", () => {
     const stream = lagging().fetch(3, 1).powerOff(2).restart(2, 0).lead(2, 1, [2]);
     expect(proposes(stream, 1).caught).not.toContain("JoinsCaughtUp");
   });
 
-  it("does not judge a follower that lost records since [C-1]", () => {
+  it("skips a follower that has lost records since [C-1]", () => {
     const stream = lagging().fetch(3, 2).powerOff(3).restart(3, 0).follow(3, 2, 1);
     expect(proposes(stream, 1).caught).not.toContain("JoinsCaughtUp");
   });
 
-  it("does not judge one that lost records before its elected leader led [REP-80] [C-1c]", () => {
+  it("skips a follower that lost records between the election and the leader's takeover [REP-80] [C-1c]", () => {
     const story = (failedFirst: boolean) => {
       const stream = new Stream().committed().write(1, "a").write(1, "b").fetch(2, 1).fetch(3, 1);
       const fail = () => stream.powerOff(3).restart(3, 0);
@@ -122,17 +125,17 @@ describe("JoinsCaughtUp", () => {
 describe("TruncationByLeader", () => {
   const deposed = () => new Stream().committed("a").write(1, "b").isr(2, 1, [2, 3]);
 
-  it("is silent on a cut for the leader of the epoch, deposed or not [REP-86]", () => {
+  it("accepts a truncation instructed by the epoch's leader, even a deposed one [REP-86]", () => {
     const stream = deposed().lead(2, 1, [2, 3]).follow(1, 2, 1).isr(3, 2, [2, 3]).follow(2, 3, 2);
     expect(stream.truncate(1, 1).caught).toEqual([]);
   });
 
-  it("catches a cut by what the leader said before its epoch was raised (KAFKA-18991)", () => {
+  it("catches a truncation based on a response from before an epoch bump (KAFKA-18991)", () => {
     const raised = deposed().lead(2, 1, [2, 3]).follow(1, 2, 1).isr(2, 2, [2, 3]).follow(1, 2, 2);
     expect(raised.truncate(1, 1).caught).toEqual(["TruncationByLeader"]);
   });
 
-  it("catches a cut for a broker that does not lead yet (KAFKA-7395)", () => {
+  it("catches a truncation instructed by a broker that is not leader yet (KAFKA-7395)", () => {
     expect(deposed().follow(1, 2, 1).truncate(1, 1).caught).toEqual(["TruncationByLeader"]);
   });
 });

@@ -1,4 +1,4 @@
-/** An ensemble that lost what it had committed [C-1g]: what is judged is what it has since. */
+/** After the ensemble loses committed transactions, the checks use its remaining state [C-1g]. */
 import { describe, expect, it } from "vitest";
 import { makeZxid } from "../../model/zookeeper/txn.ts";
 import { Stream } from "../testing/stream.ts";
@@ -10,18 +10,18 @@ function state(stream: Stream) {
   return stream.invariants.ghost.partition("orders", 0).state;
 }
 
-/** Checks that found something after `since` findings. */
+/** Names of the checks that reported something after the first `since` findings. */
 function caughtSince(stream: Stream, since: number): string[] {
   return [...new Set(stream.findings.slice(since).map(({ check }) => check))].sort();
 }
 
-/** Of these, those of Kafka. */
+/** The same, without the Zab checks. */
 function brokenSince(stream: Stream, since: number): string[] {
   return caughtSince(stream, since).filter((check) => !check.startsWith("Zab"));
 }
 
-describe("what ZooKeeper has forgotten", () => {
-  it("is no partition state any more, and the next write follows the one before", () => {
+describe("a transaction that ZooKeeper lost", () => {
+  it("no longer counts as partition state, and the next write follows the previous one", () => {
     const stream = new Stream().committed("a").isr(2, 1, [2, 3]).isr(2, 2, [2]);
     expect(state(stream)).toMatchObject({ leader: 2, leaderEpoch: 2, version: 2 });
     stream.zooKeeperForgets(2, FIRST_STATE);
@@ -33,13 +33,13 @@ describe("what ZooKeeper has forgotten", () => {
     expect(brokenSince(stream, reported)).toEqual(["SingleLeaderPerEpoch"]);
   });
 
-  it("is no state at all if that was created since", () => {
+  it("leaves no state if it created the state", () => {
     const stream = new Stream().committed("a").zooKeeperForgets(2, 3);
     expect(state(stream)).toBe(null);
     expect(stream.invariants.ghost.partition("orders", 0).assigned).toBe(null);
   });
 
-  it("is no member less in the ISR: what it lacks is committed without it [I-7]", () => {
+  it("no longer shrinks the ISR, so commits without that member are caught [I-7]", () => {
     const story = (forgets: boolean) => {
       const stream = new Stream().committed("a").isr(1, 0, [1, 2]);
       if (forgets) stream.zooKeeperForgets(2, FIRST_STATE);
@@ -50,14 +50,14 @@ describe("what ZooKeeper has forgotten", () => {
     expect(story(true)).toEqual(["HighWatermarkBelowIsr"]);
   });
 
-  it("is no reassignment: the old replicas are in the ISR by right [I-1]", () => {
+  it("no longer reassigns, so the old replicas may be in the ISR [I-1]", () => {
     const stream = new Stream().committed("a").assign(4, 5, 6).zooKeeperForgets(2, FIRST_STATE);
     const reported = stream.findings.length;
     stream.isr(1, 1, [1, 2]);
     expect(brokenSince(stream, reported)).toEqual([]);
   });
 
-  it("is no controller: the next one has the same epoch again [I-16]", () => {
+  it("no longer elects a controller, so the next one may reuse the epoch [I-16]", () => {
     const stream = new Stream().committed("a").controllerEpochWritten(1, 1);
     stream.controllerEpochWritten(2, 2).controllerEpochWritten(3, 3);
     stream.zooKeeperForgets(2, FIRST_STATE + 1).controllerEpochWritten(2, 2);
@@ -66,7 +66,7 @@ describe("what ZooKeeper has forgotten", () => {
     expect(stream.caught).not.toContain("ControllerFencing");
   });
 
-  it("is no end of a session, whose znodes are there again [SES-3]", () => {
+  it("no longer ends a session, so its znodes may reappear [SES-3]", () => {
     const stream = new Stream().committed("a").expire(1).zooKeeperForgets(2, FIRST_STATE);
     expect(stream.expire(1).register(1).caught).not.toContain("EphemeralLifetime");
     const kept = new Stream().committed("a").expire(1).zooKeeperForgets(2, FIRST_STATE);
@@ -76,7 +76,7 @@ describe("what ZooKeeper has forgotten", () => {
 });
 
 describe("the loss itself", () => {
-  it("is told each time [I-15]", () => {
+  it("is reported each time [I-15]", () => {
     const stream = new Stream().committed("a").zooKeeperForgets(2, 4).register(1).register(2);
     const reported = stream.findings.length;
     stream.zooKeeperForgets(1, 5).register(3);
@@ -84,7 +84,7 @@ describe("the loss itself", () => {
     expect(caughtSince(stream, reported)).toEqual(lost);
   });
 
-  it("is not undone by a server that has not heard of it", () => {
+  it("is not undone by a server that is unaware of it", () => {
     const stream = new Stream().committed("a").isr(2, 1, [2, 3]).zooKeeperForgets(2, 5);
     const data = JSON.stringify({ leader: 3, leader_epoch: 5, controller_epoch: 1, isr: [3] });
     const path = "/brokers/topics/orders/partitions/0/state";
@@ -94,7 +94,7 @@ describe("the loss itself", () => {
     expect(state(stream)).toMatchObject({ leader: 1, version: 0 });
   });
 
-  it("needs that no quorum has it: a leader whom nobody follows takes nothing away", () => {
+  it("is not caused by a leader without followers", () => {
     const stream = new Stream().committed("a").isr(2, 1, [2, 3]);
     const alone = { server: 3, epoch: 2, lastZxid: 0, prefixHash: 0 };
     stream.state({ kind: "ZkLeaderServing", ...alone });

@@ -1,11 +1,14 @@
-/** Leaders of a deleted topic, when there is another one of that name [C-28]. */
+/** Leaders of a deleted topic whose name has been reused [C-28]. */
 import { expect, it } from "vitest";
 import { Stream } from "../testing/stream.ts";
 
 const DELETION = { kind: "TopicDeletionStarted", broker: 3, topic: "orders" } as const;
 const PATH = "/brokers/topics/orders";
 
-/** After the deletion broker 2 is told to lead the old topic in epoch 3; broker 1 leads the new one. */
+/**
+ * After the deletion, broker 2 becomes leader of the old topic in epoch 3. Broker 1 leads the new
+ * one.
+ */
 function story(late: "amid" | "before" | "after" | "never"): Stream {
   const stream = new Stream().committed("a");
   stream.state(DELETION);
@@ -14,7 +17,7 @@ function story(late: "amid" | "before" | "after" | "never"): Stream {
     stream.state({ kind: "ReplicaStopped", broker, ...place, deleted: true }).load(broker, 0);
   }
   stream.txn({ type: "delete", path: `${PATH}/partitions/0/state` });
-  // The partition is gone, the topic is not yet.
+  // The partition is deleted, but the topic is not yet.
   if (late === "amid") stream.lead(2, 3);
   stream.txn({ type: "delete", path: PATH });
   if (late === "before") stream.lead(2, 3);
@@ -28,20 +31,20 @@ function story(late: "amid" | "before" | "after" | "never"): Stream {
   return stream.write(1, "x").fetch(3, 1).commit(1, 1).answer(1, 0);
 }
 
-it("depose nobody, whatever their epoch, and lose nothing", () => {
+it("depose no leader and cause no loss, whatever their epoch", () => {
   for (const late of ["amid", "before", "after", "never"] as const) {
     const stream = story(late);
     const partition = stream.invariants.ghost.partition("orders", 0);
     expect([late, partition.losses, partition.committed.end]).toEqual([late, [], 1]);
     expect(partition.replica(2).stray).toBe(late !== "never");
     expect(stream.caught).toEqual([]);
-    // Who leads the new topic without its records has lost them.
+    // A leader of the new topic that lacks its records has lost them.
     stream.kill(1).isr(2, 1, [2, 3]).lead(2, 1, [2, 3]);
     expect(partition.losses).toHaveLength(1);
   }
 });
 
-it("are forgotten, too, if another controller had to begin their deletion again", () => {
+it("are also ignored if another controller had to restart the deletion", () => {
   const stream = new Stream().committed("a").state(DELETION).delete(1).delete(2).delete(3);
   stream.txn({ type: "delete", path: `${PATH}/partitions/0/state` });
   // The controller fails before it has deleted the topic's own znode.

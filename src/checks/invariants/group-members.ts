@@ -1,5 +1,6 @@
 /**
- * OneOwnerPerPartition and OneCoordinatorPerEpoch: who reads what in a group, and who says so [I-13].
+ * OneOwnerPerPartition, FencedByReplacement and OneCoordinatorPerEpoch: partition ownership and
+ * coordination in consumer groups [I-13].
  */
 import type { AssignmentChanged, InstanceFenced } from "../../model/clients/observations.ts";
 import type {
@@ -17,16 +18,16 @@ import { ALWAYS } from "./premises.ts";
 
 const OFFSETS_TOPIC: typeof OffsetsTopic = "__consumer_offsets";
 
-/** What a consumer holds, each partition with the generation in which it got it. */
+/** A consumer's partitions, each with the generation in which it was assigned. */
 type Held = Map<string, number>;
 
 export const GROUP_OWNERS: Invariants = {
   judges: {
     OneOwnerPerPartition: {
       description:
-        "In a generation of a group each partition has one owner, and begins when the last one gave it up.",
+        "In each generation a partition has one owner, which starts only after the previous owner released it.",
       source: "C-48, KAFKA-14639",
-      promisedWhen: "always; a member that was expelled may go on for a while",
+      promisedWhen: "always; an expelled member may keep reading for a while",
       clauses: ["C-48"],
     },
   },
@@ -36,9 +37,12 @@ export const GROUP_OWNERS: Invariants = {
 function watchGroupOwners(context: CheckContext): void {
   const { observers, kafka } = context;
   const check = context.check("OneOwnerPerPartition");
-  /** By client id: what it holds, and its machine. */
+  /** Each client's partitions and node, by client id. */
   const holders = new Map<string, { readonly node: number; readonly group: string; held: Held }>();
-  /** Clients that joined the last generation of each group; static ones stay without joining [GRP-37]. */
+  /**
+   * The clients that joined each group's last generation. Static members remain without rejoining
+   * [GRP-37].
+   */
   const joined = new Map<string, { generation: number; clients: ReadonlySet<string> }>();
 
   observers.on<GenerationBegan>("GenerationBegan", ({ group, generation, members }) => {
@@ -58,7 +62,7 @@ function watchGroupOwners(context: CheckContext): void {
           const other = owners.get(name);
           owners.set(name, clientId);
           if (other === undefined) continue;
-          const observed = `${group}: generation ${generation} gives ${name} to ${other} and to ${clientId}`;
+          const observed = `${group}: generation ${generation} assigns ${name} to both ${other} and ${clientId}`;
           check.fail(at, observed, {
             partition: kafka.partition(topic, partition),
             brokers: [broker],
@@ -92,12 +96,12 @@ function watchGroupOwners(context: CheckContext): void {
         const since = held.get(name);
         if (other === consumer || its !== group || since === undefined) continue;
         const last = joined.get(group);
-        // Who was expelled does not know it, and reads on for a while [C-48].
+        // An expelled member keeps reading until it finds out [C-48].
         const present = last?.generation === generation && last.clients.has(other);
         if (!present || since > generation) continue;
         const observed =
-          `${group}: ${consumer} began to read ${name} in generation ${generation}, ` +
-          `of which ${other} is a member that had not given it up`;
+          `${group}: ${consumer} started reading ${name} in generation ${generation}, ` +
+          `but member ${other} had not released it`;
         check.fail(at, observed, { partition: kafka.partition(topic, partition) });
       }
     }
@@ -107,7 +111,7 @@ function watchGroupOwners(context: CheckContext): void {
 export const FENCED_INSTANCES: Invariants = {
   judges: {
     FencedByReplacement: {
-      description: "A static member is shut out only when another one has taken its place.",
+      description: "A static member is fenced only after another instance has replaced it.",
       source: "KIP-345, [GRP-33]",
       promisedWhen: "the log of __consumer_offsets keeps what was committed",
       clauses: ["C-51", "C-52"],
@@ -118,9 +122,9 @@ export const FENCED_INSTANCES: Invariants = {
 
 function watchFencedInstances({ observers, kafka, check: checkOf }: CheckContext): void {
   const check = checkOf("FencedByReplacement");
-  /** Member ids in whose place others came. */
+  /** Ids of members that were replaced. */
   const replaced = new Set<string>();
-  /** By group: its partition of offsets. */
+  /** Each group's partition of `__consumer_offsets`. */
   const homes = new Map<string, number>();
   observers.on<GenerationBegan>("GenerationBegan", ({ group, home }) => homes.set(group, home));
   observers.on<MemberRemoved>("MemberRemoved", ({ member, reason }) => {
@@ -130,14 +134,14 @@ function watchFencedInstances({ observers, kafka, check: checkOf }: CheckContext
     check.evaluated++;
     if (o.memberId === "" || replaced.has(o.memberId)) return;
     const observed =
-      `${o.consumer} hears FENCED_INSTANCE_ID from the coordinator of ${o.group}, and nobody else has ` +
-      `come as ${o.groupInstanceId}`;
+      `${o.consumer} got FENCED_INSTANCE_ID from the coordinator of ${o.group}, but no other member has ` +
+      `joined as ${o.groupInstanceId}`;
     const partition = kafka.partition(OFFSETS_TOPIC, homes.get(o.group) ?? 0);
     check.fail(at, observed, { partition });
   });
 }
 
-/** To give up a partition of offsets waits for other work of the same thread [GRP-61, GRP-63]. */
+/** Unloading a partition waits for other work on the same thread [GRP-61, GRP-63]. */
 const PATIENCE: Micros = 3 * SECOND;
 
 type Acting = GenerationBegan | MemberRemoved;
@@ -146,7 +150,7 @@ export const COORDINATORS: Invariants = {
   judges: {
     OneCoordinatorPerEpoch: {
       description:
-        "The groups of a partition of offsets have one coordinator per leader epoch; others stop.",
+        "A partition of __consumer_offsets has one coordinator per leader epoch, and former coordinators stop.",
       source: "[GRP-61], KAFKA-9235",
       promisedWhen: ALWAYS,
       clauses: ["C-51"],
@@ -158,9 +162,9 @@ export const COORDINATORS: Invariants = {
 function watchCoordinators(context: CheckContext): void {
   const { observers, kafka } = context;
   const check = context.check("OneCoordinatorPerEpoch");
-  /** Who loaded a partition of offsets, by partition and leader epoch. */
+  /** The broker that loaded each offsets partition, by partition and leader epoch. */
   const loaded = new Map<string, number>();
-  /** Since when a broker follows a partition of offsets, by partition and broker; as long as it does. */
+  /** When each broker became a follower of an offsets partition, by partition and broker. */
   const following = new Map<string, { readonly node: number; since: Micros }>();
 
   observers.on<CoordinatorLoaded>("CoordinatorLoaded", (o, _node, at) => {
@@ -178,7 +182,7 @@ function watchCoordinators(context: CheckContext): void {
     const place = `${partition}/${broker}`;
     if (!following.has(place)) following.set(place, { node, since: at });
   });
-  // Who stood still had no time to give anything up.
+  // A paused broker had no chance to unload.
   observers.on("NodeResumed", (_: Observation, node, at) => {
     for (const place of following.values()) if (place.node === node) place.since = at;
   });
@@ -191,7 +195,7 @@ function watchCoordinators(context: CheckContext): void {
     const since = following.get(`${o.home}/${o.broker}`)?.since;
     if (since === undefined || at - since < PATIENCE) return;
     const partition = kafka.partition(OFFSETS_TOPIC, o.home);
-    const observed = `b${o.broker} moves members of ${o.group}, although it has long lost ${partition.name}`;
+    const observed = `b${o.broker} changes the members of ${o.group} long after it stopped leading ${partition.name}`;
     check.fail(at, observed, { partition, brokers: [o.broker] });
   };
   observers.on<GenerationBegan>("GenerationBegan", acts);

@@ -32,7 +32,7 @@ function isCaught(first: number, second: number): boolean {
   return stream.caught.includes("CommittedOffsetsKept");
 }
 
-it("an older commit may be served only where it says the same as the newest", () => {
+it("an older commit may be served only if its offset equals the newest", () => {
   expect(isCaught(5, 7)).toBe(true);
   expect(isCaught(7, 7)).toBe(false);
 });

@@ -1,8 +1,9 @@
 /**
- * CommittedOffsetsKept, CommitsFenced and CommitsFollowReading: what a group has committed is what it gets.
+ * CommittedOffsetsKept, CommitsFenced and CommitsFollowReading: a group gets back the offsets that
+ * it committed.
  *
- * The coordinator is held to its log: whether the log itself was kept is for the invariants of replication
- * to say, which judge `__consumer_offsets` like every topic.
+ * These compare the coordinator with its own log. The replication invariants check the log itself,
+ * as for any topic.
  */
 
 import type {
@@ -29,10 +30,10 @@ import { ALWAYS } from "./premises.ts";
 
 const OFFSETS_TOPIC: typeof OffsetsTopic = "__consumer_offsets";
 
-/** The newest commit that was acknowledged, of one partition and group. */
+/** The newest acknowledged commit of a group for one partition. */
 interface Acknowledged {
   readonly offset: number;
-  /** Where it lies in `__consumer_offsets`. */
+  /** Its offset in `__consumer_offsets`. */
   readonly appendedAt: number;
   readonly batch: RecordBatch;
 }
@@ -46,11 +47,11 @@ export const COMMITTED_OFFSETS: Invariants = {
         "An acknowledged offset commit is replicated, and the group gets it until there is a newer one.",
       source: "C-13, C-51, KAFKA-13636",
       promisedWhen:
-        "the log of __consumer_offsets keeps the record; the broker knows that it leads",
+        "the log of __consumer_offsets keeps the record, and the broker knows that it is the leader",
       clauses: ["C-13", "C-51"],
     },
     CommitsFenced: {
-      description: "A member's commit is taken only in the generation that it belongs to.",
+      description: "A member's commit is accepted only in the member's own generation.",
       source: "C-48, [GRP-50]",
       promisedWhen: ALWAYS,
       clauses: ["C-48"],
@@ -64,14 +65,17 @@ class CommittedOffsets {
   readonly #kept: Check;
   readonly #fenced: Check;
   readonly #newest = new Map<string, Acknowledged>();
-  /** The log's end when offsets were removed: a commit that was under way goes with the others [GRP-55]. */
+  /** The log end when offsets were removed. A commit in flight is removed with them [GRP-55]. */
   readonly #removals = new Map<
     string,
     { readonly end: number; readonly coordinatorEpoch: number }
   >();
-  /** Leader epoch of the last coordinator, by partition of offsets: older ones may answer yet [GRP-62]. */
+  /**
+   * Leader epoch of each offsets partition's latest coordinator. Older coordinators may still
+   * respond [GRP-62].
+   */
   readonly #epochs = new Map<number, number>();
-  /** Partitions that members read now, by group. */
+  /** The currently assigned partitions, by group. */
   readonly #read = new Map<string, ReadonlySet<string>>();
 
   constructor({ observers, kafka, check }: CheckContext) {
@@ -98,7 +102,7 @@ class CommittedOffsets {
     const what = `${group}: the commit of ${o.topic}-${o.partition} at ${o.offset} by ${o.client}`;
     this.#fenced.evaluated++;
     if (memberGeneration >= 0 && memberGeneration !== admittedIn) {
-      const observed = `${what} was taken in generation ${admittedIn}, and is of ${memberGeneration}`;
+      const observed = `${what} from generation ${memberGeneration} was accepted in generation ${admittedIn}`;
       this.#fenced.fail(at, observed, { brokers: [broker] });
     }
     this.#kept.evaluated++;
@@ -126,12 +130,12 @@ class CommittedOffsets {
       return;
     }
     this.#kept.evaluated++;
-    // Of two equal commits that are under way together, Kafka 3.9 keeps the first [GRP-51].
+    // Of two equal commits in flight, Kafka 3.9 keeps the first [GRP-51].
     if (o.appendedAt >= expected.appendedAt || o.offset === expected.offset) return;
     const got = o.offset < 0 ? "no offset" : `offset ${o.offset}`;
     const observed =
       `${o.group}: ${o.client} got ${got} for ${o.topic}-${o.partition}, ` +
-      `where ${expected.offset} had been committed`;
+      `although ${expected.offset} had been committed`;
     this.#kept.fail(at, observed, { partition, offset: expected.appendedAt, brokers: [o.broker] });
   }
 
@@ -143,7 +147,7 @@ class CommittedOffsets {
     if (o.reason !== "expired") return;
     this.#kept.evaluated++;
     if (!this.#read.get(o.group)?.has(`${o.topic}-${o.partition}`)) return;
-    const observed = `${o.group}: the offset of ${o.topic}-${o.partition} expired while a member read it`;
+    const observed = `${o.group}: the offset of ${o.topic}-${o.partition} expired while a member was reading it`;
     const partition = this.#kafka.partition(o.topic, o.partition);
     this.#kept.fail(at, observed, { partition, brokers: [o.broker] });
   }
@@ -157,7 +161,7 @@ export const COMMITS_FOLLOW_READING: Invariants = {
   judges: {
     CommitsFollowReading: {
       description:
-        "A consumer commits by itself only what it handed out, and begins where its group had committed.",
+        "A consumer auto-commits only records that it has returned, and starts at its group's committed offset.",
       source: "C-49, KAFKA-2942",
       promisedWhen: "no loss or retention resets the position",
       clauses: ["C-49"],
@@ -166,11 +170,11 @@ export const COMMITS_FOLLOW_READING: Invariants = {
   watch: watchCommitsFollowReading,
 };
 
-/** A consumer commits what it has handed out, and goes on from there. */
+/** Checks that a consumer never returns records below an offset that it committed or started at. */
 function watchCommitsFollowReading(context: CheckContext): void {
   const { observers, kafka } = context;
   const check = context.check("CommitsFollowReading");
-  /** What a consumer began at or committed since it got the partition, by consumer and partition. */
+  /** The offset that a consumer started at or last committed, by consumer and partition. */
   const committed = new Map<string, Map<string, number>>();
   const forget = (o: { consumer: string; topic: string; partition: number }) =>
     committed.get(o.consumer)?.delete(`${o.topic}-${o.partition}`);
@@ -178,10 +182,13 @@ function watchCommitsFollowReading(context: CheckContext): void {
   observers.on<AssignmentChanged>("AssignmentChanged", ({ consumer, partitions }) => {
     for (const { topic, partition } of partitions) forget({ consumer, topic, partition });
   });
-  /** Where a consumer is that was sent back: a commit of before, which lies ahead, may be answered yet. */
+  /**
+   * Positions of consumers that were moved back. An earlier commit of a higher offset may still
+   * complete.
+   */
   const sentBack = new Map<string, number>();
   observers.on<ConsumerReset>("ConsumerReset", (o) => {
-    // Without a position the reset policy counts only where nothing is committed.
+    // Without a position, the reset policy applies only if nothing is committed.
     if (o.from < 0) return;
     forget(o);
     sentBack.set(`${o.consumer} ${o.topic}-${o.partition}`, o.to);
@@ -202,7 +209,7 @@ function watchCommitsFollowReading(context: CheckContext): void {
     reached(client, topic, partition, offset);
   });
   observers.on<OffsetsCommitted>("OffsetsCommitted", ({ consumer, by, offsets, error }) => {
-    // What an application commits by hand is its own affair.
+    // An application may commit any offset manually.
     if (error !== null || by !== "automatic") return;
     for (const { topic, partition, offset } of offsets) {
       const back = sentBack.get(`${consumer} ${topic}-${partition}`) ?? offset;
@@ -219,7 +226,7 @@ function watchCommitsFollowReading(context: CheckContext): void {
     check.evaluated++;
     if (o.firstOffset >= before) return;
     const partition = kafka.partition(o.topic, o.partition);
-    const observed = `${o.consumer} handed out offset ${o.firstOffset} of ${partition.name}; committed was ${before}`;
+    const observed = `${o.consumer} returned offset ${o.firstOffset} of ${partition.name}, below the committed offset ${before}`;
     check.fail(at, observed, { partition, offset: o.firstOffset });
   });
 }

@@ -1,6 +1,6 @@
 /**
- * GroupSteps: what the log of `__consumer_offsets` says of a group, step by step. Generations fence former
- * members, so a coordinator that takes over goes on from the last one that was stored [GRP-60].
+ * GroupSteps: the generations stored in `__consumer_offsets` only increase. Generations fence
+ * former members, so a new coordinator must continue from the last stored one [GRP-60].
  */
 import type { GenerationBegan, GroupAssigned } from "../../model/kafka/coordinator/observations.ts";
 import type { OFFSETS_TOPIC as OffsetsTopic } from "../../model/protocol/internal-topics.ts";
@@ -25,12 +25,13 @@ function watchGroupSteps({ observers, kafka, check: checkOf }: CheckContext): vo
   const check = checkOf("GroupSteps");
   const stored = new Map<string, GroupAssigned>();
   observers.on<GenerationBegan>("GenerationBegan", ({ group, members }) => {
-    // An empty group may expire or be deleted, and the next one of its name counts from the start.
+    // An empty group may expire or be deleted, and a new group with its name starts at generation
+    // 0.
     if (members.length === 0) stored.delete(group);
   });
   observers.on<GroupAssigned>("GroupAssigned", (o, _node, at) => {
     const last = stored.get(o.group);
-    // A deposed coordinator may hear late that its record was committed.
+    // A deposed coordinator may learn late that its record was committed.
     if (last !== undefined && o.coordinatorEpoch < last.coordinatorEpoch) return;
     stored.set(o.group, o);
     check.evaluated++;

@@ -1,6 +1,7 @@
 /**
- * NoHangingTransactions: at the end no log has records of a transaction that its coordinator takes for
- * ended, or never had there. Readers of committed records would wait behind them for ever [TXN-52].
+ * NoHangingTransactions: at the end of a trial, no log has an open transaction that its coordinator
+ * considers finished or never registered there. It would block read_committed consumers forever
+ * [TXN-52].
  */
 import type { TransactionChanged } from "../../model/kafka/coordinator/transaction/observations.ts";
 import type { LogAppended } from "../../model/kafka/observations.ts";
@@ -15,9 +16,10 @@ export const HANGING_TRANSACTIONS: Invariants = {
   judges: {
     NoHangingTransactions: {
       description:
-        "No transaction stays open on a partition when its coordinator takes it for ended, or never had it there.",
+        "No transaction stays open on a partition after its coordinator finished it, or without the coordinator knowing of it.",
       source: "KIP-890, [TXN-52]",
-      promisedWhen: "partitions are verified with the coordinator, since 3.6; no marker is lost",
+      promisedWhen:
+        "partitions are verified with the coordinator (since 3.6) and no marker is lost",
       clauses: ["C-57", "C-58"],
     },
   },
@@ -26,7 +28,7 @@ export const HANGING_TRANSACTIONS: Invariants = {
 
 function watchHangingTransactions({ observers, kafka, check, onFinish }: CheckContext): void {
   const hanging = check("NoHangingTransactions");
-  /** As their coordinators have them, by producer id. */
+  /** The coordinators' view, by producer id. */
   const transactions = new Map<number, Known>();
   const written = new Set<PartitionGhost>();
 
@@ -51,8 +53,8 @@ function watchHangingTransactions({ observers, kafka, check, onFinish }: CheckCo
         const known = transactions.get(producerId);
         if (isIn(known, partition)) continue;
         const observed =
-          `the transaction of producer ${producerId} that began at offset ${offset} of ${partition.name} ` +
-          `is open there for ever: for its coordinator it is ${known?.state ?? "unknown"}`;
+          `the transaction of producer ${producerId} that started at offset ${offset} of ${partition.name} ` +
+          `is hanging: its coordinator has it as ${known?.state ?? "unknown"}`;
         const record = batch.records[0]?.value ?? null;
         hanging.fail(at, observed, { partition, offset, record });
       }
@@ -60,7 +62,7 @@ function watchHangingTransactions({ observers, kafka, check, onFinish }: CheckCo
   });
 }
 
-/** The first batch of each transaction without a marker, in the log of who leads. */
+/** The first batch of each open transaction in the leader's log. */
 export function openBatches({ newestLeader }: PartitionGhost): Iterable<RecordBatch> {
   const open = new Map<number, RecordBatch>();
   for (const batch of newestLeader?.log.batches ?? []) {

@@ -1,9 +1,9 @@
 /**
- * MonotonicHighWatermark, HighWatermarkInLog and ReadBelowHighWatermark: what one replica may do with
- * its own high watermark.
+ * MonotonicHighWatermark, HighWatermarkInLog and ReadBelowHighWatermark: rules for a replica's own
+ * high watermark.
  *
- * A leader never lowers it within an epoch [I-6, C-21]; everywhere it lies between log start and log
- * end [I-4]; consumers get nothing from it on [I-11, C-7]. A follower's may go down [REP-82].
+ * A leader never lowers it within an epoch [I-6, C-21], although a follower may [REP-82]. It lies
+ * between the log start and the log end [I-4]. Consumers read only below it [I-11, C-7].
  */
 import type {
   BecameLeader,
@@ -19,7 +19,7 @@ import { ALWAYS } from "./premises.ts";
 export const HIGH_WATERMARK: Invariants = {
   judges: {
     MonotonicHighWatermark: {
-      description: "The high watermark of a leader never goes down within its epoch.",
+      description: "A leader's high watermark never decreases within its epoch.",
       source: "C-21",
       promisedWhen: ALWAYS,
       clauses: ["C-21"],
@@ -77,7 +77,7 @@ function watchBounds({ kafka, observers, check }: CheckContext): void {
     const partition = kafka.partition(topic, index);
     const observed =
       `broker ${broker} has high watermark ${mark} of ${partition.name}, ` +
-      `outside of its log from ${start} to ${end}`;
+      `outside its log from ${start} to ${end}`;
     inLog.fail(at, observed, { partition, offset: mark, brokers: [broker] });
   };
   observers.on<HighWatermarkMoved>("HighWatermarkMoved", (o, _node, at) => {
@@ -88,7 +88,7 @@ function watchBounds({ kafka, observers, check }: CheckContext): void {
     judge(o, { start: o.logStartOffset, end: o.logEndOffset, mark: o.highWatermark }, at);
   });
   observers.on<LogTruncated>("LogTruncated", (o, _node, at) => {
-    // A full truncation may move the start, which is told separately.
+    // A full truncation may move the log start, which is reported separately.
     judge(o, { start: 0, end: o.to, mark: o.highWatermark }, at);
   });
   observers.on<BecameLeader>("BecameLeader", (o, _node, at) => {
@@ -107,7 +107,7 @@ function watchReads({ kafka, observers, check }: CheckContext): void {
     if (o.lastOffset < o.highWatermark && o.lastOffset < highWatermark) return;
     const mark = Math.min(highWatermark, o.highWatermark);
     const observed =
-      `broker ${o.broker} gave a consumer offset ${o.lastOffset} of ${partition.name}; ` +
+      `broker ${o.broker} served offset ${o.lastOffset} of ${partition.name} to a consumer; ` +
       `its high watermark is ${mark}`;
     const offset = Math.max(mark, o.fetchOffset);
     readBelow.fail(at, observed, { partition, offset, brokers: [o.broker] });

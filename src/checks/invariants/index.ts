@@ -1,8 +1,8 @@
 /**
- * All white-box invariants: their list, and how they are attached to a world's observers.
+ * Lists all white-box invariants and attaches them to a trial's observers.
  *
- * Ghosts listen first, checks after them. Every check runs in every trial; which of its findings
- * count is for `Waivers` to say.
+ * The shadow state listens first and the checks after it. Every check runs in every trial, and
+ * `Waivers` decides which findings count.
  */
 
 import type { Micros, Observers } from "../../sim/index.ts";
@@ -55,7 +55,7 @@ import { ZOOKEEPER_SESSIONS } from "./zookeeper-sessions.ts";
 
 export type { ClusterFacts, ProducerFacts, TopicFacts } from "./facts.ts";
 
-/** In the order in which they judge, and in which they are listed. */
+/** In the order in which they run and are listed. */
 const ALL: readonly Invariants[] = [
   COMMITTED_RECORDS,
   COPIES,
@@ -108,13 +108,13 @@ const ALL: readonly Invariants[] = [
   ...STEP_RULES,
 ];
 
-/** What each invariant says, by name. */
+/** The guarantee of each invariant, by name. */
 export const INVARIANTS: { readonly [name: string]: Guarantee } = Object.assign(
   {},
   ...ALL.map(({ judges }) => judges),
 );
 
-/** How often a check was put to the test, and how often it failed. */
+/** How often a check was evaluated, and how often it failed. */
 export interface CheckStatistics {
   readonly name: string;
   readonly evaluated: number;
@@ -122,18 +122,18 @@ export interface CheckStatistics {
 }
 
 export interface InvariantSet {
-  /** Judges what can only be judged at the end of a trial. Call once. */
+  /** Runs the end-of-trial checks. Call once. */
   finish(at: Micros): void;
   /** One entry per check, in the order in which they were attached. */
   readonly stats: readonly CheckStatistics[];
-  /** What the invariants know; others may share it. */
+  /** The shadow state, which other modules may read. */
   readonly ghost: KafkaGhost;
   readonly effects: Readonly<Effects>;
 }
 
 /**
- * `report` is called at once, in the turn in which something is found. Whoever has to know of a fact before
- * the checks do listens between `kafka` and them.
+ * `report` is called synchronously with each finding. A listener that must see an observation
+ * before the checks do should subscribe after creating `kafka` and before this call.
  */
 export function attachInvariants(
   observers: Observers,

@@ -1,6 +1,6 @@
 /**
- * What an invariant is, and what it gets: the ghosts to look at, and a `Check` per name to count with and
- * to complain through. Sentences are built only when something is wrong.
+ * The interface of an invariant. It gets the shadow state and a `Check` per name, through which it
+ * counts evaluations and reports findings. Messages are built only on failure.
  */
 
 import type { Ensemble } from "../../observe/state/ensemble.ts";
@@ -13,15 +13,15 @@ import type { ClusterFacts } from "./facts.ts";
 import type { KafkaGhost } from "./kafka-ghost.ts";
 import type { PartitionGhost } from "./partition-ghost.ts";
 
-/** One invariant, or several that are judged in one go; `index.ts` lists them. */
+/** One invariant, or several that share their listeners. `index.ts` lists them. */
 export interface Invariants {
-  /** By name. Which variants break one is known to the variants. */
+  /** By name. Each variant lists the invariants that catch it. */
   readonly judges: { readonly [name: string]: Guarantee };
-  /** Attaches them to a trial. Whatever is to be judged is got by `context.check(name)`. */
+  /** Attaches the invariants to a trial. Each gets its `Check` from `context.check(name)`. */
   watch(context: CheckContext): void;
 }
 
-/** What a finding is about, beside the sentence. */
+/** What a finding refers to. */
 export interface Subject {
   readonly partition?: PartitionGhost;
   readonly offset?: number;
@@ -32,13 +32,13 @@ export interface Subject {
   readonly excusedAs?: string;
 }
 
-/** Findings of one check that are handed on; further ones are only counted. */
+/** Further findings of a check are only counted. */
 const REPORTED_AT_MOST = 200;
 
 export class Check {
   readonly name: string;
   readonly #description: string;
-  /** How often its condition was put to the test; a check that was never evaluated proves nothing. */
+  /** How often the condition was evaluated. A check that was never evaluated proves nothing. */
   evaluated = 0;
   found = 0;
   readonly #report: (finding: Finding) => void;
@@ -80,13 +80,13 @@ export interface CheckContext {
   check(name: string): Check;
   /** Called once at the end of the trial. */
   onFinish(judge: (at: Micros) => void): void;
-  /** What invariants have found out about the effects of transactions; others may tell it. */
+  /** What the invariants learned about the effects of transactions, for reports. */
   readonly effects: Effects;
 }
 
 export interface Effects {
-  /** What a stream application made of its input; null without one, and before the end. */
+  /** The results of the stream application; null if there is none or the trial has not ended. */
   streams: StreamsSeen | null;
-  /** What became of transfers between accounts; null without any, and before the end. */
+  /** The outcome of the account transfers; null if there are none or the trial has not ended. */
   transfers: TransfersSeen | null;
 }

@@ -1,18 +1,18 @@
 /**
- * JoinsCaughtUp: a leader proposes a follower for the ISR only when the follower has everything below
- * the leader's high watermark and below where the leader's epoch began [REP-53]. A forerunner of
- * HighWatermarkBelowIsr, which needs that the watermark of a new leader is behind at that moment.
+ * JoinsCaughtUp: a leader proposes a follower for the ISR only when the follower has reached the
+ * high watermark and the start of the leader's epoch [REP-53]. It fires earlier than
+ * HighWatermarkBelowIsr, which also needs a new leader's high watermark to lag.
  *
- * Judged at each proposal. The leader judges by a fetch, which may have waited for long: before it led,
- * while it was paused. As a fetch names the leader epoch [REP-80], it was sent after the election. A
- * follower that lost records since may have had them then, and is not judged.
+ * The leader decides on a fetch that may be old, but was sent after the election because it names
+ * the leader epoch [REP-80]. A follower that has lost records since the election is therefore
+ * skipped.
  */
 import type { BecameLeader, IsrProposed } from "../../model/kafka/observations.ts";
 import type { Micros } from "../../sim/index.ts";
 import type { CheckContext, Invariants } from "./invariant.ts";
 import { beginsTopic, type PartitionGhost, type StateWrite } from "./partition-ghost.ts";
 
-/** What is kept of the newest epoch of a leader. */
+/** A broker's latest term as leader. */
 interface Term {
   readonly leaderEpoch: number;
   readonly startOffset: number;
@@ -23,9 +23,9 @@ export const ISR_JOINS: Invariants = {
   judges: {
     JoinsCaughtUp: {
       description:
-        "A follower is proposed for the ISR only with all below the leader's high watermark and epoch start.",
+        "A follower is proposed for the ISR only after it reaches the leader's high watermark and epoch start offset.",
       source: "[REP-53], C-33, KAFKA-7128, TLA+ OLD_EXPAND and EXPAND_WITHOUT_EPOCH",
-      promisedWhen: "no data-losing failure of the follower since",
+      promisedWhen: "the follower has not lost data since the election",
       clauses: [],
     },
   },
@@ -39,7 +39,7 @@ function watchIsrJoins(context: CheckContext): void {
   const terms = new Map<PartitionGhost, Map<number, Term>>();
 
   kafka.onStateWritten((partition, write) => {
-    // Another topic of the same name begins at epoch 0 again.
+    // A new topic with the same name starts at epoch 0 again.
     if (beginsTopic(write)) terms.delete(partition);
   });
   observers.on<BecameLeader>("BecameLeader", (o, _node, at) => {
@@ -51,8 +51,8 @@ function watchIsrJoins(context: CheckContext): void {
     }
     const { leaderEpoch, logEndOffset: startOffset } = o;
     const before = known.get(o.broker);
-    // Told again in the same epoch, the leader has appended meanwhile: its epoch began before. Not so
-    // when its process was started anew, perhaps with less.
+    // A repeated request for the same epoch does not move the epoch start, unless the broker
+    // restarted in between and may have a shorter log.
     const reported = before?.leaderEpoch === leaderEpoch;
     if (reported && partition.replica(o.broker).loadedAt <= before.since) return;
     known.set(o.broker, { leaderEpoch, startOffset, since: at });
@@ -74,13 +74,13 @@ function watchIsrJoins(context: CheckContext): void {
       const observed =
         `broker ${o.broker} proposed broker ${member}, whose log ends at ${replica.log.end}, for the ISR ` +
         `of ${partition.name}; its high watermark is ${highWatermark}, and epoch ` +
-        `${term.leaderEpoch} began at ${term.startOffset}`;
+        `${term.leaderEpoch} started at ${term.startOffset}`;
       check.fail(at, observed, { partition, offset: replica.log.end, brokers: [member, o.broker] });
     }
   });
 }
 
-/** When ZooKeeper had the epoch of a leader. */
+/** When the leader's epoch was committed. */
 function electedAt({ writes }: PartitionGhost, { leaderEpoch, since }: Term): Micros {
   let elected = since;
   for (let i = writes.length - 1; i >= 0; i--) {

@@ -1,10 +1,10 @@
 /**
- * HighWatermarkBelowIsr: whatever is below a leader's high watermark is on every member of the ISR
- * that ZooKeeper holds, with the same content [I-7].
+ * HighWatermarkBelowIsr: every member of the committed ISR has all records below the leader's high
+ * watermark [I-7].
  *
- * Judged where it can break: a leader raises its high watermark, ZooKeeper commits another ISR, a
- * member of the ISR cuts its log. It is a forerunner: no record is lost before the deficient member
- * is elected. Each lack is told once, until the member has caught up.
+ * Checked when a leader raises its high watermark, a new ISR is committed, or an ISR member
+ * truncates. This is an early warning: no record is lost until the incomplete member is elected.
+ * Each gap is reported once, until the member catches up.
  */
 import type { HighWatermarkMoved, LogTruncated } from "../../model/kafka/observations.ts";
 import { type Micros, formatTime as time } from "../../sim/index.ts";
@@ -42,7 +42,7 @@ function watchIsrPrefix(context: CheckContext): void {
       const member = isr[i] as number;
       if (member === o.broker) continue;
       const replica = partition.replica(member);
-      // Words are built only for a lack: this runs for each record.
+      // This runs for each record, so build the message only on failure.
       if (log.sharedBelow(o.to, replica.log)) {
         replica.lacking = false;
         continue;
@@ -65,12 +65,12 @@ function watchIsrPrefix(context: CheckContext): void {
     const { log, end } = partition.committed;
     if (o.to >= end || !partition.state?.isr.includes(o.broker)) return;
     check.evaluated++;
-    const what = `broker ${o.broker} cut its log to ${o.to} (${o.reason})`;
+    const what = `broker ${o.broker} truncated its log to ${o.to} (${o.reason})`;
     judge(check, partition, o.broker, { log, end, what, at });
   });
 }
 
-/** Whether a member of the ISR has all of a log up to `end`. */
+/** Checks that an ISR member has all of a log up to `end`. */
 function judge(
   check: Check,
   partition: PartitionGhost,
@@ -85,7 +85,7 @@ function judge(
   }
   if (replica.lacking || partition.isLeaving(member)) return;
   replica.lacking = true;
-  // Logs that differ in what is deleted may agree again behind it.
+  // Logs that differ in deleted records may agree after them.
   const { deletedBelow } = partition;
   const agreed = log.agreedEnd(replica.log);
   const from = agreed < deletedBelow ? log.lackedFrom(deletedBelow, end, replica.log) : agreed;
@@ -101,18 +101,18 @@ function judge(
   });
 }
 
-/** What took the records from its log, or that it never had them. */
+/** Explains how the replica lost the records, or that it never had them. */
 function whyLacking({ shortenings, leader, log }: ReplicaGhost, from: number): string {
   const last = shortenings.findLast((known) => known.from <= from && from < known.to);
   if (last !== undefined) {
     const { at, kind, reason } = last;
     const what =
       kind === "truncated"
-        ? `cut it there at ${time(at)}, following broker ${last.leader} (${reason})`
-        : `lost it by ${time(at)} (${reason})`;
+        ? `truncated there at ${time(at)}, following broker ${last.leader} (${reason})`
+        : `lost them by ${time(at)} (${reason})`;
     return `: it ${what}`;
   }
   return log.end > from
-    ? ": it has others there"
+    ? ": it has different records there"
     : `: it has not fetched more from broker ${leader}`;
 }

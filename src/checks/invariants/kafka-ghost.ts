@@ -1,10 +1,10 @@
 /**
- * Ghost of the Kafka cluster: keeps every PartitionGhost up to date from observations.
+ * The shadow state of the Kafka cluster: keeps the state of every partition up to date from
+ * observations.
  *
- * The truth about a broker's log is rebuilt from LogLoaded, LogAppended and LogTruncated; the truth
- * about leaders and ISRs is the view's. It must listen before the checks do: they read what it has just
- * updated. A process crash keeps the log, so a loaded log that is shorter
- * than the one last seen has lost data; why is not decided here. Judges nothing.
+ * Logs are rebuilt from LogLoaded, LogAppended and LogTruncated. Leaders and ISRs come from the
+ * cluster view. It must subscribe before the checks, which read what it has just updated. A process
+ * crash preserves the log, so a log that is shorter after loading has lost data.
  */
 import type {
   BecameFollower,
@@ -42,7 +42,7 @@ export class KafkaGhost {
   readonly nodes = new Map<number, number>();
   readonly #lossListeners: LossListener[] = [];
   readonly #stored: StoredPartitions;
-  /** The answer before, and all partitions of its topic: most questions are about the same topic. */
+  /** Caches the last lookup and its topic's partitions, because most lookups are for the same topic. */
   #last: PartitionGhost;
   #lastGhosts: PartitionGhost[] = [];
 
@@ -82,7 +82,7 @@ export class KafkaGhost {
     observers.on<ProduceAnswered>("ProduceAnswered", (o, _node, at) => this.#answered(o, at));
     observers.on<Of<"TopicDeletionStarted">>("TopicDeletionStarted", ({ topic }) => {
       for (const partition of this.#topics.get(topic) ?? []) {
-        // KRaft deletes a topic in one record, and tells of it then.
+        // KRaft deletes a topic in one record, which has been applied by now.
         if (partition.assigned === null) continue;
         partition.deleting = true;
         partition.doomed ??= partition.committed;
@@ -91,7 +91,10 @@ export class KafkaGhost {
     });
   }
 
-  /** Committed records are missing; `isRealLoss` tells whether any leader took over without them. */
+  /**
+   * Called when committed records go missing. `isRealLoss` says whether a leader took over without
+   * them.
+   */
   onLoss(listener: LossListener): void {
     this.#lossListeners.push(listener);
   }
@@ -130,7 +133,7 @@ export class KafkaGhost {
       const batches = log.batches.slice(log.indexOf(o.logEndOffset));
       const compacted = batches.every((batch) => replica.emptied.has(batch));
       const missing = compacted ? "compacted" : "missing on the disk";
-      // Recovery cuts at a torn batch that an earlier start had left alone.
+      // Recovery truncates at a torn batch that an earlier restart left in place.
       const torn = replica.shortenings.findLast(
         ({ from, reason }) => reason === "torn" && from === o.logEndOffset,
       );
@@ -146,7 +149,7 @@ export class KafkaGhost {
       });
       log.truncate(o.logEndOffset);
     } else if (o.logEndOffset > known) {
-      // First seen with content: nothing is known of it.
+      // The log already has content when first observed, so its prefix is unknown.
       log.reset(o.logEndOffset, null);
     }
     for (const { from, to, torn } of o.holes ?? []) {
@@ -205,10 +208,11 @@ export class KafkaGhost {
     if (!o.isLeader || partition.deleting || replica.stray) return;
     const { committed } = partition;
     if (o.to > committed.end) {
-      // A deposed leader commits only what the newest leader has, too: StrongIsr judges the rest.
+      // A deposed leader commits only what the newest leader also has. HighWatermarkBelowIsr checks
+      // the rest.
       if (isDeposed(partition, replica, o.to)) {
         const from = Math.max(o.from, partition.newestLeader?.log.agreedEnd(replica.log) ?? 0);
-        // One step may take in both: what the newest leader has counts as if it had been a step of its own.
+        // One advance may cover both kinds of records. Commit the part that the newest leader has.
         if (from > committed.end && !isDeposed(partition, replica, from)) {
           committed.extend(replica.log, from, partition.copiesOf(replica.log, from));
           committed.highWatermark = Math.max(committed.highWatermark, from);

@@ -1,8 +1,6 @@
 /**
- * SingleLeaderPerEpoch, LeaderFromIsr, IsrWithinReplicas, LeaderInIsr and PartitionStateMonotonic:
- * what ZooKeeper may hold about a partition [I-1, I-2], and who may act on it.
- *
- * Judged at each committed write of a `state` znode and at each BecameLeader.
+ * Invariants for a partition's committed leader and ISR, and for the brokers that act on them [I-1,
+ * I-2]. Checked at each committed state write and each BecameLeader.
  */
 import type { BecameLeader, IsrProposed } from "../../model/kafka/observations.ts";
 import { isElectable } from "../../observe/state/partition-view.ts";
@@ -30,7 +28,7 @@ export const LEADERSHIP: Invariants = {
     IsrWithinReplicas: {
       description: "The committed ISR is not empty and holds assigned replicas only, each once.",
       source: "KAFKA-9672",
-      promisedWhen: "no reassignment of the partition is being taken back",
+      promisedWhen: "no reassignment of the partition is being canceled",
       clauses: [],
     },
     LeaderInIsr: {
@@ -40,7 +38,7 @@ export const LEADERSHIP: Invariants = {
       clauses: [],
     },
     PartitionStateMonotonic: {
-      description: "Leader epoch and version of a partition's committed state never go down.",
+      description: "The leader epoch and version of a partition's committed state never decrease.",
       source: "KAFKA-428",
       promisedWhen: ALWAYS,
       clauses: ["C-28"],
@@ -56,7 +54,7 @@ function watchLeadership(context: CheckContext): void {
   watchElections(context);
 }
 
-/** [I-2] second half, [C-19]. */
+/** One leader per epoch [I-2], [C-19]. */
 function watchEpochs({ kafka, observers, check }: CheckContext): void {
   const single = check("SingleLeaderPerEpoch");
   /** Leader of each epoch, by partition. */
@@ -87,7 +85,7 @@ function watchEpochs({ kafka, observers, check }: CheckContext): void {
   });
 }
 
-/** Whoever leads is in the ISR, and the ISR holds replicas only [I-1]. */
+/** The leader is in the ISR, and the ISR contains only assigned replicas [I-1]. */
 function watchMembers({ kafka, check }: CheckContext): void {
   const within = check("IsrWithinReplicas");
   const inIsr = check("LeaderInIsr");
@@ -137,7 +135,7 @@ function watchSuccession({ kafka, check }: CheckContext): void {
 function watchElections({ kafka, observers, facts, check }: CheckContext): void {
   const fromIsr = check("LeaderFromIsr");
   /**
-   * In KRaft one record takes a replica into the ISR and makes it the leader, when a reassignment ends
+   * When a KRaft reassignment completes, one record can add a replica to the ISR and make it leader
    * [QCT-32].
    */
   const asked = new Map<PartitionGhost, IsrProposed>();

@@ -1,11 +1,11 @@
-/** What differs above a difference that was told, which may have an excuse of its own. */
+/** LogMatching must still find differences above an earlier one that may be waived. */
 import { describe, expect, it } from "vitest";
 import { newBatch, stampBatch } from "../../protocol/records.ts";
 import { Stream } from "../testing/stream.ts";
 
 const PLACE = { topic: "orders", partition: 0 } as const;
 
-/** A follower has another record than its leader. */
+/** Gives a follower a record that differs from its leader's. */
 function other(stream: Stream, broker: number, offset: number, epoch = 0): Stream {
   const record = { timestamp: 0, key: null, value: "other", headers: [] };
   return stream.append(broker, stampBatch(newBatch({ records: [record] }), offset, epoch), false);
@@ -18,15 +18,15 @@ function writeOne(stream: Stream, broker: number, ...values: string[]): Stream {
   return stream.append(broker, stampBatch(newBatch({ records }), end, epoch), true);
 }
 
-/** Offsets at which LogMatching found something, each with the clause that excuses it. */
+/** Offsets at which LogMatching reported a finding, each with the clause that waives it. */
 function reported(stream: Stream): [number | undefined, string | null][] {
   return stream.findings
     .filter(({ check }) => check === "LogMatching")
     .map((finding) => [finding.offset, stream.clauseOf(finding)]);
 }
 
-describe("a log that began anew, and lacks what lies below [C-45, REP-88]", () => {
-  /** Broker 3 had deleted all of its log, and begins anew at offset 2. */
+describe("a log that started over and lacks earlier records [C-45, REP-88]", () => {
+  /** Broker 3 has deleted its whole log and starts over at offset 2. */
   const restartedLog = () => {
     const stream = new Stream().committed("a", "b", "c");
     const start = { kind: "LogStartMoved", broker: 3, ...PLACE } as const;
@@ -34,12 +34,12 @@ describe("a log that began anew, and lacks what lies below [C-45, REP-88]", () =
     return stream.state({ ...start, logStartOffset: 2, reason: "truncation" });
   };
 
-  it("is told of once, as long as it goes on like the others", () => {
+  it("is reported once if it matches the others afterwards", () => {
     const stream = restartedLog().fetch(3, 1).write(1, "d").write(1, "e").fetch(3, 1);
     expect(reported(stream)).toEqual([[0, "C-45"]]);
   });
 
-  it("has to have the records of the others from there on", () => {
+  it("must match the other logs from there on", () => {
     expect(reported(other(restartedLog(), 3, 2))).toEqual([
       [0, "C-45"],
       [2, null],
@@ -60,7 +60,7 @@ describe("a log that began anew, and lacks what lies below [C-45, REP-88]", () =
     ]);
   });
 
-  it("must not leave anything out", () => {
+  it("must not skip records", () => {
     const stream = restartedLog().fetch(3, 1).write(1, "d").write(1, "e");
     stream.replica(3).end = 4;
     expect(reported(stream.fetch(3, 1))).toEqual([
@@ -70,20 +70,20 @@ describe("a log that began anew, and lacks what lies below [C-45, REP-88]", () =
   });
 });
 
-describe("a log with a hole that a failure left [C-1, LOG-30]", () => {
-  it("is no other log to differ from when nobody has it any more", () => {
+describe("a log with a hole caused by a failure [C-1, LOG-30]", () => {
+  it("is not used for comparison once no replica has it", () => {
     const stream = new Stream().committed("a", "b", "c").powerOff(3);
     stream
       .load(3, 3, [{ from: 1, to: 2 }])
       .isr(3, 1, [3])
       .lead(3, 1, [3])
       .write(3, "d");
-    // Broker 2 takes it over without a hole below, and broker 3 loses it.
+    // Broker 2 copies the record onto a log without a hole, and broker 3 loses it.
     stream.follow(2, 3, 1).fetch(2, 3).powerOff(3).load(3, 3).isr(2, 2, [2]).lead(2, 2, [2]);
     expect(reported(stream.follow(1, 2, 2).fetch(1, 2))).toEqual([[1, "C-1"]]);
   });
 
-  it("has to have the records of the others behind it", () => {
+  it("must match the other logs after the hole", () => {
     const holed = () => {
       const stream = new Stream().committed("a", "b", "c").powerOff(3);
       stream.load(3, 3, [{ from: 1, to: 2 }]).follow(3, 1, 0);
@@ -97,8 +97,8 @@ describe("a log with a hole that a failure left [C-1, LOG-30]", () => {
   });
 });
 
-describe("a leader that goes on in its epoch without what it lost [C-1d, C-22]", () => {
-  /** Broker 1 has lost all from offset `end` on, unnoticed; broker 2 has deleted everything. */
+describe("a leader that loses records and continues in the same epoch [C-1d, C-22]", () => {
+  /** Broker 1 has silently lost everything from offset `end`. Broker 2 has deleted everything. */
   const shorter = (end: number) => {
     const stream = new Stream().committed("a", "b", "c").kill(3).powerOff(1).expire(1);
     stream.restart(1, end).register(1).elect(2, 2);
@@ -106,11 +106,11 @@ describe("a leader that goes on in its epoch without what it lost [C-1d, C-22]",
     return stream.state({ ...start, logStartOffset: 3, reason: "retention" }).lead(1, 0);
   };
 
-  it("differs once by a batch that reaches beyond what another has deleted", () => {
+  it("is reported once for a batch that spans another replica's log start", () => {
     expect(reported(writeOne(shorter(0), 1, "x", "y", "z", "beyond"))).toEqual([[0, "C-1d"]]);
   });
 
-  it("differs from the first record of such a batch on", () => {
+  it("differs starting at the first record of such a batch", () => {
     const stream = shorter(1).write(1, "x");
     expect(reported(writeOne(stream, 1, "y", "beyond"))).toEqual([
       [1, "C-1d"],

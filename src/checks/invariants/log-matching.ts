@@ -1,11 +1,13 @@
 /**
- * LogMatching, the local half of OffsetImmutability, and EpochCache: what every append must keep.
+ * LogMatching, EpochCache and the local part of OffsetImmutability, checked at every append.
  *
  * Two replicas that have a batch with the same base offset and leader epoch must have the same log
- * up to it [I-9, C-22]; so one table per partition, from (offset, epoch) to the hash of the log,
- * catches any divergence at the first append after it. A log that differs for good, perhaps with an
- * excuse, is compared batch by batch from there on: each difference is told once. Nothing is ever
- * written over [C-42]. Epochs along a log never go down, and a leader stamps its own [I-10, REP-32].
+ * up to it [I-9, C-22]. One table per partition, from (offset, epoch) to the log's hash, therefore
+ * catches a divergence at the next append. After a divergence, which may be waived, logs are
+ * compared batch by batch and each difference is reported once.
+ *
+ * Appends never overwrite [C-42]. Epochs never decrease along a log, and a leader stamps its own
+ * epoch [I-10, REP-32].
  */
 import type { LogAppended } from "../../model/kafka/observations.ts";
 import type { RecordBatch } from "../../protocol/records.ts";
@@ -21,11 +23,11 @@ export const LOG_MATCHING: Invariants = {
     LogMatching: {
       description: "Two logs with a record of the same offset and leader epoch are equal up to it.",
       source: "Vanlightly LogMatching, KIP-279",
-      promisedWhen: "truncation goes by leader epochs, and no replica loses data unnoticed",
+      promisedWhen: "truncation uses leader epochs, and no replica loses data unnoticed",
       clauses: ["C-1", "C-17", "C-18", "C-22"],
     },
     EpochCache: {
-      description: "Leader epochs along a log never go down, and a leader stamps its own epoch.",
+      description: "Leader epochs never decrease along a log, and a leader stamps its own epoch.",
       source: "KIP-101",
       promisedWhen: ALWAYS,
       clauses: ["C-22"],
@@ -77,7 +79,7 @@ class LogMatching {
     this.#epochs.evaluated++;
     const before = batches[batches.length - 2] as RecordBatch | undefined;
     const expected = o.asLeader ? o.leaderEpoch : partitionLeaderEpoch;
-    // Before KIP-320 a follower did not say its epoch: its leader may be ahead of it.
+    // Before KIP-320 a fetch carried no epoch, so the leader may be ahead of the follower.
     const ahead = partitionLeaderEpoch > o.leaderEpoch && (this.#epochsKept || o.asLeader);
     if (partitionLeaderEpoch !== expected || ahead) {
       const observed =
@@ -93,7 +95,7 @@ class LogMatching {
     }
   }
 
-  /** A replica has the newest batch as others have had it, but another log up to it. */
+  /** Handles a replica whose newest batch matches other logs but whose earlier records do not. */
   #differs(
     { batch, asLeader }: LogAppended,
     partition: PartitionGhost,
@@ -106,31 +108,33 @@ class LogMatching {
     if (isFirst && differsInDeletedOnly(partition, replica)) return;
     const other = otherWith(partition, replica, batch, false);
     if (other === null && otherWith(partition, replica, batch, true) !== null) {
-      // Those who had another log are gone. That this one differs was told when its leader wrote or took it.
+      // No replica has the other log anymore. This one was reported when its leader wrote or
+      // adopted it.
       replica.differsBelow = log.end;
       return;
     }
     const tell = (offset: number) => this.#tell({ partition, replica, other, offset }, batch, at);
-    // The first difference makes all later hashes differ: from there on the batches are compared.
+    // After the first difference all hashes differ, so compare batches instead.
     const newest = other === null ? null : newestDifference(replica, other);
     if (isFirst || newest !== null) {
       replica.differsBelow = other?.log.has(batch) ? baseOffset : log.end;
     }
     if (!isFirst) {
-      // One difference is told once, however far it reaches.
+      // Report each difference once, however long it is.
       if (newest !== null && newest >= differsBelow) tell(newest);
       return;
     }
     const agreed = other === null ? baseOffset : log.agreedEnd(other.log);
-    // All that they have is the same: what differed has been deleted, on one side at least.
+    // The remaining records match; at least one side has deleted those that differed.
     if (agreed > baseOffset) return;
-    // The hash below a log that was restarted comes from who led then, and may not be this one's.
+    // A log that started over inherits its prefix hash from the leader at that time, which may have
+    // changed.
     const isAnew = log.start > 0 && agreed === log.start;
     if (isAnew && other !== null && log.sharedBetween(agreed, log.end, other.log)) return;
-    // From here on the others must follow this leader: one rewriting of an offset is one finding.
+    // Followers must now match this leader, so each rewritten offset produces one finding.
     if (asLeader) partition.batchHashes.set(baseOffset, partitionLeaderEpoch, log.hash);
     tell(agreed);
-    // What one of the two has deleted is a matter of its own [C-45].
+    // A difference in records that one side has deleted is a separate finding [C-45].
     if (other === null || newest === null) return;
     if (agreed < newest && agreed < commonStart(replica, other)) tell(newest);
   }
@@ -149,22 +153,22 @@ class LogMatching {
     const whom = other === null ? "" : ` from broker ${other.broker}`;
     const observed =
       `broker ${replica.broker} has the batch of epoch ${partitionLeaderEpoch} at offset ` +
-      `${baseOffset} of ${partition.name} as others have had, but another log up to it: ` +
-      `it differs${whom} from offset ${offset} on`;
+      `${baseOffset} of ${partition.name} like other replicas, but different records before it: ` +
+      `its log differs${whom} starting at offset ${offset}`;
     const others = other === null ? [] : [other.broker];
     this.#matching.fail(at, observed, { partition, offset, brokers: [replica.broker, ...others] });
   }
 }
 
-/** From here on neither of two logs has deleted anything. */
+/** The first offset that neither log has deleted. */
 function commonStart(replica: ReplicaGhost, other: ReplicaGhost): number {
   return Math.max(replica.logStartOffset, other.logStartOffset);
 }
 
 /**
- * Where the difference from another log begins that reaches up to the newest batch of a replica, or to
- * the one before it; null if there is none in what both still have. Looks back no further than to the
- * last batch that they share, or to what has been told.
+ * The start of the difference that extends to the replica's newest or second newest batch, or null
+ * if the retained records match. Looks back only to the last shared batch or the last reported
+ * difference.
  */
 function newestDifference(replica: ReplicaGhost, other: ReplicaGhost): number | null {
   const { log, differsBelow } = replica;
@@ -183,15 +187,14 @@ function newestDifference(replica: ReplicaGhost, other: ReplicaGhost): number | 
     other.log.lackedFrom(from, end, log),
   );
   if (first >= end) return null;
-  // A batch is one: if it reaches over the common start, it differs from its first record on.
+  // A batch that spans the common start differs from its first record.
   const begins = ({ log }: ReplicaGhost) => log.batchAt(first)?.baseOffset ?? first;
   return Math.min(begins(replica), begins(other));
 }
 
 /**
- * Who else has the newest batch of a replica, at the end of the same log or of another one; the newest
- * leader before others. null if nobody has: what was below it in this log has matched, so it differs from
- * there on.
+ * Finds another replica with the same batch and the same (`isSame`) or a different prefix,
+ * preferring the newest leader. Returns null if there is none.
  */
 function otherWith(
   partition: PartitionGhost,

@@ -3,7 +3,7 @@ import { Stream } from "../testing/stream.ts";
 
 const PLACE = { topic: "orders", partition: 0 } as const;
 
-/** Broker 3 was away and has another record below the log start of the new leader 2. */
+/** Broker 3 was down and has a different record below the log start of the new leader, broker 2. */
 function otherRecordBelow(logStartOffset: number): Stream {
   const stream = new Stream().committed("a");
   stream.write(1, "tail").fetch(3, 1).kill(3).kill(1);
@@ -17,13 +17,13 @@ describe("records below the leader's log start", () => {
   it("need not be on the members of the ISR [I-7, LOG-41]", () => {
     const stream = otherRecordBelow(2).fetch(3, 2);
     expect(stream.isr(2, 1, [2, 3]).caught).toEqual([]);
-    // Where nothing was deleted the same is a lack in the ISR.
+    // Without the deletion, the same state is a violation.
     expect(otherRecordBelow(1).fetch(3, 2).isr(2, 1, [2, 3]).caught).toContain(
       "HighWatermarkBelowIsr",
     );
   });
 
-  it("may differ for good by a hole: the first record missing behind them is told [I-7, C-1]", () => {
+  it("may have a permanent hole, and the first missing record after them is reported [I-7, C-1]", () => {
     const stream = new Stream().committed("a", "b", "c", "d");
     const start = { kind: "LogStartMoved", broker: 1, ...PLACE, logStartOffset: 2 } as const;
     stream.state({ ...start, reason: "retention" }).powerOff(2);
@@ -34,14 +34,14 @@ describe("records below the leader's log start", () => {
     expect(lacks.map(({ offset, record }) => [offset, record])).toEqual([[3, "d"]]);
   });
 
-  it("are gone on a follower whose log start passes them: what follows is compared [EPO-4]", () => {
+  it("are ignored once the follower's log start passes them, and later records are compared [EPO-4]", () => {
     const stream = otherRecordBelow(2);
     const reason = "leader";
     stream.state({ kind: "LogStartMoved", broker: 3, ...PLACE, logStartOffset: 2, reason });
     expect(stream.fetch(3, 2).isr(2, 1, [2, 3]).caught).toEqual([]);
   });
 
-  it("may be gone on a follower alone, by its own clock [C-45]", () => {
+  it("may be deleted by a follower's own retention [C-45]", () => {
     const follows = (logStartOffset: number) => {
       const reason = "retention";
       const stream = otherRecordBelow(0);
@@ -52,7 +52,7 @@ describe("records below the leader's log start", () => {
     expect(follows(0)).toContain("LogMatching");
   });
 
-  it("may be offered by a leader that restarted, to one who has others below them [LOG-32]", () => {
+  it("may be served by a restarted leader to a follower with different earlier records [LOG-32]", () => {
     const offered = (logStartOffset: number) => {
       const stream = new Stream().committed("a").write(1, "tail").fetch(3, 1).kill(3).kill(1);
       stream.isr(2, 1, [2]).lead(2, 1, [2]).write(2, "b").write(2, "c").write(2, "d").commit(2, 4);
@@ -64,7 +64,7 @@ describe("records below the leader's log start", () => {
     expect(offered(0)).toContain("LogMatching");
   });
 
-  it("are told by the log start of a leader that gives their offsets away anew [C-42]", () => {
+  it("are determined by the log start of a leader that reuses their offsets [C-42]", () => {
     const moved = { kind: "LogStartMoved", ...PLACE, reason: "retention" } as const;
     const stream = new Stream().committed("a", "b", "c");
     stream
@@ -82,7 +82,7 @@ describe("records below the leader's log start", () => {
     expect(stream.caught.slice(before)).toEqual([]);
   });
 
-  it("are new where a leader took over whose log ends below [C-42]", () => {
+  it("are replaced when a new leader's log ends below them [C-42]", () => {
     const stream = new Stream({ topic: { minInsyncReplicas: 1 } }).committed("a", "b");
     const reason = "retention";
     stream.state({ kind: "LogStartMoved", broker: 1, ...PLACE, logStartOffset: 2, reason });
@@ -93,7 +93,7 @@ describe("records below the leader's log start", () => {
     expect(stream.caught).toContain("NoCommittedRecordLost");
   });
 
-  it("may never have been committed: an old checkpoint made the high watermark [REP-101]", () => {
+  it("may be uncommitted if the high watermark came from an old checkpoint [REP-101]", () => {
     const stream = new Stream().committed("a", "b", "c");
     for (const broker of [1, 2, 3]) stream.powerOff(broker);
     stream.restart(2, 1).isr(2, 1, [2]).lead(2, 1, [2]).write(2, "x").write(2, "y").kill(2);

@@ -1,15 +1,15 @@
 /**
- * What log starts that move mean to the ghosts: records below the newest leader's log start are deleted,
- * and nobody has to have them any more [I-7, LOG-41, LOG-45].
+ * Updates the shadow state when a log start moves. Records below the newest leader's log start are
+ * deleted, and no replica needs to have them [I-7, LOG-41, LOG-45].
  *
- * A follower may even have other records there: its last epoch may begin below the leader's log start,
- * where the leader cannot see a divergence [EPO-4]. When the follower's own log start passes them they are
- * gone, and its log is compared from there on.
+ * A follower may even have different records there, because the leader cannot detect a divergence
+ * below its log start [EPO-4]. Once the follower's own log start passes them, its log is compared
+ * from that offset.
  */
 import type { PartitionGhost, ReplicaGhost } from "./partition-ghost.ts";
 import type { ReplicaLog } from "./replica-log.ts";
 
-/** A replica's log begins at `offset` now. */
+/** Records that a replica's log now starts at `offset`. */
 export function noteLogStart(
   partition: PartitionGhost,
   replica: ReplicaGhost,
@@ -23,27 +23,27 @@ export function noteLogStart(
 }
 
 /**
- * The committed log, if it reaches up to `offset`; otherwise the newest leader's. One that restarts may have
- * a high watermark above all that is committed, from a checkpoint of a longer log [REP-100, REP-101],
- * and delete up to there.
+ * The committed log if it reaches `offset`, otherwise the newest leader's log. A restarted leader
+ * may load a high watermark above the committed log from an old checkpoint and delete up to it
+ * [REP-100, REP-101].
  */
 function reaching({ committed, newestLeader }: PartitionGhost, offset: number): ReplicaLog {
   return committed.end >= offset ? committed.log : (newestLeader?.log ?? committed.log);
 }
 
 /**
- * Whether a follower differs from the newest leader only in what is deleted. Its own log start follows
- * after the append of the same answer [REP-82], so it is told from here on as if it had.
+ * Whether a follower differs from the newest leader only in deleted records. A follower moves its
+ * log start after appending the same fetch response [REP-82], so this anticipates that move.
  */
 export function differsInDeletedOnly(partition: PartitionGhost, replica: ReplicaGhost): boolean {
   const { deletedBelow, newestLeader } = partition;
   if (newestLeader === null || newestLeader === replica) return false;
   const { log } = replica;
-  // On its way through what is deleted: a leader that restarted may offer that again [LOG-32].
+  // It is still copying deleted records, which a restarted leader may serve again [LOG-32].
   if (log.end < deletedBelow && newestLeader.log.end >= deletedBelow) return true;
-  // A leader that ends below what was deleted before gives those offsets away anew [C-42].
+  // A leader whose log ends below the deleted range reuses those offsets [C-42].
   const deleted = log.end < deletedBelow ? newestLeader.logStartOffset : deletedBelow;
-  // By its own clock it may have deleted more than its leader [C-45].
+  // Its own retention may have deleted more than the leader's [C-45].
   const start = Math.max(deleted, replica.deletedByItself);
   if (start === 0 || log.end < start) return false;
   if (!log.sharedBetween(start, log.end, newestLeader.log)) return false;
@@ -51,7 +51,7 @@ export function differsInDeletedOnly(partition: PartitionGhost, replica: Replica
   return true;
 }
 
-/** Compares a replica's log from `offset` on only. A batch that reaches over it stays whole. */
+/** Compares the replica's log only from `offset`. A batch that spans the offset is kept whole. */
 function forgetBelow(partition: PartitionGhost, replica: ReplicaGhost, offset: number): void {
   const { log } = replica;
   const first = log.batchAt(offset);

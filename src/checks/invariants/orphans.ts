@@ -1,4 +1,4 @@
-/** Records that only a deposed leader had, and showed as committed [REP-121]. */
+/** Records that a deposed leader exposed as committed although only it had them [REP-121]. */
 import type { ProduceAnswered } from "../../model/kafka/observations.ts";
 import type { RecordBatch } from "../../protocol/records.ts";
 import type { Micros } from "../../sim/index.ts";
@@ -7,20 +7,21 @@ import type { PartitionGhost, ReplicaGhost } from "./partition-ghost.ts";
 import { endOf, type ReplicaLog } from "./replica-log.ts";
 
 /**
- * Whether a newer leader exists that lacks what `replica` has below `end`; not if `replica` was elected
- * again since: it may not have heard of that yet, but will go on with the log that it has.
+ * Whether a newer leader lacks what `replica` has below `end`. False if `replica` has been
+ * reelected, because it will continue with its own log even if it does not know yet.
  */
 export function isDeposed(partition: PartitionGhost, replica: ReplicaGhost, end: number): boolean {
   const { newestLeader, newestLeaderEpoch, state, committed } = partition;
   if (newestLeader === null || newestLeader === replica) return false;
   const { broker } = replica;
   if (state?.leader === broker && partition.has(broker, committed.end)) return false;
-  // As a follower it may still answer what it had committed before: other partitions kept that back.
+  // As a follower it may still acknowledge earlier commits that other partitions of the request
+  // delayed.
   if (replica.role === "leader" && replica.leaderEpoch >= newestLeaderEpoch) return false;
   return !partition.shared(replica.log, end, newestLeader.log);
 }
 
-/** What a deposed leader acknowledged, or let consumers see, although the newest leader lacks it. */
+/** Records that a deposed leader acknowledged or served although the newest leader lacks them. */
 export function orphans(
   partition: PartitionGhost,
   o: Pick<ProduceAnswered, "broker" | "baseOffset" | "lastOffset">,

@@ -1,6 +1,6 @@
 /**
- * What an all-knowing observer holds about one partition: its replicas' logs and roles, its state in
- * ZooKeeper with all earlier ones, and its committed log. Data only; kafka-ghost.ts fills it.
+ * The shadow state of one partition: its replicas' logs and roles, the history of its committed
+ * state, and its committed log. Data only; the cluster's shadow state fills it.
  */
 import type { Leadership } from "../../model/kafka/zookeeper/znodes.ts";
 import type { PartitionView, ReplicaView } from "../../observe/state/cluster-view.ts";
@@ -11,7 +11,7 @@ import { EmptiedBatches } from "./emptied-batches.ts";
 import { ReplicaLog } from "./replica-log.ts";
 import { SequenceStack } from "./sequence-stack.ts";
 
-/** What is committed of a partition [ZK-30]; `version` is its partition epoch [ZK-31]. */
+/** The committed state of a partition [ZK-30]. `version` is its partition epoch [ZK-31]. */
 export interface PartitionState extends Leadership {
   readonly version: number;
 }
@@ -20,35 +20,41 @@ export interface PartitionState extends Leadership {
 export interface StateWrite {
   readonly at: Micros;
   readonly state: PartitionState;
-  /** null for the first, and where an earlier write may have been missed. */
+  /** null for the first write, and if an earlier write may have been missed. */
   readonly previous: PartitionState | null;
-  /** The last one seen before, whether or not others may have come in between. */
+  /** The last observed state, even if writes were missed in between. */
   readonly before: PartitionState | null;
   /**
-   * The newer state that ZooKeeper lost, and with it the znode fell back to this one [C-1g]; null for what
-   * somebody wrote.
+   * If ZooKeeper lost a newer state and reverted to this one, the lost state [C-1g]. null for a
+   * real write.
    */
   readonly undoes: PartitionState | null;
   /** Written by a controller; false for a leader's own change of its ISR [ISR-10]. */
   readonly byController: boolean;
-  /** Together with a check of the controller's epoch [ZK-4]: a leader has none. */
+  /**
+   * Whether the write was conditional on the controller epoch, which a leader's write is not
+   * [ZK-4].
+   */
   readonly fenced: boolean;
-  /** By broker: up to which offset its log agreed with the committed log at this moment. */
+  /** For each broker, the offset up to which its log matched the committed log at this time. */
   readonly agreed: readonly (number | undefined)[];
   /** End of the committed log at this moment. */
   readonly committedEnd: number;
-  /** Members of the ISR that the controller was about to take out, a reassignment being complete. */
+  /** ISR members that the controller was about to remove after a completed reassignment. */
   readonly leaving: readonly number[];
 }
 
-/** Whether a topic of this name was created with a state [ZK-31]: ZooKeeper did not fall back to it. */
+/**
+ * Whether the write is the first state of a new topic, as opposed to ZooKeeper reverting to it
+ * [ZK-31].
+ */
 export function beginsTopic({ state, undoes }: StateWrite): boolean {
   return state.version === 0 && undoes === null;
 }
 
 /**
- * Whether a leader took over without records that it had to have: not what was deleted, what only a deposed
- * leader committed, or what belongs to a topic that goes away.
+ * Whether a new leader lacked records that it had to have. Excludes deleted records, records
+ * committed only by a deposed leader, and topics being deleted.
  */
 export function isRealLoss({ deleting }: PartitionGhost, { deleted, deposed }: Loss): boolean {
   return !deleted && deposed === null && !deleting;
@@ -58,35 +64,36 @@ export function isRealLoss({ deleting }: PartitionGhost, { deleted, deposed }: L
 export interface Shortening {
   readonly at: Micros;
   /**
-   * `lost`: missing when the log was loaded; `truncated`: cut by the broker itself; `hole`: missing
-   * when the log was loaded, or not to be read, while the log end lies beyond.
+   * - `lost`: missing from the end when the log was loaded.
+   * - `truncated`: removed by the broker.
+   * - `hole`: missing or unreadable when the log was loaded, with later records present.
    */
   readonly kind: "lost" | "truncated" | "hole";
   readonly from: number;
   readonly to: number;
-  /** When the log was loaded before this: what caused a loss came later. */
+  /** When the log was previously loaded. The cause of a loss came after this. */
   readonly since: Micros;
-  /** Whom the replica followed when it cut; -1 unless `truncated`. */
+  /** The leader that the replica followed when it truncated; -1 for other kinds. */
   readonly leader: number;
   /**
-   * Of a cut, as the broker states it; `compacted`: what is `lost` was on the disk no more; `torn`: the
-   * `hole` begins with a batch at which every reader gets stuck.
+   * The broker's reason for a truncation. `compacted` means the lost batches had already been
+   * compacted away. `torn` means the hole starts with a batch that blocks every reader.
    */
   readonly reason: string;
-  /** What a failure took: `lost` or a `hole`. */
+  /** The batches of a `lost` range or a `hole`. */
   readonly batches?: readonly RecordBatch[];
 }
 
-/** A replica read its log again, or cut it, and rebuilt its producer states from what it has [PID-11]. */
+/** A replica loaded or truncated its log and rebuilt its producer state from it [PID-11]. */
 export interface ProducerReload {
   readonly at: Micros;
-  /** Log end offset; what was appended later is in its window of five batches. */
+  /** The log end offset. Later appends are in the five-batch deduplication window. */
   readonly end: number;
 }
 
 /**
- * A leader without any state of the producer took a batch, whatever its sequence: what came before it
- * on its way, or was in the log already, it could not tell.
+ * A leader with no state for the producer accepted a batch with any sequence, so it could not
+ * detect gaps or duplicates.
  */
 export interface UnfoundedAppend {
   readonly at: Micros;
@@ -94,7 +101,7 @@ export interface UnfoundedAppend {
   readonly batch: RecordBatch;
 }
 
-/** A broker heard of its election and took over. */
+/** A broker learned of its election and became leader. */
 export interface LeaderTerm {
   readonly at: Micros;
   readonly leaderEpoch: number;
@@ -107,21 +114,21 @@ export class ReplicaGhost {
   readonly emptied = new EmptiedBatches();
   /** Kept by producer-sequence.ts. */
   readonly sequences = new SequenceStack();
-  /** Belongs to a deleted topic of this name, of which its broker knows late: nothing to this partition. */
+  /** True if the replica belongs to a deleted topic with the same name, which the checks ignore. */
   stray = false;
   highWatermark = 0;
-  /** Log end offset before the newest append: where that should have begun. */
+  /** The log end offset before the newest append, where that append should have started. */
   endBeforeAppend = 0;
-  /** Whether its log was wiped or cut since the checks last complained about it. */
+  /** Whether HighWatermarkBelowIsr has reported that this replica lacks records. */
   lacking = false;
-  /** Up to here LogMatching has told how its log differs from others'; -1 if it does not. */
+  /** LogMatching has reported differences up to this offset; -1 if there are none. */
   differsBelow = -1;
   readonly shortenings: Shortening[] = [];
   /** Time of the last load; -1 before the first. */
   loadedAt = -1;
   readonly reloads: ProducerReload[] = [];
   readonly terms: LeaderTerm[] = [];
-  /** Restarts that found a high watermark above the one that the process had had [REP-100]. */
+  /** Restarts that loaded a high watermark above the previous incarnation's [REP-100]. */
   readonly raises: { readonly at: Micros; readonly from: number; readonly to: number }[] = [];
 
   constructor(view: ReplicaView) {
@@ -133,43 +140,43 @@ export class ReplicaGhost {
     return this.view.role;
   }
 
-  /** Whom it follows, or itself; -1 before the first role of a process. */
+  /** Its leader, which may be itself; -1 until the incarnation gets a role. */
   get leader(): number {
     return this.view.leader;
   }
 
-  /** As last applied by the process that runs; -1 before its first role [I-5]. */
+  /** The epoch that the current incarnation last applied; -1 until it gets a role [I-5]. */
   get leaderEpoch(): number {
     return this.view.leaderEpoch;
   }
 
-  /** As told by the controller or, to a leader, by the success of its own change of the ISR. */
+  /** From the controller's last request, or from the leader's own successful ISR change. */
   get partitionEpoch(): number {
     return this.view.partitionEpoch;
   }
 
-  /** Where its log began when its own retention had deleted something. */
+  /** The log start after its own retention last deleted records. */
   deletedByItself = 0;
 
   get logStartOffset(): number {
     return this.view.logStartOffset;
   }
 
-  /** From the checkpoint, when its log is loaded. */
+  /** Applies the checkpointed value when the log is loaded. */
   restoreHighWatermark(to: number, at: Micros): void {
     const from = this.highWatermark;
     if (to > from && this.loadedAt >= 0) this.raises.push({ at, from, to });
     this.highWatermark = to;
   }
 
-  /** Whether a failure has taken this very batch from its log. */
+  /** Whether a failure removed this exact batch from the log. */
   hasLost(batch: RecordBatch | null): boolean {
-    // Asked at each commit: most lie beyond what was lost.
+    // Called at each commit, usually for a batch beyond any loss.
     return batch !== null && this.shortenings.some((known) => hasTaken(known, batch));
   }
 }
 
-/** Whether a failure took this very batch: its offset may have been given away anew. */
+/** Whether a failure removed this exact batch. Its offset may have been reused since. */
 export function hasTaken({ batches, from, to }: Shortening, batch: RecordBatch): boolean {
   if (batches === undefined || batch.baseOffset < from || batch.baseOffset >= to) return false;
   return batches.some(
@@ -181,9 +188,9 @@ export function hasTaken({ batches, from, to }: Shortening, batch: RecordBatch):
 }
 
 /**
- * Hash of a log up to a batch, by base offset and leader epoch. Lists of offsets and hashes per
- * epoch, because a map of some hundred thousand entries misses the cache at each append; nearly
- * every question is about the last few.
+ * The hash of a log up to each batch, by base offset and leader epoch. It uses sorted arrays per
+ * epoch because a map with hundreds of thousands of entries misses the CPU cache on each append,
+ * and most lookups are for the last few batches.
  */
 export class BatchHashes {
   /** By leader epoch: base offsets, ascending, and the hash at each. */
@@ -217,7 +224,7 @@ export class BatchHashes {
     this.#epochs.clear();
   }
 
-  /** Forgets what lies below `to`. */
+  /** Drops the entries below `to`. */
   fold(to: number): void {
     for (const { offsets, hashes } of this.#epochs.values()) {
       const count = placeOf(offsets, to);
@@ -250,28 +257,34 @@ export class PartitionGhost {
   readonly replicas: (ReplicaGhost | undefined)[] = [];
   committed = new CommittedLog();
   /**
-   * What was committed when the topic's deletion began. No leader has to have it any more, but consumers
-   * read on until the replicas are gone, and go back where one lacks it.
+   * The committed log when the topic's deletion started. Leaders need not keep it, but consumers
+   * read until the replicas are gone and rewind if a leader lacks it.
    */
   doomed: CommittedLog | null = null;
   /** As committed; null when unknown. */
   state: PartitionState | null = null;
-  /** Left the assignment, and may still stand in the ISR until the controller takes them out [I-1]. */
+  /**
+   * Replicas that left the assignment and may stay in the ISR until the controller removes them
+   * [I-1].
+   */
   readonly leaving = new Set<number>();
-  /** The controller is taking the topic away: nothing is committed any more, nothing can be lost. */
+  /** The controller is deleting the topic, so nothing more is committed or counted as lost. */
   deleting = false;
   readonly writes: StateWrite[] = [];
   readonly losses: Loss[] = [];
-  /** Kept by producer-sequence.ts: what leaders took that knew nothing of the producer [PID-2]. */
+  /**
+   * Batches that leaders accepted without state for their producer [PID-2]. Kept by
+   * producer-sequence.ts.
+   */
   readonly unfounded: UnfoundedAppend[] = [];
   /**
-   * Log start of the newest leader: what lies below was deleted on purpose. It falls only to the end
-   * of a new leader's log, from where on offsets are given away anew.
+   * The newest leader's log start; records below it were deleted on purpose. It decreases only to
+   * the log end of a new leader that reuses the offsets.
    */
   deletedBelow = 0;
   /** Hash of the log up to a batch, by (base offset, leader epoch): all logs must agree [I-9]. */
   readonly batchHashes = new BatchHashes();
-  /** Of what lies below, only the committed log knows the hashes. */
+  /** Below this offset, only the committed log has the hashes. */
   foldedBelow = 0;
 
   constructor(view: PartitionView) {
@@ -296,12 +309,12 @@ export class PartitionGhost {
     return this.view.assignment?.replicas ?? null;
   }
 
-  /** Of these: leave when the running reassignment completes [CTL-80]. */
+  /** Assigned replicas that leave when the current reassignment completes [CTL-80]. */
   get removing(): readonly number[] {
     return this.view.assignment?.removingReplicas ?? [];
   }
 
-  /** Whether a topic id is that of a deleted topic, whatever has become of its name. */
+  /** Whether the topic id belongs to a deleted topic, even if its name was reused. */
   isFormer(topicId: string): boolean {
     return this.view.isFormer(topicId);
   }
@@ -316,8 +329,8 @@ export class PartitionGhost {
   }
 
   /**
-   * Whether a member of the ISR does not count any more: everybody who stays is in sync, so the
-   * controller has told the leader of the new replicas already and takes the others out [CTL-84].
+   * Whether an ISR member no longer counts. Once all target replicas are in sync, the controller
+   * has sent the leader the new assignment and is removing the others [CTL-84].
    */
   isLeaving(member: number): boolean {
     if (this.leaving.has(member)) return true;
@@ -326,13 +339,13 @@ export class PartitionGhost {
     return assigned.every((id) => removing.includes(id) || state.isr.includes(id));
   }
 
-  /** Whether `other` has what `log` has below `offset`, but for what is deleted. */
+  /** Whether `other` matches `log` below `offset`, ignoring deleted records. */
   shared(log: ReplicaLog, offset: number, other: ReplicaLog): boolean {
     if (offset <= this.deletedBelow || log.sharedBelow(offset, other)) return true;
     return this.deletedBelow > 0 && log.sharedBetween(this.deletedBelow, offset, other);
   }
 
-  /** The hash that logs have had at the batch of this offset and epoch. */
+  /** The hash that logs had at the batch with this offset and epoch. */
   hashOf(baseOffset: number, epoch: number): number | undefined {
     const known = this.batchHashes.get(baseOffset, epoch);
     if (known !== undefined || baseOffset >= this.foldedBelow) return known;
@@ -347,8 +360,8 @@ export class PartitionGhost {
   }
 
   /**
-   * On how many replicas a record is when it is committed: all of the ISR, perhaps some that left. Who
-   * had it and lost it by a failure counts, because the leader does not know: it was told before.
+   * How many replicas have a record when it is committed: the ISR, and possibly former members. A
+   * replica that lost it in a failure counts, because the leader does not know about the loss.
    */
   copiesOf(log: ReplicaLog, end: number): number {
     const members = this.state?.isr.length ?? 0;

@@ -1,16 +1,16 @@
-/** What Kafka's promises rest on, in the words that several invariants share. */
+/** Conditions for Kafka's guarantees that several invariants share. */
 
 export const ALWAYS = "always";
 
 export const KEPT_COPIES =
-  "acks=all, and from then on some member of the committed ISR has the record and none lacks it; " +
+  "acks=all, and from then on every member of the committed ISR keeps the record; " +
   "any number of process crashes is covered";
 
 export const NO_DATA_LOSS =
-  "no data-losing failure of a replica while it is in the ISR, no unclean election";
+  "no replica loses data while it is in the ISR, and there is no unclean election";
 
 export const SERVERS_SYNCED =
-  "fsync does what it says on the ZooKeeper servers, and no quorum of them loses its disk";
+  "fsync is reliable on the ZooKeeper servers, and no quorum of them loses its disks";
 
 export const CONTROLLERS_SYNCED =
-  "fsync does what it says on the controllers, there are several, and no majority of them loses its disk";
+  "there are several controllers, fsync is reliable on them, and no majority of them loses its disks";

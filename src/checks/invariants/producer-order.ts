@@ -1,10 +1,10 @@
 /**
- * OrderPerKey: acknowledged records of one producer stand in a partition in the order in which they
- * were first sent [C-23], hence also those of one key.
+ * OrderPerKey: a producer's acknowledged records appear in a partition in the order in which they
+ * were first sent [C-23].
  *
- * Offsets are compared as soon as everything sent earlier has settled, so answers may come in any
- * order. Records are told apart by their value; equal values in flight at the same time are left
- * out. An offset counts only while the record is still there: a loss is not a reordering.
+ * An offset is compared once all earlier sends have settled, so responses may arrive in any order.
+ * Records are identified by value, and equal values in flight at the same time are skipped. An
+ * offset counts only while its record is still there, so a loss is not reported as a reordering.
  */
 import type {
   RecordAcknowledged,
@@ -16,21 +16,21 @@ import type { Check, CheckContext, Invariants } from "./invariant.ts";
 import type { PartitionGhost } from "./partition-ghost.ts";
 
 const PENDING = -1;
-/** Failed, of unknown offset, or not to be told apart. */
+/** Failed, acknowledged without an offset, or ambiguous. */
 const IGNORED = -2;
-/** So many sends of a partition are looked through one by one. */
+/** Up to this many pending sends are searched linearly. */
 const FEW = 16;
 
 /** Sends of one producer to one partition that have not settled in order yet. */
 class SendOrder {
   readonly partition: PartitionGhost;
   readonly producer: string;
-  /** By value: place of a pending send. Only while there are many; few are looked through. */
+  /** Position of each pending send by value. Built only when there are many. */
   #places: Map<string, number> | null = null;
-  /** Offset, PENDING or IGNORED of place `first + i`. */
+  /** The offset, PENDING or IGNORED of the send at position `first + i`. */
   readonly offsets: number[] = [];
   readonly values: string[] = [];
-  /** Place of offsets[head]; earlier entries of the arrays are settled. */
+  /** Position of offsets[head]. Earlier array entries are settled. */
   first = 0;
   head = 0;
   /** The highest settled offset and its record. */
@@ -60,8 +60,8 @@ class SendOrder {
   }
 
   /**
-   * Index of a pending send, -1 if there is none. To look through a handful of strings is cheaper than
-   * a map that every record goes in and out of.
+   * Index of a pending send, or -1. Scanning a few strings is cheaper than maintaining a map for
+   * every record.
    */
   #indexOf(value: string): number {
     const { offsets, values, head, first } = this;
@@ -86,7 +86,7 @@ class SendOrder {
     return places;
   }
 
-  /** Drops the settled entries once they are many. */
+  /** Drops the settled entries once there are many. */
   compact(): void {
     if (this.head < 1024) return;
     this.offsets.splice(0, this.head);
@@ -99,9 +99,9 @@ export const PRODUCER_ORDER: Invariants = {
   judges: {
     OrderPerKey: {
       description:
-        "Records of one producer stand in a partition in the order in which they were sent.",
+        "A producer's records appear in a partition in the order in which they were sent.",
       source: "C-23, KIP-98, KAFKA-8483",
-      promisedWhen: "idempotence, or one request in flight at most",
+      promisedWhen: "the producer is idempotent or has at most one request in flight",
       clauses: ["C-23", "C-24", "C-38"],
     },
   },
@@ -148,7 +148,7 @@ function watchProducerOrder(context: CheckContext): void {
   });
 }
 
-/** Judges what is settled up to the first that is not; at the end, all. */
+/** Checks the settled sends up to the first pending one, or all of them at the end. */
 function advance(check: Check, order: SendOrder, at: Micros, atEnd = false): void {
   const { offsets, values } = order;
   while (order.head < offsets.length) {
@@ -179,6 +179,6 @@ function judge(
   }
   const observed =
     `producer ${order.producer} sent "${lastValue}" to ${partition.name} before ` +
-    `"${value}", but they stand at offsets ${lastOffset} and ${offset}`;
+    `"${value}", but they are at offsets ${lastOffset} and ${offset}`;
   check.fail(at, observed, { partition, offset, record: value, others: [lastValue] });
 }

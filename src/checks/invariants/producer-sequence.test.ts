@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { Stream } from "../testing/stream.ts";
 
-it("a producer's last batch may be stored again if it fell into a hole", () => {
+it("a producer's last batch may be stored again if it was lost in a hole", () => {
   const caught = (from: number) => {
     const stream = new Stream().committed();
     stream.write(1, "a", { sequence: 0 }).write(1, "b", { sequence: 1 });

@@ -1,10 +1,10 @@
 /**
- * SequenceContinuity: in any one log the sequences of an idempotent producer follow each other without
- * gap or repetition [I-12, PID-2].
+ * SequenceContinuity: in each log, an idempotent producer's sequences have no gaps or repeats
+ * [I-12, PID-2].
  *
- * Per log one stack of producer states, so that a truncation undoes exactly what it cut. A new
- * producer epoch begins at 0; a producer of which the log knows nothing may begin anywhere (known weakness,
- * [PID-2].5). Left out: expiry of producer ids [PID-12], which takes a day.
+ * Each log has a stack of producer states, so that a truncation undoes exactly what it removed. A
+ * new producer epoch starts at 0. A producer that the log does not know may start anywhere (known
+ * weakness, [PID-2].5). Producer id expiry takes a day and is not modeled [PID-12].
  */
 import type { LogAppended, LogLoaded, LogTruncated } from "../../model/kafka/observations.ts";
 import type { RecordBatch } from "../../protocol/records.ts";
@@ -24,8 +24,7 @@ export function lastSequenceOf(batch: RecordBatch): number {
 export const PRODUCER_SEQUENCES: Invariants = {
   judges: {
     SequenceContinuity: {
-      description:
-        "In any log the sequences of a producer follow each other without gap or repetition.",
+      description: "In each log, a producer's sequence numbers have no gaps or repeats.",
       source: "KIP-98",
       promisedWhen: "the producer's state is retained",
       clauses: ["C-38", "C-40"],
@@ -42,10 +41,10 @@ function watchProducerSequences(context: CheckContext): void {
     const { batch } = o;
     const partition = kafka.partition(o.topic, o.partition);
     const replica = partition.replica(o.broker);
-    // Coordinators number nothing: their offsets and markers have a producer and no sequence [PID-6].
+    // Offset commits and markers have a producer id but no sequence [PID-6].
     if (batch.producerId < 0 || batch.isControl || o.topic.startsWith("__")) {
       if (batch.baseOffset < replica.endBeforeAppend) replica.sequences.truncate(batch.baseOffset);
-      // A follower checks nothing: a marker of an older epoch sets its producer back.
+      // A follower does not validate, so a marker with an older epoch resets its producer state.
       const last = replica.sequences.last(batch.producerId);
       if (!o.asLeader && last !== undefined && batch.producerEpoch < last.producerEpoch) {
         replica.sequences.forgetBelow(endOf(last), last.baseOffset);
@@ -56,9 +55,9 @@ function watchProducerSequences(context: CheckContext): void {
   });
   observers.on<LogTruncated>("LogTruncated", (o) => {
     const replica = kafka.partition(o.topic, o.partition).replica(o.broker);
-    // A follower that starts over has an empty log, and with it no memory of any producer [REP-88].
+    // A follower that starts over has an empty log and no producer state [REP-88].
     replica.sequences.truncate(o.reason === "reset" ? 0 : replica.log.end);
-    // A log that is cut is read again, as one that is loaded.
+    // A truncation rebuilds the producer state, as a load does.
     if (o.to < o.from) replica.sequences.forgetBelow(replica.logStartOffset);
   });
   observers.on<LogLoaded>("LogLoaded", (o) => {
@@ -66,7 +65,7 @@ function watchProducerSequences(context: CheckContext): void {
     replica.sequences.truncate(replica.log.end);
     // Rebuilt from what the log still has [PID-11].
     replica.sequences.forgetBelow(o.logStartOffset);
-    // A batch that fell into a hole is remembered only if a snapshot has survived it.
+    // A batch lost in a hole is remembered only if a snapshot survived.
     for (const { from, to } of o.holes ?? []) replica.sequences.forgetBelow(to, from);
   });
 }

@@ -3,25 +3,25 @@ import { ErrorCode } from "../../protocol/errors.ts";
 import { Stream } from "../testing/stream.ts";
 import type { TopicFacts } from "./facts.ts";
 
-/** Broker 1 leads orders-0, broker 3 is controller, ZooKeeper serves; "a" is committed. */
+/** Broker 1 leads orders-0, broker 3 is the controller, ZooKeeper is up, and "a" is committed. */
 function running(topic: Partial<TopicFacts> = {}): Stream {
   const ensemble = { server: 1, epoch: 1, lastZxid: 0, prefixHash: 0 };
   return new Stream({ topic }).state({ kind: "ZkLeaderServing", ...ensemble }, 1).committed("a");
 }
 
-/** Appended by the leader, and committed so many seconds later. */
+/** The leader appends a record and commits it `seconds` later. */
 function commits(stream: Stream, seconds: number): string[] {
   return stream.write(1, "b").wait(seconds).fetch(2, 1).fetch(3, 1).commit(1, 2).caught;
 }
 
 describe("WritesProceed", () => {
-  it("catches a leader that commits nothing while others could go on [REP-52]", () => {
+  it("catches a leader that commits nothing although enough brokers are healthy [REP-52]", () => {
     expect(commits(running(), 9)).toEqual([]);
     expect(commits(running(), 11)).toEqual(["WritesProceed"]);
     expect(commits(running().fault("partition", "b2"), 11)).toEqual(["WritesProceed"]);
   });
 
-  it("says who was there", () => {
+  it("names the healthy brokers", () => {
     const stream = running().fault("partition", "b2");
     commits(stream, 11);
     expect(stream.findings[0]?.observed).toContain(
@@ -29,43 +29,43 @@ describe("WritesProceed", () => {
     );
   });
 
-  it("expects nothing of too few, nor without controller or ZooKeeper", () => {
+  it("expects no progress without enough brokers, a controller or ZooKeeper", () => {
     expect(commits(running().fault("pause", "b2").fault("kill", "b3"), 60)).toEqual([]);
     expect(commits(running().fault("partition", "b3"), 60)).toEqual([]);
     expect(commits(running().fault("clog", "zk1"), 60)).toEqual([]);
     expect(commits(running().fault("partition", "b1"), 60)).toEqual([]);
   });
 
-  it("goes by the strictest min.insync.replicas that an operator sets", () => {
+  it("uses the strictest min.insync.replicas that an operator sets", () => {
     const left = (topic: Partial<TopicFacts>) =>
       commits(running({ minInsyncReplicas: 1, ...topic }).fault("pause", "b2"), 60);
     expect(left({})).toEqual(["WritesProceed"]);
     expect(left({ strictestMinIsr: 3 })).toEqual([]);
   });
 
-  it("goes by the replicas that there are, not by those that an operator leaves later", () => {
+  it("uses the current replicas, not those left by a later reassignment", () => {
     const later = { replicationFactor: 1, minInsyncReplicas: 3, strictestMinIsr: 3 };
     expect(commits(running(later).fault("pause", "b2"), 60)).toEqual([]);
   });
 
-  it("counts from the last disturbance on", () => {
+  it("measures from the last fault", () => {
     const stream = running().write(1, "b").wait(8).fault("reset", "b2").wait(8);
     expect(stream.fetch(2, 1).fetch(3, 1).commit(1, 2).caught).toEqual([]);
   });
 
-  it("catches a dead leader in whose place nobody is elected [CTL-63]", () => {
+  it("catches a dead leader that is not replaced [CTL-63]", () => {
     const elected = (seconds: number) => running().kill(1).wait(seconds).isr(2, 1, [2, 3]).caught;
     expect(elected(4)).toEqual([]);
     expect(elected(6)).toEqual(["WritesProceed"]);
   });
 
-  it("does not take a leader for dead that hands over before it stops [CTL-97]", () => {
+  it("does not count a leader in controlled shutdown as dead [CTL-97]", () => {
     const stopping = () => running().state({ kind: "NodeStopping" }, 11).wait(60);
     expect(stopping().isr(2, 1, [2, 3]).caught).toEqual([]);
     expect(stopping().kill(1).wait(6).isr(2, 1, [2, 3]).caught).toEqual(["WritesProceed"]);
   });
 
-  it("leaves a controller behind slow links more time, as it asks for each partition", () => {
+  it("gives a controller with slow links more time, since it sends a request per partition", () => {
     const slow = running().fault("latency", "zk1", { by: 200_000 });
     expect(commits(slow, 10.2)).toEqual([]);
     expect(commits(running().fault("latency", "zk1", { by: 200_000 }), 12)).toEqual([
@@ -73,14 +73,14 @@ describe("WritesProceed", () => {
     ]);
   });
 
-  it("does not wait for an election when all of the ISR are away", () => {
+  it("expects no election when all ISR members are down", () => {
     const stream = running().isr(1, 1, [1]).lead(1, 1, [1]).kill(1).wait(60);
     expect(stream.isr(2, 2, [2]).caught).not.toContain("WritesProceed");
   });
 });
 
 describe("WritesProceed in KRaft", () => {
-  /** The same with three controllers, of which the first leads; `session` is nine seconds. */
+  /** The same cluster with three controllers, of which the first leads. `session` is nine seconds. */
   const quorum = (fenced: readonly number[] = []): Stream => {
     const stream = new Stream().committed("a");
     const log = { logEndOffset: 0, lastEpoch: 1, prefixHash: 0 };
@@ -106,17 +106,17 @@ describe("WritesProceed in KRaft", () => {
     return stream.state({ kind: "MetadataCommitted", ...committed }, 31);
   };
 
-  it("catches a leader that commits nothing while controllers and others could go on", () => {
+  it("catches a leader that commits nothing although controllers and brokers are healthy", () => {
     expect(commits(quorum(), 9)).toEqual([]);
     expect(commits(quorum(), 11)).toEqual(["WritesProceed"]);
     expect(commits(quorum().fault("partition", "ctl2"), 11)).toEqual(["WritesProceed"]);
   });
 
-  it("expects nothing without the active controller, a majority, or enough unfenced brokers", () => {
+  it("expects no progress without the active controller, a majority, or enough unfenced brokers", () => {
     expect(commits(quorum().fault("partition", "ctl1"), 60)).toEqual([]);
     expect(commits(quorum().fault("pause", "ctl2").fault("clog", "ctl3"), 60)).toEqual([]);
     expect(commits(quorum([2, 3]), 60)).toEqual([]);
-    // Brokers that meet a candidate follow nobody.
+    // A broker that fetches from a candidate has no leader.
     const candidate = { controller: 3002, role: "candidate", epoch: 2, leader: -1 } as const;
     const none = { logEndOffset: 0, lastEpoch: 1, prefixHash: 0 };
     const stands = quorum().state({ kind: "QuorumRoleChanged", ...candidate, ...none }, 32);
@@ -127,7 +127,7 @@ describe("WritesProceed in KRaft", () => {
     expect(commits(stream, 60)).not.toContain("WritesProceed");
   });
 
-  it("catches a dead leader in whose place nobody is elected when its session has ended [BRK-9]", () => {
+  it("catches a dead leader that is not replaced after its session ends [BRK-9]", () => {
     const elected = (seconds: number) => quorum().kill(1).wait(seconds).isr(2, 1, [2, 3]).caught;
     expect(elected(9)).toEqual([]);
     expect(elected(12)).toEqual(["WritesProceed"]);
@@ -135,7 +135,7 @@ describe("WritesProceed in KRaft", () => {
 });
 
 describe("ProducersMoveOn", () => {
-  /** Broker 2 leads; broker 1 refuses what a producer sends every half second. */
+  /** Broker 2 leads. A producer sends to broker 1 every half second and is rejected. */
   const refused = (seconds: number, between: (stream: Stream) => void = () => {}) => {
     const stream = running().isr(2, 1, [1, 2, 3]).lead(2, 1);
     for (let attempt = 1; attempt < 2 * seconds; attempt++) {
@@ -146,12 +146,12 @@ describe("ProducersMoveOn", () => {
     return stream.caught;
   };
 
-  it("catches a producer that stays with a broker that refuses it [CLI-4]", () => {
+  it("catches a producer that keeps sending to a broker that rejects it [CLI-4]", () => {
     expect(refused(4)).toEqual([]);
     expect(refused(12)).toEqual(["ProducersMoveOn"]);
   });
 
-  it("gives it time after each disturbance, and after a pause", () => {
+  it("allows extra time after each fault and pause", () => {
     expect(refused(9)).toEqual(["ProducersMoveOn"]);
     expect(refused(9, (stream) => stream.fault("reset", "b2"))).toEqual([]);
     expect(refused(9, (stream) => stream.wait(3))).toEqual([]);

@@ -1,11 +1,11 @@
 /**
- * WritesProceed: faults or not, writes are not held up by those who could go on.
+ * WritesProceed: writes continue within a bound, even during faults, if the nodes that they need
+ * are healthy.
  *
- * Judged where a write can get stuck. A leader has records that nobody commits [REP-41]: it shrinks its
- * ISR within one and a half times `replica.lag.time.max.ms` [REP-52], by way of the controller and the
- * quorum behind it. Or nobody leads: the dead leader's session ends, and the controller elects another
- * member of the ISR [CTL-63, BRK-9]. Both bounds count from when all who are needed for it were there,
- * undisturbed.
+ * A write can stall in two ways. A leader may have uncommitted records [REP-41]; it must then
+ * shrink its ISR within 1.5 times `replica.lag.time.max.ms` [REP-52]. Or there is no leader; the
+ * controller must then elect an ISR member once the dead leader's session ends [CTL-63, BRK-9].
+ * Both bounds count from when all the required nodes became healthy.
  */
 import type {
   BecameLeader,
@@ -19,19 +19,19 @@ import { beginsTopic, type PartitionGhost, type StateWrite } from "./partition-g
 import { Soundness } from "./soundness.ts";
 import { ControlPlane, nth } from "./undisturbed-control-plane.ts";
 
-/** How a partition stands. Times are infinite where nothing is to be waited for. */
+/** The progress of one partition. A time is infinite if there is nothing to wait for. */
 interface PartitionProgress {
   readonly partition: PartitionGhost;
   readonly topic: TopicFacts;
-  /** As committed until now; and since when each is in it without a break. */
+  /** The committed ISR, and when each member last joined it. */
   isr: readonly number[];
   joined: ReadonlyMap<number, Micros>;
-  /** The same: -1 for nobody; and since when. */
+  /** The committed leader (-1 for none), and when it was elected. */
   leader: number;
   leaderSince: Micros;
-  /** When the leader heard of it. */
+  /** When the leader learned of its election. */
   termSince: Micros;
-  /** First append that is not committed, or the last progress after it. */
+  /** Time of the first uncommitted append, or of the last progress since. */
   waitingSince: Micros;
   /** Each stall is reported once. */
   reported: boolean;
@@ -43,11 +43,11 @@ export const PROGRESS: Invariants = {
   judges: {
     WritesProceed: {
       description:
-        "Faults or not, writes go on within a bound while all who are needed for it reach each other.",
+        "Even during faults, writes proceed within a bound if all the nodes that they need can reach each other.",
       source: "C-26, C-33, [REP-52], [CTL-63], [BRK-9]",
       promisedWhen:
-        "a leader or a member of the ISR to be elected, min.insync.replicas, the controller and a quorum of " +
-        "ZooKeeper or of controllers are undisturbed for that long; the bound follows from their time-outs",
+        "a leader or an electable ISR member, min.insync.replicas brokers, the controller, and a quorum of " +
+        "ZooKeeper servers or controllers stay healthy for a time derived from their timeouts",
       clauses: ["C-10", "C-26", "C-28", "C-65"],
     },
   },
@@ -92,7 +92,7 @@ class Progress {
     });
   }
 
-  /** undefined: the broker is not its leader, as committed. */
+  /** Returns undefined unless the broker is the committed leader. */
   #ledBy(o: BecameLeader | LogAppended | HighWatermarkMoved): PartitionProgress | undefined {
     const place = this.#places.get(this.#context.kafka.partition(o.topic, o.partition));
     return place?.leader === o.broker ? place : undefined;
@@ -122,7 +122,8 @@ class Progress {
 
   #judge(place: PartitionProgress, at: Micros): void {
     const { partition, leader } = place;
-    // Nobody is elected for a topic that is to go, even while its deletion waits for a broker.
+    // No leader is elected for a topic that is being deleted, even while the deletion waits for a
+    // broker.
     const isLeaving =
       partition.view.state === null || this.#context.kafka.view.deletions.has(partition.topic);
     if (place.reported || partition.deleting || isLeaving) return;
@@ -159,9 +160,9 @@ class Progress {
     if (at - since <= facts.patience.commit + this.#controlPlane.slowedSince(since)) return null;
     const able = isr.filter((id) => this.#controlPlane.brokerSince(id) <= since);
     return (
-      `broker ${leader} leads ${partition.name} and has committed nothing of what it appended since ` +
-      `${time(waitingSince)}, ${time(at - since)} after all were there who are needed: of the ISR ` +
-      `[${isr.join(", ")}] brokers ${able.join(" and ")}, the controller, and a quorum behind them`
+      `broker ${leader} leads ${partition.name} and has not committed what it appended at ` +
+      `${time(waitingSince)}, although the required nodes have been healthy for ${time(at - since)}: of the ISR ` +
+      `[${isr.join(", ")}] brokers ${able.join(" and ")}, the controller, and its quorum`
     );
   }
 
@@ -173,11 +174,11 @@ class Progress {
     const since = Math.max(shared, gone, leaderSince, nth(members, 1));
     const patience = this.#controlPlane.patience + this.#controlPlane.slowedSince(since);
     if (at - since <= patience) return null;
-    const who = leader < 0 ? "it has no leader" : `its leader, broker ${leader}, is down`;
+    const who = leader < 0 ? "it has had no leader" : `its leader, broker ${leader}, has been down`;
     return (
-      `nobody was elected for ${partition.name}, though ${who} since ${time(gone)}: for ` +
-      `${time(at - since)} a member of the ISR [${isr.join(", ")}], the controller and a quorum ` +
-      "behind them have been there, undisturbed"
+      `no leader was elected for ${partition.name}, although ${who} since ${time(gone)}: for ` +
+      `${time(at - since)} a member of the ISR [${isr.join(", ")}], the controller and its quorum ` +
+      "have been healthy"
     );
   }
 }

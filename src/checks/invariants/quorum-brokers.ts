@@ -1,6 +1,7 @@
 /**
- * BrokersComeAndGo: the controller of KRaft lets a broker in that has caught up, keeps it while it hears of
- * it [BRK-10], and lets it out as soon as the others know that it leads nothing any more [BRK-8].
+ * BrokersComeAndGo: the KRaft controller unfences a broker that has caught up, keeps it unfenced
+ * while it sends heartbeats [BRK-10], and lets it shut down once the others know that it leads
+ * nothing [BRK-8].
  */
 import type { KafkaObservation } from "../../model/kafka/observations.ts";
 import type {
@@ -18,13 +19,13 @@ import { Soundness } from "./soundness.ts";
 
 type Of<K extends KafkaObservation["kind"]> = Extract<KafkaObservation, { kind: K }>;
 
-/** A broker that is registered, and fenced since. */
+/** A broker that has been fenced since it registered. */
 interface Outside {
-  /** End of its registration in the metadata. */
+  /** The end offset of its registration record. */
   readonly offset: number;
-  /** Since when it goes by that. */
+  /** When it applied that record. */
   readySince: Micros;
-  /** Each is told once. */
+  /** Each broker is reported once. */
   reported: boolean;
 }
 
@@ -34,9 +35,9 @@ export const COMING_AND_GOING: Invariants = {
   judges: {
     BrokersComeAndGo: {
       description:
-        "A broker that has caught up is let in, stays while it is heard of, and may stop as soon as the others know of it.",
+        "A broker is unfenced once it has caught up, stays unfenced while it sends heartbeats, and may shut down once the others know.",
       source: "[BRK-8], [BRK-10], KAFKA-13959, KAFKA-14292, KAFKA-15019",
-      promisedWhen: "nothing else disturbs the brokers and controllers that have a say in it",
+      promisedWhen: "no fault affects the brokers and controllers involved",
       clauses: ["K-10", "K-19"],
     },
   },
@@ -55,10 +56,10 @@ function watchComing({ observers, kafka, facts, check }: CheckContext): void {
   const sound = new Soundness(observers, kafka, facts.patience.delay);
   const { heartbeat, session } = facts.patience;
   const outside = new Map<number, Outside>();
-  /** Since when the same controller is active. */
+  /** When the current controller became active. */
   let term: Micros = NEVER;
 
-  // Its next process registers anew.
+  // Its next incarnation registers again.
   observers.on<Of<"BrokerStarting">>("BrokerStarting", ({ broker }) => outside.delete(broker));
   observers.on<Of<"ControllerElected">>("ControllerElected", (_o, _node, at) => {
     term = at;
@@ -66,13 +67,13 @@ function watchComing({ observers, kafka, facts, check }: CheckContext): void {
   const vacant = () => {
     term = NEVER;
   };
-  /** When the last clock that was set back has caught up: the timers behind it go on from there. */
+  /** When the last clock that was set back catches up. Timers based on it resume then. */
   let caughtUp: Micros = 0;
   observers.on<QuorumClockSetBack>("QuorumClockSetBack", ({ by }, _node, at) => {
     caughtUp = Math.max(caughtUp, at + by * MILLISECOND);
   });
   observers.on("ControllerResigned", vacant);
-  // Whose process ended said nothing; the next quorum leader is active a little later.
+  // A crashed controller does not resign. The next quorum leader becomes active a little later.
   observers.on<QuorumRoleChanged>("QuorumRoleChanged", ({ role }) => {
     if (role === "leader") vacant();
   });
@@ -95,25 +96,25 @@ function watchComing({ observers, kafka, facts, check }: CheckContext): void {
     for (const [broker, one] of outside) judge(broker, one, at);
   });
 
-  /** Whoever has a say in it is undisturbed; what was lost before is asked again within a time. */
+  /** Fails once all nodes involved have been healthy long enough to retry lost requests. */
   function judge(broker: number, one: Outside, at: Micros): void {
     if (one.reported || at - one.readySince <= 3 * heartbeat + SECOND) return;
     comeAndGo.evaluated++;
     const controllers = [...quorum.voters.keys()].map((id) => sound.since(machineOf(kafka, id)));
     const calm = Math.max(term, caughtUp, sound.since(`b${broker}`), ...controllers);
-    // A request is given up after half a session, and the pause behind it may be as long as a whole one.
+    // A request times out after half a session, and the backoff can last a whole session.
     if (at - calm <= 1.5 * session) return;
     one.reported = true;
-    const observed = `broker ${broker} has applied its registration at ${time(one.readySince)}, and is fenced still`;
+    const observed = `broker ${broker} applied its registration at ${time(one.readySince)} and is still fenced`;
     comeAndGo.fail(at, observed, { brokers: [broker] });
   }
 }
 
 function watchStaying({ observers, facts, check }: CheckContext): void {
   const comeAndGo = check("BrokersComeAndGo");
-  // Clocks may be a little fast.
+  // Clocks may run slightly fast.
   const session = 0.9 * facts.patience.session;
-  /** By broker: the last heartbeat that was late in its turn, and a sign of life nevertheless. */
+  /** Each broker's last heartbeat that expired in the queue. It still counts as contact. */
   const heard = new Map<number, Micros>();
   observers.on<HeartbeatExpired>("HeartbeatExpired", ({ broker }, _node, at) => {
     heard.set(broker, at);
@@ -123,14 +124,17 @@ function watchStaying({ observers, facts, check }: CheckContext): void {
     comeAndGo.evaluated++;
     const last = heard.get(broker) ?? Number.NEGATIVE_INFINITY;
     if (at - last >= session) return;
-    const observed = `broker ${broker} was fenced for its silence, and had been heard of at ${time(last)}`;
+    const observed = `broker ${broker} was fenced for an expired session, although its heartbeat arrived at ${time(last)}`;
     comeAndGo.fail(at, observed, { brokers: [broker] });
   });
 }
 
 function watchGoing({ observers, kafka, check }: CheckContext): void {
   const comeAndGo = check("BrokersComeAndGo");
-  /** By broker that stops: end of the decision that took its leaderships away. */
+  /**
+   * For each broker in controlled shutdown, the end offset of the records that moved its
+   * leaderships.
+   */
   const decided = new Map<number, number>();
   kafka.view.quorum.onCommitted(({ baseOffset, records }) => {
     for (const record of records) {
@@ -145,8 +149,8 @@ function watchGoing({ observers, kafka, check }: CheckContext): void {
     comeAndGo.evaluated++;
     if (offset < end) return;
     const observed =
-      `broker ${broker} may not stop before the others have applied metadata up to ${offset + 1}; ` +
-      `it leads nothing since ${end}`;
+      `broker ${broker} may not stop until the others have applied metadata up to ${offset + 1}; ` +
+      `it has led nothing since offset ${end}`;
     comeAndGo.fail(at, observed, { brokers: [broker] });
   });
 }

@@ -1,8 +1,8 @@
 /**
  * Eligible leader replicas (KIP-966): EligibleReplicasApart and EligibleReplicasComplete.
  *
- * Below `min.insync.replicas` nothing is committed: who leaves the ISR then has all that ever was, and may lead
- * as long as it does not lose it.
+ * Nothing is committed while the ISR is below `min.insync.replicas`. A replica that leaves the ISR
+ * then has all committed records, and may be elected unless it loses data.
  */
 import type { LogLoaded } from "../../model/kafka/observations.ts";
 import type { Micros } from "../../sim/index.ts";
@@ -13,7 +13,7 @@ export const ELIGIBLE: Invariants = {
   judges: {
     EligibleReplicasApart: {
       description:
-        "Eligible leader replicas are outside of the ISR, and there are none when that is large enough.",
+        "Eligible leader replicas are outside the ISR, and there are none while the ISR is large enough.",
       source: "KIP-966, [ELR-3]",
       promisedWhen: "`eligible.leader.replicas.enable`",
       clauses: [],
@@ -21,7 +21,8 @@ export const ELIGIBLE: Invariants = {
     EligibleReplicasComplete: {
       description: "Every eligible leader replica has all committed records.",
       source: "KIP-966, [ELR-2]",
-      promisedWhen: "`eligible.leader.replicas.enable`, and disks lose nothing but in a failure",
+      promisedWhen:
+        "`eligible.leader.replicas.enable` is set, and disks lose data only in a failure",
       clauses: ["K-30"],
     },
   },
@@ -32,7 +33,10 @@ function watchEligible(context: CheckContext): void {
   const { kafka, facts, observers } = context;
   const apart = context.check("EligibleReplicasApart");
   const complete = context.check("EligibleReplicasComplete");
-  /** Whose process has started, and is not registered yet: the controller does not know what it lost. */
+  /**
+   * Brokers that have restarted but not registered yet. The controller does not know what they
+   * lost.
+   */
   const unknown = new Set<number>();
 
   kafka.onStateWritten((partition, { state, at }) => {
@@ -61,8 +65,8 @@ function watchEligible(context: CheckContext): void {
     const least = topic.strictestMinIsr ?? topic.minInsyncReplicas;
     const both = eligible.filter((id) => isr.includes(id));
     if (both.length === 0 && isr.length < least) return;
-    const lists = `eligible replicas [${eligible.join(", ")}] beside the ISR [${isr.join(", ")}]`;
-    apart.fail(at, `${partition.name} has ${lists}, which is enough`, {
+    const lists = `eligible replicas [${eligible.join(", ")}] in addition to the ISR [${isr.join(", ")}]`;
+    apart.fail(at, `${partition.name} has ${lists}, which is large enough`, {
       partition,
       brokers: eligible,
     });
@@ -76,8 +80,8 @@ function watchEligible(context: CheckContext): void {
       complete.evaluated++;
       if (partition.has(id, committed.end)) continue;
       const observed =
-        `broker ${id} is eligible as leader of ${partition.name}, and has not all that is committed ` +
-        `up to ${committed.end}`;
+        `broker ${id} is eligible to lead ${partition.name}, but lacks committed records ` +
+        `below offset ${committed.end}`;
       complete.fail(at, observed, { partition, brokers: [id], offset: committed.end - 1 });
     }
   }

@@ -1,9 +1,9 @@
 /**
- * JoinsInPresentLife: a replica joins an ISR by what it has fetched since its broker was registered last, not
- * by what a former process had (KIP-903) [QCT-38].
+ * JoinsInPresentLife: a replica joins an ISR based on fetches since its broker last registered, not
+ * on those of a previous incarnation (KIP-903) [QCT-38].
  *
- * A broker that is not registered yet fetches without an epoch, and Kafka lets it in, in whichever life
- * (known weakness) [BRK-1]. What is lost by that is told under C-1c.
+ * An unregistered broker fetches without an epoch, and Kafka admits it regardless of incarnation
+ * (known weakness) [BRK-1]. Any resulting loss is reported under C-1c.
  */
 import type { IsrProposed } from "../../model/kafka/observations.ts";
 import { type Micros, formatTime as time } from "../../sim/index.ts";
@@ -14,8 +14,7 @@ import { CONTROLLERS_SYNCED } from "./premises.ts";
 export const JOINS: Invariants = {
   judges: {
     JoinsInPresentLife: {
-      description:
-        "A replica joins an ISR by what it fetched since its broker was registered last.",
+      description: "A replica joins an ISR only based on fetches since its broker last registered.",
       source: "KIP-903, KAFKA-14617, [QCT-38]",
       promisedWhen: `${CONTROLLERS_SYNCED}, and it was registered when it fetched`,
       clauses: ["K-36"],
@@ -26,7 +25,7 @@ export const JOINS: Invariants = {
 
 function watchJoins({ observers, kafka, check }: CheckContext): void {
   const joins = check("JoinsInPresentLife");
-  /** By broker: its process, and when that was registered first. */
+  /** Each broker's incarnation, and when it first registered. */
   const lives = new Map<number, { readonly incarnation: string; readonly at: Micros }>();
   const proposals = new Map<PartitionGhost, { readonly asked: IsrProposed; readonly at: Micros }>();
 
@@ -37,9 +36,10 @@ function watchJoins({ observers, kafka, check }: CheckContext): void {
     const proposal = proposals.get(partition);
     if (proposal === undefined || previous === null) return;
     const { asked, at } = proposal;
-    // Others than the leader change ISRs, too.
+    // The controller also changes ISRs.
     if (asked.partitionEpoch !== previous.version || asked.broker !== previous.leader) return;
-    // Nobody proposes to leave: another was elected in its place, and is the ISR [QCT-33].
+    // A leader never proposes its own removal. Another replica was elected and is now the whole ISR
+    // [QCT-33].
     if (!state.isr.includes(asked.broker) && partition.assigned?.includes(asked.broker)) return;
     for (const id of state.isr) {
       if (previous.isr.includes(id) || !asked.proposed.includes(id)) continue;
@@ -48,7 +48,7 @@ function watchJoins({ observers, kafka, check }: CheckContext): void {
       const since = lives.get(id)?.at ?? 0;
       if (since <= at) continue;
       const observed =
-        `broker ${id} joined the ISR of ${partition.name} by a proposal of ${time(at)}; it was registered anew ` +
+        `broker ${id} joined the ISR of ${partition.name} through a proposal from ${time(at)}, but registered again ` +
         `at ${time(since)}`;
       joins.fail(writtenAt, observed, { partition, brokers: [id] });
     }

@@ -2,7 +2,7 @@ import { expect, it } from "vitest";
 import type { MetadataRecord } from "../../model/protocol/metadata-records.ts";
 import { Stream } from "../testing/stream.ts";
 
-/** The first of some controllers leads, and goes on writing for half a minute without any commit. */
+/** The first voter leads and keeps writing for 30 seconds without a commit. */
 function alone(...voters: number[]): string[] {
   const stream = new Stream();
   const role = { role: "leader", epoch: 1, leader: 3001 } as const;
@@ -23,7 +23,7 @@ function alone(...voters: number[]): string[] {
   return stream.caught;
 }
 
-it("a quorum leader gives up that nobody follows, unless there is a single voter, be it another [KRA-16]", () => {
+it("a quorum leader without followers must resign, unless the quorum has a single voter [KRA-16]", () => {
   expect(alone(3001, 3002)).toEqual(["QuorumLeadersAreHeard"]);
   expect(alone(3002)).toEqual([]);
 });

@@ -1,6 +1,6 @@
 /**
- * The metadata log of KRaft's controllers: QuorumEpochsRise, OnlyVotersStand, ControllersFlushFirst,
- * MetadataOnMajority, CommittedMetadataStay and QuorumLeadersAreHeard.
+ * Invariants for the metadata log on KRaft controllers: epochs, candidacy, durability and leader
+ * contact.
  */
 import type {
   MetadataAppended,
@@ -20,40 +20,38 @@ import { ALWAYS, CONTROLLERS_SYNCED } from "./premises.ts";
 export const QUORUM_LOG: Invariants = {
   judges: {
     QuorumEpochsRise: {
-      description: "No controller goes back to an older epoch of the quorum.",
+      description: "A controller's quorum epoch never decreases.",
       source: "[KRA-2], [KRA-9]",
       promisedWhen: CONTROLLERS_SYNCED,
       clauses: ["K-1"],
     },
     OnlyVotersStand: {
-      description: "Only controllers that have a vote stand for election.",
+      description: "Only voters stand for election.",
       source: "[KRA-9], KAFKA-17067",
       promisedWhen: ALWAYS,
       clauses: [],
     },
     MetadataOnMajority: {
       description:
-        "Metadata are committed when a majority of the controllers has them on disk, and the newest are of the present epoch.",
+        "Metadata is committed only when a majority of the voters has it on disk and the last batch is from the current epoch.",
       source: "[KRA-3], [KRA-19], KAFKA-10533, KAFKA-12619",
       promisedWhen: "there are several controllers",
       clauses: ["K-1"],
     },
     CommittedMetadataStay: {
-      description:
-        "No controller removes metadata that it knows to be committed: it ends itself instead.",
+      description: "A controller halts instead of truncating metadata that it knows is committed.",
       source: "[KRA-21], KAFKA-12460",
-      promisedWhen: "the process was not restarted since it knew them",
+      promisedWhen: "the controller has not restarted since it learned of the commit",
       clauses: ["K-1"],
     },
     ControllersFlushFirst: {
-      description:
-        "A controller has the metadata that it fetched on its disk before it asks for more.",
+      description: "A controller flushes fetched metadata to disk before it fetches more.",
       source: "[KRA-3], KAFKA-10533, KAFKA-17332",
       promisedWhen: ALWAYS,
       clauses: [],
     },
     QuorumLeadersAreHeard: {
-      description: "A quorum leader that no majority follows gives up.",
+      description: "A quorum leader resigns if no majority follows it.",
       source: "[KRA-16], KAFKA-15489",
       promisedWhen: "its clock is not set back",
       clauses: ["K-10"],
@@ -70,7 +68,7 @@ function watchQuorumLog(context: CheckContext): void {
   watchContact(context, quorum, voters);
 }
 
-/** By leader: who counts, from when it has written it [KRA-28]. */
+/** Each leader's voter set, which takes effect when the leader writes it [KRA-28]. */
 type Voters = ReadonlyMap<number, readonly number[]>;
 
 function votersOf({ observers }: CheckContext, quorum: QuorumView): Voters {
@@ -97,7 +95,7 @@ function watchEpochs({ observers, check }: CheckContext, quorum: QuorumView): vo
   const stand = check("OnlyVotersStand");
   const epochs = new Map<number, number>();
   observers.on<MetadataLoaded>("MetadataLoaded", ({ controller }) => {
-    // Who lost its disk, or a part of it, is not who it was [K-6].
+    // A controller that lost data from its disk may have forgotten its epoch [K-6].
     if (quorum.voter(controller).lost.length > 0) epochs.delete(controller);
   });
   observers.on<QuorumRoleChanged>("QuorumRoleChanged", (o, _node, at) => {
@@ -106,7 +104,8 @@ function watchEpochs({ observers, check }: CheckContext, quorum: QuorumView): vo
     if (isStanding) {
       stand.evaluated++;
       const name = controllerName(controller);
-      if (o.isObserver) stand.fail(at, `${name} has no vote, and is ${o.role} in epoch ${epoch}`);
+      if (o.isObserver)
+        stand.fail(at, `${name} is not a voter, but is ${o.role} in epoch ${epoch}`);
     }
     rise.evaluated++;
     const before = epochs.get(controller) ?? 0;
@@ -116,12 +115,15 @@ function watchEpochs({ observers, check }: CheckContext, quorum: QuorumView): vo
   });
 }
 
-/** By what voters have said of their disks, whatever a leader counts [KRA-3, KRA-19, KRA-21]. */
+/**
+ * Uses the voters' own flush reports, independently of what the leader counts [KRA-3, KRA-19,
+ * KRA-21].
+ */
 function watchCopies({ observers, check }: CheckContext, quorum: QuorumView, voters: Voters): void {
   const onMajority = check("MetadataOnMajority");
   const stay = check("CommittedMetadataStay");
   const first = check("ControllersFlushFirst");
-  /** By voter: up to where its log is on its disk. */
+  /** Each voter's flushed offset. */
   const flushed = new Map<number, number>();
 
   const grows = ({ controller, logEndOffset }: MetadataFlushed | MetadataLoaded) => {
@@ -137,7 +139,7 @@ function watchCopies({ observers, check }: CheckContext, quorum: QuorumView, vot
     if (controller >= 0) flushed.set(controller, Math.min(to, flushed.get(controller) ?? 0));
     stay.evaluated++;
     if (to >= known) return;
-    const observed = `${name} cut its metadata to ${to}, and knew that they are committed up to ${known}`;
+    const observed = `${name} truncated its metadata log to ${to}, although it knew that it was committed up to ${known}`;
     stay.fail(at, observed);
   });
   observers.on<MetadataAppended>("MetadataAppended", ({ controller, batches }, _node, at) => {
@@ -147,42 +149,51 @@ function watchCopies({ observers, check }: CheckContext, quorum: QuorumView, vot
   observers.on<MetadataCommitted>("MetadataCommitted", (o, _node, at) => {
     const { controller, epoch, highWatermark, batches } = o;
     const all = voters.get(controller) ?? [];
-    // What a single voter commits is flushed right afterwards (known weakness) [KRA-3].
+    // A single voter flushes only after it commits (known weakness) [KRA-3].
     if (all.length < 2) return;
     onMajority.evaluated++;
-    const who = `${controllerName(controller)} takes metadata up to ${highWatermark} for committed`;
+    const who = `${controllerName(controller)} treats metadata up to ${highWatermark} as committed`;
     const having = all.filter((id) => (flushed.get(id) ?? 0) >= highWatermark);
     if (2 * having.length <= all.length) {
       const names = having.length === 0 ? "nobody" : having.map(controllerName).join(" and ");
-      onMajority.fail(at, `${who}; of ${all.length} voters ${names} has them on disk`);
+      onMajority.fail(at, `${who}; of ${all.length} voters, it is on the disk of ${names}`);
     } else if (batches.at(-1)?.epoch !== epoch) {
-      onMajority.fail(at, `${who} in epoch ${epoch}, of which they have nothing yet`);
+      onMajority.fail(
+        at,
+        `${who} in epoch ${epoch}, before any record of that epoch is replicated`,
+      );
     }
   });
 
-  /** It has asked for what comes behind `end`: by that its leader takes the rest for copied. */
+  /** A fetch at `end` tells the leader that everything below it is on disk. */
   function judgeFlushed(controller: number, end: number, at: Micros): void {
     first.evaluated++;
     const own = flushed.get(controller) ?? 0;
     if (own >= end) return;
     const name = controllerName(controller);
-    first.fail(at, `${name} asked for metadata from ${end} on, and had them on disk up to ${own}`);
+    first.fail(at, `${name} fetched metadata at offset ${end}, but had flushed only up to ${own}`);
   }
 }
 
-/** Between two of its writes a leader may stand still: so much of it counts as part of its term. */
+/** A leader may be paused between two writes. At most this much of each gap counts. */
 const LONGEST_GAP = SECOND;
 
-/** A leader goes on writing, and commits nothing of it: nobody follows [KRA-16]. */
+/**
+ * Detects a leader that keeps writing without committing, which means that no majority follows it
+ * [KRA-16].
+ */
 function watchContact(
   { observers, facts, check }: CheckContext,
   quorum: QuorumView,
   voters: Voters,
 ): void {
   const heard = check("QuorumLeadersAreHeard");
-  // Somebody may have been heard just before the end of the contact, without anything to commit.
+  // A follower may have fetched just before the timeout with nothing to commit.
   const patience = 2 * facts.patience.contact + 2 * SECOND;
-  /** By leader: when it wrote last, and for how long it has written since its last commit. */
+  /**
+   * For each leader, the time of its last write and how long it has been writing since its last
+   * commit.
+   */
   const terms = new Map<number, { wroteAt: Micros; alone: Micros }>();
 
   const begins = ({ controller }: QuorumRoleChanged | MetadataCommitted) =>
@@ -191,8 +202,8 @@ function watchContact(
   observers.on<MetadataCommitted>("MetadataCommitted", begins);
   observers.on<MetadataAppended>("MetadataAppended", ({ controller, epoch }, _node, at) => {
     if (quorum.voter(controller).role !== "leader") return;
-    // It waits for ever for a single one, also if that is another: it took itself out (known weakness)
-    // [KRA-16].
+    // With a single voter the leader never resigns, even if it has removed itself from the voters
+    // (known weakness) [KRA-16].
     if (voters.get(controller)?.length === 1) return;
     heard.evaluated++;
     const term = terms.get(controller) ?? { wroteAt: at, alone: 0 };
@@ -202,7 +213,7 @@ function watchContact(
     term.wroteAt = at;
     if (before > patience || term.alone <= patience) return;
     const name = controllerName(controller);
-    const observed = `${name} leads quorum epoch ${epoch}, and has committed nothing for ${time(term.alone)}`;
+    const observed = `${name} leads quorum epoch ${epoch} and has committed nothing for ${time(term.alone)}`;
     heard.fail(at, observed);
   });
 }

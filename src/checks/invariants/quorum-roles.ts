@@ -1,9 +1,9 @@
 /**
- * BrokersTakeTheirRoles: a broker of KRaft that has started plays every replica that its metadata give it
- * [MET-5, MET-11].
+ * BrokersTakeTheirRoles: after startup, a KRaft broker hosts every replica that its metadata
+ * assigns to it [MET-5, MET-11].
  *
- * Judged once in the life of a process, a moment after it is registered and goes by its first metadata: what
- * those had is there then, or never.
+ * Checked once per incarnation, shortly after the broker has registered and applied its first
+ * metadata.
  */
 import type { KafkaObservation, LogDirectoryFailed } from "../../model/kafka/observations.ts";
 import type { MetadataApplied } from "../../model/kafka/quorum/observations.ts";
@@ -16,9 +16,9 @@ type BrokerRegistered = Extract<KafkaObservation, { kind: "BrokerRegistered" }>;
 export const ROLES: Invariants = {
   judges: {
     BrokersTakeTheirRoles: {
-      description: "A broker that has started plays every replica that its metadata give it.",
+      description: "After startup, a broker hosts every replica that its metadata assigns to it.",
       source: "[MET-5], [MET-11], KAFKA-14616",
-      promisedWhen: "its log directories are whole",
+      promisedWhen: "its log directories are healthy",
       clauses: [],
     },
   },
@@ -27,12 +27,12 @@ export const ROLES: Invariants = {
 
 function watchRoles({ observers, kafka, check }: CheckContext): void {
   const roles = check("BrokersTakeTheirRoles");
-  /** By broker: with which metadata its process has begun, and when; until that is judged. */
+  /** The first metadata offset that each broker applied, and when. Removed once checked. */
   const begun = new Map<number, { readonly offset: number; readonly at: Micros }>();
   const known = new Set<number>();
-  /** Since when: until then it leads nothing. */
+  /** When each broker registered. It leads nothing before that. */
   const registered = new Map<number, Micros>();
-  /** End of the metadata that last said who has the replicas of a partition, `topic id/partition`. */
+  /** End offset of the last record that assigned each partition's replicas, by `topic id/partition`. */
   const assigned = new Map<string, number>();
 
   observers.on("NodeStarted", (_o, node) => forget(node));
@@ -41,7 +41,7 @@ function watchRoles({ observers, kafka, check }: CheckContext): void {
   }
   observers.on<LogDirectoryFailed>("LogDirectoryFailed", ({ broker }) => {
     begun.delete(broker);
-    // Maybe before it has any metadata.
+    // The directory may fail before the broker has any metadata.
     known.add(broker);
   });
   observers.on<MetadataApplied>("MetadataApplied", ({ broker, offset }, _node, at) => {
@@ -81,7 +81,7 @@ function watchRoles({ observers, kafka, check }: CheckContext): void {
     if (since > offset || !partition.assigned?.includes(broker)) return;
     roles.evaluated++;
     if (view.replica(broker).role !== "none") return;
-    const observed = `broker ${broker} knows that it has a replica of ${partition.name}, and plays none`;
+    const observed = `broker ${broker} knows that it has a replica of ${partition.name}, but is neither leader nor follower`;
     roles.fail(at, observed, { partition, brokers: [broker] });
   }
 }

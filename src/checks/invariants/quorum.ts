@@ -1,7 +1,4 @@
-/**
- * The quorum of KRaft and what it decides about brokers: QuorumLeaderPerEpoch, QuorumVotesOnce,
- * QuorumKeepsCommitted, BrokersApplyCommitted, BrokerEpochsRise and FencedBrokersLeadNothing.
- */
+/** Invariants for KRaft's elections, the metadata that brokers apply, and broker registrations. */
 import type {
   MetadataApplied,
   MetadataCommitted,
@@ -24,34 +21,36 @@ export const QUORUM: Invariants = {
       clauses: ["K-1"],
     },
     QuorumVotesOnce: {
-      description: "A controller votes for one candidate in an epoch.",
+      description: "A controller votes for at most one candidate per epoch.",
       source: "[KRA-12]",
       promisedWhen: CONTROLLERS_SYNCED,
       clauses: ["K-1"],
     },
     QuorumKeepsCommitted: {
-      description: "Whoever leads the quorum has all metadata that were committed.",
+      description: "The quorum leader has all committed metadata.",
       source: "Vanlightly kip_996 LeaderCompleteness, [KRA-19]",
       promisedWhen: CONTROLLERS_SYNCED,
       clauses: ["K-1"],
     },
     BrokersApplyCommitted: {
-      description: "Each broker goes by committed metadata, and never back to older ones.",
+      description:
+        "A broker applies only committed metadata and never goes back to an older offset.",
       source: "[MET-1], [QCT-14]",
       promisedWhen: CONTROLLERS_SYNCED,
       clauses: ["K-1"],
     },
     BrokerEpochsRise: {
-      description: "Each new life of a broker has a higher broker epoch than all before it.",
+      description:
+        "Each new incarnation of a broker gets a higher broker epoch than all earlier registrations.",
       source: "[BRK-4], KAFKA-16952",
       promisedWhen: CONTROLLERS_SYNCED,
       clauses: ["K-1"],
     },
     FencedBrokersLeadNothing: {
-      description: "A broker that is fenced leads no partition, and is in no ISR with others.",
+      description: "A fenced broker leads no partition and shares no ISR with other brokers.",
       source: "[BRK-9], KAFKA-13916",
       promisedWhen:
-        "it was fenced, and has not only come back unnoticed after a change of the controller",
+        "the broker was fenced, and did not just restart unnoticed during a controller failover",
       clauses: ["C-1d"],
     },
   },
@@ -72,8 +71,8 @@ function watchElections({ observers, check }: CheckContext, quorum: QuorumView):
   const leaders = new Map<number, number>();
   const votes = new Map<string, number>();
   /**
-   * In which epoch the newest metadata were committed: who is elected late in an older one is followed by
-   * nobody.
+   * The epoch of the latest commit. A leader that is elected late in an older epoch has no
+   * followers.
    */
   let committedIn = 0;
   observers.on<MetadataCommitted>("MetadataCommitted", ({ epoch }) => {
@@ -87,7 +86,7 @@ function watchElections({ observers, check }: CheckContext, quorum: QuorumView):
     votes.set(key, o.candidate);
     if (other === undefined || other === o.candidate) return;
     const [voter, one, two] = [o.controller, other, o.candidate].map(controllerName);
-    once.fail(at, `${voter} voted for ${one} and for ${two} in epoch ${o.epoch}`);
+    once.fail(at, `${voter} voted for both ${one} and ${two} in epoch ${o.epoch}`);
   });
 
   observers.on<QuorumRoleChanged>("QuorumRoleChanged", (o, _node, at) => {
@@ -105,14 +104,14 @@ function watchElections({ observers, check }: CheckContext, quorum: QuorumView):
     if (last === undefined || quorum.voter(o.controller).has(last)) return;
     const observed =
       `${controllerName(o.controller)} leads epoch ${o.epoch} with a log up to ${o.logEndOffset}; ` +
-      `metadata up to ${quorum.endOffset} were committed, and it does not have all of them`;
+      `it lacks some of the metadata committed up to ${quorum.endOffset}`;
     complete.fail(at, observed);
   });
 }
 
 function watchAppliedMetadata({ observers, check }: CheckContext, quorum: QuorumView): void {
   const applied = check("BrokersApplyCommitted");
-  /** By broker, in the life of its process. */
+  /** By broker, for the current incarnation. */
   const offsets = new Map<number, number>();
   observers.on<{ readonly kind: "BrokerStarting"; readonly broker: number }>(
     "BrokerStarting",
@@ -123,9 +122,10 @@ function watchAppliedMetadata({ observers, check }: CheckContext, quorum: Quorum
     const before = offsets.get(broker) ?? 0;
     offsets.set(broker, offset);
     const fail = (observed: string) => applied.fail(at, observed, { brokers: [broker] });
-    if (offset < before) fail(`broker ${broker} went from metadata up to ${before} to ${offset}`);
+    if (offset < before)
+      fail(`broker ${broker} went back from metadata offset ${before} to ${offset}`);
     if (quorum.endingAt(offset)?.prefixHash === prefixHash) return;
-    fail(`broker ${broker} goes by metadata up to ${offset}, which were never committed`);
+    fail(`broker ${broker} applied metadata up to ${offset} that was never committed`);
   });
 }
 
@@ -134,7 +134,7 @@ function watchRegistrations({ kafka, check }: CheckContext, quorum: QuorumView):
   const idle = check("FencedBrokersLeadNothing");
   const lives = new Map<number, { readonly epoch: number; readonly incarnation: string }>();
   const fenced = new Set<number>();
-  /** Fenced, also since a registration that has changed nothing else yet. */
+  /** Like `fenced`, but includes brokers that are fenced only because they just registered. */
   const outside = new Set<number>();
   let highest = -1;
 
@@ -158,7 +158,7 @@ function watchRegistrations({ kafka, check }: CheckContext, quorum: QuorumView):
         }
         highest = Math.max(highest, epoch);
         lives.set(brokerId, { epoch, incarnation });
-        // It comes back into the ISRs that it was in when nobody had noticed its end [BRK-11].
+        // If its crash went unnoticed, it is still in its old ISRs [BRK-11].
         if (isNew) fenced.delete(brokerId);
         if (record.fenced) outside.add(brokerId);
       } else if (record.type === "BrokerRegistrationChange" && record.fenced !== undefined) {
@@ -180,7 +180,7 @@ function watchRegistrations({ kafka, check }: CheckContext, quorum: QuorumView):
       ({ view, partition: index }) => view.topicId === topicId && index === partitionId,
     );
     if (partition === undefined) return;
-    const observed = `broker ${leader} was elected leader of ${partition.name} while it is fenced`;
+    const observed = `broker ${leader} was elected leader of ${partition.name} while fenced`;
     idle.fail(at, observed, { partition, brokers: [leader] });
   }
 

@@ -1,10 +1,11 @@
 /**
- * ReassignmentInSync: the old replicas of a partition go only when all new ones are in sync [CTL-84].
+ * ReassignmentInSync: a reassignment removes the old replicas only when all new ones are in sync
+ * [CTL-84].
  *
- * Judged when a controller has written the target alone, against all that the ISR was since the last
- * reassignment: the controller reads it once, and members may leave while it goes on. One that adds and
- * removes nobody, but changes the order or takes another one back, waits for nobody [CTL-80]. Since 4.3
- * only those that are added are waited for, unless there are to be fewer replicas [QCT-40].
+ * Checked on completion against every ISR since the previous reassignment, because the controller
+ * reads the ISR once and members may leave afterwards. A reassignment that only reorders replicas
+ * or cancels another one waits for nothing [CTL-80]. Since 4.3 it waits only for the added
+ * replicas, unless the replica set shrinks [QCT-40].
  */
 import type { ReassignmentCompleted, ReassignmentStarted } from "../../model/kafka/observations.ts";
 import type { Micros } from "../../sim/index.ts";
@@ -28,12 +29,9 @@ export const REASSIGNMENTS: Invariants = {
 function watchReassignments(context: CheckContext): void {
   const { kafka, observers, facts } = context;
   const check = context.check("ReassignmentInSync");
-  /** When the last one of a partition was complete. */
+  /** When each partition's last reassignment completed. */
   const completed = new Map<PartitionGhost, Micros>();
-  /**
-   * Partitions whose newest reassignment adds or removes replicas, and is not complete. One to the list
-   * that there is begins with nothing, and ends at once.
-   */
+  /** Partitions with an unfinished reassignment that adds or removes replicas. */
   const moving = new Map<PartitionGhost, ReassignmentStarted>();
 
   observers.on<ReassignmentStarted>("ReassignmentStarted", (o) => {
@@ -52,20 +50,20 @@ function watchReassignments(context: CheckContext): void {
     const { addingReplicas: added, removingReplicas: removed } = started;
     const isAddedEnough = facts.features.reassignmentAwaitsAdded && added.length >= removed.length;
     const awaited = isAddedEnough ? o.replicas.filter((id) => added.includes(id)) : o.replicas;
-    // What was missed may be the write that made them members.
+    // The write that added them to the ISR may have been missed.
     if (kafka.zooKeeper.gaps > 0 || partition.writes.length === 0) return;
     check.evaluated++;
     for (let i = partition.writes.length - 1; i >= 0; i--) {
       const write = partition.writes[i] as (typeof partition.writes)[number];
       if (awaited.every((id) => write.state.isr.includes(id))) return;
-      // The one before `since` was the ISR at that time.
+      // The last write before `since` was the ISR at that time.
       if (write.at < since) break;
     }
     const isr = partition.state?.isr ?? [];
     const late = awaited.filter((id) => !isr.includes(id));
     const observed =
-      `${partition.name} was left to [${o.replicas.join(", ")}]; [${awaited.join(", ")}] ` +
-      `had never been in the ISR together; it is [${isr.join(", ")}]`;
+      `${partition.name} was reassigned to [${o.replicas.join(", ")}], but [${awaited.join(", ")}] ` +
+      `were never in the ISR together; the ISR is [${isr.join(", ")}]`;
     check.fail(at, observed, { partition, brokers: late });
   });
 }

@@ -1,6 +1,7 @@
 /**
- * TornBatchesCut: a broker that starts after a failure reads what it may not have flushed, and cuts its logs
- * at the first torn batch [LOG-25, LOG-30]. One that stays lies below a recovery point that was too high.
+ * TornBatchesCut: after an unclean shutdown a broker rereads the unflushed part of each log and
+ * truncates at the first torn batch [LOG-25, LOG-30]. A torn batch that survives means that the
+ * recovery point was too high.
  */
 import type { LogLoaded } from "../../model/kafka/observations.ts";
 import type { CheckContext, Invariants } from "./invariant.ts";
@@ -8,9 +9,9 @@ import type { CheckContext, Invariants } from "./invariant.ts";
 export const RECOVERY: Invariants = {
   judges: {
     TornBatchesCut: {
-      description: "A broker that starts has cut off what a power failure left torn.",
+      description: "On startup, a broker truncates the batches that a power loss left torn.",
       source: "[LOG-25], [LOG-30]",
-      promisedWhen: "its disk did not lie about fsync, nor damage what it held",
+      promisedWhen: "its disk honors fsync and does not corrupt data",
       clauses: ["C-1"],
     },
   },
@@ -24,14 +25,14 @@ function watchRecovery({ check: checkOf, kafka, observers }: CheckContext): void
     check.evaluated++;
     if (o.holes === undefined) return;
     const partition = kafka.partition(o.topic, o.partition);
-    // One that an earlier start had left alone is old news.
+    // Ignore a torn batch that an earlier restart already reported.
     const torn = partition
       .replica(o.broker)
       .shortenings.find((cut) => cut.at === at && cut.reason === "torn");
     if (torn === undefined) return;
     const observed =
-      `broker ${o.broker} began with ${partition.name} up to ${o.logEndOffset}, and left the torn batch at ` +
-      `offset ${torn.from} in it`;
+      `broker ${o.broker} loaded ${partition.name} up to ${o.logEndOffset} and kept the torn batch at ` +
+      `offset ${torn.from}`;
     check.fail(at, observed, { partition, offset: torn.from, brokers: [o.broker] });
   });
 }

@@ -1,6 +1,6 @@
 /**
- * ProducersMoveOn: who sends to a broker that does not lead is refused, asks for the leader, and goes there
- * [PRD-6, CLI-4]. So no producer is refused again and again while nothing is broken.
+ * ProducersMoveOn: a producer that is rejected by a non-leader refreshes its metadata and moves to
+ * the leader [PRD-6, CLI-4]. So it is not rejected repeatedly while the cluster is healthy.
  */
 import type { RecordSent } from "../../model/clients/observations.ts";
 import type { ProduceAnswered } from "../../model/kafka/observations.ts";
@@ -9,18 +9,18 @@ import { Calm } from "./calm.ts";
 import type { CheckContext, Invariants } from "./invariant.ts";
 import type { PartitionGhost } from "./partition-ghost.ts";
 
-/** Of Kafka's protocol. */
+/** Kafka's error code. */
 const NOT_LEADER_OR_FOLLOWER = 6;
-/** Longer than the pause between two attempts. */
+/** Longer than the backoff between two attempts. */
 const GAP = 1.5 * SECOND;
 
 export const REFUSALS: Invariants = {
   judges: {
     ProducersMoveOn: {
       description:
-        "No producer goes on sending to a broker that refuses it because another one leads.",
+        "A producer does not keep sending to a broker that rejects it because another broker leads.",
       source: "[PRD-6], [CLI-4]",
-      promisedWhen: "nothing is broken for as long as an election may take",
+      promisedWhen: "no fault is active for as long as an election may take",
       clauses: ["C-10", "C-26", "C-28", "C-65"],
     },
   },
@@ -30,12 +30,12 @@ export const REFUSALS: Invariants = {
 function watchRefusals({ check: checkOf, facts, kafka, observers }: CheckContext): void {
   const check = checkOf("ProducersMoveOn");
   const bound = facts.patience.election + SECOND;
-  /** Who refused last, and when. */
+  /** The broker that last rejected a write, and when. */
   const refusals = new Map<PartitionGhost, { readonly broker: number; readonly at: Micros }>();
-  /** Since when a producer has been refused without a longer pause, and its last attempt. */
+  /** The start and the last attempt of each uninterrupted run of rejections. */
   const runs = new Map<string, { from: Micros; last: Micros }>();
   const calm = new Calm(observers);
-  /** Since when each partition has had its leader: who asked before was rightly sent to the former one. */
+  /** When each partition's leader was elected. Earlier metadata correctly named the previous one. */
   const elected = new Map<PartitionGhost, Micros>();
   kafka.onStateWritten((partition, { state, before, at }) => {
     if (state.leader !== before?.leader) elected.set(partition, at);
@@ -64,8 +64,8 @@ function watchRefusals({ check: checkOf, facts, kafka, observers }: CheckContext
       const leader = partition.state?.leader ?? -1;
       if (at - since <= bound || leader < 0 || leader === refusal.broker) return;
       const observed =
-        `broker ${refusal.broker} has refused what ${producer} sends to ${partition.name} since ${time(run.from)}; ` +
-        `broker ${leader} leads, and nothing has been broken since ${time(calm.since)}`;
+        `broker ${refusal.broker} has rejected the writes of ${producer} to ${partition.name} since ${time(run.from)}; ` +
+        `broker ${leader} leads, and no fault has been active since ${time(calm.since)}`;
       check.fail(at, observed, { partition, brokers: [refusal.broker] });
       runs.delete(key);
     },

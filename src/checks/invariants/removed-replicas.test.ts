@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { PLACE } from "../testing/cluster-stream.ts";
 import { Stream } from "../testing/stream.ts";
 
-/** From [1, 2, 3] to [1, 2]: the controller is done; broker 3 has its replica still. */
+/** A completed reassignment from [1, 2, 3] to [1, 2]. Broker 3 still has its replica. */
 function moved(): Stream {
   const of = { broker: 3, ...PLACE, replicas: [1, 2] };
   const lists = { addingReplicas: [], removingReplicas: [3], replaces: false };
@@ -13,7 +13,7 @@ function moved(): Stream {
     .state({ kind: "ReassignmentCompleted", ...of });
 }
 
-/** What is found when the next thing breaks, so many seconds later. */
+/** The findings when the next fault starts, `seconds` later. */
 const later = (stream: Stream, seconds: number) =>
   stream
     .wait(seconds)
@@ -27,7 +27,7 @@ describe("RemovedReplicasGo", () => {
     expect(later(moved().delete(3), 30)).toEqual([]);
   });
 
-  it("does not blame a broker that was away, nor what a next controller does not know", () => {
+  it("exempts a broker that restarted, and a controller failover", () => {
     expect(later(moved().kill(3).restart(3, 1), 30)).toEqual([]);
     expect(later(moved().elect(2, 2), 30)).toEqual([]);
   });

@@ -1,7 +1,7 @@
 /**
- * RemovedReplicasGo: who was taken off a partition by a reassignment, or by its end before time, deletes its
- * replica [CTL-84, CTL-82]. The controller asks until the broker has answered or is gone, so this is due when
- * neither of them was replaced and nothing has been broken for a while.
+ * RemovedReplicasGo: a broker that a completed or canceled reassignment removed from a partition
+ * deletes its replica [CTL-84, CTL-82]. The controller retries until the broker responds or dies,
+ * so this is due if neither was replaced and no fault has been active for a while.
  */
 import type {
   KafkaObservation,
@@ -19,17 +19,17 @@ type Kafka<K extends KafkaObservation["kind"]> = Extract<KafkaObservation, { kin
 interface Leaving {
   readonly partition: PartitionGhost;
   readonly broker: number;
-  /** When the reassignment was complete; null: it runs. */
+  /** When the reassignment completed; null while it runs. */
   since: Micros | null;
 }
 
 export const REMOVED_REPLICAS: Invariants = {
   judges: {
     RemovedReplicasGo: {
-      description: "A broker that was taken off a partition deletes its replica.",
+      description: "A broker that was removed from a partition deletes its replica.",
       source: "[CTL-82], [CTL-84], KAFKA-13972",
       promisedWhen:
-        "it, and the controller that decided it, live on, and nothing is broken for a while",
+        "neither the broker nor the controller restarts, and no fault is active for a while",
       clauses: [],
     },
   },
@@ -51,8 +51,8 @@ function watchRemovedReplicas(context: CheckContext): void {
       if (since === null || !isDue(since)) continue;
       check.evaluated++;
       const observed =
-        `broker ${broker} still has its replica of ${partition.name}, which was taken away from it at ` +
-        `${time(since)}; nothing has been broken since ${time(calm.since)}`;
+        `broker ${broker} still has its replica of ${partition.name}, from which it was removed at ` +
+        `${time(since)}; no fault has been active since ${time(calm.since)}`;
       check.fail(at, observed, { partition, brokers: [broker] });
     }
     forget(({ since }) => since !== null && isDue(since));
@@ -62,7 +62,7 @@ function watchRemovedReplicas(context: CheckContext): void {
   observers.on<ReassignmentStarted>("ReassignmentStarted", (o) => {
     const partition = kafka.partition(o.topic, o.partition);
     forget((one) => one.partition === partition);
-    // Those that a cancelled one was adding are in neither list.
+    // Replicas that a canceled reassignment was adding are in neither list.
     for (const { broker, role } of partition.replicas.filter((one) => one !== undefined)) {
       const stays = o.replicas.includes(broker) && !o.removingReplicas.includes(broker);
       if (role !== "none" && !stays) leaving.push({ partition, broker, since: null });
@@ -77,7 +77,7 @@ function watchRemovedReplicas(context: CheckContext): void {
     const partition = kafka.partition(o.topic, o.partition);
     forget((one) => one.partition === partition && one.broker === o.broker);
   });
-  // Who starts, or is known by a new session, was not there for a while: nobody asks again.
+  // The controller stops retrying for a broker that restarted or has a new session.
   for (const kind of ["BrokerStarting", "BrokerRegistered", "LogDirectoryFailed"] as const) {
     observers.on<Kafka<typeof kind>>(kind, ({ broker }) => forget((one) => one.broker === broker));
   }

@@ -1,12 +1,13 @@
 /**
- * The ghost of one log: its batches, with a running hash at each batch boundary.
+ * The shadow copy of one log: its batches, with a running hash at each batch boundary.
  *
- * Two logs with the same hash at an offset are equal below it, so comparing prefixes is one
- * comparison. The hash is computed here from the batches, not taken from the model: a broker that
- * miscounts must not be able to hide it. Batches are shared with the model, never changed.
- * Retention and compaction are not followed: what was in the log once stays known until it is
- * truncated; what compaction had removed before a replica copied the rest counts as copied, too.
- * What all replicas have deleted may be folded into an archive that they share (folding.ts).
+ * Two logs with the same hash at an offset are equal below it, so prefixes compare in constant
+ * time. The hash is computed here, so that a buggy broker cannot hide a difference. Batches are
+ * shared with the model and never modified.
+ *
+ * Retention and compaction are ignored: a batch stays until it is truncated, and batches that were
+ * compacted away before a replica copied the rest count as copied. Batches that all replicas have
+ * deleted may move to a shared archive (folding.ts).
  */
 
 import type { TracedBatch } from "../../model/protocol/traced.ts";
@@ -30,15 +31,15 @@ export class ReplicaLog {
   readonly batches: RecordBatch[] = [];
   /** hashes[i] is the hash of everything up to and including batches[i]. */
   readonly hashes: number[] = [];
-  /** First offset whose content is known here: what is folded lies below. */
+  /** The first offset held in `batches`. Archived batches lie below it. */
   start = 0;
   /** Log end offset. Invariant: start <= end. */
   end = 0;
   /** Hash of what lies below `start`. */
   #prefix = 0;
-  /** False while the content below `start` was never seen: comparisons then say nothing. */
+  /** False if the content below `start` was never observed. Comparisons then always succeed. */
   prefixKnown = true;
-  /** Of what lies below `start` the archive knows everything from `Folded.start` on; null: nothing. */
+  /** The archived range below `start`, if any. */
   #folded: Folded | null = null;
 
   /** Hash of the whole log. */
@@ -52,7 +53,7 @@ export class ReplicaLog {
     this.adopt(batch, finish(mix(mix(mixLong(this.hash, baseOffset), partitionLeaderEpoch), crc)));
   }
 
-  /** Appends what stands in another log, with its hash there. */
+  /** Appends a batch from another log, with its hash there. */
   adopt(batch: RecordBatch, hash: number): void {
     this.batches.push(batch);
     this.hashes.push(hash);
@@ -60,8 +61,8 @@ export class ReplicaLog {
   }
 
   /**
-   * Appends what a replica appended, with what compaction had removed before it. An empty log may begin
-   * anywhere.
+   * Appends a replica's batch, preceded by those that compaction had removed. An empty log may
+   * start at any offset.
    */
   appendSeen(batch: TracedBatch): void {
     if (batch.cleaned !== null) {
@@ -78,8 +79,8 @@ export class ReplicaLog {
   }
 
   /**
-   * Drops every batch that reaches beyond `to`, as Kafka's truncation does [REP-87]. The log ends at
-   * `to` then, even if the last batch kept ends before.
+   * Drops every batch that extends beyond `to`, as Kafka does [REP-87]. The log then ends at `to`,
+   * even if the last remaining batch ends earlier.
    */
   truncate(to: number): void {
     if (to >= this.end) return;
@@ -93,13 +94,13 @@ export class ReplicaLog {
     this.end = to;
   }
 
-  /** Has nothing any more, and goes on at `to`: it lacks whatever others have below [REP-88]. */
+  /** Empties the log and continues at `to`, without the records that others have below it [REP-88]. */
   beginAnew(to: number): void {
     this.truncate(0);
     this.end = to;
   }
 
-  /** Takes the batches of [from, to) out of the middle; the end stays. Hashes after it change. */
+  /** Removes the batches in [from, to) and keeps the log end. Later hashes change. */
   punch(from: number, to: number): void {
     const { end } = this;
     const later = this.batches.slice(this.indexOf(to));
@@ -109,7 +110,7 @@ export class ReplicaLog {
     this.end = end;
   }
 
-  /** An empty log that begins at `start`; `prefix` is the hash of what lies below, null if unknown. */
+  /** Resets to an empty log at `start`. `prefix` is the hash below it, or null if unknown. */
   reset(start: number, prefix: number | null): void {
     this.#folded = null;
     this.batches.length = 0;
@@ -120,12 +121,12 @@ export class ReplicaLog {
     this.prefixKnown = prefix !== null;
   }
 
-  /** Index of the batch that holds `offset`; the next one when it lies in a gap. */
+  /** Index of the batch that contains `offset`, or of the next batch if it is in a gap. */
   indexOf(offset: number): number {
     const { batches } = this;
     let low = 0;
     let high = batches.length;
-    // Nearly every question is about the last few batches.
+    // Most lookups are for the last few batches.
     if (high > 8 && endOf(batches[high - 8] as RecordBatch) <= offset) low = high - 7;
     while (low < high) {
       const middle = (low + high) >>> 1;
@@ -135,7 +136,7 @@ export class ReplicaLog {
     return low;
   }
 
-  /** Hash of all batches that begin below `offset`; null below `start` or beyond the end. */
+  /** Hash of all batches that start below `offset`; null if the offset is outside the known range. */
   hashAt(offset: number): number | null {
     if (offset === this.end) return this.hash;
     if (offset > this.end) return null;
@@ -152,7 +153,7 @@ export class ReplicaLog {
     return batch !== undefined && batch.baseOffset <= offset ? batch : null;
   }
 
-  /** Whether this very batch stands here, whatever lies below it. */
+  /** Whether the log has this exact batch, regardless of what precedes it. */
   has({ baseOffset, crc, partitionLeaderEpoch }: RecordBatch): boolean {
     const own = this.batchAt(baseOffset);
     return (
@@ -168,13 +169,13 @@ export class ReplicaLog {
     return batch?.records[offset - batch.baseOffset]?.value ?? null;
   }
 
-  /** Everything from the first offset known on, the folded part included. */
+  /** All known batches, including archived ones. */
   *everything(): IterableIterator<RecordBatch> {
     yield* this.foldedFrom(0);
     yield* this.batches;
   }
 
-  /** What is folded of the log and begins at an offset or behind it. */
+  /** The archived batches that start at or after `offset`. */
   *foldedFrom(offset: number): IterableIterator<RecordBatch> {
     if (this.#folded === null) return;
     const { archive, start } = this.#folded;
@@ -185,7 +186,7 @@ export class ReplicaLog {
     }
   }
 
-  /** Puts what lies below `to`, a batch boundary, away: it is in the archive. */
+  /** Drops the batches below `to`, a batch boundary. They must already be in the archive. */
   fold(to: number, archive: BatchArchive): void {
     if (this.#folded !== null && this.#folded.archive !== archive) this.unfold();
     const count = this.indexOf(to);
@@ -197,7 +198,7 @@ export class ReplicaLog {
     this.hashes.splice(0, count);
   }
 
-  /** Takes back what was folded. Returns the number of batches. */
+  /** Restores the archived batches and returns their number. */
   unfold(): number {
     if (this.#folded === null) return 0;
     const { start, prefix } = this.#folded;
@@ -235,8 +236,8 @@ export class ReplicaLog {
   }
 
   /**
-   * True if `other` has each batch that reaches into [from, to) here: the slow way, for logs that differ
-   * below `from`.
+   * True if `other` has each of this log's batches that overlap [from, to). Slower than
+   * `sharedBelow`; for logs that differ below `from`.
    */
   sharedBetween(from: number, to: number, other: ReplicaLog): boolean {
     if (other.end < to || this.end < to) return false;
@@ -254,7 +255,10 @@ export class ReplicaLog {
     return to;
   }
 
-  /** Forgets what lies below `start`, a batch boundary, and goes on from `prefix`, null if unknown. */
+  /**
+   * Drops the batches below `start`, a batch boundary, and rehashes from `prefix` (null if
+   * unknown).
+   */
   rebase(start: number, prefix: number | null): void {
     if (start < this.start) this.unfold();
     const { end } = this;
@@ -264,7 +268,7 @@ export class ReplicaLog {
     this.end = Math.max(end, start);
   }
 
-  /** Up to which offset the two logs are equal. O(1) when one is a prefix of the other. */
+  /** The offset up to which the two logs are equal. O(1) when one is a prefix of the other. */
   agreedEnd(other: ReplicaLog): number {
     const end = Math.min(this.end, other.end);
     if (this.sharedBelow(end, other)) return end;
@@ -280,7 +284,7 @@ export class ReplicaLog {
     return this.#folded === null ? this.start : this.#agreedFolded(this.#folded, end, other);
   }
 
-  /** As `agreedEnd`, for the part that is folded. */
+  /** Like `agreedEnd`, for the archived range. */
   #agreedFolded({ archive, start }: Folded, end: number, other: ReplicaLog): number {
     const first = archive.indexOf(start - 1) + 1;
     const last = archive.indexOf(this.start - 1) + 1;

@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
 import { Stream } from "../testing/stream.ts";
 
-describe("a cluster that does everything right", () => {
-  it("is silent over a fail-over with truncation of an uncommitted tail [REP-86]", () => {
+describe("a correct cluster", () => {
+  it("reports nothing for a failover that truncates an uncommitted tail [REP-86]", () => {
     const stream = new Stream().committed("a", "b");
     stream.write(1, "tail").kill(1);
     stream.isr(2, 1, [2, 3]).lead(2, 1, [2, 3]).follow(3, 2, 1);
@@ -12,7 +12,7 @@ describe("a cluster that does everything right", () => {
     expect(stream.finish().caught).toEqual([]);
   });
 
-  it("is silent when all brokers crash at once: the page cache is kept [C-1]", () => {
+  it("reports nothing when all brokers crash at once, because the page cache survives [C-1]", () => {
     const stream = new Stream().committed("a", "b").kill(1).kill(2).kill(3);
     stream.restart(2, 2).restart(1, 2).restart(3, 2);
     stream.isr(2, 1, [2]).lead(2, 1, [2]).follow(1, 2, 1).follow(3, 2, 1);
@@ -32,7 +32,7 @@ describe("NoCommittedRecordLost and NoAcknowledgedWriteLost", () => {
     expect(finding?.observed).toMatch(/^offset 1 was committed; broker 2 leads .* without it$/);
   });
 
-  it("tell one loss once, and follow the new leader [I-7]", () => {
+  it("report a loss once and then follow the new leader [I-7]", () => {
     const stream = new Stream().committed("a", "b");
     stream.truncate(2, 1, "highWatermark").isr(2, 1, [2]).lead(2, 1, [2]);
     stream.write(2, "c").commit(2, 2).isr(2, 2, [2]).lead(2, 2, [2]);
@@ -40,26 +40,26 @@ describe("NoCommittedRecordLost and NoAcknowledgedWriteLost", () => {
     expect(losses.length).toBe(1);
   });
 
-  it("catch an acks=all answer that some member of the ISR cannot back [I-8]", () => {
+  it("catch an acks=all acknowledgment of a record that an ISR member lacks [I-8]", () => {
     const stream = new Stream().committed("a");
     stream.write(1, "b").fetch(2, 1).answer(1, 1);
     expect(stream.caught).toEqual(["NoAcknowledgedWriteLost"]);
     expect(stream.findings[0]).toMatchObject({ offset: 1, record: "b", brokers: [3, 1] });
   });
 
-  it("ask of an answer only whether the members have what it speaks of [I-8]", () => {
+  it("require ISR members to have only the acknowledged range [I-8]", () => {
     const stream = new Stream().committed("a").truncate(2, 0).write(2, "other", { epoch: 0 });
     const reported = stream.findings.length;
     stream.write(1, "b").fetch(2, 1).fetch(3, 1).answer(1, 1);
     expect(stream.findings.length).toBe(reported);
   });
 
-  it("do not mind an acks=1 answer that runs ahead [REP-36]", () => {
+  it("accept an acks=1 acknowledgment before replication [REP-36]", () => {
     const stream = new Stream().committed("a");
     expect(stream.write(1, "b").answer(1, 1, 1).caught).toEqual([]);
   });
 
-  it("catch at the end a member of the ISR that lacks records [I-7]", () => {
+  it("catch an ISR member that lacks records at the end [I-7]", () => {
     const stream = new Stream().committed("a", "b").powerOff(3).restart(3, 0);
     expect(stream.caught).toEqual([]);
     expect(stream.finish().caught).toEqual(["NoAcknowledgedWriteLost"]);
@@ -67,19 +67,19 @@ describe("NoCommittedRecordLost and NoAcknowledgedWriteLost", () => {
 });
 
 describe("OffsetImmutability", () => {
-  it("catches a committed offset with another record on the next leader [C-42]", () => {
+  it("catches a different record at a committed offset on the next leader [C-42]", () => {
     const stream = new Stream().committed("a", "b");
     stream.truncate(2, 1).write(2, "other", { epoch: 0 });
     stream.isr(2, 1, [2]).lead(2, 1, [2]);
     expect(stream.caught).toContain("OffsetImmutability");
   });
 
-  it("catches an append over an offset that is taken (KAFKA-7866)", () => {
+  it("catches an append at an offset that is in use (KAFKA-7866)", () => {
     const stream = new Stream().committed("a", "b");
     expect(stream.write(1, "again", { at: 1 }).caught).toContain("OffsetImmutability");
   });
 
-  it("allows another record at an offset that was truncated before it was committed", () => {
+  it("allows a different record at an offset that was truncated before it was committed", () => {
     const stream = new Stream().committed("a");
     stream.write(1, "lost").truncate(1, 1).write(1, "other");
     expect(stream.caught.includes("OffsetImmutability")).toBe(false);
@@ -87,7 +87,7 @@ describe("OffsetImmutability", () => {
 });
 
 describe("LogMatching and EpochCache", () => {
-  it("catch a log that goes on after records that others do not have [I-9]", () => {
+  it("catch an append after records that other replicas lack [I-9]", () => {
     const stream = new Stream().committed("a").write(1, "zombie");
     stream.isr(2, 1, [2, 3]).lead(2, 1, [2, 3]).write(2, "b").write(2, "c");
     stream.follow(1, 2, 1).fetch(1, 2);
@@ -105,13 +105,13 @@ describe("LogMatching and EpochCache", () => {
     expect(reported(stream)).toMatchObject({ offset: 1, brokers: [1] });
   });
 
-  it("catch an epoch that goes down along a log [I-10]", () => {
+  it("catch an epoch that decreases along a log [I-10]", () => {
     const stream = new Stream().committed("a").isr(1, 2, [1, 2, 3]).lead(1, 2).write(1, "b");
     const older = stream.write(1, "c", { epoch: 1 });
     expect(older.caught).toEqual(["EpochCache"]);
   });
 
-  it("do not compare epochs with what is deleted [EPO-4]", () => {
+  it("do not compare epochs with deleted batches [EPO-4]", () => {
     const stream = new Stream().committed("a").isr(1, 2, [1, 2, 3]).lead(1, 2).write(1, "b");
     const start = { broker: 1, topic: "orders", partition: 0, logStartOffset: 2 } as const;
     stream
@@ -124,23 +124,23 @@ describe("LogMatching and EpochCache", () => {
 });
 
 describe("the high watermark", () => {
-  it("is caught going down within an epoch of a leader [I-6]", () => {
+  it("must not decrease within a leader's epoch [I-6]", () => {
     const stream = new Stream().committed("a", "b").commit(1, 1);
     expect(stream.caught).toEqual(["MonotonicHighWatermark"]);
   });
 
-  it("may go down on a follower, and start lower on a new leader [C-21] [REP-82]", () => {
+  it("may decrease on a follower and start lower on a new leader [C-21] [REP-82]", () => {
     const stream = new Stream().committed("a", "b").commit(2, 2, false).commit(2, 1, false);
     stream.isr(3, 1, [3, 2]).lead(3, 1, [3, 2]).commit(3, 2);
     expect(stream.caught).toEqual([]);
   });
 
-  it("is caught outside of the log [I-4]", () => {
+  it("must lie within the log [I-4]", () => {
     const stream = new Stream().committed("a");
     expect(stream.commit(2, 5, false).caught).toContain("HighWatermarkInLog");
   });
 
-  it("may lie in an empty segment behind a hole [LOG-31]", () => {
+  it("may lie in an empty segment after a hole [LOG-31]", () => {
     const stream = new Stream().committed("a", "b", "c").kill(1);
     stream
       .load(1, 3, [{ from: 1, to: 3 }])
@@ -149,7 +149,7 @@ describe("the high watermark", () => {
     expect(stream.caught).not.toContain("HighWatermarkInLog");
   });
 
-  it("is caught above what a member of ZooKeeper's ISR has, once [I-7]", () => {
+  it("is reported once when it passes a member of the committed ISR [I-7]", () => {
     const stream = new Stream().committed("a");
     stream.write(1, "b").fetch(2, 1).commit(1, 2).write(1, "c").fetch(2, 1).commit(1, 3);
     expect(stream.caught).toEqual(["HighWatermarkBelowIsr"]);
@@ -157,7 +157,7 @@ describe("the high watermark", () => {
     expect(stream.findings[0]).toMatchObject({ brokers: [3, 1], offset: 1 });
   });
 
-  it("need not wait for who has left the ISR [REP-41]", () => {
+  it("need not wait for a replica that left the ISR [REP-41]", () => {
     const stream = new Stream().committed("a").isr(1, 0, [1, 2]);
     expect(stream.write(1, "b").fetch(2, 1).commit(1, 2).finish().caught).toEqual([]);
   });
@@ -168,7 +168,7 @@ describe("the high watermark", () => {
     expect(stream.caught).toEqual(["HighWatermarkBelowIsr"]);
   });
 
-  it("is caught when a member of the ISR cuts records below it [I-7] [C-16]", () => {
+  it("is caught when an ISR member truncates below it [I-7] [C-16]", () => {
     const stream = new Stream().committed("a", "b").truncate(3, 1, "highWatermark");
     expect(stream.caught).toEqual(["HighWatermarkBelowIsr"]);
   });
@@ -182,7 +182,7 @@ describe("the high watermark", () => {
 });
 
 describe("SequenceContinuity", () => {
-  it("is silent for sequences in order, over truncation, and for a new epoch [I-12]", () => {
+  it("accepts ordered sequences, truncation and a new epoch [I-12]", () => {
     const stream = new Stream().committed();
     stream.write(1, "a", { sequence: 0 }).write(1, "b", { sequence: 1 });
     stream.truncate(1, 1).write(1, "b", { sequence: 1 });
@@ -199,7 +199,7 @@ describe("SequenceContinuity", () => {
     expect(gap.caught).toEqual(["SequenceContinuity"]);
   });
 
-  it("a log that starts over, or is loaded without its begin, knows no producer [REP-88] [PID-11]", () => {
+  it("forgets producers when a log starts over or is loaded without its start [REP-88] [PID-11]", () => {
     const reset = new Stream().committed().write(1, "a", { sequence: 0 }).write(1, "b");
     reset.truncate(1, 1, "reset").write(1, "x", { sequence: 9 });
     expect(reset.caught).not.toContain("SequenceContinuity");
@@ -214,14 +214,14 @@ describe("SequenceContinuity", () => {
 });
 
 describe("OrderPerKey", () => {
-  it("is silent when answers come out of order but offsets do not [C-23]", () => {
+  it("accepts responses out of order if the offsets are in order [C-23]", () => {
     const stream = new Stream().committed("a", "b", "c");
     stream.sent("p1", "a").sent("p1", "b").sent("p1", "c");
     stream.acknowledged("p1", "b", 1).acknowledged("p1", "c", 2).acknowledged("p1", "a", 0);
     expect(stream.finish().caught).toEqual([]);
   });
 
-  it("catches records that stand in another order than they were sent (KAFKA-8483)", () => {
+  it("catches records stored in a different order than they were sent (KAFKA-8483)", () => {
     const stream = new Stream().committed("b", "a");
     stream.sent("p1", "a").sent("p1", "b").sent("p1", "a", 2);
     stream.acknowledged("p1", "a", 1).acknowledged("p1", "b", 0);
@@ -229,7 +229,7 @@ describe("OrderPerKey", () => {
     expect(stream.findings[0]).toMatchObject({ record: "b", offset: 0 });
   });
 
-  it("judges the same with more open sends than are looked through one by one [C-23]", () => {
+  it("works with more pending sends than it searches linearly [C-23]", () => {
     const values = Array.from({ length: 40 }, (_, i) => `v${i}`);
     const stored = [...values.slice(0, 38), "v39", "v38"];
     const stream = new Stream().committed(...stored);
@@ -241,7 +241,7 @@ describe("OrderPerKey", () => {
     expect(stream.findings[0]).toMatchObject({ record: "v39", offset: 38 });
   });
 
-  it("does not take a lost record for a reordered one [C-4]", () => {
+  it("does not mistake a lost record for a reordered one [C-4]", () => {
     const stream = new Stream().committed("a").sent("p1", "x").sent("p1", "y");
     stream.write(1, "pad").write(1, "x").acknowledged("p1", "x", 2, 1);
     stream.isr(2, 1, [2, 3]).lead(2, 1, [2, 3]).write(2, "y").acknowledged("p1", "y", 1, 1);

@@ -1,21 +1,20 @@
 /**
- * Which batch of each idempotent producer is the last one in a log, through appends and truncations.
- *
- * A stack of changes, so that a truncation undoes exactly what it cut. Judges nothing.
+ * Tracks each idempotent producer's last batch in a log. It is a stack of changes, so that a
+ * truncation undoes exactly what it removed.
  */
 import type { RecordBatch } from "../../protocol/records.ts";
 import { endOf } from "./replica-log.ts";
 
-/** What the log knew nothing of before. */
+/** The producer had no earlier state. */
 const UNKNOWN = -1;
 
-/** Producer states of one log as a stack of changes: columns, because every append adds a row. */
+/** Stored in columns, because every append adds a row. */
 export class SequenceStack {
-  /** By producer: the row with its present state. */
+  /** The row with each producer's current state. */
   readonly #newest = new Map<number, number>();
-  /** Batches, whose ends and producers are those of the rows. */
+  /** One batch per row. */
   readonly #batches: RecordBatch[] = [];
-  /** Row of the same producer's state before, or UNKNOWN. */
+  /** The row of the same producer's previous state, or UNKNOWN. */
   readonly #before: number[] = [];
 
   /** The last batch of the producer in the log. */
@@ -31,7 +30,7 @@ export class SequenceStack {
     this.#batches.push(batch);
   }
 
-  /** Producers whose last batch lies below `start`, from `from` on, are unknown from now on. */
+  /** Forgets the producers whose last batch ends in (from, start]. */
   forgetBelow(start: number, from = 0): void {
     if (start === 0) return;
     for (const [producerId, row] of this.#newest) {
@@ -40,7 +39,7 @@ export class SequenceStack {
     }
   }
 
-  /** Forgets what lies below `to` but for the last batch of each producer there. */
+  /** Drops the rows below `to`, except each producer's last one. */
   fold(to: number): void {
     const batches = this.#batches.slice();
     const lastBelow = new Map<number, number>();
@@ -55,7 +54,7 @@ export class SequenceStack {
       const kept = endOf(batch) > to || lastBelow.get(batch.producerId) === row;
       if (kept) this.push(batch);
     }
-    // What was forgotten before stays so.
+    // Producers that were forgotten stay forgotten.
     for (const producerId of this.#newest.keys()) {
       if (!known.has(producerId)) this.#newest.delete(producerId);
     }

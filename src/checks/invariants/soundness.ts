@@ -1,16 +1,16 @@
 /**
- * Which servers nothing disturbs, and since when: what the faults in force leave of a cluster.
+ * Tracks which servers are healthy, and since when.
  *
- * A cut or slow link counts against the targets of its fault, not against their peers: two servers that
- * are no targets reach each other. Delays far below a session time-out disturb nobody, nor do clocks.
- * After a fault has ended a connection may wait as long again for its next retransmission.
+ * A broken or slow link counts against the fault's targets only, so any two other servers can reach
+ * each other. Clock faults and delays far below a session timeout are harmless. After a fault ends,
+ * a connection may wait as long again for its next retransmission.
  */
 
 import { controllerName } from "../../observe/state/roles.ts";
 import { type Micros, type NodeObservation, type Observers, SECOND } from "../../sim/index.ts";
 import type { KafkaGhost } from "./kafka-ghost.ts";
 
-/** As the fault injector states it; its own type lies on the same floor as the checks. */
+/** Repeats the fault injector's type, which the checks' layer may not import. */
 interface FaultFact {
   readonly kind: "FaultStarted" | "FaultEnded";
   readonly fault: {
@@ -28,7 +28,7 @@ const HARMLESS: ReadonlySet<string> = new Set([
   "clock-jump",
   "lying-fsync",
 ]);
-/** What these do to messages, or to connections, concerns whoever talks to the target. */
+/** These faults affect every node that communicates with the target. */
 const EVERYBODYS: ReadonlySet<string> = new Set([
   "drop-messages",
   "delay-messages",
@@ -38,24 +38,24 @@ const EVERYBODYS: ReadonlySet<string> = new Set([
   "reset",
 ]);
 const EVERYBODY = "everybody";
-/** A half-open connection is noticed by a time-out of Kafka's default length at the latest. */
+/** A half-open connection is detected within Kafka's default request timeout. */
 const HALF_OPEN = 30 * SECOND;
 
 interface NodeHealth {
-  /** Faults in force, by their begin. */
+  /** Start times of the active faults. */
   readonly faults: Micros[];
   running: boolean;
-  /** Its disk has refused a write, or was damaged: it is what it was only after a start, if ever. */
+  /** Its disk failed a write or was corrupted. Only a restart can clear this. */
   damaged: boolean;
   since: Micros;
-  /** When its process ended; infinite while it runs, even if it was told to stop. */
+  /** When its process ended; infinite while it runs, including during a graceful shutdown. */
   downSince: Micros;
 }
 
-/** Links that are slow, but not so that anybody is taken for dead. */
+/** Latency that is too small to cause a timeout. */
 interface Slowness {
   readonly by: Micros;
-  /** Infinite while they are. */
+  /** Infinite while the fault is active. */
   until: Micros;
 }
 
@@ -64,10 +64,10 @@ export class Soundness {
   readonly #healths = new Map<string, NodeHealth>();
   readonly #tolerable: Micros;
   readonly #slow: Slowness[] = [];
-  /** Called before each change: what was due until now is judged by what was so far. */
+  /** Called before each change, so that checks can evaluate the period that just ended. */
   onChange: (at: Micros) => void = () => {};
 
-  /** `tolerable`: a delay of messages that disturbs nobody. */
+  /** `tolerable` is the largest harmless message delay. */
   constructor(observers: Observers, ghost: KafkaGhost, tolerable: Micros) {
     this.#ghost = ghost;
     this.#tolerable = tolerable;
@@ -88,7 +88,8 @@ export class Soundness {
         health.running = kind === "NodeStarted";
         if (kind === "NodeStarted") health.damaged = false;
         health.since = at;
-        // Who stops in good order hands its partitions over, and is registered until that is done [CTL-97].
+        // During a graceful shutdown a broker stays registered until it has handed over its
+        // partitions [CTL-97].
         if (kind === "NodeStarted") health.downSince = Number.POSITIVE_INFINITY;
         else if (kind !== "NodeStopping") health.downSince = at;
       });
@@ -101,7 +102,7 @@ export class Soundness {
     });
   }
 
-  /** Of `b1`, `zk2` or `ctl1`: since when it runs undisturbed; infinite while it does not. */
+  /** Since when the node (`b1`, `zk2`, `ctl1`) has been healthy; infinite if it is not. */
   since(name: string): Micros {
     const { faults, running, damaged, since } = this.#health(name);
     const all = this.#health(EVERYBODY);
@@ -111,12 +112,12 @@ export class Soundness {
     return Math.max(since, all.since);
   }
 
-  /** Since when its process does not run; infinite while it does. */
+  /** Since when its process has been down; infinite while it runs. */
   downSince(name: string): Micros {
     return this.#health(name).downSince;
   }
 
-  /** The longest that a message took since then on links that disturb nobody. */
+  /** The largest harmless delay that was active since `at`. */
   slowestSince(at: Micros): Micros {
     return this.#slow.reduce((most, { by, until }) => (until > at ? Math.max(most, by) : most), 0);
   }

@@ -1,6 +1,6 @@
 /**
- * Keeps the partitions' ghosts in step with what is committed about them, also where the control plane
- * forgot what was committed [C-1g]: every write of a state, who is leaving, and where a topic ends.
+ * Keeps each partition's shadow state in sync with the committed metadata: state writes, departing
+ * replicas and topic deletion. Also handles a control plane that lost committed changes [C-1g].
  */
 import type { Leadership, ReplicaAssignment } from "../../model/kafka/zookeeper/znodes.ts";
 import type { ClusterView, Commit, PartitionView } from "../../observe/state/cluster-view.ts";
@@ -80,14 +80,14 @@ function restoreAssignment(partition: PartitionGhost): void {
   else noteLeaving(partition, partition.state?.isr ?? []);
 }
 
-/** Who is in the ISR and not assigned had left before, and was still to be taken out. */
+/** An ISR member that is not assigned has left the assignment and is waiting to be removed. */
 function noteLeaving({ assigned, leaving }: PartitionGhost, isr: readonly number[]): void {
   for (const id of isr) if (assigned?.includes(id) === false) leaving.add(id);
 }
 
 /**
- * The partitions' znodes go first. Until the topic's own is gone, a late LeaderAndIsr may make a broker
- * lead it once more, and another controller may begin its deletion again [CTL-75].
+ * The partitions' znodes are deleted first. Until the topic's znode is gone, a late LeaderAndIsr
+ * may make a broker leader again, and another controller may restart the deletion [CTL-75].
  */
 function deleteTopic(partition: PartitionGhost): void {
   beginAnew(partition);
@@ -98,7 +98,7 @@ function deleteTopic(partition: PartitionGhost): void {
   partition.leaving.clear();
 }
 
-/** The topic is gone; one of the same name begins anew [C-28]. */
+/** The topic is gone, and a new topic with its name starts from scratch [C-28]. */
 function beginAnew(partition: PartitionGhost): void {
   partition.state = null;
   partition.committed = new CommittedLog();

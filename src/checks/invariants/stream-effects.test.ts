@@ -1,4 +1,4 @@
-/** What records come to in the counts of a stream application, from a few facts, each with its reason. */
+/** Tests how input records affect a stream application's counts, and the explanations given. */
 import { expect, it } from "vitest";
 import { type Observation, Observers } from "../../sim/index.ts";
 import { StreamEffects } from "./stream-effects.ts";
@@ -32,7 +32,7 @@ function effects(results: readonly string[], ...facts: Fact[]) {
   return new StreamEffects(ledger, true);
 }
 
-it("three records, counted one after the other", () => {
+it("counts three records once each", () => {
   const seen = effects(
     ["1s10", "2s11", "3s12"],
     [1, 1, began("s1")],
@@ -46,7 +46,7 @@ it("three records, counted one after the other", () => {
   expect(seen.effectOf(0, 5)).toBeNull();
 });
 
-it("who dies before the commit leaves counts to which the next one adds the same records", () => {
+it("a crash before the commit makes the next owner count the same records again", () => {
   const seen = effects(
     ["1s10", "2s11", "3s21", "4s22"],
     [1, 1, began("s1")],
@@ -62,12 +62,12 @@ it("who dies before the commit leaves counts to which the next one adds the same
     wrong: [{ key: "a", ...WINDOW, shows: 4, right: 3 }],
   });
   expect(seen.account().episodes[0]?.description).toBe(
-    "s1 was killed at 3.000s, between their results and the commit; s2 began at the committed " +
-      "offset 1, and its store had them already",
+    "s1 was killed at 3.000s, after writing their results and before committing; s2 started at the committed " +
+      "offset 1, and its store already included them",
   );
 });
 
-it("who takes over what was aborted does it again, and it counts once", () => {
+it("the next owner reprocesses aborted records, and they count once", () => {
   const got = (consumer: string, generation: number) => ({
     ...{ kind: "AssignmentChanged", consumer, generation, change: "assigned", partitions: [] },
   });
@@ -94,7 +94,7 @@ it("who takes over what was aborted does it again, and it counts once", () => {
   expect(seen.effectOf(0, 2)).toMatchObject({ times: 1, processed: 2, description });
 });
 
-it("who stands still is told that the group went on", () => {
+it("explains a paused member by the rebalance", () => {
   const got = {
     ...{ kind: "AssignmentChanged", consumer: "s2", generation: 4, change: "assigned" },
   };
@@ -113,7 +113,7 @@ it("who stands still is told that the group went on", () => {
   );
 });
 
-it("results that were deleted with their topic are not missed", () => {
+it("does not count results that were deleted with their topic as missing", () => {
   const observers = new Observers();
   const ledger = new StreamLedger(observers, { ...FACTS, window: null });
   const made = (offset: number, value: string) => ({
@@ -146,11 +146,11 @@ it("a changelog that lost records makes the next owner count too few", () => {
     wrong: [{ shows: 2, right: 3 }],
   });
   expect(seen.account().episodes[0]?.description).toBe(
-    "s2 took the store over at 5.000s from log-0, where what s1 had counted was missing",
+    "s2 restored the store at 5.000s from log-0, which lacked the counts of s1",
   );
 });
 
-it("what a former owner goes on to count is overwritten by the next one", () => {
+it("the next owner overwrites what a former owner keeps counting", () => {
   const seen = effects(
     ["1s10", "2s11", "2s22"],
     [1, 1, began("s1")],
@@ -160,11 +160,11 @@ it("what a former owner goes on to count is overwritten by the next one", () => 
     [7, 2, counted("s2", 2, 2, "1s10")],
   );
   expect(seen.account().episodes.map(({ fate, description }) => [fate, description])).toEqual([
-    ["missed", "s1 counted them when s2 had the partition already"],
+    ["missed", "s1 counted them when s2 already had the partition"],
   ]);
 });
 
-it("late records are told, and no window is wrong for them", () => {
+it("reports late records without marking their window as wrong", () => {
   const late = { kind: "RecordTooLate", member: "s1", ...TASK, offset: 1, key: "a" };
   const seen = effects(
     ["1s10", "2s12"],

@@ -1,12 +1,12 @@
 /**
- * What each record of a stream application's input comes to in the end: once, twice or not at all, and
- * because of what.
+ * Determines whether each input record of a stream application took effect once, twice or not at
+ * all, and why.
  */
 import { formatTime } from "../../sim/index.ts";
 import type { RecordEffect, StreamAccount, StreamEpisode, WrongWindow } from "../stream-account.ts";
 import type { Made, StreamLedger, TaskLife } from "./stream-ledger.ts";
 
-/** Of many the first ones are listed. */
+/** Only the first entries are listed. */
 const WRONG_LISTED = 20;
 const EPISODES_LISTED = 20;
 
@@ -15,13 +15,13 @@ type Fate = StreamEpisode["fate"];
 /** What is wrong with a record. */
 type Flawed = Exclude<Fate, "again">;
 
-/** A record that does not count once. */
+/** A record that did not take effect exactly once. */
 export interface Flaw {
   readonly fate: Flawed;
   readonly partition: number;
   readonly offset: number;
   readonly description: string;
-  /** The last result that was made of it; null: none. */
+  /** The last result produced from it, if any. */
   readonly result: string | null;
 }
 
@@ -32,7 +32,7 @@ interface Window extends Pick<WrongWindow, "key" | "from" | "to"> {
 
 export class StreamEffects {
   readonly #ledger: StreamLedger;
-  /** By partition, then by offset: where in the last results the record counts. */
+  /** The final results that include each record, by partition and offset. */
   readonly #effects = new Map<number, Map<number, Made[]>>();
   readonly #windows = new Map<string, Window>();
   readonly #episodes = new Map<
@@ -43,7 +43,10 @@ export class StreamEffects {
 
   readonly flaws: Flaw[] = [];
 
-  /** `whole`: the results were read to their end. Otherwise nothing can be said of what is missing. */
+  /**
+   * `whole` says whether the results were read to the end. If not, missing records cannot be
+   * identified.
+   */
   constructor(ledger: StreamLedger, whole: boolean) {
     this.#ledger = ledger;
     for (const [name, { value }] of ledger.found)
@@ -57,7 +60,7 @@ export class StreamEffects {
     }
   }
 
-  /** Each record has a result of its own. */
+  /** Whether each record produces its own result. */
   get #plain(): boolean {
     return this.#ledger.facts.window === null;
   }
@@ -97,7 +100,7 @@ export class StreamEffects {
     this.#note(fate, partition, offset, description);
   }
 
-  /** Each time that a result was made of the record. */
+  /** Every result produced from the record. */
   #attempts(partition: number, offset: number): readonly Made[] {
     return this.#ledger.attempts.get(partition)?.get(offset) ?? [];
   }
@@ -116,7 +119,7 @@ export class StreamEffects {
     return isDue && !isDeleted ? "missed" : null;
   }
 
-  /** A window may have lost its result altogether. */
+  /** A window may have lost its result entirely. */
   #windowOf(made: Made | undefined): Window | undefined {
     if (made?.count == null) return undefined;
     const { key, window } = made.count;
@@ -143,7 +146,7 @@ export class StreamEffects {
     known.records++;
   }
 
-  // --- why ----------------------------------------------------------------------------------------
+  // --- explanations ------------------------------------------------------------------------------
 
   #why(fate: Flawed, partition: number, offset: number, effects: readonly Made[]): string {
     if (fate === "twice") return this.#whyTwice(effects[0] as Made, effects[1] as Made);
@@ -152,22 +155,22 @@ export class StreamEffects {
     if (late === undefined) throw new Error(`no late record at offset ${offset}`);
     const { fact, life } = late;
     const end = formatTime(fact.window.to * 1000);
-    return `they came when ${life.member} had closed their window, which ended at ${end}`;
+    return `they arrived after ${life.member} had closed their window, which ended at ${end}`;
   }
 
   #whyTwice({ life: first, at }: Made, { life: second }: Made): string {
-    const state = this.#plain ? "" : ", and its store had them already";
-    const again = `${second.member} began at the committed offset ${second.first}${state}`;
+    const state = this.#plain ? "" : ", and its store already included them";
+    const again = `${second.member} started at the committed offset ${second.first}${state}`;
     const { ended } = first;
     if (ended === null || ended.at > second.began) {
-      return `${first.member} worked on when it had lost the partition; ${again}`;
+      return `${first.member} kept processing after it lost the partition; ${again}`;
     }
     if (at > ended.at) return again;
     const when = formatTime(ended.at);
-    return `${first.member} ${ended.why} at ${when}, between their results and the commit; ${again}`;
+    return `${first.member} ${ended.why} at ${when}, after writing their results and before committing; ${again}`;
   }
 
-  /** null: it was processed as often as it takes effect, or never. */
+  /** Returns null unless the record was processed more often than it took effect. */
   #whyAgain(partition: number, offset: number, effects: readonly Made[]): string | null {
     const attempts = this.#attempts(partition, offset);
     const [counted] = effects;
@@ -175,7 +178,7 @@ export class StreamEffects {
     if (counted === undefined || vain === undefined) return null;
     const { member, ended } = vain.life;
     if (attempts.indexOf(vain) > attempts.indexOf(counted)) {
-      return `what ${member} made of them once more does not count`;
+      return `${member} processed them again, with no effect`;
     }
     const { exactlyOnce } = this.#ledger.facts;
     const { assigned, member: next } = counted.life;
@@ -196,7 +199,7 @@ export class StreamEffects {
   #whyMissed(partition: number, offset: number): string {
     const { facts, found, made } = this.#ledger;
     const last = this.#attempts(partition, offset).at(-1);
-    if (last === undefined) return "nobody processed them: the committed offset was behind them";
+    if (last === undefined) return "no member processed them: the committed offset was past them";
     const gone = `their results are not in ${facts.to}`;
     if (last.count === null) return gone;
     const name = `${last.count.key}@${last.count.window.from}`;
@@ -209,20 +212,20 @@ export class StreamEffects {
     return this.#whyForgotten(last, next.life);
   }
 
-  /** The next owner's store did not have what `last` had counted. */
+  /** Explains why the next owner's store lacked an earlier count. */
   #whyForgotten({ life, at }: Made, next: TaskLife): string {
     const { changelog } = this.#ledger.facts;
     const when = formatTime(next.began);
     if (at > next.began) {
-      return `${life.member} counted them when ${next.member} had the partition already`;
+      return `${life.member} counted them when ${next.member} already had the partition`;
     }
     return (
-      `${next.member} took the store over at ${when} from ${changelog}-${life.partition}, ` +
-      `where what ${life.member} had counted was missing`
+      `${next.member} restored the store at ${when} from ${changelog}-${life.partition}, ` +
+      `which lacked the counts of ${life.member}`
     );
   }
 
-  // --- what is told -------------------------------------------------------------------------------
+  // --- reports -----------------------------------------------------------------------------------
 
   account(): StreamAccount {
     const { from, to, window, exactlyOnce } = this.#ledger.facts;
@@ -242,7 +245,7 @@ export class StreamEffects {
     };
   }
 
-  /** Null for what is not in the input, or was not processed any more. */
+  /** Returns null for a record that is not in the input or was never processed. */
   effectOf(partition: number, offset: number): RecordEffect | null {
     const effects = this.#effects.get(partition)?.get(offset) ?? [];
     const attempts = this.#attempts(partition, offset);

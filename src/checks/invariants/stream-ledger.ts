@@ -1,9 +1,9 @@
 /**
- * Follows every result of a stream application back to the records that it was made of.
+ * Traces every result of a stream application back to its input records.
  *
- * A count is the count before and one record more, so behind the last result of a window stands a chain
- * of records. Held against the input, that chain tells which records count twice, and which not at all.
- * Who had which task when tells why. Judges nothing.
+ * Each count is the previous count plus one record, so a window's last result leads to a chain of
+ * records. Comparing that chain with the input shows which records count twice or not at all. The
+ * history of task ownership explains why.
  */
 import type {
   AssignmentChanged,
@@ -22,16 +22,16 @@ interface Assigned {
   readonly generation: number;
 }
 
-/** A member at work on a partition, from when its store was there. */
+/** One run of a task on a member, starting when its store was restored. */
 export interface TaskLife {
   readonly member: string;
   readonly node: number;
   readonly topic: string;
   readonly partition: number;
   readonly began: Micros;
-  /** When the member got the partition, and in which generation of the group; null: unknown. */
+  /** When and in which generation the member got the partition, if known. */
   readonly assigned: Assigned | null;
-  /** The first offset that it processed; -1: none. */
+  /** The first offset that it processed, or -1. */
   first: number;
   ended: { readonly at: Micros; readonly why: string } | null;
 }
@@ -43,7 +43,7 @@ export interface Made {
   readonly partition: number;
   readonly offset: number;
   readonly count: ResultMade["count"];
-  /** What it was added to. */
+  /** The previous count. */
   readonly before: Made | null;
 }
 
@@ -52,35 +52,35 @@ export interface Late {
   readonly fact: RecordTooLate;
 }
 
-/** The last result of a window, or the result of a record, as the last reader found it. */
+/** The final result of a window or record, as the final reader found it. */
 export interface Found {
   readonly value: string;
   readonly offset: number;
 }
 
-/** Who reads everything at the end of a trial. */
+/** The consumer that reads everything at the end of a trial. */
 export const READER = "final";
 
 export class StreamLedger {
   readonly facts: StreamFacts;
-  /** By what was sent. */
+  /** By result value. */
   readonly made = new Map<string, Made>();
-  /** By partition, then by offset: each time that a result was made of the record. */
+  /** Every result produced from each record, by partition and offset. */
   readonly attempts = new Map<number, Map<number, Made[]>>();
   readonly late = new Map<number, Map<number, Late>>();
-  /** By partition: what the last reader found of the input, with whether it has a key. */
+  /** The input offsets that the final reader found, by partition, and whether each has a key. */
   readonly input = new Map<number, Map<number, boolean>>();
   /** By window, or by the result itself without windows. */
   readonly found = new Map<string, Found>();
-  /** Where each result came to lie, whether it is to be read or not. */
+  /** Where each result was appended, even if it was aborted. */
   readonly places = new Map<string, { readonly partition: number; readonly offset: number }>();
   /** Results that were deleted with their topic. */
   readonly deleted = new Set<string>();
-  /** By partition of the results: where the last reader goes on. */
+  /** The final reader's position in each result partition. */
   readonly reached = new Map<number, number>();
   /** By partition. */
   readonly #lives = new Map<number, TaskLife[]>();
-  /** By member: when it got partitions last. */
+  /** Each member's last assignment. */
   readonly #assigned = new Map<string, Assigned>();
 
   constructor(observers: Observers, facts: StreamFacts) {
@@ -118,7 +118,7 @@ export class StreamLedger {
     });
   }
 
-  /** The input was deleted, and there is a new one: what was made of the former one is nothing to judge. */
+  /** The input topic was re-created, so results from the old one are no longer checked. */
   forget(partition: number): void {
     for (const made of this.attempts.get(partition)?.values() ?? []) {
       for (const { value } of made) this.made.delete(value);
@@ -127,7 +127,7 @@ export class StreamLedger {
     this.late.delete(partition);
   }
 
-  /** So was the topic of the results: those that lay there are gone with it. */
+  /** The result topic was re-created, so its old results are gone. */
   forgetResults(partition: number): void {
     for (const [value, place] of this.places) {
       if (place.partition !== partition) continue;
@@ -142,7 +142,7 @@ export class StreamLedger {
     }
   }
 
-  /** The present life of the member's task; notes where it began. */
+  /** Finds the member's current run of the task and records its first offset. */
   #lifeOf({ member, partition, offset }: ResultMade | RecordTooLate): TaskLife | null {
     const life = this.#lives.get(partition)?.findLast((one) => one.member === member) ?? null;
     if (life !== null && life.first < 0) life.first = offset;
@@ -172,7 +172,7 @@ export class StreamLedger {
   }
 }
 
-/** How the process of a machine comes to its end, in words. */
+/** The ways in which a process can end, with their descriptions. */
 export const ENDS = [
   ["NodeKilled", "was killed"],
   ["NodePoweredOff", "lost power"],

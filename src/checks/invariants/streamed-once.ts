@@ -1,6 +1,7 @@
 /**
- * StreamedOnce: what a stream application makes of its input in transactions counts once, as the last
- * reader sees it [TXN-63]. At least once promises less: there it is told, and not judged.
+ * StreamedOnce: with transactions, each input record of a stream application takes effect exactly
+ * once, as seen by the final reader [TXN-63]. With at-least-once processing, deviations are only
+ * reported.
  */
 import type { CheckContext, Invariants } from "./invariant.ts";
 import { beginsTopic } from "./partition-ghost.ts";
@@ -13,9 +14,9 @@ export const STREAMS: Invariants = {
   judges: {
     StreamedOnce: {
       description:
-        "What an application consumes, transforms and produces in transactions takes effect once.",
+        "Each record that an application consumes, transforms and produces in transactions takes effect exactly once.",
       source: "C-60, [TXN-63]",
-      promisedWhen: `${NO_DATA_LOSS}; readers of committed records`,
+      promisedWhen: `${NO_DATA_LOSS}; consumers use read_committed`,
       clauses: ["C-60"],
     },
   },
@@ -44,7 +45,7 @@ function watchStreams(context: CheckContext): void {
     check.evaluated += effects.account().records;
     for (const { fate, partition, offset, description, result } of effects.flaws) {
       if (fate === "late") continue;
-      const came = fate === "twice" ? "took effect twice" : "took no effect";
+      const came = fate === "twice" ? "took effect twice" : "had no effect";
       const observed = `offset ${offset} of ${streams.from}-${partition} ${came}: ${description}`;
       const place = ledger.places.get(result ?? "");
       const where =

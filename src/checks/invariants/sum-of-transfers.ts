@@ -1,6 +1,6 @@
 /**
- * SumKept: what the last reader, who reads committed records only, finds of the transfers between
- * accounts. A transfer has two sides; one without the other means that a transaction was torn.
+ * SumKept: the final read_committed reader must find both sides of each transfer between accounts.
+ * One side alone means that a transaction was not atomic.
  */
 import type { LogAppended } from "../../model/kafka/observations.ts";
 import type { CheckContext, Invariants } from "./invariant.ts";
@@ -15,9 +15,9 @@ type Written = Pick<Side, "partition" | "offset" | "value">;
 export const TRANSFERS: Invariants = {
   judges: {
     SumKept: {
-      description: "When all is read, transfers between accounts have left the sum as it was.",
+      description: "Transfers between accounts leave the total balance unchanged.",
       source: "C-55",
-      promisedWhen: `${NO_DATA_LOSS}; readers of committed records`,
+      promisedWhen: `${NO_DATA_LOSS}; consumers use read_committed`,
       clauses: ["C-55"],
     },
   },
@@ -48,7 +48,7 @@ function watchTransfers({
     const whole = Array.from({ length: partitions }, (_, i) => i).every(isRead);
     const effects = new TransferEffects(ledger, whole);
     reported.transfers = effects;
-    // Of what was not read to its end nothing can be said.
+    // The sum means nothing unless every partition was read to the end.
     if (!whole) return;
     const found = [...transfers.values()].filter((one) => one.found.length > 0);
     const { sum } = effects.account();
@@ -59,7 +59,7 @@ function watchTransfers({
       const others = sides.map(({ value }) => value);
       const there = others.map((value) => `"${value}"`).join(", ");
       const observed =
-        `of transfer ${name} there is ${there} and no more: a difference of ${difference}; ` +
+        `transfer ${name} has only ${there}: a difference of ${difference}; ` +
         `the sum over all ${found.length} transfers is ${sum}`;
       const sent = [...(written.get(name)?.values() ?? [])];
       const missing = sent.filter(({ value }) => !others.includes(value));
@@ -74,7 +74,7 @@ function watchTransfers({
   });
 }
 
-/** By transfer, then by value: all that came into a log, whether it is to be read or not. */
+/** Every side that reached a log, even if aborted, by transfer and value. */
 function watchWritten(observers: CheckContext["observers"]): Map<string, Map<string, Written>> {
   const written = new Map<string, Map<string, Written>>();
   observers.on<LogAppended>("LogAppended", ({ asLeader, batch, partition }) => {
@@ -90,7 +90,7 @@ function watchWritten(observers: CheckContext["observers"]): Map<string, Map<str
   return written;
 }
 
-/** Whether a reader of committed records has more to get at or behind `next`. */
+/** Whether a read_committed consumer has more to read at or after `next`. */
 export function hasMore({ view, replicas }: PartitionGhost, next: number): boolean {
   const log = replicas[view.newestLeader?.broker ?? -1]?.log;
   if (log === undefined) return true;

@@ -5,7 +5,7 @@ import { Stream } from "../testing/stream.ts";
 type State = TransactionChanged["to"];
 const T1 = { transactionalId: "t1", producerId: 7, producerEpoch: 2, topics: [] };
 
-/** A state is replicated; then one coordinator after the other reads its log. */
+/** One state is replicated, and then successive coordinators load the others. */
 function caught(replicated: State, ...read: State[]): boolean {
   const stream = new Stream();
   const by = { broker: 1, home: 0, coordinatorEpoch: 0, startTimestamp: 0 };
@@ -17,7 +17,7 @@ function caught(replicated: State, ...read: State[]): boolean {
   return stream.caught.includes("TransactionSteps");
 }
 
-it("a step that one coordinator has read may be gone for the next, unless it was replicated", () => {
+it("a state that one coordinator loaded may be missing for the next, unless it was replicated", () => {
   expect(caught("Empty", "Ongoing", "Empty")).toBe(false);
   expect(caught("Ongoing", "Ongoing", "Empty")).toBe(true);
 });

@@ -1,7 +1,8 @@
 /**
- * TransactionSteps: what the log of `__transaction_state` says of a transactional id, step by step. A
- * coordinator that takes over goes on from what its predecessor had replicated, or from one step more, whose
- * answer was lost. That step may be in its log alone, and be gone for the next coordinator [TXN-32].
+ * TransactionSteps: the state transitions of each transactional id in `__transaction_state`. A new
+ * coordinator continues from its predecessor's last replicated state, or from one more transition
+ * whose response was lost. That transition may exist only in its own log and be missing for the
+ * next coordinator [TXN-32].
  */
 import type { TransactionChanged } from "../../model/kafka/coordinator/transaction/observations.ts";
 import type { TRANSACTIONS_TOPIC as TransactionsTopic } from "../../model/protocol/internal-topics.ts";
@@ -15,7 +16,7 @@ type State = TransactionChanged["to"];
 type Known = Pick<TransactionChanged, "producerId" | "producerEpoch"> & { readonly state: State };
 
 const SETTLED: readonly State[] = ["Empty", "CompleteCommit", "CompleteAbort"];
-/** What may stand in the log before each state [TXN-3]. */
+/** The valid predecessors of each state [TXN-3]. */
 const BEFORE: { readonly [S in State]: readonly State[] } = {
   Empty: SETTLED,
   Ongoing: ["Ongoing", ...SETTLED],
@@ -31,7 +32,7 @@ export const TRANSACTION_STEPS: Invariants = {
   judges: {
     TransactionSteps: {
       description:
-        "A transactional id goes from one state to the next in the order that there is, and its epoch never falls.",
+        "A transactional id makes only valid state transitions, and its epoch never decreases.",
       source: "[TXN-3], TLA+ ValidPrevTxnStates",
       promisedWhen: "the log of __transaction_state keeps what was replicated",
       clauses: ["C-55"],
@@ -42,7 +43,7 @@ export const TRANSACTION_STEPS: Invariants = {
 
 function watchTransactionSteps({ observers, kafka, check: checkOf }: CheckContext): void {
   const check = checkOf("TransactionSteps");
-  /** By id: the last step that was replicated, and what coordinators have read since. */
+  /** For each id, the last replicated state and the states that coordinators have loaded since. */
   const known = new Map<string, readonly Known[]>();
 
   const judge = (id: string, home: number, next: Known, loaded: boolean, at: Micros) => {
@@ -60,9 +61,9 @@ function watchTransactionSteps({ observers, kafka, check: checkOf }: CheckContex
     const what = fallsFrom(last)
       ? `the epoch of ${id} fell from ${last.producerEpoch} to ${next.producerEpoch}`
       : `${id} went from ${last.state} to ${next.state}`;
-    const observed = loaded ? `${what} as another coordinator took over` : what;
+    const observed = loaded ? `${what} when another coordinator took over` : what;
     const partition = kafka.partition(TRANSACTIONS_TOPIC, home);
-    // Whatever takes a decision from its coordinator takes its steps.
+    // A fault that loses a decision also loses transitions.
     check.fail(at, observed, { partition, excusedAs: "DecisionsCarriedOut" });
   };
 
@@ -71,8 +72,8 @@ function watchTransactionSteps({ observers, kafka, check: checkOf }: CheckContex
     judge(transactionalId, home, { state, producerId, producerEpoch }, false, at);
   });
   onTransactionsLoaded(observers, ({ broker, partition, leaderEpoch, transactions }, at) => {
-    // Who leads by old metadata, with less than it had, decides nothing [K-20]. An epoch that was raised
-    // under the same leader during its load changes nothing.
+    // A stale leader with a shortened log decides nothing [K-20]. An epoch bump for the same leader
+    // during the load does not make it stale.
     const committed = kafka.partition(TRANSACTIONS_TOPIC, partition).state;
     const { leader = broker, leaderEpoch: present = 0 } = committed ?? {};
     if (leaderEpoch < present && leader !== broker) return;

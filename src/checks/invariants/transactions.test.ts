@@ -6,7 +6,7 @@ import { Stream } from "../testing/stream.ts";
 const TRANSACTION = { transactionalId: "t1", producerId: 5, producerEpoch: 0 };
 const topics = [{ name: "orders", partitions: [0] }];
 
-/** Coordinators read the transaction one after the other, each in that state. */
+/** Successive coordinators load the transaction in the given states. */
 function read(stream: Stream, ...states: ("PrepareCommit" | "CompleteCommit")[]): Stream {
   for (const [i, state] of states.entries()) {
     const of = { broker: i + 1, partition: 3, leaderEpoch: i + 1 };
@@ -18,7 +18,7 @@ function read(stream: Stream, ...states: ("PrepareCommit" | "CompleteCommit")[])
   return stream.wait(20).finish();
 }
 
-/** The transaction is decided on broker 1's word. */
+/** Broker 1 decides the transaction. */
 function decide(stream: Stream, to: "PrepareCommit" | "PrepareAbort"): Stream {
   const of = { broker: 1, home: 3, coordinatorEpoch: 0, from: "Ongoing", to } as const;
   const change = { ...of, ...TRANSACTION, topics, startTimestamp: 0 };
@@ -30,16 +30,16 @@ function mark(stream: Stream, broker: number, committed: boolean): Stream {
   return stream.append(broker, stampBatch(marker, stream.replica(broker).end, 0), true);
 }
 
-it("a marker that contradicts the decision is told, but for those that come late and end nothing", () => {
+it("reports a marker that contradicts the decision, unless it is late and ends nothing", () => {
   const caught = ["DecisionsCarriedOut"];
   const stream = () => decide(new Stream().committed(), "PrepareAbort");
   expect(mark(stream(), 1, true).caught).toEqual(caught);
   expect(mark(mark(stream(), 1, false), 1, true).caught).toEqual([]);
-  // Broker 1 has not heard that broker 2 leads.
+  // Broker 1 does not know that broker 2 leads.
   expect(mark(stream().isr(2, 1, [1, 2, 3]).lead(2, 1), 1, true).caught).toEqual([]);
 });
 
-it("a marker that a deposed leader wrote counts if that one leads again, and keeps it", () => {
+it("counts a deposed leader's marker if that broker is reelected and keeps it", () => {
   const complete = (again: number) => {
     const stream = decide(new Stream().committed(), "PrepareCommit")
       .isr(2, 1, [1, 2, 3])
@@ -58,12 +58,12 @@ it("a marker that a deposed leader wrote counts if that one leads again, and kee
   expect(complete(2)).toEqual(["DecisionsCarriedOut"]);
 });
 
-it("a decision without markers is told, unless it was carried out before its coordinator read it [TXN-32]", () => {
+it("reports a decision without markers, unless they were written before its coordinator loaded it [TXN-32]", () => {
   const decided = (isMarked: boolean) => {
     const stream = decide(new Stream().committed(), "PrepareCommit");
     return isMarked ? mark(stream, 1, true) : stream;
   };
-  // The second one's log ends before the record of its end, the third one's does not.
+  // The second coordinator's log lacks the completion record, but the third one's has it.
   expect(read(decided(true), "PrepareCommit", "CompleteCommit").caught).toEqual([]);
   expect(read(decided(true), "PrepareCommit").caught).toEqual(["DecisionsCarriedOut"]);
   expect(read(decided(false), "PrepareCommit", "CompleteCommit").caught).toEqual([
@@ -71,7 +71,7 @@ it("a decision without markers is told, unless it was carried out before its coo
   ]);
 });
 
-it("a decision that a coordinator found in a log of its own counts until the next one reads another", () => {
+it("counts a decision from an unreplicated log until the next coordinator loads a different one", () => {
   const found = (stream: Stream, broker: number, state: "PrepareCommit" | "PrepareAbort") => {
     const of = { broker, partition: 3, leaderEpoch: broker };
     const transactions = [{ ...TRANSACTION, state, topics }];
@@ -82,7 +82,7 @@ it("a decision that a coordinator found in a log of its own counts until the nex
   expect(mark(stream(), 1, false).caught).toEqual(["DecisionsCarriedOut"]);
 });
 
-it("a transactional id takes no step that there is not, and its epoch never falls [TXN-3]", () => {
+it("a transactional id makes only valid transitions, and its epoch never decreases [TXN-3]", () => {
   type State = "Empty" | "Ongoing" | "PrepareCommit" | "CompleteCommit";
   const steps = (...all: (readonly [State, number])[]) => {
     const stream = new Stream().committed();

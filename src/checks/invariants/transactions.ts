@@ -1,4 +1,4 @@
-/** Transactions as they are in the logs: what readers of committed records may see. */
+/** Finds transactions in the logs, and checks what read_committed consumers may see. */
 import type { RecordsPolled } from "../../model/clients/observations.ts";
 import type { FetchServed, LogAppended } from "../../model/kafka/observations.ts";
 import type { readMarker as ReadMarker } from "../../model/protocol/transaction-marker.ts";
@@ -10,12 +10,12 @@ import { endOf, type ReplicaLog } from "./replica-log.ts";
 
 type Marker = NonNullable<ReturnType<typeof ReadMarker>>;
 
-/** The marker that ends the transaction of a batch; null while none is in the log. */
+/** The marker that ends the batch's transaction, or null if the log has none yet. */
 export function markerAfter(log: ReplicaLog, batch: RecordBatch): RecordBatch | null {
   const { batches } = log;
   const isIts = (next: RecordBatch) => next.isControl && next.producerId === batch.producerId;
   const end = endOf(batch);
-  // A slow reader hands out what every replica has deleted meanwhile.
+  // A slow consumer may return records that every replica has since deleted.
   if (end < log.start) for (const next of log.foldedFrom(end)) if (isIts(next)) return next;
   for (let i = log.indexOf(end); i < batches.length; i++) {
     const next = batches[i] as RecordBatch;
@@ -36,12 +36,12 @@ export function transactionOf(log: ReplicaLog, marker: RecordBatch): RecordBatch
   return found;
 }
 
-/** By the bytes of its key: version, then 0 for an abort. */
+/** Decodes the key: a version, then 0 for abort or 1 for commit. */
 export function commits(marker: RecordBatch): Marker["committed"] {
   return marker.records[0]?.key?.charCodeAt(3) === 1;
 }
 
-/** By the bytes of its value: version, then the epoch. */
+/** Decodes the value: a version, then the epoch. */
 export function coordinatorEpochOf(marker: RecordBatch): Marker["coordinatorEpoch"] {
   const value = marker.records[0]?.value ?? "";
   return [2, 3, 4, 5].reduce((epoch, i) => epoch * 256 + value.charCodeAt(i), 0);
@@ -51,13 +51,13 @@ export const COMMITTED_READS: Invariants = {
   judges: {
     OpenTransactionsHidden: {
       description:
-        "A reader of committed records gets none of a transaction that has not ended there.",
+        "A read_committed consumer gets no records of a transaction that is still open in the partition.",
       source: "[TXN-40]",
       promisedWhen: NO_DATA_LOSS,
       clauses: ["C-55", "C-56"],
     },
     AbortedNotRead: {
-      description: "A reader of committed records gets none of an aborted transaction.",
+      description: "A read_committed consumer gets no records of an aborted transaction.",
       source: "[TXN-42]",
       promisedWhen: NO_DATA_LOSS,
       clauses: ["C-57"],
@@ -66,7 +66,7 @@ export const COMMITTED_READS: Invariants = {
   watch: watchCommittedReads,
 };
 
-/** Readers of committed records get nothing that is open or aborted [TXN-40, TXN-42]. */
+/** A read_committed consumer gets no open or aborted records [TXN-40, TXN-42]. */
 function watchCommittedReads(context: CheckContext): void {
   const { observers, kafka } = context;
   const hidden = context.check("OpenTransactionsHidden");
@@ -88,11 +88,12 @@ function watchCommittedReads(context: CheckContext): void {
       hidden.evaluated++;
       const marker = markerAfter(log, batch);
       if (marker !== null && marker.baseOffset < o.highWatermark) continue;
-      // A follower's high watermark may fall back, and it may lead then: what was committed once has ended.
+      // A follower may become leader with a lower high watermark. A marker that was ever committed
+      // still counts.
       if (marker !== null && partition.committed.log.has(marker)) continue;
       const observed =
-        `broker ${o.broker} served offset ${batch.baseOffset} of ${partition.name} to a reader of ` +
-        `committed records, and the transaction of producer ${batch.producerId} was open there`;
+        `broker ${o.broker} served offset ${batch.baseOffset} of ${partition.name} to a read_committed ` +
+        `consumer while the transaction of producer ${batch.producerId} was open`;
       hidden.fail(at, observed, { partition, offset: batch.baseOffset, brokers: [o.broker] });
       return;
     }
@@ -107,20 +108,20 @@ function watchCommittedReads(context: CheckContext): void {
       const batch = log?.batchAt(offset) ?? null;
       if (log === null || batch === null || !batch.isTransactional) continue;
       const record = o.records[i]?.value ?? null;
-      // Otherwise it came from another log.
+      // The consumer read a different log.
       if (batch.records[offset - batch.baseOffset]?.value !== record) continue;
       unread.evaluated++;
       const marker = markerAfter(log, batch);
       if (marker === null || commits(marker) || isCommittedIn(partition, batch)) continue;
       const observed =
-        `${o.consumer} reads committed records only, and got "${record}" at offset ${offset} of ` +
+        `${o.consumer} uses read_committed but got "${record}" at offset ${offset} of ` +
         `${partition.name}, whose transaction was aborted at offset ${marker.baseOffset}`;
       unread.fail(at, observed, { partition, offset, record });
     }
   });
 }
 
-/** The log of the replica with the highest watermark: what was committed is in it. */
+/** The log of the replica with the highest high watermark, which has all committed records. */
 function longest({ replicas }: PartitionGhost): ReplicaLog | null {
   let found: PartitionGhost["replicas"][number];
   for (const replica of replicas) {
@@ -130,7 +131,10 @@ function longest({ replicas }: PartitionGhost): ReplicaLog | null {
   return found?.log ?? null;
 }
 
-/** A log that a failure left without the marker would have the next one count. */
+/**
+ * A log that lost the commit marker in a failure would wrongly match the batch with the next
+ * marker.
+ */
 function isCommittedIn({ replicas }: PartitionGhost, batch: RecordBatch): boolean {
   return replicas.some((replica) => {
     const own = replica?.log.batchAt(batch.baseOffset) ?? null;

@@ -1,4 +1,4 @@
-/** What transfers between accounts come to, from a few facts, each with its reason. */
+/** Tests the outcomes of transfers between accounts, and the explanations given. */
 import { expect, it } from "vitest";
 import { type Observation, Observers } from "../../sim/index.ts";
 import { TransferEffects } from "./transfer-effects.ts";
@@ -24,7 +24,7 @@ const loaded = (state: string) => ({
 
 type Fact = { readonly kind: string };
 
-/** One fact a second; `found` is what the last reader gets. */
+/** Emits one observation per second. `found` is what the final reader gets. */
 function effects(found: readonly string[], facts: readonly Fact[], whole = true): TransferEffects {
   const observers = new Observers();
   const ledger = new TransferLedger(observers);
@@ -43,7 +43,7 @@ function effects(found: readonly string[], facts: readonly Fact[], whole = true)
 
 const BOTH = ["t1.0/a1-5", "t1.0/a2+5"];
 
-it("committed: once, and there is nothing to tell", () => {
+it("a committed transfer takes effect once and needs no explanation", () => {
   const facts = [begun("t1.0"), changed("Ongoing"), changed("PrepareCommit")];
   const seen = effects(BOTH, [...facts, ended("t1.0", "committed")]);
   expect(seen.account()).toEqual({
@@ -53,7 +53,7 @@ it("committed: once, and there is nothing to tell", () => {
   expect(seen.effectOf("t1.0/a1-5")).toEqual({ transfer: "t1.0", fate: "once", description: "" });
 });
 
-it("given up on purpose: never, all for the same reason", () => {
+it("deliberately aborted transfers never take effect and share one explanation", () => {
   const one = (name: string) => [begun(name), changed("Ongoing"), ended(name, "given up")];
   const { never, givenUp, episodes } = effects([], [...one("t1.0"), ...one("t1.1")]).account();
   expect([never, givenUp]).toEqual([2, 2]);
@@ -64,20 +64,20 @@ it("given up on purpose: never, all for the same reason", () => {
 
 it.each([
   [
-    "dies, and its successor ends what it left open",
+    "crashes and its successor aborts the open transaction",
     [
       changed("Ongoing"),
       { kind: "NodeKilled" },
       { kind: "NodeStarted" },
       changed("PrepareAbort", 1),
     ],
-    "t1 was killed at 3.000s; it was aborted at 5.000s, when t1 began anew with its transactional id",
+    "t1 was killed at 3.000s; it was aborted at 5.000s, when t1 reinitialized its transactional id",
   ],
   [
-    "stands still for too long",
+    "is paused for too long",
     [changed("Ongoing"), changed("PrepareAbort", 1), ended("t1.0", "unknown", "PRODUCER_FENCED")],
-    "t1 asked for the commit and got PRODUCER_FENCED at 4.000s; " +
-      "it was aborted at 3.000s, when its transaction.timeout.ms was over",
+    "t1 requested the commit and got PRODUCER_FENCED at 4.000s; " +
+      "it was aborted at 3.000s, when its transaction.timeout.ms expired",
   ],
   [
     "cannot send",
@@ -85,22 +85,22 @@ it.each([
     "t1 got TIMEOUT at 3.000s, before it could commit; it was aborted at 4.000s",
   ],
   [
-    "dies before anybody hears of it",
+    "crashes before the coordinator sees the transaction",
     [{ kind: "NodePoweredOff" }],
-    "t1 lost power at 2.000s; no partition had taken part in it",
+    "t1 lost power at 2.000s; no partition was added to it",
   ],
-])("never: its client %s", (_, facts, description) => {
+])("a transfer never takes effect if its client %s", (_, facts, description) => {
   const [episode] = effects([], [begun("t1.0"), ...facts]).account().episodes;
   expect(episode).toEqual({ fate: "never", transfers: 1, first: "t1.0", description });
 });
 
-it("once, though its client never heard of it", () => {
+it("a transfer takes effect once even if its client never learns the outcome", () => {
   const facts = [begun("t1.0"), changed("Ongoing"), changed("PrepareCommit")];
   const [episode] = effects(BOTH, [...facts, { kind: "NodeKilled" }]).account().episodes;
   expect(episode?.description).toBe("t1 was killed at 4.000s; its commit was decided at 3.000s");
 });
 
-it("a decision that the next coordinator finds belongs to the transaction that waits for one", () => {
+it("attributes a decision that the next coordinator loads to the transaction awaiting one", () => {
   const first = [begun("t1.0"), changed("Ongoing"), changed("PrepareCommit")];
   const next = [ended("t1.0", "committed"), begun("t1.1"), loaded("PrepareCommit")];
   const late = [changed("CompleteCommit"), changed("Ongoing"), { kind: "NodeKilled" }];
@@ -119,16 +119,16 @@ it("a decision that the next coordinator finds belongs to the transaction that w
   );
 });
 
-it("one side without the other: torn, and the sum tells", () => {
+it("one side without the other is a torn transfer and changes the sum", () => {
   const facts = [begun("t1.0"), ended("t1.0", "committed")];
   const { half, sum, episodes } = effects(["t1.0/a1-5"], facts).account();
   expect([half, sum]).toEqual([1, -5]);
-  expect(episodes[0]?.description).toBe('there is "t1.0/a1-5" at accounts-0@0, and no more');
+  expect(episodes[0]?.description).toBe('found only "t1.0/a1-5" at accounts-0@0');
   const twice = effects([...BOTH, ...BOTH], facts).account();
   expect(twice).toMatchObject({ twice: 1, once: 0, sum: 0 });
 });
 
-it("accounts that could not be read to their end: nothing is said of what is missing", () => {
+it("reports nothing as missing if the accounts were not read to the end", () => {
   const seen = effects(["t1.0/a1-5"], [begun("t1.0"), begun("t1.1")], false);
   expect(seen.account()).toMatchObject({ never: null, half: null, sum: null, episodes: [] });
   expect(seen.effectOf("t1.0/a1-5")).toBeNull();

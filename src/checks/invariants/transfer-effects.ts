@@ -1,6 +1,6 @@
 /**
- * What each transfer between accounts comes to in the end: once or never, and because of what. A transaction
- * that is torn leaves half of one.
+ * Determines whether each transfer between accounts took effect once, never, twice or by half, and
+ * why.
  */
 import { formatTime } from "../../sim/index.ts";
 import type { TransferAccount, TransferEffect, TransferEpisode } from "../transfer-account.ts";
@@ -14,7 +14,10 @@ export class TransferEffects {
   readonly #ledger: TransferLedger;
   readonly #whole: boolean;
 
-  /** `whole`: the accounts were read to their end. Otherwise nothing can be said of what is missing. */
+  /**
+   * `whole` says whether the accounts were read to the end. If not, missing transfers cannot be
+   * identified.
+   */
   constructor(ledger: TransferLedger, whole: boolean) {
     this.#ledger = ledger;
     this.#whole = whole;
@@ -48,7 +51,7 @@ export class TransferEffects {
     };
   }
 
-  /** By the value of one of its records; null: it is of no transfer. */
+  /** Looks up a transfer by the value of one of its records; null if there is none. */
   effectOf(value: string): TransferEffect | null {
     const transfer = this.#ledger.transfers.get(value.replace(/\/.*$/, ""));
     if (transfer === undefined) return null;
@@ -57,33 +60,35 @@ export class TransferEffects {
     return { transfer: transfer.name, fate, description: this.#why(transfer, fate) };
   }
 
-  /** Empty: its client committed it, and so it is. */
+  /** Empty if the client committed the transfer and it took effect. */
   #why(transfer: Transfer, fate: TransferEpisode["fate"]): string {
     const { ended, found, client } = transfer;
     if (fate === "half") return tornWords(found);
-    if (fate === "twice") return `its records stand at several offsets: ${placesOf(found)}`;
+    if (fate === "twice") return `its records appear at several offsets: ${placesOf(found)}`;
     if (ended?.how === "committed") {
-      return fate === "once" ? "" : `${client} was told that it is committed, and it is not there`;
+      return fate === "once"
+        ? ""
+        : `${client} got a successful commit, but its records are missing`;
     }
     if (ended?.how === "given up" && fate === "never") return GIVEN_UP;
     return `${this.#end(transfer)}; ${this.#decision(transfer)}`;
   }
 
-  /** What its client did, or what was done to it. */
+  /** How the transfer ended for its client. */
   #end({ client, ended }: Transfer): string {
-    if (ended === null) return `${client} was still at work on it`;
+    if (ended === null) return `${client} was still working on it`;
     const when = formatTime(ended.at);
     if (ended.how === "unknown")
-      return `${client} asked for the commit and got ${ended.code} at ${when}`;
+      return `${client} requested the commit and got ${ended.code} at ${when}`;
     if (ended.how === "failed")
       return `${client} got ${ended.code} at ${when}, before it could commit`;
-    if (ended.how === "given up") return `${client} aborted it on purpose, until ${when}`;
+    if (ended.how === "given up") return `${client} aborted it on purpose at ${when}`;
     return `${client} ${ended.how} at ${when}`;
   }
 
   #decision({ client, node, ended, isOpen, decision }: Transfer): string {
     if (decision === null) {
-      return isOpen ? "it was never decided" : "no partition had taken part in it";
+      return isOpen ? "it was never decided" : "no partition was added to it";
     }
     const { committed, at, fenced } = decision;
     const when = formatTime(at);
@@ -94,8 +99,8 @@ export class TransferEffects {
       ended.at <= at &&
       (ended.code !== null || this.#ledger.startedSince(node, ended.at));
     const why = isAnew
-      ? `when ${client} began anew with its transactional id`
-      : "when its transaction.timeout.ms was over";
+      ? `when ${client} reinitialized its transactional id`
+      : "when its transaction.timeout.ms expired";
     return `it was aborted at ${when}, ${why}`;
   }
 }
@@ -115,7 +120,7 @@ function fateOf({ found }: Transfer): TransferEpisode["fate"] {
 
 function tornWords(found: readonly Side[]): string {
   const there = found.map(({ value }) => `"${value}"`).join(", ");
-  return `there is ${there} at ${placesOf(found)}, and no more`;
+  return `found only ${there} at ${placesOf(found)}`;
 }
 
 function placesOf(found: readonly Side[]): string {

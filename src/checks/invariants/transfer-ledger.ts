@@ -1,6 +1,6 @@
 /**
- * Follows every transfer between accounts: what its client made of it, what the coordinator decided, and
- * what the last reader finds. Judges nothing.
+ * Tracks each transfer between accounts: its client's outcome, the coordinator's decision, and what
+ * the final reader finds.
  */
 import type {
   RecordsPolled,
@@ -12,7 +12,7 @@ import type { Micros, Observation, Observers } from "../../sim/index.ts";
 import { onTransactionsLoaded } from "./coordinator-terms.ts";
 import { ENDS, READER } from "./stream-ledger.ts";
 
-/** A record of a transfer, as the last reader found it. */
+/** One record of a transfer, as the final reader found it. */
 export interface Side {
   readonly topic: string;
   readonly partition: number;
@@ -24,7 +24,7 @@ export interface Side {
 export interface Decision {
   readonly committed: boolean;
   readonly at: Micros;
-  /** The coordinator raised the epoch for it: its producer is at its end [TXN-12, TXN-30]. */
+  /** The coordinator bumped the epoch and fenced the producer [TXN-12, TXN-30]. */
   readonly fenced: boolean;
 }
 
@@ -35,7 +35,7 @@ export interface Transfer {
   readonly node: number;
   readonly began: Micros;
   ended: { readonly at: Micros; readonly how: string; readonly code: string | null } | null;
-  /** A partition is in its transaction, as the coordinator knows. */
+  /** The coordinator has added a partition to the transaction. */
   isOpen: boolean;
   decision: Decision | null;
   readonly found: Side[];
@@ -45,21 +45,21 @@ export interface Transfer {
 export const SIDE = /^(.+)\/(.+?)([+-]\d+)$/;
 
 export class TransferLedger {
-  /** Of the accounts; empty without transfers. */
+  /** The topic of the accounts; empty if there are no transfers. */
   topic = "";
-  /** By name, as they began. */
+  /** By name, in the order in which they started. */
   readonly transfers = new Map<string, Transfer>();
-  /** Next offset that the last reader has not seen, by partition: `accounts-0`. */
+  /** The final reader's position, by partition name. */
   readonly reached = new Map<string, number>();
-  /** By transactional id, which is the client's name: the last one. */
+  /** The latest transfer by transactional id, which is the client's name. */
   readonly #latest = new Map<string, Transfer>();
-  /** By transactional id: the epoch of its producer. */
+  /** The producer epoch by transactional id. */
   readonly #epochs = new Map<string, number>();
-  /** Transactional ids with a decision that is not carried out: the next transaction waits for that. */
+  /** Transactional ids whose decision is not complete yet. Their next transaction must wait. */
   readonly #deciding = new Set<string>();
-  /** One side was written into a topic that is deleted, the other perhaps into the new one. */
+  /** Transfers with one side in a deleted topic and possibly the other in its successor. */
   readonly #torn = new Set<string>();
-  /** By node: when it started last. */
+  /** When each node last started. */
   readonly #starts = new Map<number, Micros>();
 
   constructor(observers: Observers) {
@@ -85,7 +85,8 @@ export class TransferLedger {
       if (to === "CompleteCommit" || to === "CompleteAbort") this.#deciding.delete(id);
       this.#decide(id, to, producerEpoch, at);
     });
-    // A decision that its coordinator never saw replicated is one for the next [TXN-32].
+    // The next coordinator may act on a decision that its predecessor never saw replicated
+    // [TXN-32].
     onTransactionsLoaded(observers, ({ transactions }, at) => {
       for (const { transactionalId: id, state, producerEpoch } of transactions) {
         if (!this.#deciding.has(id)) this.#decide(id, state, producerEpoch, at);
@@ -131,7 +132,7 @@ export class TransferLedger {
     }
   }
 
-  /** The topic was deleted, and there is a new one: nothing can be said of what is over, or begun there. */
+  /** The topic was re-created, so transfers that ended or started in the old one cannot be checked. */
   forget(isBegun: (transfer: string) => boolean): void {
     for (const [name, { ended }] of this.transfers) {
       if (ended === null && !isBegun(name)) continue;
@@ -140,7 +141,7 @@ export class TransferLedger {
     }
   }
 
-  /** Whether the machine of a client started again after a time. */
+  /** Whether a client's node restarted after `at`. */
   startedSince(node: number, at: Micros): boolean {
     return (this.#starts.get(node) ?? -1) > at;
   }

@@ -1,9 +1,9 @@
 /**
- * TruncationByLeader: what a follower cuts off, it cuts on the word of the leader of its epoch
- * [REP-84, REP-86]. A broker that does not lead yet may still fetch what it says it does not have.
+ * TruncationByLeader: a follower truncates only as instructed by the leader of its epoch [REP-84,
+ * REP-86]. A broker that is not leader yet may still fetch records that it says it lacks.
  *
- * Judged at the cut: the broker that is followed must have begun to lead in that epoch. It may have
- * been deposed since. What it said under an older epoch does not count [REP-81].
+ * At each truncation, the followed broker must have become leader in that epoch, although it may
+ * have been deposed since. Responses from older epochs do not count [REP-81].
  */
 import type { BecameLeader, LogTruncated } from "../../model/kafka/observations.ts";
 import type { CheckContext, Invariants } from "./invariant.ts";
@@ -13,7 +13,7 @@ import { ALWAYS } from "./premises.ts";
 export const TRUNCATIONS: Invariants = {
   judges: {
     TruncationByLeader: {
-      description: "A follower cuts its log only on the word of a broker that leads in its epoch.",
+      description: "A follower truncates its log only as instructed by the leader of its epoch.",
       source: "[REP-84], [REP-86], KAFKA-7395, TLA+ UNFENCED_TRUNC",
       promisedWhen: ALWAYS,
       clauses: [],
@@ -25,11 +25,11 @@ export const TRUNCATIONS: Invariants = {
 function watchTruncations(context: CheckContext): void {
   const { kafka, observers } = context;
   const check = context.check("TruncationByLeader");
-  /** Who began to lead, by leader epoch. */
+  /** The broker that became leader in each epoch. */
   const leaders = new Map<PartitionGhost, Map<number, number>>();
 
   kafka.onStateWritten((partition, write) => {
-    // Another topic of the same name begins at epoch 0 again.
+    // A new topic with the same name starts at epoch 0 again.
     if (beginsTopic(write)) leaders.delete(partition);
   });
   observers.on<BecameLeader>("BecameLeader", ({ topic, partition, leaderEpoch, broker }) => {
@@ -49,8 +49,8 @@ function watchTruncations(context: CheckContext): void {
     check.evaluated++;
     if (leaders.get(partition)?.get(leaderEpoch) === leader) return;
     const observed =
-      `broker ${o.broker} cut its log of ${partition.name} from ${o.from} to ${o.to} on the word of ` +
-      `broker ${leader}, which did not lead in epoch ${leaderEpoch} yet`;
+      `broker ${o.broker} truncated ${partition.name} from ${o.from} to ${o.to} as instructed by ` +
+      `broker ${leader}, which was not yet leader in epoch ${leaderEpoch}`;
     check.fail(at, observed, { partition, offset: o.to, brokers: [o.broker, leader] });
   });
 }

@@ -1,9 +1,9 @@
 /**
- * Since when those who decide about partitions are there, undisturbed: the active controller, the leader
- * of the quorum behind it, and a majority of its servers; and each broker, as they know it.
+ * Tracks since when the control plane has been healthy: the active controller, the quorum's leader
+ * and a majority of its servers. Also tracks since when each broker has been healthy and admitted.
  *
- * With ZooKeeper the controller is a broker, and the quorum is the ensemble. In KRaft the controller is the
- * leader of its own quorum.
+ * With ZooKeeper, the controller is a broker and the quorum is the ensemble. In KRaft, the
+ * controller is the leader of its own quorum.
  */
 import type { KafkaObservation } from "../../model/kafka/observations.ts";
 import type { ZooKeeperObservation } from "../../model/zookeeper/observations.ts";
@@ -26,10 +26,10 @@ export class ControlPlane {
   readonly #kafka: KafkaGhost;
   readonly #sound: Soundness;
   readonly #facts: ClusterFacts;
-  /** By broker: since when it may lead and be in an ISR; absent: since ever. */
+  /** Since when each broker may lead and be in an ISR; absent means from the start. */
   readonly #admitted = new Map<number, Micros>();
   #controllerSince: Micros = NEVER;
-  /** Whose term that is. */
+  /** The controller that `#controllerSince` refers to. */
   #controller: number | null = null;
   #ensembleSince: Micros = NEVER;
 
@@ -52,10 +52,10 @@ export class ControlPlane {
       this.#ensembleSince = at;
     });
     observers.on<Kafka<"BrokerRegistered">>("BrokerRegistered", ({ broker }, _node, at) => {
-      // In KRaft it is fenced still.
+      // In KRaft a broker is still fenced when it registers.
       if (!this.#isKRaft) admitted.set(broker, at);
     });
-    // The next registration may be committed before the broker has heard of it.
+    // The next registration may be committed before the broker learns of it.
     const left = ({ broker }: { readonly broker: number }) => void admitted.set(broker, NEVER);
     observers.on<Kafka<"BrokerStarting">>("BrokerStarting", left);
     observers.on<Kafka<"BrokerSessionExpired">>("BrokerSessionExpired", left);
@@ -72,22 +72,26 @@ export class ControlPlane {
     return this.#kafka.view.quorum.voters.size > 0;
   }
 
-  /** Infinite while the controller, a majority or its leader is missing, or disturbed. */
+  /**
+   * Infinite while the controller, the quorum's leader or its majority is missing or affected by a
+   * fault.
+   */
   get since(): Micros {
     const quorum = this.#isKRaft ? this.#controllers() : this.#ensemble();
     return Math.max(quorum, this.#controllerSince);
   }
 
-  /** How long it takes at most until somebody is elected in the place of a dead leader. */
+  /** The longest that it may take to replace a dead leader. */
   get patience(): Micros {
     const { election, session } = this.#facts.patience;
-    // One decision fences a broker and elects others [BRK-9]. Kafka 4 looks at sessions eight times in that.
+    // One decision fences a broker and elects new leaders [BRK-9]. Kafka 4 checks sessions eight
+    // times per session timeout.
     return this.#isKRaft ? (9 * session) / 8 + SECOND : election;
   }
 
   /**
-   * How much longer a controller takes behind slow links: it asks ZooKeeper for each partition several
-   * times, and for ten at once (`zookeeper.max.in.flight.requests`).
+   * The extra time that a controller needs over slow links. It sends several ZooKeeper requests per
+   * partition, ten at a time (`zookeeper.max.in.flight.requests`).
    */
   slowedSince(at: Micros): Micros {
     if (this.#isKRaft) return 0;
@@ -97,7 +101,10 @@ export class ControlPlane {
     return 2 * this.#sound.slowestSince(at) * rounds;
   }
 
-  /** Since when a broker is undisturbed, and may lead: who may not hears of no leader, and changes no ISR. */
+  /**
+   * Since when a broker has been healthy and admitted. Until then it learns of no leader and
+   * changes no ISR.
+   */
   brokerSince(id: number): Micros {
     return Math.max(this.#sound.since(brokerName(id)), this.#admitted.get(id) ?? 0);
   }
@@ -105,7 +112,7 @@ export class ControlPlane {
   #ensemble(): Micros {
     const { activeController, ensemble } = this.#kafka.view;
     if (activeController === null || ensemble.leader === null) return NEVER;
-    // The term that ends with an election is not that of the winner.
+    // The recorded term may belong to the previous controller.
     if (this.#controller !== activeController) return NEVER;
     const servers = this.#facts.zookeeperServers.map((id) => this.#sound.since(`zk${id}`));
     const leader = this.#sound.since(`zk${ensemble.leader.id}`);
@@ -115,12 +122,12 @@ export class ControlPlane {
 
   #controllers(): Micros {
     const { activeController, quorum } = this.#kafka.view;
-    // Who leads no more may take itself for the controller a little longer [QCT-13].
+    // A deposed quorum leader may still act as controller for a moment [QCT-13].
     if (quorum.leader === null || quorum.leader.id !== activeController) return NEVER;
     if (this.#controller !== activeController) return NEVER;
     const voters = [...quorum.voters.values()].filter(({ hasVote }) => hasVote);
-    // Who stands in vain has raised its epoch. A broker that asks it takes that over, and leaves the leader:
-    // so may all of them, until there is another election [KRA-9].
+    // A failed candidate has a higher epoch. Brokers that fetch from it adopt that epoch and
+    // abandon the leader until the next election [KRA-9].
     const { epoch } = quorum.leader;
     if (voters.some((voter) => voter.epoch > epoch)) return NEVER;
     const servers = voters.map(({ id }) => this.#sound.since(machineOf(this.#kafka, id)));

@@ -1,9 +1,9 @@
 /**
- * ZabServersAgree: the same transactions leave the same znodes on every server, and when faults are over no
- * server is left behind, whether or not somebody writes again.
+ * ZabServersAgree: the same transactions produce the same znodes on every server, and after the
+ * faults end no server stays behind, even without new writes.
  *
- * A server that loaded a snapshot with more than is left of its log has znodes that nobody committed
- * [ZAB-24]; it, and whoever takes over its whole state, is not compared until it gets that of another.
+ * A server that loaded a snapshot newer than its truncated log has uncommitted znodes [ZAB-24]. It
+ * is excluded, with any server that copies its state, until it gets a clean snapshot.
  */
 import type { ZooKeeperObservation } from "../../model/zookeeper/observations.ts";
 import { type Micros, SECOND, formatTime as time } from "../../sim/index.ts";
@@ -18,9 +18,9 @@ export const ZOOKEEPER_AGREEMENT: Invariants = {
   judges: {
     ZabServersAgree: {
       description:
-        "After the same transactions servers hold the same znodes, and in the end none is left behind.",
+        "Servers that applied the same transactions have the same znodes, and at the end none lags behind.",
       source: "I-15, [ZAB-31], ZOOKEEPER-3114",
-      promisedWhen: `${SERVERS_SYNCED}; no server kept what it was told to cut off`,
+      promisedWhen: `${SERVERS_SYNCED}; no server kept transactions that it was told to truncate`,
       clauses: ["C-1"],
     },
   },
@@ -30,12 +30,12 @@ export const ZOOKEEPER_AGREEMENT: Invariants = {
 function watchZooKeeperAgreement(context: CheckContext): void {
   const { facts, observers, zooKeeper } = context;
   const check = context.check("ZabServersAgree");
-  /** By index from 1: the znodes after it, and whose they were. */
+  /** The tree digest after each transaction (indexed from 1), and the server that reported it. */
   const trees: ({ readonly digest: number; readonly server: number } | undefined)[] = [];
   const astray = new Set<number>();
   /** When each transaction was committed, in order. */
   const commits: { readonly zxid: number; readonly at: Micros }[] = [];
-  /** Since when each server has its role. */
+  /** When each server took its current role. */
   const roles = new Map<number, Micros>();
   const calm = new Calm(observers);
 
@@ -55,8 +55,8 @@ function watchZooKeeperAgreement(context: CheckContext): void {
       if (known.digest === treeDigest || zooKeeper.zxids[index - 1] !== zxid) return;
       astray.add(server);
       const observed =
-        `after ${zxidText(zxid)} server ${server} holds other znodes than server ${known.server} did, ` +
-        "though both have applied the same transactions";
+        `after ${zxidText(zxid)} server ${server} has different znodes than server ${known.server} had, ` +
+        "although both applied the same transactions";
       check.fail(at, observed, { brokers: [server, known.server] });
     }
   });
@@ -73,7 +73,7 @@ function watchZooKeeperAgreement(context: CheckContext): void {
 
   context.onFinish((at) => {
     if (zooKeeper.leader === null) return;
-    // Until then a server may be connecting to its leader, and waiting for what was lost on the way.
+    // Allow time for a server to connect to its leader and time out on lost messages.
     const due = at - 2 * facts.patience.silence - SECOND;
     if (calm.since > due) return;
     for (const id of facts.zookeeperServers) {
@@ -83,7 +83,7 @@ function watchZooKeeperAgreement(context: CheckContext): void {
       const missed = commits.find(({ zxid }) => zxid > applied);
       if (missed === undefined || missed.at > due) continue;
       const observed =
-        `in the end server ${id} has applied the transactions up to ${zxidText(applied)}; ` +
+        `at the end server ${id} has applied transactions only up to ${zxidText(applied)}; ` +
         `${zxidText(missed.zxid)} was committed at ${time(missed.at)}, and the last fault ended at ` +
         time(calm.since);
       check.fail(at, observed, { brokers: [id] });

@@ -1,10 +1,8 @@
 /**
- * The invariants of the ensemble's replicated log [I-15]: ZabPrefixConsistency,
- * ZabTotalOrder, ZabLeaderLogCompleteness, ZabCommittedLogDurability, ZabSingleLeaderPerEpoch and
- * ZabMonotonicReads.
+ * Invariants for ZooKeeper's replicated log [I-15].
  *
- * All are judged against the ghost's committed sequence: the ghost-log invariants are those that
- * found the deep bugs of ZooKeeper.
+ * All of them compare servers with a shadow log of the committed transactions. Invariants of this
+ * kind found ZooKeeper's deepest bugs.
  */
 import type { ZooKeeperObservation } from "../../model/zookeeper/observations.ts";
 import { epochOf } from "../../model/zookeeper/txn.ts";
@@ -23,13 +21,14 @@ export function zxidText(zxid: number): string {
 export const ZAB_ORDER: Invariants = {
   judges: {
     ZabPrefixConsistency: {
-      description: "The transactions that any two servers apply agree on their common length.",
+      description:
+        "Of the transactions that any two servers apply, one sequence is a prefix of the other.",
       source: "Zab specification PrefixConsistency",
       promisedWhen: SERVERS_SYNCED,
       clauses: ["C-1"],
     },
     ZabTotalOrder: {
-      description: "A server applies transactions one after the other in the order of their zxids.",
+      description: "A server applies transactions in zxid order, without gaps.",
       source: "Zab specification TotalOrder",
       promisedWhen: ALWAYS,
       clauses: ["C-61"],
@@ -42,7 +41,7 @@ function watchZabOrder(context: CheckContext): void {
   const { observers, zooKeeper } = context;
   const prefix = context.check("ZabPrefixConsistency");
   const order = context.check("ZabTotalOrder");
-  /** By index from 1: what was committed there and forgotten since, until another takes its place. */
+  /** Committed transactions that were later lost, by index from 1, until another one replaces them. */
   const forgotten = new Map<number, number>();
   /** Last transaction applied by each server since its state was last replaced. */
   const applied = new Map<number, { zxid: number; index: number }>();
@@ -59,7 +58,7 @@ function watchZabOrder(context: CheckContext): void {
     if (zxid !== o.zxid || zooKeeper.hashes[o.index - 1] !== o.prefixHash) {
       const there =
         zxid === o.zxid
-          ? "after another history"
+          ? "after a different history"
           : zxid === undefined || Number.isNaN(zxid)
             ? `after ${zxidText(zooKeeper.lastCommitted)} was committed`
             : `where ${zxidText(zxid)} was committed`;
@@ -87,15 +86,15 @@ function watchZabOrder(context: CheckContext): void {
   }
   observers.on<Of<"ZkSnapshotInstalled">>("ZkSnapshotInstalled", (o, _node, at) => {
     applied.set(o.server, { zxid: o.zxid, index: o.index });
-    // The end of what a disk holds may be proposals that nobody committed [ZAB-2].
+    // A log on disk may end with uncommitted proposals [ZAB-2].
     if (o.source === "disk") return;
     const zxid = zooKeeper.zxids[o.index - 1];
     if (zxid === undefined || Number.isNaN(zxid)) return;
     prefix.evaluated++;
     if (zxid === o.zxid && zooKeeper.hashes[o.index - 1] === o.prefixHash) return;
     const observed =
-      `server ${o.server} took a snapshot of ${o.index} transactions that ends with ` +
-      `${zxidText(o.zxid)}; ${zxidText(zxid)} was committed as the last of these`;
+      `server ${o.server} installed a snapshot of ${o.index} transactions that ends with ` +
+      `${zxidText(o.zxid)}; the committed transaction at that position is ${zxidText(zxid)}`;
     prefix.fail(at, observed, { brokers: [o.server] });
   });
   observers.on<Of<"ZkTruncated">>("ZkTruncated", (o) => {
@@ -109,13 +108,13 @@ function watchZabOrder(context: CheckContext): void {
 export const ZAB_LEADERS: Invariants = {
   judges: {
     ZabLeaderLogCompleteness: {
-      description: "A server that leads has every committed transaction in its log.",
+      description: "A ZooKeeper leader has every committed transaction in its log.",
       source: "Zab specification LeaderLogCompleteness, ZOOKEEPER-3911",
       promisedWhen: SERVERS_SYNCED,
       clauses: ["C-1"],
     },
     ZabSingleLeaderPerEpoch: {
-      description: "An epoch of the ensemble has one leader, once.",
+      description: "Each ZooKeeper epoch is established once, by one leader.",
       source: "Zab specification Leadership2, ZOOKEEPER-335",
       promisedWhen: ALWAYS,
       clauses: [],
@@ -143,10 +142,10 @@ function watchZabLeaders(context: CheckContext): void {
     judge(o, "took over", at);
   });
   observers.on<Of<"ZkLeaderServing">>("ZkLeaderServing", (o, _node, at) => {
-    judge(o, "began to serve", at);
+    judge(o, "started serving", at);
   });
-  // What it lacks is no part of the committed sequence any more.
-  zooKeeper.onForgotten((o) => lacks(o, "began to serve", o.zxids.at(-1) as number, o.at));
+  // The transactions that it lacks are dropped from the committed sequence.
+  zooKeeper.onForgotten((o) => lacks(o, "started serving", o.zxids.at(-1) as number, o.at));
 
   function judge(
     o: Of<"ZkEpochEstablished"> | Of<"ZkLeaderServing">,
@@ -180,7 +179,8 @@ function watchZabLeaders(context: CheckContext): void {
 export const ZAB_DURABILITY: Invariants = {
   judges: {
     ZabCommittedLogDurability: {
-      description: "A committed transaction is in the logs of a quorum, and no server cuts it off.",
+      description:
+        "A committed transaction is in the logs of a quorum, and no server truncates it.",
       source: "Zab specification CommittedLogDurability, ZOOKEEPER-4646",
       promisedWhen: SERVERS_SYNCED,
       clauses: ["C-1"],
@@ -194,9 +194,9 @@ function watchZabDurability(context: CheckContext): void {
   const check = context.check("ZabCommittedLogDurability");
   const size = facts.zookeeperServers.length;
   const quorum = Math.floor(size / 2) + 1;
-  /** Newest committed transaction that was told to be on too few servers. */
+  /** The newest committed transaction that was reported as being on too few servers. */
   let reported = 0;
-  /** Cuts below a committed transaction that are not yet settled, by server. */
+  /** Truncations below a committed transaction that have not been evaluated yet, by server. */
   const cuts = new Map<number, { zxid: number; hash: number; did: string; at: Micros }>();
 
   for (const kind of ["ZkLogged", "ZkApplied", "ZkStateChanged"] as const) {
@@ -209,10 +209,10 @@ function watchZabDurability(context: CheckContext): void {
   });
   zooKeeper.onCommitted((_txn, _zxid, at) => judgeQuorum("when it was committed", at));
   observers.on<Of<"ZkTruncated">>("ZkTruncated", (o, _node, at) => {
-    judgeCut(o.server, `cut its log to ${zxidText(o.to)}`, at);
+    judgeCut(o.server, `truncated its log to ${zxidText(o.to)}`, at);
   });
   observers.on<Of<"ZkSnapshotInstalled">>("ZkSnapshotInstalled", (o, _node, at) => {
-    if (o.source === "leader") judgeCut(o.server, "took over its leader's whole state", at);
+    if (o.source === "leader") judgeCut(o.server, "installed its leader's snapshot", at);
   });
   observers.on<Of<"ZkLogLoaded">>("ZkLogLoaded", (o, _node, at) => {
     const { droppedCommitted } = zooKeeper.server(o.server);
@@ -221,9 +221,10 @@ function watchZabDurability(context: CheckContext): void {
   });
 
   /**
-   * What a server gives up because its leader says so. A synchronisation cuts and appends in one
-   * instant: proposals that the leader had outstanding come again behind the TRUNC [ZAB-21], and may
-   * have been committed by others meanwhile. So the cut is judged by what stands afterwards.
+   * Handles data that a server discards on its leader's instruction. Synchronization truncates and
+   * appends in the same instant: the leader resends its outstanding proposals after TRUNC [ZAB-21],
+   * and these may have been committed in the meantime. So the check uses the log after that
+   * instant.
    */
   function judgeCut(id: number, did: string, at: Micros): void {
     check.evaluated++;
@@ -240,7 +241,7 @@ function watchZabDurability(context: CheckContext): void {
     check.fail(cut.at, observed, { brokers: [id] });
   }
 
-  /** A commit is on the disks of a quorum [ZAB-31], and no loss that is none of its own undoes it. */
+  /** A committed transaction must be on the disks of a quorum, and stay there [ZAB-31]. */
   function judgeQuorum(when: string, at: Micros): void {
     check.evaluated++;
     const { lastCommitted } = zooKeeper;
@@ -276,7 +277,7 @@ function watchZooKeeperReads(context: CheckContext): void {
     if (o.zxid >= last) seen.set(o.session, o.zxid);
     else {
       const observed =
-        `session 0x${o.session.toString(16)} got an answer as of ${zxidText(o.zxid)} ` +
+        `session 0x${o.session.toString(16)} got a response as of ${zxidText(o.zxid)} ` +
         `after one as of ${zxidText(last)}`;
       check.fail(at, observed);
     }

@@ -1,9 +1,9 @@
 /**
  * EphemeralLifetime and SessionLifetime: an ephemeral znode lives exactly as long as its session
- * [SES-3, SES-8], and a session at least as long as its time-out after the last touch [SES-2].
+ * [SES-3, SES-8], and a session lives at least one timeout after its last touch [SES-2].
  *
- * The ghost of ephemerals is built from committed transactions. Once a commit was missed, nothing is
- * said about znodes that it may have created.
+ * Ephemerals are tracked from committed transactions. If a commit was missed, znodes that it may
+ * have created are not checked.
  */
 import type { ZooKeeperObservation } from "../../model/zookeeper/observations.ts";
 import type { Txn } from "../../model/zookeeper/txn.ts";
@@ -18,13 +18,13 @@ type Expiring = Extract<ZooKeeperObservation, { kind: "ZkSessionExpiring" }>;
 export const ZOOKEEPER_SESSIONS: Invariants = {
   judges: {
     EphemeralLifetime: {
-      description: "An ephemeral znode goes with its session, neither earlier nor later.",
+      description: "An ephemeral znode is deleted with its session, neither earlier nor later.",
       source: "[SES-3], ZOOKEEPER-3144",
       promisedWhen: ALWAYS,
       clauses: ["C-63", "C-64"],
     },
     SessionLifetime: {
-      description: "No session is expired before its time-out has passed since the last touch.",
+      description: "A session expires only when its timeout has passed since the last touch.",
       source: "[SES-2]",
       promisedWhen: ALWAYS,
       clauses: ["C-64"],
@@ -40,7 +40,7 @@ function watchZooKeeperSessions(context: CheckContext): void {
     if (o.sinceTouchMs >= o.timeoutMs) return;
     const observed =
       `server ${o.server} expires session ${sessionText(o.session)} ${o.sinceTouchMs} ms after ` +
-      `its last touch; its time-out is ${o.timeoutMs} ms`;
+      `its last touch; its timeout is ${o.timeoutMs} ms`;
     lifetime.fail(at, observed, { brokers: [o.server] });
   });
   new Ephemerals(context);
@@ -50,10 +50,10 @@ class Ephemerals {
   readonly #check: Check;
   readonly #zooKeeper: Ensemble;
   readonly #closed = new Set<number>();
-  /** Owner of each ephemeral, and the other way round. */
+  /** The owner of each ephemeral, and the ephemerals of each session. */
   readonly #owners = new Map<string, number>();
   readonly #owned = new Map<number, Set<string>>();
-  /** Those that vanished with their session, until something else is known of the path. */
+  /** Ephemerals that were deleted with their session, until the path is used again. */
   readonly #vanished = new Map<string, number>();
 
   constructor({ zooKeeper, check }: CheckContext) {
@@ -85,7 +85,7 @@ class Ephemerals {
     if (this.#zooKeeper.gaps > 0) return;
     for (const path of paths) {
       if (this.#owners.get(path) === session) continue;
-      const observed = `the end of session ${sessionText(session)} deleted ${path}, not its own`;
+      const observed = `closing session ${sessionText(session)} deleted ${path}, which it does not own`;
       this.#check.fail(at, observed);
     }
   }
@@ -108,7 +108,7 @@ class Ephemerals {
       this.#check.evaluated++;
       const owner = write.ephemeralOwner;
       if (this.#closed.has(owner)) {
-        const observed = `${path} was created for session ${sessionText(owner)}, which was closed before`;
+        const observed = `${path} was created for session ${sessionText(owner)}, which was already closed`;
         this.#check.fail(at, observed);
       }
       this.#own(path, owner);
@@ -121,7 +121,7 @@ class Ephemerals {
     this.#owned.set(owner, paths.add(path));
   }
 
-  /** A write of a znode that went with its session proves that it did not. */
+  /** A write to a znode proves that it was not deleted with its session. */
   #outlived(path: string, at: Micros): void {
     const session = this.#vanished.get(path);
     if (session === undefined) return;

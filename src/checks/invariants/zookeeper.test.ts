@@ -8,7 +8,7 @@ function zxid(counter: number, epoch = 1): number {
   return makeZxid(epoch, counter);
 }
 
-/** Logs 1 to `last` on the servers; the hash of a log is its last counter. */
+/** Logs transactions 1 to `last` on the servers. A log's hash is its last counter. */
 function logged(stream: Stream, last: number, ...servers: number[]): Stream {
   for (const server of servers) {
     for (let i = 1; i <= last; i++) {
@@ -29,8 +29,8 @@ function serve(stream: Stream, server: number, epoch: number, last: number): Str
   return stream.state({ kind: "ZkLeaderServing", server, epoch, ...log });
 }
 
-describe("an ensemble that does everything right", () => {
-  it("is silent over a change of leader, TRUNC of a proposal and a restart [I-15]", () => {
+describe("a correct ensemble", () => {
+  it("reports nothing for a leader change, TRUNC of a proposal and a restart [I-15]", () => {
     const stream = logged(serve(new Stream(), 3, 1, 0), 2, 1, 2, 3);
     for (const index of [1, 2]) for (const server of [3, 1, 2]) apply(stream, server, index);
     stream.state({ kind: "ZkLogged", server: 3, zxid: zxid(3), prefixHash: 3 });
@@ -49,13 +49,13 @@ describe("an ensemble that does everything right", () => {
 });
 
 describe("the order of transactions", () => {
-  it("ZabPrefixConsistency catches another transaction at the same place", () => {
+  it("ZabPrefixConsistency catches a different transaction at the same position", () => {
     const stream = logged(new Stream(), 2, 1, 2, 3);
     apply(apply(stream, 1, 1), 2, 1, 99);
     expect(stream.caught).toEqual(["ZabPrefixConsistency"]);
   });
 
-  it("ZabPrefixConsistency catches a snapshot of another history", () => {
+  it("ZabPrefixConsistency catches a snapshot of a different history", () => {
     const stream = apply(logged(new Stream(), 1, 1, 2, 3), 1, 1);
     const snapshot = { server: 2, zxid: zxid(1), index: 1, prefixHash: 5 };
     stream.state({ kind: "ZkSnapshotInstalled", ...snapshot, source: "leader" });
@@ -76,13 +76,13 @@ describe("the agreement of servers", () => {
     return stream.state({ kind: "ZkApplied", txn: NOTHING, ...place });
   };
 
-  it("ZabServersAgree catches other znodes after the same transactions", () => {
+  it("ZabServersAgree catches different znodes after the same transactions", () => {
     const stream = logged(new Stream(), 2, 1, 2, 3);
     holds(holds(holds(holds(stream, 1, 1, 5), 2, 1, 5), 1, 2, 8), 2, 2, 9);
     expect(stream.caught).toEqual(["ZabServersAgree"]);
   });
 
-  it("leaves out who kept what it was told to cut, until it gets the state of another [ZAB-24]", () => {
+  it("excludes a server that kept truncated transactions, until it gets a clean snapshot [ZAB-24]", () => {
     const stream = holds(logged(new Stream(), 3, 1, 2, 3), 1, 1, 5);
     stream.state({ kind: "ZkUncommittedKept", server: 2, from: 0, upTo: 0 });
     holds(holds(stream, 2, 1, 6), 1, 2, 8);
@@ -131,13 +131,13 @@ describe("leaders and durability", () => {
     expect(stream.finish().caught).toEqual(["ZabCommittedLogDurability"]);
   });
 
-  it("ZabCommittedLogDurability is silent when the leader sends it again at once [ZAB-21]", () => {
+  it("ZabCommittedLogDurability reports nothing if the leader resends the transaction immediately [ZAB-21]", () => {
     const stream = apply(logged(new Stream(), 1, 1, 2, 3), 1, 1);
     stream.state({ kind: "ZkTruncated", server: 3, to: 0, prefixHash: 0 });
     expect(logged(stream, 1, 3).finish().caught).toEqual([]);
   });
 
-  it("ZabCommittedLogDurability catches what a restart shows to be gone (ZOOKEEPER-4646)", () => {
+  it("ZabCommittedLogDurability catches a transaction that is missing after a restart (ZOOKEEPER-4646)", () => {
     const stream = apply(logged(new Stream(), 1, 1, 2), 1, 1);
     stream.state({ kind: "ZkLogLoaded", server: 2, lastZxid: 0, prefixHash: 0 });
     expect(stream.caught).toEqual(["ZabCommittedLogDurability"]);
@@ -153,7 +153,7 @@ describe("sessions", () => {
     expect(answer(2).caught).toEqual(["ZabMonotonicReads"]);
   });
 
-  it("EphemeralLifetime is silent when the end of a session takes its znodes [SES-3]", () => {
+  it("EphemeralLifetime reports nothing when a session's znodes are deleted with it [SES-3]", () => {
     expect(new Stream().register(1).expire(1).register(1).caught).toEqual([]);
   });
 
@@ -166,7 +166,7 @@ describe("sessions", () => {
     expect(written.caught).toEqual(["EphemeralLifetime"]);
   });
 
-  it("EphemeralLifetime catches a znode made for a session that is over", () => {
+  it("EphemeralLifetime catches a znode created for a closed session", () => {
     const stream = new Stream();
     stream.txn({ type: "createSession", session: 102, timeoutMs: 1 });
     stream.txn({ type: "closeSession", session: 102, paths: [] });
@@ -174,7 +174,7 @@ describe("sessions", () => {
     expect(stream.caught).toEqual(["EphemeralLifetime"]);
   });
 
-  it("SessionLifetime catches an expiry before the time-out [SES-2]", () => {
+  it("SessionLifetime catches an expiry before the timeout [SES-2]", () => {
     const stream = new Stream();
     const expiring = { kind: "ZkSessionExpiring", server: 1, session: 5, timeoutMs: 6000 } as const;
     expect(stream.state({ ...expiring, sinceTouchMs: 6000 }).caught).toEqual([]);

@@ -1,9 +1,9 @@
 /**
- * Facts that brokers state when their state changes. Types only: checks, logs and reports import
- * them, and nothing of the brokers' behaviour.
+ * Observations that brokers emit when their state changes. Types only, so checks, logs and reports
+ * can import them without the brokers' behavior.
  *
- * `broker` is the broker id. A prefix hash is the running hash of a replica's log up to an offset:
- * two replicas with equal prefix hashes at an offset have equal logs up to it.
+ * `broker` is the broker id. A prefix hash is the running hash of a replica's log up to an offset.
+ * Two replicas with the same prefix hash at an offset have the same log up to it.
  */
 import type { RecordBatch } from "../../protocol/records.ts";
 import type { TracedBatch } from "../protocol/traced.ts";
@@ -12,7 +12,7 @@ import type { TransactionObservation } from "./coordinator/transaction/observati
 import type { QuorumObservation } from "./quorum/observations.ts";
 
 export type KafkaObservation =
-  // --- life of a broker ---------------------------------------------------------------------------
+  // --- broker lifecycle --------------------------------------------------------------------------
   | {
       readonly kind: "BrokerStarting";
       readonly broker: number;
@@ -22,13 +22,13 @@ export type KafkaObservation =
     }
   | { readonly kind: "BrokerRegistered"; readonly broker: number; readonly brokerEpoch: number }
   | { readonly kind: "BrokerSessionExpired"; readonly broker: number }
-  /** After its session had expired it found a registration that is not its own, and gave up [ZK-11]. */
+  /** After its session expired, the broker found another session's registration and gave up [ZK-11]. */
   | { readonly kind: "BrokerNotRegistered"; readonly broker: number }
   | { readonly kind: "BrokerStopped"; readonly broker: number }
   | LogDirectoryFailed
   // --- controller -----------------------------------------------------------------------------------
   | {
-      /** It has read the cluster and told the brokers of it [CTL-10]. */
+      /** The controller has read the cluster state and sent it to the brokers [CTL-10]. */
       readonly kind: "ControllerTookOver";
       readonly broker: number;
       readonly controllerEpoch: number;
@@ -37,14 +37,14 @@ export type KafkaObservation =
       readonly kind: "ControllerElected";
       readonly broker: number;
       readonly controllerEpoch: number;
-      /** KRaft: the end of the committed metadata with which it begins. */
+      /** KRaft: the end offset of the committed metadata that it starts with. */
       readonly metadataEnd?: number;
     }
   | {
       readonly kind: "ControllerFault";
-      /** The controller that gives up. */
+      /** The controller that resigns. */
       readonly broker: number;
-      /** The broker whose request it could not serve; -1: it was another request, or work of its own. */
+      /** The broker whose request failed; -1 for any other request or event. */
       readonly caller: number;
       readonly reason: string;
     }
@@ -90,7 +90,7 @@ export type KafkaObservation =
   // --- KRaft ----------------------------------------------------------------------------------------
   | QuorumObservation;
 
-/** A log directory refused a write and is offline; the broker halts when none remains. */
+/** A log directory failed a write and is offline. The broker halts when none remains. */
 export interface LogDirectoryFailed {
   readonly kind: "LogDirectoryFailed";
   readonly broker: number;
@@ -98,38 +98,38 @@ export interface LogDirectoryFailed {
   readonly directory: string;
   readonly remaining: number;
 }
-/** A controller wrote a leader into a state node that existed; `broker` is the controller. */
+/** A controller wrote a leader into an existing state znode. `broker` is the controller. */
 export interface PartitionLeaderElected extends OfReplica {
   readonly kind: "PartitionLeaderElected";
-  /** [CTL-41]; `unclean`: offline, from outside of the ISR. */
+  /** `unclean` is an offline election from outside the ISR [CTL-41]. */
   readonly strategy: "offline" | "unclean" | "reassigned" | "preferred" | "controlledShutdown";
   readonly leader: number;
   readonly leaderEpoch: number;
   readonly isr: readonly number[];
 }
 /**
- * The first state of a partition was there already, so its controller counts it as failed [CTL-43]. It
- * may be its own write, whose answer was lost [ZK-2]: until the next controller reads it, nobody is
- * told of the leader (known weakness).
+ * A new partition's state znode already existed, so the controller treats the election as failed
+ * [CTL-43]. The znode may be its own write, whose response was lost [ZK-2]. No broker learns of the
+ * leader until the next controller reads it (known weakness).
  */
 export interface FirstElectionFailed extends OfReplica {
   readonly kind: "FirstElectionFailed";
 }
-/** A controller wrote another target, or its cancellation, into the topic node [CTL-82]. */
+/** A controller wrote a new target assignment, or a cancellation, to the topic znode [CTL-82]. */
 export interface ReassignmentStarted extends OfReplica {
   readonly kind: "ReassignmentStarted";
   readonly replicas: readonly number[];
   readonly addingReplicas: readonly number[];
   readonly removingReplicas: readonly number[];
-  /** Another reassignment of this partition was running: it is replaced. */
+  /** It replaces a reassignment that was in progress. */
   readonly replaces: boolean;
 }
-/** The topic node has the target alone [CTL-84]. */
+/** The topic znode now has only the target replicas [CTL-84]. */
 export interface ReassignmentCompleted extends OfReplica {
   readonly kind: "ReassignmentCompleted";
   readonly replicas: readonly number[];
 }
-/** The controller began to take a topic's replicas away [CTL-75]; said again after each failover. */
+/** The controller started deleting a topic's replicas. Repeated after each failover [CTL-75]. */
 export interface TopicDeletionStarted {
   readonly kind: "TopicDeletionStarted";
   readonly broker: number;
@@ -156,14 +156,14 @@ export interface ControlledShutdownServed {
   /** Partitions that it still leads. */
   readonly remaining: number;
 }
-/** A broker that got its first replica of a topic found no configuration of it, and goes by defaults. */
+/** A broker got its first replica of a topic, found no configuration for it, and uses the defaults. */
 export interface TopicConfigUnseen {
   readonly kind: "TopicConfigUnseen";
   readonly broker: number;
   readonly topic: string;
   readonly minInsyncReplicas: number;
 }
-/** A broker read a topic's configuration again because a notification said so [ZK-42]. */
+/** A broker reread a topic's configuration after a change notification [ZK-42]. */
 export interface TopicConfigApplied {
   readonly kind: "TopicConfigApplied";
   readonly broker: number;
@@ -178,28 +178,28 @@ interface OfReplica {
   readonly partition: number;
 }
 
-/** Readers pass over what is missing, to the next segment; at a torn batch they get stuck. */
+/** Readers skip a missing range and continue with the next segment, but get stuck at a torn batch. */
 export interface LogHole {
   readonly from: number;
   readonly to: number;
   readonly torn: boolean;
 }
 
-/** A log was opened at start or created: what survived on the disk. */
+/** A log was loaded on startup or created. The fields describe what survived on disk. */
 export interface LogLoaded extends OfReplica {
   readonly kind: "LogLoaded";
   readonly logStartOffset: number;
   readonly logEndOffset: number;
   readonly highWatermark: number;
   readonly prefixHash: number;
-  /** Batches dropped because their checksum did not fit, or that followed one. */
+  /** Batches dropped at or after a bad checksum. */
   readonly droppedBatches: number;
-  /** Offsets [from, to) that are missing or torn below the log end: nothing in Kafka notices. */
+  /** Ranges [from, to) that are missing or torn below the log end. Kafka does not detect them. */
   readonly holes?: readonly LogHole[];
 }
 export interface BecameLeader extends OfReplica {
   readonly kind: "BecameLeader";
-  /** Tells a topic from a deleted one of the same name [CTL-76]. */
+  /** Distinguishes the topic from a deleted one with the same name [CTL-76]. */
   readonly topicId: string;
   readonly leaderEpoch: number;
   readonly partitionEpoch: number;
@@ -220,14 +220,14 @@ export interface ReplicaStopped extends OfReplica {
   readonly deleted: boolean;
 }
 /**
- * A LeaderAndIsr was refused because the log here is that of an older topic of the same name, whose
- * deletion never reached this broker [CTL-76] (known weakness).
+ * A LeaderAndIsr was rejected because the local log belongs to an older topic with the same name,
+ * whose deletion never reached this broker (known weakness) [CTL-76].
  */
 export interface StrayReplica extends OfReplica {
   readonly kind: "StrayReplica";
 }
 /**
- * A LeaderAndIsr changed nothing here: an UpdateMetadata that came late had taken the new leader out of the
+ * A LeaderAndIsr had no effect because a late UpdateMetadata had removed the new leader from the
  * live brokers (known weakness).
  */
 export interface LeaderTakenForDead extends OfReplica {
@@ -235,24 +235,27 @@ export interface LeaderTakenForDead extends OfReplica {
   readonly leader: number;
 }
 /**
- * An UpdateMetadata that came late was of a deleted topic: the broker forgot the present one (known
+ * A late UpdateMetadata for a deleted topic made the broker forget the current one (known
  * weakness).
  */
 export interface TopicSetBack extends OfReplica {
   readonly kind: "TopicSetBack";
 }
-/** A follower gave up fetching a partition until the next LeaderAndIsr [REP-83, LOG-15]. */
+/** A follower stopped fetching a partition until the next LeaderAndIsr [REP-83, LOG-15]. */
 export interface FollowerFailed extends OfReplica {
   readonly kind: "FollowerFailed";
   readonly leaderEpoch: number;
-  /** `append`: what the leader sent does not fit behind the own log. */
+  /** `append` means that the leader's records do not fit at the follower's log end. */
   readonly reason: "append" | "fenced" | "storage";
 }
-/** The leader, or who is taken for it, refuses a follower; told once until the error is another [REP-83]. */
+/**
+ * The presumed leader rejected a follower's fetch. Emitted again only when the error changes
+ * [REP-83].
+ */
 export interface FetchRefused extends OfReplica {
   readonly kind: "FetchRefused";
   readonly leader: number;
-  /** As the follower knows it. */
+  /** The follower's leader epoch. */
   readonly leaderEpoch: number;
   readonly errorCode: number;
 }
@@ -280,23 +283,26 @@ export interface LogTruncated extends OfReplica {
 export interface LogStartMoved extends OfReplica {
   readonly kind: "LogStartMoved";
   readonly logStartOffset: number;
-  /** `leader`: a follower took over its leader's; `truncation`: the log begins anew there. */
+  /**
+   * `leader`: a follower adopted its leader's log start. `truncation`: the log starts over at this
+   * offset.
+   */
   readonly reason: "retention" | "deleteRecords" | "leader" | "truncation";
 }
-/** Compaction put a smaller segment in the place of others [LOG-51]. Only real removals are stated. */
+/** Compaction replaced segments with a smaller one. Emitted only if records were removed [LOG-51]. */
 export interface LogCleaned extends OfReplica {
   readonly kind: "LogCleaned";
-  /** By batch, in order of offset: the positions of its records that are gone now. */
+  /** The positions of the removed records, by batch in offset order. */
   readonly removed: readonly {
     readonly batch: RecordBatch;
     readonly positions: readonly number[];
-    /** False when the batch stays, with less in it or empty. */
+    /** False if the batch remains, with fewer records or none. */
     readonly whole: boolean;
     /** Their transaction was aborted [LOG-53]. */
     readonly aborted?: boolean;
   }[];
 }
-/** Stated by the replica whose high watermark changed; `prefixHash` is of the log below it. */
+/** A replica's high watermark changed. `prefixHash` covers the log below it. */
 export interface HighWatermarkMoved extends OfReplica {
   readonly kind: "HighWatermarkMoved";
   readonly from: number;
@@ -308,12 +314,15 @@ export interface HighWatermarkMoved extends OfReplica {
   /** The topic setting as this broker knows it. Unknown on real brokers. */
   readonly minInsyncReplicas?: number;
 }
-/** The leader asks for another ISR. */
+/** The leader requests an ISR change. */
 export interface IsrProposed extends OfReplica {
   readonly kind: "IsrProposed";
   readonly isr: readonly number[];
   readonly proposed: readonly number[];
-  /** KRaft: those of them that it names with the broker epoch -1, in whichever life; absent: nobody. */
+  /**
+   * KRaft: the proposed members that are listed with broker epoch -1, which matches any
+   * incarnation.
+   */
   readonly withoutEpoch?: readonly number[];
   readonly leaderEpoch: number;
   readonly partitionEpoch: number;
@@ -325,7 +334,7 @@ export interface IsrCommitted extends OfReplica {
   readonly leaderEpoch: number;
   readonly partitionEpoch: number;
 }
-/** The answer for one partition of a produce request leaves the broker; not for acks=0. */
+/** The broker sends the response for one partition of a produce request. Not emitted for acks=0. */
 export interface ProduceAnswered extends OfReplica {
   readonly kind: "ProduceAnswered";
   readonly acks: number;
@@ -335,24 +344,24 @@ export interface ProduceAnswered extends OfReplica {
   readonly leaderEpoch: number;
   readonly highWatermark: number;
 }
-/** The answer for one partition of a DeleteRecords request leaves the broker. */
+/** The broker sends the response for one partition of a DeleteRecords request. */
 export interface DeleteRecordsAnswered extends OfReplica {
   readonly kind: "DeleteRecordsAnswered";
   readonly errorCode: number;
-  /** First offset that was to be kept; -1 when it was refused. */
+  /** The first offset to keep; -1 if the request was rejected. */
   readonly offset: number;
   /** Smallest log start of the live replicas; -1 on an error. */
   readonly lowWatermark: number;
 }
-/** Records of one partition leave the broker in a fetch answer to a consumer. */
+/** The broker sends one partition's records to a consumer. */
 export interface FetchServed extends OfReplica {
   readonly kind: "FetchServed";
   readonly fetchOffset: number;
-  /** Last offset in the answer. */
+  /** The last offset in the response. */
   readonly lastOffset: number;
   readonly highWatermark: number;
   readonly isLeader: boolean;
   readonly leaderEpoch: number;
-  /** To a read_committed consumer, which the last stable offset bounds. */
+  /** The consumer uses read_committed, so the last stable offset bounds the response. */
   readonly readCommitted?: boolean;
 }

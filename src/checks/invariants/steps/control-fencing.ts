@@ -1,10 +1,11 @@
 /** Step rules for the fences of the ZooKeeper-based control plane: znode versions, sessions and epochs. */
+
 import type {
   ControlRequestFenced,
   StopReplicaFenced,
-  ZkRequestSent,
 } from "../../../model/kafka/controller/steps.ts";
 import type { KafkaObservation } from "../../../model/kafka/observations.ts";
+import type { ZkRequestSent } from "../../../model/kafka/zookeeper/access.ts";
 import type { ZooKeeperObservation } from "../../../model/zookeeper/observations.ts";
 import { brokerIdOf, CONTROLLER_EPOCH, eachZnodeWrite } from "../../../observe/state/znodes.ts";
 import type { CheckContext, Invariants } from "../invariant.ts";

@@ -123,6 +123,10 @@ function watchVoterChanges({ observers, kafka, check }: CheckContext): void {
     number,
     { voters: readonly number[]; awaited: number; committed: number }
   >();
+  let isModel = false;
+  observers.onStep("ElectionWon", () => {
+    isModel = true;
+  });
   observers.on<MetadataCommitted>("MetadataCommitted", ({ controller, highWatermark }) => {
     const term = terms.get(controller);
     if (term !== undefined) term.committed = highWatermark;
@@ -131,7 +135,7 @@ function watchVoterChanges({ observers, kafka, check }: CheckContext): void {
     for (const { baseOffset, records } of batches) {
       const [first] = records;
       if (first?.type !== "LeaderChange" && first?.type !== "Voters") continue;
-      if (kafka.view.quorum.voter(controller).role !== "leader") return;
+      if (!isModel || kafka.view.quorum.voter(controller).role !== "leader") return;
       const term = terms.get(controller);
       if (first.type === "LeaderChange") {
         terms.set(controller, { voters: first.voters, awaited: baseOffset, committed: -1 });

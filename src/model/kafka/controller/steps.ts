@@ -1,6 +1,5 @@
 /** Steps of the ZooKeeper-based control plane that are reported to the invariants. Types only. */
 import type { RequestBody } from "../../../protocol/apis.ts";
-import type { ZkRequest } from "../zookeeper/access.ts";
 
 type ControlRequest<A> = A extends "LeaderAndIsr" | "UpdateMetadata" | "StopReplica"
   ? { readonly api: A; readonly body: RequestBody[A] }
@@ -45,12 +44,6 @@ export interface BrokerChangeHandled {
   readonly kind: "BrokerChangeHandled";
   readonly registered: readonly { readonly id: number; readonly epoch: number }[];
   readonly cached: readonly { readonly id: number; readonly epoch: number }[];
-}
-
-/** A broker sent a request to ZooKeeper. */
-export interface ZkRequestSent {
-  readonly kind: "ZkRequestSent";
-  readonly request: ZkRequest;
 }
 
 /** A broker received a block of producer ids from either kind of controller. */

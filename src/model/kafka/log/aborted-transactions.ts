@@ -1,9 +1,9 @@
 /**
- * The aborted transactions of one log [TXN-41]: what a read_committed consumer needs to tell their
- * records from the others.
+ * The index of a log's aborted transactions, which read_committed consumers use to skip their
+ * records [TXN-41].
  *
- * Kafka keeps an index file per segment and rebuilds it in recovery; here it is one small file,
- * made at the first abort, whose part of the recovered segments is rebuilt.
+ * Kafka keeps one index file per segment and rebuilds it during recovery. The model keeps one small
+ * file per log, created at the first abort, and rebuilds the entries of the recovered segments.
  */
 
 import type { AbortedRange } from "../../../protocol/messages/data.ts";
@@ -13,15 +13,15 @@ import type { Disk } from "../../../sim/index.ts";
 export interface AbortedTransaction {
   readonly producerId: number;
   readonly firstOffset: number;
-  /** Of the marker. */
+  /** The offset of the marker. */
   readonly lastOffset: number;
-  /** What it was once this one had ended: no transaction before it was open. */
+  /** The last stable offset after this abort. No transaction that started earlier was still open. */
   readonly lastStableOffset: number;
 }
 
 const NONE: readonly never[] = Object.freeze([]);
 
-/** The aborted transactions among `records`, which were read from `fetchOffset` on [TXN-41]. */
+/** The aborted transactions that overlap `records`, which were read from `fetchOffset` [TXN-41]. */
 export function abortedAmong(
   aborted: AbortedTransactions,
   fetchOffset: number,
@@ -37,10 +37,10 @@ export function abortedAmong(
 export class AbortedTransactions {
   readonly #disk: Disk;
   readonly #path: string;
-  /** By offset of the marker. */
+  /** Sorted by marker offset. */
   #entries: readonly AbortedTransaction[];
 
-  /** `directory` is the log's, with a slash at the end. */
+  /** `directory` is the log's directory, with a trailing slash. */
   constructor(disk: Disk, directory: string) {
     this.#disk = disk;
     this.#path = `${directory}aborted.txnindex`;
@@ -53,34 +53,34 @@ export class AbortedTransactions {
     return this.#entries;
   }
 
-  /** Nothing if the marker is known. Throws DiskError. */
+  /** Ignores a marker that is already indexed. Throws DiskError. */
   add(aborted: AbortedTransaction): void {
     const last = this.#entries[this.#entries.length - 1];
     if (last !== undefined && last.lastOffset >= aborted.lastOffset) return;
     this.#write([...this.#entries, aborted]);
   }
 
-  /** Those with records or a marker in [from, to), by first offset. */
+  /** The transactions with records or a marker in [from, to), sorted by first offset. */
   between(from: number, to: number): readonly AbortedTransaction[] {
     if (this.#entries.length === 0) return NONE;
     const found: AbortedTransaction[] = [];
     for (const entry of this.#entries) {
       if (entry.lastOffset < from) continue;
       if (entry.firstOffset < to) found.push(entry);
-      // All that come later began behind it.
+      // All later entries started after `to`.
       if (entry.lastStableOffset >= to) break;
     }
     return found.sort((a, b) => a.firstOffset - b.firstOffset);
   }
 
-  /** Keeps those that `which` says. Throws DiskError. */
+  /** Keeps the entries that match `which`. Throws DiskError. */
   keep(which: (aborted: AbortedTransaction) => boolean): void {
     if (this.#entries.length === 0) return;
     const kept = this.#entries.filter(which);
     if (kept.length < this.#entries.length) this.#write(kept);
   }
 
-  /** These take the place of all whose marker lies at or behind `offset`. Throws DiskError. */
+  /** Replaces all entries whose marker is at or after `offset`. Throws DiskError. */
   replaceFrom(offset: number, entries: readonly AbortedTransaction[]): void {
     this.keep(({ lastOffset: marker }) => marker < offset);
     if (entries.length > 0) this.#write([...this.#entries, ...entries]);

@@ -1,15 +1,15 @@
-/** What became of a batch that a leader was asked to append [LOG-11]. */
+/** The result of a leader's attempt to append a batch [LOG-11]. */
 import { ErrorCode } from "../../../protocol/errors.ts";
 import type { RecordBatch } from "../../../protocol/records.ts";
 import type { RememberedBatch } from "./sequence-check.ts";
 
 export interface AppendOutcome {
-  /** NONE also for a duplicate. */
+  /** NONE for a duplicate too. */
   readonly errorCode: number;
   /** -1 on an error. */
   readonly baseOffset: number;
   readonly lastOffset: number;
-  /** -1 unless the topic stamps the append time. */
+  /** -1 unless the topic uses LogAppendTime. */
   readonly logAppendTimeMs: number;
   /** False for duplicates and errors: nothing was written. */
   readonly written: boolean;

@@ -1,13 +1,13 @@
-/** Who appends to a log as its leader, and what was asked before: the checks differ [PID-6]. */
+/** The origin of a leader's append, which determines how it is validated [PID-6]. */
 import type { VerificationGuard } from "./verifications.ts";
 
 export interface Appender {
   readonly isCoordinator: boolean;
-  /** A batch that opens a transaction has to show one [TXN-50]. */
+  /** Whether a batch that opens a transaction needs a verification guard [TXN-50]. */
   readonly needsGuard: boolean;
-  /** null when nobody was asked. */
+  /** null if the transaction was not verified with the coordinator. */
   readonly guard: VerificationGuard | null;
-  /** By which rules its transaction runs, of a marker and of what opens one. */
+  /** The transaction version, for markers and batches that open a transaction. */
   readonly transactionVersion: number;
 }
 

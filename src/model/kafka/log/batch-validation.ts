@@ -1,15 +1,15 @@
 /**
- * What a leader checks on a client's batch before it appends [LOG-10], and how it stamps the time.
+ * Validates a client's batch before the leader appends it, and sets its timestamp [LOG-10].
  *
- * Left out: the CRC (a batch is not damaged on its way here) and the batch count (the protocol
- * type carries exactly one batch per partition).
+ * Not modeled: the CRC check (batches are not corrupted in transit) and the batch count (the
+ * request type carries one batch per partition).
  */
 
 import { ErrorCode } from "../../../protocol/errors.ts";
 import { type RecordBatch, stampBatch } from "../../../protocol/records.ts";
 import { isCompacted, NO_LIMIT, type TopicConfig } from "../config.ts";
 
-/** NONE, or why the batch is refused. */
+/** Returns NONE or the error with which the batch is rejected. */
 export function validateBatch(batch: RecordBatch, config: TopicConfig, nowMillis: number): number {
   if (batch.sizeInBytes > config["max.message.bytes"]) return ErrorCode.MESSAGE_TOO_LARGE;
   if (batch.baseOffset !== 0 || batch.records.length === 0) return ErrorCode.INVALID_RECORD;
@@ -33,7 +33,10 @@ export function validateBatch(batch: RecordBatch, config: TopicConfig, nowMillis
   return ErrorCode.NONE;
 }
 
-/** The batch with offsets that go on without a gap [LOG-13], leader epoch and, on LogAppendTime topics, the broker's time [LOG-11]. */
+/**
+ * Assigns consecutive offsets [LOG-13], the leader epoch and, for LogAppendTime topics, the
+ * broker's time [LOG-11].
+ */
 export function stampAsLeader(
   batch: RecordBatch,
   baseOffset: number,

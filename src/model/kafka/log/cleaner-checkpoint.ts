@@ -1,8 +1,9 @@
 /**
- * `cleaner-offset-checkpoint` of one log directory: up to where each log was compacted [LOG-50].
+ * The `cleaner-offset-checkpoint` file of a log directory: how far each log has been compacted
+ * [LOG-50].
  *
- * Never above the end of its log: a truncation lowers it, or what is appended there anew would count
- * as clean (KAFKA-3330).
+ * A truncation lowers the checkpoint. Otherwise records appended afterwards would count as clean
+ * (KAFKA-3330).
  */
 import type { Cell, Disk } from "../../../sim/index.ts";
 
@@ -22,7 +23,7 @@ export class CleanerCheckpoint {
   readonly #disk: Disk;
   readonly #path: string;
 
-  /** `root` of the directory, with a slash at the end. */
+  /** `root` is the log directory, with a trailing slash. */
   constructor(disk: Disk, root: string) {
     this.#disk = disk;
     this.#path = `${root}cleaner-offset-checkpoint`;
@@ -45,13 +46,13 @@ export class CleanerCheckpoint {
     this.#cell.write([...others, { topic, partition, offset }]);
   }
 
-  /** The log ends lower than before, perhaps. Throws DiskError. */
+  /** Lowers the checkpoint to the log end if needed. Throws DiskError. */
   truncated(log: Cleanable): void {
     const entry = this.#entries().find((known) => isOf(known, log));
     if (entry !== undefined && entry.offset > log.logEndOffset) this.write(log, log.logEndOffset);
   }
 
-  /** The log is deleted. Throws DiskError. */
+  /** Removes the entry of a deleted log. Throws DiskError. */
   forget(log: Cleanable): void {
     const entries = this.#entries();
     const others = entries.filter((known) => !isOf(known, log));

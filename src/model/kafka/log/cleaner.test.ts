@@ -5,7 +5,7 @@ import { LogWorld, pairs } from "./testing/log-world.ts";
 
 const COMPACTED = { "cleanup.policy": "compact", "segment.bytes": "250" };
 
-/** One batch each, committed, in segments of two or three. */
+/** Appends and commits one batch per argument. A segment holds two or three. */
 function write(world: LogWorld, ...batches: string[]): void {
   for (const text of batches) {
     world.log.appendAsLeader(pairs(text, { timestamp: world.context.wallMillis() }), 0);
@@ -13,7 +13,7 @@ function write(world: LogWorld, ...batches: string[]): void {
   world.log.setHighWatermark(world.log.logEndOffset, true, 0);
 }
 
-/** `offset:value` of everything that a reader from the start gets; `~` is a tombstone. */
+/** `offset:value` for every readable record; `~` is a tombstone. */
 function content(world: LogWorld, from = 0): string {
   const found: string[] = [];
   let at = from;
@@ -48,7 +48,7 @@ describe("log cleaner", () => {
     expect(world.log).toMatchObject({ logEndOffset, prefixHash });
   });
 
-  it("leaves a topic alone that is not compacted", () => {
+  it("ignores a topic that is not compacted", () => {
     const world = new LogWorld({ "segment.bytes": "250" });
     write(world, "a=1", "a=2", "a=3", "a=4", "a=5");
     world.run(CLEAN);
@@ -68,7 +68,7 @@ describe("log cleaner", () => {
     expect(uncommitted("cleaner-passes-high-watermark")).not.toContain("0:1");
   });
 
-  it("leaves the segment alone in which the high watermark is, be it within a batch [LOG-50]", () => {
+  it("skips the segment that contains the high watermark, even inside a batch [LOG-50]", () => {
     const world = new LogWorld(COMPACTED);
     for (const text of ["a=1", "b=2 a=3", "c=4", "d=5", "e=6", "f=7"]) {
       world.log.appendAsLeader(pairs(text), 0);
@@ -81,7 +81,7 @@ describe("log cleaner", () => {
     expect(content(world)).toMatch(/^1:2 2:3/);
   });
 
-  it("waits for min.compaction.lag.ms, and not beyond max.compaction.lag.ms [LOG-50]", () => {
+  it("waits for min.compaction.lag.ms, but no longer than max.compaction.lag.ms [LOG-50]", () => {
     const lagging = new LogWorld({ ...COMPACTED, "min.compaction.lag.ms": "40000" });
     write(lagging, "a=1", "a=2", "a=3", "a=4", "a=5");
     lagging.run(CLEAN);
@@ -109,7 +109,7 @@ describe("log cleaner", () => {
     world.run(CLEAN);
     expect(content(world)).toContain("2:~");
     expect(content(world)).not.toContain("0:1");
-    // Only a cleaning takes them away, and there is one only when something is dirty.
+    // Only a cleaning removes them, and that needs dirty records.
     world.run(60_000);
     write(world, "f=6", "g=7", "h=8", "i=9");
     world.run(CLEAN);
@@ -124,7 +124,7 @@ describe("log cleaner", () => {
     write(world, "a=2", "b=3", "c=4", "a=5", "d=6");
     world.run(CLEAN);
     expect(content(world)).not.toContain("0:1");
-    // Snapshots of before would know it anyway.
+    // Remove the older snapshots, which would also have the sequence.
     for (const offset of [...world.log.producers.snapshotOffsets]) {
       world.log.producers.removeSnapshot(offset);
     }
@@ -132,7 +132,7 @@ describe("log cleaner", () => {
     expect(world.log.appendAsLeader(batch, 0).written).toBe(false);
   });
 
-  it("cleans only what is dirty enough, and from where it ended [LOG-50]", () => {
+  it("cleans only when the log is dirty enough, starting where it last ended [LOG-50]", () => {
     const world = new LogWorld(COMPACTED);
     write(world, "a=1", "b=2", "c=3", "d=4", "e=5", "f=6");
     world.run(CLEAN);
@@ -147,14 +147,14 @@ describe("log cleaner", () => {
     expect(cleanings(world).length).toBeGreaterThan(first);
   });
 
-  it("gives the next record to a reader at a removed offset [LOG-54]", () => {
+  it("serves the next record for a read at a removed offset [LOG-54]", () => {
     const world = new LogWorld(COMPACTED);
     write(world, "a=1", "b=2", "a=3", "b=4", "c=5", "d=6", "e=7");
     world.run(CLEAN);
     expect(content(world, 1)).toBe("2:3 3:4 4:5 5:6 6:7");
   });
 
-  it("lowers its checkpoint with the log (KAFKA-3330)", () => {
+  it("lowers its checkpoint when the log is truncated (KAFKA-3330)", () => {
     const world = new LogWorld(COMPACTED);
     write(world, "a=1", "b=2", "c=3", "d=4", "e=5", "f=6", "g=7");
     world.run(CLEAN);
@@ -164,7 +164,7 @@ describe("log cleaner", () => {
     expect(content(world)).toBe("2:9 3:10 4:11 5:12 6:13");
   });
 
-  it("has the same running hash as a log that is whole, also after a cut into a gap [LOG-55]", () => {
+  it("keeps the running hash of the uncompacted log, even after truncating into a gap [LOG-55]", () => {
     const texts = ["a=1", "b=2", "c=3", "a=4", "b=5", "c=6", "d=7", "e=8"];
     for (let to = 0; to <= texts.length; to++) {
       const compacted = new LogWorld(COMPACTED);
@@ -183,7 +183,7 @@ describe("log cleaner", () => {
     }
   });
 
-  it("leaves the old segments or the new one, wherever a crash strikes [LOG-56]", () => {
+  it("leaves either the old segments or the new one after a crash at any point [LOG-56]", () => {
     const contents = new Set<string>();
     for (let steps = 1; steps <= 12; steps++) {
       const world = new LogWorld(COMPACTED);
@@ -209,7 +209,7 @@ describe("log cleaner", () => {
     expect(contents.size).toBeGreaterThan(1);
   });
 
-  it("gives up when the log was cut while the new file was synced", () => {
+  it("aborts if the log is truncated while the new file is being synced", () => {
     const world = new LogWorld(COMPACTED);
     write(world, "a=1", "b=2", "a=3", "b=4", "c=5", "a=6", "a=7");
     world.node.disk.syncLatency = 500_000;
@@ -220,7 +220,7 @@ describe("log cleaner", () => {
     expect(cleanings(world)).toEqual([]);
   });
 
-  it("leaves a log with a damaged batch alone", () => {
+  it("skips a log with a corrupt batch", () => {
     const texts = ["a=1", "b=2", "a=3", "b=4", "c=5", "a=6", "a=7"];
     const world = new LogWorld(COMPACTED);
     write(world, ...texts);
@@ -229,14 +229,14 @@ describe("log cleaner", () => {
     expect(cleanings(world)).toEqual([]);
   });
 
-  it("gives up when the log was cut behind the segments that it was at", () => {
+  it("aborts if the log is truncated above the segments being cleaned", () => {
     const world = new LogWorld(COMPACTED);
     write(world, "a=1", "b=2", "a=3", "b=4", "c=5", "a=6", "a=7");
     world.node.disk.syncLatency = 500_000;
     world.run(15_100);
     world.log.truncateTo(4, "divergence", 0);
     world.run(1_000);
-    // What is below the cut has no later records of its keys any more.
+    // The records below the truncation are no longer superseded.
     expect(content(world)).toBe("0:1 1:2 2:3 3:4");
   });
 });

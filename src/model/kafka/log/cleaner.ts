@@ -1,11 +1,11 @@
 /**
- * The log cleaner of one broker [LOG-50..52, LOG-54..56]: which log is cleaned when, and how its
- * segments are replaced. Compacted topics with retention, too, have that from here [LOG-42].
+ * A broker's log cleaner: chooses which log to compact and replaces its segments [LOG-50..52,
+ * LOG-54..56]. It also applies retention to compacted topics [LOG-42].
  *
- * One thread: the dirtiest log first, one group of segments after the other. A compacted file is
- * written and synced beside the old ones and then swapped in; a crash in between leaves either the
- * old segments or the new one. A truncation or deletion while the file was synced makes it
- * worthless. Left out: throttling, time that the work itself takes, more than one thread.
+ * One thread cleans the dirtiest log, one group of segments at a time. The compacted file is
+ * written and synced next to the old ones and then swapped in, so a crash leaves either the old
+ * segments or the new one. A truncation or deletion during the sync aborts the swap. Not modeled:
+ * throttling, CPU time, multiple threads.
  */
 
 import { lastOffset } from "../../../protocol/records.ts";
@@ -21,26 +21,26 @@ import { applyRetention } from "./retention.ts";
 import { LogSegment, segmentPath } from "./segment.ts";
 import { TransactionCleaning } from "./transaction-cleaning.ts";
 
-/** What the cleaner needs of the log manager. */
+/** What the cleaner needs from the log manager. */
 export interface CleanerHost {
-  /** Visits the logs of all directories that can be written. */
+  /** Visits the logs of all online directories. */
   eachLog(visit: (log: Log) => void): void;
   /** False when the log was deleted, or its directory is offline. */
   isLive(log: Log): boolean;
-  /** Runs `action`; an error of the disk takes the log's directory offline. False then. */
+  /** Runs `action`. On a disk error, takes the log's directory offline and returns false. */
   guard(log: Log, action: () => void): boolean;
-  /** Up to where the log was cleaned; 0 when never [LOG-50]. */
+  /** The offset up to which the log was cleaned; 0 if never [LOG-50]. */
   cleanedUpTo(log: Log): number;
-  /** Writes that down, durably. Throws DiskError. */
+  /** Checkpoints that offset. Throws DiskError. */
   noteCleaned(log: Log, offset: number): void;
 }
 
-/** The part of a log that a cleaning looks at: [from, to). */
+/** The range to clean: [from, to). */
 interface Dirty {
   readonly log: Log;
   readonly from: number;
   readonly to: number;
-  /** Dirty bytes of all bytes below `to`. */
+  /** The dirty fraction of the bytes below `to`. */
   readonly ratio: number;
 }
 
@@ -54,7 +54,7 @@ export class LogCleaner {
   readonly #decisions: LogDecisions;
   readonly #host: CleanerHost;
   readonly #timer: Timer;
-  /** Logs with a damaged batch, which has no records to go by: left alone until the broker starts again. */
+  /** Logs with a corrupt batch, which are skipped until the broker restarts. */
   readonly #uncleanable = new Set<Log>();
 
   constructor(
@@ -75,7 +75,7 @@ export class LogCleaner {
     this.#timer.cancel();
   }
 
-  /** A back-off of 0 is a thread that never rests: here it looks once in a millisecond. */
+  /** A backoff of 0 is a busy loop in Kafka. Here it polls once per millisecond. */
   #rest(): void {
     this.#timer.set(Math.max(this.#backoffMs, 1) * 1000);
   }
@@ -86,7 +86,7 @@ export class LogCleaner {
     });
   }
 
-  /** After each round the logs that the cleaner has to do with are due for retention [LOG-42]. */
+  /** Applies retention to the compacted logs after each round [LOG-42]. */
   #applyRetention(): void {
     const now = this.#context.wallMillis();
     this.#eachOwn((log) => {
@@ -94,7 +94,7 @@ export class LogCleaner {
     });
   }
 
-  /** Cleans the dirtiest log, then the next one; rests when there is none. */
+  /** Cleans the dirtiest log and repeats; backs off when no log is dirty enough. */
   #next(): void {
     let dirtiest = null as Dirty | null;
     this.#eachOwn((log) => {
@@ -139,10 +139,7 @@ export class LogCleaner {
     return ratio > config["min.cleanable.dirty.ratio"] || overdue ? { log, from, to, ratio } : null;
   }
 
-  /**
-   * The active segment, what is not committed and what is too new stay out of it [LOG-50], each with the
-   * whole segment that it is in.
-   */
+  /** Excludes the active segment and segments with uncommitted or too recent records [LOG-50]. */
   #cleanableEnd(log: Log, from: number, nowMillis: number): number {
     const { segments } = log;
     const lag = log.config["min.compaction.lag.ms"];
@@ -160,7 +157,8 @@ export class LogCleaner {
   #clean(dirty: Dirty): void {
     const { log, from, to } = dirty;
     const { producers, config } = log;
-    // Without those whose marker it will not meet: the producer's later transactions would count as aborted.
+    // Skip aborted transactions whose marker precedes `start`, or the producer's later transactions
+    // would count as aborted.
     const cleaning = (start: number) =>
       new TransactionCleaning(producers.aborted.between(start, to), this.#decisions);
     const transactions = cleaning(log.logStartOffset);
@@ -190,8 +188,9 @@ export class LogCleaner {
   }
 
   /**
-   * Writes and syncs what is left of the group, swaps it in, then calls `done`. A log that was cut below the
-   * segment that was active may lack the later records for whose sake others were to go.
+   * Writes and syncs the group's remaining records, swaps the file in, then calls `done`. Aborts if
+   * the log was truncated below the formerly active segment, because the superseding records may be
+   * gone.
    */
   #cleanGroup(
     { log, active }: { readonly log: Log; readonly active: LogSegment },
@@ -218,7 +217,7 @@ export class LogCleaner {
       const same = isWhole && group.every((segment, i) => segment.length === lengths[i]);
       const swapped = same && this.#swap(log, group, new LogSegment(file, baseOffset, baseHash));
       if (!swapped) {
-        // Truncated, deleted or offline in the meantime: begin again later.
+        // The log was truncated, deleted or taken offline in the meantime. Retry later.
         disk.remove(path);
         this.#rest();
         return;
@@ -230,7 +229,7 @@ export class LogCleaner {
     else this.#context.sync(file, goOn);
   }
 
-  /** False when the group is not the log's any more, or the disk refused [LOG-56]. */
+  /** Returns false if the group is no longer part of the log or the disk failed [LOG-56]. */
   #swap(log: Log, group: readonly LogSegment[], compacted: LogSegment): boolean {
     if (!this.#host.isLive(log) || !log.replaceSegments(group, compacted)) return false;
     const { disk } = log;
@@ -265,7 +264,7 @@ function isDamaged({ log, to }: Dirty): boolean {
   });
 }
 
-/** Neighbouring segments below `to` that fit into one of `segment.bytes` together. */
+/** Groups adjacent segments below `to` that together fit into `segment.bytes`. */
 function groupsBelow(log: Log, to: number): LogSegment[][] {
   const limit = log.config["segment.bytes"];
   const groups: LogSegment[][] = [];
@@ -286,8 +285,8 @@ function groupsBelow(log: Log, to: number): LogSegment[][] {
 }
 
 /**
- * Brings a log's directory in order after a crash: half-written files go, a swap that had begun is
- * completed [LOG-56]. `offsets` gives the base offsets of the segments below `directory`.
+ * Cleans up a log's directory after a crash: deletes half-written files and completes an
+ * interrupted swap [LOG-56].
  */
 export function completeSwaps(log: { disk: Log["disk"]; directory: string }): void {
   const { disk, directory } = log;

@@ -1,8 +1,8 @@
 /**
- * What compaction keeps [LOG-51, LOG-52, LOG-54]: the map from key to latest offset, and what is
- * left of a batch.
+ * Decides which records compaction keeps [LOG-51, LOG-52, LOG-54].
  *
- * Pure decisions, no files; cleaner.ts carries them out. Left out: the limit of the map's memory.
+ * These are pure functions; cleaner.ts handles the files. The offset map's memory limit is not
+ * modeled.
  */
 import {
   cleanedBatch,
@@ -15,7 +15,7 @@ import { type TracedBatch, type TracedCleaning, traced } from "../../protocol/tr
 import type { LogSegment } from "./segment.ts";
 import type { TransactionCleaning } from "./transaction-cleaning.ts";
 
-/** By key: offset of its latest record in the dirty part. */
+/** The offset of each key's latest record in the dirty range. */
 export type LatestOffsets = ReadonlyMap<string, number>;
 
 /** Maps the keys of the records in [from, to) [LOG-51]. */
@@ -31,7 +31,7 @@ export function latestOffsets(
     for (let i = segment.indexAtOrAfter(from); i < segment.length; i++) {
       const batch = segment.batch(i);
       if (batch.baseOffset >= to) break;
-      // Neither markers nor what was aborted take the place of older records.
+      // Markers and aborted records do not supersede older records.
       if (transactions.discards(batch) || batch.isControl) continue;
       eachRemaining(batch, ({ key }, offset) => {
         if (key !== null && offset >= from) latest.set(key, offset);
@@ -41,39 +41,39 @@ export function latestOffsets(
   return latest;
 }
 
-/** What a cleaning goes by. */
+/** The inputs of one cleaning. */
 export interface CleaningRules {
   readonly latest: LatestOffsets;
-  /** Batches from here on stay as they are. */
+  /** Batches at or after this offset are left unchanged. */
   readonly end: number;
   /** The broker's wall clock. */
   readonly nowMillis: number;
   /** `delete.retention.ms` */
   readonly deleteRetentionMs: number;
-  /** Whether the batch is the last one of a producer that the log knows [LOG-54]. */
+  /** Whether the batch is the last one of an active producer [LOG-54]. */
   readonly isProducersLast: (batch: RecordBatch) => boolean;
   readonly transactions: TransactionCleaning;
 }
 
-/** Positions of a batch's records that went. */
+/** The positions of the records removed from a batch. */
 export interface RemovedRecords {
   readonly batch: RecordBatch;
   readonly positions: readonly number[];
-  /** The batch went with them. */
+  /** The whole batch was removed. */
   readonly whole: boolean;
   /** Their transaction was aborted. */
   readonly aborted?: boolean;
 }
 
 export interface CleanedSegments {
-  /** What remains, in order; the last one is always there, so that no offset is free again. */
+  /** The remaining batches. The last one is always kept, so that no offset is reused. */
   readonly batches: readonly TracedBatch[];
   readonly removed: readonly RemovedRecords[];
-  /** False when everything would stay as it is. */
+  /** False if the cleaning changed nothing. */
   readonly changed: boolean;
 }
 
-/** Cleans neighbouring segments into one list of batches. */
+/** Cleans adjacent segments into one list of batches. */
 export function cleanSegments(
   segments: readonly LogSegment[],
   rules: CleaningRules,
@@ -157,7 +157,10 @@ function cleanBatch(batch: RecordBatch, rules: CleaningRules): CleanedContent {
   return { kept, gone, deleteHorizonMs };
 }
 
-/** Goes some time after the last record of its transaction, whatever its key may equal [LOG-52, LOG-53]. */
+/**
+ * A marker is removed some time after the last record of its transaction, regardless of its key
+ * [LOG-52, LOG-53].
+ */
 function cleanMarker(
   batch: RecordBatch,
   discarded: boolean,
@@ -177,7 +180,7 @@ function isSuperseded({ key }: Record, offset: number, latest: LatestOffsets): b
   return newest !== undefined && offset < newest;
 }
 
-/** True when a batch that no cleaning has changed stays as it is. */
+/** Whether the cleaning leaves the batch unchanged. */
 function isUntouched(batch: TracedBatch, cleaned: TracedCleaning): boolean {
   if (cleaned.removedBefore.length !== (batch.cleaned?.removedBefore.length ?? 0)) return false;
   if (cleaned.deleteHorizonMs !== (batch.cleaned?.deleteHorizonMs ?? -1)) return false;

@@ -1,15 +1,14 @@
 /**
- * Flushing of one log: what is durable, and who waits for it [LOG-25].
+ * Flushes one log and tracks its recovery point [LOG-25].
  *
- * The recovery point rises when all files below it were synced. A truncation in the meantime makes
- * the answer of a sync in progress worthless for it, because other records may stand there by now.
+ * The recovery point advances once all files below it are synced. A sync that overlaps a truncation
+ * does not count, because the offsets may hold different records by then.
  */
 import { MILLISECOND, type ProcessContext } from "../../../sim/index.ts";
 import type { TopicConfig } from "../config.ts";
 import { LOG, type LogDecisions } from "./decisions.ts";
 import type { LogSegment } from "./segment.ts";
 
-/** The part of a log that is flushed. */
 export interface Flushable {
   readonly segments: readonly LogSegment[];
   readonly logEndOffset: number;
@@ -18,15 +17,15 @@ export interface Flushable {
 export class LogFlusher {
   readonly #context: ProcessContext;
   readonly #log: Flushable;
-  /** Everything below is known to be flushed. Invariant: never above the log's end. */
+  /** Everything below it is flushed. Never above the log end. */
   #recoveryPoint: number;
-  /** True when flush.messages asks that the append just made waits for a flush [C-11]. */
+  /** True if flush.messages requires the latest append to wait for a flush [C-11]. */
   due = false;
   /** Called whenever the recovery point may have changed. */
   onRecoveryPoint: (recoveryPoint: number) => void = () => {};
   #truncations = 0;
   readonly #decisions: LogDecisions;
-  /** Begin of the last flush, or of the log's use. */
+  /** When the last flush started, or when the log was opened. */
   #lastFlush: number;
 
   constructor(
@@ -46,19 +45,19 @@ export class LogFlusher {
     return this.#recoveryPoint;
   }
 
-  /** An append happened on a topic that sets flush.messages. */
+  /** Called after each append to a topic that sets flush.messages. */
   appended(config: TopicConfig): void {
     const unflushed = this.#log.logEndOffset - this.#recoveryPoint;
     if (unflushed >= config["flush.messages"]) this.due = true;
   }
 
-  /** The flush task comes by: flushes if the last time was `flush.ms` ago [LOG-27]. */
+  /** Called periodically. Flushes if `flush.ms` has passed since the last flush [LOG-27]. */
   flushIfDue(config: TopicConfig): void {
     const since = this.#context.now() - this.#lastFlush;
     if (since >= config["flush.ms"] * MILLISECOND) this.flush(this.#log.logEndOffset, () => {});
   }
 
-  /** Flushes the log below `offset`, then calls `done`; at once if there is nothing to flush. */
+  /** Flushes the log below `offset`, then calls `done`, synchronously if there is nothing to flush. */
   flush(offset: number, done: () => void): void {
     this.due = false;
     this.#lastFlush = this.#context.now();
@@ -94,12 +93,12 @@ export class LogFlusher {
     this.onRecoveryPoint(this.#recoveryPoint);
     this.#context.assert(
       this.#recoveryPoint <= offset,
-      "what was cut off does not count as flushed",
+      "the recovery point is not above the truncation offset",
     );
   }
 }
 
-/** Flushes all of `logs` to their ends, then calls `done`. At least one log. */
+/** Flushes `logs`, which must not be empty, and then calls `done`. */
 export function flushAll(
   logs: readonly { readonly flusher: LogFlusher; readonly logEndOffset: number }[],
   done: () => void,

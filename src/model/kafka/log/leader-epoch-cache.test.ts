@@ -37,7 +37,7 @@ describe("leader-epoch cache [A.2]", () => {
     expect(end === null ? null : [end.epoch, end.endOffset]).toEqual(answer);
   });
 
-  it("answers the asked epoch where it is older than all entries [EPO-3]", () => {
+  it("returns the requested epoch if it is older than all entries [EPO-3]", () => {
     const cache = parse("2@10");
     expect(endOffsetFor(cache, 1, 12)).toEqual({ epoch: 1, endOffset: 10 });
     expect(endOffsetFor(cache, 2, 12)).toEqual({ epoch: 2, endOffset: 12 });
@@ -45,7 +45,7 @@ describe("leader-epoch cache [A.2]", () => {
     expect(endOffsetFor([], 0, 12)).toBeNull();
   });
 
-  it("assigns, dropping what begins later [EPO-1]", () => {
+  it("drops later entries when an epoch is assigned [EPO-1]", () => {
     expect(format(assignEpoch(CACHE, 6, 20))).toBe("0@0 2@10 6@20");
     expect(assignEpoch(CACHE, 5, 30)).toBe(CACHE);
     expect(format(assignEpoch(CACHE, 5, 15))).toBe("0@0 2@10 5@15");

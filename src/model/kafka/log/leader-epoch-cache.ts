@@ -1,9 +1,8 @@
 /**
- * The leader-epoch cache of a log [EPO-1..5]: at which offset each leader epoch began.
+ * A log's leader epoch cache: the offset at which each leader epoch started [EPO-1..5].
  *
- * The decisions are pure functions over an immutable list of entries; the class keeps the current
- * list and writes it to its file before a change takes effect. Epochs and start offsets are
- * strictly increasing (I-10).
+ * The logic is pure functions over an immutable list. The class holds the current list and writes
+ * it to disk before a change takes effect. Epochs and start offsets are strictly increasing (I-10).
  */
 import type { EpochEndOffset } from "../../../protocol/messages/data.ts";
 
@@ -12,7 +11,7 @@ export interface EpochEntry {
   readonly startOffset: number;
 }
 
-/** Where epoch `query` ends in a log with these entries [EPO-3]; null is undefined. */
+/** The end offset of epoch `query`, or null if it is undefined [EPO-3]. */
 export function endOffsetFor(
   entries: readonly EpochEntry[],
   query: number,
@@ -29,7 +28,7 @@ export function endOffsetFor(
   return { epoch: (entries[higher - 1] as EpochEntry).epoch, endOffset };
 }
 
-/** The entries after (epoch, startOffset) became known; the same list if nothing changes [EPO-1]. */
+/** Adds an entry. Returns the same list if nothing changes [EPO-1]. */
 export function assignEpoch(
   entries: readonly EpochEntry[],
   epoch: number,
@@ -46,7 +45,10 @@ export function assignEpoch(
   return [...entries.slice(0, kept), { epoch, startOffset }];
 }
 
-/** The entries after the log was cut to `offset`; the same list if nothing changes [EPO-4]. */
+/**
+ * Drops the entries that start at or after `offset`. Returns the same list if nothing changes
+ * [EPO-4].
+ */
 export function truncateEpochsFromEnd(
   entries: readonly EpochEntry[],
   offset: number,
@@ -56,7 +58,7 @@ export function truncateEpochsFromEnd(
   return kept === entries.length ? entries : entries.slice(0, kept);
 }
 
-/** The entries after the log start moved to `offset`; the same list if nothing changes [EPO-4]. */
+/** Adjusts the entries to a new log start. Returns the same list if nothing changes [EPO-4]. */
 export function truncateEpochsFromStart(
   entries: readonly EpochEntry[],
   offset: number,
@@ -74,11 +76,11 @@ export function truncateEpochsFromStart(
 
 export class LeaderEpochCache {
   #entries: readonly EpochEntry[];
-  /** Epoch of the last entry, -1 when empty; kept apart because every fetch asks for it. */
+  /** Epoch of the last entry, or -1. Cached because every fetch reads it. */
   #latestEpoch = -1;
   readonly #persist: (entries: readonly EpochEntry[]) => void;
 
-  /** `persist` writes durably, and may throw what the disk throws. */
+  /** `persist` writes durably and may throw DiskError. */
   constructor(
     entries: readonly EpochEntry[] = [],
     persist: (entries: readonly EpochEntry[]) => void = () => {},
@@ -92,12 +94,12 @@ export class LeaderEpochCache {
     return this.#entries;
   }
 
-  /** The last entry's epoch; -1 is none [EPO-2]. */
+  /** The last entry's epoch, or -1 [EPO-2]. */
   get latestEpoch(): number {
     return this.#latestEpoch;
   }
 
-  /** Records that `epoch` begins at `startOffset`; durable when it returns. */
+  /** Durably records that `epoch` starts at `startOffset`. */
   assign(epoch: number, startOffset: number): void {
     this.#replace(assignEpoch(this.#entries, epoch, startOffset));
   }

@@ -1,9 +1,9 @@
 /**
- * Loading of one log from the disk [LOG-30..33]: after a clean stop as it is, otherwise with recovery.
+ * Loads one log from disk, with recovery after an unclean shutdown [LOG-30..33].
  *
- * Recovery scans what may not have been flushed and cuts at the first batch whose checksum does not
- * fit or whose offset does not follow. A suffix that a power failure took away leaves no trace: the
- * log is just shorter [LOG-31].
+ * Recovery scans the unflushed part and truncates at the first batch with a bad checksum or an
+ * out-of-order offset. A suffix lost in a power loss leaves no trace: the log is just shorter
+ * [LOG-31].
  */
 
 import type { TracedBatch } from "../../protocol/traced.ts";
@@ -17,7 +17,7 @@ import { reportLogState, reportRecoveryPoint } from "./log-steps.ts";
 import { ProducerStates } from "./producer-state.ts";
 import { LogSegment, scanSegments, segmentOffsets, segmentPath } from "./segment.ts";
 
-/** What the checkpoint files say of this log; zeros when they say nothing. */
+/** The log's values in the checkpoint files; zero if absent. */
 export interface Checkpointed {
   highWatermark: number;
   recoveryPoint: number;
@@ -30,7 +30,7 @@ export function nothingCheckpointed(): Checkpointed {
   return { highWatermark: 0, recoveryPoint: 0, logStartOffset: 0, logStartHash: 0 };
 }
 
-/** Opens the log, or creates an empty one [LOG-33]; states LogLoaded. Throws DiskError. */
+/** Opens the log or creates an empty one, and emits LogLoaded [LOG-33]. Throws DiskError. */
 export function loadLog(identity: LogIdentity, from: Checkpointed, clean: boolean): Log {
   const { context, directory } = identity;
   const { disk } = context;
@@ -39,7 +39,7 @@ export function loadLog(identity: LogIdentity, from: Checkpointed, clean: boolea
   const { segments, dropped } = loadSegments(identity, scanFrom);
   const end = segments[segments.length - 1]?.nextOffset ?? -1;
   if (end < from.logStartOffset) {
-    // Everything that was kept lies below the log start.
+    // Everything that survived is below the log start.
     for (const segment of segments) segment.delete(disk);
     segments.length = 0;
     segments.push(LogSegment.create(disk, directory, from.logStartOffset, from.logStartHash));
@@ -83,7 +83,10 @@ export function loadLog(identity: LogIdentity, from: Checkpointed, clean: boolea
   return log;
 }
 
-/** What power failures took from the end of a segment that others follow, or left torn in any. */
+/**
+ * Finds the ranges that a power loss removed from the end of an inner segment, or left torn in any
+ * segment.
+ */
 function holesIn(segments: readonly LogSegment[]): Pick<LogLoaded, "holes"> {
   const holes: { from: number; to: number; torn: boolean }[] = [];
   for (const [i, segment] of segments.entries()) {
@@ -94,7 +97,7 @@ function holesIn(segments: readonly LogSegment[]): Pick<LogLoaded, "holes"> {
   return holes.length === 0 ? {} : { holes };
 }
 
-/** A batch that was torn where nothing is scanned stays: the disk had lied about what was flushed. */
+/** A torn batch outside the scanned range survives. This happens if the disk lied about fsync. */
 function readableEnd(segment: LogSegment): number {
   const last = segment.length - 1;
   if (last < 0 || segment.file.intact(last)) return segment.nextOffset;
@@ -106,7 +109,10 @@ interface LoadedSegments {
   readonly dropped: number;
 }
 
-/** Opens all segments; those that reach past `scanFrom` are scanned and cut at the first damage. */
+/**
+ * Opens all segments. Those that extend past `scanFrom` are scanned and truncated at the first
+ * corrupt batch.
+ */
 function loadSegments(identity: LogIdentity, scanFrom: number): LoadedSegments {
   const { context, directory } = identity;
   const { disk } = context;
@@ -147,7 +153,10 @@ function loadSegments(identity: LogIdentity, scanFrom: number): LoadedSegments {
   return { segments, dropped };
 }
 
-/** The epoch file, with the epochs of scanned batches, trimmed to the log [LOG-30]. */
+/**
+ * Reads the epoch file, adds the epochs of scanned batches, and trims the result to the log
+ * [LOG-30].
+ */
 function loadEpochs(
   identity: LogIdentity,
   segments: readonly LogSegment[],
@@ -161,7 +170,7 @@ function loadEpochs(
   if (scanFrom < logEndOffset) {
     const from = segments.findLast((segment) => segment.baseOffset <= scanFrom) ?? segments[0];
     scanSegments(segments, from?.baseOffset ?? 0, logEndOffset, (batch) => {
-      // A file that already knows a newer epoch here was written before the batch: keep it.
+      // Keep a newer epoch that the file already has; it was written before the batch.
       if (batch.partitionLeaderEpoch > epochs.latestEpoch) {
         epochs.assign(batch.partitionLeaderEpoch, batch.baseOffset);
       }

@@ -1,10 +1,10 @@
 /**
- * One log directory of a broker: the logs in it, their checkpoint files, its mark of a clean stop.
+ * One log directory of a broker: its logs, checkpoint files and clean shutdown marker.
  *
- * Checkpoint files hold the old or the new content after any crash [MOD-3]. A directory that refuses
- * one write is offline until the next start: with several of them (`log.dirs`) the broker goes on
- * with the others. Errors of the disk are thrown as DiskError; whose they are is for the log manager
- * to find out.
+ * After a crash a checkpoint file has either its old or its new content [MOD-3]. A directory that
+ * fails a write is offline until the next restart, and the broker continues with its other
+ * `log.dirs`. Disk errors are thrown as DiskError, and the log manager finds the affected
+ * directory.
  */
 
 import type { Disk } from "../../../sim/index.ts";
@@ -21,7 +21,7 @@ interface CheckpointEntry {
   readonly topic: string;
   readonly partition: number;
   readonly offset: number;
-  /** Running hash of the log below `offset`; kept for log starts, 0 elsewhere. */
+  /** Running hash of the log below `offset`. Set only for log starts. */
   readonly prefixHash: number;
 }
 interface CleanMarker {
@@ -31,7 +31,7 @@ interface PartitionMetadata {
   readonly topicId: string;
 }
 
-/** A log that a directory holds, before it is loaded. */
+/** A log that was found on disk and is not loaded yet. */
 export interface FoundLog {
   readonly topic: string;
   readonly partition: number;
@@ -44,15 +44,15 @@ export class LogDirectory implements LogHome {
   readonly #disk: Disk;
   /** In order of creation. */
   readonly logs: Log[] = [];
-  /** True when the marker of a clean stop was found [LOG-26]. */
+  /** True if the clean shutdown marker was found [LOG-26]. */
   readonly clean: boolean;
-  /** The broker epoch in that marker; -1: there was none. */
+  /** The broker epoch in that marker, or -1. */
   readonly lastBrokerEpoch: number;
   offline = false;
-  /** Up to where each log was compacted. */
+  /** How far each log has been compacted. */
   readonly cleaner: CleanerCheckpoint;
 
-  /** `name` as in `log.dirs`. Takes the marker of a clean stop away [LOG-26]. */
+  /** `name` is an entry of `log.dirs`. Removes the clean shutdown marker [LOG-26]. */
   constructor(disk: Disk, name: string) {
     this.root = `${name}/`;
     this.#disk = disk;
@@ -89,7 +89,7 @@ export class LogDirectory implements LogHome {
     this.#disk.cell<boolean>(`${this.root}.lock`).write(true);
   }
 
-  /** What lies here, sorted by name. */
+  /** The logs in this directory, sorted by name. */
   find(): FoundLog[] {
     const checkpointed = this.#readCheckpoints();
     const names = new Set<string>();
@@ -114,7 +114,7 @@ export class LogDirectory implements LogHome {
     return this.#disk.cell<PartitionMetadata>(path);
   }
 
-  /** Makes the directory of a new log. Throws DiskError. */
+  /** Creates the directory of a new log. Throws DiskError. */
   create(topic: string, partition: number, topicId: string): void {
     this.#metadata(topic, partition).write({ topicId });
   }
@@ -134,12 +134,12 @@ export class LogDirectory implements LogHome {
     this.checkpointLogStarts();
   }
 
-  /** Written now and then only: a restarted replica's is old [REP-100, REP-102]. */
+  /** Written only periodically, so a restarted replica has a stale value [REP-100, REP-102]. */
   checkpointHighWatermarks(): void {
     this.#checkpoint(this.#highWatermarks, { offsetOf: (log) => log.highWatermark });
   }
 
-  /** Writes up to where each log is flushed: a start scans only what lies above [LOG-25]. */
+  /** Writes how far each log is flushed. Recovery scans only above that [LOG-25]. */
   checkpointRecoveryPoints(): void {
     this.#checkpoint(this.#recoveryPoints, { offsetOf: (log) => log.flusher.recoveryPoint });
   }
@@ -165,8 +165,8 @@ export class LogDirectory implements LogHome {
   }
 
   /**
-   * Only of logs that start inside of their first segment: elsewhere its name says it, and an entry
-   * would outlive a truncation that starts the log over below it [LOG-32, REP-88].
+   * Only for logs that start inside their first segment. Otherwise the segment's name gives the
+   * start, and an entry would outlive a full truncation to a lower offset [LOG-32, REP-88].
    */
   checkpointLogStarts(): void {
     const inside = ({ logStartOffset, segments }: Log) =>
@@ -178,7 +178,10 @@ export class LogDirectory implements LogHome {
     });
   }
 
-  /** Writes what an orderly stop leaves, when all logs are flushed [LOG-26]. Throws DiskError. */
+  /**
+   * Writes the snapshots, checkpoints and clean shutdown marker. All logs must be flushed [LOG-26].
+   * Throws DiskError.
+   */
   close(brokerEpoch: number): void {
     for (const log of this.logs) log.producers.takeSnapshot(log.logEndOffset);
     this.checkpointAll();

@@ -1,13 +1,13 @@
-/** Whose log it is, where it lies, and what it needs of the broker around it. */
+/** Identifies a log, and holds its location and what it needs from the broker. */
 import type { ProcessContext } from "../../../sim/index.ts";
 import type { TopicConfigs } from "../contracts.ts";
 import type { LogDecisions } from "./decisions.ts";
 
-/** The log directory that a log lies in, as far as the log is concerned. */
+/** The log's view of its log directory. */
 export interface LogHome {
   /** Such as `logs/`. */
   readonly root: string;
-  /** True after it refused a write: nothing in it can be used until the next start. */
+  /** True after a failed write. The directory is unusable until the next restart. */
   readonly offline: boolean;
 }
 
@@ -18,7 +18,7 @@ export interface LogIdentity {
   readonly partition: number;
   readonly topicId: string;
   readonly home: LogHome;
-  /** Where its files are, with a slash at the end. */
+  /** The directory of its files, with a trailing slash. */
   readonly directory: string;
   readonly topicConfigs: TopicConfigs;
   readonly producerIdExpirationMs: number;

@@ -24,7 +24,7 @@ describe("loading", () => {
     expect(world.read(0)).toBe("abc");
   });
 
-  it("loses what was not flushed with the power, and nothing notices [LOG-31]", () => {
+  it("silently loses unflushed records in a power loss [LOG-31]", () => {
     const world = new LogWorld();
     world.node.disk.tearing = false;
     write(world, "abcdefghijklmnopqrstuvwxyz");
@@ -34,7 +34,7 @@ describe("loading", () => {
     expect(world.read(0)).toBe("abcdefghijklmnopqrstuvwxyz".slice(0, end));
   });
 
-  it("cuts at a torn batch and drops the segments behind it [LOG-30]", () => {
+  it("truncates at a torn batch and drops the later segments [LOG-30]", () => {
     const world = new LogWorld({ "segment.bytes": "250" });
     write(world, "abcdefgh");
     const segments = world.log.segments.length;
@@ -46,7 +46,7 @@ describe("loading", () => {
     expect(world.node.disk.list("logs/t-0/").filter((p) => p.endsWith(".log"))).toHaveLength(1);
   });
 
-  it("takes records of a former epoch, where it has led again with less than it had [EPO-1]", () => {
+  it("accepts records of an earlier epoch in which it led again with a shorter log [EPO-1]", () => {
     const world = new LogWorld();
     write(world, "ab");
     const { log } = world;
@@ -54,14 +54,14 @@ describe("loading", () => {
     log.appendAsFollower({ ...letters("c"), baseOffset: 2, partitionLeaderEpoch: 0 }, 2);
     log.appendAsFollower({ ...letters("d"), baseOffset: 3, partitionLeaderEpoch: 1 }, 2);
     expect(world.read(0)).toBe("abcd");
-    // As in Kafka the beginning of the former epoch is forgotten.
+    // As in Kafka, the earlier epoch's original start is forgotten.
     expect(log.epochs.entries).toEqual([
       { epoch: 0, startOffset: 2 },
       { epoch: 1, startOffset: 3 },
     ]);
   });
 
-  it("does not scan after a clean stop, nor below the recovery point [LOG-26, LOG-30]", () => {
+  it("does not scan after a clean shutdown or below the recovery point [LOG-26, LOG-30]", () => {
     const world = new LogWorld();
     write(world, "abc");
     world.restart();
@@ -81,7 +81,7 @@ describe("loading", () => {
     expect(world.manager.clean).toBe(false);
   });
 
-  it("makes everything durable at a clean stop [LOG-26, C-12]", () => {
+  it("makes everything durable on a clean shutdown [LOG-26, C-12]", () => {
     const world = new LogWorld();
     write(world, "abc");
     world.world.stop(world.node);
@@ -102,7 +102,7 @@ describe("loading", () => {
     expect(world.log.highWatermark).toBe(2);
   });
 
-  it("trims epochs that begin at the end [LOG-30]", () => {
+  it("drops epochs that start at the log end [LOG-30]", () => {
     const world = new LogWorld();
     write(world, "abc");
     world.log.epochs.assign(4, 3);
@@ -142,7 +142,7 @@ describe("flushing", () => {
     expect(world.log.logEndOffset).toBeGreaterThanOrEqual(base);
   });
 
-  it("goes on with intervals of 0: such a task runs once, and the cleaner never rests", () => {
+  it("runs a task with interval 0 once, and the cleaner continuously", () => {
     const world = new LogWorld(
       {},
       { "log.flush.offset.checkpoint.interval.ms": 0, "log.cleaner.backoff.ms": 0 },
@@ -164,7 +164,7 @@ describe("flushing", () => {
     expect(world.log.flusher.recoveryPoint).toBe(3);
   });
 
-  it("with an interval, what is flushed is as old as both together [LOG-27]", () => {
+  it("flushes within flush.ms plus the scheduler interval [LOG-27]", () => {
     const interval = { "log.flush.scheduler.interval.ms": 2000, "log.initial.task.delay.ms": 0 };
     const world = new LogWorld({ "flush.ms": "3000" }, interval);
     write(world, "a");
@@ -179,7 +179,7 @@ describe("flushing", () => {
     expect(world.log.flusher.recoveryPoint).toBe(2);
   });
 
-  it("a truncation makes a flush under way worthless [LOG-25]", () => {
+  it("ignores a flush that overlaps a truncation [LOG-25]", () => {
     const world = new LogWorld();
     write(world, "abc");
     let done = false;
@@ -195,7 +195,7 @@ describe("flushing", () => {
 });
 
 describe("appending", () => {
-  it("refuses a batch that is larger than a segment [LOG-10]", () => {
+  it("rejects a batch that is larger than a segment [LOG-10]", () => {
     const world = new LogWorld({ "segment.bytes": "90" });
     const append = (text: string) => world.log.appendAsLeader(pairs(text), 0).errorCode;
     expect(append("a=1")).toBe(ErrorCode.NONE);
@@ -220,7 +220,7 @@ describe("appending", () => {
 describe("retention", () => {
   const CHECK = 300_000;
 
-  it("of compacted logs goes at the pace of the cleaner, and not at all without it [LOG-42]", () => {
+  it("is applied to compacted logs by the cleaner, and not at all without it [LOG-42]", () => {
     const left = (enabled: boolean) => {
       const world = new LogWorld(
         { "cleanup.policy": "compact,delete", "retention.ms": "10000" },
@@ -247,14 +247,14 @@ describe("retention", () => {
     expect(world.log.logStartOffset).toBe(bases[2]);
     expect(world.log.logEndOffset).toBe(8);
     expect(world.log.prefixHashAt(bases[2]!)).toBe(hash);
-    // The chain of hashes goes on over a restart.
+    // The running hash survives a restart.
     const end = world.log.prefixHash;
     world.kill();
     expect(world.log.logStartOffset).toBe(bases[2]);
     expect(world.log.prefixHash).toBe(end);
   });
 
-  it("rolls an empty segment when everything is to go [LOG-40]", () => {
+  it("rolls an empty segment when all records expire [LOG-40]", () => {
     const world = new LogWorld({ "retention.ms": "60000" });
     write(world, "abc");
     world.log.setHighWatermark(3, true, 0);
@@ -269,7 +269,7 @@ describe("retention", () => {
     expect(world.read(3)).toBe("d");
   });
 
-  it("leaves nothing of the producers behind a restart (known weakness) [PID-11, PID-13]", () => {
+  it("loses all producer state after a restart (known weakness) [PID-11, PID-13]", () => {
     const world = new LogWorld({ "retention.ms": "60000" });
     const append = (baseSequence: number) =>
       world.log.appendAsLeader(letters("a", { producerId: 9, baseSequence }), 0).errorCode;
@@ -282,13 +282,13 @@ describe("retention", () => {
     expect([append(7), append(1)]).toEqual([0, ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER]);
   });
 
-  it("leaves no log start behind that outlives a truncation [LOG-32, REP-88]", () => {
+  it("leaves no log start checkpoint that outlives a truncation [LOG-32, REP-88]", () => {
     const world = new LogWorld({ "retention.ms": "60000" });
     write(world, "abc");
     world.log.setHighWatermark(3, true, 0);
     world.run(CHECK * 2);
     expect(world.log.logStartOffset).toBe(3);
-    // A leader that starts over below has this follower start over, too.
+    // The leader starts over at a lower offset, and so does this follower.
     world.log.truncateTo(0, "divergence", 1);
     write(world, "xy");
     world.kill();
@@ -296,7 +296,7 @@ describe("retention", () => {
     expect(world.read(0)).toBe("xy");
   });
 
-  it("keeps a log start inside of a segment [LOG-32]", () => {
+  it("keeps a log start inside a segment [LOG-32]", () => {
     const world = new LogWorld();
     write(world, "abc");
     world.log.setHighWatermark(3, true, 0);
@@ -306,7 +306,7 @@ describe("retention", () => {
     expect([world.log.logStartOffset, world.log.logEndOffset]).toEqual([2, 3]);
   });
 
-  it("keeps retention.bytes [LOG-40]", () => {
+  it("enforces retention.bytes [LOG-40]", () => {
     const world = new LogWorld({ "segment.bytes": "250", "retention.bytes": "500" });
     write(world, "abcdefghijkl");
     world.log.setHighWatermark(12, true, 0);
@@ -335,7 +335,7 @@ describe("retention", () => {
 });
 
 describe("log directories", () => {
-  it("halts the broker when the only one refuses a write [MOD-1, LOG-26]", () => {
+  it("halts the broker when its only directory fails a write [MOD-1, LOG-26]", () => {
     const world = new LogWorld();
     write(world, "abc");
     world.node.disk.failing = true;
@@ -347,7 +347,7 @@ describe("log directories", () => {
     expect(failed).toEqual([
       { kind: "LogDirectoryFailed", broker: 1, directory: "logs", remaining: 0 },
     ]);
-    // It cannot start either, until the disk works again; nothing is lost by that.
+    // It cannot start until the disk works again, but no data is lost.
     world.world.start(world.node);
     world.run(1);
     expect(world.node.running).toBe(false);
@@ -358,7 +358,7 @@ describe("log directories", () => {
     expect(world.read(0)).toBe("abc");
   });
 
-  it("goes on with the others, and makes no log that may lie in the lost one [REP-10]", () => {
+  it("continues with the others, and does not re-create a log that may be in the failed one [REP-10]", () => {
     const world = new LogWorld({}, { "log.dirs": "first,second" });
     const { disk } = world.node;
     write(world, "abc");
@@ -372,7 +372,7 @@ describe("log directories", () => {
     expect(world.manager.getOrCreate("t", 7, "topic-t", false)).toBeNull();
     expect(world.manager.getOrCreate("t", 7, "topic-t", true)?.identity.home.root).toBe("second/");
     expect(world.manager.logs.map(({ partition }) => partition)).toEqual([1, 7]);
-    // After a restart on the broken disk it is still offline; after a repair it has all it had.
+    // It stays offline after a restart on the broken disk, and is intact after a repair.
     world.kill();
     expect(world.manager.get("t", 0)).toBeUndefined();
     disk.failingPrefixes = [];

@@ -1,10 +1,9 @@
 /**
- * The logs of a broker over its log directories: loading at start, background tasks, orderly stop,
- * and what happens when a disk refuses a write.
+ * Manages a broker's logs across its log directories: loading, background tasks, graceful shutdown
+ * and disk failures.
  *
- * A directory that refuses a write is offline, with all logs in it; when the last one goes, the
- * broker halts, as Kafka does. Left out: moving logs between directories, the delay before deleted
- * files vanish.
+ * A directory that fails a write goes offline with all its logs. As in Kafka, the broker halts when
+ * the last one fails. Not modeled: moving logs between directories, and delayed file deletion.
  */
 import { DiskError, type ProcessContext, type Timer } from "../../../sim/index.ts";
 
@@ -30,7 +29,7 @@ export class LogManager {
   readonly #directories: readonly LogDirectory[];
   readonly #tasks: Timer[] = [];
   #cleaner: LogCleaner | null = null;
-  /** Called when a log directory went offline; its logs are not to be used any more. */
+  /** Called when a log directory goes offline. Its logs must no longer be used. */
   onDirectoryFailed: (home: LogHome) => void = () => {};
 
   private constructor(
@@ -49,7 +48,7 @@ export class LogManager {
     this.#directories = names.map((name) => new LogDirectory(context.disk, name.trim()));
   }
 
-  /** Loads every log on the disk (each states LogLoaded) and starts the background tasks. */
+  /** Loads every log on disk, emitting LogLoaded for each, and starts the background tasks. */
   static open(
     context: ProcessContext,
     brokerId: number,
@@ -74,12 +73,15 @@ export class LogManager {
     return this.#directories;
   }
 
-  /** True when every log directory was left in good order [LOG-26]. */
+  /** True if every log directory had a clean shutdown marker [LOG-26]. */
   get clean(): boolean {
     return this.#directories.every(({ clean }) => clean);
   }
 
-  /** Of the life before, if all log directories say that it ended in good order; else -1. */
+  /**
+   * The previous incarnation's broker epoch if all directories recorded a clean shutdown, otherwise
+   * -1.
+   */
   get lastBrokerEpoch(): number {
     const [epoch = -1, ...others] = this.#directories.map((one) => one.lastBrokerEpoch);
     return others.every((other) => other === epoch) ? epoch : -1;
@@ -90,12 +92,12 @@ export class LogManager {
     return this.#directories.every(({ offline }) => offline);
   }
 
-  /** True when a log directory is offline: what lay there is not known. */
+  /** True if any log directory is offline, in which case its contents are unknown. */
   get damaged(): boolean {
     return this.#directories.some(({ offline }) => offline);
   }
 
-  /** All logs that can be used, directory by directory. */
+  /** All usable logs, ordered by directory. */
   get logs(): readonly Log[] {
     return this.#live().flatMap(({ logs }) => logs);
   }
@@ -109,8 +111,9 @@ export class LogManager {
   }
 
   /**
-   * The log, created empty if there is none: in the live directory with the fewest logs. null if it
-   * may lie in a directory that is offline [BRK-18]; a new partition (`isNew`) cannot. Throws DiskError.
+   * Returns the log, creating it in the online directory with the fewest logs if needed. Returns
+   * null if it may be in an offline directory, which a new partition (`isNew`) cannot be [BRK-18].
+   * Throws DiskError.
    */
   getOrCreate(topic: string, partition: number, topicId: string, isNew: boolean): Log | null {
     const existing = this.get(topic, partition);
@@ -124,11 +127,11 @@ export class LogManager {
       if (directory.logs.length < chosen.logs.length) chosen = directory;
     }
     chosen.create(topic, partition, topicId);
-    // A log that is created again has no old checkpoints: deletion took them away.
+    // A re-created log has no checkpoints, because deletion removed them.
     return this.#open(chosen, { topic, partition, topicId }, nothingCheckpointed());
   }
 
-  /** Removes the log and its files; nothing if there is none. */
+  /** Removes the log and its files, if it exists. */
   delete(topic: string, partition: number): void {
     const log = this.get(topic, partition);
     if (log === undefined) return;
@@ -143,15 +146,15 @@ export class LogManager {
     this.#each((directory) => directory.checkpointHighWatermarks());
   }
 
-  /** The disk refused a write: takes the log directory that it was for offline, with all its logs. */
+  /** Takes the directory of a failed write offline, with all its logs. */
   storageFailed(error: DiskError): void {
     const directory = this.#directoryOf(error.path);
-    // What lies beside the log directories is on their disk: none of them can be trusted.
+    // A file outside the log directories shares their disk, so all of them fail.
     const failed = directory === undefined ? this.#live() : [directory];
     for (const each of failed) this.#fail(each);
   }
 
-  /** Writes something beside the log directories; an error of the disk is dealt with. */
+  /** Writes a file outside the log directories and handles disk errors. */
   write(action: () => void): void {
     if (this.offline) return;
     try {
@@ -226,7 +229,7 @@ export class LogManager {
     const config = this.#config;
     const first = config["log.initial.task.delay.ms"];
     this.#every(config["log.retention.check.interval.ms"], first, ({ logs }) => {
-      // By its defaults a broker would delete what is to be compacted.
+      // With the default topic config, the broker would delete records of compacted topics.
       if (!this.#topicConfigs.areRead) return;
       const now = this.#context.wallMillis();
       for (const log of logs) if (!isCompacted(log.config)) applyRetention(log, now);
@@ -273,7 +276,7 @@ export class LogManager {
     });
   }
 
-  /** An interval of 0, or one without limit, is a task that runs once. */
+  /** A task with a zero or unlimited interval runs once. */
   #every(intervalMs: number, firstMs: number, task: (directory: LogDirectory) => void): void {
     const timer = this.#context.timer(() => {
       this.#each(task);
@@ -289,7 +292,7 @@ export class LogManager {
     for (const directory of this.#directories) this.#guard(directory, () => action(directory));
   }
 
-  /** Runs `action` unless the directory is offline; an error of the disk takes it offline. */
+  /** Runs `action` unless the directory is offline. A disk error takes it offline. */
   #guard(directory: LogDirectory, action: () => void): void {
     if (directory.offline) return;
     try {
@@ -312,7 +315,7 @@ export class LogManager {
     };
     this.#context.observe(fact);
     this.onDirectoryFailed(directory);
-    // The request that met the error is half done: it ends before the process does.
+    // Let the request that hit the error finish before the process exits.
     if (remaining === 0) this.#context.after(0, () => this.#context.exit());
   }
 }

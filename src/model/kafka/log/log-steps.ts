@@ -1,6 +1,27 @@
 /** Builds the steps that report the internal state of a log to the invariants. */
+
+import type { ProcessContext } from "../../../sim/index.ts";
 import type { LogInspected, RecoveryPointSet } from "../steps.ts";
-import type { Log } from "./log.ts";
+import type { LogSegment } from "./segment.ts";
+
+/** The parts of a log that the steps report. */
+interface Log
+  extends Pick<
+    LogInspected,
+    "topic" | "partition" | "logStartOffset" | "highWatermark" | "logEndOffset"
+  > {
+  readonly identity: {
+    readonly context: ProcessContext;
+    readonly brokerId: number;
+    readonly producerIdExpirationMs: number;
+  };
+  readonly segments: readonly LogSegment[];
+  readonly epochs: { readonly entries: LogInspected["epochs"] };
+  readonly producers: {
+    readonly active: LogInspected["producers"];
+    readonly aborted: { readonly all: LogInspected["aborted"] };
+  };
+}
 
 export function reportLogState(log: Log, after: LogInspected["after"]): void {
   const { context, brokerId, producerIdExpirationMs } = log.identity;

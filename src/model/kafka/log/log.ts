@@ -1,9 +1,9 @@
 /**
- * The log of one replica: segments, leader epochs, producer state, and the offsets that bound it.
+ * One replica's log: segments, leader epochs, producer state and offsets.
  *
- * log start <= high watermark <= log end (I-4). Appends go to the page cache; what is below the
- * recovery point is known to be flushed [LOG-25]. Reads are by offset and give whole batches.
- * Every change states an observation. Left out: indexes. Compaction is in cleaner.ts.
+ * Invariant: log start <= high watermark <= log end (I-4). Appends go to the page cache, and
+ * everything below the recovery point is flushed [LOG-25]. Reads return whole batches. Every change
+ * emits an observation. Indexes are not modeled, and compaction is in cleaner.ts.
  */
 
 import { ErrorCode } from "../../../protocol/errors.ts";
@@ -53,7 +53,7 @@ export class Log {
   #highWatermark: number;
   /** Running hash of the whole log. */
   #prefixHash: number;
-  /** Compaction had removed these, and a truncation left the end of the log behind them. */
+  /** Compacted-away batches between the last remaining batch and the log end, after a truncation. */
   #removedAtEnd: readonly RecordBatch[] = NO_BATCHES;
   /** Called after a truncation, when the recovery points must be written [LOG-25]. */
   onTruncated: () => void = () => {};
@@ -104,7 +104,7 @@ export class Log {
     return this.#highWatermark;
   }
 
-  /** What a read_committed consumer may not pass [TXN-40]. */
+  /** The limit for read_committed consumers [TXN-40]. */
   get lastStableOffset(): number {
     const unstable = Math.max(this.producers.transactions.firstOffset, this.#logStartOffset);
     return Math.min(unstable, this.#highWatermark);
@@ -139,7 +139,7 @@ export class Log {
     if (decisions.checksSequence(batch)) {
       const found = this.producers.check(batch, appender, decisions);
       if (found.kind !== "append") {
-        // Kafka has made room for the batch by the time it looks at its producer.
+        // Kafka assigns the epoch and rolls the segment before it checks the producer state.
         this.epochs.assign(leaderEpoch, this.#logEndOffset);
         const unwritten = stampAsLeader(batch, this.#logEndOffset, leaderEpoch, config, now);
         if (this.#active.mustRollFor(unwritten, config)) this.roll();
@@ -158,8 +158,8 @@ export class Log {
   }
 
   /**
-   * Writes a batch of the leader unchanged [LOG-15]; `leaderEpoch` is the replica's own.
-   * False when the batch lies below the log's end. Throws DiskError.
+   * Appends a leader's batch unchanged [LOG-15]. `leaderEpoch` is the replica's own. Returns false
+   * if the batch is below the log end. Throws DiskError.
    */
   appendAsFollower(batch: RecordBatch, leaderEpoch: number): boolean {
     if (batch.baseOffset < this.#logEndOffset) {
@@ -179,11 +179,11 @@ export class Log {
     const epoch = batch.partitionLeaderEpoch;
     this.#context.assert(
       batch.baseOffset >= this.#logEndOffset,
-      "records are written behind the log",
+      "records are appended at or after the log end",
     );
     const decisions = this.#decisions;
-    // Also to a lower one: who led again in its epoch, with less than it had, has noted an epoch that begins
-    // later with the next leader.
+    // The epoch may be lower than the cached one. A broker that led again in its epoch with a
+    // shorter log has cached an epoch that starts later on the next leader.
     if (epoch !== this.epochs.latestEpoch && decisions.notesEpoch(asLeader)) {
       this.epochs.assign(epoch, batch.baseOffset);
     }
@@ -211,7 +211,7 @@ export class Log {
     if (config["flush.messages"] !== NO_LIMIT) this.flusher.appended(config);
   }
 
-  /** Makes the end of the log the base of a new active segment [LOG-21]. */
+  /** Starts a new active segment at the log end [LOG-21]. */
   roll(): void {
     const base = this.#logEndOffset;
     const segment = LogSegment.create(this.disk, this.identity.directory, base, this.#prefixHash);
@@ -223,7 +223,7 @@ export class Log {
 
   // --- read -------------------------------------------------------------------------------------
 
-  /** The segment that holds `offset`; the nearest one for an offset outside. */
+  /** The segment that contains `offset`, or the nearest one. */
   segmentAt(offset: number): LogSegment {
     return this.#segments[this.#segmentIndex(offset)] as LogSegment;
   }
@@ -235,9 +235,10 @@ export class Log {
   }
 
   /**
-   * Whole batches from the one that holds `offset` on, all of them below `bound`, of one segment.
-   * At most `maxBytes`, but the first batch in any case if `atLeastOne` [REP-60]. Up to a damaged
-   * batch, null if that is at `offset`; with `unchecked`, damaged ones as they are.
+   * Reads whole batches of one segment, from the one that contains `offset` up to `bound`. Returns
+   * at most `maxBytes`, but always the first batch if `atLeastOne` [REP-60]. Stops before a corrupt
+   * batch, and returns null if the first is corrupt. With `unchecked`, corrupt batches are returned
+   * too.
    */
   read(
     offset: number,
@@ -261,8 +262,9 @@ export class Log {
   }
 
   /**
-   * As `read`, for consumers. Of a segment's end there may be left a batch without records, only to keep its
-   * offsets: Kafka keeps them without one, and goes on with the next segment [LOG-51].
+   * Like `read`, for consumers. Skips an empty batch that the model keeps at a segment's end only
+   * to preserve its offsets. Kafka needs no such batch and continues with the next segment
+   * [LOG-51].
    */
   serve(
     offset: number,
@@ -280,30 +282,30 @@ export class Log {
     }
   }
 
-  /** The last batch of a producer is kept for its numbers, and is served. */
+  /** A producer's last batch is kept for its sequence numbers, and is served. */
   #isRemnant(batch: RecordBatch): boolean {
     if (batch.cleaned?.kept.length !== 0 || this.producers.isLastBatch(batch)) return false;
     return this.segmentAt(batch.baseOffset).nextOffset === lastOffset(batch) + 1;
   }
 
-  /** Bytes that a read of `maxBytes` at `offset` could give, counted up to `enough` [REP-65]. */
+  /** The bytes that a read of `maxBytes` at `offset` would return, counted up to `enough` [REP-65]. */
   availableBytes(offset: number, bound: number, maxBytes: number, enough: number): number {
     if (offset >= bound) return 0;
     const segment = this.segmentAt(offset);
-    // The position is in an older segment than the end: there is data for certain.
+    // The position is in an older segment, so there is certainly data.
     if (segment !== this.#active) return enough;
     return Math.min(segment.bytesFrom(offset, bound, enough), maxBytes);
   }
 
-  // --- the offsets --------------------------------------------------------------------------------
+  // --- offsets -----------------------------------------------------------------------------------
 
-  /** Sets the high watermark, clamped to [log start, log end]; true if that changed it. */
+  /** Sets the high watermark, clamped to [log start, log end]. Returns true if it changed. */
   setHighWatermark(offset: number, isLeader: boolean, leaderEpoch: number): boolean {
     let to = this.#decisions.boundHighWatermark(offset, this.#logEndOffset);
     if (to < this.#logStartOffset) to = this.#logStartOffset;
     const from = this.#highWatermark;
     if (to === from) return false;
-    this.#context.assert(to <= this.#logEndOffset, "the high watermark lies in the log");
+    this.#context.assert(to <= this.#logEndOffset, "the high watermark is within the log");
     this.#highWatermark = to;
     this.producers.transactions.highWatermarkMoved(to);
     this.state({
@@ -327,7 +329,10 @@ export class Log {
     return this.#decisions.deletionBound(this);
   }
 
-  /** Moves the log start up to `offset`, never above the high watermark; true if that moved it. */
+  /**
+   * Advances the log start to `offset` unless that is above the high watermark. Returns true if it
+   * moved.
+   */
   advanceLogStart(offset: number, reason: LogStartMoved["reason"]): boolean {
     if (offset <= this.#logStartOffset || offset > this.deletionBound) return false;
     this.epochs.truncateFromStart(offset);
@@ -338,7 +343,7 @@ export class Log {
   #startAt(logStartOffset: number, reason: LogStartMoved["reason"]): void {
     this.#context.assert(
       logStartOffset <= this.#logEndOffset,
-      "a log does not start behind its end",
+      "the log start is not above the log end",
     );
     this.#logStartOffset = logStartOffset;
     const { topic, partition } = this;
@@ -347,9 +352,9 @@ export class Log {
     this.onStartMoved();
   }
 
-  /** Deletes the oldest `count` segments; not the active one. The log start follows [LOG-41]. */
+  /** Deletes the oldest `count` segments, never the active one, and advances the log start [LOG-41]. */
   deleteOldest(count: number): void {
-    this.#context.assert(count < this.#segments.length, "the active segment stays");
+    this.#context.assert(count < this.#segments.length, "the active segment is not deleted");
     for (const segment of this.#segments.splice(0, count)) {
       segment.delete(this.disk);
       this.producers.removeSnapshot(segment.baseOffset);
@@ -358,8 +363,8 @@ export class Log {
   }
 
   /**
-   * Puts a compacted segment in the place of neighbouring ones, never of the active one [LOG-51]. False,
-   * and nothing is changed, when they are not the log's any more.
+   * Replaces adjacent inactive segments with a compacted one [LOG-51]. Returns false without
+   * changes if they are no longer in the log.
    */
   replaceSegments(old: readonly LogSegment[], compacted: LogSegment): boolean {
     const at = this.#segments.indexOf(old[0] as LogSegment);
@@ -371,7 +376,7 @@ export class Log {
 
   // --- truncation ---------------------------------------------------------------------------------
 
-  /** Drops the records from `offset` on [REP-87]; `leaderEpoch` is the replica's own. */
+  /** Drops the records at and after `offset` [REP-87]. `leaderEpoch` is the replica's own. */
   truncateTo(offset: number, reason: LogTruncated["reason"], leaderEpoch: number): void {
     const from = this.#logEndOffset;
     const decisions = this.#decisions;
@@ -406,7 +411,10 @@ export class Log {
     this.#stateTruncated(from, reason, leaderEpoch, Math.min(this.#logStartOffset, offset));
   }
 
-  /** Drops everything and starts at `offset`, below which the leader's running hash is given. */
+  /**
+   * Drops everything and restarts the log at `offset`. `prefixHash` is the leader's running hash
+   * there.
+   */
   resetTo(offset: number, prefixHash: number, leaderEpoch: number): void {
     const from = this.#logEndOffset;
     for (const segment of this.#segments) segment.delete(this.disk);
@@ -421,7 +429,7 @@ export class Log {
     this.#stateTruncated(from, "reset", leaderEpoch, offset);
   }
 
-  /** States what a truncation to the present end did, and brings start and watermark into bounds. */
+  /** Reports a truncation to the current log end, and clamps the log start and high watermark. */
   #stateTruncated(
     from: number,
     reason: LogTruncated["reason"],

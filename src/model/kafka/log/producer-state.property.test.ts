@@ -1,4 +1,4 @@
-/** Producer state is a function of the log and its snapshots [PID-11], whatever was replayed before. */
+/** Producer state depends only on the log and its snapshots, not on earlier replays [PID-11]. */
 import fc from "fast-check";
 import { expect, it } from "vitest";
 import { Disk } from "../../../sim/index.ts";
@@ -25,7 +25,7 @@ it("a log that was replayed before gives the same state as a new one", () => {
           const { producer: producerId } = one;
           const baseSequence = next.get(producerId) as number;
           next.set(producerId, baseSequence + 1);
-          // As a follower: a leader would refuse what follows a cut.
+          // Append as a follower, because a leader would reject the sequences after a truncation.
           const batch = letters("a", { producerId, baseSequence });
           log.appendAsFollower({ ...batch, baseOffset: log.logEndOffset }, 0);
           continue;

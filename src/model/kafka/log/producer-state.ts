@@ -1,9 +1,10 @@
 /**
- * Producer state of one log [PID-1..14]: what the leader checks sequences and transactions against.
+ * A log's producer state, against which the leader validates sequences and transactions
+ * [PID-1..14].
  *
- * It is a function of the log's content plus expiry. Snapshots keep only the last batch of each
- * producer, so that after a reload the window of remembered batches may be one [PID-11] (a gap of the
- * real system); nor do they tell of ended transactions whose marker was not replicated yet.
+ * It depends only on the log's content and on expiry. As in real Kafka, a snapshot keeps only each
+ * producer's last batch, so the deduplication window may shrink to one batch after a reload
+ * [PID-11]. Snapshots also omit ended transactions whose marker is not yet replicated.
  */
 
 import { ErrorCode } from "../../../protocol/errors.ts";
@@ -33,7 +34,7 @@ import { type VerificationGuard, Verifications, type VerifiedBatch } from "./ver
 interface SnapshotEntry {
   readonly producerId: number;
   readonly epoch: number;
-  /** -1: only a marker is known. */
+  /** -1 if only a marker is known. */
   readonly lastSequence: number;
   readonly lastOffset: number;
   readonly offsetDelta: number;
@@ -43,7 +44,7 @@ interface SnapshotEntry {
   readonly transactionStart: number;
 }
 
-/** What is remembered of a batch; the oldest one is written over by the next. */
+/** Metadata of a recent batch. The oldest object is reused for the next batch. */
 class Remembered implements RememberedBatch {
   firstSequence = 0;
   lastSequence = 0;
@@ -63,7 +64,7 @@ class Remembered implements RememberedBatch {
 class ProducerState implements ProducerView {
   epoch: number;
   batches: Remembered[] = [];
-  /** Largest timestamp of the last batch: expiry counts from it. */
+  /** The last batch's largest timestamp, from which expiry is measured. */
   lastTimestamp = -1;
   coordinatorEpoch = -1;
 
@@ -84,7 +85,7 @@ class ProducerState implements ProducerView {
     this.lastTimestamp = batch.maxTimestamp;
   }
 
-  /** From a snapshot: the last batch is all that it knows. */
+  /** A snapshot has only the last batch. */
   restore(entry: SnapshotEntry): void {
     this.coordinatorEpoch = entry.coordinatorEpoch;
     this.lastTimestamp = entry.timestamp;
@@ -97,7 +98,7 @@ class ProducerState implements ProducerView {
     last.timestamp = entry.timestamp;
   }
 
-  /** The newest place; in a full window the oldest one, moved to the end. */
+  /** Returns the slot for the newest batch, reusing the oldest if the window is full. */
   #next(): Remembered {
     const { batches } = this;
     if (batches.length < REMEMBERED_BATCHES) {
@@ -118,15 +119,15 @@ interface ReplayedState {
   readonly open: readonly (readonly [number, number])[];
 }
 
-/** The log that producers are rebuilt from. */
+/** The log from which producer state is rebuilt. */
 export interface Rebuilding {
   readonly segments: readonly LogSegment[];
   readonly logStart: number;
-  /** Producers of a snapshot that last wrote at or before this time are not taken over [PID-12]. */
+  /** Snapshot entries that last wrote at or before this time are dropped [PID-12]. */
   readonly expiredAt: number;
 }
 
-/** States after the replay of one file. */
+/** Caches the state after replaying each file. */
 const REPLAYS = new ReplayMemory<ReplayedState>();
 
 export class ProducerStates {
@@ -136,10 +137,10 @@ export class ProducerStates {
   readonly transactions = new UnstableTransactions();
   readonly aborted: AbortedTransactions;
   readonly verifications = new Verifications();
-  /** Offsets of the snapshots on the disk, ascending. */
+  /** Offsets of the snapshots on disk, ascending. */
   #snapshots: number[] = [];
 
-  /** `directory` is the log's, with a slash at the end; finds the snapshots that are there. */
+  /** Finds the existing snapshots. `directory` is the log's directory, with a trailing slash. */
   constructor(disk: Disk, directory: string) {
     this.#disk = disk;
     this.#directory = directory;
@@ -159,7 +160,7 @@ export class ProducerStates {
     return this.#snapshots;
   }
 
-  /** Whether nothing newer of its producer is known [LOG-54]. */
+  /** Whether this is the producer's latest batch [LOG-54]. */
   isLastBatch(batch: RecordBatch): boolean {
     const state = this.#producers.get(batch.producerId);
     if (state?.epoch !== batch.producerEpoch) return false;
@@ -167,7 +168,7 @@ export class ProducerStates {
     return last === undefined ? batch.isControl : last.lastOffset === lastOffset(batch);
   }
 
-  /** For administrators, by producer id. */
+  /** For DescribeProducers, sorted by producer id. */
   get active(): readonly ActiveProducer[] {
     const ids = [...this.#producers.keys()].sort((a, b) => a - b);
     return ids.map((producerId) => {
@@ -188,8 +189,8 @@ export class ProducerStates {
   }
 
   /**
-   * Whether the producer has a transaction open here. By the rules of version 2 the one of its former epoch
-   * is another one, whose marker is still to come.
+   * Whether the producer has an open transaction here. With transaction version 2, a transaction
+   * from the previous epoch is a different one that still awaits its marker.
    */
   #isOpen(producerId: number, producerEpoch: number, byEpoch: boolean): boolean {
     if (this.transactions.startOf(producerId) < 0) return false;
@@ -198,8 +199,8 @@ export class ProducerStates {
   }
 
   /**
-   * Before the coordinator is asked [TXN-50]: a guard, an error, or null where the transaction is open
-   * already.
+   * Starts verifying a transaction with the coordinator [TXN-50]. Returns a guard, an error code,
+   * or null if the transaction is already open.
    */
   beginVerification(
     batch: VerifiedBatch,
@@ -223,7 +224,7 @@ export class ProducerStates {
     return producerEpoch < (this.#producers.get(producerId)?.epoch ?? -1);
   }
 
-  /** Decides on a batch before it is appended [PID-2, PID-6]. */
+  /** Validates a batch before it is appended [PID-2, PID-6]. */
   check(batch: RecordBatch, appender: Appender, decisions: LogDecisions): SequenceDecision {
     const { isTransactional, producerId, producerEpoch, baseSequence } = batch;
     const inTransaction = isTransactional || this.transactions.startOf(producerId) >= 0;
@@ -268,12 +269,12 @@ export class ProducerStates {
     return decision;
   }
 
-  /** Takes an appended batch in, without judging it [PID-3, PID-4]. */
+  /** Applies an appended batch without validating it [PID-3, PID-4]. */
   update(batch: RecordBatch, notesOpen = true, notesAborted = true): void {
     const { producerId, producerEpoch } = batch;
     if (producerId < 0) return;
     let state = this.#producers.get(producerId);
-    // A marker that compaction has emptied gives its producer an entry, and nothing in it.
+    // A marker emptied by compaction creates an empty entry for its producer.
     if (batch.isControl && isRemoved(batch, 0)) {
       if (state === undefined) this.#producers.set(producerId, new ProducerState(-1));
       return;
@@ -295,7 +296,10 @@ export class ProducerStates {
     if (notesOpen) this.transactions.begin(producerId, batch.baseOffset);
   }
 
-  /** A marker [TXN-24]. Where no transaction is open nothing ends. Throws DiskError. */
+  /**
+   * Applies a marker, which has no effect on transactions if none is open [TXN-24]. Throws
+   * DiskError.
+   */
   #endTransaction(batch: RecordBatch, state: ProducerState, notesAborted: boolean): void {
     const marker = readMarker(batch);
     if (marker === null) return;
@@ -332,9 +336,9 @@ export class ProducerStates {
   }
 
   /**
-   * Rebuilds the state of the log below `end`: newest snapshot not above it, then what follows. One at or
-   * below the log start is discarded: of an emptied log nothing is known (known weakness) [PID-11, PID-13].
-   * Throws DiskError.
+   * Rebuilds the state below `end` from the newest snapshot not above it and the batches after
+   * that. Snapshots at or below the log start are discarded, so an emptied log has no producer
+   * state (known weakness) [PID-11, PID-13]. Throws DiskError.
    */
   reload(log: Rebuilding, end: number, replays = true): void {
     const { baseOffset } = log.segments[0] as LogSegment;
@@ -345,7 +349,7 @@ export class ProducerStates {
   #rebuild(log: Rebuilding, end: number, replays: boolean): void {
     const { segments } = log;
     let from = this.#restoreBelow(log, end);
-    // On the way it takes snapshots where the last two segments begin.
+    // Also takes snapshots at the base offsets of the last two segments.
     for (const to of [...segments.slice(-2).map(({ baseOffset }) => baseOffset), end]) {
       if (to <= from || to > end || (!replays && to < end)) continue;
       if (replays) scanSegments(segments, from, to, (batch) => this.update(batch, true, false));
@@ -354,15 +358,18 @@ export class ProducerStates {
     }
   }
 
-  /** After a truncation. Where no producer was known, the log is not read for any. Throws DiskError. */
+  /**
+   * Rebuilds the state after a truncation. If no producer was known, the log is not replayed.
+   * Throws DiskError.
+   */
   truncate(log: Rebuilding, end: number): void {
     REPLAYS.forget(log.segments.at(-1) as LogSegment);
     this.reload(log, end, this.#producers.size > 0);
   }
 
   /**
-   * After a crash a segment is replayed into a snapshot at its end, and the broker goes on from that: it too
-   * remembers one batch of each producer [PID-11]. Throws DiskError.
+   * Recovery replays a segment into a snapshot at its end and continues from that, so only one
+   * batch per producer is remembered [PID-11]. Throws DiskError.
    */
   recover(log: Rebuilding, segment: LogSegment): void {
     const { baseOffset: from, nextOffset: to } = segment;
@@ -385,7 +392,7 @@ export class ProducerStates {
     this.takeSnapshot(to);
   }
 
-  /** At a start snapshots stay only where segments begin, and the newest one behind those. */
+  /** On startup, keeps only the snapshots at segment base offsets and the newest one after those. */
   removeStraySnapshots(segments: readonly LogSegment[]): void {
     const bases = segments.map(({ baseOffset }) => baseOffset);
     const strays = this.#snapshots.filter((offset) => !bases.includes(offset));
@@ -393,10 +400,7 @@ export class ProducerStates {
     for (const offset of strays) this.removeSnapshot(offset);
   }
 
-  /**
-   * Goes back to the newest snapshot that counts, and gives the offset from which the log has to be
-   * replayed.
-   */
+  /** Restores the newest valid snapshot and returns the offset from which to replay the log. */
   #restoreBelow({ logStart, expiredAt }: Rebuilding, end: number): number {
     const outside = this.#snapshots.filter((offset) => offset > end || offset <= logStart);
     for (const offset of outside) this.removeSnapshot(offset);
@@ -431,7 +435,7 @@ export class ProducerStates {
     this.#disk.remove(this.#path(offset));
   }
 
-  /** Forgets everything: the log starts anew somewhere else. */
+  /** Drops all state when the log starts over. */
   clear(): void {
     this.#producers.clear();
     this.transactions.reset([]);
@@ -440,7 +444,7 @@ export class ProducerStates {
     this.#snapshots = [];
   }
 
-  /** Drops producers that were idle for `expirationMs`, not in the middle of a transaction [PID-12]. */
+  /** Drops producers that have been idle for `expirationMs` and have no open transaction [PID-12]. */
   expire(nowMillis: number, expirationMs: number): void {
     this.verifications.expire(nowMillis, expirationMs);
     for (const [producerId, state] of this.#producers) {

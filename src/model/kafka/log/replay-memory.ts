@@ -1,9 +1,9 @@
 /**
- * What the replay of a segment gave, kept with its file over restarts.
+ * Caches the result of replaying a segment, across restarts.
  *
- * A segment is replayed after each crash. Batches never change, so only those that
- * came since the last time have to be visited; to visit all took 3 % of a trial with many restarts. Kafka
- * has no such memory, and the outcome is the same without it.
+ * A segment is replayed after each crash. Batches never change, so only new ones need to be
+ * visited. Visiting all of them took 3% of a trial with many restarts. Kafka has no such cache, and
+ * it does not affect results.
  */
 import type { AppendFile } from "../../../sim/index.ts";
 import type { TracedBatch } from "../../protocol/traced.ts";
@@ -13,11 +13,11 @@ import type { LogSegment } from "./segment.ts";
 export interface ReplaySpan {
   /** From the segment's base up to this offset. */
   readonly to: number;
-  /** The state that was gone on from, as text. */
+  /** The starting state, serialized. */
   readonly origin: string;
 }
 
-/** With the outcome, which is not changed any more. */
+/** A replay with its result, which is immutable. */
 export interface Replay<S> extends ReplaySpan {
   readonly state: S;
 }
@@ -25,11 +25,11 @@ export interface Replay<S> extends ReplaySpan {
 export class ReplayMemory<S> {
   readonly #byFile = new WeakMap<AppendFile<TracedBatch>, Replay<S> & { length: number }>();
 
-  /** The last replay, if the wanted one begins like it and goes on from there; else null. */
+  /** Returns the cached replay if the wanted one extends it, otherwise null. */
   find({ file }: LogSegment, wanted: ReplaySpan): Replay<S> | null {
     const known = this.#byFile.get(file);
     if (known === undefined || known.to > wanted.to) return null;
-    // Fewer batches than then: the file was cut below `to`.
+    // If the file has fewer batches now, it was truncated below `to`.
     return known.origin === wanted.origin && known.length <= file.length ? known : null;
   }
 
@@ -37,7 +37,7 @@ export class ReplayMemory<S> {
     this.#byFile.set(file, { ...replay, length: file.length });
   }
 
-  /** After a cut the file grows again with other batches. */
+  /** After a truncation the file may grow again with different batches. */
   forget({ file }: LogSegment): void {
     this.#byFile.delete(file);
   }

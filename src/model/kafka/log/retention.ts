@@ -1,13 +1,13 @@
 /**
- * Retention of one log [LOG-40, LOG-41]: which segments go, by log start, size and time.
+ * Deletes a log's segments by log start, size and age [LOG-40, LOG-41].
  *
- * Only what is below the high watermark goes, whole segments, the oldest first. Files vanish at
- * once: the minute for which Kafka keeps them renamed cannot be seen from outside.
+ * Only whole segments below the high watermark are deleted, oldest first. Files disappear
+ * immediately, because Kafka's one-minute delay is not observable.
  */
 import type { Log } from "./log.ts";
 import type { LogSegment } from "./segment.ts";
 
-/** Deletes what may go by now, by the broker's own wall clock. Throws DiskError. */
+/** Deletes the segments that have expired by the broker's own wall clock. Throws DiskError. */
 export function applyRetention(log: Log, nowMillis: number): void {
   deleteWhile(log, (_, next) => next !== undefined && next.baseOffset <= log.logStartOffset);
   const { config } = log;
@@ -35,7 +35,7 @@ function deleteWhile(
     const segment = segments[count] as LogSegment;
     const next = segments[count + 1];
     const upperBound = next === undefined ? log.logEndOffset : next.baseOffset;
-    // An empty active segment is kept; uncommitted records never go.
+    // An empty active segment is kept, and uncommitted records are never deleted.
     if (next === undefined && segment.length === 0) break;
     if (log.deletionBound < upperBound || !deletable(segment, next)) break;
   }

@@ -1,9 +1,8 @@
 /**
- * One segment of a log: a file of batches and, in memory, the running hash after each of them.
+ * One log segment: a file of batches, with the running hash after each batch in memory.
  *
- * The hash of the log below the segment's base offset is kept in a small file beside it. It is no
- * part of Kafka: it lets the checks compare prefixes of logs whose beginning retention has removed.
- * Left out: offset and time indexes (the file is searched directly).
+ * The hash below the base offset is stored in a small companion file. Kafka has no such file; it
+ * lets the checks compare logs whose start was deleted. Offset and time indexes are not modeled.
  */
 
 import { damagedBatch, lastOffset, type RecordBatch } from "../../../protocol/records.ts";
@@ -13,10 +12,10 @@ import { isCompacted, NO_LIMIT, type TopicConfig } from "../config.ts";
 
 const EXTENSION = ".log";
 
-/** What a read gives that finds nothing; shared. */
+/** The shared result of an empty read. */
 export const NO_BATCHES: readonly RecordBatch[] = Object.freeze([]);
 
-/** `00000000000000000042.log` as Kafka names it: names sort as offsets do. */
+/** Kafka's naming, such as `00000000000000000042.log`, so names sort by offset. */
 export function segmentPath(directory: string, baseOffset: number): string {
   return `${directory}${String(baseOffset).padStart(20, "0")}${EXTENSION}`;
 }
@@ -37,15 +36,15 @@ export class LogSegment {
   /** Running hash of the log below `baseOffset`. */
   readonly baseHash: number;
   readonly #chain: Chain;
-  /** Running hash after entry i. Invariant: as long as the file. */
+  /** The running hash after each batch in the file. */
   readonly #hashes: number[];
-  /** Timestamps are looked at when somebody asks: of the first batches so many, of all so many. */
+  /** Timestamps are computed lazily. The `Scanned` fields count the batches examined so far. */
   #firstTimestamp = -1;
   #firstScanned = 0;
   #maxTimestamp = -1;
   #maxScanned = 0;
 
-  /** Opens what is in the file; `baseHash` continues the chain of the segments before. */
+  /** Opens an existing file. `baseHash` continues the hash chain of the earlier segments. */
   constructor(file: AppendFile<TracedBatch>, baseOffset: number, baseHash: number) {
     this.file = file;
     this.baseOffset = baseOffset;
@@ -78,7 +77,7 @@ export class LogSegment {
     return new LogSegment(disk.appendFile<TracedBatch>(path), baseOffset, baseHash);
   }
 
-  /** The hash that was kept for the log below this base offset. */
+  /** The stored hash of the log below this base offset. */
   static keptBaseHash(disk: Disk, directory: string, baseOffset: number): number {
     if (baseOffset === 0) return 0;
     return disk.cell<number>(`${segmentPath(directory, baseOffset)}.prefix`).read() ?? 0;
@@ -110,7 +109,7 @@ export class LogSegment {
     return length === 0 ? this.baseHash : (this.#hashes[length - 1] as number);
   }
 
-  /** How many batches from the start are undamaged and in order of offset. */
+  /** The number of leading batches that are intact and in offset order. */
   get validLength(): number {
     const chain = this.#chain;
     const { length } = this.#hashes;
@@ -129,7 +128,7 @@ export class LogSegment {
     return this.file.get(index);
   }
 
-  /** Whether `batch` belongs into a new segment [LOG-20]; the relative offset cannot overflow here. */
+  /** Whether `batch` needs a new segment [LOG-20]. Relative offsets cannot overflow in the model. */
   mustRollFor(batch: RecordBatch, config: TopicConfig): boolean {
     if (this.length === 0) return false;
     if (this.bytes > config["segment.bytes"] - batch.sizeInBytes) return true;
@@ -137,7 +136,7 @@ export class LogSegment {
     return batch.maxTimestamp - this.firstTimestamp > Math.min(config["segment.ms"], lag);
   }
 
-  /** Writes to the page cache. Throws DiskError, and then nothing is changed. */
+  /** Writes to the page cache. On DiskError nothing changes. */
   append(batch: TracedBatch, hash: number): void {
     this.file.append(batch, batch.sizeInBytes);
     this.#hashes.push(hash);
@@ -153,7 +152,7 @@ export class LogSegment {
     let high = length - 1;
     if (file.get(high).baseOffset <= offset) low = high;
     else {
-      // The last batch that begins at or before `offset` lies in [low, high).
+      // The last batch that starts at or before `offset` is in [low, high).
       while (high - low > 1) {
         const middle = (low + high) >> 1;
         if (file.get(middle).baseOffset <= offset) low = middle;
@@ -164,9 +163,9 @@ export class LogSegment {
   }
 
   /**
-   * Batches from `index` on that end below `bound`. At most `maxBytes`, but the first in any case if
-   * `atLeastOne`. Up to the first damaged one, null if that is the one at `index`; with `unchecked`, the
-   * damaged ones as they are [LOG-16].
+   * Reads the batches from `index` that end below `bound`. Returns at most `maxBytes`, but always
+   * the first batch if `atLeastOne`. Stops before a corrupt batch, and returns null if the first is
+   * corrupt. With `unchecked`, corrupt batches are returned too [LOG-16].
    */
   read(
     index: number,
@@ -192,7 +191,7 @@ export class LogSegment {
     return batches ?? NO_BATCHES;
   }
 
-  /** Bytes of the batches from the one at `offset` on that end below `bound`, counted up to `enough`. */
+  /** The size of the batches from `offset` that end below `bound`, counted up to `enough`. */
   bytesFrom(offset: number, bound: number, enough: number): number {
     const { file, length } = this;
     let bytes = 0;
@@ -235,11 +234,11 @@ export class LogSegment {
   }
 }
 
-/** The running hashes of a file, for the hash below it that they were computed with. */
+/** A file's running hashes, and the base hash from which they were computed. */
 interface Chain {
   readonly baseHash: number;
   readonly hashes: number[];
-  /** So many of the first batches are known to be in order of offset. */
+  /** The number of leading batches known to be in offset order. */
   ordered: number;
 }
 
@@ -249,8 +248,8 @@ function cut(chain: Chain, length: number): void {
 }
 
 /**
- * By file, over restarts: batches never change, so what was computed of those that are still there
- * holds. To compute it anew at each start took 3% of a trial with many restarts.
+ * Cached by file across restarts, since batches never change. Recomputing the hashes on each start
+ * took 3% of a trial with many restarts.
  */
 const CHAINS = new WeakMap<AppendFile<TracedBatch>, Chain>();
 

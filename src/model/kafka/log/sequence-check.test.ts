@@ -6,7 +6,7 @@ import { LogWorld, letters } from "./testing/log-world.ts";
 
 const PID = 9;
 
-/** A log into which one producer writes; answers as `base offset`, or the name of the error. */
+/** A log with one producer. Results are a base offset or an error name. */
 class Producer {
   readonly world = new LogWorld({ "segment.bytes": "100000" });
 
@@ -44,14 +44,14 @@ function withFive(): Producer {
 }
 
 describe("sequence checks [A.15]", () => {
-  it("recognises a remembered batch by its exact range [PID-2.1]", () => {
+  it("recognizes a duplicate by its exact sequence range [PID-2.1]", () => {
     const producer = withFive();
     expect(producer.send(5, 9)).toBe("duplicate at 5");
     expect(producer.send(5, 7)).toBe("OUT_OF_ORDER_SEQUENCE_NUMBER");
     expect(producer.world.log.logEndOffset).toBe(14);
   });
 
-  it("takes the next sequence only [PID-2.6]", () => {
+  it("accepts only the next sequence [PID-2.6]", () => {
     const producer = withFive();
     expect(producer.send(15, 16)).toBe("OUT_OF_ORDER_SEQUENCE_NUMBER");
     expect(producer.send(14, 20)).toBe("appended at 14");
@@ -64,14 +64,14 @@ describe("sequence checks [A.15]", () => {
     expect(producer.send(0, 4)).toBe("OUT_OF_ORDER_SEQUENCE_NUMBER");
   });
 
-  it("starts a new epoch at 0 and refuses the old one [PID-2.3, PID-2.5]", () => {
+  it("starts a new epoch at 0 and rejects the old one [PID-2.3, PID-2.5]", () => {
     const producer = withFive();
     expect(producer.send(3, 3, 1)).toBe("OUT_OF_ORDER_SEQUENCE_NUMBER");
     expect(producer.send(0, 0, 1)).toBe("appended at 14");
     expect(producer.send(14, 14, 0)).toBe("INVALID_PRODUCER_EPOCH");
   });
 
-  it("takes any sequence of an unknown producer [PID-2.5 (known weakness)]", () => {
+  it("accepts any sequence from an unknown producer [PID-2.5 (known weakness)]", () => {
     expect(new Producer().send(40, 41)).toBe("appended at 0");
   });
 
@@ -87,7 +87,7 @@ describe("sequence checks [A.15]", () => {
     expect(producer.send(14, 20)).toBe("duplicate at 14");
   });
 
-  it("rebuilds the state from the log after a kill, by way of a snapshot [PID-10, PID-11]", () => {
+  it("rebuilds the state from the log through a snapshot after a kill [PID-10, PID-11]", () => {
     const producer = withFive();
     producer.world.kill();
     expect(producer.send(13, 13)).toBe("duplicate at 13");
@@ -95,7 +95,7 @@ describe("sequence checks [A.15]", () => {
     expect(producer.send(14, 14)).toBe("appended at 14");
   });
 
-  it("forgets what a truncation took away [REP-87, PID-11]", () => {
+  it("forgets truncated batches [REP-87, PID-11]", () => {
     const producer = withFive();
     producer.world.log.truncateTo(10, "divergence", 1);
     expect(producer.send(13, 13)).toBe("OUT_OF_ORDER_SEQUENCE_NUMBER");

@@ -1,4 +1,4 @@
-/** Whether a leader takes a batch of an idempotent producer [PID-2]: a pure decision. */
+/** Pure functions that decide whether a leader accepts an idempotent producer's batch [PID-2]. */
 import { ErrorCode } from "../../../protocol/errors.ts";
 
 /** Batches remembered per producer and partition [PID-1]. */
@@ -7,7 +7,7 @@ export const REMEMBERED_BATCHES = 5;
 const MAX_SEQUENCE = 2147483647;
 const LAST_EPOCH = 32_767;
 
-/** What the leader knows of one appended batch. */
+/** Metadata of one appended batch. */
 export interface RememberedBatch {
   readonly firstSequence: number;
   readonly lastSequence: number;
@@ -16,12 +16,12 @@ export interface RememberedBatch {
   readonly timestamp: number;
 }
 
-/** What the leader knows of one producer. */
+/** The leader's state for one producer. */
 export interface ProducerView {
   readonly epoch: number;
   /** Oldest first, at most REMEMBERED_BATCHES, all of `epoch`. */
   readonly batches: readonly RememberedBatch[];
-  /** Of the coordinator that wrote the last marker; -1 without one. */
+  /** Epoch of the coordinator that wrote the last marker, or -1. */
   readonly coordinatorEpoch: number;
 }
 
@@ -60,14 +60,14 @@ export function subtractFromSequence(sequence: number, decrement: number): numbe
   return difference < 0 ? difference + MAX_SEQUENCE + 1 : difference;
 }
 
-/** Decides on a batch of `epoch` with sequences [first, last]; `state` is undefined without one. */
+/** Validates a batch with sequences [first, last]. `state` is undefined for an unknown producer. */
 export function checkSequence(
   state: ProducerView | undefined,
   epoch: number,
   first: number,
   last: number,
 ): SequenceDecision {
-  // A producer that nobody remembers may begin anywhere: a gap of the real system [PID-2.5].
+  // As in real Kafka, an unknown producer may start at any sequence [PID-2.5].
   if (state === undefined || state.epoch < 0) return APPEND;
   const { batches } = state;
   if (epoch === state.epoch) {
@@ -83,20 +83,23 @@ export function checkSequence(
   return first === expected ? APPEND : OUT_OF_ORDER;
 }
 
-/** What a batch has to do with the transactions of its partition. */
+/** The transactional context of a batch. */
 export interface TransactionView {
   readonly isTransactional: boolean;
   /** A transaction of this producer is open on the partition. */
   readonly isOpen: boolean;
-  /** The coordinator has confirmed it, or nobody has to ask [TXN-50]. */
+  /** The coordinator has verified the transaction, or no verification is needed [TXN-50]. */
   readonly isVerified: boolean;
-  /** The lowest sequence that came while the coordinator was asked; infinite when it was not. */
+  /** The lowest sequence received during verification; infinite if there was none. */
   readonly lowestSequence: number;
-  /** Each transaction has an epoch of its own: version 2 of the rules [TV2-23]. */
+  /** Transaction version 2: each transaction has its own epoch [TV2-23]. */
   readonly raisesEpoch: boolean;
 }
 
-/** The same for a batch of a transaction, or into one: steps 2, 4 and 7 come in between. */
+/**
+ * Like `checkSequence`, for a batch that is transactional or arrives during a transaction. Adds
+ * steps 2, 4 and 7 of [PID-2].
+ */
 export function checkTransactional(
   state: ProducerView | undefined,
   epoch: number,
@@ -116,7 +119,10 @@ export function checkTransactional(
   return isOpen && !isTransactional ? WRONG_STATE : decision;
 }
 
-/** Coordinators are checked by their epochs only [PID-6, TXN-24]; -1 for a batch that is no marker. */
+/**
+ * Coordinator writes are validated only by epoch [PID-6, TXN-24]. `coordinatorEpoch` is -1 unless
+ * the batch is a marker.
+ */
 export function checkCoordinator(
   state: ProducerView | undefined,
   epoch: number,
@@ -125,7 +131,7 @@ export function checkCoordinator(
 ): SequenceDecision {
   if (state === undefined) return APPEND;
   if (epoch < state.epoch) return OLD_EPOCH;
-  // Equal: a marker again whose answer was lost, unless something is open that it cannot be for [TV2-24].
+  // A marker with an equal epoch is a retry, unless a newer transaction is already open [TV2-24].
   const isRepeated = !marker.isOpen || epoch === LAST_EPOCH;
   if (marker.raisesEpoch && epoch === state.epoch && !isRepeated) return OLD_EPOCH;
   const outdated = coordinatorEpoch >= 0 && coordinatorEpoch < state.coordinatorEpoch;

@@ -1,30 +1,33 @@
 /**
- * Searching a log by time [LOG-60]: each segment knows its largest timestamp, which is the time index.
+ * Searches a log by timestamp, using each segment's largest timestamp as the time index [LOG-60].
  *
- * With CreateTime timestamps need not ascend: what is found is the earliest offset whose timestamp is
- * at least the one asked for, not the one that was written first after it.
+ * CreateTime timestamps need not ascend. The result is the earliest offset with a timestamp at or
+ * after the requested one.
  */
 import { isRemoved, type RecordBatch } from "../../../protocol/records.ts";
 import type { Log } from "./log.ts";
 import type { LogSegment } from "./segment.ts";
 
 export interface FoundByTime {
-  /** Milliseconds of the record that was found. */
+  /** The record's timestamp in milliseconds. */
   readonly timestamp: number;
   readonly offset: number;
   readonly leaderEpoch: number;
 }
 
 /**
- * The earliest record whose timestamp is at least `timestamp`; null: none. Only the first segment that is new
- * enough is searched, even if DeleteRecords has left nothing of it (known weakness).
+ * The earliest record whose timestamp is at least `timestamp`, or null. Only the first matching
+ * segment is searched, even if DeleteRecords has emptied it (known weakness).
  */
 export function firstWithTimestamp(log: Log, timestamp: number): FoundByTime | null {
   const segment = log.segments.find(({ maxTimestamp }) => maxTimestamp >= timestamp);
   return segment === undefined ? null : firstIn(segment, timestamp, log.logStartOffset);
 }
 
-/** The first record with the largest timestamp (KIP-734), be it below the log start; null in an empty log. */
+/**
+ * The first record with the largest timestamp (KIP-734), even below the log start; null for an
+ * empty log.
+ */
 export function latestTimestamp({ segments }: Log): FoundByTime | null {
   const newest = segments.reduce((best, one) =>
     one.maxTimestamp > best.maxTimestamp ? one : best,

@@ -1,7 +1,7 @@
 /**
- * Which batches a cleaning may discard because of their transactions [LOG-53]: what was aborted at
- * once, markers when nothing of their transaction is left. One object goes through the whole log,
- * in order: a transaction may lie in several groups of segments.
+ * Decides which transactional batches a cleaning may discard: aborted records immediately, and
+ * markers once their transaction has no records left [LOG-53]. One instance visits the whole log in
+ * order, because a transaction may span segment groups.
  */
 import { lastOffset, type RecordBatch } from "../../../protocol/records.ts";
 import { readMarker } from "../../protocol/transaction-marker.ts";
@@ -9,14 +9,14 @@ import type { AbortedTransaction } from "./aborted-transactions.ts";
 import type { LogDecisions } from "./decisions.ts";
 
 export class TransactionCleaning {
-  /** By first offset. */
+  /** Sorted by first offset. */
   readonly #aborted: readonly AbortedTransaction[];
   #next = 0;
-  /** Aborted transactions that have begun here: whether a batch of theirs was met. */
+  /** Ongoing aborted transactions by producer, and whether any of their batches was seen. */
   readonly #ongoingAborted = new Map<number, boolean>();
-  /** Producers whose committed transaction has a batch here. */
+  /** Producers with a batch in an ongoing committed transaction. */
   readonly #ongoingCommitted = new Set<number>();
-  /** Offsets of abort markers of which nothing else is left: the index can do without them. */
+  /** Offsets of abort markers with no remaining records. Their index entries can be dropped. */
   readonly emptied = new Set<number>();
   readonly #decisions: LogDecisions;
 

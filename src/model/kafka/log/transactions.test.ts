@@ -8,7 +8,7 @@ import { LogWorld } from "./testing/log-world.ts";
 
 const COORDINATOR: Appender = { ...CLIENT, isCoordinator: true };
 
-/** A log into which producers write in transactions; answers as `base offset`, or the error. */
+/** A log with transactional producers. Results are a base offset or an error name. */
 class Transactions {
   readonly world: LogWorld;
   readonly #next = new Map<string, number>();
@@ -21,7 +21,7 @@ class Transactions {
     return this.world.log;
   }
 
-  /** With the guard of a verification, unless `verified` is false. */
+  /** Sends with a verification guard unless `verified` is false. */
   send(producerId: number, values: string, { epoch = 0, verified = true, first = -1 } = {}) {
     const key = `${producerId}/${epoch}`;
     const baseSequence = first >= 0 ? first : (this.#next.get(key) ?? 0);
@@ -108,8 +108,8 @@ describe("aborted transactions [TXN-41]", () => {
   });
 });
 
-describe("what a leader takes", () => {
-  it("opens no transaction that the coordinator was not asked about [PID-2.2, TXN-50]", () => {
+describe("a leader's validation", () => {
+  it("opens no transaction that was not verified with the coordinator [PID-2.2, TXN-50]", () => {
     const log = new Transactions();
     expect(log.send(1, "a", { verified: false })).toBe("INVALID_TXN_STATE");
     expect(log.send(1, "a")).toBe(0);
@@ -118,7 +118,7 @@ describe("what a leader takes", () => {
     expect(log.send(1, "c", { verified: false })).toBe("INVALID_TXN_STATE");
   });
 
-  it("goes on with the sequences behind a marker of the same epoch [PID-3]", () => {
+  it("continues the sequence after a marker of the same epoch [PID-3]", () => {
     const log = new Transactions();
     log.send(1, "ab");
     log.end(1, true);
@@ -129,7 +129,7 @@ describe("what a leader takes", () => {
     expect(log.send(1, "c", { epoch: 1, first: 0 })).toBe(4);
   });
 
-  it("judges coordinators by their epoch, not by sequences [PID-6]", () => {
+  it("checks coordinator writes by epoch, not by sequence [PID-6]", () => {
     const log = new Transactions();
     const commit = (epoch: number, guard: Appender["guard"] = null) => {
       const record = { timestamp: 1, key: "group", value: "5", headers: [] };
@@ -155,7 +155,7 @@ describe("what a leader takes", () => {
     expect(log.end(1, true, { epoch: 3, coordinatorEpoch: 4 })).toBe(
       "TRANSACTION_COORDINATOR_FENCED",
     );
-    // Nothing is open: the marker is written all the same.
+    // The marker is written even though no transaction is open.
     expect(log.end(1, false, { epoch: 3, coordinatorEpoch: 5 })).toBe(2);
     expect(log.log.producers.aborted.all).toEqual([]);
   });

@@ -1,12 +1,11 @@
 /**
- * Transactions of one log that a read_committed consumer may not pass yet [TXN-40]: open ones, and
- * those that have ended and whose marker is not below the high watermark.
+ * The transactions that hold back a log's last stable offset: open ones, and ended ones whose
+ * marker is not below the high watermark [TXN-40].
  */
 
-/** Of a transaction that has ended on this partition. */
 interface EndedTransaction {
   readonly firstOffset: number;
-  /** Of the marker. */
+  /** The offset of the marker. */
   readonly lastOffset: number;
 }
 
@@ -16,7 +15,7 @@ export class UnstableTransactions {
   /** First offsets by producer. */
   readonly #open = new Map<number, number>();
   #ended: readonly EndedTransaction[] = [];
-  /** Of the earliest one; infinite when there is none. */
+  /** The first offset of the earliest unstable transaction; infinite if there is none. */
   firstOffset: number = Number.POSITIVE_INFINITY;
 
   /** Producers with the first offsets of their transactions. */
@@ -24,7 +23,7 @@ export class UnstableTransactions {
     return this.#open.size === 0 ? NONE : [...this.#open];
   }
 
-  /** Where the earliest open one began; infinite when none is. */
+  /** The first offset of the earliest open transaction; infinite if there is none. */
   get firstOpen(): number {
     return Math.min(Number.POSITIVE_INFINITY, ...this.#open.values());
   }
@@ -39,7 +38,7 @@ export class UnstableTransactions {
     if (firstOffset < this.firstOffset) this.firstOffset = firstOffset;
   }
 
-  /** Its marker is in the log, and has to be replicated yet. */
+  /** The marker is in the log but not yet replicated. */
   end(producerId: number, ended: EndedTransaction): void {
     this.#open.delete(producerId);
     this.#ended = [...this.#ended, ended];
@@ -67,7 +66,7 @@ export class UnstableTransactions {
     this.firstOffset = first;
   }
 
-  /** Begins anew with these. */
+  /** Replaces all state with these open transactions. */
   reset(open: Iterable<readonly [number, number]>): void {
     this.#open.clear();
     for (const [producerId, firstOffset] of open) this.#open.set(producerId, firstOffset);

@@ -1,7 +1,7 @@
 /**
- * Producers whose transaction the leader is asking their coordinator about (KIP-890, part 1)
- * [TXN-50]: without the guard that was given out then, no batch may open a transaction on the
- * partition.
+ * Tracks the transactions that the leader is verifying with their coordinator (KIP-890, part 1)
+ * [TXN-50]. A batch may open a transaction only with the guard that was issued for that
+ * verification.
  */
 
 import type { RecordBatch } from "../../../protocol/records.ts";
@@ -27,7 +27,10 @@ interface Verification {
 export class Verifications {
   readonly #byProducer = new Map<number, Verification>();
 
-  /** Makes a guard, or gives the one of an earlier attempt. A newer epoch counts its sequences anew. */
+  /**
+   * Creates a guard or returns that of an earlier attempt. A newer epoch resets the lowest
+   * sequence.
+   */
   begin(
     producerId: number,
     epoch: number,
@@ -58,16 +61,16 @@ export class Verifications {
     return guard !== null && this.#byProducer.get(producerId)?.guard === guard;
   }
 
-  /** The lowest sequence that was presented; infinite without a verification. */
+  /** The lowest sequence received; infinite without a verification. */
   lowestSequence(producerId: number): number {
     if (this.#byProducer.size === 0) return Number.POSITIVE_INFINITY;
     return this.#byProducer.get(producerId)?.lowestSequence ?? Number.POSITIVE_INFINITY;
   }
 
-  /** A transactional batch or a marker of the producer is in the log. */
+  /** Ends the verification when a transactional batch or marker of the producer is appended. */
   passed({ producerId, producerEpoch, isControl }: RecordBatch): void {
     const known = this.#byProducer.get(producerId);
-    // A marker that raises the epoch to the one asked about ends the transaction before.
+    // A marker that bumps the epoch to the one being verified belongs to the previous transaction.
     if (isControl && known?.raisesEpochs && known.epoch === producerEpoch) return;
     this.#byProducer.delete(producerId);
   }

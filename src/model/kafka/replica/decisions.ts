@@ -1,4 +1,4 @@
-/** What a broker decides about the replicas that it leads and follows, and about their readers. */
+/** A broker's decisions as leader and follower, which variants can replace. */
 import { ErrorCode } from "../../../protocol/errors.ts";
 import type { RecordBatch } from "../../../protocol/records.ts";
 import { abortedAmong } from "../log/aborted-transactions.ts";
@@ -11,24 +11,24 @@ import { findDivergence, truncationPoint } from "./truncation.ts";
 /** `isolationLevel` of a fetch. */
 export const READ_COMMITTED = 1;
 
-/** How a follower gets rid of what its leader does not have [REP-80]. */
+/** How a follower removes records that its leader lacks [REP-80]. */
 export type Truncation =
-  /** The answer to a fetch says where the logs part. */
+  /** The fetch response reports where the logs diverge. */
   | "onFetch"
-  /** It asks for the end of its last epoch before it fetches. */
+  /** It requests the end of its last epoch before fetching. */
   | "beforeFetch"
-  /** It cuts to its own high watermark. */
+  /** It truncates to its own high watermark. */
   | "highWatermark"
   | "never";
 
-/** The state of a partition that an answer to a proposal for its ISR is measured by. */
+/** The partition state against which the response to an ISR proposal is compared. */
 export interface KnownState {
   readonly isLeader: boolean;
   readonly leaderEpoch: number;
   readonly partitionEpoch: number;
 }
 
-/** A log as readers of committed records see it. */
+/** A log as read_committed consumers see it. */
 export interface ReadableLog extends LogOffsets {
   readonly producers: { readonly transactions: { readonly firstOpen: number } };
 }
@@ -39,22 +39,22 @@ export const REPLICA = {
   leaderEpochError,
   isNewerLeaderEpoch,
 
-  /** Whether a state of a partition may take the place of the known one [CTL-36]. */
+  /** Whether a partition state may replace the known one [CTL-36]. */
   acceptsPartitionEpoch: (offered: number, known: number): boolean => offered >= known,
 
-  /** Whether a request to stop a replica is older than what the replica knows [CTL-36.4]. */
+  /** Whether a StopReplica request is stale [CTL-36.4]. */
   isOutdatedStop: (leaderEpoch: number, known: number): boolean => leaderEpoch < known,
 
-  /** Whether a leader told of `_leaderEpoch` takes it that another one led since `_current` [C-1h]. */
+  /** Whether a leader infers from an epoch jump that another broker led in between [C-1h]. */
   missedElection: (_leaderEpoch: number, _current: number): boolean => false,
 
   /**
-   * Whether a leader takes up a state of its epoch: one that it knows ends its proposal (known weakness)
-   * [MET-6].
+   * Whether a leader applies a state of its own epoch. Even a known state cancels its pending
+   * proposal (known weakness) [MET-6].
    */
   isNews: (isNewer: boolean, isProposing: boolean): boolean => isNewer || isProposing,
 
-  /** Where the log of a new leader ends: nothing is cut [REP-20]. */
+  /** A new leader does not truncate [REP-20]. */
   endOfNewLeader: ({ logEndOffset }: LogOffsets): number => logEndOffset,
 
   // --- writes -------------------------------------------------------------------------------------
@@ -64,45 +64,45 @@ export const REPLICA = {
   /** How many in-sync replicas a write with acks=all needs [REP-32.2]. */
   minIsr: effectiveMinIsr,
 
-  /** Whether a batch that was refused for want of replicas counts as sent by its producer. */
+  /** Whether a batch rejected for too few replicas still updates the producer state. */
   remembersRefused: (): boolean => false,
 
-  /** Whether the answer waits for the high watermark [REP-33]. */
+  /** Whether the response waits for the high watermark [REP-33]. */
   awaitsCommit: (acks: number): boolean => acks === -1,
 
-  /** The answer to a write that has waited too long for the high watermark [REP-33]. */
+  /** The error for a write that times out waiting for the high watermark [REP-33]. */
   errorOfTimeout: (): number => ErrorCode.REQUEST_TIMED_OUT,
 
-  /** The answer to a write that waits when its leader is deposed [REP-34]. */
+  /** The error for a waiting write when its leader is deposed [REP-34]. */
   errorOfDeposed: (): number => ErrorCode.NOT_LEADER_OR_FOLLOWER,
 
-  /** Whether a leader asks the coordinator before it opens a transaction [TXN-50]. */
+  /** Whether a leader verifies a transaction with the coordinator before opening it [TXN-50]. */
   verifiesTransactions: (configured: boolean): boolean => configured,
 
   // --- high watermark and ISR ---------------------------------------------------------------------
 
   highWatermarkCandidate,
 
-  /** Only while the ISR suffices [REP-40]. */
+  /** The high watermark advances only while the ISR is large enough [REP-40]. */
   mayAdvance: (isr: number, minIsr: number): boolean => isr >= minIsr,
 
-  /** Never backwards [REP-41]. */
+  /** The high watermark never moves backward [REP-41]. */
   movesHighWatermark: (candidate: number, highWatermark: number): boolean =>
     candidate > highWatermark,
 
   membersToRemove,
   mayJoin,
 
-  /** Whether a replica that has caught up may join, given whether its broker is known to live [REP-53]. */
+  /** Whether a caught-up replica may join the ISR, given whether its broker is alive [REP-53]. */
   isEligible: (isAlive: boolean): boolean => isAlive,
 
-  /** Whom a leader waits for while it asks to remove members from the ISR: for all of it [REP-2]. */
+  /** While a shrink is pending, the leader still waits for the whole old ISR [REP-2]. */
   maximalIsrWhileShrinking: (isr: readonly number[], _remaining: readonly number[]) => isr,
 
-  /** Whether a leader asks again whose proposal for the ISR was not answered [ISR-6]. */
+  /** Whether a leader retries an ISR proposal that got no response [ISR-6]. */
   repeatsProposals: (): boolean => true,
 
-  /** Whether a leader takes over the ISR that a controller has answered with [ISR-6]. */
+  /** Whether a leader applies the ISR in the controller's response [ISR-6]. */
   appliesIsr: (
     isAwaited: boolean,
     answer: { readonly leaderEpoch: number; readonly partitionEpoch: number },
@@ -112,10 +112,10 @@ export const REPLICA = {
     answer.leaderEpoch === known.leaderEpoch &&
     answer.partitionEpoch >= known.partitionEpoch,
 
-  /** Whether the high watermark is looked at anew when the ISR has changed: nobody may fetch any more. */
+  /** Whether to recompute the high watermark after an ISR change, since no further fetch may arrive. */
   advancesAfterIsrChange: (): boolean => true,
 
-  /** Whether high watermarks are written to the disk from time to time [REP-100]. */
+  /** Whether high watermarks are checkpointed periodically [REP-100]. */
   checkpointsHighWatermarks: (): boolean => true,
 
   // --- fetches ------------------------------------------------------------------------------------
@@ -124,48 +124,54 @@ export const REPLICA = {
   refuseOffsetQuery,
   findDivergence,
 
-  /** The answer to a fetch by a broker that holds no replica. */
+  /** The error for a fetch from a broker that is not a replica. */
   refuseUnassigned: (currentLeaderEpoch: number): number =>
     currentLeaderEpoch >= 0 ? ErrorCode.UNKNOWN_LEADER_EPOCH : ErrorCode.NOT_LEADER_OR_FOLLOWER,
 
   /** Whether the offset of a follower's fetch counts as its progress [REP-50, REP-64]. */
   countsFetch: (isSound: boolean): boolean => isSound,
 
-  /** Up to where a follower has appended that fetches at `fetchOffset`, and is sent `_records`. */
+  /** The log end that the leader assumes for a follower that fetches at `fetchOffset`. */
   reachedBy: (fetchOffset: number, _records: readonly RecordBatch[]): number => fetchOffset,
 
-  /** What consumers may not pass [REP-63, TXN-40]. */
+  /** The read limit for consumers [REP-63, TXN-40]. */
   visibleEnd: (log: ReadableLog, isolationLevel: number): number =>
     isolationLevel === READ_COMMITTED ? log.lastStableOffset : log.highWatermark,
 
-  /** The aborted transactions that a reader of committed records is told of [TXN-41]. */
+  /** The aborted transactions listed for a read_committed consumer [TXN-41]. */
   abortedAmong,
 
-  /** Whether fetches tell only what is new (KIP-227) [REP-67]. */
+  /** Whether fetches are incremental (KIP-227) [REP-67]. */
   usesFetchSessions: (): boolean => true,
 
   // --- following ----------------------------------------------------------------------------------
 
   truncation: (): Truncation => "onFetch",
 
-  /** Whether a partition that cannot be followed leaves the others of its fetcher alone [REP-83]. */
+  /** Whether a fetcher continues with its other partitions when one fails [REP-83]. */
   followsOthers: (): boolean => true,
   truncationPoint,
 
-  /** Whether a follower says by which leader epoch it fetches (KIP-320) [REP-83]. */
+  /** Whether a follower sends its leader epoch with each fetch (KIP-320) [REP-83]. */
   sendsLeaderEpoch: (): boolean => true,
 
-  /** Whether an answer that is under way counts for nothing when a replica stops following [REP-81]. */
+  /** Whether a response in flight is discarded when a replica stops following [REP-81]. */
   forgetsFetches: (): boolean => true,
 
-  /** Whether an answer counts whose fetch was sent in `requested`; -1: in none [REP-81, REP-91]. */
+  /**
+   * Whether to apply the response to a fetch sent in epoch `requested` (-1 for none) [REP-81,
+   * REP-91].
+   */
   isOfPresentEpoch: (requested: number, leaderEpoch: number): boolean =>
     requested < 0 || requested === leaderEpoch,
 
-  /** The high watermark that a follower takes over from its leader [REP-41]. */
+  /** A follower adopts its leader's high watermark [REP-41]. */
   highWatermarkOfFollower: (ofLeader: number, _logEndOffset: number): number => ofLeader,
 
-  /** Whether a follower whose offset is out of range drops its log without asking [REP-88]. */
+  /**
+   * Whether a follower whose offset is out of range drops its log without querying the leader
+   * [REP-88].
+   */
   dropsLogOutOfRange: (): boolean => false,
 };
 

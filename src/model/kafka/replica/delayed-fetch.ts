@@ -1,4 +1,7 @@
-/** A fetch that waits for enough bytes [REP-65]. Pooled, because a follower parks one per round. */
+/**
+ * A fetch that waits for enough bytes [REP-65]. Pooled, because a follower parks one per round
+ * trip.
+ */
 
 import type { FetchRequest, FetchResponse } from "../../../protocol/messages/data.ts";
 import type { ProcessContext, Timer } from "../../../sim/index.ts";
@@ -11,9 +14,9 @@ export type FetchRespond = (response: FetchResponse) => void;
 
 /** The handler's side of a parked fetch. */
 export interface FetchCompletion {
-  /** End of what a consumer may see. */
+  /** The read limit for a consumer. */
   visibleEnd(partition: Partition, isolationLevel: number): number;
-  /** Reads anew, sends the answer and takes the object back. */
+  /** Reads again, sends the response and returns the object to the pool. */
   completed(operation: DelayedFetch): void;
 }
 
@@ -29,7 +32,7 @@ export class DelayedFetch implements DelayedOperation {
     this.#timer = context.timer(() => this.#complete());
   }
 
-  /** Parks at the partitions of the session, at most the request's maxWaitMs. */
+  /** Waits on the session's partitions for at most the request's maxWaitMs. */
   park(session: FetchSession, request: FetchRequest, respond: FetchRespond): void {
     this.session = session;
     this.request = request;
@@ -44,7 +47,7 @@ export class DelayedFetch implements DelayedOperation {
     return true;
   }
 
-  /** Partitions that are not due have nothing that could end the wait. */
+  /** Only partitions that are due can end the wait. */
   #ready(): boolean {
     const { due, dueCount, isFollower } = this.session as FetchSession;
     const { minBytes, isolationLevel } = this.request as FetchRequest;

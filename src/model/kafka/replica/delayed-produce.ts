@@ -7,7 +7,7 @@ import type { ReplicaDecisions } from "./decisions.ts";
 import type { Partition } from "./partition.ts";
 import { type DelayedOperation, unlist } from "./waiters.ts";
 
-/** What became of one partition of a produce request so far. */
+/** The current status of one partition of a produce request. */
 export interface ProduceStatus {
   /** null when it is not hosted here. */
   readonly partition: Partition | null;
@@ -16,7 +16,7 @@ export interface ProduceStatus {
   readonly baseOffset: number;
   readonly lastOffset: number;
   readonly logAppendTimeMs: number;
-  /** True until the outcome stands. Only after a successful append. */
+  /** True after a successful append, until the outcome is final. */
   waiting: boolean;
 }
 
@@ -24,7 +24,7 @@ export interface ProduceStatus {
 export interface ProduceCompletion {
   readonly decisions: ReplicaDecisions;
   missing(topic: string, index: number): number;
-  /** Sends the answer and takes the object back. */
+  /** Sends the response and returns the object to the pool. */
   completed(operation: DelayedProduce): void;
 }
 
@@ -79,7 +79,7 @@ export class DelayedProduce implements DelayedOperation {
   }
 }
 
-/** Gives outcomes to those statuses whose time has come [REP-34]; true when all stand. */
+/** Settles the statuses that can complete now, and returns true if all are final [REP-34]. */
 export function settleStatuses(
   statuses: readonly ProduceStatus[],
   handler: ProduceCompletion,

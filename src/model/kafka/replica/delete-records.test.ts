@@ -12,7 +12,7 @@ function running(options: ClusterOptions = {}): TestCluster {
   return cluster;
 }
 
-/** Asks `id` to keep only what is at `offset` and above; the answer is filled in when it comes. */
+/** Sends DeleteRecords to broker `id`. The response is filled in when it arrives. */
 function deleteRecords(cluster: TestCluster, id: number, offset: number, timeoutMs = 5_000) {
   const sent: { answer: DeleteRecordsResponse | null } = { answer: null };
   const topics = [{ name: "t", partitions: [{ partitionIndex: 0, offset }] }];
@@ -30,7 +30,7 @@ function deleteRecords(cluster: TestCluster, id: number, offset: number, timeout
 }
 
 describe("DeleteRecords", () => {
-  it("moves the leader's log start at once, and answers when the followers have followed [LOG-45, REP-111]", () => {
+  it("moves the leader's log start immediately, and responds when the followers have too [LOG-45, REP-111]", () => {
     const cluster = running();
     const deletion = deleteRecords(cluster, 1, 4);
     expect(cluster.log(1).logStartOffset).toBe(4);
@@ -54,7 +54,7 @@ describe("DeleteRecords", () => {
     expect(cluster.log(1).logEndOffset).toBe(6);
   });
 
-  it("only at the leader, only of topics that delete [LOG-45, REP-10]", () => {
+  it("works only on the leader, and only for topics with the delete policy [LOG-45, REP-10]", () => {
     const cluster = running();
     expect(deleteRecords(cluster, 2, 1).outcome).toEqual([ErrorCode.NOT_LEADER_OR_FOLLOWER, -1]);
     const compacted = new TestCluster({ topic: { "cleanup.policy": "compact" } });
@@ -62,13 +62,13 @@ describe("DeleteRecords", () => {
     expect(deleteRecords(compacted, 1, 0).outcome).toEqual([ErrorCode.POLICY_VIOLATION, -1]);
   });
 
-  it("waits for live followers only, or until its time is over [REP-111]", () => {
+  it("waits only for live followers, up to its timeout [REP-111]", () => {
     const cluster = running();
     cluster.kill(3);
     const live = deleteRecords(cluster, 1, 2);
     cluster.run(1500);
     expect(live.outcome).toEqual([ErrorCode.NONE, 2]);
-    // Now it counts as alive, and does not fetch.
+    // Broker 3 now counts as alive but does not fetch.
     cluster.alive.add(3);
     const waiting = deleteRecords(cluster, 1, 3, 1_000);
     cluster.run(900);
@@ -78,7 +78,7 @@ describe("DeleteRecords", () => {
     expect(cluster.log(1).logStartOffset).toBe(3);
   });
 
-  it("runs into its time-out when the leader is deposed: nobody looks at it again [REP-111]", () => {
+  it("times out when the leader is deposed, because nothing rechecks it [REP-111]", () => {
     const cluster = running();
     cluster.world.pause(cluster.member(3).node);
     const deletion = deleteRecords(cluster, 1, 3);
@@ -99,7 +99,7 @@ describe("DeleteRecords", () => {
     expect(cluster.member(1).logs?.get("t", 0)?.logStartOffset).toBe(0);
   });
 
-  it("a follower that comes back below the leader's log start begins anew there [REP-88]", () => {
+  it("a follower that returns below the leader's log start starts over there [REP-88]", () => {
     const cluster = running({ topic: { "segment.bytes": "250" } });
     cluster.kill(3);
     cluster.produce(1, "g h i j k l", 1);
@@ -125,17 +125,17 @@ describe("ListOffsets by time", () => {
     return [answer?.errorCode, answer?.offset, answer?.timestamp];
   }
 
-  it("the largest timestamp, with the first record that has it (KIP-734) [REP-70]", () => {
+  it("finds the first record with the largest timestamp (KIP-734) [REP-70]", () => {
     const cluster = running();
     expect(listOffset(cluster, MAX_TIMESTAMP)).toEqual([0, 0, 1000]);
     deleteRecords(cluster, 1, 4);
-    // Kafka does not look at the log start for it.
+    // Kafka ignores the log start for this query.
     expect(listOffset(cluster, MAX_TIMESTAMP)).toEqual([0, 0, 1000]);
     expect(listOffset(cluster, 500)).toEqual([0, 4, 1000]);
     expect(listOffset(cluster, 2000)).toEqual([0, -1, -1]);
   });
 
-  it("is fenced by the leader epoch, as everything is [REP-10, REP-70]", () => {
+  it("is fenced by the leader epoch [REP-10, REP-70]", () => {
     const cluster = running();
     cluster.elect(1, [1, 2, 3]);
     expect(listOffset(cluster, MAX_TIMESTAMP, 0)[0]).toBe(ErrorCode.FENCED_LEADER_EPOCH);

@@ -1,10 +1,10 @@
 /**
- * DeleteRecords requests [LOG-45]: the leader moves its log start at once, the answer waits until all
- * live replicas have moved theirs [REP-111].
+ * Handles DeleteRecords. The leader moves its log start immediately and responds once all live
+ * replicas have moved theirs [LOG-45, REP-111].
  *
- * The low watermark is the smallest log start of the leader and of the assigned followers that live;
- * a dead one learns it when it comes back. Nothing is durable before the next checkpoint of log
- * starts (known weakness). Requests are rare: nothing here is reused.
+ * The low watermark is the smallest log start among the leader and its live followers. A dead
+ * follower catches up when it returns. The change is not durable until the next log start
+ * checkpoint (known weakness). These requests are rare, so no objects are pooled.
  */
 
 import { ErrorCode } from "../../../protocol/errors.ts";
@@ -20,7 +20,7 @@ import type { Partition } from "./partition.ts";
 import type { PartitionTable } from "./partition-table.ts";
 import { type DelayedOperation, unlist, type WaiterQueue } from "./waiters.ts";
 
-/** What became of one partition so far. */
+/** The current status of one partition. */
 interface DeletionStatus {
   readonly topic: string;
   readonly index: number;
@@ -161,8 +161,8 @@ class DelayedDeleteRecords implements DelayedOperation {
 }
 
 /**
- * Moves the log start to `offset` (-1: the high watermark) and gives the offset that was meant, or why
- * it cannot be done [LOG-45]. Segments go at the next retention check. Throws DiskError.
+ * Moves the log start to `offset` (-1 means the high watermark) and returns the resolved offset or
+ * an error [LOG-45]. The next retention check deletes the segments. Throws DiskError.
  */
 function moveLogStart(
   partition: Partition,
@@ -181,7 +181,7 @@ function moveLogStart(
   return required;
 }
 
-/** Smallest log start of the leader and of the assigned followers that live [REP-111]. */
+/** The smallest log start among the leader and its live followers [REP-111]. */
 function lowWatermarkOf(partition: Partition, metadata: MetadataView): number {
   let lowest = partition.log.logStartOffset;
   for (const { brokerId, logStartOffset } of partition.replicas) {

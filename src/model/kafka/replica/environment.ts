@@ -1,4 +1,4 @@
-/** What the parts of a replica manager share: the broker around it, and the work they pass on. */
+/** The dependencies that the parts of a replica manager share. */
 import type { ProcessContext } from "../../../sim/index.ts";
 import type { BrokerConfig } from "../config.ts";
 import type { BrokerChannel, IsrChanger, MetadataView, TopicConfigs } from "../contracts.ts";
@@ -15,7 +15,7 @@ export interface ReplicaManagerOptions {
   readonly isrChanger: IsrChanger;
   /** A new channel for one fetcher; the fetcher closes it. */
   readonly channelTo: (brokerId: number) => BrokerChannel;
-  /** Epoch of the own registration, -1 before. */
+  /** The broker's own epoch; -1 until it is registered. */
   readonly brokerEpoch: () => number;
   readonly decisions: ReplicaDecisions;
 }

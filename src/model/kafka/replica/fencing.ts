@@ -1,13 +1,16 @@
-/** What a broker refuses because of its role, or of the leader epoch in a request: pure decisions. */
+/**
+ * Pure functions that decide whether to reject a request because of the broker's role or leader
+ * epoch.
+ */
 import { ErrorCode } from "../../../protocol/errors.ts";
 
-/** NONE, or why a request of `requested` is refused in `current`; -1 is not checked [REP-10]. */
+/** Returns NONE or the fencing error. A requested epoch of -1 is not checked [REP-10]. */
 export function leaderEpochError(requested: number, current: number): number {
   if (requested < 0 || requested === current) return ErrorCode.NONE;
   return requested < current ? ErrorCode.FENCED_LEADER_EPOCH : ErrorCode.UNKNOWN_LEADER_EPOCH;
 }
 
-/** Whether a LeaderAndIsr of `leaderEpoch` is news to a replica in `current` [CTL-36.3]. */
+/** Whether a LeaderAndIsr has a newer leader epoch than the replica [CTL-36.3]. */
 export function isNewerLeaderEpoch(leaderEpoch: number, current: number): boolean {
   return leaderEpoch > current;
 }
@@ -18,8 +21,9 @@ export interface Led {
 }
 
 /**
- * NONE, or why a fetch is refused: followers fetch from the leader only, and in their present life. Consumers
- * are served by any replica, up to its own high watermark [REP-10, REP-63].
+ * Returns NONE or the error for a fetch. Followers may fetch only from the leader, and only with
+ * their current broker epoch. Any replica serves consumers, up to its own high watermark [REP-10,
+ * REP-63].
  */
 export function refuseFetch(
   { isLeader, leaderEpoch }: Led,
@@ -33,7 +37,7 @@ export function refuseFetch(
   return isRefused ? ErrorCode.NOT_LEADER_OR_FOLLOWER : ErrorCode.NONE;
 }
 
-/** NONE, or why a question for offsets is refused: only leaders answer [REP-10]. */
+/** Returns NONE or the error for an offset query. Only leaders respond [REP-10]. */
 export function refuseOffsetQuery(
   { isLeader, leaderEpoch }: Led,
   currentLeaderEpoch: number,

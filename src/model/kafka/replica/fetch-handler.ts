@@ -1,11 +1,10 @@
 /**
- * Fetch requests of followers and consumers [REP-60..68].
+ * Handles fetch requests from followers and consumers [REP-60..68].
  *
- * The hottest path of the model. The partitions of the request's session that are due are read first,
- * without effects; the answer is built only if it leaves at once; then the followers' progress is
- * taken in, which moves high watermarks; then the answer leaves or the fetch is parked, and last
- * those are woken who waited for what moved. So an answer carries the high watermark from before its
- * own fetch.
+ * This is the model's hottest path. It reads the session's due partitions without side effects,
+ * builds the response if it can be sent immediately, and then records the follower's progress,
+ * which may move high watermarks. Finally it sends the response or parks the fetch, and wakes any
+ * waiters. A response therefore carries the high watermark from before its own fetch.
  */
 
 import { ErrorCode } from "../../../protocol/errors.ts";
@@ -27,9 +26,9 @@ import { DelayedFetch, type FetchCompletion, type FetchRespond } from "./delayed
 import type { ReplicaManagerOptions } from "./environment.ts";
 import type { FetchSession, SessionPartition } from "./fetch-session.ts";
 import { FetchSessionCache } from "./fetch-session-cache.ts";
+import { reportFetchRead } from "./fetch-steps.ts";
 import type { Partition } from "./partition.ts";
 import type { PartitionTable } from "./partition-table.ts";
-import { reportFetchRead } from "./replica-steps.ts";
 
 import type { WaiterQueue } from "./waiters.ts";
 
@@ -39,10 +38,10 @@ export class FetchHandler implements FetchCompletion {
   readonly #queue: WaiterQueue;
   readonly #sessions: FetchSessionCache;
   readonly #decisions: ReplicaDecisions;
-  /** Of the last `#readDue`: bytes read, and whether an error or a divergence was found. */
+  /** Results of the last `#readDue`: the bytes read, and whether it found an error or a divergence. */
   #bytes = 0;
   #urgent = false;
-  /** The request is of an earlier life of its follower. */
+  /** The request comes from an earlier incarnation of the follower. */
   #isOutdated = false;
   readonly #idle: DelayedFetch[] = [];
   readonly #visibleEnd = (partition: Partition, isolationLevel: number): number =>
@@ -89,9 +88,9 @@ export class FetchHandler implements FetchCompletion {
       const operation = this.#idle.pop() ?? new DelayedFetch(this.#options.context, this);
       operation.park(session, request, respond);
       if (session.isFollower) this.#noteProgress(session, request, now);
-      // Batches that are left out because they are too large, or of the next segment, count as well.
+      // Batches that were skipped because they are too large or in the next segment also count.
       const isEnough = this.#bytes > 0 && operation.tryComplete();
-      // Before the first answer all is due, since that one carries all.
+      // All partitions stay due until the first response, which includes them all.
       if (!isEnough && session.epoch !== INITIAL_EPOCH) session.settle(this.#visibleEnd);
     }
     this.#queue.run();
@@ -104,23 +103,26 @@ export class FetchHandler implements FetchCompletion {
     operation.respond = null;
     this.#idle.push(operation);
     if (session === null || request === null || respond === null) return;
-    // Read anew, without taking progress in [REP-65].
+    // Read again, without recording progress [REP-65].
     this.#readDue(session, request, false);
     const response = this.#build(session);
     this.#answered(session);
     respond(response);
   }
 
-  /** What was told is known now: settled partitions rest until something happens to them. */
+  /** After a response, settled partitions are skipped until something changes. */
   #answered(session: FetchSession): void {
     if (session.id === NO_SESSION) session.detach();
     else session.settle(this.#visibleEnd);
   }
 
-  /** Takes the fetch offsets of a follower in, where its fetch was sound [REP-50, REP-64]. */
+  /**
+   * Records a follower's fetch offsets for the partitions without an error or divergence [REP-50,
+   * REP-64].
+   */
   #noteProgress(session: FetchSession, request: FetchRequest, now: number): void {
     const decisions = this.#decisions;
-    // Nobody may be woken before all progress is taken in.
+    // Do not wake waiters until all progress is recorded.
     this.#queue.held = true;
     const { due, dueCount } = session;
     for (let i = 0; i < dueCount; i++) {
@@ -164,7 +166,7 @@ export class FetchHandler implements FetchCompletion {
     }
   }
 
-  /** Reads what is asked of one partition into `into`; NONE, or why it is refused. */
+  /** Reads one partition into `into`. Returns NONE or an error code. */
   #readOne(
     into: SessionPartition,
     topic: string,
@@ -177,7 +179,7 @@ export class FetchHandler implements FetchCompletion {
       return this.#table.missingOfId(topic, into.topicId, asked.partition);
     }
     if (partition.offline) return ErrorCode.KAFKA_STORAGE_ERROR;
-    // Before the epochs: those of two topics are not to be compared [REP-83].
+    // Checked before the epoch, because epochs of different topics are not comparable [REP-83].
     if (into.isOfOtherTopic) return this.#table.otherTopic(topic, into.topicId);
     const { currentLeaderEpoch, fetchOffset } = asked;
     const decisions = this.#decisions;
@@ -203,12 +205,12 @@ export class FetchHandler implements FetchCompletion {
     }
     into.highWatermark = log.highWatermark;
     into.logStartOffset = log.logStartOffset;
-    // A broker without a replica is answered with nothing, where it is not refused.
+    // A broker that is not a replica gets an empty response, unless it was rejected above.
     if (isFollower && into.replica === undefined) return ErrorCode.NONE;
     return this.#readLog(into, log, asked, isFollower, request);
   }
 
-  /** From the log of a partition that may be read: records, or where the reader's log parts from it. */
+  /** Reads records from the log, or finds where the reader's log diverges. */
   #readLog(
     into: SessionPartition,
     log: Log,
@@ -217,7 +219,7 @@ export class FetchHandler implements FetchCompletion {
     { maxBytes, isolationLevel }: FetchRequest,
   ): number {
     const { logStartOffset, logEndOffset } = log;
-    // The end of the latest epoch is the log's end: the usual case needs no look-up.
+    // The latest epoch ends at the log end, so the common case needs no lookup.
     if (
       lastFetchedEpoch >= 0 &&
       (lastFetchedEpoch !== log.epochs.latestEpoch || fetchOffset > logEndOffset)
@@ -243,8 +245,8 @@ export class FetchHandler implements FetchCompletion {
     const end = isFollower ? logEndOffset : this.#decisions.visibleEnd(log, isolationLevel);
     if (fetchOffset >= end) return ErrorCode.NONE;
     const budget = Math.min(partitionMaxBytes, maxBytes - this.#bytes);
-    // Followers find damaged batches themselves [LOG-16]. So do consumers, but batch by batch: what they
-    // would get out of an answer is all that is sent to them.
+    // Followers detect corrupt batches themselves [LOG-16]. Consumers do too, batch by batch, so
+    // the model sends them only the batches that they could use.
     const atLeastOne = this.#bytes === 0;
     const records = isFollower
       ? log.read(fetchOffset, end, budget, atLeastOne, true)
@@ -257,11 +259,12 @@ export class FetchHandler implements FetchCompletion {
     return ErrorCode.NONE;
   }
 
-  // --- answering ------------------------------------------------------------------------------------
+  // --- responses ---------------------------------------------------------------------------------
 
   /**
-   * The answer from the last `#readDue`; states what consumers are served. The first one of a session
-   * carries all partitions and makes the session if there is room; later ones carry what is new.
+   * Builds the response from the last `#readDue` and emits FetchServed for consumers. A session's
+   * first response has all partitions and creates the session if there is room. Later ones have
+   * only changes.
    */
   #build(session: FetchSession): FetchResponse {
     const first = session.epoch === INITIAL_EPOCH;
@@ -332,7 +335,6 @@ export class FetchHandler implements FetchCompletion {
   }
 }
 
-/** The answers of one topic. */
 interface TopicAnswers {
   readonly topic: string;
   readonly partitions: FetchPartitionResponse[];
@@ -343,7 +345,7 @@ function groupOf(groups: readonly TopicAnswers[] | null, topic: string): TopicAn
   return null;
 }
 
-/** Nothing new: the same object again while the offsets stand, for half of all answers are so. */
+/** Reuses the same object while the offsets are unchanged, because half of all responses are empty. */
 function emptyAnswer(read: SessionPartition, partitionIndex: number): FetchPartitionResponse {
   const partition = read.partition as Partition;
   const { highWatermark, logStartOffset } = read;

@@ -1,8 +1,8 @@
 /**
- * The fetch sessions of a broker (KIP-227) [REP-67]: which one a request belongs to, and which have
- * to go when the cache is full. In memory only: a restart loses all.
+ * A broker's cache of fetch sessions, with eviction when it is full (KIP-227) [REP-67]. A restart
+ * loses all sessions.
  *
- * Left out: the shards of the cache, which only spread a lock.
+ * Cache shards are not modeled, since they only reduce lock contention.
  */
 
 import { ErrorCode } from "../../../protocol/errors.ts";
@@ -16,7 +16,10 @@ import {
 } from "../../protocol/fetch-session-handler.ts";
 import { FetchSession } from "./fetch-session.ts";
 
-/** A session may be evicted after this time without use, or, for a more valuable one, of life. */
+/**
+ * A session may be evicted after being unused this long, or at this age in favor of a more valuable
+ * one.
+ */
 const EVICTION_AGE = 120_000_000;
 
 export class FetchSessionCache {
@@ -25,7 +28,7 @@ export class FetchSessionCache {
   /** In order of creation. */
   readonly #sessions = new Map<number, FetchSession>();
 
-  /** `slots` 0: no sessions. */
+  /** With 0 slots there are no sessions. */
   constructor(random: RandomStream, slots: number) {
     this.#random = random;
     this.#slots = slots;
@@ -36,8 +39,8 @@ export class FetchSessionCache {
   }
 
   /**
-   * The session that a request goes on with, brought up to date by it; a new one, which is not in
-   * the cache yet, for a full request; or the error that answers the request.
+   * Returns the request's updated session, a new uncached session for a full request, or an error
+   * code.
    */
   open(request: FetchRequest, now: number): FetchSession | number {
     const { sessionId, sessionEpoch, topics } = request;
@@ -47,7 +50,7 @@ export class FetchSessionCache {
     }
     const session = this.#sessions.get(sessionId);
     if (session === undefined) return ErrorCode.FETCH_SESSION_ID_NOT_FOUND;
-    // While a fetch is parked no fetcher sends the next one.
+    // A fetcher never sends another fetch while one is parked.
     if (session.epoch !== sessionEpoch || session.parked !== null) {
       return ErrorCode.INVALID_FETCH_SESSION_EPOCH;
     }
@@ -67,7 +70,7 @@ export class FetchSessionCache {
     return session;
   }
 
-  /** The first answer leaves: true if the session stays, in the cache. */
+  /** Called for the first response. Returns true if the session is cached. */
   admit(session: FetchSession, now: number): boolean {
     if (!session.wanted || session.size === 0) return false;
     if (this.#sessions.size >= this.#slots && !this.#evictFor(session, now)) return false;
@@ -78,7 +81,10 @@ export class FetchSessionCache {
     return true;
   }
 
-  /** The one unused for too long; else the least valuable of those old enough, if it is less so. */
+  /**
+   * Evicts a long-unused session, or else the least valuable old one if it is worth less than
+   * `session`.
+   */
   #evictFor(session: FetchSession, now: number): boolean {
     let unused: FetchSession | null = null;
     let least = session;

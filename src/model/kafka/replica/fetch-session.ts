@@ -1,12 +1,12 @@
 /**
- * The broker's end of a fetch session (KIP-227) [REP-67]: the partitions that one fetcher asks for,
- * and of each whether there is anything to do about it.
+ * The broker's side of a fetch session: one fetcher's partitions, and which of them need attention
+ * (KIP-227) [REP-67].
  *
- * Kafka reads all partitions of a session at each fetch. Here only those are read that are *due*. A
- * partition that is not due would be read in vain: its fetcher has all there is, it was told the
- * present high watermark and log start, and nothing has changed since. What such a fetch proves is
- * that the follower is still caught up; the session notes when it came, and the partition's replica
- * learns it before the next thing happens there. So a fetch costs what changed.
+ * Kafka reads all of a session's partitions on each fetch. The model reads only those that are
+ * *due*, so a fetch costs only as much as has changed. A partition is not due if the fetcher has
+ * all its records and its current high watermark and log start. A fetch then only proves that the
+ * follower is still caught up. The session records the time, and the replica's progress is updated
+ * before the partition next changes.
  */
 
 import type {
@@ -23,20 +23,23 @@ import { noteFetchAtEnd, type ReplicaProgress } from "./isr.ts";
 import type { Partition } from "./partition.ts";
 import type { DelayedOperation } from "./waiters.ts";
 
-/** One partition of a session: what was asked for, what was told, and what the last read gave. */
+/**
+ * One partition of a session: the request, the last reported offsets, and the result of the last
+ * read.
+ */
 export class SessionPartition {
   readonly session: FetchSession;
   readonly topic: string;
-  /** As the fetcher knows it; empty: not checked. */
+  /** The id that the fetcher sent; not checked if empty. */
   readonly topicId: string;
   asked: FetchPartition;
   /** The hosted partition whose changes make this one due; undefined while it is not hosted. */
   partition: Partition | undefined = undefined;
-  /** `partition` belongs to another topic of the same name than the one asked for. */
+  /** `partition` belongs to a different topic with the same name. */
   isOfOtherTopic = false;
-  /** Among the session's due ones: to be looked at with the next fetch. */
+  /** Whether the next fetch must read this partition. */
   due = false;
-  /** As told last; -1 if they must be told again in any case. */
+  /** The last reported offsets; -1 forces them to be reported again. */
   toldHighWatermark = -1;
   toldLogStartOffset = -1;
 
@@ -55,7 +58,7 @@ export class SessionPartition {
     this.asked = asked;
   }
 
-  /** Something may have changed: for the fetcher, or for what its next fetch means. */
+  /** Marks the partition as due. */
   changed(): void {
     if (this.due) return;
     const { session, replica } = this;
@@ -63,7 +66,7 @@ export class SessionPartition {
     session.makeDue(this);
   }
 
-  /** Changes of `partition` make this one due from now on. */
+  /** Subscribes to changes of `partition`. */
   attach(partition: Partition | undefined): void {
     if (this.partition === partition) return;
     const { isFollower } = this.session;
@@ -73,7 +76,7 @@ export class SessionPartition {
     partition?.waiters.addFetch(this, isFollower);
   }
 
-  /** Something to tell that the fetcher was not told yet. */
+  /** Whether the last read has anything new for the fetcher. */
   get hasNews(): boolean {
     return (
       this.records.length > 0 ||
@@ -84,14 +87,17 @@ export class SessionPartition {
     );
   }
 
-  /** The answer carries what was read. Errors and divergence: all is told again once they are over. */
+  /**
+   * Records what the response reported. After an error or divergence, the offsets are reported
+   * again.
+   */
   reported(): void {
     const failed = this.errorCode !== 0 || this.diverging !== null;
     this.toldHighWatermark = failed ? -1 : this.highWatermark;
     this.toldLogStartOffset = failed ? -1 : this.logStartOffset;
   }
 
-  /** True if the next fetch, all else unchanged, would find nothing and prove only that it came. */
+  /** True if the next fetch would find nothing new, unless something changes first. */
   isSettled(visibleEnd: number): boolean {
     const { partition, asked, replica } = this;
     if (partition === undefined || this.errorCode !== 0 || this.diverging !== null) return false;
@@ -99,7 +105,7 @@ export class SessionPartition {
     if (log.highWatermark !== this.toldHighWatermark) return false;
     if (log.logStartOffset !== this.toldLogStartOffset) return false;
     if (!this.session.isFollower) return asked.fetchOffset >= visibleEnd;
-    // Who is outside of the ISR may join with any fetch [REP-53].
+    // A follower outside the ISR may join on any fetch [REP-53].
     return (
       asked.fetchOffset === log.logEndOffset &&
       replica !== undefined &&
@@ -112,22 +118,22 @@ export class SessionPartition {
 export class FetchSession {
   /** NO_SESSION while it is not in the cache. */
   id: number = NO_SESSION;
-  /** Of the next request; INITIAL_EPOCH before the first answer. */
+  /** The next request's expected epoch; INITIAL_EPOCH before the first response. */
   epoch: number = INITIAL_EPOCH;
   readonly isFollower: boolean;
-  /** Of the last request: 1 is read_committed. */
+  /** From the last request; 1 is read_committed. */
   isolationLevel = 0;
-  /** The request wants a session to come of it. */
+  /** Whether the request asked for a session. */
   readonly wanted: boolean;
   /** Broker time in microseconds. */
   readonly createdAt: number;
   lastUsedAt: number;
-  /** When the last fetch arrived: of all its partitions, due or not. */
+  /** When the last fetch arrived. Applies to all partitions, due or not. */
   lastFetchTime = 0;
-  /** The fetch that waits; null if none does. */
+  /** The waiting fetch, if any. */
   parked: DelayedOperation | null = null;
   size = 0;
-  /** Those before `dueCount`, in the order in which they became due. */
+  /** The first `dueCount` entries are the due partitions, in the order in which they became due. */
   readonly due: SessionPartition[] = [];
   dueCount = 0;
   /** By topic, then by partition. */
@@ -145,7 +151,7 @@ export class FetchSession {
     this.due[this.dueCount++] = entry;
   }
 
-  /** Takes over what a request says about the session's partitions. */
+  /** Applies a request's added, changed and forgotten partitions. */
   update(topics: readonly FetchTopic[], forgotten: readonly ForgottenTopic[]): void {
     for (let t = 0; t < topics.length; t++) {
       const { topic, topicId, partitions } = topics[t] as FetchTopic;
@@ -158,7 +164,7 @@ export class FetchSession {
         const asked = partitions[p] as FetchPartition;
         let entry = entries[asked.partition];
         if (entry !== undefined && entry.topicId !== topicId) {
-          // The fetcher takes it back under its old id too, which then means nobody any more.
+          // The fetcher also forgets it under the old id, which then matches nothing.
           this.#forget(topic, entry.topicId, asked.partition);
           entry = undefined;
         }
@@ -197,7 +203,7 @@ export class FetchSession {
     this.dueCount = to;
   }
 
-  /** Leaves those due that are not settled; those that were just served queue up behind the others. */
+  /** Drops settled partitions from the due list, and moves those that were just served to its end. */
   settle(visibleEnd: (partition: Partition, isolationLevel: number) => number): void {
     const { due, isolationLevel } = this;
     const count = this.dueCount;
@@ -216,7 +222,7 @@ export class FetchSession {
     this.dueCount = to;
   }
 
-  /** Nothing of any partition concerns this session any more. */
+  /** Unsubscribes from all partitions. */
   detach(): void {
     for (const entries of this.#topics.values()) {
       for (const entry of entries) {
@@ -228,7 +234,7 @@ export class FetchSession {
   }
 }
 
-/** An unknown id, of the fetcher or of an old log, passes for any. */
+/** An empty id, from the fetcher or an old log, matches any topic. */
 function sameTopic(asked: string, hosted: string): boolean {
   return asked === hosted || asked === "" || hosted === "";
 }

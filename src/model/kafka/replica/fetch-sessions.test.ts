@@ -20,7 +20,7 @@ interface Asked {
   readonly forgets?: readonly number[];
   readonly maxWaitMs?: number;
   readonly topicId?: string;
-  /** Of `forgets`, if that is another. */
+  /** The topic id for `forgets`, if different. */
   readonly forgottenId?: string;
 }
 
@@ -50,7 +50,7 @@ function ask(cluster: TestCluster, asked: Asked): { answer: FetchResponse | null
 const answered = (cluster: TestCluster, asked: Asked): FetchResponse =>
   ask(cluster, asked).answer as FetchResponse;
 
-/** "partition:words" or "partition!error" of each partition in the answer. */
+/** "partition:words" or "partition!error" for each partition in the response. */
 function said({ responses }: FetchResponse): string[] {
   return responses.flatMap(({ partitions }) =>
     partitions.map(({ partitionIndex, errorCode, records }) =>
@@ -69,8 +69,8 @@ function opened(cluster: TestCluster): number {
   return answer.sessionId;
 }
 
-describe("the broker's end of a fetch session (KIP-227) [REP-67]", () => {
-  it("answers a full request with all partitions, later ones with what is new", () => {
+describe("the broker's side of a fetch session (KIP-227) [REP-67]", () => {
+  it("responds to a full request with all partitions, and to later ones with changes only", () => {
     const cluster = running();
     const sessionId = opened(cluster);
     expect(answered(cluster, { sessionId, sessionEpoch: 1 })).toEqual({
@@ -81,7 +81,7 @@ describe("the broker's end of a fetch session (KIP-227) [REP-67]", () => {
     cluster.produce(1, "a", -1, 2);
     cluster.run(20);
     expect(said(answered(cluster, { sessionId, sessionEpoch: 2 }))).toEqual(["2:a"]);
-    // Until the fetcher moves on it gets the same again.
+    // The fetcher gets the same records until it advances.
     expect(said(answered(cluster, { sessionId, sessionEpoch: 3 }))).toEqual(["2:a"]);
     const moved = { sessionId, sessionEpoch: 4, asks: [[2, 1] as const] };
     expect(said(answered(cluster, moved))).toEqual([]);
@@ -98,7 +98,7 @@ describe("the broker's end of a fetch session (KIP-227) [REP-67]", () => {
     expect(said(parked.answer as FetchResponse)).toEqual(["1:b"]);
   });
 
-  it("an error is told each time, and all is told again when it is over", () => {
+  it("reports an error on every fetch, and all offsets again once it clears", () => {
     const cluster = running();
     const sessionId = opened(cluster);
     const beyond = { sessionId, sessionEpoch: 1, asks: [[1, 9] as const] };
@@ -109,7 +109,7 @@ describe("the broker's end of a fetch session (KIP-227) [REP-67]", () => {
     expect(said(answered(cluster, { sessionId, sessionEpoch: 4 }))).toEqual([]);
   });
 
-  it("a consumer that names no epoch waits on at a deposed leader, and is served [REP-63]", () => {
+  it("a consumer without an epoch keeps waiting at a deposed leader and is served [REP-63]", () => {
     const cluster = running();
     const sessionId = opened(cluster);
     const parked = ask(cluster, { sessionId, sessionEpoch: 1, maxWaitMs: 5000 });
@@ -120,7 +120,7 @@ describe("the broker's end of a fetch session (KIP-227) [REP-67]", () => {
     expect(said(parked.answer as unknown as FetchResponse)).toEqual(["1:x"]);
   });
 
-  it("a log start that moves is told", () => {
+  it("reports a new log start", () => {
     const cluster = running();
     const sessionId = opened(cluster);
     cluster.produce(1, "a b", -1, 0);
@@ -145,7 +145,7 @@ describe("the broker's end of a fetch session (KIP-227) [REP-67]", () => {
     expect(errorCode).toBe(ErrorCode.FETCH_SESSION_ID_NOT_FOUND);
   });
 
-  it("takes partitions of a topic created anew over, and forgets the old id's (KIP-516)", () => {
+  it("switches to the partitions of a re-created topic and forgets the old id's (KIP-516)", () => {
     const cluster = running();
     const before = answered(cluster, { asks: ALL, topicId: cluster.topicId });
     expect(said(before)).toEqual(["0:", "1:", "2:"]);
@@ -162,7 +162,7 @@ describe("the broker's end of a fetch session (KIP-227) [REP-67]", () => {
     expect(said(answered(cluster, gone))).toEqual([]);
   });
 
-  it("refuses another epoch than the next", () => {
+  it("rejects an unexpected session epoch", () => {
     const cluster = running();
     const sessionId = opened(cluster);
     const { INVALID_FETCH_SESSION_EPOCH } = ErrorCode;
@@ -190,7 +190,7 @@ describe("the broker's end of a fetch session (KIP-227) [REP-67]", () => {
     );
   });
 
-  it("a restart loses all sessions; followers go on with new ones", () => {
+  it("a restart loses all sessions, and followers open new ones", () => {
     const cluster = running();
     const sessionId = opened(cluster);
     cluster.kill(1);
@@ -206,20 +206,21 @@ describe("the broker's end of a fetch session (KIP-227) [REP-67]", () => {
     expect([cluster.words(2), cluster.words(3)]).toEqual(["a", "a"]);
   });
 
-  it("gives no session when all slots are taken by others of less than two minutes", () => {
+  it("creates no session when all slots hold sessions younger than two minutes", () => {
     const cluster = running({ config: { "max.incremental.fetch.session.cache.slots": 3 } });
-    // The two followers get theirs with their first answers.
+    // The two followers get their sessions with their first responses.
     cluster.run(1000);
     opened(cluster);
     expect(answered(cluster, { asks: ALL }).sessionId).toBe(0);
-    // Unused for longer: evicted. The followers' are in use, and worth more than a consumer's.
+    // The unused session is evicted. The followers' sessions are active and more valuable than a
+    // consumer's.
     cluster.run(121_000);
     const late = answered(cluster, { asks: ALL });
     expect(late.sessionId).toBeGreaterThan(0);
     expect(answered(cluster, { asks: ALL }).sessionId).toBe(0);
   });
 
-  it("with the switch off there are no sessions, and the same happens at the same time", () => {
+  it("behaves the same, with the same timing, when sessions are disabled", () => {
     const facts = [true, false].map((on) => {
       const cluster = running({ config: { "feature.fetchSessions": on } });
       if (!on) expect(answered(cluster, { asks: ALL }).sessionId).toBe(0);
@@ -235,7 +236,7 @@ describe("the broker's end of a fetch session (KIP-227) [REP-67]", () => {
       cluster.run(2000);
       cluster.produce(2, "d e", -1, 2);
       cluster.run(2000);
-      // The order of partitions within a request is not the same.
+      // The order of partitions within a request differs.
       const replica = ({ fact }: (typeof cluster.facts)[number]) => {
         const { broker, partition } = fact as { broker: number; partition?: number };
         return 10 * broker + (partition ?? 9);
@@ -247,8 +248,8 @@ describe("the broker's end of a fetch session (KIP-227) [REP-67]", () => {
   });
 });
 
-describe("what a fetch proves for partitions that it does not carry [REP-50, REP-51]", () => {
-  it("that their followers were caught up when it came", () => {
+describe("an incremental fetch, for the partitions that it omits [REP-50, REP-51]", () => {
+  it("proves that the follower was caught up when it arrived", () => {
     const cluster = running({ config: { "replica.lag.time.max.ms": 2000 } });
     cluster.run(20_000);
     const stopped = cluster.world.now;
@@ -263,7 +264,7 @@ describe("what a fetch proves for partitions that it does not carry [REP-50, REP
     expect(cluster.factsOf("IsrProposed")).toMatchObject([{ partition: 1, proposed: [1, 2] }]);
   });
 
-  it("that a late request of the same follower told nothing new", () => {
+  it("corrects the progress from a late request of the same follower", () => {
     const cluster = running();
     cluster.produce(1, "a", -1, 1);
     cluster.run(2000);
@@ -275,7 +276,7 @@ describe("what a fetch proves for partitions that it does not carry [REP-50, REP
     expect(replica.logEndOffset).toBe(1);
   });
 
-  it("nothing once it is no session's any more", () => {
+  it("proves nothing once the session has ended", () => {
     const cluster = running({ config: { "replica.lag.time.max.ms": 2000 } });
     cluster.kill(3);
     cluster.run(20_000);

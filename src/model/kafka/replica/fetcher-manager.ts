@@ -1,11 +1,14 @@
-/** The fetchers of a broker: one per leader and index [REP-27], made and closed as needed. */
+/**
+ * A broker's replica fetchers: one per leader and fetcher index, created and closed as needed
+ * [REP-27].
+ */
 import type { ReplicaManagerOptions } from "./environment.ts";
 import { ReplicaFetcher } from "./fetcher.ts";
 import type { Partition } from "./partition.ts";
 
 export class FetcherManager {
   readonly #options: ReplicaManagerOptions;
-  /** By leader id times the number of fetchers, plus the index. */
+  /** Keyed by leader id times the number of fetchers, plus the index. */
   readonly #fetchers = new Map<number, ReplicaFetcher>();
   readonly #fetcherOf = new Map<Partition, ReplicaFetcher>();
 

@@ -1,4 +1,4 @@
-/** A follower whose offset the leader does not have finds back into range [REP-88]. */
+/** Recovers a follower whose fetch offset is out of range on the leader [REP-88]. */
 
 import { EARLIEST_TIMESTAMP, LATEST_TIMESTAMP } from "../../../protocol/constants.ts";
 import { ErrorCode } from "../../../protocol/errors.ts";
@@ -46,7 +46,7 @@ function* findOne(fetcher: FollowerOperations, state: FollowerState): Flow<void>
   state.changed();
 }
 
-/** The leader's offset; null, after dealing with the error, when there is none to act on. */
+/** Queries the leader's offset. On an error, handles it and returns null. */
 function* ask(
   fetcher: FollowerOperations,
   state: FollowerState,

@@ -1,6 +1,6 @@
 /**
- * Cutting logs before fetching [REP-85]: one OffsetForLeaderEpoch round for all partitions that know
- * epochs, the high watermark for those that know none [REP-80.1, REP-90].
+ * Truncates logs before fetching [REP-85]. Partitions with epochs share one OffsetForLeaderEpoch
+ * round. Those without truncate to their high watermark [REP-80.1, REP-90].
  */
 
 import { ErrorCode } from "../../../protocol/errors.ts";
@@ -11,7 +11,7 @@ import type { FollowerOperations, FollowerState } from "./follower-state.ts";
 import { reportStep } from "./replica-steps.ts";
 import type { TruncationPoint } from "./truncation.ts";
 
-/** One round; a state for which it is not complete stays truncating and takes part in the next. */
+/** Runs one round. A partition that needs another stays in the truncating state. */
 export function* truncateByEpochs(
   fetcher: FollowerOperations,
   states: readonly FollowerState[],
@@ -28,7 +28,7 @@ export function* truncateByEpochs(
     topics: questions(asking),
   });
   const answers = response?.topics.flatMap(({ partitions }) => partitions) ?? [];
-  // Answers come in the order of the questions.
+  // The response has the same order as the request.
   for (const [position, state] of asking.entries()) {
     if (!fetcher.follows(state)) continue;
     const answer = answers[position];

@@ -1,10 +1,10 @@
 /**
- * The fetch loop of a follower towards one leader [REP-80..91].
+ * A follower's fetch loop for one leader [REP-80..91].
  *
- * One request is under way at a time and asks for all partitions that are ready, by way of a fetch
- * session [REP-67]: it carries those of which something changed. Rare steps that take
- * several requests (asking for epochs, finding back into range) are flows; while one runs the loop
- * stands still, as Kafka's fetcher thread does.
+ * One request is in flight at a time. It covers all ready partitions through a fetch session, so it
+ * lists only those that changed [REP-67]. Rare operations that need several requests (epoch
+ * lookups, out-of-range recovery) are flows. They block the loop, as they block Kafka's fetcher
+ * thread.
  */
 
 import type { RequestBody, ResponseBody } from "../../../protocol/apis.ts";
@@ -22,11 +22,12 @@ import { flushAll } from "../log/flusher.ts";
 import type { Log } from "../log/log.ts";
 import type { FetchRefused, FollowerFailed, LogTruncated } from "../observations.ts";
 import type { ReplicaManagerOptions } from "./environment.ts";
+import { reportFetchResponse } from "./fetch-steps.ts";
 import { findRangeAgain } from "./fetcher-range.ts";
 import { truncateByEpochs } from "./fetcher-truncation.ts";
 import { type FollowerOperations, FollowerState } from "./follower-state.ts";
 import type { Partition } from "./partition.ts";
-import { reportFetchResponse, reportStep } from "./replica-steps.ts";
+import { reportStep } from "./replica-steps.ts";
 
 export class ReplicaFetcher implements FollowerOperations {
   readonly options: ReplicaManagerOptions;
@@ -35,14 +36,17 @@ export class ReplicaFetcher implements FollowerOperations {
   readonly #channel: BrokerChannel;
   readonly #session: FetchSessionHandler;
   readonly #states = new Set<FollowerState>();
-  /** The same by topic, then by partition. */
+  /** The same states by topic and partition. */
   readonly #byTopic = new Map<string, (FollowerState | undefined)[]>();
-  /** Those before `#listedCount`, removed ones among them, are looked at for the next request. */
+  /**
+   * The first `#listedCount` entries are examined for the next request. They may include removed
+   * states.
+   */
   readonly #listed: FollowerState[] = [];
   #listedCount = 0;
   readonly #backoff: number;
   readonly #wakeUp: Timer;
-  /** A request or a multi-step operation is under way. */
+  /** A request or a multi-step operation is in progress. */
   #busy = false;
   #closed = false;
   #flow: FlowRun<void> | null = null;
@@ -62,9 +66,9 @@ export class ReplicaFetcher implements FollowerOperations {
     return this.#states.size === 0;
   }
 
-  // --- the partitions -----------------------------------------------------------------------------
+  // --- partitions --------------------------------------------------------------------------------
 
-  /** Follows a partition from now on; its log decides where [REP-25, REP-89, REP-90]. */
+  /** Starts following a partition, at an offset determined by its log [REP-25, REP-89, REP-90]. */
   add(partition: Partition): void {
     const { log, leaderEpoch } = partition;
     const truncation = this.options.decisions.truncation();
@@ -93,7 +97,7 @@ export class ReplicaFetcher implements FollowerOperations {
     this.list(state);
   }
 
-  /** Stops following; an answer that is under way counts only if the partition comes back [REP-81]. */
+  /** Stops following. A response in flight applies only if the partition is added again [REP-81]. */
   remove(partition: Partition): void {
     const { topic, index } = partition;
     const states = this.#byTopic.get(topic);
@@ -131,7 +135,7 @@ export class ReplicaFetcher implements FollowerOperations {
     context.observe(fact satisfies FetchRefused);
   }
 
-  /** The partition is fetched no more until the next LeaderAndIsr [REP-83]. */
+  /** Stops fetching the partition until the next LeaderAndIsr [REP-83]. */
   fail(state: FollowerState, reason: FollowerFailed["reason"]): void {
     const { topic, index: partition, leaderEpoch } = state.partition;
     const broker = this.options.brokerId;
@@ -167,7 +171,7 @@ export class ReplicaFetcher implements FollowerOperations {
 
   #truncateFirst(): void {
     const now = this.options.context.now();
-    // Who is to be truncated is listed until that is done.
+    // A partition stays listed until it has been truncated.
     const ready = this.#listed
       .slice(0, this.#listedCount)
       .filter((s) => s.truncating && !s.removed && s.delayedUntil <= now);
@@ -202,7 +206,7 @@ export class ReplicaFetcher implements FollowerOperations {
     );
   }
 
-  /** Until there is a connection, or an answer over it. */
+  /** The timeout for connecting, or for a response once connected. */
   get #timeoutMs(): number {
     const { config } = this.options;
     return config[this.#channel.isConnected ? "request.timeout.ms" : "replica.socket.timeout.ms"];
@@ -216,11 +220,11 @@ export class ReplicaFetcher implements FollowerOperations {
     return this.#replicaState;
   }
 
-  /** Tells the session what became of those that changed; those not ready stay listed. */
+  /** Updates the session with the changed partitions. Those that are not ready stay listed. */
   #askListed(now: number): void {
     const { config, decisions } = this.options;
     const maxBytes = config["replica.fetch.max.bytes"];
-    // The epoch of the last record, by which the leader finds a divergence.
+    // The leader uses the last record's epoch to detect divergence.
     const sendsEpochs = decisions.truncation() === "onFetch";
     const sendsLeaderEpoch = decisions.sendsLeaderEpoch();
     const listed = this.#listed;
@@ -285,7 +289,7 @@ export class ReplicaFetcher implements FollowerOperations {
     } else this.#afterAnswer(outOfRange);
   };
 
-  /** The partition was not followed anew, nor truncated, while its fetch was under way [REP-81]. */
+  /** True unless the partition was re-added or truncated while its fetch was in flight [REP-81]. */
   #awaits(state: FollowerState): boolean {
     if (state.requestedOffset !== state.fetchOffset) return false;
     return this.options.decisions.isOfPresentEpoch(state.requestedEpoch, state.leaderEpoch);
@@ -298,9 +302,9 @@ export class ReplicaFetcher implements FollowerOperations {
     else this.#run("find range", findRangeAgain(this, outOfRange), () => this.#next());
   }
 
-  // --- answers --------------------------------------------------------------------------------------
+  // --- responses ---------------------------------------------------------------------------------
 
-  /** Takes one partition's answer in; true if its offset is out of range [REP-82..84]. */
+  /** Applies one partition's response. Returns true if its offset is out of range [REP-82..84]. */
   #process(state: FollowerState, answer: FetchPartitionResponse): boolean {
     switch (answer.errorCode) {
       case ErrorCode.NONE:
@@ -349,9 +353,10 @@ export class ReplicaFetcher implements FollowerOperations {
       this.truncate(state, point.offset, "divergence");
       return;
     }
-    this.options.context.assert(!partition.isLeader, "a leader takes nothing over from others");
+    this.options.context.assert(!partition.isLeader, "a leader does not append fetched records");
     if (records.length > 0) {
-      // All of it is checked first: the good batches before a damaged one are lost on it [LOG-16].
+      // All batches are validated first, so a corrupt one also discards the good ones before it
+      // [LOG-16].
       for (let i = 0; i < records.length; i++) {
         if (!isDamaged(records[i] as RecordBatch)) continue;
         this.delay(state);
@@ -383,7 +388,7 @@ export class ReplicaFetcher implements FollowerOperations {
     state.changed();
   }
 
-  // --- operations of several steps --------------------------------------------------------------------
+  // --- multi-step operations ---------------------------------------------------------------------
 
   *request<A extends "ListOffsets" | "OffsetForLeaderEpoch">(
     api: A,

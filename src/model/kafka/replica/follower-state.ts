@@ -1,4 +1,4 @@
-/** What a fetcher knows of one partition that it follows [REP-4]. */
+/** A fetcher's state for one followed partition [REP-4]. */
 
 import type { RequestBody, ResponseBody } from "../../../protocol/apis.ts";
 import type { Flow } from "../../../sim/index.ts";
@@ -7,22 +7,22 @@ import type { FollowerFailed, LogTruncated } from "../observations.ts";
 import type { ReplicaManagerOptions } from "./environment.ts";
 import type { Partition } from "./partition.ts";
 
-/** What the steps that take several requests need of the fetch loop. */
+/** What the multi-step operations need from the fetch loop. */
 export interface FollowerOperations {
   readonly options: ReplicaManagerOptions;
-  /** The next request looks at `state`. */
+  /** Includes `state` in the next request. */
   list(state: FollowerState): void;
-  /** Whether `state` is still followed: to be asked after every wait. */
+  /** Whether `state` is still followed. Check this after every wait. */
   follows(state: FollowerState): boolean;
-  /** Not asked for before the back-off is over; the error, if the leader refused. */
+  /** Backs off from fetching the partition. `errorCode` is the leader's error, if any. */
   delay(state: FollowerState, errorCode?: number): void;
-  /** Nothing more for this partition until the next LeaderAndIsr [REP-83]. */
+  /** Stops fetching the partition until the next LeaderAndIsr [REP-83]. */
   fail(state: FollowerState, reason: FollowerFailed["reason"]): void;
-  /** FENCED_LEADER_EPOCH for the epoch that was sent, that of `state` by default [REP-83]. */
+  /** Handles FENCED_LEADER_EPOCH for the epoch that was sent, by default that of `state` [REP-83]. */
   fenced(state: FollowerState, epoch?: number): void;
-  /** Cuts the log and goes on from there [REP-87]. Throws DiskError. */
+  /** Truncates the log and resumes fetching there [REP-87]. Throws DiskError. */
   truncate(state: FollowerState, offset: number, reason: LogTruncated["reason"]): void;
-  /** The answer to one request to the leader, or null. */
+  /** Sends one request to the leader. Returns the response, or null on failure. */
   request<A extends "ListOffsets" | "OffsetForLeaderEpoch">(
     api: A,
     body: RequestBody[A],
@@ -32,25 +32,28 @@ export interface FollowerOperations {
 export class FollowerState {
   readonly #owner: FollowerOperations;
   readonly partition: Partition;
-  /** Epoch of the leader that is fetched from. */
+  /** The epoch of the leader being followed. */
   readonly leaderEpoch: number;
-  /** Next offset to ask for; the log's end, except on an empty log that begins at its watermark. */
+  /**
+   * The next offset to fetch. It is the log end, except for an empty log that starts at its high
+   * watermark.
+   */
   fetchOffset: number;
-  /** The log must be cut before it may grow. */
+  /** The log must be truncated before fetching. */
   truncating: boolean;
-  /** Not asked for before this time of the monotonic clock. */
+  /** The end of the backoff, on the monotonic clock. */
   delayedUntil = 0;
-  /** Offset that the leader knows from the fetch session; -1: it is not in it. */
+  /** The offset that the leader has in the fetch session; -1 if the partition is not in it. */
   requestedOffset = -1;
   /** Leader epoch that was sent with it. */
   requestedEpoch = -1;
-  /** The error of the last answer; 0: none. */
+  /** The error in the last response, or 0. */
   refusedWith = 0;
-  /** Among those that the fetcher looks at for its next request. */
+  /** Whether the fetcher will examine it for its next request. */
   listed = false;
-  /** Followed no more, here at least. */
+  /** This fetcher no longer follows the partition. */
   removed = false;
-  /** The entry of the last request, given again while nothing has changed. */
+  /** The last request entry, reused while nothing changes. */
   lastAsked: FetchPartition | null = null;
 
   constructor(
@@ -67,14 +70,14 @@ export class FollowerState {
     this.truncating = truncating;
   }
 
-  /** The next request may have to say something new of the partition. */
+  /** Marks the partition for the next request. */
   changed(): void {
     if (!this.listed) this.#owner.list(this);
   }
 
   /**
-   * The partition came back while a fetch is under way that asks for it as in `sent`. Its answer counts
-   * if that was under the same epoch [REP-81, REP-91].
+   * The partition was re-added while the fetch `sent` is in flight. Its response applies if the
+   * epoch is the same [REP-81, REP-91].
    */
   awaitAnswer(sent: FetchPartition | null): void {
     if (this.truncating || sent === null) return;

@@ -1,4 +1,4 @@
-/** How far the high watermark of a leader may go [REP-41]: a pure decision. */
+/** A pure function that computes how far a leader's high watermark may advance [REP-41]. */
 
 import { isCaughtUp, type ReplicaProgress } from "./isr.ts";
 
@@ -13,8 +13,8 @@ export interface HighWatermarkQuestion {
 }
 
 /**
- * The smallest log end of the leader, of the maximal ISR, and of those about to join; -1 while one
- * of them is unknown [REP-42].
+ * The smallest log end among the leader, the maximal ISR and replicas about to join; -1 while any
+ * is unknown [REP-42].
  */
 export function highWatermarkCandidate(question: HighWatermarkQuestion): number {
   const { leaderLogEndOffset, replicas, now, lagTimeMax } = question;

@@ -23,7 +23,7 @@ describe("progress of a replica [REP-50]", () => {
     expect(r).toMatchObject({ logEndOffset: 5, lastCaughtUpTime: 1000, lastFetchTime: 1000 });
   });
 
-  it("was caught up at its last fetch when it reaches the end of that time", () => {
+  it("was caught up at its previous fetch when it reaches the log end of that time", () => {
     const r = replica(2);
     noteFetch(r, 0, 0, 5, 1000);
     noteFetch(r, 5, 0, 9, 2000);
@@ -32,12 +32,12 @@ describe("progress of a replica [REP-50]", () => {
     expect(r.lastCaughtUpTime).toBe(1000);
   });
 
-  it("is unknown in everything at first [REP-20]", () => {
+  it("starts with unknown offsets [REP-20]", () => {
     const unknown = { logEndOffset: -1, logStartOffset: -1, lastFetchLeaderLogEndOffset: -1 };
     expect(newReplicaProgress(2)).toMatchObject(unknown);
   });
 
-  it("never takes back what was known of it", () => {
+  it("never moves its caught-up time backward", () => {
     const later = replica(2, { lastCaughtUpTime: 2000 });
     noteFetch(later, 5, 0, 5, 1000);
     expect(later.lastCaughtUpTime).toBe(2000);
@@ -50,11 +50,11 @@ describe("progress of a replica [REP-50]", () => {
     expect(farther.lastFetchLeaderLogEndOffset).toBe(9);
   });
 
-  it("is not caught up if it never was, though the clock began within the lag [REP-51]", () => {
+  it("is not caught up if it never was, even shortly after the clock started [REP-51]", () => {
     expect(isCaughtUp(replica(2, { logEndOffset: 4 }), 5, LAG - 1, LAG)).toBe(false);
   });
 
-  it("is caught up at the leader's end however old [REP-51]", () => {
+  it("is caught up at the leader's log end, however old its last fetch [REP-51]", () => {
     expect(isCaughtUp(replica(2, { logEndOffset: 5 }), 5, 1e9, LAG)).toBe(true);
     expect(isCaughtUp(replica(2, { logEndOffset: 4, lastCaughtUpTime: 1 }), 5, LAG + 1, LAG)).toBe(
       true,
@@ -65,7 +65,7 @@ describe("progress of a replica [REP-50]", () => {
   });
 });
 
-it("members that lag leave together, and who is no replica any more [REP-52]", () => {
+it("lagging members and former replicas leave together [REP-52]", () => {
   const replicas = [
     replica(2, { inIsr: true, logEndOffset: 3 }),
     replica(3, { inIsr: true, logEndOffset: 9 }),

@@ -1,12 +1,12 @@
 /**
- * The in-sync replica set as a leader sees it: its states [REP-1, REP-2] and the pure decisions that
- * change it [REP-50..53], with the progress of the remote replicas that they judge [REP-3].
+ * The leader's view of the ISR: its states [REP-1, REP-2], the progress of remote replicas [REP-3],
+ * and pure functions that decide on changes [REP-50..53].
  */
 
-/** What a leader knows of one remote replica. Offsets are -1 while unknown. */
+/** The leader's view of one remote replica. Offsets are -1 while unknown. */
 export interface ReplicaProgress {
   readonly brokerId: number;
-  /** Of the life in which it fetched last; -1: not known. */
+  /** Broker epoch of the last fetch, or -1 if unknown. */
   brokerEpoch: number;
   /** Fetch offset of the last fetch: the replica has appended everything below. */
   logEndOffset: number;
@@ -18,11 +18,14 @@ export interface ReplicaProgress {
   lastCaughtUpTime: number;
   /** Member of the committed ISR. */
   inIsr: boolean;
-  /** Member of what the leader must assume while a change is pending [REP-2]. */
+  /** Member of the ISR that the leader must assume while a change is pending [REP-2]. */
   inMaximalIsr: boolean;
 }
 
-/** `now` in microseconds is the moment for members of the ISR, "never" for others [REP-20.5]. */
+/**
+ * The leader later sets the caught-up time of ISR members to the current time. For others, 0 means
+ * never [REP-20.5].
+ */
 export function newReplicaProgress(brokerId: number): ReplicaProgress {
   return {
     brokerId,
@@ -37,7 +40,7 @@ export function newReplicaProgress(brokerId: number): ReplicaProgress {
   };
 }
 
-/** Takes a fetch at `fetchOffset` in, arriving `now` when the leader's end is given [REP-50]. */
+/** Records a fetch at `fetchOffset` that arrived at `now` [REP-50]. */
 export function noteFetch(
   replica: ReplicaProgress,
   fetchOffset: number,
@@ -60,15 +63,15 @@ export function noteFetch(
 }
 
 /**
- * Takes in that fetches came, the last at `time`, which all asked for the leader's present end and
- * said nothing else that was new: what `noteFetch` would have noted, had it been called for each.
+ * Records fetches at the leader's log end, the last one at `time`. Equivalent to calling
+ * `noteFetch` for each.
  */
 export function noteFetchAtEnd(replica: ReplicaProgress, time: number): void {
   if (time > replica.lastCaughtUpTime) replica.lastCaughtUpTime = time;
   if (time > replica.lastFetchTime) replica.lastFetchTime = time;
 }
 
-/** [REP-51]; times in one unit. */
+/** All times must use the same unit [REP-51]. */
 export function isCaughtUp(
   replica: Readonly<ReplicaProgress>,
   leaderLogEndOffset: number,
@@ -82,9 +85,9 @@ export function isCaughtUp(
 }
 
 /**
- * Which members of the ISR, the leader apart, are to be removed by one proposal [REP-52]: those that lag,
- * and those that are no replicas any more. The latter stay behind where the controller failed between
- * writing an assignment and taking down who is not in it [CTL-82, CTL-84].
+ * The followers to remove from the ISR in one proposal: those that lag, and those that are no
+ * longer replicas [REP-52]. The latter remain if a controller failed between writing an assignment
+ * and removing them [CTL-82, CTL-84].
  */
 export function membersToRemove(
   members: readonly number[],
@@ -102,7 +105,7 @@ export function membersToRemove(
   });
 }
 
-/** Whether a replica outside the ISR has what it takes to join, liveness apart [REP-53]. */
+/** Whether a replica outside the ISR has caught up enough to join. Does not check liveness [REP-53]. */
 export function mayJoin(
   replica: Readonly<ReplicaProgress>,
   highWatermark: number,

@@ -27,7 +27,7 @@ function withLostTail(options: Options = {}): TestCluster {
 }
 
 describe("a deposed leader returns [A.5]", () => {
-  it("cuts its tail where the epochs part, and catches up [REP-64, REP-86]", () => {
+  it("truncates where the epochs diverge and catches up [REP-64, REP-86]", () => {
     const cluster = withLostTail();
     cluster.start(1);
     expect(cluster.member(1).logs!.get("t", 0)!.logEndOffset).toBe(3);
@@ -50,7 +50,7 @@ describe("a deposed leader returns [A.5]", () => {
     expect(cluster.factsOf("IsrCommitted", 2)).toMatchObject([{ isr: [2, 3, 1] }]);
   });
 
-  it("before 2.7 asks for the end of its epoch first [REP-85]", () => {
+  it("first requests the end of its epoch before 2.7 [REP-85]", () => {
     const cluster = withLostTail({ config: { "feature.truncationOnFetch": false } });
     cluster.start(1);
     cluster.tell(1);
@@ -78,7 +78,7 @@ describe("truncation to the high watermark [REP-89, C-16]", () => {
     const [sent] = cluster.produce(1, "a");
     cluster.run(20);
     expect(sent!.answer!.errorCode).toBe(0);
-    // 2 and 3 have the record, but have not heard of the new high watermark.
+    // Brokers 2 and 3 have the record but not the new high watermark.
     expect(cluster.log(3).highWatermark).toBe(0);
     cluster.kill(1);
     cluster.elect(2, [2, 3], [2, 3]);
@@ -128,7 +128,7 @@ describe("roles [CTL-36, REP-20, REP-25]", () => {
     expect(cluster.partition(1)).toMatchObject({ isLeader: false, leaderEpoch: 0 });
   });
 
-  it("refuses partitions of other brokers and of another topic id", () => {
+  it("rejects partitions of other brokers and of another topic id", () => {
     const cluster = running();
     expect(cluster.tell(2, { leaderEpoch: 5, replicas: [1, 3] })).toEqual([
       ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
@@ -159,7 +159,7 @@ describe("roles [CTL-36, REP-20, REP-25]", () => {
     });
   });
 
-  it("a new leader's epoch begins in its cache without records [EPO-5]", () => {
+  it("a new leader caches its epoch before it has any records [EPO-5]", () => {
     const cluster = running();
     expect(cluster.log(1).epochs.entries).toEqual([{ epoch: 0, startOffset: 0 }]);
     cluster.elect(2);
@@ -239,7 +239,7 @@ describe("out of range [REP-88, REP-90]", () => {
     });
     cluster.kill(3);
     cluster.produce(1, "a b c d e f", 1);
-    // 3 leaves the ISR, the rest is committed, and retention takes the beginning.
+    // Broker 3 leaves the ISR, the rest is committed, and retention deletes the start.
     cluster.run(200_000);
     expect(cluster.log(1).logStartOffset).toBe(6);
     cluster.member(3).node.disk.wipe();
@@ -254,7 +254,7 @@ describe("out of range [REP-88, REP-90]", () => {
     expect(cluster.words(3)).toBe("g");
   });
 
-  it("a follower takes over the leader's log start [REP-82, LOG-41]", () => {
+  it("a follower adopts the leader's log start [REP-82, LOG-41]", () => {
     const cluster = running({ topic: { "retention.ms": "-1", "segment.bytes": "250" } });
     cluster.produce(1, "a b c d e f", 1);
     cluster.run(1000);
@@ -264,7 +264,7 @@ describe("out of range [REP-88, REP-90]", () => {
     expect(cluster.log(2).epochs.entries).toEqual([{ epoch: 0, startOffset: 4 }]);
   });
 
-  it("a follower that is longer than an uncleanly elected leader is cut to it [C-8]", () => {
+  it("a follower truncates to the shorter log of an uncleanly elected leader [C-8]", () => {
     const cluster = running();
     cluster.kill(3);
     cluster.produce(1, "a b c", 1);
@@ -283,7 +283,7 @@ describe("out of range [REP-88, REP-90]", () => {
   });
 });
 
-it("a follower lost with its connection comes back after the back-off [REP-80]", () => {
+it("a follower whose connection is reset resumes after the backoff [REP-80]", () => {
   const cluster = running();
   cluster.world.reset(cluster.member(1).node, cluster.member(2).node);
   cluster.run(10);
@@ -294,7 +294,7 @@ it("a follower lost with its connection comes back after the back-off [REP-80]",
   expect(cluster.words(2)).toBe("a");
 });
 
-it("power loss of a follower: it fetches again what it lost [LOG-31]", () => {
+it("a follower refetches what it lost in a power loss [LOG-31]", () => {
   const cluster = running();
   cluster.produce(1, "a b c d e f g h");
   cluster.run(100);
@@ -305,7 +305,7 @@ it("power loss of a follower: it fetches again what it lost [LOG-31]", () => {
   expect(cluster.words(2)).toBe("a b c d e f g h");
 });
 
-it("an orderly stop leaves nothing to recover [LOG-26, CTL-97]", () => {
+it("a graceful shutdown leaves nothing to recover [LOG-26, CTL-97]", () => {
   const cluster = running();
   cluster.produce(1, "a b c");
   cluster.run(100);
@@ -317,11 +317,11 @@ it("an orderly stop leaves nothing to recover [LOG-26, CTL-97]", () => {
   expect(cluster.member(2).logs!.get("t", 0)!.logEndOffset).toBe(3);
 });
 
-it("an answer that is under way when a partition is followed anew is ignored [REP-81]", () => {
+it("a response in flight is ignored when the partition gets a new epoch [REP-81]", () => {
   const cluster = running({ partitions: 2 });
   cluster.produce(1, "a", 1, 0);
-  // The leader has answered the parked fetches; before that arrives 2 learns of a new epoch, which
-  // leaves it with the same fetcher.
+  // The leader has responded to the parked fetches. Before the response arrives, broker 2 learns of
+  // a new epoch that uses the same fetcher.
   cluster.truth[0]!.leaderEpoch++;
   cluster.truth[0]!.partitionEpoch++;
   cluster.tell(2);

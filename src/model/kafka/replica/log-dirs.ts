@@ -1,4 +1,4 @@
-/** What a broker tells of its log directories: the logs in each, and their sizes; who is to lie where. */
+/** Handles DescribeLogDirs and AlterReplicaLogDirs. */
 import { ErrorCode } from "../../../protocol/errors.ts";
 import type {
   AlterReplicaLogDirsRequest,
@@ -11,7 +11,7 @@ import type { LogManager } from "../log/log-manager.ts";
 
 type Topic = DescribeLogDirsResponse["results"][number]["topics"][number];
 
-/** A directory that failed is named, with its error and nothing else. */
+/** A failed directory is listed with only its error. */
 export function describeLogDirs(
   { directories }: Pick<LogManager, "directories">,
   { topics: wanted }: DescribeLogDirsRequest,
@@ -28,7 +28,10 @@ export function describeLogDirs(
   };
 }
 
-/** Of replicas none is moved: who lies there already is told so, others that it cannot be done. */
+/**
+ * Moving replicas is not modeled. The request succeeds only if the replica is already in that
+ * directory.
+ */
 export function alterReplicaLogDirs(
   logs: Pick<LogManager, "directories" | "get">,
   { dirs }: AlterReplicaLogDirsRequest,

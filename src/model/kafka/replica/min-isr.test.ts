@@ -24,24 +24,24 @@ describe("ISR shrink and expand [A.8]", () => {
     expect(left!.fact).toMatchObject({ broker: 1, isr: [1, 2], partitionEpoch: 1 });
     expect(left!.at - stopped).toBeGreaterThan(29_000_000);
     expect(left!.at - stopped).toBeLessThan(46_000_000);
-    // What waited for it is committed at once [REP-55].
+    // Waiting writes are committed immediately [REP-55].
     expect(cluster.log(1).highWatermark).toBe(1);
   });
 
-  it("does not leave while it has everything, silent as it is [REP-51]", () => {
+  it("a silent follower stays while it has all records [REP-51]", () => {
     const cluster = running();
     cluster.kill(3);
     cluster.run(120_000);
     expect(cluster.truth[0]!.isr).toEqual([1, 2, 3]);
   });
 
-  it("who is no replica any more leaves the ISR, though nothing is written [REP-52, CTL-82]", () => {
+  it("a former replica leaves the ISR even without writes [REP-52, CTL-82]", () => {
     const cluster = new TestCluster();
     cluster.truth[0]!.leader = 1;
     cluster.truth[0]!.leaderEpoch = 0;
     cluster.truth[0]!.partitionEpoch = 0;
     for (const id of [1, 2]) cluster.tell(id, { replicas: [1, 2] });
-    // Nobody waits for it meanwhile.
+    // Writes do not wait for it in the meantime.
     cluster.produce(1, "a");
     cluster.run(1000);
     expect(cluster.log(1).highWatermark).toBe(1);
@@ -50,7 +50,7 @@ describe("ISR shrink and expand [A.8]", () => {
     expect(cluster.truth[0]!.isr).toEqual([1, 2]);
   });
 
-  it("acks=all goes on with two, is refused with one [REP-32.2]; 3 comes back", () => {
+  it("acks=all succeeds with two in-sync replicas, fails with one, and recovers [REP-32.2]", () => {
     const cluster = running({ topic: MIN_ISR_2 });
     cluster.kill(3);
     cluster.produce(1, "a", 1);
@@ -66,7 +66,7 @@ describe("ISR shrink and expand [A.8]", () => {
     expect(one!.answer!.errorCode).toBe(ErrorCode.NOT_ENOUGH_REPLICAS);
     const [weak] = cluster.produce(1, "e", 1);
     expect(weak!.answer!.errorCode).toBe(ErrorCode.NONE);
-    // The high watermark stands still, and so do consumers (since 3.7) [C-3].
+    // The high watermark does not advance, so consumers stall (since 3.7) [C-3].
     expect(cluster.log(1).highWatermark).toBe(2);
     cluster.run(31_000);
     expect(pending!.answer!.errorCode).toBe(ErrorCode.REQUEST_TIMED_OUT);
@@ -105,7 +105,7 @@ describe("ISR shrink and expand [A.8]", () => {
 });
 
 describe("pending changes [REP-44, ISR-6, ISR-7]", () => {
-  /** 3 has left the ISR and is back; its joining waits for the controller. */
+  /** Broker 3 left the ISR and has caught up. Its rejoining awaits the controller. */
   function joining(options: Options = {}): TestCluster {
     const cluster = running(options);
     cluster.kill(3);
@@ -137,7 +137,7 @@ describe("pending changes [REP-44, ISR-6, ISR-7]", () => {
     expect(cluster.log(1).highWatermark).toBe(2);
   });
 
-  it("one proposal at a time; refusal gives up, a fenced one stays pending [ISR-6]", () => {
+  it("one proposal at a time: a rejected one is dropped and a fenced one stays pending [ISR-6]", () => {
     const cluster = joining();
     const first = cluster.unanswered[0]!;
     cluster.answer(first.proposal, first.answered, ErrorCode.INELIGIBLE_REPLICA);
@@ -153,7 +153,7 @@ describe("pending changes [REP-44, ISR-6, ISR-7]", () => {
     expect(cluster.partition(1).pending).toBeNull();
   });
 
-  it("an answer of an older state is ignored [ISR-6]", () => {
+  it("a response with an older state is ignored [ISR-6]", () => {
     const cluster = joining();
     const { answered } = cluster.unanswered[0]!;
     const old = { errorCode: 0, leaderId: 1, isr: [1], partitionEpoch: 0 };
@@ -163,7 +163,7 @@ describe("pending changes [REP-44, ISR-6, ISR-7]", () => {
     expect(cluster.partition(1).pending).not.toBeNull();
   });
 
-  it("an answer of the present partition epoch is the newest there is [ISR-6]", () => {
+  it("a response with the current partition epoch is applied [ISR-6]", () => {
     const cluster = joining();
     const { answered } = cluster.unanswered[0]!;
     answered({ errorCode: 0, leaderId: 1, leaderEpoch: 0, isr: [1, 2], partitionEpoch: 1 });
@@ -171,7 +171,7 @@ describe("pending changes [REP-44, ISR-6, ISR-7]", () => {
     expect(cluster.factsOf("IsrCommitted", 1).at(-1)).toMatchObject({ isr: [1, 2] });
   });
 
-  it("an answer finds a log directory that failed meanwhile: nothing is led any more [REP-10]", () => {
+  it("a response after the log directory failed does not restore leadership [REP-10]", () => {
     const cluster = joining();
     const { proposal, answered } = cluster.unanswered[0]!;
     cluster.member(1).node.disk.failing = true;
@@ -188,7 +188,7 @@ describe("pending changes [REP-44, ISR-6, ISR-7]", () => {
     expect(cluster.factsOf("IsrCommitted")).toHaveLength(before);
   });
 
-  it("an answer for a replica that was deleted meanwhile changes nothing [ISR-6]", () => {
+  it("a response for a deleted replica changes nothing [ISR-6]", () => {
     const cluster = joining();
     const partition = cluster.partition(1);
     const { proposal, answered } = cluster.unanswered[0]!;
@@ -209,7 +209,7 @@ describe("pending changes [REP-44, ISR-6, ISR-7]", () => {
     expect(cluster.factsOf("IsrCommitted")).toHaveLength(before);
   });
 
-  it("an unknown error is answered with the same proposal [ISR-6]", () => {
+  it("the same proposal is retried after an unknown error [ISR-6]", () => {
     const cluster = joining();
     const { proposal, answered } = cluster.unanswered[0]!;
     cluster.answer(proposal, answered, ErrorCode.UNKNOWN_SERVER_ERROR);
@@ -235,7 +235,7 @@ describe("pending changes [REP-44, ISR-6, ISR-7]", () => {
 });
 
 describe("variants of the commit rule", () => {
-  it("acknowledge-before-commit answers acks=all at once", () => {
+  it("acknowledge-before-commit responds to acks=all immediately", () => {
     const [sent] = running({ variant: "acknowledge-before-commit" }).produce(1, "a");
     expect(sent!.answer!.errorCode).toBe(ErrorCode.NONE);
   });

@@ -34,7 +34,7 @@ export class OffsetQueries {
     this.#decisions = decisions;
   }
 
-  /** The led partition, or why the request is refused [REP-10]. */
+  /** Returns the partition if this broker leads it, otherwise an error code [REP-10]. */
   #led(topic: string, index: number, currentLeaderEpoch: number): Partition | number {
     const partition = this.#table.get(topic, index);
     if (partition === undefined) return this.#table.missing(topic, index);
@@ -108,13 +108,13 @@ function failure(errorCode: number): OffsetAnswer {
   return { errorCode, timestamp: -1, offset: -1, leaderEpoch: -1 };
 }
 
-/** Followers see the log to its end, consumers as their isolation level has it [CON-11]. */
+/** Followers see the whole log. Consumers are limited by their isolation level [CON-11]. */
 type Reader = "follower" | "uncommitted" | "committed";
 
 function listOffset(partition: Partition, timestamp: number, reader: Reader): OffsetAnswer {
   const { log } = partition;
   const fromFollower = reader === "follower";
-  // A new leader that has not confirmed the high watermark yet must not let end offsets go back.
+  // End offsets must not go backward while a new leader's high watermark is unconfirmed.
   const unconfirmed = !fromFollower && log.highWatermark < partition.leaderEpochStartOffset;
   const visible = reader === "committed" ? log.lastStableOffset : log.highWatermark;
   const end = fromFollower ? log.logEndOffset : visible;

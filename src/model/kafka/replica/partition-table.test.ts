@@ -3,7 +3,7 @@ import { PartitionTable } from "./partition-table.ts";
 import { TestCluster } from "./testing/cluster.ts";
 
 describe("the table of hosted partitions", () => {
-  it("finds a partition again after a question for a topic that is not hosted [REP-10]", () => {
+  it("finds a partition after a lookup of a topic that is not hosted [REP-10]", () => {
     const cluster = new TestCluster();
     cluster.elect(1);
     cluster.run(100);

@@ -1,4 +1,4 @@
-/** The partitions that a broker hosts, and what it says of those that it does not [REP-10]. */
+/** The partitions that a broker hosts, and the errors for those that it does not [REP-10]. */
 
 import { ErrorCode } from "../../../protocol/errors.ts";
 import type { LeaderIdAndEpoch } from "../../../protocol/messages/data.ts";
@@ -7,13 +7,13 @@ import type { Partition } from "./partition.ts";
 
 export class PartitionTable {
   readonly #metadata: MetadataView;
-  /** Entries are never taken out. */
+  /** Topics are never removed. */
   readonly #byTopic = new Map<string, (Partition | undefined)[]>();
-  /** The topic asked for last, which every request asks for again and again. */
+  /** Caches the last topic, since a request looks up the same one repeatedly. */
   #lastTopic = "";
-  /** Those of `#lastTopic`. */
+  /** The partitions of `#lastTopic`. */
   #lastPartitions: readonly (Partition | undefined)[] = [];
-  /** In order of creation: what walks over all partitions walks over this. */
+  /** In order of creation, for iteration. */
   readonly #all: Partition[] = [];
 
   constructor(metadata: MetadataView) {
@@ -51,8 +51,9 @@ export class PartitionTable {
   }
 
   /**
-   * False until UpdateMetadata has brought the partition: produce, fetch and DeleteRecords requests are
-   * refused so long, even by its leader [REP-10]. Looked up again only after something left the cache.
+   * False until UpdateMetadata has listed the partition. Until then even its leader rejects
+   * produce, fetch and DeleteRecords requests [REP-10]. The result is cached until the metadata
+   * cache removes something.
    */
   isListed(partition: Partition): boolean {
     const { removals } = this.#metadata;
@@ -69,7 +70,7 @@ export class PartitionTable {
       : ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
   }
 
-  /** The same for a request that names the topic's id, too; empty: it does not. */
+  /** The same for a request with a topic id. An empty id means that it has none. */
   missingOfId(topic: string, topicId: string, index: number): number {
     if (topicId !== "" && this.#metadata.topicIdOf(topic) !== topicId) {
       return ErrorCode.UNKNOWN_TOPIC_ID;
@@ -78,8 +79,8 @@ export class PartitionTable {
   }
 
   /**
-   * The error for a partition that is hosted here under another topic id: the name was given to a
-   * topic created anew, of which either this broker or who asks has not heard yet.
+   * The error for a partition hosted under a different topic id. The topic was re-created, and
+   * either this broker or the client does not know yet.
    */
   otherTopic(topic: string, topicId: string): number {
     return this.#metadata.topicIdOf(topic) === topicId
@@ -87,7 +88,10 @@ export class PartitionTable {
       : ErrorCode.UNKNOWN_TOPIC_ID;
   }
 
-  /** Where the leader is, for errors that a client gets over by going there (KIP-951); null: unknown. */
+  /**
+   * The current leader, for errors that a client resolves by going there; null if unknown
+   * (KIP-951).
+   */
   leaderHint(topic: string, index: number, errorCode: number): LeaderIdAndEpoch | null {
     if (
       errorCode !== ErrorCode.NOT_LEADER_OR_FOLLOWER &&

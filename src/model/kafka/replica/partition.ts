@@ -1,7 +1,9 @@
 /**
- * One replica that a broker hosts: its role, the ISR it leads, its high watermark [REP-1..57].
+ * One replica that a broker hosts: its role, its ISR if it leads, and its high watermark
+ * [REP-1..57].
  *
- * A partition changes its own state and states it; whom that wakes up is the business of `waiters`.
+ * A partition changes its own state and emits observations. `waiters` decides which requests that
+ * wakes.
  */
 
 import { NO_LEADER, RECOVERED } from "../../../protocol/constants.ts";
@@ -25,7 +27,7 @@ import { PartitionWaiters, type WaiterQueue } from "./waiters.ts";
 /** A change of the ISR that was proposed and is not committed [ISR-7]. */
 interface PendingIsr {
   readonly proposal: IsrProposal;
-  /** The committed ISR with the joining member, or with those that leave [REP-2]. */
+  /** The committed ISR plus a joining member. Leaving members are still included [REP-2]. */
   readonly maximalIsr: readonly number[];
 }
 
@@ -37,13 +39,13 @@ export class Partition implements HighWatermarkQuestion {
   readonly waiters: PartitionWaiters;
   readonly #options: ReplicaManagerOptions;
   readonly lagTimeMax: number;
-  /** This broker, another, or NO_LEADER before the first LeaderAndIsr. */
+  /** NO_LEADER until the first LeaderAndIsr. */
   leaderId: number = NO_LEADER;
   isLeader = false;
   leaderEpoch = -1;
   partitionEpoch = -1;
   controllerEpoch = -1;
-  /** Assignment, adding and removing replicas included. */
+  /** Includes adding and removing replicas. */
   assignment: readonly number[] = [];
   /** Committed ISR; empty on a follower. */
   isr: readonly number[] = [];
@@ -52,15 +54,15 @@ export class Partition implements HighWatermarkQuestion {
   leaderEpochStartOffset = -1;
   /** The other replicas of the assignment, as their leader sees them. */
   replicas: readonly ReplicaProgress[] = [];
-  /** StopReplica took it away: nobody may use this object any more. */
+  /** StopReplica deleted it, so this object must no longer be used. */
   deleted = false;
-  /** Its log directory failed: every request is answered KAFKA_STORAGE_ERROR until the next start. */
+  /** Its log directory failed. Every request gets KAFKA_STORAGE_ERROR until the next restart. */
   offline = false;
-  /** `removals` of the metadata cache when the partition was last found in it; -1: never. */
+  /** The metadata cache's `removals` count when the partition was last found there; -1 if never. */
   listedSince = -1;
-  /** The last answer to a fetch that found nothing here; messages are immutable and may be shared. */
+  /** The last empty fetch response. Messages are immutable, so it can be shared. */
   emptyAnswer: FetchPartitionResponse | null = null;
-  /** Time at which the question for the high watermark is asked. */
+  /** The current time, for computing the high watermark. */
   now = 0;
 
   constructor(options: ReplicaManagerOptions, queue: WaiterQueue, log: Log) {
@@ -101,18 +103,18 @@ export class Partition implements HighWatermarkQuestion {
     return undefined;
   }
 
-  /** NONE, or why a request with this leader epoch is refused; -1 is not checked [REP-10]. */
+  /** Returns NONE or the fencing error for this leader epoch. -1 is not checked [REP-10]. */
   checkEpoch(currentLeaderEpoch: number): number {
     return this.#options.decisions.leaderEpochError(currentLeaderEpoch, this.leaderEpoch);
   }
 
   // --- roles --------------------------------------------------------------------------------------
 
-  /** Nothing is truncated, the high watermark stays [REP-20, REP-21]; false if the state is old news. */
+  /** Keeps the log and the high watermark [REP-20, REP-21]. Returns false if the state is stale. */
   makeLeader(state: LeaderAndIsrPartitionState): boolean {
     if (!this.#accepts(state)) return false;
     const { context, brokerId, decisions } = this.#options;
-    context.assert(state.leader === brokerId, "a broker leads what it is told to lead");
+    context.assert(state.leader === brokerId, "a broker becomes leader only if the state names it");
     const now = context.now();
     const missed = decisions.missedElection(state.leaderEpoch, this.leaderEpoch);
     const wasLeader = this.isLeader && !missed;
@@ -138,7 +140,7 @@ export class Partition implements HighWatermarkQuestion {
     return true;
   }
 
-  /** [REP-25]; false if the state is older than what is known. */
+  /** Returns false if the state is stale [REP-25]. */
   makeFollower(state: LeaderAndIsrPartitionState): boolean {
     if (!this.#accepts(state)) return false;
     const { context, brokerId } = this.#options;
@@ -153,8 +155,9 @@ export class Partition implements HighWatermarkQuestion {
   }
 
   /**
-   * Another state of the epoch that it is in already [MET-5]; false: of another epoch or role. One that
-   * is known makes a leader forget what it has proposed since (known weakness) [MET-6].
+   * Applies another state of the current epoch, or returns false if the epoch or leader differs
+   * [MET-5]. Even an already known state makes a leader forget its pending proposal (known
+   * weakness) [MET-6].
    */
   refresh(state: LeaderAndIsrPartitionState): boolean {
     if (state.leaderEpoch !== this.leaderEpoch || state.leader !== this.leaderId) return false;
@@ -163,13 +166,13 @@ export class Partition implements HighWatermarkQuestion {
     const isNews = this.#options.decisions.isNews(isNewer, this.pending !== null);
     this.#adopt(state);
     if (!this.isLeader) return true;
-    // The answer to a proposal does not bring the assignment.
+    // The response to a proposal does not include the assignment.
     this.#setReplicas(state.replicas.filter((id) => id !== this.#options.brokerId));
     if (isNews) this.#committed(state);
     return true;
   }
 
-  /** The log directory failed: nothing is led or followed here any more [REP-10]. */
+  /** Stops leading or following because the log directory failed [REP-10]. */
   goOffline(): void {
     this.offline = true;
     this.isLeader = false;
@@ -186,7 +189,7 @@ export class Partition implements HighWatermarkQuestion {
 
   #adopt(state: LeaderAndIsrPartitionState): void {
     const { context } = this.#options;
-    context.assert(state.leaderEpoch >= this.leaderEpoch, "a leader epoch never falls");
+    context.assert(state.leaderEpoch >= this.leaderEpoch, "the leader epoch never decreases");
     this.controllerEpoch = state.controllerEpoch;
     this.leaderId = state.leader;
     this.leaderEpoch = state.leaderEpoch;
@@ -214,7 +217,7 @@ export class Partition implements HighWatermarkQuestion {
 
   // --- writes and fetches ---------------------------------------------------------------------------
 
-  /** Appends a batch if the ISR suffices [REP-32]. Throws DiskError. */
+  /** Appends a batch if the ISR is large enough [REP-32]. Throws DiskError. */
   append(batch: RecordBatch, acks: number, appender: Appender): AppendOutcome | number {
     const { decisions } = this.#options;
     if (!decisions.takesWrites(this.isLeader)) return ErrorCode.NOT_LEADER_OR_FOLLOWER;
@@ -230,21 +233,24 @@ export class Partition implements HighWatermarkQuestion {
     return outcome;
   }
 
-  /** Takes a follower's fetch in: its progress, perhaps its joining, the high watermark [REP-68]. */
+  /**
+   * Records a follower's fetch, then tries to expand the ISR and advance the high watermark
+   * [REP-68].
+   */
   followerFetched(
     replica: ReplicaProgress,
     fetchOffset: number,
     logStartOffset: number,
     now: number,
   ): void {
-    this.#options.context.assert(this.isLeader, "only a leader counts what followers have");
+    this.#options.context.assert(this.isLeader, "only a leader tracks follower progress");
     const before = replica.logEndOffset;
     if (replica.logStartOffset !== logStartOffset && this.waiters.deletions.length > 0) {
       this.waiters.logStartMoved();
     }
     noteFetch(replica, fetchOffset, logStartOffset, this.log.logEndOffset, now);
     if (!replica.inMaximalIsr && this.pending === null) this.#maybeExpand(replica);
-    // An old request that came late: the next one of the follower's session has to put that right.
+    // A stale request arrived late. The next one in the follower's session must correct it.
     if (fetchOffset < before) this.waiters.touch();
     if (before !== fetchOffset) this.advanceHighWatermark(now);
   }
@@ -273,8 +279,8 @@ export class Partition implements HighWatermarkQuestion {
   // --- ISR ----------------------------------------------------------------------------------------
 
   /**
-   * Proposes to remove who does not belong in the ISR [REP-52]. Never this broker itself, whatever
-   * became of its session [REP-56].
+   * Proposes to remove lagging members [REP-52]. The leader never removes itself, even if its
+   * session expired [REP-56].
    */
   maybeShrink(now: number): void {
     if (!this.isLeader || this.pending !== null) return;
@@ -294,14 +300,17 @@ export class Partition implements HighWatermarkQuestion {
     this.#propose(expanded, expanded);
   }
 
-  /** From here until the answer the ISR here and ZooKeeper's may differ, by this only [REP-57]. */
+  /**
+   * Until the response arrives, the local and committed ISR may differ by this proposal only
+   * [REP-57].
+   */
   #propose(newIsr: readonly number[], maximalIsr: readonly number[]): void {
     const { context, metadata, brokerEpoch, brokerId } = this.#options;
     context.assert(
       this.isLeader && newIsr.includes(brokerId),
-      "a leader is in the ISR that it asks for",
+      "a leader is in the ISR that it proposes",
     );
-    context.assert(this.pending === null, "a leader asks for one ISR at a time");
+    context.assert(this.pending === null, "a leader has at most one pending ISR proposal");
     const epochOf = (id: number) => this.replica(id)?.brokerEpoch ?? brokerEpoch();
     const proposal: IsrProposal = {
       topic: this.topic,
@@ -334,14 +343,14 @@ export class Partition implements HighWatermarkQuestion {
   #submit(pending: PendingIsr): void {
     const { isrChanger } = this.#options;
     const taken = isrChanger.submit(pending.proposal, (answer) => this.#answered(pending, answer));
-    // An older proposal of this partition is still on its way: try again with the next fetch.
+    // An older proposal for this partition is still in flight. Retry on the next fetch.
     if (taken || this.pending !== pending) return;
     const errorCode = ErrorCode.OPERATION_NOT_ATTEMPTED;
     reportStep(this.log, { kind: "IsrProposalFailed", errorCode });
     this.#setIsr(this.isr, null);
   }
 
-  /** The controller's answer to a proposal: committed, to be forgotten, or to be sent again [ISR-6]. */
+  /** Handles the controller's response by applying, dropping or resending the proposal [ISR-6]. */
   #answered(pending: PendingIsr, answer: IsrAnswer): void {
     if (this.deleted || this.offline) return;
     const isAwaited = this.pending === pending;
@@ -362,7 +371,7 @@ export class Partition implements HighWatermarkQuestion {
       case ErrorCode.INVALID_UPDATE_VERSION:
       case ErrorCode.INVALID_REQUEST:
       case ErrorCode.NEW_LEADER_ELECTED:
-        // Stays pending until a LeaderAndIsr says what is true.
+        // Stays pending until a LeaderAndIsr brings the real state.
         return;
       default:
         this.#submit(pending);

@@ -1,9 +1,9 @@
 /**
- * Produce requests: admission, append, and when they are answered [REP-30..36].
+ * Handles produce requests: admission, append and response [REP-30..36].
  *
- * Requests carry no leader epoch, so a deposed leader that does not know it takes them [REP-11].
- * A request with several partitions is not atomic [LOG-12]. Where `flush.messages` asks for it the
- * append takes as long as the disk, and everything after it waits [C-11].
+ * Requests carry no leader epoch, so a leader that does not know it is deposed accepts them
+ * [REP-11]. A request with several partitions is not atomic [LOG-12]. If `flush.messages` requires
+ * a flush, everything after the append waits for the disk [C-11].
  */
 
 import { ErrorCode } from "../../../protocol/errors.ts";
@@ -41,7 +41,7 @@ export class ProduceHandler implements ProduceCompletion {
   readonly #table: PartitionTable;
   readonly #queue: WaiterQueue;
   readonly #transactions: TransactionalProduce;
-  /** Parked objects that are free again, with their timers. */
+  /** A pool of unused operations, with their timers. */
   readonly #idle: DelayedProduce[] = [];
 
   constructor(
@@ -64,7 +64,7 @@ export class ProduceHandler implements ProduceCompletion {
     return this.#table.missing(topic, index);
   }
 
-  /** `appenders` are those of a coordinator, or of a transaction that was looked into [TXN-50]. */
+  /** `appenders` is set for coordinator writes and for verified transactions [TXN-50]. */
   produce(
     request: ProduceRequest,
     respond: ProduceRespond,
@@ -105,7 +105,10 @@ export class ProduceHandler implements ProduceCompletion {
     );
   }
 
-  /** By itself, because a function that makes a closure costs an allocation also where it does not. */
+  /**
+   * A separate method, because a function that contains a closure allocates even when it does not
+   * create it.
+   */
   #flushFirst(
     unflushed: Log[],
     request: ProduceRequest,
@@ -127,7 +130,7 @@ export class ProduceHandler implements ProduceCompletion {
     const appender = appenders === null ? CLIENT : appenders(topic, index);
     if (typeof appender === "number") return failed(producerError(appender, transactionVersion));
     const partition = this.#table.get(topic, index);
-    // Coordinators write into internal topics without asking the metadata cache.
+    // Coordinators write to internal topics without consulting the metadata cache.
     if (partition === undefined || !(this.#table.isListed(partition) || topic.startsWith("__"))) {
       return failed(this.#table.missing(topic, index));
     }
@@ -170,7 +173,7 @@ export class ProduceHandler implements ProduceCompletion {
     this.#queue.run();
   }
 
-  /** As for a produce request, but without records. */
+  /** Waits like an acks=all produce request, without appending records. */
   whenReplicated(
     topic: string,
     index: number,

@@ -1,4 +1,7 @@
-/** Whom a broker refuses what, and what becomes of those who wait when its role or disk is gone [REP-10]. */
+/**
+ * Tests which requests a broker rejects, and what happens to parked ones when it loses its role or
+ * disk [REP-10].
+ */
 import { describe, expect, it } from "vitest";
 import { EARLIEST_TIMESTAMP, LATEST_TIMESTAMP } from "../../../protocol/constants.ts";
 import { ErrorCode } from "../../../protocol/errors.ts";
@@ -12,7 +15,7 @@ function running(options: ConstructorParameters<typeof TestCluster>[0] = {}): Te
   return cluster;
 }
 
-/** What each kind of question to a broker is answered: produce, fetch, offsets, epoch's end. */
+/** The error codes for Produce, Fetch, ListOffsets and OffsetForLeaderEpoch. */
 function answers(cluster: TestCluster, id: number, epoch = -1, index = 0) {
   const [produced] = cluster.produce(id, "x", 1, index);
   const fetched = cluster.fetch(id, { partition: index, currentLeaderEpoch: epoch });
@@ -48,7 +51,7 @@ function epochEnd(
   return cluster.manager(id).offsetForLeaderEpoch(request).topics[0]!.partitions[0]!;
 }
 
-/** A fetch that finds nothing and waits for a second; the answer is filled in when it comes. */
+/** A fetch that finds nothing and waits one second. The response is filled in when it arrives. */
 function waitingFetch(cluster: TestCluster, id: number, from: number) {
   const waiting: { answer: FetchResponse | null; errorCode: () => number | null } = {
     answer: null,
@@ -63,8 +66,8 @@ function waitingFetch(cluster: TestCluster, id: number, from: number) {
   return waiting;
 }
 
-describe("refusals [REP-10]", () => {
-  it("of a broker that does not lead, does not host, or has never heard of it", () => {
+describe("requests are rejected [REP-10]", () => {
+  it("by a broker that does not lead, host or know the partition", () => {
     const cluster = running();
     const refused = ErrorCode.NOT_LEADER_OR_FOLLOWER;
     // But a consumer's fetch is served by any replica [REP-63].
@@ -73,7 +76,7 @@ describe("refusals [REP-10]", () => {
     expect(answers(cluster, 1, -1, 7)).toEqual([unknown, unknown, unknown, unknown]);
   });
 
-  it("of another leader epoch, older or newer", () => {
+  it("for an older or newer leader epoch", () => {
     const cluster = running();
     cluster.elect(1);
     const none = ErrorCode.NONE;
@@ -84,7 +87,7 @@ describe("refusals [REP-10]", () => {
     expect(answers(cluster, 1, 2)).toEqual([none, unknown, unknown, unknown]);
   });
 
-  it("of a failed log directory, and what they say besides", () => {
+  it("by a broker whose log directory failed", () => {
     const cluster = running();
     cluster.member(1).node.disk.failing = true;
     const failed = ErrorCode.KAFKA_STORAGE_ERROR;
@@ -127,14 +130,14 @@ describe("refusals [REP-10]", () => {
   });
 });
 
-describe("those who wait", () => {
-  it("for records are answered when the leader is deposed, offline, or deleted", () => {
+describe("parked fetches", () => {
+  it("complete when the leader is deposed, offline or deleted", () => {
     for (const from of [-1, 3]) {
       const deposed = running();
       const first = waitingFetch(deposed, 1, from);
       expect(first.answer).toBeNull();
       deposed.elect(2);
-      // A consumer goes on waiting: it may be served here [REP-63].
+      // A consumer keeps waiting, because a follower may serve it [REP-63].
       expect(first.errorCode()).toBe(from < 0 ? null : ErrorCode.NOT_LEADER_OR_FOLLOWER);
 
       const offline = running();
@@ -146,7 +149,7 @@ describe("those who wait", () => {
     }
   });
 
-  it("for records wait on while there are none, at most as long as they said", () => {
+  it("wait for records up to their maximum wait", () => {
     const cluster = running();
     const waiting = waitingFetch(cluster, 1, -1);
     cluster.run(900);
@@ -158,11 +161,11 @@ describe("those who wait", () => {
 });
 
 describe("offsets of a new leader [REP-42]", () => {
-  it("are not told to consumers before it has confirmed what it has", () => {
+  it("are not listed for consumers until it has confirmed its high watermark", () => {
     const cluster = running();
     cluster.produce(1, "a");
     cluster.run(20);
-    // 2 has the record, and has not heard that it is committed.
+    // Broker 2 has the record but does not know that it is committed.
     expect(cluster.log(2)).toMatchObject({ logEndOffset: 1, highWatermark: 0 });
     for (const id of [1, 3]) cluster.kill(id);
     cluster.elect(2, [2, 3], [2]);
@@ -180,7 +183,7 @@ describe("offsets of a new leader [REP-42]", () => {
     expect(listOffset(cluster, 2, 5000)).toMatchObject({ errorCode: 0, offset: -1 });
   });
 
-  it("end an epoch where the next one begins [REP-64]", () => {
+  it("end an epoch where the next one starts [REP-64]", () => {
     const cluster = running();
     cluster.produce(1, "a b");
     cluster.run(1_000);

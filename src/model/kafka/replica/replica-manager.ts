@@ -1,8 +1,8 @@
 /**
- * The data plane of a broker: the partitions it hosts, their roles, and the requests on them.
+ * A broker's data plane: the partitions that it hosts, their roles, and the requests on them.
  *
- * Here are the controller's orders and the periodic work; produce, fetch and offset requests have
- * handlers of their own.
+ * This file handles the controller's requests and periodic tasks. Produce, fetch and offset
+ * requests have their own handlers.
  */
 
 import { EPOCH_DURING_DELETE, NO_EPOCH } from "../../../protocol/constants.ts";
@@ -49,11 +49,11 @@ import { TransactionVerifier } from "./transaction-verifier.ts";
 import { TransactionalProduce } from "./transactional-produce.ts";
 import { WaiterQueue } from "./waiters.ts";
 
-/** A partition as the metadata log has it, of which this broker holds a replica [MET-5]. */
+/** The metadata log's state for a partition that this broker hosts [MET-5]. */
 export interface MetadataRole {
   readonly topic: string;
   readonly topicId: string;
-  /** `leader` is -1 while nobody leads. */
+  /** `leader` is -1 if there is none. */
   readonly state: LeaderAndIsrPartitionState;
 }
 
@@ -62,11 +62,11 @@ interface RoleChange {
   readonly state: LeaderAndIsrPartitionState;
 }
 
-/** Coordinators live where their partitions are led [REP-22, REP-26]. */
+/** Coordinators run on the leaders of their partitions [REP-22, REP-26]. */
 export interface RoleListener {
-  /** A replica leads that did not before; in KRaft also in each later epoch [MET-8]. */
+  /** The replica became leader. In KRaft this is also called for each later epoch [MET-8]. */
   elected(topic: string, partition: number, leaderEpoch: number): void;
-  /** It follows at a new epoch, or is taken away; -1: whatever the epoch. */
+  /** The replica became a follower in a new epoch or was deleted. -1 means any epoch. */
   resigned(topic: string, partition: number, leaderEpoch: number): void;
 }
 
@@ -106,7 +106,7 @@ export class ReplicaManager implements DataPlane {
     return this.#options.logs.offline;
   }
 
-  /** The partitions hosted here, in order of creation; for the shell and for tests. */
+  /** The hosted partitions in order of creation, for the shell and tests. */
   get partitions(): readonly Partition[] {
     return this.#table.all;
   }
@@ -115,7 +115,7 @@ export class ReplicaManager implements DataPlane {
     return this.#table.get(topic, index);
   }
 
-  // --- the controller's orders ----------------------------------------------------------------------
+  // --- controller requests -----------------------------------------------------------------------
 
   becomeLeaderOrFollower(request: LeaderAndIsrRequest): LeaderAndIsrResponse {
     if (!this.#checkpointTimer.armed && !this.#shuttingDown) this.#armCheckpointTimer();
@@ -125,7 +125,7 @@ export class ReplicaManager implements DataPlane {
       partitionStates.map((state) => this.#admit(topicName, topicId, state, leaders, followers)),
     );
     this.#takeRoles(leaders, followers);
-    // The disk may have refused what the new roles had to write.
+    // The disk may have failed while the new roles were applied.
     const topics = request.topicStates.map(({ topicName, topicId, partitionStates }, t) => ({
       topicId,
       partitionErrors: partitionStates.map(({ partitionIndex }, p) => ({
@@ -138,7 +138,7 @@ export class ReplicaManager implements DataPlane {
     return { errorCode: ErrorCode.NONE, topics };
   }
 
-  /** Whatever changed of a partition counts, in the epoch that the replica knows as well [MET-5]. */
+  /** Applies every change to a partition, including those within the current leader epoch [MET-5]. */
   applyMetadata(roles: readonly MetadataRole[]): void {
     if (!this.#checkpointTimer.armed && !this.#shuttingDown) this.#armCheckpointTimer();
     const leaders: RoleChange[] = [];
@@ -154,7 +154,7 @@ export class ReplicaManager implements DataPlane {
     this.#takeRoles(leaders, followers, true);
   }
 
-  /** Leaders first, then followers; whom nobody leads follows nobody [MET-7]. */
+  /** Applies leaders first, then followers. A partition without a leader is not fetched [MET-7]. */
   #takeRoles(
     leaders: readonly RoleChange[],
     followers: readonly RoleChange[],
@@ -186,7 +186,10 @@ export class ReplicaManager implements DataPlane {
     this.#queue.run();
   }
 
-  /** Receiver-side fencing of one partition [CTL-36.3]; what is to be applied is added to a list. */
+  /**
+   * Fences one partition of a request, and adds it to `leaders` or `followers` if accepted
+   * [CTL-36.3].
+   */
   #admit(
     topic: string,
     topicId: string,
@@ -217,12 +220,12 @@ export class ReplicaManager implements DataPlane {
     const partition = known ?? this.#host(topic, topicId, state);
     if (partition === null) return ErrorCode.KAFKA_STORAGE_ERROR;
     if (state.leader === brokerId) leaders.push({ partition, state });
-    // A leader that is not known to live is not followed: a later request repairs it [CTL-37].
+    // A leader that is not known to be alive is not followed until a later request [CTL-37].
     else if (metadata.isAlive(state.leader)) followers.push({ partition, state });
     return ErrorCode.NONE;
   }
 
-  /** Hosts the partition, with its log; null if the disk refused, or the log may be offline. */
+  /** Creates the partition and its log. Returns null if the disk failed or the log may be offline. */
   #host(topic: string, topicId: string, state: LeaderAndIsrPartitionState): Partition | null {
     const { partitionIndex, isNew } = state;
     let partition: Partition | null = null;
@@ -248,7 +251,7 @@ export class ReplicaManager implements DataPlane {
     return { errorCode: ErrorCode.NONE, partitionErrors };
   }
 
-  /** The topic is gone, or the partition lies elsewhere: nothing if there is no replica of it here. */
+  /** Deletes the local replica, if any, because its topic was deleted or it was reassigned. */
   deleteReplica(topic: string, index: number, topicId: string): void {
     const log = this.#table.get(topic, index)?.log ?? this.#options.logs.get(topic, index);
     if (log?.identity.topicId !== topicId) return;
@@ -257,7 +260,7 @@ export class ReplicaManager implements DataPlane {
     this.#queue.run();
   }
 
-  /** Refused if the replica follows a newer leader epoch already [CTL-36.4]. */
+  /** Rejected if the replica already has a newer leader epoch [CTL-36.4]. */
   #stop(topic: string, index: number, leaderEpoch: number, deletePartition: boolean): number {
     const partition = this.#table.get(topic, index);
     if (partition?.offline || this.logDirOffline) return ErrorCode.KAFKA_STORAGE_ERROR;
@@ -299,7 +302,7 @@ export class ReplicaManager implements DataPlane {
     this.#produce.produce(request, respond, disconnect);
   }
 
-  /** As a coordinator of transactions or groups: other checks, no connection [PID-6]. */
+  /** Appends for a coordinator, which has different validation and no connection [PID-6]. */
   produceAs(
     appender: Appender,
     request: ProduceRequest,
@@ -316,7 +319,7 @@ export class ReplicaManager implements DataPlane {
     );
   }
 
-  /** Calls back when all that a partition has by now is replicated, or with an error. */
+  /** Calls `done` when the partition's current records are replicated, or with an error. */
   whenReplicated(
     topic: string,
     index: number,
@@ -353,13 +356,13 @@ export class ReplicaManager implements DataPlane {
     return this.#offsets.offsetForLeaderEpoch(request);
   }
 
-  // --- periodic work, stop, failure -------------------------------------------------------------------
+  // --- periodic tasks, shutdown and failure ------------------------------------------------------
 
   #armIsrTimer(): void {
     this.#isrTimer.set(this.#options.config["replica.lag.time.max.ms"] * 500);
   }
 
-  /** Leaders look whom they have to take out of their ISRs [REP-52]. */
+  /** Shrinks the ISRs of the partitions that this broker leads [REP-52]. */
   #checkIsrs(): void {
     const now = this.#options.context.now();
     for (const partition of this.#table.all) partition.maybeShrink(now);
@@ -391,14 +394,14 @@ export class ReplicaManager implements DataPlane {
     this.#options.logs.shutdown(this.#options.brokerEpoch(), done);
   }
 
-  /** A log directory went offline: what lies in it is led or followed no more. */
+  /** Takes the partitions of a failed log directory offline. */
   #directoryFailed(home: LogHome): void {
     for (const partition of this.#table.all) {
       if (partition.log.identity.home !== home) continue;
       this.#fetchers.remove(partition);
       partition.goOffline();
     }
-    // The request that met the error may be half done: wake the others in a turn of their own.
+    // The request that hit the error may be half done, so wake the others in a separate event.
     this.#options.context.after(0, () => this.#queue.run());
   }
 

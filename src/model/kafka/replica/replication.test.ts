@@ -21,7 +21,7 @@ describe("normal commit [A.4]", () => {
     expect([cluster.words(2), cluster.words(3), cluster.consume(1)]).toEqual(["a", "a", "a"]);
   });
 
-  it("tells followers the new high watermark only with the next answer [REP-43, REP-66]", () => {
+  it("sends followers the new high watermark only with the next response [REP-43, REP-66]", () => {
     const cluster = running();
     cluster.produce(1, "a");
     cluster.run(20);
@@ -30,7 +30,7 @@ describe("normal commit [A.4]", () => {
     expect([cluster.log(2).highWatermark, cluster.log(3).highWatermark]).toEqual([1, 1]);
   });
 
-  it("rejects all that a fetch brought when a batch in it is damaged [LOG-16]", () => {
+  it("discards a whole fetch response if one batch is corrupt [LOG-16]", () => {
     const cluster = running();
     cluster.kill(3);
     cluster.elect(1, [1, 2]);
@@ -42,7 +42,7 @@ describe("normal commit [A.4]", () => {
     cluster.tell(3);
     cluster.run(5000);
     expect(cluster.words(3)).toBe("");
-    // The leader learns of each fetch; a consumer reads up to the damage.
+    // The leader records each fetch, and a consumer reads up to the corrupt batch.
     expect(cluster.partition(1).replica(3)?.logEndOffset).toBe(0);
     expect(cluster.consume(1)).toBe("a b");
     expect(cluster.consume(1, 2)).toBe(ErrorCode.CORRUPT_MESSAGE);
@@ -86,11 +86,11 @@ describe("normal commit [A.4]", () => {
       return got;
     };
     expect(ask(batch + 1, batch + 1)).toBe("a");
-    // More than a partition may give is never there.
+    // A minimum above the partition's limit is never reached.
     expect(ask(batch + 1, batch + 2)).toBeNull();
   });
 
-  it("answers a parked fetch with nothing after its wait [REP-65]", () => {
+  it("sends an empty response when a parked fetch times out [REP-65]", () => {
     const cluster = running();
     let answered = 0;
     cluster.manager(1).fetch(fetchRequest({}, -1, 400), () => {
@@ -104,18 +104,18 @@ describe("normal commit [A.4]", () => {
 });
 
 describe("acks [REP-30, REP-33]", () => {
-  it("1: answers after the leader's append", () => {
+  it("1: responds after the leader's append", () => {
     const [sent] = running().produce(1, "a", 1);
     expect(sent!.answer).toMatchObject({ errorCode: 0, baseOffset: 0 });
   });
 
-  it("0: no answer; a failure closes the connection", () => {
+  it("0: sends no response, and closes the connection on failure", () => {
     const cluster = running();
     expect(cluster.produce(1, "a", 0)[0]).toEqual({ answer: null, disconnected: false });
     expect(cluster.produce(2, "a", 0)[0]).toEqual({ answer: null, disconnected: true });
   });
 
-  it("anything else is refused", () => {
+  it("any other value is rejected", () => {
     const [sent] = running().produce(1, "a", 2);
     expect(sent!.answer!.errorCode).toBe(ErrorCode.INVALID_REQUIRED_ACKS);
   });
@@ -131,7 +131,7 @@ describe("acks [REP-30, REP-33]", () => {
 });
 
 describe("admission [REP-10]", () => {
-  it("NOT_LEADER_OR_FOLLOWER at a follower, with the leader's place [REP-35]", () => {
+  it("a follower returns NOT_LEADER_OR_FOLLOWER with the current leader [REP-35]", () => {
     const [sent] = running().produce(2, "a");
     expect(sent!.answer).toMatchObject({
       errorCode: ErrorCode.NOT_LEADER_OR_FOLLOWER,
@@ -139,7 +139,7 @@ describe("admission [REP-10]", () => {
     });
   });
 
-  it("tells what exists elsewhere from what does not", () => {
+  it("distinguishes a partition hosted elsewhere from an unknown one", () => {
     const cluster = new TestCluster();
     expect(cluster.consume(1)).toBe(ErrorCode.NOT_LEADER_OR_FOLLOWER);
     expect(cluster.consume(1, 0, 9)).toBe(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
@@ -163,7 +163,7 @@ describe("admission [REP-10]", () => {
     expect(errors(unfenced)).toEqual([0, 0, 0]);
   });
 
-  it("refuses fetches of brokers outside the assignment since 3.3 [REP-62]", () => {
+  it("rejects fetches from brokers outside the assignment since 3.3 [REP-62]", () => {
     const error = (cluster: TestCluster, currentLeaderEpoch: number) =>
       cluster.fetch(1, { currentLeaderEpoch }, 9).responses[0]!.partitions[0]!.errorCode;
     expect(error(running(), 0)).toBe(ErrorCode.UNKNOWN_LEADER_EPOCH);
@@ -185,7 +185,7 @@ describe("a follower's fetch", () => {
   const fetched = (cluster: TestCluster, asked: Parameters<TestCluster["fetch"]>[1]) =>
     cluster.fetch(1, { currentLeaderEpoch: 1, ...asked }, 3).responses[0]!.partitions[0]!;
 
-  it("tells where the logs part, and counts for nothing then [REP-50, REP-64]", () => {
+  it("gets the diverging epoch and does not count as progress [REP-50, REP-64]", () => {
     const cluster = running({ config: { "replica.fetch.wait.max.ms": 60_000 } });
     cluster.produce(1, "a b", 1);
     cluster.run(20);
@@ -205,7 +205,7 @@ describe("a follower's fetch", () => {
     );
   });
 
-  it("carries the high watermark from before it [REP-61, REP-68]", () => {
+  it("gets the high watermark from before its own progress [REP-61, REP-68]", () => {
     const cluster = running();
     cluster.kill(3);
     cluster.produce(1, "a", 1);
@@ -214,10 +214,10 @@ describe("a follower's fetch", () => {
     expect(cluster.log(1).highWatermark).toBe(1);
   });
 
-  it("an answer to a request from before a role change is ignored [REP-81]", () => {
+  it("a response to a request from before a role change is ignored [REP-81]", () => {
     const cluster = running();
     cluster.produce(1, "a", 1);
-    // The answer with the record is on its way when 2 is told of the next epoch.
+    // The response with the record is in flight when broker 2 learns of the next epoch.
     cluster.elect(1);
     cluster.run(1);
     const appended = cluster.factsOf("LogAppended", 2);
@@ -257,7 +257,7 @@ describe("offset queries", () => {
   it("OFFSET_NOT_AVAILABLE until a new leader confirmed the high watermark [REP-70]", () => {
     const cluster = running();
     cluster.produce(1, "a", 1);
-    // No follower has fetched since: the watermark is behind the start of the epoch.
+    // No follower has fetched yet, so the high watermark is below the epoch start.
     cluster.elect(1);
     expect(list(cluster, -1).errorCode).toBe(ErrorCode.OFFSET_NOT_AVAILABLE);
     expect(list(cluster, -2).errorCode).toBe(ErrorCode.NONE);
@@ -291,7 +291,7 @@ describe("idempotence [A.11]", () => {
     expect(cluster.words(2)).toBe("ab");
   });
 
-  it("a request with transactions of two producers is refused as a whole [PID-7]", () => {
+  it("a request with transactions of two producers is rejected entirely [PID-7]", () => {
     const cluster = running({ partitions: 2 });
     const codes: number[] = [];
     const partitionData = [9, 10].map((producerId, index) => {
@@ -336,7 +336,7 @@ it("flush.messages=1: acknowledged means on every ISR member's disk [C-11]", () 
   }
 });
 
-it("a refused write takes the log directory offline: KAFKA_STORAGE_ERROR [REP-10]", () => {
+it("a failed write takes the log directory offline with KAFKA_STORAGE_ERROR [REP-10]", () => {
   const cluster = running();
   const [waiting] = cluster.produce(1, "a");
   cluster.member(1).node.disk.failing = true;
@@ -348,7 +348,7 @@ it("a refused write takes the log directory offline: KAFKA_STORAGE_ERROR [REP-10
   expect(cluster.tell(1)).toEqual([ErrorCode.KAFKA_STORAGE_ERROR]);
 });
 
-it("two runs with one seed have one fingerprint", () => {
+it("two runs with the same seed have the same fingerprint", () => {
   const fingerprint = () => {
     const cluster = running({ partitions: 4 });
     for (let p = 0; p < 4; p++) cluster.produce(1, "a b c", -1, p);

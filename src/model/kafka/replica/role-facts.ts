@@ -1,4 +1,4 @@
-/** What a replica states when it takes up a role. */
+/** Builds the observations that a replica emits when it becomes leader or follower. */
 
 import type { Log } from "../log/log.ts";
 import type { BecameFollower, BecameLeader } from "../observations.ts";

@@ -1,4 +1,4 @@
-/** What a follower's disk, checkpoints and caches have to do with what its broker answers. */
+/** Tests how a follower's disk, checkpoints and caches affect its broker's responses. */
 import { describe, expect, it } from "vitest";
 import { ErrorCode } from "../../../protocol/errors.ts";
 import { TestCluster } from "./testing/cluster.ts";
@@ -10,8 +10,8 @@ function running(options: ConstructorParameters<typeof TestCluster>[0] = {}): Te
   return cluster;
 }
 
-describe("a follower whose disk refuses [REP-83]", () => {
-  it("an append: it follows no more, and its directory is offline [REP-10]", () => {
+describe("a follower with a failing disk [REP-83]", () => {
+  it("stops following and takes its directory offline when an append fails [REP-10]", () => {
     const cluster = running();
     cluster.member(2).node.disk.failing = true;
     cluster.produce(1, "a", 1);
@@ -26,7 +26,7 @@ describe("a follower whose disk refuses [REP-83]", () => {
 });
 
 describe("the high watermark on disk [LOG-31]", () => {
-  it("is written again and again: a broker that was killed knows the last one", () => {
+  it("is checkpointed repeatedly, so a killed broker recovers the last value", () => {
     const cluster = running();
     for (const word of ["a", "b", "c"]) {
       cluster.produce(1, word);
@@ -39,8 +39,8 @@ describe("the high watermark on disk [LOG-31]", () => {
   });
 });
 
-describe("hints where the leader is (KIP-951)", () => {
-  it("are what the replica itself was told, before what the metadata say", () => {
+describe("leader hints (KIP-951)", () => {
+  it("prefer the replica's own state to the metadata cache", () => {
     const cluster = running();
     cluster.elect(3, [1, 2, 3], [3]);
     const [reported] = cluster.produce(2, "a", 1);
@@ -54,8 +54,8 @@ describe("hints where the leader is (KIP-951)", () => {
   });
 });
 
-describe("what consumers were served", () => {
-  it("is stated to the last record of the last batch", () => {
+describe("FetchServed", () => {
+  it("reports the last record of the last batch", () => {
     const cluster = running();
     cluster.produce(1, "ab cde");
     cluster.run(1_000);

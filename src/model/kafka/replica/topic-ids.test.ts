@@ -1,6 +1,6 @@
 /**
- * A name that was given to another topic: brokers that still hold the deleted topic's log, in later
- * leader epochs than the new one has reached, and followers of the new one [REP-83].
+ * Tests a re-created topic, where some brokers still have the deleted topic's log with higher
+ * leader epochs while others follow the new topic [REP-83].
  */
 import { describe, expect, it } from "vitest";
 import { ErrorCode } from "../../../protocol/errors.ts";
@@ -8,7 +8,7 @@ import { fetchRequest, TestCluster } from "./testing/cluster.ts";
 
 const NEW = "topic-anew";
 
-/** StopReplica with deletion, as at the end of a topic [CTL-76]. */
+/** Sends StopReplica with deletion, as when a topic is deleted [CTL-76]. */
 function drop(cluster: TestCluster, id: number): void {
   const partitionStates = [{ partitionIndex: 0, leaderEpoch: -2, deletePartition: true }];
   cluster.manager(id).stopReplicas({
@@ -19,7 +19,10 @@ function drop(cluster: TestCluster, id: number): void {
   });
 }
 
-/** Broker 1 leads topic t in epoch 2; the others were told of its deletion and of the new one. */
+/**
+ * Broker 1 still leads the old topic t in epoch 2. The others know of its deletion and of the new
+ * topic.
+ */
 function halfRecreated(): TestCluster {
   const cluster = new TestCluster();
   for (let epoch = 0; epoch <= 2; epoch++) cluster.elect(1);
@@ -46,7 +49,7 @@ function errorOf(cluster: TestCluster, topicId: string, currentLeaderEpoch: numb
 }
 
 describe("the topic id in a fetch (KIP-516) [REP-83]", () => {
-  it("is checked before the leader epoch, against the log and against what metadata know", () => {
+  it("is checked before the leader epoch, against both the log and the metadata cache", () => {
     const cluster = halfRecreated();
     const { INCONSISTENT_TOPIC_ID, UNKNOWN_TOPIC_ID, FENCED_LEADER_EPOCH, NONE } = ErrorCode;
     expect(errorOf(cluster, NEW, 0)).toBe(INCONSISTENT_TOPIC_ID);
@@ -59,7 +62,7 @@ describe("the topic id in a fetch (KIP-516) [REP-83]", () => {
     expect(errorOf(cluster, NEW, 0)).toBe(ErrorCode.NOT_LEADER_OR_FOLLOWER);
   });
 
-  it("followers wait and ask again until the leader has the new topic, too", () => {
+  it("makes followers retry until the leader also has the new topic", () => {
     const cluster = halfRecreated();
     cluster.run(3500);
     expect(cluster.factsOf("FollowerFailed")).toEqual([]);
@@ -72,7 +75,7 @@ describe("the topic id in a fetch (KIP-516) [REP-83]", () => {
     expect([cluster.words(1), cluster.words(2), cluster.words(3)]).toEqual(["c", "c", "c"]);
   });
 
-  it("a follower that goes on at the same leader asks under the new id from then on", () => {
+  it("changes to the new id when a follower continues with the same leader", () => {
     const cluster = halfRecreated();
     drop(cluster, 1);
     cluster.tell(1);

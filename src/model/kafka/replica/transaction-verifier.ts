@@ -1,6 +1,6 @@
 /**
- * Asks the coordinators of transactions whether partitions that are written to belong to them (KIP-890,
- * part 1), or tells them so (part 2) [TXN-53]: one request at a time to each coordinator's broker, with all that has gathered.
+ * Verifies with transaction coordinators that a partition belongs to a transaction (KIP-890, part
+ * 1), or adds it (part 2) [TXN-53]. Each coordinator gets one batched request at a time.
  */
 
 import type { ResponseBody } from "../../../protocol/apis.ts";
@@ -18,7 +18,6 @@ interface Question {
   readonly answered: (errorOf: ErrorOf) => void;
 }
 
-/** One broker that coordinates. */
 interface Coordinator {
   readonly channel: BrokerChannel;
   /** Not sent yet, by transactional id. */
@@ -41,7 +40,10 @@ export class TransactionVerifier {
     this.#parts = parts;
   }
 
-  /** Verifies, or adds them [TV2-20]. `answered` is called exactly once, perhaps at once. */
+  /**
+   * Verifies or adds the partitions [TV2-20]. `answered` is called exactly once, possibly
+   * synchronously.
+   */
   ask(asked: AddedPartitions, answered: (errorOf: ErrorOf) => void): void {
     const { metadata, config } = this.#parts;
     const { transactionalId, producerEpoch } = asked;

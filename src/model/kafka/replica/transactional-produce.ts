@@ -1,7 +1,7 @@
 /**
- * What has to be asked before transactional batches are appended [TXN-50, TXN-51, PID-7]: a batch
- * that opens a transaction on its partition needs the word of the coordinator. By the rules of version 2 this
- * is how the partition joins the transaction [TV2-20].
+ * Verifies transactions before their batches are appended [TXN-50, TXN-51, PID-7]. A batch that
+ * opens a transaction on a partition needs the coordinator's confirmation. With transaction version
+ * 2 this also adds the partition to the transaction [TV2-20].
  */
 
 import { ErrorCode } from "../../../protocol/errors.ts";
@@ -16,10 +16,13 @@ import type { ReplicaManagerOptions } from "./environment.ts";
 import type { PartitionTable } from "./partition-table.ts";
 import type { ErrorOf, TransactionVerifier } from "./transaction-verifier.ts";
 
-/** Who appends to a partition, or the error that refuses its batch. */
+/** Returns a partition's appender, or the error that rejects its batch. */
 export type Appenders = (topic: string, partition: number) => Appender | number;
 
-/** `add.partitions.to.txn.retry.backoff.ms`, and how long it goes on: the former transaction is nearly over. */
+/**
+ * `add.partitions.to.txn.retry.backoff.ms` and its maximum, used while the previous transaction
+ * completes.
+ */
 const JOIN_PAUSE = 20 * MILLISECOND;
 const JOIN_PATIENCE = 100 * MILLISECOND;
 
@@ -50,7 +53,7 @@ export class TransactionalProduce {
     this.#verifies = options.decisions.verifiesTransactions(configured);
   }
 
-  /** `go` is called once: at once where nothing has to be asked. */
+  /** Calls `go` once, synchronously if no verification is needed. */
   admit(request: ProduceRequest, go: (appenders: Appenders) => void): void {
     this.#admit(request, this.#context.now(), go);
   }
@@ -85,14 +88,14 @@ export class TransactionalProduce {
       const isEarly = unverified.some(
         ({ topic, partition }) => errorOf(topic, partition) === ErrorCode.CONCURRENT_TRANSACTIONS,
       );
-      // Asked again here, because a producer would wait for longer and send the records once more [TV2-21].
+      // Retry here, because the producer would back off longer and resend the records [TV2-21].
       if (joins && isEarly && this.#context.now() - since < JOIN_PATIENCE) {
         this.#context.after(JOIN_PAUSE, () => this.#admit(request, since, go));
       } else go(except(refused, appenders));
     });
   }
 
-  /** For one partition of a coordinator [TXN-67]. */
+  /** Like `admit`, for a coordinator's write to one partition [TXN-67]. */
   admitOne(
     { transactionalId, producerId, producerEpoch, transactionVersion }: AskedTransaction,
     topic: string,
@@ -111,7 +114,10 @@ export class TransactionalProduce {
     }
   }
 
-  /** Or an error; null where a transaction of the producer is open already, and where nothing is led here. */
+  /**
+   * Returns a guard or an error code; null if the transaction is already open or this broker is not
+   * the leader.
+   */
   #guard(topic: string, index: number, batch: VerifiedBatch): VerificationGuard | number | null {
     const partition = this.#table.get(topic, index);
     const asks = this.#verifies || raisesEpochs(batch.transactionVersion);
@@ -156,7 +162,7 @@ const UNASKED: Appender = Object.freeze({
   guard: null,
   transactionVersion: 0,
 });
-/** Before 3.6 anything could open a transaction. */
+/** Before 3.6 any batch could open a transaction. */
 const UNCHECKED: Appender = Object.freeze({ ...UNASKED, needsGuard: false });
 /** Markers, and offsets of a transaction that is open on their partition. */
 export const COORDINATOR: Appender = Object.freeze({ ...UNASKED, isCoordinator: true });
@@ -178,8 +184,9 @@ function identityOf({ producerId, producerEpoch, baseSequence }: RecordBatch): I
 }
 
 /**
- * A failed verification as producers see it: errors that pass are retriable for old ones, too [TXN-51]. Who
- * runs by the rules of version 2 knows a former transaction that is not over yet.
+ * Maps a verification error to what the producer sees. Transient errors become ones that old
+ * producers also retry [TXN-51]. Producers with transaction version 2 understand
+ * CONCURRENT_TRANSACTIONS.
  */
 export function producerError(errorCode: number, transactionVersion: number): number {
   switch (errorCode) {

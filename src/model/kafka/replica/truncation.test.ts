@@ -16,7 +16,7 @@ function side(text: string, end: number): Side {
   return { entries, end };
 }
 
-/** The fetches of `follower` until the leader finds nothing wrong, as `fetch(offset, epoch)`. */
+/** The follower's fetches until the leader finds no divergence, as `fetch(offset, epoch)`. */
 function reconcile(follower: Side, leader: Side): string[] {
   const steps: string[] = [];
   for (let round = 0; round < 10; round++) {
@@ -49,7 +49,7 @@ describe("truncation on fetch [A.3, REP-64, REP-86]", () => {
     ]);
   });
 
-  it("3: a follower that is merely behind is not cut", () => {
+  it("3: a follower that is only behind is not truncated", () => {
     expect(reconcile(side("0@0", 7), side("0@0 1@7", 9))).toEqual(["fetch(7, 0): data"]);
   });
 
@@ -68,12 +68,12 @@ describe("truncation on fetch [A.3, REP-64, REP-86]", () => {
 describe("truncation point [REP-86]", () => {
   const { entries, end } = side("0@0 2@10 5@20", 25);
   it.each([
-    ["nothing known to the leader", -1, -1, 7, { offset: 7, complete: true }],
-    ["no epoch in the answer", -1, 12, 7, { offset: 12, complete: true }],
-    ["no epoch so old here: undefined locally", 7, 30, 7, { offset: 25, complete: true }],
-    ["another epoch here", 3, 22, 7, { offset: 20, complete: false }],
-    ["the same epoch, ending later here", 2, 15, 7, { offset: 15, complete: true }],
-    ["the same epoch, ending earlier here", 2, 30, 7, { offset: 20, complete: true }],
+    ["the leader does not know the epoch", -1, -1, 7, { offset: 7, complete: true }],
+    ["the response has no epoch", -1, 12, 7, { offset: 12, complete: true }],
+    ["the epoch is undefined locally", 7, 30, 7, { offset: 25, complete: true }],
+    ["the local epoch differs", 3, 22, 7, { offset: 20, complete: false }],
+    ["the same epoch ends later locally", 2, 15, 7, { offset: 15, complete: true }],
+    ["the same epoch ends earlier locally", 2, 30, 7, { offset: 20, complete: true }],
   ])("%s", (_, epoch, endOffset, fallback, point) => {
     expect(truncationPoint({ epoch, endOffset }, entries, end, fallback)).toEqual(point);
   });

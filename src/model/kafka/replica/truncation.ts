@@ -1,6 +1,6 @@
 /**
- * Where a follower cuts its log [REP-86], and whether a leader sees a log diverge [REP-64]: pure
- * decisions over leader-epoch entries.
+ * Pure functions over leader epoch entries: where a follower truncates [REP-86], and whether a
+ * leader detects divergence [REP-64].
  */
 
 import type { EpochEndOffset } from "../../../protocol/messages/data.ts";
@@ -9,20 +9,19 @@ import { type EpochEntry, endOffsetFor } from "../log/leader-epoch-cache.ts";
 export interface TruncationPoint {
   /** First offset to drop. */
   readonly offset: number;
-  /** False: ask again with the epoch that is the latest after the cut. */
+  /** If false, query again with the latest epoch after the truncation. */
   readonly complete: boolean;
 }
 
-/** What the leader answered: -1 in a field is undefined. */
+/** The leader's response; -1 means undefined. */
 export interface EpochAnswer {
   readonly epoch: number;
   readonly endOffset: number;
 }
 
 /**
- * The cut that the leader's answer asks of a log with `entries`, ending at `logEndOffset`.
- * `fallback` is taken when the leader knows nothing: the log end with truncation on fetch, the high
- * watermark otherwise.
+ * The truncation that the leader's response requires. `fallback` applies if the leader does not
+ * know the epoch. It is the log end with truncation on fetch, otherwise the high watermark.
  */
 export function truncationPoint(
   answer: EpochAnswer,
@@ -41,12 +40,12 @@ export function truncationPoint(
   return { offset: Math.min(local.endOffset, bounded), complete: true };
 }
 
-/** What a fetch finds of the follower's last epoch. */
+/** The result of checking a follower's last epoch. */
 export type DivergenceCheck = "consistent" | "undefined" | EpochEndOffset;
 
 /**
- * The leader's test of a follower that fetches at `fetchOffset` after records of
- * `lastFetchedEpoch` [REP-64]: consistent, undefined here (out of range), or where they part.
+ * Checks a follower that fetches at `fetchOffset` after records of `lastFetchedEpoch` [REP-64].
+ * Returns "consistent", "undefined" (out of range), or the point of divergence.
  */
 export function findDivergence(
   entries: readonly EpochEntry[],

@@ -1,25 +1,25 @@
 /**
- * Who waits at a partition, and when they are looked at again [REP-110].
+ * The requests parked on a partition, and when they are rechecked [REP-110].
  *
- * The purgatories are keyed by partition: each keeps short lists, and an operation is in the lists of
- * its partitions until it completes; a fetch session is, as long as it lives, with its parked fetch.
- * A change only notes the partition; the lists are worked on when the request that caused the change
- * has been answered [REP-32], because an answer may let the next request of its connection in.
+ * Each partition has short purgatory lists. An operation stays in the lists of its partitions until
+ * it completes, and a fetch session as long as it exists. A change only marks the partition. The
+ * lists are processed after the request that caused the change has been responded to, because a
+ * response may admit the connection's next request [REP-32].
  */
-/** A parked request. Completes at most once per parking, and then is in no list. */
+/** A parked request. It completes at most once each time it is parked, and then leaves all lists. */
 export interface DelayedOperation {
-  /** Completes if it can; true if it did. */
+  /** Completes the operation if possible, and returns whether it did. */
   tryComplete(): boolean;
 }
 
 /** A partition of a fetch session, whose fetches may be parked. */
 export interface SessionFetch {
   readonly session: { readonly parked: DelayedOperation | null };
-  /** Something happened to the partition that the next fetch has to look at. */
+  /** The next fetch must read this partition. */
   changed(): void;
 }
 
-/** Something changed since the lists were last worked on. */
+/** Flags for what changed since the lists were last processed. */
 const APPENDED = 1;
 const HIGH_WATERMARK_MOVED = 2;
 const EVERYTHING = 4;
@@ -27,21 +27,21 @@ const LOG_START_MOVED = 8;
 
 /** The partitions of a broker whose waiters are due. */
 export class WaiterQueue {
-  /** In order; entries before `#head` are done. Reused, because it fills with every request. */
+  /** A queue that starts at `#head`. The array is reused because every request fills it. */
   readonly #due: PartitionWaiters[] = [];
   #head = 0;
   #tail = 0;
-  /** Set while a request is half done: what becomes due waits for its end. */
+  /** Set while a request is half done, to defer processing until it ends. */
   held = false;
 
   push(waiters: PartitionWaiters): void {
     this.#due[this.#tail++] = waiters;
   }
 
-  /** Works on all that is due, and on what becomes due by it. */
+  /** Processes all due partitions, including those that become due in the process. */
   run(): void {
     if (this.held) return;
-    // A check may answer requests and so come here again: the inner call does the rest.
+    // A check may respond to requests and reenter this method. The inner call then does the rest.
     while (this.#head < this.#tail) (this.#due[this.#head++] as PartitionWaiters).check();
     this.#head = 0;
     this.#tail = 0;
@@ -51,16 +51,16 @@ export class WaiterQueue {
 export class PartitionWaiters {
   /** Produce requests that wait for the high watermark. */
   readonly produces: DelayedOperation[] = [];
-  /** Of consumers: parked, they wait for the high watermark. */
+  /** Parked consumer fetches wait for the high watermark. */
   readonly #consumerFetches: SessionFetch[] = [];
-  /** Of followers: parked, they wait for records. */
+  /** Parked follower fetches wait for records. */
   readonly #followerFetches: SessionFetch[] = [];
   /** DeleteRecords requests that wait for the log starts of the followers. */
   readonly deletions: DelayedOperation[] = [];
-  /** The own fetch of a replica that follows; null while it does not. */
+  /** This replica's own fetch state while it is a follower. */
   ownFetch: { changed(): void } | null = null;
   readonly #queue: WaiterQueue;
-  /** Bits of what happened; not 0 exactly while in the queue. */
+  /** Flags for what changed; nonzero exactly while in the queue. */
   #happened = 0;
 
   constructor(queue: WaiterQueue) {
@@ -80,18 +80,18 @@ export class PartitionWaiters {
     this.#note(LOG_START_MOVED);
   }
 
-  /** The role changed, or the partition is gone: nobody waits here as before. */
+  /** The role changed or the partition is gone, so all waiters must be rechecked. */
   leadershipChanged(): void {
     this.#note(EVERYTHING);
   }
 
-  /** The log start moved here, perhaps by retention: fetches of and from this replica carry it. */
+  /** The local log start moved. Fetches to and from this replica report it. */
   startMoved(): void {
     this.touch();
     this.ownFetch?.changed();
   }
 
-  /** The fetches here have to look at the partition; nobody is woken. */
+  /** Makes fetch sessions reread the partition, without waking any request. */
   touch(): void {
     const followers = this.#followerFetches;
     for (let i = 0; i < followers.length; i++) (followers[i] as SessionFetch).changed();
@@ -124,7 +124,7 @@ export class PartitionWaiters {
     this.#queue.run();
   }
 
-  /** Looks at those whom the changes concern. */
+  /** Rechecks the operations that the changes affect. */
   check(): void {
     const happened = this.#happened;
     this.#happened = 0;
@@ -133,21 +133,21 @@ export class PartitionWaiters {
       tryParked(this.#consumerFetches);
     }
     if ((happened & (APPENDED | EVERYTHING)) !== 0) tryParked(this.#followerFetches);
-    // Not when the leader is deposed: such a request runs into its time-out [REP-111].
+    // Not rechecked when the leader is deposed, so such a request times out [REP-111].
     if ((happened & (LOG_START_MOVED | HIGH_WATERMARK_MOVED)) !== 0) {
       if (this.deletions.length > 0) tryAll(this.deletions);
     }
   }
 }
 
-/** An answer may park new operations or complete others here: the list is read anew each step. */
+/** A response may park or complete other operations, so the list is reread at each step. */
 function tryAll(operations: DelayedOperation[]): void {
   for (let i = 0; i < operations.length; ) {
     if (!(operations[i] as DelayedOperation).tryComplete()) i++;
   }
 }
 
-/** An answer may let a request in that changes the list: it is read from its start again then. */
+/** A response may admit a request that changes the list, so restart from the beginning after each. */
 function tryParked(fetches: SessionFetch[]): void {
   for (let i = 0; i < fetches.length; ) {
     const { parked } = (fetches[i] as SessionFetch).session;
@@ -156,7 +156,7 @@ function tryParked(fetches: SessionFetch[]): void {
   }
 }
 
-/** Takes an operation out of a list that it is in. */
+/** Removes an operation from a list, if present. */
 export function unlist<T>(operations: T[], operation: T): void {
   const last = operations.length - 1;
   let at = 0;

@@ -16,12 +16,17 @@ import type {
   ZooKeeperClient,
 } from "../../zookeeper/client-api.ts";
 import { ZkCode } from "../../zookeeper/txn.ts";
-import type { ZkRequestSent } from "../controller/steps.ts";
 
 export type ZkRequest =
   | MultiOp
   | { readonly op: "getData" | "exists" | "getChildren"; readonly path: string }
   | { readonly op: "multi"; readonly ops: readonly MultiOp[] };
+
+/** The step of a broker that sent a request to ZooKeeper. */
+export interface ZkRequestSent {
+  readonly kind: "ZkRequestSent";
+  readonly request: ZkRequest;
+}
 
 /** One shape for all requests; what the operation does not give is null or empty. */
 export interface ZkResponse {

@@ -1,4 +1,4 @@
-/** One broker with a disk and no network: logs for tests, through crashes and power failures. */
+/** A test fixture: one broker with a disk and no network, which can crash and lose power. */
 
 import { isRemoved, newBatch, type RecordBatch } from "../../../../protocol/records.ts";
 import { type ProcessContext, type SimNode, World } from "../../../../sim/index.ts";
@@ -59,14 +59,14 @@ export class LogWorld {
     this.world.start(this.node);
   }
 
-  /** An orderly stop and a new start. */
+  /** A graceful shutdown and restart. */
   restart(): void {
     this.world.stop(this.node);
     this.run(100);
     this.world.start(this.node);
   }
 
-  /** Values of all records at or above `offset`, as reads below `bound` give them. */
+  /** The values of all records in [offset, bound). */
   read(offset: number, bound: number = this.log.logEndOffset, maxBytes = 1_000_000): string {
     let values = "";
     let at = offset;

@@ -1,7 +1,7 @@
 /**
- * A cluster of replica managers for tests: real ones in one world, wired by the real network, with
- * the test in the place of the controller. Leaders' ISR proposals are committed at once, unless
- * `approve` says otherwise. Records are single letters: `produce(1, "a b")` appends two batches.
+ * A test cluster of real replica managers on the simulated network, with the test acting as
+ * controller. ISR proposals are committed immediately unless `approve` decides otherwise. Records
+ * are single letters: `produce(1, "a b")` appends two batches.
  */
 
 import { ErrorCode } from "../../../../protocol/errors.ts";
@@ -64,15 +64,15 @@ export class TestCluster {
   readonly world: World;
   readonly members: Member[] = [];
   readonly facts: { readonly at: number; readonly fact: KafkaObservation }[] = [];
-  /** What the controller knows, per partition. */
+  /** The controller's state, by partition. */
   readonly truth: Truth[] = [];
-  /** Of topic t, at the controller and in all metadata. */
+  /** The id of topic t, for the controller and all metadata caches. */
   topicId = "topic-t";
   readonly replicas: readonly number[];
   readonly alive = new Set<number>();
-  /** The controller's decision on a proposal; null leaves it without answer. */
+  /** The controller's error code for a proposal; null sends no response. */
   approve: (broker: number, proposal: IsrProposal) => number | null = () => ErrorCode.NONE;
-  /** Proposals that were not answered. */
+  /** Proposals that got no response. */
   readonly unanswered: { proposal: IsrProposal; answered: (answer: IsrAnswer) => void }[] = [];
   readonly #options: ClusterOptions;
   readonly config: BrokerConfig;
@@ -153,7 +153,7 @@ export class TestCluster {
     return true;
   }
 
-  /** Commits a proposal, or refuses it with an error. */
+  /** Commits a proposal, or rejects it with an error. */
   answer(
     proposal: IsrProposal,
     answered: (answer: IsrAnswer) => void,
@@ -196,7 +196,7 @@ export class TestCluster {
 
   // --- the controller -------------------------------------------------------------------------------
 
-  /** Elects a leader in the next epoch and tells all live brokers, or those given. */
+  /** Elects a leader in the next epoch and notifies the given brokers, by default all live ones. */
   elect(leader: number, isr: readonly number[] = this.truth[0]!.isr, tell = [...this.alive]): void {
     for (const truth of this.truth) {
       truth.leader = leader;
@@ -207,7 +207,7 @@ export class TestCluster {
     for (const id of tell.sort()) this.tell(id);
   }
 
-  /** Sends the present state to one broker; `change` falsifies it. */
+  /** Sends the current state to one broker, modified by `change`. */
   tell(id: number, change: Partial<LeaderAndIsrPartitionState> = {}): number[] {
     const response = this.manager(id).becomeLeaderOrFollower({
       controllerId: 0,
@@ -255,7 +255,7 @@ export class TestCluster {
 
   // --- clients ------------------------------------------------------------------------------------
 
-  /** One produce request per word; the answers are filled in as they come. */
+  /** Sends one produce request per word. The responses are filled in as they arrive. */
   produce(id: number, words: string, acks = -1, index = 0, timeoutMs = 30_000): PendingProduce[] {
     return words.split(" ").map((word) => this.send(id, batch(word), acks, index, timeoutMs));
   }

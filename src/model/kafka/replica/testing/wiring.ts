@@ -1,4 +1,4 @@
-/** What a replica manager of a test answers to followers. */
+/** Serves follower requests from a test's replica manager. */
 import type { Connection } from "../../../../sim/index.ts";
 import type { Frame } from "../../../protocol/frame.ts";
 import { ClientConnection } from "../../broker/client-connection.ts";
@@ -10,6 +10,6 @@ export function serve(manager: ReplicaManager, connection: Connection<Frame>): C
     else if (frame.api === "ListOffsets") client.reply(manager.listOffsets(frame.body));
     else if (frame.api === "OffsetForLeaderEpoch") {
       client.reply(manager.offsetForLeaderEpoch(frame.body));
-    } else throw new Error(`no follower asks for ${frame.api}`);
+    } else throw new Error(`followers do not send ${frame.api}`);
   });
 }
