@@ -39,10 +39,7 @@ function watchGroupOwners(context: CheckContext): void {
   const check = context.check("OneOwnerPerPartition");
   /** Each client's partitions and node, by client id. */
   const holders = new Map<string, { readonly node: number; readonly group: string; held: Held }>();
-  /**
-   * The clients that joined each group's last generation. Static members remain without rejoining
-   * [GRP-37].
-   */
+  /** The clients that joined the last generation. Static members stay without rejoining [GRP-37]. */
   const joined = new Map<string, { generation: number; clients: ReadonlySet<string> }>();
 
   observers.on<GenerationBegan>("GenerationBegan", ({ group, generation, members }) => {

@@ -197,7 +197,7 @@ export const REPLICATION_VARIANTS = {
     description:
       "An answer to a fetch of an older leader epoch is applied, as long as the offset is the same",
     source: "KAFKA-18991, Kafka up to 3.9.0 [REP-91]",
-    caughtBy: ["HighWatermarkBelowIsr"],
+    caughtBy: ["FollowerObeysCurrentLeader", "HighWatermarkBelowIsr"],
     tier: 3,
     needs: ["partition"],
     replaces: { replica: { isOfPresentEpoch: () => true } },

@@ -14,7 +14,7 @@ import type {
 } from "../../../model/kafka/steps.ts";
 import type { CheckContext, Invariants } from "../invariant.ts";
 import type { ReplicaGhost } from "../partition-ghost.ts";
-import { epochEnd, replicaOf, replicaRule, stepRule } from "./step-rule.ts";
+import { epochEnd, replicaOf, replicaRule, stepRule, trackStaleResponses } from "./step-rule.ts";
 
 export const FOLLOWER_STEPS: Invariants = {
   judges: {
@@ -79,6 +79,7 @@ function watchResponses(context: CheckContext, followerOf: FollowerOf): void {
   const obeys = replicaRule(kafka, check("FollowerObeysCurrentLeader"));
   const reconciles = replicaRule(kafka, check("FollowerReconcilesFirst"));
   const usesEpochs = facts.features.truncation === "epoch";
+  const exempt = trackStaleResponses(context);
   observers.onStep<FetchResponseApplied>("FetchResponseApplied", (step, _node, at) => {
     const replica = replicaOf(kafka, step);
     const follower = followerOf(step);
@@ -86,7 +87,7 @@ function watchResponses(context: CheckContext, followerOf: FollowerOf): void {
     follower.response = step;
     obeys(step, at, responseProblem(step, replica, usesEpochs));
     if (!usesEpochs || step.isDiverging) return;
-    reconciles(step, at, reconciliationProblem(step, follower, replica));
+    if (!exempt.has(replica)) reconciles(step, at, reconciliationProblem(step, follower, replica));
     // Reports a skipped reconciliation once per epoch.
     follower.isReconciled = true;
     follower.truncateTo = null;

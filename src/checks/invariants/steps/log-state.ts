@@ -11,7 +11,7 @@ import type { ReplicaGhost } from "../partition-ghost.ts";
 import { lastSequenceOf } from "../producer-sequence.ts";
 import { endOf } from "../replica-log.ts";
 import { commits } from "../transactions.ts";
-import { replicaOf, replicaRule, stepRule } from "./step-rule.ts";
+import { replicaOf, replicaRule, stepRule, trackStaleResponses } from "./step-rule.ts";
 
 export const LOG_STATE: Invariants = {
   judges: {
@@ -30,7 +30,9 @@ export const LOG_STATE: Invariants = {
 /** Only this many batches at the end of a log are compared, to bound the cost in long trials. */
 const COMPARED_BATCHES = 1_000;
 
-function watchLogState({ observers, kafka, check }: CheckContext): void {
+function watchLogState(context: CheckContext): void {
+  const { observers, kafka, check } = context;
+  const exempt = trackStaleResponses(context);
   const epochs = replicaRule(kafka, check("EpochCacheMatchesLog"));
   const producers = replicaRule(kafka, check("ProducerStateMatchesLog"));
   const bounds = replicaRule(kafka, check("HighWatermarkInLog"));
@@ -60,7 +62,8 @@ function watchLogState({ observers, kafka, check }: CheckContext): void {
   observers.onStep<LogInspected>("LogInspected", (step, _node, at) => {
     const replica = replicaOf(kafka, step);
     bounds(step, at, boundsProblem(step));
-    epochs(step, at, epochCacheProblem(step, replica, forgotten.get(replica) ?? 0));
+    if (!exempt.has(replica))
+      epochs(step, at, epochCacheProblem(step, replica, forgotten.get(replica) ?? 0));
     // A producer snapshot can remember batches that were lost from the middle of the log.
     if (replica.shortenings.some(({ kind }) => kind === "hole")) return;
     const tail = replica.log.batches.slice(-COMPARED_BATCHES);

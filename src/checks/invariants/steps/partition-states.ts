@@ -82,6 +82,12 @@ function watchTransitions(
       (o) => o.partitionEpoch >= previous.version,
     );
     proposals.set(partition, open);
+    // Canceling a reassignment can remove the whole ISR, which the first replica then replaces [ELR-10].
+    if (
+      !previous.isr.some((id) => partition.assigned?.includes(id) ?? true) &&
+      state.isr.length === 1
+    )
+      return;
     const matching = open.filter(
       (o) =>
         o.partitionEpoch === previous.version &&

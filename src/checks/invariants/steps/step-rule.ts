@@ -1,9 +1,9 @@
 /** Helpers that the step rules share. */
 import type { EpochEntry } from "../../../model/kafka/log/leader-epoch-cache.ts";
-import type { EpochEnd, ReplicaStep } from "../../../model/kafka/steps.ts";
+import type { EpochEnd, FetchResponseApplied, ReplicaStep } from "../../../model/kafka/steps.ts";
 import type { Micros } from "../../../sim/index.ts";
 import type { Guarantee } from "../../catalogue-entry.ts";
-import type { Check } from "../invariant.ts";
+import type { Check, CheckContext } from "../invariant.ts";
 import type { KafkaGhost } from "../kafka-ghost.ts";
 import type { ReplicaGhost } from "../partition-ghost.ts";
 import { ALWAYS } from "../premises.ts";
@@ -52,4 +52,18 @@ export function list(ids: readonly number[]): string {
 
 export function haveSameMembers(a: readonly number[], b: readonly number[]): boolean {
   return a.length === b.length && a.every((id) => b.includes(id));
+}
+
+/**
+ * Tracks the replicas that applied a Fetch response from an older leader epoch, which Kafka allowed before
+ * 3.9.1 (KAFKA-18991). Their leader epochs no longer describe their logs.
+ */
+export function trackStaleResponses({ observers, kafka }: CheckContext): ReadonlySet<ReplicaGhost> {
+  const affected = new Set<ReplicaGhost>();
+  observers.onStep<FetchResponseApplied>("FetchResponseApplied", (step) => {
+    if (step.fencesResponses || step.currentLeaderEpoch < 0) return;
+    const replica = replicaOf(kafka, step);
+    if (step.currentLeaderEpoch !== replica.leaderEpoch) affected.add(replica);
+  });
+  return affected;
 }

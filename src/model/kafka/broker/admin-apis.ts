@@ -1,8 +1,8 @@
 /**
- * What a broker does with requests of administrators: deletion and growth of topics, reassignment,
- * elections, configuration, descriptions.
+ * Handles admin requests in ZooKeeper mode: deleting and growing topics, reassignments, elections,
+ * configuration and descriptions.
  *
- * Configuration and descriptions are served by any broker; the rest by the active controller.
+ * Any broker serves configuration and descriptions. The rest needs the active controller.
  */
 
 import type { AdminApi, RequestBody, ResponseBody } from "../../../protocol/apis.ts";
@@ -83,7 +83,7 @@ export class AdminApis {
       case "AddRaftVoter":
       case "RemoveRaftVoter":
       case "UnregisterBroker":
-        // They are of KRaft.
+        // These are KRaft-only requests.
         connection.disconnect();
         return;
       default:
@@ -97,7 +97,7 @@ export class AdminApis {
 
   // --- topics -------------------------------------------------------------------------------------
 
-  /** Answered when the metadata cache does not know the topics any more [CTL-75]. */
+  /** Responds once the topics are gone from the metadata cache [CTL-75]. */
   *#deleteTopics(request: RequestBody["DeleteTopics"]): Flow<ResponseBody["DeleteTopics"]> {
     const { controller, config, metadata, waiters } = this.#parts;
     const every = (errorCode: number) => ({
@@ -165,7 +165,7 @@ export class AdminApis {
     });
   }
 
-  /** Answered when the metadata cache shows the elected leaders. */
+  /** Responds once the metadata cache shows the elected leaders. */
   *#elected(
     request: RequestBody["ElectLeaders"],
     outcomes: readonly ElectionOutcome[],
@@ -178,7 +178,7 @@ export class AdminApis {
     for (const outcome of outcomes) {
       const { topic, partition } = outcome;
       const errorCode = shown(outcome) ? outcome.errorCode : ErrorCode.REQUEST_TIMED_OUT;
-      // Asked for all, those that need none are not spoken of.
+      // A request for all partitions omits those that needed no election.
       if (request.topicPartitions === null && errorCode === ErrorCode.ELECTION_NOT_NEEDED) continue;
       const results = byTopic.get(topic) ?? [];
       byTopic.set(topic, results);
@@ -207,7 +207,10 @@ export class AdminApis {
     return { responses };
   }
 
-  /** Read, change, write, notify: nothing of it conditional, so the last writer wins (known weakness). */
+  /**
+   * Reads, changes, writes and notifies without any condition, so the last writer wins (known
+   * weakness).
+   */
   *#alterResource(
     resource: AlterableResource,
     validateOnly: boolean,
@@ -252,7 +255,7 @@ export class AdminApis {
     return { results };
   }
 
-  /** A topic's own settings, or the code that refuses. */
+  /** Returns the topic's overrides or an error code. */
   *#overridesOf(topic: string): Flow<TopicOverrides | number> {
     try {
       if (!(yield* this.#exists(topic))) return ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;

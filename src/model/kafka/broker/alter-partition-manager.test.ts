@@ -1,4 +1,4 @@
-/** Proposals of ISR changes, against a controller that answers within 100 µs. */
+/** Tests ISR proposals against a controller that responds within 100 µs. */
 
 import { describe, expect, it } from "vitest";
 import { RECOVERED } from "../../../protocol/constants.ts";
@@ -20,7 +20,7 @@ const PROPOSAL: IsrProposal = {
   leaderRecoveryState: RECOVERED,
 };
 
-/** How many requests go out in a second when the first `refusals` proposals are refused. */
+/** Counts the requests sent in one second when the first `refusals` proposals are rejected. */
 function requests(refusals: number, next: (proposal: IsrProposal) => IsrProposal): number {
   const world = new World({ seed: "alter" });
   let sent = 0;
@@ -54,18 +54,18 @@ function requests(refusals: number, next: (proposal: IsrProposal) => IsrProposal
   return sent;
 }
 
-describe("a proposal that is refused [ISR-6]", () => {
-  it("is sent again until it is not", () => {
+describe("a rejected proposal [ISR-6]", () => {
+  it("is resent until it is accepted", () => {
     expect(requests(3, (same) => same)).toBe(4);
   });
 
-  it("does not fill the trial with events when it is refused for good", () => {
+  it("does not flood the trial with events when it is always rejected", () => {
     const count = requests(Number.POSITIVE_INFINITY, (same) => same);
     expect(count).toBeGreaterThan(50);
     expect(count).toBeLessThan(110);
   });
 
-  it("gives way to another one at once", () => {
+  it("is replaced by a new proposal without delay", () => {
     expect(requests(1000, (before) => ({ ...before }))).toBe(1001);
   });
 });

@@ -1,6 +1,6 @@
 /**
- * ISR proposals of the leaders on this broker [ISR-6]: at most one pending per partition, one
- * AlterPartition request in flight per broker, with all that is pending.
+ * Sends the ISR proposals of this broker's leaders [ISR-6]. Each partition has at most one pending
+ * proposal, and the broker has one AlterPartition request in flight, which carries all of them.
  */
 
 import { ErrorCode } from "../../../protocol/errors.ts";
@@ -15,9 +15,9 @@ import type { ControllerRequests } from "./control-plane.ts";
 
 const RETRY_DELAY = 50 * MILLISECOND;
 /**
- * Kafka sends a refused proposal again at once, as fast as the controller refuses it. That may last for good:
- * ZooKeeper lost state, and the controller knows older epochs than the leader. Nothing comes of going
- * round faster than this, but millions of events.
+ * Kafka resends a rejected proposal immediately. That can go on forever if ZooKeeper lost state and
+ * the controller has older epochs than the leader. Retrying faster than this only adds millions of
+ * events.
  */
 const REPETITION_DELAY = 10 * MILLISECOND;
 
@@ -35,7 +35,7 @@ export class AlterPartitionManager implements IsrChanger {
   /** By topic id and partition, in order of submission. */
   readonly #pending = new Map<string, Pending>();
   #inFlight = false;
-  /** Whose answer is being told. */
+  /** The proposal whose response is being delivered. */
   #answering: IsrProposal | null = null;
 
   constructor(
@@ -74,7 +74,7 @@ export class AlterPartitionManager implements IsrChanger {
       this.#inFlight = false;
       if (response === null && !this.#decisions.repeatsProposals()) return;
       if (response === null || response.errorCode !== ErrorCode.NONE) {
-        // Everything again, to whoever is controller then.
+        // Resend everything to the controller at that time.
         this.#retry.set(RETRY_DELAY);
         return;
       }
@@ -89,7 +89,7 @@ export class AlterPartitionManager implements IsrChanger {
         const key = keyOf(topicId, answer.partitionIndex);
         const pending = this.#pending.get(key);
         if (pending === undefined) continue;
-        // Removed first: the leader may propose anew at once.
+        // Remove it first, because the leader may immediately propose again.
         this.#pending.delete(key);
         const { errorCode, leaderId, leaderEpoch, isr, partitionEpoch } = answer;
         this.#answering = pending.proposal;

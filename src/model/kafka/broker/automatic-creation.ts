@@ -1,6 +1,6 @@
 /**
- * Automatic creation of topics [CTL-77]: by the broker that was asked, in ZooKeeper. The controller only
- * sees the new nodes.
+ * Automatic topic creation [CTL-77]. The broker that got the request writes to ZooKeeper, and the
+ * controller only sees the new znodes.
  */
 
 import { ErrorCode } from "../../../protocol/errors.ts";
@@ -15,21 +15,21 @@ export function defaultTopic(name: string): CreatableTopic {
 
 export class AutomaticCreation {
   readonly #creator: TopicCreation;
-  /** Topics whose creation by this broker is under way. */
+  /** Topics that this broker is currently creating. */
   readonly #creating = new Set<string>();
 
   constructor(creator: TopicCreation) {
     this.#creator = creator;
   }
 
-  /** Creates the topics; gives by name what the client is told meanwhile. */
+  /** Creates the topics and returns, by name, the error code that the client gets in the meantime. */
   *create(topics: readonly CreatableTopic[]): Flow<ReadonlyMap<string, number>> {
     const reported = new Map<string, number>();
     const free = topics.filter(({ name }) => !this.#creating.has(name));
     for (const { name } of topics) reported.set(name, ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
     if (free.length === 0) return reported;
     for (const { name } of free) this.#creating.add(name);
-    // Nobody waits for leaders: whoever asked asks again.
+    // Do not wait for leaders, because the client retries.
     const request = { topics: free, timeoutMs: 0, validateOnly: false };
     const response = yield* this.#creator.create(request);
     for (const { name, errorCode } of response.topics) {

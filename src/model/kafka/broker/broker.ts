@@ -1,6 +1,4 @@
-/**
- * A Kafka broker: puts its parts together, starts them in order, and stops in good order [CTL-97].
- */
+/** A Kafka broker: assembles its parts, starts them in order, and shuts down gracefully [CTL-97]. */
 
 import type { ProcessContext } from "../../../sim/index.ts";
 import { Completion, type Flow, type Process, type ProcessFactory } from "../../../sim/index.ts";
@@ -35,16 +33,16 @@ export interface BrokerOptions {
   readonly config: BrokerConfig;
   /** Node ids of the ensemble. */
   readonly zookeeperServers: readonly number[];
-  /** Of KRaft: then there is no ensemble. */
+  /** Set in KRaft mode, which has no ensemble. */
   readonly quorum?: Quorum;
   readonly addresses: Addresses;
-  /** What a variant decides otherwise. */
+  /** The decisions that a variant replaces. */
   readonly replaced: Replaced<KafkaDecisions>;
-  /** Called in the place of the end of the process, which has something else to stop. */
+  /** Called instead of exiting the process, if the process has something else to stop. */
   readonly stopped?: () => void;
 }
 
-/** What runs on a broker's node. */
+/** Creates the process that runs on a broker's node. */
 export function kafkaBroker(options: BrokerOptions): ProcessFactory {
   return (context) => new Broker(context, options);
 }
@@ -58,7 +56,7 @@ class Broker implements Process {
   readonly #transactions: TransactionCoordinator;
   readonly #apis: KafkaApis;
   #stopping = false;
-  /** True when no request is processed any more. */
+  /** True once requests are no longer processed. */
   #stopped = false;
 
   constructor(context: ProcessContext, options: BrokerOptions) {
@@ -118,7 +116,7 @@ class Broker implements Process {
     );
   }
 
-  /** Who answers which request; the control plane drives them all. */
+  /** Builds the request handlers and connects them to the control plane. */
   #apisOver(
     metadata: MetadataCache,
     decisions: KafkaDecisions,

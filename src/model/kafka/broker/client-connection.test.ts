@@ -7,7 +7,7 @@ it.each([
   ["closed", [1, 2]],
   ["reset", [1]],
 ] as const)(
-  "of three requests on a connection that is %s, %j are carried out",
+  "of three requests on a connection that is %s, %j are processed",
   (reason, expected) => {
     const socket = {} as Connection<Frame>;
     const handled: number[] = [];

@@ -1,6 +1,6 @@
 /**
- * One connection to a broker from anybody: requests are processed one at a time and answered in
- * order; a request that waits in a purgatory blocks those behind it [MOD-5].
+ * One incoming connection to a broker. Requests are processed one at a time and in order, so a
+ * request in a purgatory blocks the later ones [MOD-5].
  */
 
 import type { ResponseBody } from "../../../protocol/apis.ts";
@@ -8,7 +8,7 @@ import type { FetchResponse, ProduceResponse } from "../../../protocol/messages/
 import type { CloseReason, Connection, ConnectionHandler } from "../../../sim/index.ts";
 import { type Frame, type RequestFrame, responseFrame } from "../../protocol/frame.ts";
 
-/** Processes a request; ends, now or later, with exactly one reply on the connection. */
+/** Processes a request and sends exactly one reply, now or later. */
 export type RequestHandler = (frame: RequestFrame, connection: ClientConnection) => void;
 
 export class ClientConnection implements ConnectionHandler<Frame> {
@@ -18,7 +18,7 @@ export class ClientConnection implements ConnectionHandler<Frame> {
   /** The request being processed; null while idle. */
   #current: RequestFrame | null = null;
   #draining = false;
-  /** For the hot requests, made once: at most one request is in process. */
+  /** Callbacks for the hot requests, allocated once because only one request is processed at a time. */
   readonly respondFetch: (response: FetchResponse) => void;
   readonly respondProduce: (response: ProduceResponse | null) => void;
   readonly disconnect: () => void;
@@ -37,7 +37,7 @@ export class ClientConnection implements ConnectionHandler<Frame> {
     };
   }
 
-  /** As Kafka shows clients: an address with a slash before it. */
+  /** Kafka's format: an address with a leading slash. */
   get clientHost(): string {
     const { peerNode } = this.#connection;
     return `/10.0.${peerNode >> 8}.${peerNode & 255}`;
@@ -54,14 +54,15 @@ export class ClientConnection implements ConnectionHandler<Frame> {
   }
 
   /**
-   * A connection is muted while a request is in process, so the broker does not notice that its client has
-   * gone: it answers, and carries out one more request before a write fails. After a reset the first fails.
+   * A connection is muted during a request, so the broker does not notice that the client closed
+   * it. It responds and processes one more request before a write fails. After a reset, the first
+   * write fails.
    */
   onClose(_connection: Connection<Frame>, reason: CloseReason): void {
     this.#waiting = reason === "closed" ? this.#waiting.slice(0, 1) : [];
   }
 
-  /** Answers the request in process, whose API the body must fit. */
+  /** Responds to the current request. The body must match its API. */
   reply(body: ResponseBody[keyof ResponseBody]): void {
     const request = this.#current;
     if (request === null) throw new Error("a reply without a request");

@@ -1,4 +1,4 @@
-/** What a broker answers to questions about settings and about the cluster [CTL-99]. */
+/** Builds the responses to DescribeConfigs and DescribeCluster [CTL-99]. */
 
 import type { RequestBody, ResponseBody } from "../../../protocol/apis.ts";
 import {
@@ -28,7 +28,7 @@ export class ClusterDescriptions {
     this.#parts = parts;
   }
 
-  /** `own`: a topic's own settings, or the code that refuses. */
+  /** `own` is the topic's overrides or an error code. */
   describe(
     resource: RequestBody["DescribeConfigs"]["resources"][number],
     own: TopicOverrides | number,
@@ -42,7 +42,7 @@ export class ClusterDescriptions {
     return { errorCode: ErrorCode.NONE, resourceType, resourceName, configs: wanted };
   }
 
-  /** The settings, or the code that refuses. */
+  /** Returns the settings or an error code. */
   #configsOf(
     resourceType: number,
     resourceName: string,
@@ -72,7 +72,7 @@ export class ClusterDescriptions {
     });
   }
 
-  /** As this broker's cache has it. */
+  /** Uses this broker's metadata cache. */
   describeCluster(): ResponseBody["DescribeCluster"] {
     const { metadata, clusterId } = this.#parts;
     const brokers = metadata.liveBrokers().map(({ id, rack }) => ({ brokerId: id, rack }));
@@ -85,7 +85,7 @@ export class ClusterDescriptions {
   }
 }
 
-/** The first of all values that there are for a setting is the one that counts. */
+/** The first synonym is the effective value. */
 function entryOf(name: string, synonyms: readonly Synonym[]): ConfigEntry {
   const { value, source: configSource } = synonyms[0] as Synonym;
   return { name, value, configSource, synonyms };

@@ -1,10 +1,9 @@
 /**
- * The seam between a broker and its control plane: ZooKeeper with a controller on some broker, or the quorum
- * of KRaft. Replicas, coordinators and clients do not know which of the two there is.
+ * The interface between a broker and its control plane, which is either ZooKeeper with a controller
+ * or the KRaft quorum. Replicas, coordinators and clients work with both.
  *
- * Downwards goes what is true of the cluster: into the metadata cache, the topics' settings, and as roles
- * into the data plane. Upwards go ISR proposals, requests for producer ids and topics, and what
- * administrators ask.
+ * The control plane feeds the metadata cache, topic configs and replica roles. It receives ISR
+ * proposals, requests for producer ids and topics, and admin requests.
  */
 
 import type { AdminApi, RequestBody, ResponseBody } from "../../../protocol/apis.ts";
@@ -22,9 +21,12 @@ import type { ClientConnection } from "./client-connection.ts";
 import type { MetadataCache } from "./metadata-cache.ts";
 import type { KnownTopicConfigs } from "./topic-configs.ts";
 
-/** Requests of a broker to the active controller, wherever that is. */
+/** A broker's requests to the active controller. */
 export interface ControllerRequests {
-  /** null: no controller is known, or no answer came. The caller decides about another attempt. */
+  /**
+   * The response is null if no controller is known or none responded. The caller decides whether to
+   * retry.
+   */
   send<A extends "AlterPartition" | "AllocateProducerIds">(
     api: A,
     body: RequestBody[A],
@@ -36,7 +38,7 @@ export interface TopicCreation {
   create(request: RequestBody["CreateTopics"]): Flow<ResponseBody["CreateTopics"]>;
 }
 
-/** Requests that are not for replicas nor coordinators: of controllers, other brokers, administrators. */
+/** Requests from controllers, brokers and administrators that are not for replicas or coordinators. */
 export type ControlPlaneApi =
   | AdminApi
   | "UpdateMetadata"
@@ -47,7 +49,7 @@ export type ControlPlaneApi =
   | "AllocateProducerIds"
   | "CreateTopics";
 
-/** What a control plane is made of, before the rest of the broker exists. */
+/** What a control plane needs before the rest of the broker exists. */
 export interface ControlPlaneParts {
   readonly context: ProcessContext;
   readonly brokerId: number;
@@ -61,36 +63,33 @@ export interface ControlPlaneParts {
   readonly channelTo: (broker: number) => BrokerChannel;
 }
 
-/** What it drives. */
+/** The parts of the broker that the control plane drives. */
 export interface DrivenParts {
   readonly replicas: ReplicaManager;
-  /** The cache has taken in an update: whoever goes by it, or waits for it, looks again. */
+  /** Called after each update of the metadata cache. */
   readonly metadataUpdated: (update: UpdateMetadataRequest) => void;
-  /** The broker cannot go on, and stops in good order. */
+  /** Shuts the broker down gracefully because it cannot continue. */
   readonly shutDown: () => void;
 }
 
 export interface ControlPlane {
-  /** Of the own registration; -1 before the first. */
+  /** The epoch of the broker's registration; -1 before the first. */
   readonly brokerEpoch: number;
   readonly isrChanger: IsrChanger;
   readonly controller: ControllerRequests;
   readonly topics: TopicCreation;
   /** Called once, before `start`. */
   drive(parts: DrivenParts): void;
-  /** Ends, now or later, with exactly one reply on the connection. */
+  /** Sends exactly one reply on the connection, now or later. */
   handle(frame: RequestFrame<ControlPlaneApi>, connection: ClientConnection): void;
   /** Joins the cluster, and calls `serve` when the broker may accept connections [REP-103]. */
   start(serve: () => void): Flow<void>;
   /** One of several log directories is offline. */
   directoryFailed(directory: LogHome): void;
-  /** The broker is to stop: from now on it does not try to join any more. */
+  /** The broker is shutting down and stops trying to join. */
   stopping(): void;
-  /** Gives leadership away before the broker stops, where that is possible. */
+  /** Hands over leadership before the broker stops, where possible. */
   leave(): Flow<void>;
-  /**
-   * The last thing that a broker does; `ended` is called when it takes too long. null: there is nothing
-   * to do.
-   */
+  /** The broker's last action, or null if there is none. Calls `ended` if it takes too long. */
   close(ended: () => void): Flow<void> | null;
 }

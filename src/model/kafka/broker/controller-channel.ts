@@ -13,11 +13,11 @@ export class ControllerChannel {
   readonly #metadata: MetadataCache;
   readonly #channelTo: (broker: number) => BrokerChannel;
   readonly #timeoutMs: number;
-  /** By broker id: every broker that was controller once. */
+  /** A channel to each broker that was ever controller, by broker id. */
   readonly #channels = new Map<number, BrokerChannel>();
   /**
-   * By request, whom it goes to: until that one is gone or says that it is no controller, whatever is heard
-   * of another.
+   * The destination of each API. It is kept until it fails or returns NOT_CONTROLLER, even if the
+   * metadata names another controller.
    */
   readonly #kept = new Map<Api, BrokerChannel>();
 
@@ -33,7 +33,10 @@ export class ControllerChannel {
     this.#timeoutMs = timeoutMs;
   }
 
-  /** null: no controller is known, or no answer came. The caller decides about another attempt. */
+  /**
+   * The response is null if no controller is known or none responded. The caller decides whether to
+   * retry.
+   */
   send<A extends Api>(
     api: A,
     body: RequestBody[A],
@@ -44,7 +47,7 @@ export class ControllerChannel {
       this.#context.after(0, () => answered(null));
       return;
     }
-    // Who stops looks for the controller each time.
+    // Controlled shutdown looks up the controller for each attempt.
     if (api !== "ControlledShutdown") this.#kept.set(api, channel);
     channel.send(api, body, this.#timeoutMs, (response) => {
       if (response === null || isRefused(response)) this.#kept.delete(api);
@@ -64,7 +67,7 @@ export class ControllerChannel {
   }
 }
 
-/** NOT_CONTROLLER, also for a single partition. */
+/** Whether the response, or any partition in it, has NOT_CONTROLLER. */
 function isRefused(response: Partial<ResponseBody["AlterPartition"]>): boolean {
   const partitions = (response.topics ?? []).flatMap((topic) => topic.partitions);
   return [response, ...partitions].some((of) => of.errorCode === ErrorCode.NOT_CONTROLLER);

@@ -1,6 +1,6 @@
 /**
- * Who coordinates a group or a transaction: the leader of its partition in a topic of Kafka's own [GRP-1,
- * TXN-1], as this broker's metadata cache has it, which may lag [GRP-2].
+ * Finds the coordinator of a group or transaction: the leader of its partition in an internal topic
+ * [GRP-1, TXN-1]. Uses this broker's metadata cache, which may lag [GRP-2].
  */
 
 import { ErrorCode } from "../../../protocol/errors.ts";
@@ -41,7 +41,7 @@ export class CoordinatorLookup {
     return { errorCode: ErrorCode.NONE, nodeId: leader.leaderId };
   }
 
-  /** This broker writes the topic itself; it fails while too few brokers live [CTL-77]. */
+  /** This broker creates the topic itself, which fails while too few brokers are alive [CTL-77]. */
   #createTopic(): void {
     if (this.#creating) return;
     this.#creating = true;

@@ -1,6 +1,6 @@
 /**
- * ISR changes of old protocol versions: the leader writes the partition state node itself
- * [ISR-10..14] and tells the controller by a notification node [ZK-40].
+ * ISR changes in old protocol versions: the leader writes the partition state znode itself
+ * [ISR-10..14] and notifies the controller through another znode [ZK-40].
  */
 
 import { ErrorCode } from "../../../protocol/errors.ts";
@@ -21,7 +21,7 @@ import {
 
 const PUBLISH_PERIOD = 2_500 * MILLISECOND;
 const QUIET_PERIOD = 5_000 * MILLISECOND;
-/** Before a write whose session expired is tried in the next one. */
+/** The delay before a write is retried in a new session. */
 const RETRY_DELAY = 50 * MILLISECOND;
 const LONGEST_WAIT = 60_000 * MILLISECOND;
 
@@ -90,8 +90,9 @@ export class DirectIsrWriter implements IsrChanger {
     const { access } = this.#store;
     const write = { op: "setData", path, data, version } as const;
     let response = yield* access.request(write);
-    // The session is gone, and with it the answer: the ISR may have been written. The proposal stays
-    // pending, because no other difference to ZooKeeper is allowed [REP-57], and the next session asks.
+    // The session expired, so the write may or may not have succeeded. The proposal must stay
+    // pending, because the ISR may differ from ZooKeeper's only by a pending proposal [REP-57].
+    // Retry in the next session.
     while (response.code === ZkCode.SESSIONEXPIRED) {
       yield* this.#context.sleep(RETRY_DELAY);
       response = yield* access.request(write);
@@ -102,7 +103,7 @@ export class DirectIsrWriter implements IsrChanger {
       return { errorCode: ErrorCode.NONE, state: { ...tried, partitionEpoch } };
     }
     if (response.code === ZkCode.BADVERSION) {
-      // Perhaps the own write, whose answer was lost [ISR-13].
+      // It may be this broker's own write, whose response was lost [ISR-13].
       const stored = yield* access.request({ op: "getData", path });
       if (stored.data === data && stored.stat !== null) {
         const state = decodePartitionState(stored.data, stored.stat.version);
@@ -110,7 +111,7 @@ export class DirectIsrWriter implements IsrChanger {
       }
       return { errorCode: ErrorCode.INVALID_UPDATE_VERSION, state: tried };
     }
-    // Refused: the leader returns to its last committed ISR and may try again later.
+    // Rejected. The leader reverts to its last committed ISR and may retry later.
     return { errorCode: ErrorCode.OPERATION_NOT_ATTEMPTED, state: tried };
   }
 
@@ -133,7 +134,7 @@ export class DirectIsrWriter implements IsrChanger {
     } else this.#publish.set(PUBLISH_PERIOD);
   }
 
-  /** Without a session nobody is told; the next change brings another notification. */
+  /** Without a session the notification is lost. The next change sends another. */
   *#notify(partitions: readonly TopicPartition[]): Flow<void> {
     yield* this.#store.access.request({
       op: "create",

@@ -1,7 +1,4 @@
-/**
- * The broker's side of requests about groups: who coordinates [GRP-1, GRP-2], and the way to the
- * coordinator of this broker.
- */
+/** Handles group requests: finds the coordinator [GRP-1, GRP-2] or forwards to the local one. */
 
 import type { GroupApi } from "../../../protocol/apis.ts";
 import { LEADER_DURING_DELETE } from "../../../protocol/constants.ts";
@@ -64,7 +61,7 @@ export class GroupApis {
     return this.#lookup.find(this.#parts.coordinator.topic.partitionOf(key));
   }
 
-  /** Offsets of deleted topics go, too [GRP-54]. */
+  /** Removes the offsets of deleted topics [GRP-54]. */
   metadataUpdated({ topicStates }: UpdateMetadataRequest): void {
     const deleted = topicStates.flatMap(({ topicName, partitionStates }) =>
       partitionStates

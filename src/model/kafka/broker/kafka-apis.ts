@@ -1,7 +1,4 @@
-/**
- * What a broker does with each request that arrives: replicas, coordinators and the control plane have
- * theirs.
- */
+/** Dispatches each incoming request to the replicas, the coordinators or the control plane. */
 
 import { TRANSACTION_COORDINATOR } from "../../../protocol/constants.ts";
 import { ErrorCode } from "../../../protocol/errors.ts";
@@ -38,7 +35,7 @@ export class KafkaApis {
     this.#parts = parts;
   }
 
-  /** Processes one request; ends with exactly one reply on `connection`. */
+  /** Processes one request and sends exactly one reply on `connection`. */
   handle(frame: RequestFrame, connection: ClientConnection): void {
     const { dataPlane } = this.#parts;
     switch (frame.api) {
@@ -125,7 +122,7 @@ export class KafkaApis {
     connection.reply({ ...described, topics });
   }
 
-  /** Without transactional id: any broker gives a fresh id with epoch 0 [PID-20]. */
+  /** Without a transactional id, any broker returns a new producer id with epoch 0 [PID-20]. */
   #initProducerId(connection: ClientConnection): void {
     const producerId = this.#parts.producerIds.next();
     connection.reply(

@@ -18,11 +18,11 @@ import type { MetadataView } from "../contracts.ts";
 interface CachedTopic {
   readonly name: string;
   readonly topicId: string;
-  /** By partition number; with holes while states are missing. */
+  /** By partition number. Missing states leave holes. */
   readonly partitions: (UpdateMetadataPartitionState | undefined)[];
 }
 
-/** What the cache has to know of a registration [MET-9, MET-12]. */
+/** The cached part of a broker registration [MET-9, MET-12]. */
 export interface RegisteredBroker {
   readonly epoch: number;
   readonly fenced: boolean;
@@ -37,7 +37,10 @@ export class MetadataCache implements MetadataView {
   /** Sender of the last update; -1 before the first. */
   controllerId = -1;
   removals = 0;
-  /** In KRaft all registered brokers, with their epochs; null: only those that live are known. */
+  /**
+   * In KRaft, all registered brokers with their epochs. null with ZooKeeper, where only live
+   * brokers are known.
+   */
   registered: ReadonlyMap<number, RegisteredBroker> | null = null;
 
   /** Replaces the live brokers and merges the partition states [CTL-34]. */
@@ -73,7 +76,10 @@ export class MetadataCache implements MetadataView {
     return this.registered !== null;
   }
 
-  /** Whether a broker may join an ISR: unfenced, and in the life in which it has fetched [MET-9]. */
+  /**
+   * Whether a broker may join an ISR: it is unfenced and fetched with its current broker epoch
+   * [MET-9].
+   */
   mayJoin(brokerId: number, brokerEpoch: number): boolean {
     if (this.registered === null) return this.#alive.has(brokerId);
     const broker = this.registered.get(brokerId);
@@ -109,7 +115,7 @@ export class MetadataCache implements MetadataView {
     return this.#topics.has(topic);
   }
 
-  /** The partition's leader and epoch, -1 included while it has none; null if unknown. */
+  /** The partition's leader (-1 if it has none) and epoch; null if the partition is unknown. */
   leaderOf(topic: string, partition: number): { leaderId: number; leaderEpoch: number } | null {
     const state = this.#topics.get(topic)?.partitions[partition];
     return state === undefined ? null : { leaderId: state.leader, leaderEpoch: state.leaderEpoch };
@@ -126,7 +132,7 @@ export class MetadataCache implements MetadataView {
     return true;
   }
 
-  /** What a Metadata request gets; null asks for all topics. */
+  /** Builds a Metadata response. null requests all topics. */
   describe(names: readonly string[] | null, unknown: (topic: string) => number): MetadataResponse {
     const wanted = names ?? [...this.#topics.keys()].sort();
     return {

@@ -1,6 +1,6 @@
 /**
- * Requests that are answered when the metadata cache shows what they did [CTL-70], or when their
- * time is up: creation, growth and deletion of topics, elections.
+ * Holds admin requests until the metadata cache shows their effect or they time out [CTL-70]. Used
+ * for creating, growing and deleting topics, and for elections.
  */
 import {
   Completion,
@@ -24,7 +24,7 @@ export class MetadataWaiters {
     this.#context = context;
   }
 
-  /** Waits until `ready` after an update of the cache, at most `timeoutMs`. */
+  /** Waits up to `timeoutMs` for a cache update after which `ready` is true. */
   *until(ready: () => boolean, timeoutMs: number): Flow<void> {
     if (ready()) return;
     const done = new Completion<void>();

@@ -1,6 +1,6 @@
 /**
- * Producer ids for producers without transactional id [PID-20]: a block of a thousand, and the next
- * one fetched from the controller when nine tenths are used.
+ * Allocates producer ids from a block of 1,000, and fetches the next block from the controller when
+ * 90% are used [PID-20].
  */
 
 import { ErrorCode } from "../../../protocol/errors.ts";
@@ -14,7 +14,7 @@ interface Block {
   next: number;
   /** First id that is not in the block. */
   readonly end: number;
-  /** Id at which the next block is asked for. */
+  /** The id at which the next block is requested. */
   readonly prefetchAt: number;
 }
 
@@ -26,7 +26,7 @@ export class ProducerIds {
   #block: Block | null = null;
   #following: Block | null = null;
   #requested = false;
-  /** After a failure: not asked for again before this time. */
+  /** The end of the backoff after a failure. */
   #notBefore = 0;
 
   constructor(
@@ -41,7 +41,7 @@ export class ProducerIds {
     this.#controller = controller;
   }
 
-  /** A fresh id, or null while no block is at hand. */
+  /** A new id, or null if no block is available. */
   next(): number | null {
     let block = this.#block;
     if (block === null || block.next >= block.end) {
@@ -58,7 +58,10 @@ export class ProducerIds {
     return id;
   }
 
-  /** Asks for the following block, unless that is under way; a failure waits for the next need. */
+  /**
+   * Requests the next block unless a request is in flight. A failure is retried when the next id is
+   * needed.
+   */
   #request(): void {
     if (this.#requested || this.#context.now() < this.#notBefore) return;
     this.#requested = true;

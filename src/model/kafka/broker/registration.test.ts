@@ -5,7 +5,7 @@ import { CONTROLLER } from "../controller/decisions.ts";
 import type { ClusterStore } from "../zookeeper/store.ts";
 import { Registration } from "./registration.ts";
 
-/** A ZooKeeper with one node, the broker's; the owner is the session that made it. */
+/** A fake ZooKeeper with only the broker's znode, owned by the session that created it. */
 class OneNode {
   sessionId = 1;
   owner = 0;
@@ -24,7 +24,7 @@ class OneNode {
   }
 }
 
-it("takes away what its last registration left behind, however many sessions ago [ZK-11]", () => {
+it("removes the znode of its last registration, however many sessions ago that was [ZK-11]", () => {
   const access = new OneNode();
   const context = { name: "b1", wallMillis: () => 0, observe: () => {} };
   const registration = new Registration(

@@ -1,4 +1,4 @@
-/** The registration of a broker in ZooKeeper, and the broker epoch that it gives [ZK-10..12]. */
+/** Registers a broker in ZooKeeper, which determines its broker epoch [ZK-10..12]. */
 import type { Flow, ProcessContext } from "../../../sim/index.ts";
 
 import { ZkCode } from "../../zookeeper/txn.ts";
@@ -18,9 +18,9 @@ export class Registration {
   readonly #brokerId: number;
   readonly #rack: string | null;
   readonly #decisions: ControllerDecisions;
-  /** czxid of the own registration; -1 before the first. */
+  /** The czxid of the broker's registration; -1 before the first. */
   brokerEpoch = -1;
-  /** Which registered last: only what that one left behind is taken away (KAFKA-7165) [ZK-11]. */
+  /** The session that last registered. Only its leftover znode may be removed (KAFKA-7165) [ZK-11]. */
   #sessionId = 0;
 
   constructor(

@@ -1,4 +1,4 @@
-/** Which formula places the replicas of new partitions: by racks if brokers have them [CTL-74]. */
+/** Places the replicas of new partitions, rack-aware if the brokers have racks [CTL-74]. */
 
 import { ErrorCode } from "../../../protocol/errors.ts";
 import {
@@ -18,7 +18,7 @@ export interface PlacementInput extends Omit<AssignmentInput, "brokers"> {
   readonly brokers: readonly LiveBroker[];
 }
 
-/** Replica lists of the new partitions, or why there are none. */
+/** Returns the replica lists of the new partitions, or an error. */
 export function placeReplicas(input: PlacementInput): number[][] | Refusal {
   const { brokers, replicationFactor } = input;
   if (replicationFactor <= 0 || replicationFactor > brokers.length) {
@@ -35,7 +35,7 @@ export function placeReplicas(input: PlacementInput): number[][] | Refusal {
   return assignReplicasToRacks({ ...input, brokers: inRacks });
 }
 
-/** Where the formula starts for partitions that are added: at the head of partition 0 [CTL-73]. */
+/** The start index for added partitions, based on the first replica of partition 0 [CTL-73]. */
 export function growthStart(brokers: readonly LiveBroker[], head: number): number {
   return Math.max(
     0,

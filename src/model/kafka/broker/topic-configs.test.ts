@@ -5,12 +5,15 @@ import { brokerConfig } from "../config.ts";
 import type { ClusterStore } from "../zookeeper/store.ts";
 import { ConfigChangeListener, KnownTopicConfigs } from "./topic-configs.ts";
 
-/** A flow that ends at once. */
+/** A flow that completes immediately. */
 function at<T>(value: T) {
   return { [Symbol.iterator]: () => ({ next: () => ({ done: true, value }) }) };
 }
 
-/** A broker starts when `topics` exist, with logs of `loaded`, and finds a notification about topic t. */
+/**
+ * Starts a broker with existing `topics`, logs for `loaded`, and a pending notification for topic
+ * t.
+ */
 function started(topics: readonly string[], loaded = topics): KnownTopicConfigs {
   const name = "config_change_0000000001";
   const data = JSON.stringify({ version: 2, entity_path: "topics/t" });
@@ -35,14 +38,14 @@ function started(topics: readonly string[], loaded = topics): KnownTopicConfigs 
   return configs;
 }
 
-describe("a notification of a changed configuration [ZK-42]", () => {
-  it("that is older than the topic's deletion does not stand for the next topic of that name", () => {
+describe("a config change notification [ZK-42]", () => {
+  it("from before a topic's deletion does not apply to a new topic with that name", () => {
     expect(started([]).known("t")).toBe(false);
     expect(started(["t"]).known("t")).toBe(true);
   });
 });
 
-it("the configuration of a topic without a log here is read again for its first log", () => {
+it("is reread for the first local log of a topic that had none", () => {
   expect(started(["t", "u"], ["u"]).known("t")).toBe(false);
   expect(started(["t", "u"], ["u"]).known("u")).toBe(true);
 });

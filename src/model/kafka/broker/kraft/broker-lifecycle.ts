@@ -1,6 +1,6 @@
 /**
- * The life of a broker as the controller sees it: registration, then heartbeats until the end [BRK-1..13]. A
- * broker never fences itself: it learns from the metadata what became of it [KRA-30, BRK-12].
+ * A KRaft broker's lifecycle: registration, then heartbeats until shutdown [BRK-1..13]. A broker
+ * never fences itself; it learns its state from the metadata [KRA-30, BRK-12].
  */
 
 import { ErrorCode } from "../../../../protocol/errors.ts";
@@ -19,7 +19,7 @@ import type { KafkaObservation } from "../../observations.ts";
 import type { ControlPlaneParts } from "../control-plane.ts";
 import type { ControllerForwarder } from "./controller-forwarder.ts";
 
-/** Between heartbeats of a broker that starts. */
+/** The heartbeat interval during startup. */
 const EAGER_PERIOD = 10 * MILLISECOND;
 const LONGEST_SHUTDOWN = 300 * SECOND;
 const FIRST_SHUTDOWN_PERIOD = 50 * MILLISECOND;
@@ -27,7 +27,7 @@ const FIRST_SHUTDOWN_PERIOD = 50 * MILLISECOND;
 export interface LifecycleParts extends ControlPlaneParts {
   readonly clusterId: string;
   readonly forwarder: ControllerForwarder;
-  /** Last offset of the metadata that this broker goes by; -1: none yet. */
+  /** The last metadata offset that this broker has applied, or -1. */
   readonly appliedOffset: () => number;
   readonly offlineReplicas: () => readonly string[];
 }
@@ -38,12 +38,12 @@ export class BrokerLifecycle {
   readonly #heartbeat: Timer;
   /** -1 before the registration [BRK-4]. */
   brokerEpoch = -1;
-  /** Its replicas have their roles: it may be unfenced. */
+  /** True once its replicas have their roles, so it may be unfenced. */
   isReady = false;
   readonly #caughtUp = new Completion<void>();
   readonly #unfenced = new Completion<void>();
   readonly #mayStop = new Completion<void>();
-  /** Log directories that have failed, and of which no controller has heard. */
+  /** Failed log directories that no controller knows about yet. */
   readonly #unreported = new Set<LogHome>();
   #stops = false;
   #requestsToStop = 0;
@@ -57,7 +57,10 @@ export class BrokerLifecycle {
 
   // --- registration -----------------------------------------------------------------------------------
 
-  /** Refused as long as a former life has its session; false: for a minute, and the broker ends [BRK-5]. */
+  /**
+   * Registration is rejected while a previous incarnation has a session. Returns false after a
+   * minute, and the broker exits [BRK-5].
+   */
   *register(isStopping: () => boolean): Flow<boolean> {
     const { config, brokerId, rack, clusterId, logs } = this.#parts;
     const { lastBrokerEpoch: previousBrokerEpoch } = logs;
@@ -88,19 +91,19 @@ export class BrokerLifecycle {
     this.#beat();
   }
 
-  /** Of all attempts [QCT-20]. */
+  /** The time limit for all attempts of a request [QCT-20]. */
   get #limitMs(): number {
     return this.#parts.config["broker.heartbeat.interval.ms"];
   }
 
-  /** Between requests, also after one that was refused or not answered. */
+  /** The delay between requests, including after a rejection or timeout. */
   get #interval(): Micros {
     return this.#limitMs * MILLISECOND;
   }
 
   // --- heartbeats -------------------------------------------------------------------------------------
 
-  /** The controller knows that it has applied its registration. */
+  /** Waits until the controller confirms that the broker has applied its registration. */
   *untilCaughtUp(): Flow<void> {
     yield* this.#caughtUp.wait();
   }
@@ -110,8 +113,8 @@ export class BrokerLifecycle {
   }
 
   /**
-   * The next heartbeat, which reports it, is sent at once. `giveUp` is called when nobody has heard of it for
-   * long: the broker's good disks go with the bad one (known weakness) [BRK-14].
+   * Reports the failure in an immediate heartbeat. Calls `giveUp` if no controller acknowledges it
+   * in time, which also takes down the healthy disks (known weakness) [BRK-14].
    */
   directoryFailed(directory: LogHome, giveUp: () => void): void {
     this.#unreported.add(directory);
@@ -122,12 +125,11 @@ export class BrokerLifecycle {
     });
   }
 
-  /** Something is to be said at once. */
   #beatNow(): void {
     if (this.brokerEpoch >= 0 && !this.#asking) this.#heartbeat.set(0);
   }
 
-  /** With the offset up to which it goes by the metadata [BRK-6]. */
+  /** Sends a heartbeat with the applied metadata offset [BRK-6]. */
   #beat(): void {
     if (this.#asking) return;
     this.#asking = true;
@@ -144,8 +146,8 @@ export class BrokerLifecycle {
     forwarder.send("BrokerHeartbeat", request, this.#limitMs, (response) => {
       this.#asking = false;
       if (response === null || response.errorCode !== ErrorCode.NONE) {
-        // Also when its id was taken over: it goes on asking, and never registers anew (known weakness)
-        // [BRK-7].
+        // Even if another broker took over its id, it keeps retrying and never registers again
+        // (known weakness) [BRK-7].
         this.#heartbeat.set(this.#interval);
         return;
       }
@@ -163,7 +165,7 @@ export class BrokerLifecycle {
 
   #period(askedToStop: boolean): Micros {
     if (this.#stops && !askedToStop) return 0;
-    // The second request to stop follows the first one soon.
+    // The second shutdown request follows the first quickly.
     if (this.#stops && this.#requestsToStop++ === 0) return FIRST_SHUTDOWN_PERIOD;
     if (!this.#unfenced.settled) return EAGER_PERIOD;
     return this.#interval;
@@ -171,7 +173,7 @@ export class BrokerLifecycle {
 
   // --- stop -------------------------------------------------------------------------------------------
 
-  /** Until all that it led is led by others, and they know; for five minutes at most [BRK-13]. */
+  /** Waits up to five minutes until other brokers lead its partitions and know it [BRK-13]. */
   *leave(): Flow<void> {
     if (!this.#unfenced.settled) return;
     this.#stops = true;
@@ -180,7 +182,7 @@ export class BrokerLifecycle {
     yield* this.#mayStop.wait();
   }
 
-  /** Nothing is said any more: its session ends by itself. */
+  /** Stops sending heartbeats and lets the session expire. */
   stop(): void {
     this.#heartbeat.cancel();
     this.#asking = true;

@@ -1,6 +1,6 @@
 /**
- * A broker's requests to the active controller, one after the other [QCT-20]. One that was lost, or met
- * somebody who is no controller, is sent again, whole: so it may be carried out twice (known weakness).
+ * Sends a broker's requests to the active controller, one at a time [QCT-20]. A request that was
+ * lost or reached a non-controller is resent, so it may be executed twice (known weakness).
  */
 import {
   MILLISECOND,
@@ -17,9 +17,9 @@ import { ControllerLink } from "../../quorum/controller-link.ts";
 import type { Voter } from "../../quorum/peers.ts";
 import type { RaftNode } from "../../quorum/raft-node.ts";
 
-/** Until a controller is looked for again. */
+/** The delay before looking for the controller again. */
 const LOOKUP_PERIOD = 100 * MILLISECOND;
-/** How long a request is tried for. */
+/** How long a request is retried. */
 export const FORWARDING_LIMIT_MS = 60_000;
 export const FOR_EVER = Number.POSITIVE_INFINITY;
 
@@ -40,7 +40,7 @@ export class ControllerForwarder {
   readonly #queue: Waiting[] = [];
   #busy = false;
 
-  /** `timeoutMs`: for one attempt. */
+  /** `timeoutMs` applies to each attempt. */
   constructor(
     context: ProcessContext,
     raft: RaftNode,
@@ -54,7 +54,7 @@ export class ControllerForwarder {
     this.#retry = context.timer(() => this.#next());
   }
 
-  /** `answered` gets null when there was no answer within `limitMs`, of all attempts together. */
+  /** `answered` gets null if no attempt succeeded within `limitMs`. */
   send<A extends ForwardedApi>(
     api: A,
     body: ControllerRequestBody[A],
@@ -91,13 +91,16 @@ export class ControllerForwarder {
         if (!this.#busy) this.#next();
       } else {
         this.#queue.unshift(asked);
-        // Kafka goes round as fast as it is refused.
+        // Kafka retries without this delay.
         this.#retry.set(LOOKUP_PERIOD);
       }
     });
   }
 
-  /** Whom it cannot reach it asks nevertheless: no other controller takes its requests [KRA-31]. */
+  /**
+   * Uses the known leader even if it is unreachable, since no other controller accepts requests
+   * [KRA-31].
+   */
   #toController(): ControllerLink | null {
     const { leaderId } = this.#raft;
     let link = this.#links.get(leaderId);

@@ -1,6 +1,6 @@
 /**
- * Administrators' requests in KRaft: a broker hands on what changes the cluster [QCT-20], and answers
- * questions about it from the metadata that it goes by.
+ * Handles admin requests in KRaft. A broker forwards changes to the controller [QCT-20] and serves
+ * descriptions from its own metadata.
  */
 import type { RequestBody, ResponseBody } from "../../../../protocol/apis.ts";
 import { BROKER_RESOURCE } from "../../../../protocol/constants.ts";
@@ -75,12 +75,12 @@ export class KRaftApis {
         connection.reply(this.#descriptions.describeCluster());
         return;
       default:
-        // Controllers of the other control plane ask for these.
+        // Only ZooKeeper-based controllers send these.
         connection.disconnect();
     }
   }
 
-  /** What is of one broker only that broker looks at, before the controller does. */
+  /** A broker validates its own broker config before forwarding to the controller. */
   #alterConfigs(
     { resources, validateOnly }: RequestBody["IncrementalAlterConfigs"],
     connection: ClientConnection,

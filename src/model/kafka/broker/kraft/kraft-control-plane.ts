@@ -1,4 +1,7 @@
-/** The control plane of a broker in KRaft: it follows the metadata log, and asks the active controller. */
+/**
+ * A KRaft broker's control plane: follows the metadata log and sends requests to the active
+ * controller.
+ */
 
 import type { RequestBody, ResponseBody } from "../../../../protocol/apis.ts";
 import { ErrorCode } from "../../../../protocol/errors.ts";
@@ -27,11 +30,11 @@ import { ControllerForwarder, FOR_EVER, FORWARDING_LIMIT_MS } from "./controller
 import { KRaftApis } from "./kraft-apis.ts";
 import { MetadataPublisher } from "./metadata-publisher.ts";
 
-/** The controllers of a cluster, as its brokers and they themselves are configured. */
+/** The configured controllers of a cluster. */
 export interface Quorum {
   readonly clusterId: string;
   readonly voters: readonly Voter[];
-  /** The controller in the same process; absent: the broker reads the log by itself. */
+  /** The controller in the same process. If absent, the broker fetches the log itself. */
   readonly shared?: SharedQuorumNode;
 }
 
@@ -46,10 +49,10 @@ export class KRaftControlPlane implements ControlPlane, QuorumListener {
   readonly controller: ControllerRequests;
   readonly topics: TopicCreation;
   #publisher: MetadataPublisher | null = null;
-  /** null: the controller in the same process writes them. */
+  /** null if the controller in the same process writes the snapshots. */
   readonly #snapshots: SnapshotGenerator | null;
   readonly #shared: SharedQuorumNode | null;
-  /** Committed before the first image is published: a snapshot, and what came behind it. */
+  /** What was committed before the first image is published: a snapshot and the batches after it. */
   readonly #early: MetadataBatch[] = [];
   #earlySnapshot: MetadataSnapshot | null = null;
   readonly #hasMetadata = new Completion<void>();
@@ -155,7 +158,7 @@ export class KRaftControlPlane implements ControlPlane, QuorumListener {
 
   // --- start and stop ---------------------------------------------------------------------------------
 
-  /** Registered and with roles, in either order; then unfenced, then for everybody [BRK-1]. */
+  /** Registers and applies roles in either order, then waits to be unfenced before serving [BRK-1]. */
   *start(serve: () => void): Flow<void> {
     if (this.#shared === null) this.#raft.start();
     else this.#shared.start();
@@ -171,7 +174,10 @@ export class KRaftControlPlane implements ControlPlane, QuorumListener {
     if (!this.#stopping) serve();
   }
 
-  /** A follower that is back within its former life's session copies at once, and writes go on. */
+  /**
+   * A follower that restarts within its previous session starts fetching immediately, so writes
+   * continue.
+   */
   *#beginPublishing(): Flow<MetadataPublisher> {
     yield* this.#hasMetadata.wait();
     const publisher = new MetadataPublisher(this.#parts, this.#driven as DrivenParts);
@@ -195,7 +201,7 @@ export class KRaftControlPlane implements ControlPlane, QuorumListener {
     this.#lifecycle.directoryFailed(directory, () => this.#driven?.shutDown());
   }
 
-  /** Also those that it could not look for when it started. */
+  /** Includes replicas in directories that were already offline at startup. */
   #offlineReplicas(): string[] {
     const { logs, brokerId } = this.#parts;
     const offline: string[] = [];

@@ -1,6 +1,7 @@
 /**
- * What a broker makes of the metadata log: one image after another, and from the difference what its parts
- * have to do [MET-3..7]. Whoever lags gets several changes at once, and sees the last of each partition.
+ * Applies the metadata log on a broker: builds each image and updates the broker's parts from the
+ * delta [MET-3..7]. A lagging broker gets several changes at once and sees only the last for each
+ * partition.
  */
 
 import { LEADER_DURING_DELETE } from "../../../../protocol/constants.ts";
@@ -23,12 +24,12 @@ export class MetadataPublisher {
   readonly #driven: DrivenParts;
   image = new MetadataImage();
   #prefixHash = 0;
-  /** Of the quorum leader that wrote the newest record: the controller epoch of old. */
+  /** The quorum epoch of the newest record, which serves as the controller epoch. */
   #epoch = 0;
   #isFirst = true;
   /**
-   * Until the broker is registered it serves nobody, so what the metadata give its former life to lead waits
-   * here. null: it is registered.
+   * Partitions that the metadata assigns to the previous incarnation as leader. They wait here
+   * because an unregistered broker serves no requests. null once it is registered.
    */
   #toLead: { readonly topicId: string; readonly partition: number }[] | null = [];
 
@@ -37,7 +38,7 @@ export class MetadataPublisher {
     this.#driven = driven;
   }
 
-  /** One delta for all that came together; a snapshot stands for everything before the batches. */
+  /** Applies the batches as one delta. A snapshot replaces everything before them. */
   publish(batches: readonly MetadataBatch[], snapshot: MetadataSnapshot | null = null): void {
     const delta = snapshot === null ? new MetadataDelta() : this.#load(snapshot);
     for (const batch of batches) {
@@ -60,7 +61,7 @@ export class MetadataPublisher {
     };
     context.observe(applied);
     this.#updateCache(delta);
-    // A log that is made now has the new settings at once; those that exist get them last [MET-4].
+    // A new log gets the new config immediately, and existing logs get it last [MET-4].
     const isNew = (topic: string) => !topicConfigs.known(topic);
     for (const { name } of this.image.topics.values()) if (isNew(name)) this.#configure(name);
     this.#changeReplicas(delta);
@@ -96,7 +97,7 @@ export class MetadataPublisher {
     const brokers = [...this.image.brokers.values()].sort((a, b) => a.id - b.id);
     const unfenced = brokers.filter(({ fenced }) => !fenced);
     const update: UpdateMetadataRequest = {
-      // Anybody: brokers hand on what is for the controller [MET-12].
+      // Any broker will do, because brokers forward controller requests [MET-12].
       controllerId: unfenced.length === 0 ? -1 : context.random.pick(unfenced).id,
       controllerEpoch: this.#epoch,
       brokerEpoch: -1,
@@ -119,7 +120,7 @@ export class MetadataPublisher {
     }));
   }
 
-  /** All partitions when brokers came or went: who of their replicas is away follows from that. */
+  /** Includes all partitions if brokers changed, because that affects their offline replicas. */
   #changed({ partitions: changed, hasBrokers }: MetadataDelta): TopicStates[] {
     const states: TopicStates[] = [];
     for (const { name, topicId, partitions } of this.image.topics.values()) {
@@ -188,7 +189,7 @@ export class MetadataPublisher {
     return { topic, topicId, state };
   }
 
-  /** Logs of topics that were deleted, or taken away, while the broker was down [MET-11]. */
+  /** Deletes logs whose topics were deleted or reassigned while the broker was down [MET-11]. */
   #removeStrays(): void {
     const { logs, brokerId } = this.#parts;
     for (const { topic, partition, identity } of [...logs.logs]) {
@@ -216,7 +217,7 @@ export class MetadataPublisher {
     if (!isSame) this.#observeConfig(topic);
   }
 
-  /** `resource`: the id of one, or "" for all. */
+  /** `resource` is a broker id, or "" for all brokers. */
   #reconfigureBroker(resource: string): void {
     const { topicConfigs, settings } = this.#parts;
     settings.set(resource, this.image.brokerConfigs.get(resource) ?? {});
