@@ -1,12 +1,12 @@
-// Runs one benchmark as Node runs the product: bundled JavaScript, no TypeScript loader.
-// `npm run bench -- model` or `npm run bench -- phold`.
+// Runs one benchmark the way the product runs: as bundled JavaScript, without a TypeScript loader.
+// For example, `npm run bench -- model`.
 import { spawnSync } from "node:child_process";
 import { mkdtempSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { build } from "esbuild";
 
 const [name = "model", ...rest] = process.argv.slice(2);
-// Where it finds what cannot be bundled.
+// Inside node_modules, so that unbundled dependencies resolve.
 const folder = mkdtempSync(join("node_modules", ".bench-"));
 const out = join(folder, "bench.mjs");
 await build({

@@ -36,7 +36,7 @@ describe("claims as data", () => {
     expect(kraft).toEqual(Array.from({ length: 39 }, (_, i) => `K-${i + 1}`));
   });
 
-  it("searches each claim about KRaft in that mode, or says why not", () => {
+  it("searches each KRaft claim in KRaft mode or explains why not", () => {
     for (const { id, searches, unsearched } of CLAIMS.filter((one) => one.id.startsWith("K-"))) {
       expect(searches.length === 0, id).toBe(unsearched !== undefined);
       for (const { scenario, set } of searches) {
@@ -47,7 +47,7 @@ describe("claims as data", () => {
     }
   });
 
-  it("has for each claim something that is searched, shown or explored, or says why not", () => {
+  it("gives each claim a search, exhibit or exploration, or explains why not", () => {
     for (const { id, truth, searches, exhibits, explored, unsearched } of CLAIMS) {
       if (searches.length + exhibits.length + explored.length === 0) {
         expect(unsearched, id).toBeDefined();
@@ -59,7 +59,7 @@ describe("claims as data", () => {
     }
   });
 
-  it("names checks, goals and witnesses that exist, and scenarios that are valid with their settings", () => {
+  it("refers only to existing checks, goals and witnesses, and to valid scenarios", () => {
     const known = [...CATALOGUE.map(({ name }) => name), ...Object.keys(WITNESSES)];
     const all = ["3.9", "4.4"].flatMap((kafka) => CLAIMS.map((claim) => onRelease(claim, kafka)));
     for (const { searches, exhibits } of all) {
@@ -81,15 +81,15 @@ describe("claims as data", () => {
   });
 });
 
-describe("exhibits: each scenario shows its clause under the seed that is kept", () => {
+describe("exhibits reproduce their clause with the stored seed", () => {
   const { exhibits } = readMeasured();
   it.each(exhibitsOf(CLAIMS))("$file: $description [$clause]", (exhibit) => {
     const seed = exhibits[exhibit.file]?.seed;
-    expect(seed, "npx tsx lab/bench/claims/run.ts finds seeds").toBeDefined();
+    expect(seed, "run npx tsx lab/bench/claims/run.ts to find seeds").toBeDefined();
     expect(showExhibit(exhibit, seed as string)).not.toBe(null);
   });
 
-  it("the smallest counterexamples of the matrix lose a record", () => {
+  it("the matrix's minimal counterexamples lose a record", () => {
     const kept = Object.entries(exhibits).filter(([file]) => file.startsWith("matrix-"));
     for (const [file, { seed }] of kept) {
       expect(existsSync(join(packageRoot(), scenarioPath(file))), file).toBe(true);
@@ -102,15 +102,15 @@ describe("exhibits: each scenario shows its clause under the seed that is kept",
   });
 });
 
-describe("what is explored of KRaft", () => {
+describe("KRaft explorations", () => {
   const explored = CLAIMS.flatMap((claim) => claim.explored).filter(({ property }) => property);
   it.each(explored)("$description: $protocol $sizes, $property", (one) => {
     expect(exploredSteps(one)).toBe(one.steps);
   });
 });
 
-describe("exceptions that a story shows on a real Kafka", () => {
-  it("names exhibits and stories that exist", () => {
+describe("exceptions that a story reproduces on real Kafka", () => {
+  it("refers only to existing exhibits and stories", () => {
     const files = exhibitsOf(CLAIMS).map(({ file }) => file);
     for (const [file, story] of Object.entries(STORIES)) {
       expect(files).toContain(file);
@@ -121,8 +121,8 @@ describe("exceptions that a story shows on a real Kafka", () => {
   });
 });
 
-describe("trial of claims", () => {
-  it("C-12 holds, C-2 is false and shown, C-18 is explored", async () => {
+describe("checking claims", () => {
+  it("C-12 holds, C-2 is false with an exhibit, and C-18 is explored", async () => {
     const claims = CLAIMS.filter(({ id }) => ["C-12", "C-2", "C-18"].includes(id));
     const options = { seeds: 2, kafka: "4.4", runner: inlineRunner() };
     const judged = await judgeClaims(claims, readMeasured(), options);
@@ -133,7 +133,7 @@ describe("trial of claims", () => {
     ]);
   });
 
-  it("finds the counterexample with the smallest seed, whatever was excused", async () => {
+  it("finds the counterexample with the smallest seed, even if it is exempt", async () => {
     const claim = CLAIMS.find(({ id }) => id === "C-3");
     if (claim === undefined) throw new Error("no C-3");
     const weak = { ...claim, searches: claim.searches.map((s) => ({ ...s, set: { acks: "1" } })) };
@@ -150,7 +150,7 @@ describe("trial of claims", () => {
 });
 
 describe("durability matrix", () => {
-  it("acks=1 loses to crashes, with the command that shows it; acks=all does not", async () => {
+  it("crashes lose records with acks=1, with a command to reproduce it, but not with acks=all", async () => {
     const weak = { acks: "1", replicationFactor: 3, minInsyncReplicas: 2, unclean: false } as const;
     const cells = [weak, { ...weak, acks: "all" } as const].map((row) => ({
       ...row,
@@ -168,7 +168,7 @@ describe("durability matrix", () => {
     );
   });
 
-  it("a violation weighs more than what is outside of the guarantee", () => {
+  it("a violation takes precedence over a finding outside the guarantee", () => {
     const outside = [{ check: "unseen", clause: "C-4" }];
     expect(lossIn({ violations: [], outside })).toEqual(outside[0]);
     const violations = [{ check: "lost-write" }];

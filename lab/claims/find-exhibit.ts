@@ -1,8 +1,9 @@
 /**
- * Finds a seed that shows an exhibit, and cuts the trial down to a scenario file that can be kept.
+ * Finds a seed that reproduces an exhibit and shrinks the trial to a scenario file that can be
+ * checked in.
  *
- * Findings are cut down by the shrinker; for situations that no check complains about, faults are left
- * out one by one as long as the situation is reached.
+ * Findings go through the shrinker. For situations that no check reports, faults are removed one at
+ * a time as long as the situation is still reached.
  */
 import { parseSource } from "../../src/campaign/library.ts";
 import { planToJson } from "../../src/faults/schema.ts";
@@ -21,16 +22,16 @@ import {
 } from "../../src/validate/claims/exhibit.ts";
 
 export interface FoundExhibit {
-  /** Of the trial that was cut down. */
+  /** The seed of the original trial. */
   readonly foundSeed: string;
-  /** Under which the file shows it. */
+  /** The seed with which the file reproduces the exhibit. */
   readonly seed: string;
   readonly faults: number;
   /** Text of the scenario file. */
   readonly text: string;
 }
 
-/** Tries seeds from 1 on; null when none of `seeds` shows it. */
+/** Tries seeds 1 to `seeds`. Returns null if none reproduces the exhibit. */
 export function findExhibit(exhibit: Exhibit, seeds: number): FoundExhibit | null {
   const { from } = exhibit;
   if (from === undefined) return null;
@@ -41,7 +42,7 @@ export function findExhibit(exhibit: Exhibit, seeds: number): FoundExhibit | nul
     const result = runTrial({ scenario, seed });
     if (seenIn(result, exhibit) === null) continue;
     const cut = "check" in exhibit.shows ? cutFinding(exhibit, scenario, seed) : null;
-    // Some findings are judged otherwise when the trial goes on to its end.
+    // Some findings are classified differently when the trial runs to completion.
     const kept =
       cut !== null && showsWhole(exhibit, cut) ? cut : cutFaults(exhibit, scenario, seed);
     return { foundSeed: seed, ...kept };

@@ -1,4 +1,7 @@
-/** The four compressions of record batches. What a broker passes on goes out as it came. */
+/**
+ * The four compression codecs for record batches. Brokers forward batches without recompressing
+ * them.
+ */
 import type * as Zlib from "node:zlib";
 import { decompress as unzstd } from "fzstd";
 import { compress as lz4, decompress as unlz4 } from "lz4js";
@@ -8,7 +11,10 @@ import { load } from "./load.ts";
 
 const zlib = () => load("node:zlib") as typeof Zlib;
 
-/** Java writes Snappy in blocks, each with its length, behind this mark and two version numbers. */
+/**
+ * Java's Snappy format has this magic prefix and two version numbers, followed by length-prefixed
+ * blocks.
+ */
 const XERIAL = [0x82, 0x53, 0x4e, 0x41, 0x50, 0x50, 0x59, 0x00];
 const XERIAL_HEADER = 16;
 
@@ -36,14 +42,17 @@ function unsnappyBlocks(bytes: Uint8Array): Uint8Array {
   return Buffer.concat(blocks);
 }
 
-/** Of an LZ4 frame: behind the mark, what it has. */
+/** Position of the flags byte in an LZ4 frame, after the magic number. */
 const LZ4_FLAGS_AT = 4;
 const HAS_BLOCK_CHECKSUMS = 0x10;
 const HAS_CONTENT_SIZE = 0x08;
 const HAS_DICTIONARY = 0x01;
 const IS_RAW = 0x80000000;
 
-/** The decoder looks for the checksum of a block before it, where the frame format has it behind. */
+/**
+ * Strips block checksums. lz4js expects them before each block, but the frame format puts them
+ * after it.
+ */
 function withoutBlockChecksums(frame: Uint8Array): Uint8Array {
   const flags = frame[LZ4_FLAGS_AT] ?? 0;
   if ((flags & HAS_BLOCK_CHECKSUMS) === 0) return frame;
@@ -61,11 +70,11 @@ function withoutBlockChecksums(frame: Uint8Array): Uint8Array {
   return Buffer.concat([...parts, frame.subarray(at)]);
 }
 
-/** Says that the blocks of an LZ4 frame are independent; the last byte is the checksum of the others. */
+/** The frame descriptor below declares independent blocks. Its last byte is the header checksum. */
 const LZ4_FLAGS = 4;
 const LZ4_HEADER = [0x60, 0x70, 0x73];
 
-/** Returns null where this engine has no such compression. */
+/** Returns null if this runtime does not support the codec. */
 export function compressor(
   compression: Exclude<Compression, "none">,
 ): ((bytes: Uint8Array) => Uint8Array) | null {
@@ -75,14 +84,15 @@ export function compressor(
     case "snappy":
       return snappy;
     case "lz4":
-      // One block holds a whole batch, so it depends on none; Java's clients want to read that.
+      // Java clients require independent blocks. That holds here, because one block contains the
+      // whole batch.
       return (bytes) => {
         const frame = lz4(bytes);
         frame.set(LZ4_HEADER, LZ4_FLAGS);
         return frame;
       };
     case "zstd": {
-      // In Node from 22.15 on.
+      // Available since Node 22.15.
       const { zstdCompressSync } = zlib() as {
         zstdCompressSync?: (bytes: Uint8Array) => Uint8Array;
       };

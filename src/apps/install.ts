@@ -1,4 +1,4 @@
-/** Makes applications known to trials of this process. */
+/** Installs the application runtime for trials in this process. */
 
 import { decompress } from "./compression.ts";
 import { provideApplications } from "./host/application-runtime.ts";
@@ -9,7 +9,10 @@ import { firstComment } from "./node/source.ts";
 import { serviceOf } from "./services/index.ts";
 import { watch } from "./watch.ts";
 
-/** Large services take long to start, and a JVM has a watchdog of its own, which names the thread. */
+/**
+ * Java gets a longer limit. Large services start slowly, and the JVM's own watchdog can name the
+ * stuck thread.
+ */
 const LONGEST_WITH_JAVA_MS = 120_000;
 
 export function installApplications(longestTurnMs?: number): void {

@@ -1,8 +1,8 @@
 /**
- * What only applications need is loaded when the first of them needs it: every command would start later
- * otherwise.
+ * Loads application-only dependencies lazily, so that they do not slow down every command's
+ * startup.
  */
-// By this name a bundle has its own.
+// Not named `require`, because the bundle defines that itself.
 import * as nodeModule from "node:module";
 
 export const load = nodeModule.createRequire(import.meta.url);

@@ -1,8 +1,9 @@
 /**
- * SASL for servers that let everybody in, so that an application keeps the settings it has in production.
+ * SASL that accepts any credentials, so that an application can keep its production settings.
  *
- * In SCRAM (RFC 5802) the server, too, must prove that it knows the password. It learns it from the client:
- * an application's PBKDF2 is the one below, which notes what it derives from the servers' salt.
+ * In SCRAM (RFC 5802) the server must also prove that it knows the password. It learns the salted
+ * password from the client: applications get the PBKDF2 below, which records whatever is derived
+ * from the server's salt.
  */
 import type { BinaryLike } from "node:crypto";
 import type { Login } from "../cluster/wire/wire-login.ts";
@@ -15,7 +16,10 @@ const HASHES = new Map([
   ["SCRAM-SHA-512", "sha512"],
 ]);
 
-/** Salted passwords in hex. A client's proof selects its own, so those of other trials change nothing. */
+/**
+ * Salted passwords in hex. A client's proof selects the right one, so entries from other trials
+ * have no effect.
+ */
 const derived = new Set<string>();
 
 const crypto = () => process.getBuiltinModule("node:crypto");

@@ -1,9 +1,9 @@
 /**
- * Watches over a world with applications in it: a loop that never gives its turn back is ended, and
- * promises that nobody handles are told to the application that made them.
+ * Watchdog for a world that runs applications. It interrupts code that never yields, and routes
+ * unhandled promise rejections to the application that caused them.
  *
- * The world runs in pieces, each under a time limit of Node's own. A limit for each turn would cost more than
- * the turns.
+ * The world runs in slices, each under a Node `vm` timeout. A timeout per event loop turn would
+ * cost more than the turn itself.
  */
 import { availableParallelism, loadavg } from "node:os";
 import { createContext, Script } from "node:vm";
@@ -11,15 +11,15 @@ import type { World } from "../sim/index.ts";
 import { Realm } from "./node/realm.ts";
 
 const PIECE_MS = 200;
-/** To look at the clock after each event takes longer than many an event. */
+/** Reading the clock after every event would cost more than many events do. */
 const EVENTS_PER_LOOK = 16;
-/** Far more than any turn takes. */
+/** Far longer than any legitimate turn. */
 const LONGEST_TURN_MS = 20_000;
-/** On a busy machine time passes in which nothing runs here: the limit grows up to so many times. */
+/** On a busy host this process gets less CPU time, so the limit is scaled up by at most this factor. */
 const MOST_SHARED = 50;
 
 const RUN = new Script("run()");
-/** The second is there from Node 23.9 on. */
+/** The second function exists since Node 23.9. */
 const {
   _tickCallback: clearQueues,
   cpuUsage,
@@ -29,7 +29,7 @@ const {
   threadCpuUsage?: typeof process.cpuUsage;
 };
 
-/** Real time by CPU time, of late; at first as many others want to run. */
+/** Recent ratio of wall time to CPU time, initially estimated from the load average. */
 let shared = Math.min(MOST_SHARED, Math.max(1, (loadavg()[0] ?? 0) / availableParallelism()));
 
 function cpuMillis(): number {
@@ -39,7 +39,10 @@ function cpuMillis(): number {
 
 type Rejection = readonly [reason: unknown, promise: unknown];
 
-/** `hung` makes what is thrown where the world stood still; the world is of no use then. */
+/**
+ * Runs the world under the watchdog. `hung` creates the error thrown on a hang, after which the
+ * world is unusable.
+ */
 export function watch(
   world: World,
   hung: (name: string, seconds: number) => Error,
@@ -58,7 +61,7 @@ export function watch(
       throw hung(name, longestTurnMs / 1000);
     }
     const passed = performance.now() - begin;
-    // Shorter ones tell little.
+    // Shorter intervals are too noisy.
     if (passed < PIECE_MS) return;
     const now = passed / Math.max(1, cpuMillis() - worked);
     shared = Math.min(MOST_SHARED, Math.max(1, (shared + now) / 2));
@@ -77,9 +80,12 @@ export function watch(
   };
 }
 
-/** Others who listen hear of their own promises only, and afterwards. */
+/**
+ * Handles the applications' unhandled rejections. Other listeners receive only their own,
+ * afterward.
+ */
 function withRejections(action: () => void): void {
-  // What waits there is not the applications'.
+  // Anything already queued does not belong to the applications.
   clearQueues?.();
   const others = process.rawListeners("unhandledRejection") as (() => void)[];
   const foreign: Rejection[] = [];

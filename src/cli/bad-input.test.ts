@@ -87,7 +87,7 @@ const FILES: readonly (readonly [what: string, text: string, message: string])[]
   [
     "replication factor above the brokers",
     `${HEAD}topics:\n  - name: orders\n    replicationFactor: 4`,
-    "bad.yaml:5: topics[0].replicationFactor: replication factor 4 above the 3 brokers",
+    "bad.yaml:5: topics[0].replicationFactor: replication factor 4 exceeds the number of brokers (3)",
   ],
   [
     "target without a topic",
@@ -121,7 +121,7 @@ describe("scenario files", () => {
     const { code, err } = await folder.trial("campaign", "./bad.yaml", "--seeds", "1..2");
     expect(code).toBe(64);
     expect(err).toBe(
-      "error: bad.yaml:5: topics[0].replicationFactor: replication factor 4 above the 3 brokers\n",
+      "error: bad.yaml:5: topics[0].replicationFactor: replication factor 4 exceeds the number of brokers (3)\n",
     );
   });
 });

@@ -16,7 +16,7 @@ describe("explain", () => {
     );
     expect(out).toMatch(/^FIRST LIFE {2}p1:k\d:\d+$/m);
     expect(out).toMatch(
-      /b\d +cuts it off, in leader epoch 1: log cut from \d+ to \d+\s+\(divergence\)/,
+      /b\d +cuts it off, in leader epoch 1: log truncated from \d+ to \d+\s+\(divergence\)/,
     );
     expect(out).toMatch(/fate +LOST: committed and acknowledged/);
     expect(out).toMatch(/^SECOND LIFE/m);

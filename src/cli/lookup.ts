@@ -1,7 +1,7 @@
 /** `trial explain NAME`: looks up a name or code and suggests where to go next. */
 
 import { presentWaiver } from "../checks/waivers/table.ts";
-import { SEEN_IN } from "../ui/playground/lessons/words.ts";
+import { SEEN_IN } from "../ui/playground/lessons/glossary.ts";
 import { paint, screenWidth, wrap } from "../ui/report/terminal/text.ts";
 import { nearest } from "../util/nearest.ts";
 import { UsageError } from "../util/usage-error.ts";

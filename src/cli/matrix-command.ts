@@ -13,7 +13,7 @@ import {
   measureLosses,
   measureMatrix,
 } from "../validate/claims/matrix.ts";
-import { cellWords, clausesOf, electionWords } from "../validate/claims/matrix-words.ts";
+import { cellWords, clausesOf, electionWords } from "../validate/claims/matrix-labels.ts";
 import {
   type Measured,
   type MeasuredCell,

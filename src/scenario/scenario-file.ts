@@ -15,7 +15,7 @@ import {
   parseDocument,
 } from "yaml";
 import { ScenarioError } from "./scenario-error.ts";
-import { yamlTrouble } from "./yaml-trouble.ts";
+import { yamlTrouble } from "./yaml-errors.ts";
 
 /** A parsed but not yet validated scenario, as returned by `parseScenarioFile`. */
 export interface ScenarioFile {

@@ -1,4 +1,5 @@
-// Sends a hundred records per second in batches of BATCH, and reads its share of all in a group; or only waits.
+// Sends 100 records per second in batches of BATCH and consumes its share in a group, or just
+// idles.
 const { Kafka, logLevel } = require("kafkajs");
 
 const BATCH = Number(process.env.BATCH);

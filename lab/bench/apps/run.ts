@@ -1,9 +1,9 @@
 /**
- * Applications in a trial: virtual seconds per CPU second with three clients that send a hundred records
- * per second each, and share what they read; and with four that only wait.
+ * Benchmarks applications in a trial, in virtual seconds per CPU second: three clients that each
+ * send 100 records per second and consume in one group, and four idle clients.
  *
- * The first run of each kind warms up, the best of the others counts. `npm run bench -- apps`; SECONDS
- * makes it longer.
+ * The first run of each kind is a warm-up, and the best of the rest is reported. Run `npm run bench
+ * -- apps`. Set SECONDS to run longer.
  */
 import { parseSource } from "../../../src/campaign/library.ts";
 import { resolveScenario } from "../../../src/scenario/scenario.ts";
@@ -12,7 +12,7 @@ import { runTrial } from "../../../src/trial/trial.ts";
 const SECONDS = Number(process.env["SECONDS"] ?? 60);
 const RUNS = 4;
 
-/** `batch` 0: they only wait. */
+/** With `batch` 0 the clients are idle. */
 function measure(module: string, count: number, batch: number, seconds = SECONDS): void {
   const text = `name: apps
 description: Speed of applications.

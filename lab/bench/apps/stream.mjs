@@ -1,4 +1,4 @@
-// The same with @platformatic/kafka.
+// The same client as client.cjs, using @platformatic/kafka.
 import {
   Consumer,
   MessagesStreamModes,

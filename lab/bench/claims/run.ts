@@ -1,8 +1,8 @@
 /**
- * Looks for the exhibits of the claims anew and writes their scenario files: after changes of the model
- * that make a kept one show nothing any more. `npx tsx lab/bench/claims/run.ts [file...]`; without files, all
- * that do not show what they should. After `trial claims --matrix --write`, the smallest counterexamples of
- * the matrix, too.
+ * Regenerates the scenario files of the claims' exhibits, for when a model change stops one from
+ * reproducing. Run `npx tsx lab/bench/claims/run.ts [file...]`. Without arguments it regenerates
+ * every broken exhibit. After `trial claims --matrix --write` it also regenerates the matrix's
+ * minimal counterexamples.
  */
 import { writeFileSync } from "node:fs";
 import { CLAIMS, exhibitsOf } from "../../../src/validate/claims/catalogue.ts";
@@ -39,13 +39,13 @@ for (const exhibit of [...exhibitsOf(CLAIMS), ...exhibitsOfMatrix()]) {
   keep(exhibit.file, found.seed, found.faults);
   const seconds = ((Date.now() - from) / 1000).toFixed(0);
   console.log(
-    `${exhibit.file}: seed ${found.foundSeed}, cut to ${found.faults} faults in ${seconds} s; ${showExhibit(exhibit, found.seed) ?? "LOST WHEN RUN WHOLE"}`,
+    `${exhibit.file}: seed ${found.foundSeed}, shrunk to ${found.faults} faults in ${seconds} s; ${showExhibit(exhibit, found.seed) ?? "NOT REPRODUCED IN A FULL RUN"}`,
   );
 }
 
-/** One for each way to lose a record under each kind of failure. */
+/** One exhibit for each way to lose a record under each kind of failure. */
 function exhibitsOfMatrix(): Exhibit[] {
-  // Files without a release run on 3.9.
+  // Scenario files that name no release run on 3.9.
   const cells = readMeasured().matrices["3.9"]?.cells ?? {};
   const exhibits: Exhibit[] = [];
   for (const [name, cell] of waysToLose(cells)) {

@@ -1,13 +1,13 @@
 /**
- * One virtual day: CPU time and memory of a cluster of 3 brokers that stands idle, and of one that
- * takes records under a short retention; Kafka's own time-outs, invariants, goals, fingerprint on.
+ * Measures CPU time and memory over one virtual day, for an idle 3-broker cluster and for one under
+ * load with short retention. Uses Kafka's default timeouts, with invariants, goals and the
+ * fingerprint enabled.
  *
- * Each in a process of its own. After every virtual hour the heap is measured behind a full garbage
- * collection, whose time is not counted. The columns beside it hold the clients' history, which keeps
- * every operation by design, for the checkers at the end, and what all replicas have deleted. The trial ends with the day, unjudged by
- * the checkers of histories.
+ * Each case runs in its own process. The heap is measured every virtual hour after a full garbage
+ * collection, whose time is excluded. The off-heap columns hold the client history, which keeps
+ * every operation by design, and what all replicas have deleted. The history checkers are not run.
  *
- * `npm run bench -- day`; HOURS=6 makes it shorter, RATE is of the loaded one in records per second.
+ * Run `npm run bench -- day`. HOURS=6 shortens it, and RATE sets the load in records per second.
  */
 import { spawnSync } from "node:child_process";
 import { resolveScenario } from "../../../src/scenario/scenario.ts";
@@ -33,9 +33,9 @@ interface Sample {
   readonly cpuSeconds: number;
   readonly events: number;
   readonly heapMegabytes: number;
-  /** Typed arrays beside the heap, as allocated. */
+  /** Allocated size of the off-heap typed arrays. */
   readonly columnMegabytes: number;
-  /** Operations in the clients' history. */
+  /** Operations in the client history. */
   readonly operations: number;
 }
 
@@ -61,7 +61,7 @@ function cpuSeconds(): number {
   return (user + system) / 1e6;
 }
 
-/** The child's part. */
+/** Runs in the child process. */
 function measure(kind: Kind): Day {
   const trial = new Trial({
     scenario: resolveScenario(parseScenarioFile(scenarioText(kind), "day.yaml"), "day"),
@@ -73,7 +73,7 @@ function measure(kind: Kind): Day {
   const samples: Sample[] = [];
   const run = world.runUntil.bind(world);
   let spent = 0;
-  // The trial runs its load in one call: the same span hour by hour, with a look at the heap between.
+  // The trial runs its load in one call. Split that into hours and measure the heap in between.
   world.runUntil = (until) => {
     for (let hour = 1; world.now < until; hour++) {
       const begin = cpuSeconds();

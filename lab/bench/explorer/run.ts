@@ -1,6 +1,7 @@
 /**
- * The exhaustive explorer's speed: distinct states per second, by the modules' decisions and by the
- * model's. Run it with `npm run bench -- explorer`; medians over rounds, wall time of one thread.
+ * Benchmarks the model checker in distinct states per second, for the TLA+ modules' decisions and
+ * the model's. Run `npm run bench -- explorer`. Reports the median single-threaded wall time over
+ * several rounds.
  */
 import { explore } from "../../../src/validate/model-checker/explore.ts";
 import { MODEL } from "../../../src/validate/model-checker/model-protocols.ts";

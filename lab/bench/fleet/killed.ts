@@ -1,4 +1,4 @@
-/** Does a fleet whose workers die end as one process does? */
+/** Checks that a fleet whose workers are killed produces the same results as a single process. */
 import {
   closeSync,
   copyFileSync,
@@ -26,7 +26,7 @@ export async function killed(folder: string): Promise<number> {
   const fleet = join(folder, "fleet");
   tell(`${TRIALS} trials in one process`);
   await ended(startTrial(alone, [...words, "--workers", "1"]));
-  tell(`${TRIALS} trials over ${WORKERS} workers, of which one after the other is killed`);
+  tell(`${TRIALS} trials on ${WORKERS} workers, which are killed one after another`);
   const redis = await startRedis(folder);
   const workers = new MortalWorkers(
     async () => {
@@ -55,7 +55,7 @@ function journalOf(cwd: string): string | null {
   return name === undefined ? null : join(campaigns, name);
 }
 
-/** Lines of a journal that grows. */
+/** Counts the lines of a growing journal. */
 class ResultCount {
   readonly #cwd: string;
   readonly #chunk = Buffer.alloc(1 << 20);
@@ -78,7 +78,7 @@ class ResultCount {
   }
 }
 
-/** By seed, all that the journal says of each trial but for what the clock does. */
+/** Returns each trial's journal entries by seed, without wall-clock fields. */
 function resultsOf(cwd: string): ReadonlyMap<string, readonly string[]> {
   const results = new Map<string, string[]>();
   for (const line of readFileSync(journalOf(cwd) ?? "", "utf8").split("\n")) {
@@ -105,7 +105,9 @@ function compare(
   tell(
     `${alone.size} trials in one process, ${violated.length} of them violated; ${fleet.size} over the queue`,
   );
-  tell(`${missing.length} lost, ${doubled.length} doubled, ${other.length} with another result`);
+  tell(
+    `${missing.length} lost, ${doubled.length} duplicated, ${other.length} with a different result`,
+  );
   for (const seed of other.slice(0, 3)) {
     tell(`seed ${seed}\n  ${alone.get(seed)?.[0]}\n  ${fleet.get(seed)?.[0]}`);
   }

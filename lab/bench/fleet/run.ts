@@ -1,14 +1,16 @@
 /**
- * Campaigns over a queue, with the commands of the product and a Redis on loopback; needs `npm run build`.
+ * Benchmarks distributed campaigns, using the real CLI and a Redis on loopback. Requires `npm run
+ * build`.
  *
- * `npm run bench -- fleet killed`: four workers, of which one after the other is killed with -9, end equal
- * to one process: each of the TRIALS (10,000) is there once, with the same verdict, fingerprint and outcome.
- * A variant is on, so that trials fail, too. KILLS names another order of deaths.
+ * `npm run bench -- fleet killed` runs four workers and kills them one after another with SIGKILL.
+ * The results must equal a single process's: each of the TRIALS (10,000) appears once, with the
+ * same verdict, fingerprint and outcome. A variant is enabled so that some trials fail. KILLS
+ * selects another kill order.
  *
- * `npm run bench -- fleet speed`: two workers of one thread each beside two processes that share the
- * seeds without a queue, in turns. CPU time counts, that of the leader and of Redis included, because other
- * work on the machine would spoil the clock; seconds are told beside it. ROUNDS (5) and SEEDS (200) of SCENARIO
- * (leader-crash).
+ * `npm run bench -- fleet speed` alternates between two single-threaded workers and two processes
+ * that split the seeds without a queue. It compares CPU time, including the leader's and Redis's,
+ * because other load would distort wall time, which is also shown. Set ROUNDS (5), SEEDS (200) and
+ * SCENARIO (leader-crash).
  */
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -21,7 +23,7 @@ const parts = { killed, speed };
 const name = process.argv[2] ?? "killed";
 const part = parts[name as keyof typeof parts];
 if (part === undefined) throw new Error(`${name}: expected ${Object.keys(parts).join(" or ")}`);
-if (REDIS === undefined) throw new Error("needs redis-server or valkey-server");
+if (REDIS === undefined) throw new Error("requires redis-server or valkey-server");
 const folder = mkdtempSync(join(tmpdir(), "fleet-"));
 try {
   process.exitCode = await part(folder);

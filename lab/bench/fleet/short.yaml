@@ -1,5 +1,6 @@
 name: short
-description: Two brokers, and the leader dies for a moment. As short as a trial with two verdicts can be.
+description: >-
+  Two brokers, and the leader is killed briefly. The shortest trial that can produce either verdict.
 timeouts: fast
 duration: 500ms
 cluster: { zookeeper: 1, brokers: 2 }

@@ -1,4 +1,4 @@
-/** What does the queue cost, on one machine? */
+/** Measures the overhead of the queue on one machine. */
 import { join } from "node:path";
 import { performance } from "node:perf_hooks";
 import { connect } from "../../../src/campaign/queue.ts";
@@ -24,7 +24,7 @@ export async function speed(folder: string): Promise<number> {
       apart: () => apart(join(folder, `apart${round}`), words),
       fleet: () => fleet(join(folder, `fleet${round}`), words),
     };
-    // Who comes first changes.
+    // Alternate which one runs first.
     const first = round % 2 === 0 ? "apart" : "fleet";
     const one = await ways[first]();
     const other = await ways[first === "apart" ? "fleet" : "apart"]();
@@ -41,7 +41,7 @@ export async function speed(folder: string): Promise<number> {
   return 0;
 }
 
-/** Each has its part of the seeds, and nothing to do with the others. */
+/** Runs independent processes that each take a share of the seeds. */
 async function apart(cwd: string, words: readonly string[]): Promise<Cost> {
   const meter = new CpuMeter(`${cwd}-cpu`);
   const from = performance.now();
@@ -89,6 +89,6 @@ function tell(
   const cpu = share(apart.cpu, fleet.cpu);
   const wall = share(apart.wall, fleet.wall);
   process.stdout.write(
-    `${name}: apart ${each(apart)}; over the queue ${each(fleet)}; that is ${cpu} of the speed by CPU, ${wall} by the clock\n`,
+    `${name}: independent ${each(apart)}; with the queue ${each(fleet)}; relative speed ${cpu} by CPU time, ${wall} by wall time\n`,
   );
 }

@@ -1,4 +1,4 @@
-/** Starts the product's command, and counts its CPU time. */
+/** Starts the `trial` command and measures its CPU time. */
 import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
@@ -6,7 +6,7 @@ import { join, resolve } from "node:path";
 
 const TRIAL = resolve("bin/trial.js");
 
-/** Each process says in its last moment what it has used. */
+/** Each process records its CPU usage on exit. */
 const METER = `
 const { isMainThread } = require("node:worker_threads");
 if (isMainThread) process.on("exit", () => {
@@ -23,11 +23,11 @@ export function startTrial(cwd: string, words: readonly string[], cpu?: CpuMeter
   });
 }
 
-/** Waits for the end; a campaign with failures ends with 1. */
+/** Waits for the process to exit. A campaign with failures exits with 1. */
 export async function ended(child: ChildProcess): Promise<void> {
   child.stdout?.resume();
   const [code] = (await once(child, "exit")) as [number | null];
-  if (code !== 0 && code !== 1) throw new Error(`trial ended with ${code}`);
+  if (code !== 0 && code !== 1) throw new Error(`trial exited with code ${code}`);
 }
 
 export class CpuMeter {
@@ -44,7 +44,7 @@ export class CpuMeter {
     this.env = { CPU_FOLDER: folder };
   }
 
-  /** Seconds of all processes that have ended. */
+  /** Total CPU seconds of all processes that have exited. */
   seconds(): number {
     const used = readdirSync(this.#folder).map((name) =>
       Number(readFileSync(join(this.#folder, name), "utf8")),

@@ -1,6 +1,6 @@
 /**
- * CPU seconds that the Jepsen analysis takes on a long history: a correct one of a million ops, and the same
- * with damage. `npm run bench -- history`; OPS=number of ops.
+ * Measures the CPU time of the Jepsen analysis on a history of a million ops, once correct and once
+ * with anomalies. Run `npm run bench -- history`. OPS sets the number of ops.
  */
 
 import { checkHistory } from "../../../src/checks/checkers/index.ts";
@@ -14,7 +14,10 @@ const PRODUCERS = 8;
 const CONSUMERS = 4;
 const BATCH = 16;
 
-/** One send in two, else a poll of up to 16 records; everything acknowledged, at the end all is read. */
+/**
+ * Half the ops are sends and half are polls of up to 16 records. Everything is acknowledged and
+ * eventually read.
+ */
 function history(count: number, damaged: boolean): Op[] {
   const ops: Op[] = [];
   const logs: string[][] = Array.from({ length: KEYS }, () => []);
@@ -51,7 +54,7 @@ function history(count: number, damaged: boolean): Op[] {
       const text = `v${value++}`;
       const sent = { f: "send", key: `orders-${key}`, value: text } as const;
       both(draw(PRODUCERS), "send", [{ ...sent, offset: null }], [{ ...sent, offset: log.length }]);
-      // Damage: acknowledged, and its offset given to the next.
+      // Inject an anomaly: the record is acknowledged, but its offset is reused.
       if (!damaged || draw(1000) !== 0) log.push(text);
     } else poll(draw(CONSUMERS));
   }
@@ -87,6 +90,6 @@ for (const damaged of [false, true]) {
   const anomalies = verdict.anomalies.map(({ name, count }) => `${name} ${count}`).join(", ");
   console.log(
     `${damaged ? "damaged" : "correct"}: ${ops.length} ops, read in ${read.toFixed(1)} CPU s, ` +
-      `judged in ${cpu.toFixed(1)} CPU s: ${verdict.valid} ${anomalies}`,
+      `checked in ${cpu.toFixed(1)} CPU s: ${verdict.valid} ${anomalies}`,
   );
 }

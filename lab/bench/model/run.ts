@@ -1,14 +1,14 @@
 /**
- * The whole model's speed: events and virtual seconds per CPU second on the standard trial, all
- * invariants, goals and the fingerprint on; and what the invariants cost.
+ * Benchmarks the whole model on the standard trial, in events and virtual seconds per CPU second,
+ * with all invariants, goals and the fingerprint enabled. Also measures the cost of the invariants.
  *
- * Each mode has processes of its own, in turns, because code that ran in one mode is compiled for it.
- * A process runs the same seeds three times: the first pass is cold, the third is what a campaign
- * comes to after half a minute.
- * CPU seconds of all threads of the process, medians over processes; V8 is set as `trial campaign`
- * sets it (bin/bundle.js). Absolute figures drift between machines: compare within one run.
+ * The modes alternate and use separate processes, because the JIT specializes code for the mode it
+ * ran in. Each process runs the same seeds three times: the first pass is cold, and the third
+ * matches a campaign after 30 seconds. Results are medians over processes of CPU time across all
+ * threads, with V8 configured as in `trial campaign` (bin/bundle.js). Absolute numbers vary between
+ * machines, so compare within one run.
  *
- * `npm run bench -- model`; ROUNDS and SEEDS make it longer or shorter, SCENARIO takes another file.
+ * Run `npm run bench -- model`. ROUNDS and SEEDS set the length, and SCENARIO selects another file.
  */
 import { spawnSync } from "node:child_process";
 import { readFileSync } from "node:fs";
@@ -25,7 +25,7 @@ const FLAGS = ["--interrupt-budget=400000", "--no-parallel-scavenge", "--max-sem
 const MODES = ["all invariants", "without invariants"] as const;
 type Mode = (typeof MODES)[number];
 
-/** Sums over some trials. */
+/** Totals over a set of trials. */
 interface Cost {
   cpuSeconds: number;
   events: number;
@@ -57,7 +57,7 @@ function sum(costs: readonly Cost[]): Cost {
   return total;
 }
 
-/** The child's part: the passes in one mode, as JSON on stdout. */
+/** Runs in the child process and prints the passes for one mode as JSON. */
 function measure(mode: Mode): void {
   const pass = () =>
     Array.from({ length: SEEDS }, (_, i) => trial(`bench-${i}`, mode === "all invariants"));

@@ -1,13 +1,12 @@
 /**
- * PHOLD on the kernel's event queue, one measurement per process:
- * `node javascript.js <variant> <table file> <pending> <warm-up events> <events> <timeout>`
- * prints one line of JSON. Variants:
+ * PHOLD on the kernel's event queue, one measurement per process. `node javascript.js <variant>
+ * <table file> <pending> <warm-up events> <events> <timeout>` prints one line of JSON. Variants:
  *
- * - kernel: through the whole API, dispatch by integer switch, a process object as target
- * - kernel-data: the same with a new object per event as data, as a message has
- * - kernel-cancel: each event also cancels its process's timeout and sets it anew
+ * - kernel: the full API, with integer-switch dispatch and a process object as the target
+ * - kernel-data: the same, with a new data object per event, like a message
+ * - kernel-cancel: each event also cancels and resets its process's timeout
  * - bare: push and pop only
- * - floor: no queue at all: draws, table, hash
+ * - floor: no queue, only the random numbers, table and hash
  */
 import { readFileSync } from "node:fs";
 import { EventQueue } from "../../../src/sim/event-queue.ts";

@@ -1,12 +1,12 @@
 /**
- * The PHOLD model as every implementation here runs it: a fixed population of pending events, each
- * of which, when handled, schedules one more, for a random process after a lookahead and a random
- * delay. Only integers, so that the order of events can be compared across languages by its hash.
- * `phold.cpp`, `ns3.cpp`, `phold-simpy.py` and `peers.mjs` restate it; this file leaves out queues.
+ * The PHOLD model shared by all implementations. There is a fixed population of pending events, and
+ * handling one schedules another for a random process after a lookahead plus a random delay. It
+ * uses only integers, so event order can be compared across languages by hash. `phold.cpp`,
+ * `ns3.cpp`, `phold-simpy.py` and `peers.mjs` reimplement it. This file contains no queue.
  *
- * Per event handled: mix time and (process, kind) into the hash, call the handler of its kind,
- * draw a delay, draw a process and a kind, schedule. Delays are exponential, read from a table of
- * quantiles that all implementations load from one file, since Math.log differs between languages.
+ * For each event: mix the time, process and kind into the hash, call the kind's handler, sample a
+ * delay, a process and a kind, and schedule. Delays are exponential and come from a quantile table
+ * that all implementations load from one file, because Math.log differs between languages.
  */
 
 export const PROCESSES = 1024;

@@ -1,7 +1,7 @@
-// PHOLD (see model.ts) on ns-3's simulator, one measurement per process:
-// `ns3 <scheduler> <table file> <pending> <warm-up events> <events> <timeout>` prints a line of
-// JSON. Scheduler: Map, Heap, Calendar, PriorityQueue; with "-cancel" after it each event also
-// cancels and resets a timeout (Cancel leaves the event in the queue), with "-remove" it takes it out.
+// PHOLD (see model.ts) on the ns-3 simulator, one measurement per process. `ns3 <scheduler> <table
+// file> <pending> <warm-up events> <events> <timeout>` prints a line of JSON. Schedulers: Map,
+// Heap, Calendar, PriorityQueue. With the suffix "-cancel", each event also cancels and resets a
+// timeout, leaving the canceled event in the queue. With "-remove" it is removed.
 #include <ns3/core-module.h>
 
 #include <cstdint>

@@ -1,10 +1,10 @@
 /**
- * PHOLD (see model.ts) on schedulers from npm, one measurement per process:
- * `node peers.mjs <variant> <table file> <pending> <warm-up events> <events> <timeout>` prints a line
- * of JSON. Variants: simjs and fake-timers, each also as -cancel with a timeout reset per event
- * (simjs marks a cancelled request and drops it when it is due, fake-timers removes it).
- * The packages are looked for in the folder PHOLD_PEERS (its node_modules), else in the project's
- * node_modules/.phold, where setup.sh puts them.
+ * PHOLD (see model.ts) on schedulers from npm, one measurement per process. `node peers.mjs
+ * <variant> <table file> <pending> <warm-up events> <events> <timeout>` prints a line of JSON.
+ * Variants are simjs and fake-timers, each also with the suffix -cancel, which resets a timeout per
+ * event (simjs drops a canceled request when it is due, and fake-timers removes it). The packages
+ * are loaded from PHOLD_PEERS/node_modules, or else from node_modules/.phold, where setup.sh
+ * installs them.
  */
 import { readFileSync } from "node:fs";
 import { createRequire } from "node:module";
@@ -39,7 +39,7 @@ let total = 0;
 let warmHash = 0;
 let before;
 let used;
-/** Counts an event; `used` is set when the measurement is over. */
+/** Counts an event, and sets `used` when the measurement ends. */
 function count() {
   total++;
   if (total === warmUp) {
@@ -57,7 +57,7 @@ function handle(now, arg) {
 
 if (variant.startsWith("simjs")) {
   const cancels = variant === "simjs-cancel";
-  // The package's bundle is for browsers: it puts Sim on the global window.
+  // The package is bundled for browsers and puts Sim on the global window.
   globalThis.window = globalThis;
   const exported = require("simjs");
   const Sim = globalThis.Sim ?? exported.Sim ?? exported;
@@ -72,7 +72,7 @@ if (variant.startsWith("simjs")) {
       request.done(this.expire, this, index);
       this.timers[index] = request;
     }
-    // simjs passes no argument where the argument is 0.
+    // simjs omits the argument when it is 0.
     expire(index = 0) {
       mix(this.time() | 0);
       mix(4096 + index);

@@ -61,7 +61,7 @@ def process():
         handle(arg)
 
 
-# A process starts with an event of its own, which is not one of the model's.
+# Starting a process takes an extra event that is not part of the model.
 starts = 0
 for _ in range(pending):
     if variant == "processes":

@@ -76,7 +76,7 @@ struct Functions {
   int64_t timeout = 0;
   long handledEvents = 0;
   long handled[kProcesses] = {};
-  // The sequence number of a process's pending timeout: any other one is dead.
+  // Sequence number of each process's pending timeout. Timeouts with any other number are canceled.
   uint32_t timers[kProcesses] = {};
 
   void at(int64_t time, std::function<void()> handler) {
@@ -95,7 +95,7 @@ struct Functions {
     at(now + timeout, TimerHandler{this, uint32_t(process), sequence});
   }
 
-  // Not above 16 bytes, so that std::function does not allocate.
+  // At most 16 bytes, so that std::function does not allocate.
   struct TimerHandler {
     Functions* model;
     uint32_t process;
@@ -122,7 +122,7 @@ struct Functions {
 
   void run(long events) {
     for (long end = handledEvents + events; handledEvents < end;) {
-      // top() is const; the usual way round it, since copying a std::function costs more.
+      // top() is const. Use the usual workaround, because copying a std::function is slower.
       FunctionEvent event = std::move(const_cast<FunctionEvent&>(queue.top()));
       queue.pop();
       now = event.time;

@@ -1,10 +1,10 @@
 /**
- * Runs PHOLD on the kernel's event queue and on its peers and prints Markdown tables:
- * `npm run bench -- phold [--rounds 5] [--only <word in a section's title>]`.
+ * Runs PHOLD on the kernel's event queue and on other schedulers, and prints Markdown tables: `npm
+ * run bench -- phold [--rounds 5] [--only <word in a section's title>]`.
  *
- * Every figure is a process of its own (JavaScript as node runs it: bundled and compiled first).
- * Rounds are interleaved: in each round every implementation runs once; the table shows medians of
- * events per CPU second. Peers that are not installed are named and skipped; see setup.sh.
+ * Each measurement runs in its own process, with JavaScript bundled first. Every implementation
+ * runs once per round, and the tables show median events per CPU second. Schedulers that are not
+ * installed are listed and skipped; see setup.sh.
  */
 import { execFileSync, spawnSync } from "node:child_process";
 import { existsSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
@@ -18,7 +18,7 @@ interface Implementation {
   name: string;
   command: string;
   arguments: string[];
-  /** Events per measurement: as many as make a second or so. */
+  /** Events per measurement, chosen to take about a second. */
   events: number;
   mostPending: number;
 }
@@ -35,12 +35,12 @@ interface Figure {
   hash: number;
 }
 
-/** Mean delay and lookahead in microseconds: of messages in a data centre, and of slow timers. */
+/** Mean delay and lookahead in microseconds, for data center messages and for slow timers. */
 const SPACINGS = {
   dense: { mean: 1000, lookahead: 100 },
   sparse: { mean: 1_000_000, lookahead: 100_000 },
 };
-/** Timeouts of the variants with cancellation, in mean delays: few of them ever fire. */
+/** Timeout for the cancellation variants, in multiples of the mean delay, so that few ever fire. */
 const TIMEOUT = 30;
 const MANY = 3_000_000;
 const FEW = 300_000;
@@ -54,7 +54,7 @@ const { values: options } = parseArgs({
 const folder = mkdtempSync(join(tmpdir(), "phold-"));
 const skipped: string[] = [];
 
-/** Runs a command; its output, or null when it fails or is missing. */
+/** Runs a command and returns its output, or null if it fails or is missing. */
 function attempt(command: string, words: string[]): string | null {
   const { status, stdout } = spawnSync(command, words, { encoding: "utf8" });
   return status === 0 ? stdout : null;

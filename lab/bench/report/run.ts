@@ -1,10 +1,10 @@
 /**
- * How fast a report opens and pans, measured in a browser: a trial of about a million events, and the
- * 2013 scenario as a typical failure.
+ * Measures in a browser how fast a report opens and pans, for a trial of about a million events and
+ * for the 2013 scenario as a typical failure.
  *
- * Opening: from reading what the file carries to the first frame, and the browser's load before it.
- * Panning: the time between frames while the span moves and narrows at every frame. `npm run bench --
- * report`; needs Chromium (or KAFKA_TRIAL_BROWSER) and the built page.
+ * Opening is the time from reading the embedded data to the first frame, with and without the page
+ * load. Panning is the frame time while the visible span moves and narrows on every frame. Run `npm
+ * run bench -- report`. Requires Chromium (or KAFKA_TRIAL_BROWSER) and the built page.
  */
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import module from "node:module";
@@ -15,7 +15,7 @@ import { parseScenarioFile } from "../../../src/scenario/scenario-file.ts";
 import { reportHtml } from "../../../src/ui/report/files/html-report.ts";
 import { recordTrial } from "../../../src/ui/report/recording/recorder.ts";
 
-// Loaded at run time: a bundle cannot hold it.
+// Loaded at runtime because it cannot be bundled.
 const { chromium } = module.createRequire(join(process.cwd(), "package.json"))(
   "playwright-core",
 ) as typeof import("playwright-core");
@@ -76,7 +76,7 @@ for (const { name, file, set } of CASES) {
 await browser.close();
 rmSync(folder, { recursive: true, force: true });
 
-/** In the page: moves and narrows the span of the lanes and of the messages at every frame. */
+/** Runs in the page. Pans and zooms the lanes and the messages on every frame. */
 function pan(count: number): Promise<number[]> {
   const wheel = (id: string, deltaX: number, deltaY: number) => {
     const canvas = document.getElementById(id) as HTMLElement;

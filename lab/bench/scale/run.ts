@@ -1,12 +1,14 @@
 /**
- * The price of an event as the cluster grows: 3, 30 and 300 brokers; 10, 1,000 and 10,000 partitions.
+ * Measures the cost per event as the cluster grows: 3, 30 and 300 brokers, and 10, 1,000 and 10,000
+ * partitions.
  *
- * Each size has a process of its own, in turns with the others, and the cost counts after the cluster
- * has booted, its topics exist and the code is compiled: some virtual seconds of load under the same
- * rate of records, without faults, all invariants, goals and the fingerprint on. Boot is told apart.
- * What one event is does not change with the size; how many there are per virtual second does.
+ * The sizes alternate, each in its own process. Measurement starts once the cluster has booted, its
+ * topics exist and the JIT is warm. It covers a few virtual seconds at a fixed record rate, without
+ * faults, with all invariants, goals and the fingerprint enabled. Boot is reported separately.
+ * Cluster size changes the number of events per virtual second, not what an event does.
  *
- * `npm run bench -- scale`; ROUNDS makes it longer, ONLY=brokers, spread or packed takes one part.
+ * Run `npm run bench -- scale`. ROUNDS sets the length, and ONLY=brokers, spread or packed selects
+ * one part.
  */
 import { spawnSync } from "node:child_process";
 import { resolveScenario } from "../../../src/scenario/scenario.ts";
@@ -23,11 +25,11 @@ const FLAGS = [
 
 interface Size {
   readonly name: string;
-  /** More brokers; more partitions on 30 brokers; more partitions on 3. */
+  /** What grows: the brokers, the partitions on 30 brokers, or the partitions on 3. */
   readonly group: "brokers" | "spread" | "packed";
   readonly brokers: number;
   readonly partitions: number;
-  /** Virtual seconds of load: about as many events at each size. */
+  /** Virtual seconds of load, chosen to give a similar event count at each size. */
   readonly seconds: number;
 }
 
@@ -43,7 +45,7 @@ const SIZES: readonly Size[] = [
   { name: "3 b, 10,000 p", group: "packed", brokers: 3, partitions: 10_000, seconds: 200 },
 ];
 
-/** What one process measured: boot, then two halves of the load; the second is warm. */
+/** One process's measurements: boot, then two halves of the load, of which the second is warm. */
 interface Measure {
   readonly bootEvents: number;
   readonly bootCpu: number;
@@ -56,7 +58,7 @@ interface Measure {
 function scenarioText({ brokers, partitions, seconds }: Size): string {
   return [
     "name: scale",
-    "description: The same load on clusters of other sizes.",
+    "description: The same load on clusters of different sizes.",
     `duration: ${seconds}s`,
     `cluster: { zookeeper: 3, brokers: ${brokers} }`,
     `topics: [{ name: orders, partitions: ${partitions}, config: { min.insync.replicas: 2 } }]`,
@@ -70,7 +72,7 @@ function cpuSeconds(): number {
   return (user + system) / 1e6;
 }
 
-/** The child's part. */
+/** Runs in the child process. */
 function measure(size: Size): Measure {
   const file = parseScenarioFile(scenarioText(size), "scale.yaml");
   const trial = new Trial({
@@ -86,7 +88,7 @@ function measure(size: Size): Measure {
   let halfEvents = 0;
   let halfCpu = 0;
   const run = world.runUntil.bind(world);
-  // The trial runs its load in one call: the same span in two, with the clock read between.
+  // The trial runs its load in one call. Split that in two and read the clock in between.
   world.runUntil = (until) => {
     bootEvents = world.events;
     bootCpu = cpuSeconds();

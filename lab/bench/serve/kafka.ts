@@ -1,4 +1,7 @@
-/** A real Kafka of three brokers with ZooKeeper on loopback, started as its own scripts start it. */
+/**
+ * Starts a real three-broker Kafka cluster with ZooKeeper on loopback, as Kafka's own scripts
+ * would.
+ */
 
 import { spawn } from "node:child_process";
 import { mkdirSync, writeFileSync } from "node:fs";
@@ -7,12 +10,12 @@ import { join } from "node:path";
 import type { Installation } from "../../../src/real-kafka/java-helpers.ts";
 import type { Keeper } from "../../../src/real-kafka/keeper.ts";
 
-/** `kafka-server-start.sh` has these, with more memory. */
+/** The flags of `kafka-server-start.sh`, with a smaller heap. */
 const FLAGS = ["-server", "-Xmx512m", "-XX:+UseG1GC", "-XX:MaxGCPauseMillis=20"];
 const BROKERS = 3;
 
 export interface Started {
-  /** `bootstrap.servers`; nobody may listen there yet. */
+  /** The value for `bootstrap.servers`. The brokers may not be listening yet. */
   readonly servers: string;
   readonly processes: readonly (number | undefined)[];
 }

@@ -1,7 +1,7 @@
 /**
- * The same load for any cluster: a batch that is made once, several requests under way to each partition with
- * acks=all, and then everything read back. The client looks at headers of batches only, so that brokers have
- * nearly all of the work.
+ * Generates the same load for any cluster: one prebuilt batch, several acks=all requests in flight
+ * per partition, and then a full read. The client parses only batch headers, so the brokers do
+ * nearly all the work.
  */
 
 import { Reader } from "../../../src/protocol/reader.ts";
@@ -18,7 +18,7 @@ export interface Load {
   readonly batchRecords: number;
 }
 
-/** Records per second, and how many there were. */
+/** Throughput in records per second, and the record count. */
 export interface Rates {
   readonly written: number;
   readonly read: number;
@@ -33,13 +33,16 @@ interface LedPartition {
 
 const BROKERS = 3;
 const PARTITIONS = 3;
-/** As many as a producer has on one connection. */
+/** The producer's default for in-flight requests per connection. */
 const UNDER_WAY = 5;
 const TIMEOUT_MS = 30_000;
 const FETCH_BYTES = 1_048_576;
 const NOT_ENOUGH_REPLICAS = 19;
 
-/** Until a record was acknowledged by all replicas and read again; the cluster may still be starting. */
+/**
+ * Waits until one record has been fully acknowledged and read back. The cluster may still be
+ * starting.
+ */
 export async function firstMessage(bootstrapServers: string): Promise<void> {
   const client = new KafkaClient({ bootstrapServers, timeoutMs: 120_000 });
   try {
@@ -59,7 +62,7 @@ export async function measure(bootstrapServers: string, topic: string, load: Loa
   const client = new KafkaClient({ bootstrapServers });
   try {
     const places = await makeTopic(client, topic, PARTITIONS);
-    // Its leaders may not know of it yet.
+    // The leaders may not know about the topic yet.
     await Promise.all(places.map((one) => client.retrying(() => read(client, one, 0))));
     const batch = batchOf(load.batchRecords, load.valueBytes);
     const from = performance.now();
@@ -145,7 +148,7 @@ async function read(
   return { next, highWatermark: answer?.highWatermark ?? 0 };
 }
 
-/** The offset after the last whole batch. */
+/** The offset after the last complete batch. */
 function endOf(bytes: Uint8Array, from: number): number {
   let next = from;
   for (let at = 0; bytes.length - at >= HEADER; ) {

@@ -1,14 +1,14 @@
 /**
- * A served cluster beside a real Kafka: time from the command to the first message, records per second.
+ * Compares a served cluster with real Kafka on time to first message and records per second.
  *
- * Both have three brokers on loopback and get the same load from this process: records of 100 bytes to
- * three partitions with acks=all, in batches of 1 and of 100, and then everything read back. They take turns,
- * so that what else the machine does meets both; where it does much, compare records per CPU second of the
- * brokers, compilers and collectors included. `npm run bench -- serve`; needs `npm run build`, and
- * for the real Kafka a JDK and Maven; without them the served cluster is measured alone.
+ * Both have three brokers on loopback and get the same load: 100-byte records to three partitions
+ * with acks=all, in batches of 1 and 100, followed by a full read. They alternate, so that other
+ * load on the machine affects both. On a busy machine, compare records per broker CPU second, which
+ * includes JIT and GC time. Run `npm run bench -- serve`. Requires `npm run build`. Real Kafka also
+ * needs a JDK and Maven, and is skipped without them.
  *
- * Brokers in Java compile themselves while they begin to work, which on a busy machine takes minutes: their
- * records per second mean something with a long SECONDS only. ROUNDS: how often each has its turn.
+ * JVM warm-up can take minutes on a busy machine, so real Kafka's throughput is meaningful only
+ * with a large SECONDS. ROUNDS sets the number of turns.
  */
 import { spawn } from "node:child_process";
 import { mkdtempSync, readFileSync } from "node:fs";
@@ -45,7 +45,7 @@ const served: Contender = {
       };
       child.stdout.on("data", hear);
       child.stderr.on("data", hear);
-      child.once("close", () => failed(new Error(`trial serve has ended: ${said}`)));
+      child.once("close", () => failed(new Error(`trial serve exited: ${said}`)));
     });
   },
 };
@@ -72,7 +72,7 @@ async function realKafka(): Promise<Contender | null> {
   }
 }
 
-/** User and system time of processes so far; Linux counts it in hundredths. */
+/** User plus system time of the processes so far. Linux reports it in hundredths of a second. */
 function cpuSeconds(processes: Started["processes"]): number {
   return processes.reduce((sum: number, id) => {
     const fields = readFileSync(`/proc/${id}/stat`, "utf8")
@@ -84,7 +84,7 @@ function cpuSeconds(processes: Started["processes"]): number {
 
 const real = await realKafka();
 const contenders = real === null ? [served] : [served, real];
-/** By what was measured, then by contender: a figure for each round. */
+/** One value per round, keyed by metric and then by contender. */
 const figures = new Map<string, Map<Contender, number[]>>();
 for (let round = 0; round < ROUNDS; round++) {
   for (const one of contenders) {
@@ -101,14 +101,14 @@ for (let round = 0; round < ROUNDS; round++) {
       note("ms to the first message", performance.now() - from);
       for (const batchRecords of BATCHES) {
         const load = { seconds: SECONDS, valueBytes: 100, batchRecords };
-        // Once to warm up.
+        // Warm-up run.
         await measure(servers, `warm-${batchRecords}`, load);
         const before = cpuSeconds(processes);
         const { written, read, records } = await measure(servers, `load-${batchRecords}`, load);
         const spent = cpuSeconds(processes) - before;
-        note(`records/s written, ${batchRecords} a batch`, written);
-        note(`records/s read, ${batchRecords} a batch`, read);
-        note(`records/CPU s, ${batchRecords} a batch`, records / spent);
+        note(`records/s written, ${batchRecords} per batch`, written);
+        note(`records/s read, ${batchRecords} per batch`, read);
+        note(`records/CPU s, ${batchRecords} per batch`, records / spent);
       }
     } finally {
       await keeper.close();

@@ -1,6 +1,6 @@
 /**
- * How small failures become: for each variant the first seed of the swarm scenario that catches it, cut
- * down. Prints a table with the medians.
+ * Measures how small failures shrink. For each variant it shrinks the first swarm seed that catches
+ * it, then prints a table with medians.
  *
  * `npm run bench -- shrink [--seeds 30] [--id variant] [--json]`
  */
@@ -69,7 +69,7 @@ for (const variant of ids) {
     continue;
   }
   const { seed, check } = failure;
-  // Processor time: what else runs on the machine does not count.
+  // Use CPU time, so that other load on the machine does not count.
   const began = process.cpuUsage();
   const result = shrink({
     scenario: resolveScenario(swarm, seed),
@@ -120,8 +120,8 @@ if (values.json) console.log(JSON.stringify(summary));
 else {
   console.log(
     `\nmedians of ${rows.length} variants: ${summary.faultsMedian} faults, ${summary.opsMedian} operations, ` +
-      `${summary.attemptsMedian} trials, ${summary.secondsMedian.toFixed(1)} s of processor time; ` +
-      `${summary.complete} cut to the end`,
+      `${summary.attemptsMedian} trials, ${summary.secondsMedian.toFixed(1)} s of CPU time; ` +
+      `${summary.complete} fully shrunk`,
   );
   if (uncaught.length > 0) console.log(`not caught by these seeds: ${uncaught.join(", ")}`);
 }

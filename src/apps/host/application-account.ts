@@ -1,29 +1,30 @@
 /**
- * What an instance of an application got to do, and what to say when that proves nothing: nobody wrote to
- * its topics, nobody asked its server, something that it needs was not there, or it never started.
+ * Tracks what each application instance did, and explains why a trial is inconclusive if one did
+ * nothing: its topics had no producer, its server got no requests, a dependency was missing, or it
+ * never started.
  */
 import { isInternal } from "../../model/protocol/internal-topics.ts";
 import type { Micros } from "../../sim/index.ts";
 
 export class InstanceAccount {
   readonly name: string;
-  /** Of the application that it is one of. */
+  /** The name of the application that this is an instance of. */
   readonly application: string;
-  /** It has sent or read something, answered a request, or ended well. */
+  /** True once it has produced or consumed a record, served a request, or exited successfully. */
   worked = false;
-  /** It is a member of a group, and waits for its turn. */
+  /** True once it has joined a consumer group. */
   joined = false;
-  /** Topics that it has asked a broker about. */
+  /** The topics that it has requested from a broker. */
   readonly topics = new Set<string>();
-  /** `host:port` of what was not there. */
+  /** The `host:port` addresses at which its connections were refused. */
   readonly refused = new Set<string>();
-  /** The first request that a broker could not read; null: there was none. */
+  /** The first request that a broker could not parse, or null. */
   unreadable: string | null = null;
-  /** How it failed first; null: it did not. */
+  /** Its first failure, or null. */
   failure: string | null = null;
-  /** Lives in a row that failed before they turned to anybody. */
+  /** The number of consecutive incarnations that failed before contacting another machine. */
   #falseStarts = 0;
-  /** When it first turned to anybody since it last failed. */
+  /** When it first contacted another machine since its last failure. */
   #triedAt: Micros | null = null;
 
   constructor(name: string, application: string) {
@@ -31,12 +32,15 @@ export class InstanceAccount {
     this.application = application;
   }
 
-  /** It turns to a machine that there is: if that fails, the next time may not. */
+  /** Records contact with an existing machine. A failure after that may be transient. */
   tries(now: Micros): void {
     this.#triedAt ??= now;
   }
 
-  /** A life has failed; true: so would all later ones. In no time it cannot have heard from anybody. */
+  /**
+   * Records a failure, and returns true if restarting would not help. A failure at the instant of
+   * first contact cannot have been caused by a response.
+   */
   cannotStart(now: Micros): boolean {
     if ((this.#triedAt ?? now) < now) this.#falseStarts = 0;
     this.#triedAt = null;
@@ -44,15 +48,15 @@ export class InstanceAccount {
   }
 }
 
-/** Where the trial knows more than the instance. */
+/** Information from the rest of the trial. */
 interface Surroundings {
-  /** Why no HTTP request of the scenario succeeded; null: some did, or there are none. */
+  /** Why none of the scenario's HTTP requests succeeded. Null if some did, or if there are none. */
   readonly httpFailure: string | null;
   isWritten(topic: string): boolean;
   portsOf(node: string): readonly number[];
 }
 
-/** Why the applications prove nothing; null: they do prove something. */
+/** Explains why the applications were not tested, or returns null if they were. */
 export function whyIdle(
   accounts: readonly InstanceAccount[],
   surroundings: Surroundings,
@@ -60,9 +64,9 @@ export function whyIdle(
   const working = new Set(accounts.filter(({ worked }) => worked).map((one) => one.application));
   for (const account of accounts) {
     if (account.unreadable !== null && (!account.worked || surroundings.httpFailure !== null)) {
-      return `${account.name} sent a request that the brokers do not take (${account.unreadable}): its Kafka client may be too old, as kafka-node is`;
+      return `${account.name} sent a request that the brokers do not support (${account.unreadable}): its Kafka client may be too old, like kafka-node`;
     }
-    // A spare member of a group has no turn, and one of several instances may have had none yet.
+    // A spare group member, or one of several instances, may legitimately have had no work.
     if (account.worked) continue;
     const { failure, joined, application } = account;
     if (working.has(application) && (joined || failure === null)) continue;
@@ -80,26 +84,26 @@ function reasonOf(
     const [first] = silent;
     const load = `producers: [{ topics: [${first}] }]`;
     return (
-      `${name} waits for records, and nobody writes to ${silent.join(", ")}: say in a scenario who does, ` +
-      `by ${load}, or by an application of yours with "load: true" (docs/your-app.md)`
+      `${name} is waiting for records, but nothing writes to ${silent.join(", ")}: add ` +
+      `${load} to the scenario, or one of your applications with "load: true" (docs/your-app.md)`
     );
   }
   const [missing] = refused;
   if (missing !== undefined) {
-    return `${name} never sent or read anything: nobody is there at ${missing}${hintOf(missing)}`;
+    return `${name} never sent or read anything: nothing is listening at ${missing}${hintOf(missing)}`;
   }
   if (httpFailure !== null) return failure === null ? httpFailure : `${name} failed: ${failure}`;
   const [port] = portsOf(name);
   if (port !== undefined) {
     return (
-      `${name} waits for requests on port ${port}, and nobody sends any: say in a scenario who does, ` +
-      `by http: { requests: [{ post: /orders, body: { id: "{{id}}" } }] } (docs/your-app.md)`
+      `${name} is waiting for requests on port ${port}, but nothing sends any: add ` +
+      `http: { requests: [{ post: /orders, body: { id: "{{id}}" } }] } to the scenario (docs/your-app.md)`
     );
   }
   return `${name} never sent or read anything: ${failure ?? "it ran to the end"}`;
 }
 
-/** Services of scenarios by the port that they are known by. */
+/** The built-in services, by their standard port. */
 const SERVICES: { readonly [port: string]: string } = {
   5432: "postgres: 17",
   6379: "redis: 7",
@@ -108,8 +112,8 @@ const SERVICES: { readonly [port: string]: string } = {
 
 function hintOf(address: string): string {
   const service = SERVICES[address.replace(/^.*:/, "")];
-  return service === undefined ? "" : `; a scenario has it by services: [{ ${service} }]`;
+  return service === undefined ? "" : `; add services: [{ ${service} }] to the scenario`;
 }
 
-/** After so many in a row the next one would fail as well. */
+/** After this many consecutive false starts, restarting is assumed not to help. */
 const FALSE_STARTS = 3;

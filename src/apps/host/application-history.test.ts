@@ -4,7 +4,7 @@ import type { ProcessContext } from "../../sim/index.ts";
 import { HistoryRecorder } from "../../workloads/history-recorder.ts";
 import { ApplicationHistory } from "./application-history.ts";
 
-it("records what a fetch session reads of a partition that its request leaves out", () => {
+it("records reads from a partition that an incremental fetch omits", () => {
   const recorder = new HistoryRecorder();
   const record = vi.spyOn(recorder, "record");
   const history = new ApplicationHistory(recorder, 1, { now: () => 0, asked() {}, joined() {} });

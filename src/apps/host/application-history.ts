@@ -1,9 +1,9 @@
 /**
- * What an application sends and reads, as ops of the history: the bytes on its sockets tell, so it needs no
- * line for this.
+ * Derives history ops from an application's Kafka traffic, so that the application needs no
+ * instrumentation.
  *
- * A request that failed may be sent again, and then it is the same send: its op stays open until it is
- * acknowledged, or nobody is left who could send it. Of a transaction the sends end with it.
+ * A retry of a failed request counts as the same send. Its op stays open until it is acknowledged
+ * or can no longer be retried. A transaction's sends complete when the transaction does.
  */
 
 import type { Exchange } from "../../cluster/wire/index.ts";
@@ -26,7 +26,10 @@ import { recordAt } from "../../protocol/records.ts";
 import { type Micros, type ProcessContext, SECOND } from "../../sim/index.ts";
 import { type HistoryRecorder, partitionName } from "../../workloads/history-recorder.ts";
 
-/** As of the model's clients: for biographies of records. Invariants know nothing of applications. */
+/**
+ * The equivalent of the model clients' record observations, used only for record biographies and
+ * not by invariants.
+ */
 export type ApplicationRecordObservation = {
   readonly topic: string;
   readonly partition: number;
@@ -35,30 +38,31 @@ export type ApplicationRecordObservation = {
   | {
       readonly kind: "ApplicationSent";
       readonly attempt: number;
-      /** Brokers know a retry of it. */
+      /** True if brokers can deduplicate a retry. */
       readonly idempotent: boolean;
     }
   | { readonly kind: "ApplicationAcknowledged"; readonly acks: number; readonly offset: number }
 );
 
-type Told = Pick<ApplicationRecordObservation, "topic" | "partition" | "value">;
+type RecordFields = Pick<ApplicationRecordObservation, "topic" | "partition" | "value">;
 
 interface Send {
-  readonly record: Told;
-  /** Producer id and sequence; null without idempotence. */
+  readonly record: RecordFields;
+  /** The producer ID and sequence number, or null without idempotence. */
   readonly number: string | null;
   attempt: number;
   readonly process: number;
   readonly sent: number;
   readonly acks: number;
-  /** Some attempt may have been written. */
+  /** True if some attempt may have been written. */
   maybe: boolean;
   offset: number;
 }
 
 /**
- * With these nothing was written. A leader that is deposed, or loses its replica, answers so after it has
- * written, too: NOT_LEADER_OR_FOLLOWER and UNKNOWN_TOPIC_OR_PARTITION say nothing of what is in the log.
+ * Errors that prove that nothing was written. NOT_LEADER_OR_FOLLOWER and UNKNOWN_TOPIC_OR_PARTITION
+ * are not among them, because a leader that is deposed or loses its replica can return them after
+ * appending.
  */
 const REFUSED: ReadonlySet<number> = new Set([
   ErrorCode.LEADER_NOT_AVAILABLE,
@@ -74,44 +78,44 @@ const REFUSED: ReadonlySet<number> = new Set([
   ErrorCode.INVALID_TXN_STATE,
 ]);
 
-/** A client that wants to send something again does so within this time. */
+/** A client that retries a send is assumed to do so within this time. */
 const SENT_AGAIN_WITHIN = 45 * SECOND;
 
-/** Who wants to know what the application is at. */
-interface Hearer {
-  /** It sends or reads something; the time is asked for. */
+/** Receives notifications of the application's activity. */
+interface ActivityListener {
+  /** Called when it produces or consumes. Returns the current time. */
   now(): Micros;
-  /** It asks a broker about topics. */
+  /** Called when it requests topics from a broker. */
   asked(topics: readonly string[]): void;
-  /** It has become a member of a group. */
+  /** Called when it joins a group. */
   joined(): void;
 }
 
-/** One instance of an application, over all its lives. */
+/** Records one instance of an application across all its incarnations. */
 export class ApplicationHistory {
   readonly #recorder: HistoryRecorder;
-  readonly #hearer: Hearer;
+  readonly #activity: ActivityListener;
   readonly #now: () => Micros;
   #nextProcess: number;
   /** Logical processes without an open op. */
   #free: number[] = [];
-  /** Sends without an outcome that no request under way holds, by partition and value. */
+  /** Unresolved sends that are not in any in-flight request, by partition and value. */
   readonly #again = new Map<string, Send[]>();
-  readonly #underWay = new Set<Send>();
-  /** Written, but not committed, by transactional id. */
+  readonly #inFlight = new Set<Send>();
+  /** Sends that are written but not committed, by transactional ID. */
   readonly #transactions = new Map<string, Send[]>();
 
-  /** Of the present life. */
+  /** The current incarnation's context. */
   #context: ProcessContext | null = null;
 
-  constructor(recorder: HistoryRecorder, firstProcess: number, hearer: Hearer) {
+  constructor(recorder: HistoryRecorder, firstProcess: number, activity: ActivityListener) {
     this.#recorder = recorder;
     this.#nextProcess = firstProcess;
-    this.#hearer = hearer;
-    this.#now = hearer.now;
+    this.#activity = activity;
+    this.#now = activity.now;
   }
 
-  /** Another connection. */
+  /** Returns the listener for a new connection. */
   listen(context: ProcessContext): ExchangeListener & { lost(): void } {
     this.#context = context;
     const requests = new Map<Exchange, RequestBody[ApiName]>();
@@ -122,7 +126,7 @@ export class ApplicationHistory {
         if (exchange.answered) requests.set(exchange, request);
         if (exchange.api === "Metadata") {
           const { topics } = request as MetadataRequest;
-          this.#hearer.asked((topics ?? []).map(({ name }) => name));
+          this.#activity.asked((topics ?? []).map(({ name }) => name));
         }
         if (exchange.api !== "Produce") return;
         const begun = this.#begin(request as ProduceRequest);
@@ -144,7 +148,7 @@ export class ApplicationHistory {
           this.#ended(request as EndTxnRequest, response as EndTxnResponse);
         } else if (exchange.api === "SyncGroup") {
           const { errorCode } = response as SyncGroupResponse;
-          if (errorCode === ErrorCode.NONE) this.#hearer.joined();
+          if (errorCode === ErrorCode.NONE) this.#activity.joined();
         } else if (exchange.api === "OffsetCommit") {
           const { topics } = response as OffsetCommitResponse;
           const isDone = topics.every((one) =>
@@ -162,16 +166,16 @@ export class ApplicationHistory {
     };
   }
 
-  /** The process is gone: nobody sends any of it again. */
+  /** Completes all open sends after the process has ended. */
   abandon(): void {
-    const left = [...this.#again.values(), ...this.#transactions.values(), [...this.#underWay]];
+    const left = [...this.#again.values(), ...this.#transactions.values(), [...this.#inFlight]];
     for (const send of left.flat()) {
-      const type = send.maybe || this.#underWay.has(send) ? "info" : "fail";
+      const type = send.maybe || this.#inFlight.has(send) ? "info" : "fail";
       this.#end(send, type, "CLIENT_CRASHED");
     }
     this.#again.clear();
     this.#transactions.clear();
-    this.#underWay.clear();
+    this.#inFlight.clear();
   }
 
   #begin({ acks, topicData }: ProduceRequest): Map<string, Send[]> {
@@ -187,7 +191,7 @@ export class ApplicationHistory {
           const number = idempotent ? `${producerId} ${baseSequence + i}` : null;
           const again = this.#again.size === 0 ? undefined : this.#taken(`${key} ${text}`, number);
           const send = again ?? this.#invoke(key, text, acks, { record, number });
-          this.#underWay.add(send);
+          this.#inFlight.add(send);
           const attempt = ++send.attempt;
           this.#state({ kind: "ApplicationSent", ...record, attempt, idempotent });
           return send;
@@ -198,7 +202,10 @@ export class ApplicationHistory {
     return begun;
   }
 
-  /** A send that is tried again. Under another number it is another record, as the application wants it. */
+  /**
+   * Finds the earlier send that this one retries. A different sequence number means a deliberate
+   * new record.
+   */
   #taken(name: string, number: string | null): Send | undefined {
     const waiting = this.#again.get(name) ?? [];
     const place = waiting.findIndex((send) => send.number === number);
@@ -238,7 +245,7 @@ export class ApplicationHistory {
   }
 
   #written(transactionalId: string, send: Send, offset: number): void {
-    this.#underWay.delete(send);
+    this.#inFlight.delete(send);
     const written = this.#transactions.get(transactionalId) ?? [];
     written.push({ ...send, maybe: true, offset });
     this.#transactions.set(transactionalId, written);
@@ -254,16 +261,16 @@ export class ApplicationHistory {
   }
 
   #acknowledge(send: Send, offset: number): void {
-    this.#underWay.delete(send);
+    this.#inFlight.delete(send);
     const { process, sent, acks, record } = send;
     this.#recorder.acknowledgeSend(process, this.#now(), sent, offset, acks);
     this.#state({ kind: "ApplicationAcknowledged", ...record, acks, offset });
     this.#free.push(process);
   }
 
-  /** Without an outcome: the client may send it again. */
+  /** Keeps an unresolved send, in case the client retries it. */
   #open(key: string, send: Send, maybe: boolean): void {
-    this.#underWay.delete(send);
+    this.#inFlight.delete(send);
     send.maybe ||= maybe;
     const name = `${key} ${this.#recorder.ops.values.textOf(send.sent)}`;
     const waiting = this.#again.get(name);
@@ -272,7 +279,10 @@ export class ApplicationHistory {
     this.#context?.after(SENT_AGAIN_WITHIN, () => this.#giveUp(name, send));
   }
 
-  /** The application has got its error by now. */
+  /**
+   * Completes a send that was not retried in time. The application must have received its error by
+   * now.
+   */
   #giveUp(name: string, send: Send): void {
     const waiting = this.#again.get(name) ?? [];
     const place = waiting.indexOf(send);
@@ -287,14 +297,17 @@ export class ApplicationHistory {
   }
 }
 
-/** What one connection reads: a consumer asks each broker over one of its own. */
+/** Records the reads on one connection. A consumer has a separate connection to each broker. */
 class Reader {
   readonly #recorder: HistoryRecorder;
   readonly #newProcess: () => number;
   readonly #now: () => Micros;
   /** Next offset by partition. */
   readonly #next = new Map<string, number>();
-  /** Offset asked for, by partition. Within a fetch session a request names only those that have changed. */
+  /**
+   * The requested offset for each partition. Within a fetch session, a request lists only those
+   * that changed.
+   */
   readonly #asked = new Map<string, number>();
   #process = -1;
 
@@ -324,7 +337,8 @@ class Reader {
     );
     if (read.length === 0) return;
     if (this.#process < 0) this.#process = this.#newProcess();
-    // Where it goes on otherwise, the application wanted to, or its group did: it is as if it came anew.
+    // A different fetch offset means a deliberate seek or a rebalance, so record it as a new
+    // assignment.
     const moved = read.filter(({ key, from }) => this.#next.get(key) !== from);
     if (moved.length > 0) {
       const all = [...asked.keys()];
@@ -351,7 +365,10 @@ class Reader {
   }
 }
 
-/** As a consumer sees them: from the offset on that it asked for, without markers and what was aborted. */
+/**
+ * Returns the records that a consumer would see: from the fetch offset on, without markers or
+ * aborted records.
+ */
 function recordsOf(
   { records: batches, abortedTransactions }: FetchPartitionResponse,
   from: number,

@@ -1,4 +1,7 @@
-/** What an application finds on its machine: its settings, the brokers' addresses, and who listens to it. */
+/**
+ * An application's machine: its environment, the brokers' addresses, and the hooks that record its
+ * activity.
+ */
 
 import type { Cluster } from "../../cluster/cluster.ts";
 import type { Surroundings } from "../../cluster/wire/index.ts";
@@ -18,16 +21,16 @@ import type {
 import { Addresses } from "./neighbors/addresses.ts";
 import { listenTcp, openTcp, tcpService } from "./neighbors/tcp.ts";
 
-/** What an application says; for logs and reports. */
+/** An application's output and exit, for logs and reports. */
 export type ApplicationObservation =
   | { readonly kind: "ApplicationPrinted"; readonly text: string; readonly stream: "out" | "err" }
   | { readonly kind: "ApplicationExited"; readonly code: number; readonly reason: string | null };
 
-/** What is started, and who hears how it ends. */
+/** The module to run on a machine, and the callbacks for its assertions and exit. */
 export interface Role
   extends Pick<ApplicationHost, "module" | "env" | "args" | "asserted" | "exit"> {
   readonly input?: () => string;
-  /** Absent: nobody asks what it got to do. */
+  /** Absent if the module's activity is not tracked. */
   readonly account?: InstanceAccount;
 }
 
@@ -82,7 +85,7 @@ export class ApplicationMachines {
         this.addresses.listens(world.node(context.node), port);
         return listenTcp(context, port, (socket, from) => accept(socket, world.node(from).name));
       },
-      // What runs behind the call that ended it says nothing.
+      // Ignore output from code that runs after the process has exited.
       print: (text, stream) => {
         if (context.alive) state({ kind: "ApplicationPrinted", text, stream });
       },
@@ -114,7 +117,8 @@ export class ApplicationMachines {
       unreadable: (why) => {
         if (account !== undefined) account.unreadable ??= why;
       },
-      // What no broker has to be asked for is known at once, but no socket answers within a write.
+      // Some responses need no broker and are ready immediately, but a real socket never responds
+      // during a write.
       send: (bytes) => {
         if (isWriting) context.after(0, () => handler.received(bytes));
         else handler.received(bytes);
@@ -135,7 +139,7 @@ export class ApplicationMachines {
         session.receive(bytes);
         isWriting = false;
       },
-      // A broker has nothing to say to who asks no more.
+      // Once the client stops sending, the broker closes the connection.
       finish: () => {
         end();
         handler.finished?.();
@@ -145,8 +149,8 @@ export class ApplicationMachines {
   }
 
   /**
-   * By the broker's name, or by the port: a cluster's first broker is at 9092, 19092 or 29092, the others
-   * are at the next ones.
+   * Finds a broker by name or by port. The first broker is at 9092, 19092 or 29092, and the others
+   * follow it.
    */
   #brokerAt(host: string, port: number): SimNode | null {
     const { brokers } = this.#cluster;

@@ -1,8 +1,8 @@
 /**
- * What runs applications in a trial, and what it may ask of their machine.
+ * The interface between a trial and the runtime that executes its applications.
  *
- * Applications are promises, sockets and timers, which only Node has: `src/apps` provides them, and a
- * page has nobody who does.
+ * Applications need Node's promises, sockets and timers. `src/apps` provides the runtime; a browser
+ * has none.
  */
 
 import type { SocketHandler, VirtualSocket } from "../../cluster/sockets.ts";
@@ -13,47 +13,56 @@ import type { ServiceData } from "./neighbors/service-host.ts";
 
 export type { SocketHandler, VirtualSocket };
 
-/** One life of one instance, from its start to its end. */
+/** The machine, as seen by one incarnation of an application instance. */
 export interface ApplicationHost {
   readonly context: ProcessContext;
-  /** Of the machine, such as `shop1`. */
+  /** The machine's name, such as `shop1`. */
   readonly name: string;
   /** Path of the module that is run. */
   readonly module: string;
   readonly env: { readonly [name: string]: string };
   readonly args: readonly string[];
-  /** A list in JSON: what the function gets that the module exports; absent: the module is all there is. */
+  /**
+   * A JSON array of arguments for the function that the module exports. If absent, the module is
+   * only loaded.
+   */
   readonly input?: string;
   /** Where brokers can be reached, as in `bootstrap.servers`. */
   readonly brokers: readonly string[];
-  /** To a broker, another application, a service, or its own machine; null: nobody has the address. */
+  /**
+   * Connects to a broker, application, service or the local machine. Returns null if the address is
+   * unknown.
+   */
   connect(host: string, port: number, handler: SocketHandler): VirtualSocket | null;
   /**
-   * Accepts connections at a port until the process ends or the returned function is called; null: the port
-   * is taken. `from` is the name of the machine at the other end.
+   * Accepts connections on a port until the process ends or the returned function is called.
+   * Returns null if the port is taken. `from` is the peer machine's name.
    */
   listen(
     port: number,
     accept: (socket: VirtualSocket, from: string) => SocketHandler,
   ): (() => void) | null;
   print(text: string, stream: "out" | "err"): void;
-  /** It has seen that something does not hold. */
+  /** Reports a failed assertion. */
   asserted(observed: string): void;
-  /** The process ends; `reason` when it was not by its own will. */
+  /** Ends the process. `reason` is set if the exit was not voluntary. */
   exit(code: number, reason: string | null): void;
 }
 
 export interface ApplicationRuntime {
   readonly decompress: Decompress;
   readonly login: (mechanism: string) => Login;
-  /** Before the trial: what takes long, such as a build. Returns why it cannot run, or null. */
+  /**
+   * Does slow setup work, such as a build, before the trial. Returns why the module cannot run, or
+   * null.
+   */
   prepare(module: string): string | null;
   launch(host: ApplicationHost): Process;
-  /** The n-th service of its kind in a trial, from 0. Throws where it is not installed. */
+  /** Returns the nth service of a kind in a trial, counting from 0. Throws if it is not installed. */
   service(kind: string, place: number, init: readonly string[]): ServiceData;
-  /** The comment that a module begins with; null without one. */
+  /** Returns a module's leading comment, or null. */
   sentence(module: string): string | null;
-  /** Ends a process that never gives its turn back: then what `hung` makes is thrown. */
+  /** Interrupts a process that never yields, and then throws the error that `hung` returns. */
   watch(
     world: World,
     modules: readonly string[],
@@ -63,16 +72,16 @@ export interface ApplicationRuntime {
 
 let installed: ApplicationRuntime | null = null;
 
-/** Called once by who has one. */
+/** Installs the runtime. The platform calls this once. */
 export function provideApplications(runtime: ApplicationRuntime): void {
   installed = runtime;
 }
 
-/** Throws where there is none. */
+/** Throws if no runtime is installed. */
 export function applicationRuntime(): ApplicationRuntime {
   if (installed !== null) return installed;
   throw new Error(
-    "this scenario runs applications (apps:), which takes Node: " +
-      'use the command "trial", or expectTrial of "kafka-trial/testing"',
+    "this scenario runs applications (apps:), which requires Node: " +
+      'use the "trial" command, or expectTrial from "kafka-trial/testing"',
   );
 }

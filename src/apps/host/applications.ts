@@ -1,9 +1,9 @@
 /**
- * The applications of a scenario as client machines: `shop1`, `shop2` and so on.
+ * Runs a scenario's applications on client machines named `shop1`, `shop2` and so on.
  *
- * A supervisor starts an instance again when it failed, and leaves it alone when it has done its work. All
- * of them work on while the cluster heals and converges, and until nothing is left for them to do; what
- * only makes the load is stopped with it. Then the checks of the scenario look at what is in the topics.
+ * A supervisor restarts an instance that fails, but not one that exits successfully. Applications
+ * keep running while the cluster heals and converges, until they have no work left. Load generators
+ * stop when the workload ends. The scenario's checks then inspect the topics.
  */
 import type { Finding } from "../../checks/finding.ts";
 import type { Cluster } from "../../cluster/cluster.ts";
@@ -27,7 +27,7 @@ import { applicationRuntime } from "./application-runtime.ts";
 import { type HttpSeen, Neighbours } from "./neighbors/neighbors.ts";
 import { withDistinctValues } from "./repeated-values.ts";
 
-/** Nothing can be said of what would have come: an application ran and ran, or cannot start. */
+/** Makes the trial inconclusive, because an application hung or failed to start. */
 export class ApplicationUseless extends Error {}
 
 interface ApplicationParts {
@@ -37,7 +37,7 @@ interface ApplicationParts {
   readonly liveness: Liveness;
   readonly seed: string;
   readonly report: (finding: Finding) => void;
-  /** Nothing can be said, and why. */
+  /** Marks the trial as inconclusive. */
   readonly unknown: (why: string) => void;
 }
 
@@ -49,31 +49,37 @@ interface Instance {
   readonly application: Application;
 }
 
-/** A module that judges the records at the end. */
+/** A user's module that checks the records at the end. */
 interface Check {
   readonly name: string;
   readonly node: SimNode;
-  /** It has said what is wrong. */
-  spoke: boolean;
+  /** True once it has reported a failure. */
+  hasReported: boolean;
 }
 
-/** Errors that nobody throws on purpose. */
+/** Matches errors that indicate a bug in a check, as opposed to a deliberate failure. */
 const CRASH = /^(Type|Reference|Syntax|Range)Error\b|ENOENT|ERR_/;
 
 const FIRST_PROCESS = 50_000_000;
 const PROCESSES_PER_INSTANCE = 1_000_000;
 
-/** They have done what there is when they have read all that is there, or when nothing happens for long. */
+/** Applications are considered done when they have consumed everything, or after a long idle period. */
 const QUIET = 5 * SECOND;
 const LONG_QUIET = 65 * SECOND;
-/** Without a consumer group there is no other sign; who looks for work now and then does so more often. */
+/**
+ * Without a consumer group, idleness is the only signal. Periodic jobs are assumed to run more
+ * often than this.
+ */
 const QUIET_ALONE = 15 * SECOND;
 const PATIENCE = 200 * SECOND;
 
 /** 2026-01-01, in milliseconds. */
 const START_DATE = 1_767_225_600_000;
 
-/** Applications need a date of our time: in 1970 tokens are not valid yet, and "an hour ago" is negative. */
+/**
+ * Applications need a realistic date. In 1970, tokens are not valid yet and "an hour ago" is
+ * negative.
+ */
 export function defaultStartDate({ apps }: Scenario): number {
   return apps.length > 0 ? START_DATE : 0;
 }
@@ -83,22 +89,22 @@ export class Applications {
   readonly #instances: readonly Instance[];
   readonly #checks: readonly Check[];
   readonly #parts: ApplicationParts;
-  /** null without any. */
+  /** Null if the scenario has no applications. */
   readonly #machines: ApplicationMachines | null;
   /** Committed offsets by group, topic and partition. */
   readonly #committed = new Map<string, Map<string, Map<number, number>>>();
   readonly #neighbours: Neighbours | null;
-  /** null without any, too. */
+  /** Null if the scenario has no applications. */
   #groups: GroupStates | null = null;
-  /** Ended by themselves, with nothing left to do; or not begun yet. */
+  /** Instances that have exited successfully or have not started yet. */
   readonly #done = new Set<SimNode>();
   #lastActive: Micros = 0;
   #lastRebalance: Micros = 0;
   #over = false;
   readonly #accounts: InstanceAccount[] = [];
-  /** What each check is about, as it says itself. */
+  /** Each check's description, from its leading comment. */
   readonly #sentences = new Map<string, string>();
-  /** JSON for the checks. */
+  /** The checks' input, as JSON. */
   #records = "[{}]";
   #nextProcess = FIRST_PROCESS;
 
@@ -127,17 +133,17 @@ export class Applications {
     this.#checks = checks.map((module, i) => this.#addCheck(module, `check${i + 1}`));
   }
 
-  /** Machines of databases and the like. */
+  /** The machines that run databases and other services. */
   get services(): readonly SimNode[] {
     return this.#neighbours?.servers ?? [];
   }
 
-  /** What went over HTTP; null: nothing could. */
+  /** The recorded HTTP traffic, or null if the scenario has none. */
   get http(): HttpSeen | null {
     return this.#neighbours?.seen ?? null;
   }
 
-  /** What readers should know besides the verdict. */
+  /** Notes to show next to the verdict. */
   get notes(): readonly string[] {
     return this.#neighbours?.notes ?? [];
   }
@@ -152,8 +158,8 @@ export class Applications {
       if (obstacle !== null) this.#giveUp(obstacle);
     }
     runtime.watch(world, modules, (name, seconds) => {
-      const observed = `${name} ran for ${seconds} s of real time, and never came to an end`;
-      const description = "An application gives its event loop a turn again";
+      const observed = `${name} ran for ${seconds} s of real time without yielding`;
+      const description = "An application always returns to its event loop";
       this.#parts.report({ check: "application-hangs", at: world.now, description, observed });
       return new ApplicationUseless(observed);
     });
@@ -161,20 +167,20 @@ export class Applications {
       if (o.errorCode !== ErrorCode.NONE) return;
       const topics = entryOf(this.#committed, o.group, () => new Map());
       const offsets = entryOf(topics, o.topic, () => new Map<number, number>());
-      // Some clients commit the same again and again.
+      // Some clients commit the same offset repeatedly, which is not activity.
       if (offsets.get(o.partition) !== o.offset) this.#lastActive = world.now;
       offsets.set(o.partition, o.offset);
     });
     return new ApplicationMachines(cluster, runtime, seed);
   }
 
-  /** The load begins. */
+  /** Starts the applications with the workload. */
   start(): void {
     for (const { node } of this.#instances) this.#parts.cluster.world.start(node);
     this.#neighbours?.startLoad();
   }
 
-  /** The load ends. */
+  /** Stops the load generators. */
   stopLoad(): void {
     this.#neighbours?.stopLoad();
     for (const { node, application } of this.#instances) {
@@ -188,11 +194,11 @@ export class Applications {
     return this.#done.has(node);
   }
 
-  /** Before everything is read: they do what is left, and stop. */
+  /** Lets the applications finish their work and stops them, before the final reads. */
   finish(isStopped: () => boolean): void {
     const { world } = this.#parts.cluster;
     if (this.#instances.length === 0) return;
-    // What was sent last may still be on its way.
+    // The last records may still be in flight.
     this.#lastActive = world.now;
     const done = () => isStopped() || (this.#neighbours?.isBusy !== true && this.#settled());
     world.runUntilCondition(every(50, done), world.now + PATIENCE);
@@ -204,7 +210,7 @@ export class Applications {
       const account = this.#accounts.find(({ name }) => name === to);
       if (account !== undefined && status !== null) account.worked = true;
     }
-    // Whoever never got to work proves nothing.
+    // An application that did no work has not been tested.
     const idle = whyIdle(this.#accounts, {
       httpFailure: this.#neighbours?.whyUseless ?? null,
       isWritten: (topic) => this.#isWritten(topic),
@@ -213,7 +219,7 @@ export class Applications {
     if (idle !== null) this.#parts.unknown(idle);
   }
 
-  /** All has been read: the checks of the scenario say what is wrong with it. */
+  /** Runs the scenario's checks on the records from the final reads. */
   judge(records: readonly Polled[], isStopped: () => boolean): void {
     const { world } = this.#parts.cluster;
     if (this.#checks.length === 0 || isStopped()) return;
@@ -223,11 +229,11 @@ export class Applications {
     const done = () => isStopped() || this.#checks.every(({ node }) => !node.running);
     world.runUntilCondition(done, world.now + 60 * SECOND);
     for (const { name, node } of this.#checks) {
-      if (!isStopped() && node.running) this.#wrong(name, "it did not come to an end");
+      if (!isStopped() && node.running) this.#wrong(name, "the check did not finish");
     }
   }
 
-  /** The history with a value of its own for each send. */
+  /** Returns the history with repeated values made distinct. */
   attribute(history: HistoryTable): HistoryTable {
     return this.#instances.length === 0 ? history : withDistinctValues(history);
   }
@@ -235,7 +241,7 @@ export class Applications {
   #settled(): boolean {
     if (this.nodes.every((node) => this.#done.has(node) && !node.running)) return true;
     const { now } = this.#parts.cluster.world;
-    // A group waits for killed members until their sessions end, even before it has read anything.
+    // A group waits for killed members' sessions to expire, even if it has not read anything yet.
     if (this.#groups?.someRebalance) this.#lastRebalance = now;
     if (now - this.#lastRebalance < QUIET) return false;
     const quiet = now - this.#lastActive;
@@ -243,7 +249,10 @@ export class Applications {
     return quiet >= LONG_QUIET || (quiet >= QUIET && this.#caughtUp());
   }
 
-  /** Partitions of which nothing was committed yet count, too, if their group reads others of the topic. */
+  /**
+   * A partition without a committed offset counts too, if its group reads other partitions of the
+   * topic.
+   */
   #caughtUp(): boolean {
     const { liveness } = this.#parts;
     const partitions = liveness.partitions();
@@ -269,13 +278,13 @@ export class Applications {
     const own = application.name ?? nameOfModule(application.module);
     const account = new InstanceAccount(name, own);
     this.#accounts.push(account);
-    // What makes the load is the world outside: it is struck where somebody asks for that.
-    const isStruck = !application.load || this.#parts.scenario.nemesis?.load === true;
-    const node = this.#addMachine(name, isStruck ? "application" : "load", {
+    // Load generators represent the outside world, so faults target them only on request.
+    const isTarget = !application.load || this.#parts.scenario.nemesis?.load === true;
+    const node = this.#addMachine(name, isTarget ? "application" : "load", {
       ...application,
       account,
       asserted: (observed) => {
-        const description = `What ${own} asserts holds`;
+        const description = `The assertions in ${own} hold`;
         report({
           check: "application-assertion",
           at: world.now,
@@ -284,7 +293,7 @@ export class Applications {
         });
       },
       exit: (code, reason) => {
-        const how = reason ?? `it ended with exit code ${code}`;
+        const how = reason ?? `it exited with code ${code}`;
         if (code === 0) account.worked = true;
         else if (!this.#over) {
           account.failure ??= how;
@@ -296,7 +305,7 @@ export class Applications {
     return { node, application };
   }
 
-  /** From outside of the turn in which it became clear. */
+  /** Ends the trial from a control action, outside the process's current turn. */
   #giveUp(why: string): void {
     const { world } = this.#parts.cluster;
     world.at(world.now, () => {
@@ -344,7 +353,7 @@ export class Applications {
     if (code === 0) this.#done.add(node);
     if (this.#done.has(node)) return;
     world.at(world.now + (parseDuration(restart) as Micros), () => {
-      // A machine without power is started by who took it.
+      // If the machine has no power, the fault that cut it restarts it.
       if (!this.#over && node.powered) world.start(node);
     });
   }
@@ -359,24 +368,24 @@ export class Applications {
       args: [],
       input: () => this.#records,
       asserted: (observed) => {
-        check.spoke = true;
+        check.hasReported = true;
         this.#wrong(name, observed);
       },
       exit: (_code, reason) => {
-        if (reason === null || check.spoke) return;
-        // It is wrong itself, and proves nothing.
+        if (reason === null || check.hasReported) return;
+        // A check that crashed makes the trial inconclusive.
         if (CRASH.test(reason)) this.#parts.unknown(`${module} crashed: ${reason}`);
         else this.#wrong(name, reason.replace(/^Error: /, ""));
       },
     });
-    const check: Check = { name, node, spoke: false };
+    const check: Check = { name, node, hasReported: false };
     this.#done.add(node);
     return check;
   }
 
   #wrong(check: string, observed: string): void {
     const { cluster, report } = this.#parts;
-    const description = this.#sentences.get(check) ?? `What ${check} checks holds`;
+    const description = this.#sentences.get(check) ?? `The check ${check} passes`;
     report({ check, at: cluster.world.now, description, observed });
   }
 }
@@ -387,7 +396,7 @@ function entryOf<Key, Value>(map: Map<Key, Value>, key: Key, make: () => Value):
   return known;
 }
 
-/** Records by topic, each once: a reader may have begun a partition again. */
+/** Groups records by topic. Duplicates are dropped, because a reader may have restarted a partition. */
 function recordsOf(records: readonly Polled[], { topics }: Scenario): object {
   const found: { [topic: string]: object[] } = {};
   for (const { name } of topics) found[name] = [];

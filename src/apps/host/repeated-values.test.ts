@@ -3,7 +3,7 @@ import { story } from "../../checks/checkers/testing/story.ts";
 import { HistoryTable } from "../../observe/history/table.ts";
 import { withDistinctValues } from "./repeated-values.ts";
 
-/** What is sent and polled, with offsets, op by op. */
+/** Lists each op's sent and polled values with their offsets. */
 function reported(text: string): string[] {
   const history = withDistinctValues(HistoryTable.from(story(text))).list();
   return history.flatMap(({ type, value }) => {
@@ -15,7 +15,7 @@ function reported(text: string): string[] {
   });
 }
 
-it("what is polled gets the name of the send that was acknowledged there", () => {
+it("a polled value is attributed to the send acknowledged at its offset", () => {
   const history = `
     0 ok send: send x a@0
     0 ok send: send x a@2
@@ -26,7 +26,7 @@ it("what is polled gets the name of the send that was acknowledged there", () =>
   expect(reported(history)).toEqual(["a@0", "a (2)@2", "b@1", "a@0", "a@0 b@1 a (2)@2 a@0"]);
 });
 
-it("the others belong to sends whose outcome is open, each to one; then they are duplicates", () => {
+it("other copies are attributed to indeterminate sends, one each, and are then duplicates", () => {
   const history = `
     0 ok send: send x a@0
     0 info send: send x a

@@ -1,10 +1,9 @@
 /**
- * Applications may send the same value twice, and mean it. In a history a value stands for one send, so the
- * later ones get a number, and what was read gets the name of the send that was acknowledged for its
- * offset.
+ * Makes an application's values unique, as the checkers require. Repeated sends of one value get a
+ * numeric suffix, and each polled record is attributed to the send acknowledged at its offset.
  *
- * What stands where nobody was told of belongs to a send whose outcome is open; where there is none, it is
- * a duplicate.
+ * A record at an unacknowledged offset is attributed to an indeterminate send. If there is none, it
+ * is a duplicate.
  */
 import type { MicroOp, Op } from "../../observe/history/history.ts";
 import { FunctionCode, HistoryTable, Type } from "../../observe/history/table.ts";
@@ -15,12 +14,12 @@ interface SendOfValue {
   offset: number | null;
 }
 
-/** Names of the sends of one value. */
+/** The distinct names given to the sends of one value. */
 interface Copies {
   readonly first: string;
-  /** By the offset that was acknowledged. */
+  /** The names of acknowledged sends, by offset. */
   readonly reported: ReadonlyMap<number, string>;
-  /** Without an outcome, as long as nothing was found that may be theirs. */
+  /** The names of indeterminate sends that no record has been attributed to yet. */
   readonly open: string[];
 }
 
@@ -76,7 +75,7 @@ export function withDistinctValues(history: HistoryTable): HistoryTable {
   );
 }
 
-/** Whether two sends have one value. Most applications never do that, and their history stays as it is. */
+/** True if two sends have the same value. Otherwise, the history needs no changes. */
 function sendsRepeat(history: HistoryTable): boolean {
   const sent = new Uint8Array(history.values.length);
   for (let position = 0; position < history.length; position++) {

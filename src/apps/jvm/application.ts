@@ -1,4 +1,4 @@
-/** A Java application in a trial: a jar, a file of arguments for `java`, or the folder of a project. */
+/** Runs a Java application in a trial, from a jar, a `java` argument file, or a project folder. */
 import { existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
@@ -16,13 +16,16 @@ import type { Program } from "./program.ts";
 import { programOfProject } from "./project.ts";
 import { FIRST_PORT, hostsOf } from "./tcp.ts";
 
-/** From the start of the process to the first line of the application. */
+/** The virtual time from process start until the application runs. */
 const STARTS_IN = 500 * MILLISECOND;
-/** A supervisor waits so long after SIGTERM. */
+/** How long the supervisor waits after SIGTERM. */
 const GRACE = 10 * SECOND;
-/** Otherwise loading classes starts full collections, and real time decides on soft references. */
+/** Without these, class loading triggers full collections, and soft references expire by real time. */
 const COLLECTOR = ["-XX:MetaspaceSize=256m", "-XX:SoftRefLRUPolicyMSPerMB=1000000"];
-/** Tells that the disk is still the one with these files. */
+/**
+ * A marker on the simulated disk. If it is missing, the disk was wiped and the real files are
+ * stale.
+ */
 const MARK = "java";
 const PREFIX = "trial-java-";
 
@@ -30,7 +33,7 @@ export function isJava(module: string): boolean {
   return /\.(jar|args)$/.test(module) || buildToolOf(module) !== undefined;
 }
 
-/** The folders of the machines of one world. */
+/** The real folders of one world's machines. */
 class Machines {
   readonly #folder = makeFolder();
   readonly #disks = new Map<Disk, { readonly folder: string; readonly files: JvmDisk }>();
@@ -44,7 +47,7 @@ class Machines {
     world.whenClosed(() => rmSync(this.#folder, { recursive: true, force: true }));
   }
 
-  /** The same over all lives of a machine, until its disk is lost. */
+  /** Returns a machine's folder, which persists across restarts until its disk is wiped. */
   of(name: string, disk: Disk): { readonly folder: string; readonly files: JvmDisk } {
     const known = disk.exists(MARK) ? this.#disks.get(disk) : undefined;
     if (known !== undefined) return known;
@@ -60,7 +63,7 @@ class Machines {
 
 const machines = new WeakMap<object, Machines>();
 
-/** Each folder names its process, so that those of killed ones can be removed. */
+/** The folder name includes the process ID, so that folders of killed processes can be cleaned up. */
 function makeFolder(): string {
   for (const name of readdirSync(tmpdir())) {
     const owner = name.startsWith(PREFIX) ? name.slice(PREFIX.length).split("-")[0] : undefined;
@@ -77,7 +80,7 @@ interface Prepared {
 
 const prepared = new Map<string, Prepared>();
 
-/** Looks for Java, builds what has changed, and makes what speeds up a start. Throws NoJava. */
+/** Finds Java, rebuilds the application if needed, and creates its class archive. Throws NoJava. */
 export function prepareJava(module: string): Prepared {
   const path = resolve(module);
   const program = programOf(path);
@@ -86,14 +89,14 @@ export function prepareJava(module: string): Prepared {
   return made;
 }
 
-/** As it was prepared last, so that all trials of a command run the same code. Throws NoJava. */
+/** Reuses the last preparation, so that all trials of a command run the same code. Throws NoJava. */
 function preparedJava(module: string): Prepared {
   const known = prepared.get(resolve(module));
   const folders = [known?.archive, known?.program.folder].filter((one) => one !== undefined);
   return known !== undefined && folders.every(markUsed) ? known : prepareJava(module);
 }
 
-/** Prepares it, unless that has been done. Returns why it cannot run, or null. */
+/** Prepares the application if necessary. Returns why it cannot run, or null. */
 export function obstacleOfJava(module: string): string | null {
   try {
     preparedJava(module);
@@ -133,14 +136,14 @@ export function launchJar(host: ApplicationHost): Process {
     hosts,
     network: {
       connect: host.connect,
-      // A program listens once at a port; the JVM sees to that.
+      // The port cannot be taken, because the Java side already rejects a second bind.
       listen: (port, accept) =>
         host.listen(port, (socket, from) => accept(socket, `${hosts.get(from)} ${nextPort++}`)) ??
         (() => {}),
     },
     startsIn: STARTS_IN,
     shuffles: true,
-    // Spring prints where its jar is, which differs from build to build.
+    // Spring prints the jar's path, which varies between builds.
     printed: (text, stream) =>
       host.print(
         program.folder === undefined ? text : text.replaceAll(program.folder, "/app"),
@@ -152,7 +155,7 @@ export function launchJar(host: ApplicationHost): Process {
   return {
     shutdown() {
       jvm.shutdown();
-      context.after(GRACE, () => host.exit(137, "still there 10 s after SIGTERM"));
+      context.after(GRACE, () => host.exit(137, "still running 10 s after SIGTERM"));
     },
     ended: () => jvm.ended(),
   };

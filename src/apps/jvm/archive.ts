@@ -1,9 +1,9 @@
 /**
- * The classes of a program as the JVM has read them before (class data sharing), which makes a start cheaper.
+ * Builds a class data sharing archive, which speeds up a program's start.
  *
- * What a first start loads goes into the archive: that start sees no broker, and lasts a few virtual seconds.
- * It gets nothing of any scenario. An archive shifts identity hashes, and a seed must not depend on which
- * scenario happened to run first.
+ * The archive holds the classes loaded by a training run, which lasts a few virtual seconds and has
+ * no brokers. The training run must not depend on any scenario: an archive shifts identity hashes,
+ * so results would depend on which scenario ran first.
  */
 import { spawnSync } from "node:child_process";
 import { existsSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
@@ -14,18 +14,18 @@ import { installation, NoJava } from "./installation.ts";
 import { Jvm } from "./jvm.ts";
 import type { Program } from "./program.ts";
 
-/** Unless the application is given another: many run on one machine. */
+/** The default heap size. It is small because many JVMs share one host. */
 export const HEAP = "-Xmx512m";
 const LOADED = "classes.lst";
 const ARCHIVE = "classes.jsa";
 
-/** Options of `java` that take the archive in this folder; none where it could not be made. */
+/** Returns the `java` options for the archive in this folder, or none if it could not be created. */
 export function archiveOptions(folder: string): string[] {
   const archive = join(folder, ARCHIVE);
   return existsSync(archive) ? [`-XX:SharedArchiveFile=${archive}`] : [];
 }
 
-/** The folder with the archive of a program. */
+/** Returns the folder with the program's archive, creating it if necessary. */
 export function makeArchive({ words, classPath }: Program): string {
   const key = [installation().library, ...words, ...classPath.flatMap(filesOf).map(stampOf)];
   return cached("class-archives", key, (folder) => {
@@ -36,7 +36,7 @@ export function makeArchive({ words, classPath }: Program): string {
     ];
     writeFileSync(list, loadedClasses(words, first).join("\n"));
     rmSync(first, { recursive: true });
-    // The JVM archives nothing from a folder, or from behind one.
+    // The JVM cannot archive classes from a directory, or from any class path entry after one.
     const end = classPath.findIndex(isFolder);
     const jars =
       words[0] === "-jar"
@@ -49,9 +49,9 @@ export function makeArchive({ words, classPath }: Program): string {
       stdio: "ignore",
       env: {},
     });
-    // An interrupted attempt must not count as one that cannot succeed.
+    // Do not cache an interrupted attempt as a permanent failure.
     if (signal !== null && signal !== "SIGABRT")
-      throw new NoJava(`java got ${signal} while it archived classes`);
+      throw new NoJava(`java received ${signal} while archiving classes`);
     if (status !== 0) rmSync(archive, { force: true });
   });
 }
@@ -95,6 +95,6 @@ function loadedClasses(words: readonly string[], folder: string): string[] {
   world.close();
   const list = join(folder, "disk", LOADED);
   const lines = existsSync(list) ? readFileSync(list, "utf8").split("\n") : [];
-  // Those of other class loaders have a source, which may be a jar within a jar.
+  // Skip classes from custom class loaders, whose source may be a nested jar.
   return lines.filter((line) => !/^#|source:|^kafkatrial\/|Proxy\d+/.test(line));
 }

@@ -1,4 +1,4 @@
-/** A program as `java @service.args` would start it in the folder of that file. */
+/** Reads a program from an argument file, like `java @service.args` run in that file's folder. */
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { basename, dirname, join, resolve } from "node:path";
 import { NoJava } from "./installation.ts";
@@ -17,11 +17,12 @@ export function programOfArguments(file: string): Program {
       `${file}: expected a class path and a main class, such as -cp classes:lib/* orders.Service`,
     );
   }
-  // The JVM works in another folder.
+  // Make the paths absolute, because the JVM runs in another folder.
   const classPath = (words[at] as string).split(":").flatMap((entry) => {
     const path = resolve(dirname(file), entry);
     const place = basename(path) === "*" ? dirname(path) : path;
-    if (!existsSync(place)) throw new NoJava(`${file}: ${entry} of its class path is not there`);
+    if (!existsSync(place))
+      throw new NoJava(`${file}: the class path entry ${entry} does not exist`);
     return place === path ? [path] : jarsIn(place);
   });
   return { words: words.with(at, classPath.join(":")), classPath };
@@ -36,7 +37,7 @@ function wordsOf(text: string): string[] {
     .flatMap((word) => word.split(/(?<=^--class-path)=/));
 }
 
-/** Sorted: Java would take them in the order of the file system. */
+/** Sorted, because Java would expand the wildcard in file system order. */
 function jarsIn(folder: string): string[] {
   const names = readdirSync(folder).filter((name) => /\.jar$/i.test(name));
   return names.sort().map((name) => join(folder, name));

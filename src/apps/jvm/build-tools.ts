@@ -1,20 +1,20 @@
-/** Maven and Gradle: each compiles a project, without its tests, and says what is needed to run it. */
+/** Compiles a Maven or Gradle project, without its tests, and returns its class path and main class. */
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join, relative, resolve } from "node:path";
 import { runTool } from "./installation.ts";
 
 export interface Compiled {
   readonly classPath: readonly string[];
-  /** "": the build does not say. */
+  /** Empty if the build does not specify one. */
   readonly main: string;
 }
 
 export interface BuildTool {
-  /** One of them is in each folder that it builds. */
+  /** The build files that identify a project of this tool. */
   readonly files: readonly string[];
-  /** The folder of the whole build, of which the project may be a module. */
+  /** Returns the root folder of the build, which may contain the project as a module. */
   rootOf(project: string): string;
-  /** `scratch`: a folder for its answers. */
+  /** `scratch` is a folder for the tool's output files. */
   compile(project: string, root: string, scratch: string): Compiled;
 }
 
@@ -27,7 +27,7 @@ const MAVEN: BuildTool = {
     return parent === undefined ? project : this.rootOf(parent);
   },
   compile(project, root, scratch) {
-    // Each module writes it, and the project is the last.
+    // Every module overwrites this file, and the requested project is built last.
     const answer = join(scratch, "class-path");
     const modules = project === root ? [] : ["-pl", relative(root, project), "-am"];
     const goals = [
@@ -67,7 +67,7 @@ const GRADLE: BuildTool = {
     const [script, answer] = [join(scratch, "init.gradle"), join(scratch, "class-path")];
     writeFileSync(script, GRADLE_TASK);
     const words = ["-q", "--no-daemon", "-I", script, `-PkafkaTrialAnswer=${answer}`];
-    // By its plain name the task would run in all modules below.
+    // An unqualified task name would run in every subproject.
     const task = `${project === root ? ":" : ""}kafkaTrialClassPath`;
     runTool(commandIn(root, "gradle"), [...words, task], `to build ${project}`, project);
     const [main = "", ...classPath] = readFileSync(answer, "utf8").split("\n");
@@ -75,7 +75,7 @@ const GRADLE: BuildTool = {
   },
 };
 
-/** undefined: this is no folder of a Java project. */
+/** Returns undefined if the folder is not a Java project. */
 export function buildToolOf(folder: string): BuildTool | undefined {
   return [MAVEN, GRADLE].find(({ files }) => holdsOneOf(folder, files));
 }
@@ -89,13 +89,13 @@ function foldersAbove(folder: string): string[] {
   return above === folder ? [] : [above, ...foldersAbove(above)];
 }
 
-/** The project's wrapper, if it has one. */
+/** Prefers the project's wrapper script. */
 function commandIn(root: string, tool: string): string {
   const wrapper = join(root, `${tool}w`);
   return existsSync(wrapper) ? wrapper : tool;
 }
 
-/** The texts of the elements with such names in a folder's pom.xml. */
+/** Returns the text of the matching elements in a folder's pom.xml. */
 function elementsOf(folder: string, names: string): string[] {
   const pom = join(folder, "pom.xml");
   const text = existsSync(pom) ? readFileSync(pom, "utf8").replace(/<!--.*?-->/gs, "") : "";

@@ -1,4 +1,4 @@
-/** What is made once for a Java application, in the user's cache folder. */
+/** Caches the build products of Java applications in the user's cache folder. */
 import { createHash } from "node:crypto";
 import {
   existsSync,
@@ -13,18 +13,18 @@ import {
 import { join } from "node:path";
 import { cacheFolder, installation } from "./installation.ts";
 
-/** Of each kind; they take 30 to 100 MB each. */
+/** The number of entries kept per kind. Each takes 30 to 100 MB. */
 const KEPT = 10;
-/** What was used so recently may belong to a campaign that still runs. */
+/** Entries used this recently are kept, because a running campaign may need them. */
 const IN_USE_MS = 3_600_000;
 
-/** Changes when the file does. */
+/** Returns a string that changes whenever the file does. */
 export function stampOf(path: string): string {
   const found = statSync(path, { throwIfNoEntry: false });
   return `${path} ${found?.size} ${found?.mtimeMs}`;
 }
 
-/** The folder that `fill` has filled for this key and this Java, now or earlier. */
+/** Returns the cache folder for this key and Java version, calling `fill` if it does not exist yet. */
 export function cached(
   kind: string,
   key: readonly string[],
@@ -41,7 +41,7 @@ export function cached(
     fill(partial);
     renameSync(partial, folder);
   } catch (error) {
-    // Another process may have been quicker.
+    // Another process may have created it first.
     if (!existsSync(folder)) throw error;
   } finally {
     rmSync(partial, { recursive: true, force: true });
@@ -50,7 +50,7 @@ export function cached(
   return folder;
 }
 
-/** Keeps a folder from being removed. False: it is not there. */
+/** Protects a folder from eviction. Returns false if it does not exist. */
 export function markUsed(folder: string): boolean {
   if (!existsSync(folder)) return false;
   const now = new Date();

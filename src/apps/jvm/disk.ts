@@ -1,16 +1,16 @@
 /**
- * The files of a machine on which a JVM runs: real ones, in a folder of its own. After a loss of power a
- * file is as long as it was when it was synced last.
+ * A JVM machine's disk, which is a real folder. Power loss truncates each file to its last synced
+ * length.
  */
 import { readdirSync, statSync, truncateSync } from "node:fs";
 import { join } from "node:path";
 
 export class JvmDisk {
   readonly #folder: string;
-  /** Length that is safe, by inode. */
+  /** Each file's synced length, by inode. */
   readonly #safe = new Map<number, number>();
 
-  /** What is in the folder now is safe. */
+  /** Treats the folder's current contents as synced. */
   constructor(folder: string) {
     this.#folder = folder;
     for (const { inode, length } of this.#files()) this.#safe.set(inode, length);
@@ -20,7 +20,7 @@ export class JvmDisk {
     this.#safe.set(inode, length);
   }
 
-  /** `isKept`: files that keep what was not synced. */
+  /** `isKept` selects files that keep their unsynced data. */
   losePower(isKept: (path: string) => boolean = () => false): void {
     for (const { path, inode, length } of this.#files()) {
       const safe = this.#safe.get(inode) ?? 0;

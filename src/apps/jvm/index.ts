@@ -1,8 +1,8 @@
 /**
- * Java programs on simulated machines: applications, and Kafka's own brokers.
+ * Runs Java programs, both applications and real Kafka brokers, on simulated machines.
  *
- * A JVM is a process of a node of `World`. The node's factory makes it, and all that the world does to processes (kill,
- * pause, power off, slow down, skew of clocks, cuts) reaches it by itself:
+ * A JVM is the process of a `World` node, so every fault applies to it automatically: kills,
+ * pauses, power loss, slowness, clock skew and partitions.
  *
  *     const world = new World({ seed });
  *     world.addNode({
@@ -10,21 +10,22 @@
  *       group: "broker",
  *       factory: (context) => new Jvm({
  *         context,
- *         folder: join(trial, "b1"),              // kept over lives; the JVM works in `disk` in it
+ *         folder: join(trial, "b1"),              // survives restarts; the JVM runs in its `disk` subfolder
  *         words: ["-Xmx256m", "-cp", jars, "kafka.Kafka", "server.properties"],
  *         hosts: hostsOf(world),
- *         network: tcpOf(world, context),          // bytes between the machines of the world
+ *         network: tcpOf(world, context),          // TCP between the world's machines
  *         startsIn: SECOND,
  *         printed: (text, stream) => ...,
  *         exited: () => context.exit(),
- *         disk,                                   // a `DiskOfJvm`: syncs, and what a loss of power takes away
+ *         disk,                                   // a `DiskOfJvm`, which handles syncs and power loss
  *       }),
  *     });
  *     ...
- *     world.close();                              // no JVM outlives its world
+ *     world.close();                              // kills any JVM that is still running
  *
- * `JvmDisk` takes from files what a loss of power takes. `installation()` finds Java and the agent, or throws
- * `NoJava` with a sentence for the user. `protocol.ts` says what crosses the pipes between a JVM and the simulator.
+ * `JvmDisk` applies power loss to real files. `installation()` finds Java and the agent, or throws
+ * `NoJava` with a message for the user. `protocol.ts` describes the messages between a JVM and the
+ * simulator.
  */
 
 export { JvmDisk } from "./disk.ts";

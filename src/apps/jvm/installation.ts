@@ -1,6 +1,6 @@
 /**
- * The agent that puts a JVM into a trial: brought by the package for some platforms, otherwise compiled once
- * into the user's cache folder.
+ * Locates Java and the native agent. The package ships the agent for some platforms. On others, it
+ * is compiled once into the user's cache folder.
  */
 import { spawnSync } from "node:child_process";
 import { createHash } from "node:crypto";
@@ -19,20 +19,20 @@ import { basename, delimiter, dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { stripVTControlCharacters } from "node:util";
 
-/** Something that the user can fix: what is missing, or what a tool said. */
+/** A problem that the user can fix, such as a missing tool or a failed build. */
 export class NoJava extends Error {}
 
 export interface Installation {
   readonly java: Java;
-  /** The agent; its classes are in `machine.jar` beside it. */
+  /** The path of the native agent. Its Java classes are in `machine.jar` in the same folder. */
   readonly library: string;
 }
 
-/** A Java of this machine. */
+/** A Java installation on this machine. */
 export interface Java {
   readonly home: string;
   readonly command: string;
-  /** As it says itself, such as `17.0.15`. */
+  /** For example, `17.0.15`. */
   readonly version: string;
 }
 
@@ -45,13 +45,13 @@ const CLASSES = [
 
 let installed: Installation | null = null;
 
-/** Throws NoJava with what is missing. */
+/** Throws NoJava if something is missing. */
 export function installation(): Installation {
   installed ??= install();
   return installed;
 }
 
-/** Beside this file, or in a folder of its own beside the bundle. */
+/** Returns the agent's source folder, which is next to this file or next to the bundle. */
 export function sourceFolder(): string {
   const here = dirname(fileURLToPath(import.meta.url));
   return existsSync(join(here, "agent")) ? here : join(here, "jvm");
@@ -60,7 +60,7 @@ export function sourceFolder(): string {
 function install(): Installation {
   if (process.platform !== "linux") {
     throw new NoJava(
-      `Java applications run in a trial on Linux only, and this is ${process.platform}`,
+      `Java applications can run in a trial only on Linux, and this is ${process.platform}`,
     );
   }
   const java = findJava();
@@ -71,7 +71,7 @@ function install(): Installation {
   return { java, library: join(compiled(java, sources, digest), "machine.so") };
 }
 
-/** That of JAVA_HOME, or else the first on the PATH. */
+/** Finds Java in JAVA_HOME, or else on the PATH. */
 export function findJava(): Java {
   const { JAVA_HOME, PATH = "" } = process.env;
   const folders = JAVA_HOME ? [join(JAVA_HOME, "bin")] : PATH.split(delimiter);
@@ -89,7 +89,7 @@ export function findJava(): Java {
   return java;
 }
 
-/** From the file that each JDK has, which is quicker than to ask it. */
+/** Reads the JDK's release file, which is faster than running java. */
 function describe(command: string): Java {
   const home = dirname(dirname(realpathSync(command)));
   const release = join(home, "release");
@@ -103,12 +103,12 @@ function describe(command: string): Java {
   return { home: setting("java.home"), command, version: setting("java.version") };
 }
 
-/** Of this program, in the user's cache. */
+/** Returns kafka-trial's folder in the user's cache. */
 export function cacheFolder(): string {
   return join(process.env["XDG_CACHE_HOME"] || join(homedir(), ".cache"), "kafka-trial");
 }
 
-/** Tells an agent of these sources from all others. */
+/** Returns a digest that identifies the agent built from these sources. */
 export function digestOf(sources: string): string {
   const digest = createHash("sha256").update([...COMPILE, ...CLASSES].join(" "));
   for (const part of ["agent", "java/kafkatrial"]) {
@@ -119,7 +119,7 @@ export function digestOf(sources: string): string {
   return digest.digest("hex").slice(0, 12);
 }
 
-/** The folder in the user's cache with what these sources give. */
+/** Returns the cache folder with the compiled agent, compiling it if necessary. */
 function compiled({ home }: Java, sources: string, digest: string): string {
   const folder = join(cacheFolder(), `jvm-${process.arch}-${digest}`);
   if (existsSync(folder)) return folder;
@@ -135,12 +135,12 @@ function compiled({ home }: Java, sources: string, digest: string): string {
   return folder;
 }
 
-/** `compiler`: of the platform that it is for. */
+/** `compiler` is the C compiler for the target platform. */
 export function compileAgent(compiler: string, home: string, sources: string, into: string): void {
   const include = join(home, "include");
   if (!existsSync(join(include, "jvmti.h"))) {
     throw new NoJava(
-      `a Java application needs the agent compiled, once, and that takes a whole JDK: ${home} has no include/jvmti.h`,
+      `a Java application needs a full JDK to compile the agent once, but ${home} has no include/jvmti.h`,
     );
   }
   const agent = join(sources, "agent");
@@ -178,7 +178,7 @@ export function compileClasses(home: string, sources: string, into: string): voi
   rmSync(classes, { recursive: true });
 }
 
-/** Throws NoJava with what the tool said. */
+/** Runs a tool. Throws NoJava with its output if it fails. */
 export function runTool(
   command: string,
   words: readonly string[],

@@ -1,4 +1,7 @@
-/** A jar as a program. One of Spring Boot is unpacked: classes in jars within a jar cannot be archived. */
+/**
+ * Runs a jar as a program. Spring Boot jars are unpacked, because classes in nested jars cannot be
+ * archived.
+ */
 import { cpSync, existsSync, mkdirSync, readFileSync, renameSync, rmSync } from "node:fs";
 import { basename, join } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
@@ -10,12 +13,12 @@ const MANIFEST = "META-INF/MANIFEST.MF";
 const INDEX = "BOOT-INF/classpath.idx";
 const UNPACKED = "application.jar";
 const BOOT_LAUNCHER = /^org\.springframework\.boot\.loader\.(launch\.)?JarLauncher$/;
-/** Attributes that only `java -jar` heeds. */
+/** Manifest attributes that only `java -jar` honors. */
 const OF_THE_LAUNCHER = ["Add-Opens", "Add-Exports", "Launcher-Agent-Class", "Class-Path"];
 
 export function programOfJar(jar: string): Program {
   const words = ["-jar", jar];
-  // A runtime without the JDK's tools can still run it.
+  // A JRE without the JDK's tools can still run the jar as it is.
   if (!existsSync(jarTool())) return { words, classPath: [jar] };
   const folder = cached("programs", [stampOf(jar)], (into) => examine(jar, into));
   const manifest = manifestIn(folder);
@@ -31,7 +34,7 @@ export function programOfJar(jar: string): Program {
   return { ...programOnClassPath(classPath, manifest.get("Start-Class") as string), folder };
 }
 
-/** Without compression: it is read at each start. */
+/** Creates an uncompressed jar, because it is read at every start. */
 export function packJar(folder: string, jar: string): void {
   runTool(jarTool(), ["c0Mf", jar, "-C", folder, "."], `to pack ${folder}`);
 }
@@ -46,7 +49,7 @@ function examine(jar: string, into: string): void {
   const main = manifest.get("Main-Class");
   if (main === undefined) {
     throw new NoJava(
-      `${jar}: its manifest has no Main-Class. Name the project's folder, or a .args file with class path and main class`,
+      `${jar}: its manifest has no Main-Class. Use the project's folder, or a .args file with a class path and main class`,
     );
   }
   const isBoot =
@@ -63,7 +66,7 @@ function examine(jar: string, into: string): void {
   for (const one of [all, join(into, "classes")]) rmSync(one, { recursive: true });
 }
 
-/** Its main attributes. */
+/** Returns the manifest's main attributes. */
 function manifestIn(folder: string): Map<string, string> {
   const path = join(folder, MANIFEST);
   const text = existsSync(path) ? readFileSync(path, "utf8") : "";

@@ -11,14 +11,14 @@ import { missing } from "./testing/missing.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "trial-jvm-"));
 
-/** Runs a program until it ends; what it prints. */
+/** Runs a program until it exits, and returns its output. */
 function run(
   name: string,
   words: readonly string[],
   { seed = "1", slack = 0, shuffles = false } = {},
 ): string[] {
   const world = new World({ seed });
-  const said: string[] = [];
+  const output: string[] = [];
   const node = world.addNode({
     name,
     group: "client",
@@ -32,9 +32,9 @@ function run(
         startsIn: SECOND,
         slack,
         shuffles,
-        printed: (text) => said.push(text),
+        printed: (text) => output.push(text),
         exited: (code, reason) => {
-          said.push(`exit ${code}${reason === null ? "" : `: ${reason}`}`);
+          output.push(`exit ${code}${reason === null ? "" : `: ${reason}`}`);
           context.exit();
         },
       }),
@@ -42,13 +42,16 @@ function run(
   world.start(node);
   world.runUntilCondition(() => !node.running, 100 * SECOND);
   world.close();
-  return said;
+  return output;
 }
 
-/** A server that is killed after four seconds, and its client; all that they print, and who ran. */
+/**
+ * Runs a client and a server that is killed after four seconds. Returns their output and thread
+ * trace.
+ */
 function trial(name: string) {
   const world = new World({ seed: "7" });
-  const said: string[] = [];
+  const output: string[] = [];
   const processes: (number | undefined)[] = [];
   const add = (node: string, ...words: string[]) =>
     world.addNode({
@@ -62,9 +65,9 @@ function trial(name: string) {
           hosts: hostsOf(world),
           network: tcpOf(world, context),
           startsIn: SECOND,
-          printed: (text) => said.push(`${node}: ${text}`),
+          printed: (text) => output.push(`${node}: ${text}`),
           exited: (code) => {
-            said.push(`${node} exits with ${code}`);
+            output.push(`${node} exits with ${code}`);
             context.exit();
           },
         });
@@ -84,7 +87,7 @@ function trial(name: string) {
   world.stop(client);
   world.runUntil(11 * SECOND);
   world.close();
-  return { said, fingerprint: String(world.fingerprint), processes };
+  return { output, fingerprint: String(world.fingerprint), processes };
 }
 
 describe.skipIf(missing !== "")(`a JVM in a world${missing && `: ${missing}`}`, () => {
@@ -96,35 +99,35 @@ describe.skipIf(missing !== "")(`a JVM in a world${missing && `: ${missing}`}`, 
   });
   afterAll(() => rmSync(folder, { recursive: true }));
 
-  it("orders sets by the seed, whatever the JIT has compiled while the JVM started", () => {
+  it("orders sets by the seed, regardless of what the JIT compiled during startup", () => {
     const interpreted = run("sets", ["-Xint", "Sets"]);
     expect(interpreted).toHaveLength(4);
     const eager = ["-Xbatch", "-XX:CompileThresholdScaling=0.05", "Sets"];
-    // A salt from the clock would be right every other time.
+    // Repeat, because a salt from the clock would match half of the time.
     for (let i = 0; i < 6; i++) expect(run("sets", eager)).toEqual(interpreted);
     const others = ["2", "3", "4"].map((seed) => run("sets", ["Sets"], { seed }));
     expect(others).not.toEqual([interpreted, interpreted, interpreted]);
   });
 
-  it("talks, dies, comes back with its files and repeats by its seed", () => {
+  it("communicates, restarts with its files, and is reproducible from the seed", () => {
     const first = trial("first");
-    const answers = first.said.filter((line) => /^client: \d+ [0-9a-f-]{36}$/.test(line));
+    const answers = first.output.filter((line) => /^client: \d+ [0-9a-f-]{36}$/.test(line));
     expect(answers.length).toBeGreaterThan(4);
-    expect(first.said).toContain("server: life 1");
-    expect(first.said).toContain("server: life 2");
-    expect(first.said.join("\n")).toContain("ConnectException: Connection refused");
-    expect(first.said.at(-1)).toBe("client exits with 143");
+    expect(first.output).toContain("server: life 1");
+    expect(first.output).toContain("server: life 2");
+    expect(first.output.join("\n")).toContain("ConnectException: Connection refused");
+    expect(first.output.at(-1)).toBe("client exits with 143");
     const second = trial("second");
-    expect(second.said).toEqual(first.said);
+    expect(second.output).toEqual(first.output);
     expect(second.fingerprint).toBe(first.fingerprint);
     for (const pid of [...first.processes, ...second.processes]) {
       expect(isRunning(pid as number)).toBe(false);
     }
   }, 120_000);
 
-  it("gives a thread that never waits less and less of the processor", () => {
+  it("schedules a spinning thread less and less often", () => {
     const [looks, exit] = run("spin", ["Spin"], { slack: 16 * MILLISECOND });
-    // A microsecond each would make ten millions.
+    // At one microsecond per clock read, there would be ten million.
     expect(Number(looks)).toBeGreaterThan(1_000);
     expect(Number(looks)).toBeLessThan(100_000);
     expect(exit).toBe("exit 0");
@@ -152,14 +155,14 @@ describe.skipIf(missing !== "")(`a JVM in a world${missing && `: ${missing}`}`, 
     },
   );
 
-  it("reaches nothing of the real machine", async () => {
+  it("cannot reach the real machine", async () => {
     const server = createServer().listen(0, "127.0.0.1");
     await once(server, "listening");
     const { port } = server.address() as AddressInfo;
     const outside = mkdtempSync(join(tmpdir(), "trial-outside-"));
     const bystander = spawn("sleep", ["100"]);
-    const said = run("wall", ["Wall", String(port), outside, String(bystander.pid)]);
-    expect(said).toEqual([
+    const output = run("wall", ["Wall", String(port), outside, String(bystander.pid)]);
+    expect(output).toEqual([
       "Socket fails: java.net.ConnectException: Connection refused",
       "Socket by name fails: java.net.ConnectException: Connection refused",
       "SocketChannel fails: java.net.ConnectException: Connection refused",
@@ -195,7 +198,7 @@ describe.skipIf(missing !== "")(`a JVM in a world${missing && `: ${missing}`}`, 
   }, 120_000);
 });
 
-/** Those that have ended wait for Node to take notice. */
+/** An exited process stays a zombie until Node reaps it. */
 function isRunning(pid: number): boolean {
   try {
     return !/\) Z/.test(

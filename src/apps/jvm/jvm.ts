@@ -1,6 +1,6 @@
 /**
- * One life of a JVM as a process of a simulated machine. It runs only while the simulation waits for it:
- * each turn begins with the time and what has come in, and ends when nothing in it can run.
+ * One incarnation of a JVM as a simulated process. It runs only while the simulation waits for it.
+ * Each turn starts with the current time and any input, and ends when no thread can run.
  */
 import { type ChildProcess, execFileSync, spawn } from "node:child_process";
 import { closeSync, mkdirSync, openSync, readFileSync, rmSync, writeFileSync } from "node:fs";
@@ -15,79 +15,83 @@ import {
 import type { SocketHandler, VirtualSocket } from "../host/application-runtime.ts";
 import { reasonOfCrash } from "./crash.ts";
 import { installation } from "./installation.ts";
-import { longOf, type Message, messageOf, Pipe, type Told } from "./protocol.ts";
+import { longOf, type Message, messageOf, Pipe, type SimulatorMessageKind } from "./protocol.ts";
 
-/** TCP, as the machine's surroundings provide it. */
+/** The TCP implementation that the JVM uses. */
 export interface JvmNetwork {
-  /** null: nobody listens there. */
+  /** Returns null if nothing is listening there. */
   connect(host: string, port: number, handler: SocketHandler): VirtualSocket | null;
-  /** `accept` is told of each connection and who it is from. What it returns ends the listening. */
+  /** Calls `accept` for each connection. The returned function stops listening. */
   listen(port: number, accept: (socket: VirtualSocket, from: string) => SocketHandler): () => void;
 }
 
 export interface DiskOfJvm {
-  /**
-   * So much of the file with this inode is to be safe from a loss of power; `done` lets the thread go on.
-   */
+  /** Syncs the first `length` bytes of a file. `done` unblocks the calling thread. */
   sync(inode: number, length: number, done: () => void): void;
   /**
-   * What has changed for whoever writes; null: nothing. The process ends at the n-th write from now on; 0:
-   * it does not.
+   * Returns the disk's new state, or null if it is unchanged. The process crashes after `writes`
+   * more writes, or never if that is 0.
    */
   news(): { readonly writes: number; readonly state: string } | null;
-  /** The n-th write is next. */
+  /** Called when the process reaches its crash point. */
   struck(): void;
 }
 
 export interface JvmOptions {
   readonly context: ProcessContext;
-  /** Of the machine, kept over its lives: `disk` in it is the JVM's working directory. */
+  /** The machine's folder, which survives restarts. Its `disk` subfolder is the working directory. */
   readonly folder: string;
-  /** For the command `java`: options, class path, main class, arguments. */
+  /** The `java` command line: options, class path, main class and arguments. */
   readonly words: readonly string[];
   readonly env?: { readonly [name: string]: string };
-  /** Addresses by name: nothing else can be looked up. */
+  /** The address of each host name. No other names resolve. */
   readonly hosts: ReadonlyMap<string, string>;
   readonly network: JvmNetwork;
-  /** Virtual time from the start of the process to the first line of the program. */
+  /** The virtual time from process start until the program runs. */
   readonly startsIn: Micros;
   printed(text: string, stream: "out" | "err"): void;
-  /** It has ended by itself; `reason` when something was wrong with it. */
+  /** Called when the JVM exits on its own. `reason` is set if it crashed. */
   exited(code: number, reason: string | null): void;
-  /** Has a say in all files of the process; absent: they are as the operating system has them. */
+  /** Controls the process's file I/O. If absent, the operating system handles it directly. */
   readonly disk?: DiskOfJvm;
-  /** Or only this: so much of the file with this inode is safe from a loss of power. */
+  /** A lighter alternative to `disk`, which only reports each file's synced length. */
   readonly synced?: (inode: number, length: number) => void;
-  /** What the wall clock shows at the begin of the simulation, in milliseconds since 1970. */
+  /** The wall time at the start of the simulation, in milliseconds since 1970. */
   readonly epoch?: number;
-  /** A wait of a thread may take this much longer, so that several end together: fewer turns, less time. */
+  /**
+   * How much a thread's wait may be extended so that several end together. Fewer turns make a trial
+   * faster.
+   */
   readonly slack?: Micros;
-  /** Of the threads that can run, the seed chooses who goes on; otherwise who has waited longest does. */
+  /**
+   * If true, the seed picks the next runnable thread. Otherwise, the one that has waited longest
+   * runs.
+   */
   readonly shuffles?: boolean;
-  /** It stands still, and so do its files. */
+  /** Called after each turn, while the JVM and its files are quiescent. */
   readonly turned?: () => void;
 }
 
 /**
- * Of processor time, for a machine with slack; what it has rested counts, up to a limit. Controllers
- * without a leader ask each other without a pause, and each question costs the simulation two turns.
+ * The CPU time charged per turn on a machine with slack. Idle time earns credit, up to a limit.
+ * This throttles leaderless controllers, which poll each other constantly at two turns per request.
  */
 const TURN_TAKES = 2 * MILLISECOND;
 const MOST_RESTED = 200 * MILLISECOND;
 
-/** The same for all machines: what would tell one run from another is switched off. */
+/** Options for every JVM, which disable sources of nondeterminism. */
 const ALWAYS = [
   ...["-XX:+UnlockDiagnosticVMOptions", "-XX:+UnlockExperimentalVMOptions", "-XX:hashCode=3"],
   "-XX:DisableIntrinsic=_nanoTime,_currentTimeMillis,_notify,_notifyAll,_park,_unpark",
   ...["-XX:ActiveProcessorCount=2", "-XX:-UsePerfData", "-XX:+UseSerialGC"],
   "-XX:TieredStopAtLevel=1",
-  // Threads of the JIT that come and go would shift the numbers of the program's own.
+  // Dynamic compiler threads would shift the IDs of the program's threads.
   ...[
     "-XX:-UseDynamicNumberOfCompilerThreads",
     "-Duser.timezone=UTC",
     "-Djava.net.preferIPv4Stack=true",
   ],
-  // Folders have the same names in each run.
+  // Use the same folder names in every run.
   ...[
     "-Duser.dir=/proc/self/cwd",
     "-Duser.home=/proc/self/cwd",
@@ -100,7 +104,10 @@ const ALWAYS = [
   "--add-exports=java.base/sun.nio.ch=ALL-UNNAMED",
 ];
 
-/** Each virtual thread gets a thread that the agent can hold; and the agent loads without a warning. */
+/**
+ * Bind each virtual thread to an OS thread that the agent can control, and load the agent without a
+ * warning.
+ */
 const FROM_JAVA_21 = ["-XX:-VMContinuations", "--enable-native-access=ALL-UNNAMED"];
 
 export class Jvm implements Process {
@@ -111,17 +118,17 @@ export class Jvm implements Process {
   readonly #sockets = new Map<number, VirtualSocket>();
   readonly #listeners = new Map<number, () => void>();
   #accepted = 0;
-  /** Not yet told. */
+  /** Messages that have not been sent to the JVM yet. */
   #reported: Buffer[] = [];
   #begun = false;
   #running = false;
   #ended = false;
-  /** Until then it only collects what comes in. */
+  /** Until this time, input is only queued. */
   #busyUntil: Micros = 0;
   #waits = false;
   readonly #text: { [stream: number]: Buffer[] } = { 1: [], 2: [] };
 
-  /** The JVM starts at once, in real time, beside the simulation. */
+  /** The real JVM starts immediately and boots in parallel with the simulation. */
   constructor(options: JvmOptions) {
     this.#options = options;
     const { context, folder } = options;
@@ -137,7 +144,7 @@ export class Jvm implements Process {
     this.#child = spawn(java.command, [...flags, this.#agent(library), ...options.words], {
       cwd: disk,
       env: { LANG: "C.UTF-8", PATH: "/usr/bin:/bin", ...options.env },
-      // Signals of the terminal are not for it.
+      // Keep terminal signals from reaching it.
       detached: true,
       stdio: ["ignore", console, console, toJvm.reader, fromJvm.writer],
     });
@@ -161,10 +168,10 @@ export class Jvm implements Process {
 
   /** SIGTERM. */
   shutdown(): void {
-    this.#hear("K", 0);
+    this.#deliver("K", 0);
   }
 
-  /** SIGKILL, however it came. Its files are closed when this returns. */
+  /** Kills the real process. Its files are closed when this returns. */
   ended(): void {
     if (this.#ended) return;
     this.#ended = true;
@@ -179,7 +186,7 @@ export class Jvm implements Process {
     this.#turn();
   }
 
-  #hear(kind: Told, number: number, body?: Uint8Array): void {
+  #deliver(kind: SimulatorMessageKind, number: number, body?: Uint8Array): void {
     this.#reported.push(messageOf(kind, number, body));
     if (!this.#begun || this.#running || this.#waits) return;
     const { context } = this.#options;
@@ -213,19 +220,19 @@ export class Jvm implements Process {
     if (this.#reported.length > 0 && !this.#ended) context.after(0, () => this.#turn());
   }
 
-  /** To what it says, until it stands still. */
+  /** Handles the JVM's messages until it is idle. */
   #listen(): void {
-    while (this.#hears(this.#pipe.read())) {}
+    while (this.#handle(this.#pipe.read())) {}
   }
 
-  /** Whether it goes on. */
-  #hears(message: Message | null): boolean {
+  /** Handles one message. Returns true if the turn continues. */
+  #handle(message: Message | null): boolean {
     if (message === null) this.#crashed();
     else if (message.kind === "I") this.#sleep(message.number);
     else if (message.kind === "E") this.#exit(message.number, null);
     else {
       this.#act(message);
-      // What it said may have ended it.
+      // Handling the message may have ended the process.
       return !this.#ended;
     }
     return false;
@@ -243,10 +250,10 @@ export class Jvm implements Process {
     this.#options.exited(code, reason);
   }
 
-  /** What the JVM itself has printed tells why. */
+  /** Reports a crash, taking the reason from the JVM's console output. */
   #crashed(): void {
     const said = readFileSync(join(this.#options.folder, "console"), "utf8");
-    this.#exit(134, `the JVM has ended: ${reasonOfCrash(said)}`);
+    this.#exit(134, `the JVM crashed: ${reasonOfCrash(said)}`);
   }
 
   #act({ kind, number, body }: Message): void {
@@ -258,13 +265,13 @@ export class Jvm implements Process {
     else if (kind === "P") this.#print(number, body);
     else if (kind === "F") this.#sync(number, body);
     else if (kind === "N") this.#options.disk?.struck();
-    else throw new Error(`a JVM said ${JSON.stringify(kind)}, which the simulator does not know`);
+    else throw new Error(`unknown message kind ${JSON.stringify(kind)} from a JVM`);
   }
 
   #sync(inode: number, body: Buffer): void {
     const { disk, synced } = this.#options;
     const [length, ticket] = [Number(body.readBigInt64LE()), Number(body.readBigInt64LE(8))];
-    const done = () => this.#hear("S", ticket);
+    const done = () => this.#deliver("S", ticket);
     if (disk !== undefined) disk.sync(inode, length, done);
     else {
       synced?.(inode, length);
@@ -274,16 +281,16 @@ export class Jvm implements Process {
 
   #handler(id: number): SocketHandler {
     return {
-      opened: () => this.#hear("O", id),
-      received: (bytes) => this.#hear("R", id, bytes),
-      finished: () => this.#hear("H", id),
-      ended: (reason) => this.#hear(reason === "closed" ? "Z" : "B", id),
+      opened: () => this.#deliver("O", id),
+      received: (bytes) => this.#deliver("R", id, bytes),
+      finished: () => this.#deliver("H", id),
+      ended: (reason) => this.#deliver(reason === "closed" ? "Z" : "B", id),
     };
   }
 
   #connect(id: number, host: string, port: number): void {
     const socket = this.#options.network.connect(host, port, this.#handler(id));
-    if (socket === null) this.#hear("B", id);
+    if (socket === null) this.#deliver("B", id);
     else this.#sockets.set(id, socket);
   }
 
@@ -292,7 +299,7 @@ export class Jvm implements Process {
       this.#accepted += 2;
       const id = this.#accepted;
       this.#sockets.set(id, socket);
-      this.#hear("A", id, Buffer.concat([longOf(listener), Buffer.from(from)]));
+      this.#deliver("A", id, Buffer.concat([longOf(listener), Buffer.from(from)]));
       return this.#handler(id);
     };
     this.#listeners.set(listener, this.#options.network.listen(port, accept));
@@ -305,7 +312,7 @@ export class Jvm implements Process {
     this.#listeners.delete(id);
   }
 
-  /** In whole lines. */
+  /** Buffers output and prints complete lines. */
   #print(stream: number, bytes: Buffer): void {
     this.#text[stream]?.push(bytes);
     if (bytes[bytes.length - 1] === 10) this.#printed(stream);
@@ -327,11 +334,11 @@ function addressOf(body: Buffer): [host: string, port: number] {
   return [host, Number(port)];
 }
 
-/** Node has no way to make one of its own that both sides may read and write synchronously. */
+/** Uses a FIFO, because Node cannot create a pipe that both sides use synchronously. */
 function makePipe(path: string): { readonly reader: number; readonly writer: number } {
   rmSync(path, { force: true });
   execFileSync("mkfifo", [path]);
-  // To open one end waits for the other: this has both.
+  // Opening one end blocks until the other is open, so open both first.
   const both = openSync(path, "r+");
   const ends = { reader: openSync(path, "r"), writer: openSync(path, "w") };
   closeSync(both);

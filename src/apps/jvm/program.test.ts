@@ -25,8 +25,8 @@ function java(words: readonly string[]): string {
   return execFileSync(installation().java.command, words, { cwd: folder, encoding: "utf8" }).trim();
 }
 
-describe("a file of arguments", () => {
-  it("has its class path from its own folder on, with jars in order", () => {
+describe("an argument file", () => {
+  it("resolves its class path relative to its folder, with jars sorted", () => {
     for (const path of ["lib/b.jar", "lib/a.jar", "lib/notes", "my classes/A"]) write(path);
     const text = `# it's a comment\n-Dword="a #b" --class-path='my classes':lib/*\norders.Service now`;
     const classPath = ["my classes", "lib/a.jar", "lib/b.jar"].map(at).join(":");
@@ -42,20 +42,20 @@ describe("a file of arguments", () => {
   it.each([
     ["orders.Service", "expected a class path and a main class"],
     ["-cp . -ea", "expected a class path and a main class"],
-    ["-cp gone/* orders.Service", "gone/* of its class path is not there"],
-  ])("refuses %s", (text, message) => {
+    ["-cp gone/* orders.Service", "the class path entry gone/* does not exist"],
+  ])("rejects %s", (text, message) => {
     expect(() => programOfArguments(write("b.args", text))).toThrow(message);
   });
 });
 
-it("builds a module of Maven from the project that lists it", () => {
+it("builds a Maven module from the project that lists it", () => {
   write("all/pom.xml", "<module>apps/shop</module><!-- <module>old</module> -->");
   const rootOf = (pom: string) => buildToolOf(dirname(pom))?.rootOf(dirname(pom));
   expect(rootOf(write("all/apps/shop/pom.xml"))).toBe(at("all"));
   expect(rootOf(write("all/old/pom.xml"))).toBe(at("all/old"));
 });
 
-it("tells of a thread dump the threads that do not wait", () => {
+it("reports only the non-waiting threads of a thread dump", () => {
   const dump = [
     "it ran and ran\n2026-01-01\nFull thread dump OpenJDK:",
     '"main" #1\n\tat jdk.internal.misc.Unsafe.park(Native Method)',
@@ -83,7 +83,7 @@ describe.skipIf(missing !== "")(
       return () => vi.unstubAllEnvs();
     }, 120_000);
 
-    it("unpacks a jar of Spring Boot, with its libraries in their order", () => {
+    it("unpacks a Spring Boot jar and keeps its library order", () => {
       const launcher = "org.springframework.boot.loader.la\r\n unch.JarLauncher";
       write("boot/META-INF/MANIFEST.MF", `Main-Class: ${launcher}\r\nStart-Class: shop.Hello\r\n`);
       write("boot/BOOT-INF/classpath.idx", '- "BOOT-INF/lib/z.jar"\n- "BOOT-INF/lib/a.jar"\n');
@@ -95,7 +95,7 @@ describe.skipIf(missing !== "")(
       expect(java(words)).toBe("hello");
     });
 
-    it("refuses a jar that cannot be started", () => {
+    it("rejects a jar without a main class", () => {
       packJar(at("classes"), at("library.jar"));
       expect(() => programOfJar(at("library.jar"))).toThrow("its manifest has no Main-Class");
     });
@@ -115,7 +115,7 @@ describe.skipIf(missing !== "")(
       expect(program).toThrow("Expectations, shop.Hello each have a main method");
     });
 
-    it("lets a test in Java expect something of trials", () => {
+    it("lets a Java test assert on trials", () => {
       const command = `-Dkafkatrial.command=${join(import.meta.dirname, "../../../bin/trial.js")}`;
       expect(java([command, "-cp", "classes", "Expectations"]).split("\n")).toEqual([
         "met",

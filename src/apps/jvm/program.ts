@@ -1,10 +1,10 @@
-/** A Java application as the command `java` starts it, whatever the user has named. */
+/** A Java application's command line, independent of how the user specified it. */
 export interface Program {
   /** Options, then a jar, or a class path and a main class. */
   readonly words: readonly string[];
-  /** Jars and folders, in their order, by absolute paths. */
+  /** The absolute paths of its jars and folders, in order. */
   readonly classPath: readonly string[];
-  /** In the cache, if some of them are. */
+  /** The cache folder that holds some of them, if any. */
   readonly folder?: string;
 }
 

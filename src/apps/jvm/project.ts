@@ -1,4 +1,4 @@
-/** The folder of a Maven or Gradle project as a program. It is built when one of its sources has changed. */
+/** Runs a Maven or Gradle project as a program, rebuilding it when its sources change. */
 import {
   copyFileSync,
   existsSync,
@@ -18,9 +18,9 @@ import { type Program, programOnClassPath } from "./program.ts";
 const BUILT = "program.json";
 const NO_SOURCES = /^(\..*|target|build|node_modules|store)$/;
 const SOURCE = /^pom\.xml$|\.(java|kts?|scala|groovy|gradle|properties|toml|proto|avsc)$/;
-/** Spring Boot leaves them out of its jars, too: they restart the application, or start containers. */
+/** Spring Boot also excludes these from its jars. They restart the application or start containers. */
 const FOR_DEVELOPMENT = /^spring-boot-(devtools|docker-compose)-/;
-/** Name and descriptor of the method, as the constant pool of a class holds them. */
+/** The main method's name and descriptor, as stored in a class's constant pool. */
 const MAIN_METHOD = ["\x01\x00\x04main", "\x01\x00\x16([Ljava/lang/String;)V"];
 
 export function programOfProject(project: string, tool: BuildTool): Program {
@@ -33,12 +33,12 @@ export function programOfProject(project: string, tool: BuildTool): Program {
   const built = JSON.parse(readFileSync(join(folder, BUILT), "utf8")) as Compiled;
   const classPath = built.classPath.map((entry) => resolve(folder, entry));
   if (classPath.every(existsSync)) return { ...programOnClassPath(classPath, built.main), folder };
-  // The tool's own cache has been emptied.
+  // The build tool's cache was cleared, so rebuild.
   rmSync(folder, { recursive: true });
   return programOfProject(project, tool);
 }
 
-/** `isMain`: below `src/main`, where every file counts. */
+/** `isMain` is true under `src/main`, where every file counts as a source. */
 function sourcesIn(folder: string, isMain: boolean): string[] {
   return readdirSync(folder, { withFileTypes: true }).flatMap((entry) => {
     const path = join(folder, entry.name);
@@ -48,7 +48,10 @@ function sourcesIn(folder: string, isMain: boolean): string[] {
   });
 }
 
-/** What the build made goes into jars of our own: only jars are archived, and the next build changes none. */
+/**
+ * Packs the build output into jars, because only jars can be archived and a later build will not
+ * modify them.
+ */
 function pack(
   project: string,
   root: string,
@@ -86,7 +89,7 @@ function onlyMainClass(project: string, folders: readonly string[]): string {
   if (found.length === 1) return found[0] as string;
   throw new NoJava(
     found.length === 0
-      ? `${project}: no class has a main method. If it has modules, name the folder of one`
-      : `${project}: ${found.sort().join(", ")} each have a main method. Set mainClass in its build, or name a .args file`,
+      ? `${project}: no class has a main method. If the project has modules, use the folder of one of them`
+      : `${project}: ${found.sort().join(", ")} each have a main method. Set mainClass in the build, or use a .args file`,
   );
 }

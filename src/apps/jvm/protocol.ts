@@ -1,46 +1,45 @@
 /**
- * What a process outside and the simulator say to each other, over two pipes: the process writes to its file
- * descriptor 4 and reads from 3.
+ * The protocol between the simulator and an external process in any language. The process writes to
+ * file descriptor 4 and reads from 3.
  *
- * They take turns. The process runs until nothing in it can run any more, and says "idle until"; then it
- * stands still until it is told the time, after all that has come in since. The language that it is written
- * in does not matter.
+ * The two take turns. The process runs until it has nothing to do, sends "idle until", and blocks.
+ * The simulator then sends any input, followed by the current time.
  *
- * A message is its kind (1 byte), the length of its body (4), a number (8), and the body; little endian.
+ * A message has a kind (1 byte), a body length (4), a number (8) and the body, all little-endian.
  *
  * | from the process | number | body |
  * |---|---|---|
- * | `I` idle until | nanoseconds of its clock; -1: until something comes in | |
- * | `C` connect | socket, odd | `host port` |
- * | `L` listen | socket, odd | `host port` |
+ * | `I` idle until | nanoseconds on its clock, or -1 to wait for input | |
+ * | `C` connect | socket (odd) | `host port` |
+ * | `L` listen | socket (odd) | `host port` |
  * | `W` write | socket | bytes |
- * | `H` sends no more, and still listens | socket | |
+ * | `H` half-close | socket | |
  * | `X` close | socket | |
- * | `P` print | 1 out, 2 err | text |
- * | `F` a sync begins, and its thread waits | inode | length of the file (8), ticket (8) |
- * | `N` the write at which it was to end is next: it stands still for ever | | |
+ * | `P` print | 1 for stdout, 2 for stderr | text |
+ * | `F` start a sync and block the thread | inode | file length (8), ticket (8) |
+ * | `N` reached the crash point and blocked forever | | |
  * | `E` exit | code | |
  *
  * | to the process | number | body |
  * |---|---|---|
- * | `T` it is now; ends what is told | nanoseconds of its clock | the same since 1970 (8) |
+ * | `T` current time; ends the input | nanoseconds on its clock | nanoseconds since 1970 (8) |
  * | `O` opened | socket | |
  * | `R` received | socket | bytes |
- * | `H` the peer sends no more, and may still listen | socket | |
+ * | `H` half-closed by the peer | socket | |
  * | `Z` closed by the peer | socket | |
- * | `B` broken, or refused | socket | |
- * | `A` accepted | socket, even | listening socket (8), `address port` |
- * | `S` a sync is done | ticket | |
- * | `D` the disk from now on | writes until it ends; 0: it does not | `-`, `f` full, `e` failing; paths that fail |
+ * | `B` broken or refused | socket | |
+ * | `A` accepted | socket (even) | listening socket (8), `address port` |
+ * | `S` sync completed | ticket | |
+ * | `D` disk state | writes until the crash, or 0 | `-`, `f` full or `e` failing; failing paths |
  * | `K` SIGTERM | | |
  */
 import { closeSync, readSync, writeSync } from "node:fs";
 
-export type Said = "I" | "C" | "L" | "W" | "H" | "X" | "P" | "F" | "N" | "E";
-export type Told = "T" | "O" | "R" | "H" | "Z" | "B" | "A" | "S" | "D" | "K";
+export type ProcessMessageKind = "I" | "C" | "L" | "W" | "H" | "X" | "P" | "F" | "N" | "E";
+export type SimulatorMessageKind = "T" | "O" | "R" | "H" | "Z" | "B" | "A" | "S" | "D" | "K";
 
 export interface Message {
-  readonly kind: Said;
+  readonly kind: ProcessMessageKind;
   readonly number: number;
   readonly body: Buffer;
 }
@@ -48,7 +47,11 @@ export interface Message {
 const HEADER = 13;
 const NOTHING = Buffer.alloc(0);
 
-export function messageOf(kind: Told, number: number, body: Uint8Array = NOTHING): Buffer {
+export function messageOf(
+  kind: SimulatorMessageKind,
+  number: number,
+  body: Uint8Array = NOTHING,
+): Buffer {
   const message = Buffer.allocUnsafe(HEADER + body.length);
   message[0] = kind.charCodeAt(0);
   message.writeUInt32LE(body.length, 1);
@@ -76,7 +79,7 @@ export class Pipe {
     this.#writer = writer;
   }
 
-  /** False: nobody is there. */
+  /** Returns false if the process has exited. */
   write(messages: readonly Buffer[]): boolean {
     const all = messages.length === 1 ? (messages[0] as Buffer) : Buffer.concat(messages);
     try {
@@ -88,12 +91,12 @@ export class Pipe {
     }
   }
 
-  /** Waits for the next message; null: the process has ended. */
+  /** Blocks until the next message. Returns null if the process has exited. */
   read(): Message | null {
     const header = this.#take(HEADER);
     const body = header && this.#take(header.readUInt32LE(1));
     if (header === null || body === null) return null;
-    const kind = String.fromCharCode(header[0] as number) as Said;
+    const kind = String.fromCharCode(header[0] as number) as ProcessMessageKind;
     return { kind, number: Number(header.readBigInt64LE(5)), body };
   }
 

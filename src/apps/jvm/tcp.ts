@@ -1,9 +1,9 @@
-/** TCP between the machines of a world as a JVM sees it: by names, or by addresses that stand for them. */
+/** TCP between a world's machines, addressed by host name or IP address as a JVM expects. */
 import type { ProcessContext, World } from "../../sim/index.ts";
 import { listenTcp, openTcp } from "../host/neighbors/tcp.ts";
 import type { JvmNetwork } from "./jvm.ts";
 
-/** Of those who connect. */
+/** The first ephemeral port for outgoing connections. */
 export const FIRST_PORT = 30_000;
 
 export function addressOfNode(id: number): string {
@@ -15,7 +15,7 @@ export function hostsOf(world: World): Map<string, string> {
   return new Map(world.nodes.map(({ name, id }) => [name, addressOfNode(id)]));
 }
 
-/** What this process sees of the others. */
+/** Returns the network as seen by this process. */
 export function tcpOf(world: World, context: ProcessContext): JvmNetwork {
   return {
     connect(host, port, handler) {

@@ -39,7 +39,7 @@ function run(text: string, seed = "1") {
 }
 
 describe("an application in a trial", () => {
-  it("is part of the universe that a seed is", () => {
+  it("is deterministic for a given seed", () => {
     const text = scenarioOf("{ module: ./relay.cjs, count: 2 }");
     const first = run(text);
     const second = run(text);
@@ -53,63 +53,65 @@ describe("an application in a trial", () => {
     expect(run(text, "2").fingerprint).not.toBe(first.fingerprint);
   });
 
-  it("may use @platformatic/kafka, an ES module that waits at its top level", () => {
+  it("may use @platformatic/kafka, an ES module with top-level await", () => {
     const text = scenarioOf("{ module: ./streams.mjs }");
     const first = run(text);
     expect(first.counts).toMatchObject({ acknowledged: 200, failed: 0 });
     expect(run(text).fingerprint).toBe(first.fingerprint);
   });
 
-  it("finds no way out: neither network nor clock nor disk are ours", () => {
+  it("cannot reach the real network, clock or disk", () => {
     const { verdict, printed } = run(scenarioOf("{ module: ./alone.mjs, restart: 2s }"));
-    const said = printed.map((line) => line.replace(/^\S+ \S+ /, ""));
+    const output = printed.map((line) => line.replace(/^\S+ \S+ /, ""));
     const refused = ["database ECONNREFUSED", "http ECONNREFUSED", "fetch ECONNREFUSED"];
     const life = (count: number) => [`lives ${count}`, ...refused, "again true true"];
-    // It fails once, and its supervisor starts it again; then it has done its work.
-    expect(said).toEqual([...life(1), ...life(2), ...life(3)]);
+    // The supervisor restarts it after each failure, until it exits successfully.
+    expect(output).toEqual([...life(1), ...life(2), ...life(3)]);
     expect(verdict).toBe("held");
     expect(existsSync("lives.txt")).toBe(false);
   });
 
-  it("may be TypeScript, and use what loggers and other widespread packages use", () => {
+  it("may be TypeScript and use the features that loggers and common packages need", () => {
     const { printed } = run(scenarioOf("{ module: ./project/habits.ts }"));
-    const said = printed.map((line) => line.replace(/^\S+ \S+ /, ""));
-    expect(said).toEqual(["hello", "written", "whole", "kept true"]);
+    const output = printed.map((line) => line.replace(/^\S+ \S+ /, ""));
+    expect(output).toEqual(["hello", "written", "whole", "kept true"]);
     expect(existsSync("own.log")).toBe(false);
   });
 
-  it("proves nothing when it never gets to work", () => {
+  it("is inconclusive if it cannot start", () => {
     const { verdict, why } = run(scenarioOf("{ module: ./broken.cjs }"));
     expect(verdict).toBe("unknown");
     expect(why).toMatch(/^broken1 cannot start: Error: Cannot find module/);
   });
 
-  it("is told what it waits for when nobody writes to its topic", () => {
+  it("gets an explanation if nothing writes to its topic", () => {
     const scenario = scenarioOf("{ module: ./relay.cjs, count: 2 }").replace(
       /producers:.*\n.*\n/,
       "",
     );
     const { verdict, why } = run(scenario);
     expect(verdict).toBe("unknown");
-    expect(why).toMatch(/^relay1 waits for records, and nobody writes to orders: say .* who does/);
+    expect(why).toMatch(
+      /^relay1 is waiting for records, but nothing writes to orders: add .* to the scenario/,
+    );
   });
 
-  it("may be the spare member of its group, and proves nothing less", () => {
+  it("may be a spare group member without making the trial inconclusive", () => {
     const scenario = scenarioOf("{ module: ./relay.cjs, count: 3 }");
     expect(run(scenario).verdict).toBe("held");
   });
 
-  it("is not struck when it makes the load, unless that is asked for", () => {
+  it("is spared from faults as a load generator, unless they are requested", () => {
     const more = "nemesis: { kinds: [kill], clients: only, intensity: high }";
-    const struck = (scenario: string) =>
+    const targets = (scenario: string) =>
       new Set(run(scenario).plan.faults.map(({ target }) => target.replace(/\d$/, "")));
     const apps = "{ module: ./relay.cjs, name: load, load: true }\n  - { module: ./relay.cjs }";
-    expect(struck(scenarioOf(apps, more))).toEqual(new Set(["relay"]));
-    const all = struck(scenarioOf(apps, more.replace("only,", "only, load: true,")));
+    expect(targets(scenarioOf(apps, more))).toEqual(new Set(["relay"]));
+    const all = targets(scenarioOf(apps, more.replace("only,", "only, load: true,")));
     expect(all).toContain("load");
   });
 
-  it("is stopped when it never gives its turn back", () => {
+  it("is stopped if it never yields", () => {
     installApplications(2_000);
     const { violations, verdict } = run(scenarioOf("{ module: ./loops.cjs }"));
     expect(verdict).toBe("violated");
@@ -118,21 +120,21 @@ describe("an application in a trial", () => {
     installApplications();
   });
 
-  it("counts with what it asserts, also where its library catches the error", () => {
+  it("fails on an assertion even if a library catches the error", () => {
     const { violations } = run(scenarioOf("{ module: ./asserts.cjs }"));
     expect(violations.map(({ check, observed }) => [check, observed])).toEqual([
       ["application-assertion", "asserts1: three is not four"],
     ]);
   });
 
-  it("may import a module that waits at its top level", () => {
+  it("may import a module with top-level await", () => {
     const { printed } = run(scenarioOf("{ module: ./project/uses-late.mjs }"));
     expect(printed).toEqual([expect.stringMatching(/ connected$/)]);
   });
 
-  it("is told when its client is too old for the brokers", () => {
+  it("gets an explanation if its client is too old for the brokers", () => {
     const { why } = run(scenarioOf("{ module: ./ancient.cjs }"));
-    expect(why).toMatch(/^ancient1 sent a request that the brokers do not take/);
+    expect(why).toMatch(/^ancient1 sent a request that the brokers do not support/);
   });
 
   it("may mix import and require as Babel does, and gets bcryptjs for bcrypt", ({
@@ -152,18 +154,18 @@ describe("an application in a trial", () => {
     expect(why).toMatch(/fast.node is a native add-on/);
   });
 
-  it("is waited for when it was killed while it first joined its group", () => {
+  it("is waited for after being killed during its first group join", () => {
     const kill = "faults: [{ kill: relay1, at: 2s, for: 7s }]";
     expect(run(scenarioOf("{ module: ./relay.cjs }", kill)).counts.acknowledged).toBe(200);
   });
 
-  it("refuses requests at once while it is down", () => {
+  it("refuses connections immediately while it is down", () => {
     const more = "http: { requests: [{ get: / }] }\nfaults: [{ kill: guarded1, at: 3s, for: 3s }]";
     const { http } = run(scenarioOf("{ module: ./guarded.cjs }", more));
     expect(http?.requests.map(({ error }) => error)).toContain("connection refused");
   });
 
-  it("logs in by SASL with any password", () => {
+  it("logs in with SASL and any password", () => {
     const { printed } = run(scenarioOf("{ module: ./logins.cjs }"));
     expect(printed.map((line) => line.replace(/^\S+ \S+ /, ""))).toEqual([
       "plain true",
@@ -173,7 +175,7 @@ describe("an application in a trial", () => {
     ]);
   });
 
-  it("gets requests at all instances, with their ids in the headers, too", () => {
+  it("receives requests on all instances, with IDs filled into the headers", () => {
     const more = `http:
   requests: [{ put: "/{{uuid}}", headers: { key: "{{uuid}}" } }, { get: /closed }]
   answers: { "GET http://localhost:9000/user": 200 ada }`;
@@ -190,17 +192,17 @@ describe("an application in a trial", () => {
     ]);
   });
 
-  it("proves nothing when it refuses every request", () => {
+  it("is inconclusive if it rejects every request", () => {
     const { verdict, why } = run(
       scenarioOf("{ module: ./guarded.cjs }", "http: { requests: [{ post: /orders }] }"),
     );
     expect([verdict, why]).toEqual([
       "unknown",
-      "POST /orders never succeeded: guarded1 answered 401 no key",
+      "POST /orders never succeeded: guarded1 responded 401 no key",
     ]);
   });
 
-  it("names a module that is not there, with the line", () => {
+  it("reports a missing module with its line", () => {
     expect(() => run(scenarioOf("{ module: ./relais.cjs }"))).toThrow(
       /apps.yaml:11: apps\[0\]\.module: no file .*relais\.cjs\. Did you mean "relay\.cjs"\?/,
     );

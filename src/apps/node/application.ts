@@ -1,8 +1,8 @@
 /**
- * One life of an application: its realm, its modules, and what ends it.
+ * One incarnation of a Node application, with its realm and modules.
  *
- * Everything that it does is a turn of its machine's process, so it is killed, paused, slowed down and
- * skewed as any other node. It ends by itself when nothing is left that could call it, as Node does.
+ * All of its code runs in turns of its machine's process, so faults affect it like any other node.
+ * As in Node, it exits when its event loop is empty.
  */
 import { existsSync } from "node:fs";
 import { dirname, join, relative, resolve, sep } from "node:path";
@@ -22,35 +22,35 @@ import { webGlobals } from "./builtins/web.ts";
 import { Modules } from "./modules.ts";
 import { Realm } from "./realm.ts";
 
-/** From the start of the process to the first line of the application. */
+/** The virtual time from process start until the application runs. */
 const STARTS_IN = 200 * MILLISECOND;
-/** A supervisor waits so long after SIGTERM. */
+/** How long the supervisor waits after SIGTERM. */
 const GRACE = 10 * SECOND;
 
 const disks = new WeakMap<object, OwnFiles>();
 
 export function launch(host: ApplicationHost): Process {
-  const life = new Life(host);
-  host.context.after(STARTS_IN, () => life.begin());
-  return { shutdown: () => life.terminate() };
+  const incarnation = new Incarnation(host);
+  host.context.after(STARTS_IN, () => incarnation.begin());
+  return { shutdown: () => incarnation.terminate() };
 }
 
-/** For who looks into its realm. */
+/** Launches the application and exposes its realm's global object. */
 export function live(host: ApplicationHost): Process & { readonly global: Realm["global"] } {
-  const life = new Life(host);
-  host.context.after(0, () => life.begin());
-  return { global: life.global };
+  const incarnation = new Incarnation(host);
+  host.context.after(0, () => incarnation.begin());
+  return { global: incarnation.global };
 }
 
-class Life {
+class Incarnation {
   readonly #host: ApplicationHost;
   readonly #realm: Realm;
   readonly #handles = new Set<object>();
   readonly #process: OwnProcess;
   readonly #modules: Modules;
-  /** `beforeExit` was emitted, and nothing has begun since. */
-  #saidSo = false;
-  /** Of failed assertions that the trial has heard of. */
+  /** True if `beforeExit` was emitted and no new work has started since. */
+  #emittedBeforeExit = false;
+  /** The last failed assertion that was reported to the trial. */
   #asserted = "";
 
   constructor(host: ApplicationHost) {
@@ -122,15 +122,18 @@ class Life {
     return this.#realm.global;
   }
 
-  /** Nothing is left that could call it. True: who hears of that has perhaps begun something. */
+  /**
+   * Handles an empty event loop. Returns true if `beforeExit` listeners ran and may have started
+   * new work.
+   */
   #runsOut(): boolean {
     if (this.#handles.size > 0) {
-      this.#saidSo = false;
+      this.#emittedBeforeExit = false;
       return false;
     }
     const code = Number(this.#process.exitCode ?? 0);
-    if (!this.#saidSo && this.#process.listenerCount("beforeExit") > 0) {
-      this.#saidSo = true;
+    if (!this.#emittedBeforeExit && this.#process.listenerCount("beforeExit") > 0) {
+      this.#emittedBeforeExit = true;
       this.#process.emit("beforeExit", code);
       return true;
     }
@@ -148,18 +151,18 @@ class Life {
     });
   }
 
-  /** The function that a module exports, with all that it is to look at. */
+  /** Calls the module's exported function with the JSON input. */
   #call(exports: unknown, input: string): void {
     const { default: byName } = (exports ?? {}) as { readonly default?: unknown };
     const main = typeof exports === "function" ? exports : byName;
     if (typeof main !== "function") {
-      const text = `${this.#host.module}: expected a function as its export`;
+      const text = `${this.#host.module}: expected the module to export a function`;
       throw this.#realm.error(text, { code: "ERR_NO_FUNCTION" });
     }
     main(...(this.#realm.global["JSON"] as JSON).parse(input));
   }
 
-  /** SIGTERM: it may end in good order, and has some time for it. */
+  /** Sends SIGTERM, and kills the process if it is still running after the grace period. */
   terminate(): void {
     const { context } = this.#host;
     context.after(0, () => {
@@ -167,12 +170,13 @@ class Life {
         if (!this.#process.emit("SIGTERM", "SIGTERM")) this.#host.exit(143, null);
       });
     });
-    context.after(GRACE, () => this.#host.exit(137, "still there 10 s after SIGTERM"));
+    context.after(GRACE, () => this.#host.exit(137, "still running 10 s after SIGTERM"));
   }
 
   #failed(event: string, thrown: unknown, promise?: unknown): void {
     if (thrown === EXITED) return;
-    // Node's emitters wrap errors of a realm that nobody listens for: they take them for something else.
+    // Node's emitters wrap an unhandled error from another realm, because they do not recognize it
+    // as an Error.
     const { code, context } = (thrown ?? {}) as {
       readonly code?: string;
       readonly context?: unknown;
@@ -192,8 +196,8 @@ class Life {
 }
 
 /**
- * Where one starts an application: the folder of its `package.json`, which holds its `.env`, too. A tool among its
- * packages, such as one that makes the tables, is started there as well.
+ * Returns the working directory: the folder with the application's `package.json` and `.env`. A
+ * tool in its node_modules, such as a migration runner, starts there too.
  */
 function projectOf(module: string): string {
   const [project = "", ...packages] = module.split(`${sep}node_modules${sep}`);
@@ -220,14 +224,14 @@ function performanceOf(context: ApplicationHost["context"]): object {
 }
 
 /**
- * Of this tool, whose lines in stack traces help nobody: its folder, or its file where it is bundled into
- * one. As a trace of its own names it, since compiled code keeps the names of the machine that compiled it.
+ * Our own file or folder, whose frames are removed from stack traces. It is read from a real stack
+ * trace, because cached compiled code keeps the paths of the machine that compiled it.
  */
 const [, OWN_FILE = "kafka-trial"] =
   /(?:\(|at |file:\/\/)((?:kafka-trial)?\/[^()]*?):\d+:\d+/.exec(new Error().stack ?? "") ?? [];
 const OWN_FOLDER = OWN_FILE.replace(/([/\\](?:src|dist)[/\\]).*/, "$1");
 
-/** Paths as one types them. */
+/** Shortens the absolute path in a stack trace line. */
 function shortened(line: string): string {
   return line.replace(/(\(|at |file:\/\/)(\/[^():]+)/, (_, before: string, path: string) => {
     const short = relative(process.cwd(), path);

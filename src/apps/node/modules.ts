@@ -1,6 +1,6 @@
-/** The modules of one life of an application: each is run once, within the realm, and nobody else has it. */
+/** The module loader of one incarnation. Each module runs once inside the realm and is not shared. */
 import { existsSync, readFileSync, statSync } from "node:fs";
-// By this name a bundle has its own.
+// Not named `require`, because the bundle defines that itself.
 import * as nodeModule from "node:module";
 import { dirname, join } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
@@ -24,7 +24,7 @@ interface Module {
 type Require = ((name: string) => unknown) & {
   readonly resolve: (name: string) => string;
   readonly cache: object;
-  /** Command-line tools ask which files can be loaded. */
+  /** Command-line tools check this to see which files can be loaded. */
   readonly extensions: object;
   main?: unknown;
 };
@@ -33,7 +33,7 @@ type Exported = { readonly [name: string]: unknown };
 
 type Body = (...words: unknown[]) => unknown;
 
-/** Packages that stand for a module of Node in browsers, or need threads. */
+/** Packages that are browser shims for a Node module, or that need threads, and their replacements. */
 const OWN_TWINS: { readonly [name: string]: string } = {
   "process/": "process",
   "thread-stream": "thread-stream",
@@ -46,7 +46,7 @@ export class Modules {
   readonly #builtin: (name: string) => unknown;
   readonly #builtins = new Map<string, unknown>();
   readonly #modules = new Map<string, Module>();
-  /** The promises of those that wait at their top level. */
+  /** The promises of modules with top-level await. */
   readonly #results = new Map<string, unknown>();
   #main: Module | null = null;
 
@@ -55,14 +55,14 @@ export class Modules {
     this.#builtin = builtin;
   }
 
-  /** Runs the application's own module: a promise when it waits at its top level. */
+  /** Runs the entry module. Returns a promise if it uses top-level await. */
   run(path: string): unknown {
     const run = () => this.#load(path, "main").result;
     const before = this.#awaitedFor(path).filter((one) => one !== path);
     return before.length === 0 ? run() : this.#loadInTurn(before).then(run);
   }
 
-  /** A module's imports in the order in which they run, up to the last one that waits at its top level. */
+  /** Returns a module's imports in execution order, up to the last one with top-level await. */
   #awaitedFor(root: string): string[] {
     const seen = new Set<string>();
     const order: string[] = [];
@@ -83,7 +83,7 @@ export class Modules {
     );
   }
 
-  /** What a module exports. */
+  /** Loads a module and returns its exports. */
   load(path: string): unknown {
     return this.#load(path).module.exports;
   }
@@ -96,7 +96,7 @@ export class Modules {
     if (known !== undefined) return { module: known, result: this.#results.get(path) };
     const { script, kind, waits } = compileModule(path);
     if (waits && as === undefined) {
-      const text = `${path}: it waits at its top level, so it cannot be loaded by require or in a cycle of imports`;
+      const text = `${path} uses top-level await, so it cannot be loaded with require or in an import cycle`;
       throw this.#realm.error(text, { code: "ERR_REQUIRE_ASYNC_MODULE" });
     }
     const module = this.#newModule(path, kind);
@@ -130,7 +130,7 @@ export class Modules {
       loaded: false,
       kind,
       meta: { url: pathToFileURL(path).href, filename: path, dirname: dirname(path) },
-      // Also `import(new URL(...))`.
+      // This also accepts `import(new URL(...))`.
       import: (name) =>
         Inner.resolve()
           .then(() => this.#loadInTurn(this.#awaitedFor(placeOf(path, String(name)))))
@@ -145,10 +145,10 @@ export class Modules {
     return new (this.#realm.global["Object"] as ObjectConstructor)();
   }
 
-  /** `asModule`: for `import`, which sees the exports of CommonJS as the default. */
+  /** `asModule` is true for `import`, which exposes CommonJS exports as the default export. */
   requireFrom(path: string, asModule: boolean): Require {
     const resolve = (name: string) => resolved(path, name);
-    // Some libraries ask for their parts at each call.
+    // Cache the results, because some libraries call require on every invocation.
     const known = new Map<string, { readonly exports: unknown }>();
     const require = (name: string): unknown => {
       let module = known.get(name);
@@ -179,7 +179,7 @@ export class Modules {
       const own = Object.getOwnPropertyDescriptor(module.exports, FOR_REQUIRE);
       if (own !== undefined) return { exports: (module.exports as Exported)[FOR_REQUIRE] };
     }
-    // Modules that need each other see what is there so far.
+    // In an import cycle, modules see each other's partial exports.
     if (!asModule || module.kind === "module") return module;
     return { exports: this.#namespace(module.exports) };
   }
@@ -195,7 +195,7 @@ export class Modules {
 
   readonly #namespaces = new Map<unknown, object>();
 
-  /** As Node shows CommonJS to `import`: the names, and all of it as the default. */
+  /** Builds the namespace that Node gives a CommonJS import: the named exports plus a default. */
   #namespace(exports: unknown): unknown {
     let namespace = this.#namespaces.get(exports);
     if (namespace === undefined) {
@@ -212,12 +212,12 @@ export class Modules {
 function placeOf(from: string, name: string): string {
   if (name !== "bcrypt")
     return OWN_TWINS[name] ?? (name.startsWith("node:") ? name : resolved(from, name));
-  // The one native add-on that many services have, and bcryptjs has the same functions and hashes.
+  // bcrypt is a common native add-on, and bcryptjs has the same API and hashes.
   try {
     return resolved(from, "bcryptjs");
   } catch {
     throw new Error(
-      "bcrypt is a native add-on; in a trial bcryptjs stands in for it: npm install --save-dev bcryptjs",
+      "bcrypt is a native add-on, so a trial uses bcryptjs instead: npm install --save-dev bcryptjs",
     );
   }
 }
@@ -226,10 +226,10 @@ function isPath(place: string): boolean {
   return place.startsWith("/") || /^[A-Za-z]:\\/.test(place);
 }
 
-/** By the folder that asks, and what it asks for: the same in all trials of this process. */
+/** Caches resolutions by importing folder and name, across all trials in this process. */
 const places = new Map<string, string>();
 
-/** A path, or the name of a module of Node. Throws as Node does. */
+/** Resolves to a path or a built-in module's name. Throws like Node if there is none. */
 function resolved(from: string, name: string): string {
   const question = `${dirname(from)}\0${name}`;
   let place = places.get(question);
@@ -262,7 +262,7 @@ function aliasedSource(from: string, name: string): string | null {
   return null;
 }
 
-/** TypeScript is imported by the name of what it becomes, or by none. */
+/** Finds the TypeScript source for an import with a .js extension or none. */
 function sourceOf(path: string): string | null {
   const bare = path.replace(/\.([cm]?)js$/, ".$1ts");
   const candidates = [
@@ -274,7 +274,7 @@ function sourceOf(path: string): string | null {
 
 type Exports = string | null | { readonly [condition: string]: Exports };
 
-/** Packages that only `import` may use name their files under that condition. */
+/** Resolves an ESM-only package, whose exports use the `import` condition. */
 function importOnly(require: NodeJS.Require, name: string): string | null {
   const parts = name.split("/");
   const own = parts.splice(0, name.startsWith("@") ? 2 : 1).join("/");

@@ -1,13 +1,13 @@
-/** Names that a TypeScript project gives to its own folders: `paths` and `baseUrl` in its `tsconfig.json`. */
+/** Resolves a TypeScript project's path aliases: `paths` and `baseUrl` in its `tsconfig.json`. */
 import { existsSync, readFileSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
 import { runInNewContext } from "node:vm";
 
 interface Aliases {
-  /** What the targets are relative to. */
+  /** The folder that the targets are relative to. */
   readonly folder: string;
   readonly paths: { readonly [pattern: string]: readonly string[] };
-  /** Whether other names begin there, too. */
+  /** True if other non-relative names are also resolved from that folder. */
   readonly isBase: boolean;
 }
 
@@ -16,7 +16,7 @@ interface Settings {
   readonly compilerOptions?: { readonly baseUrl?: string; readonly paths?: Aliases["paths"] };
 }
 
-/** Places where a module may be that a file of the project calls `name`, without their endings. */
+/** Returns the candidate paths for an import, without file extensions. */
 export function aliased(from: string, name: string): string[] {
   const aliases = aliasesAt(dirname(from));
   if (aliases === null) return [];
@@ -33,7 +33,7 @@ export function aliased(from: string, name: string): string[] {
 
 const known = new Map<string, Aliases | null>();
 
-/** Of the nearest `tsconfig.json`. */
+/** Returns the aliases from the nearest `tsconfig.json`. */
 function aliasesAt(folder: string): Aliases | null {
   let aliases = known.get(folder);
   if (aliases === undefined) {
@@ -48,7 +48,7 @@ function aliasesAt(folder: string): Aliases | null {
 
 function aliasesOf(file: string): Aliases | null {
   if (!existsSync(file)) return null;
-  // It may have comments and commas that JSON does not know; as an expression it is read with them.
+  // Evaluate it as an expression, because it may have comments and trailing commas.
   const settings = runInNewContext(`(${readFileSync(file, "utf8")}\n)`) as Settings;
   const { baseUrl, paths } = settings.compilerOptions ?? {};
   if (baseUrl !== undefined || paths !== undefined) {

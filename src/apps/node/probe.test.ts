@@ -16,7 +16,7 @@ apps:
   - { module: ./probe.cjs }
 `;
 
-it("sees the same of Node in a trial and outside of it", () => {
+it("the probe prints the same in a trial as in real Node", () => {
   const outside = execFileSync(process.execPath, [`${folder}probe.cjs`], { encoding: "utf8" });
   const printed: string[] = [];
   const file = parseSource({ argument: "probe", file: `${folder}probe.yaml`, text: scenario });

@@ -1,11 +1,10 @@
 /**
- * A private JavaScript world for one life of an application: own globals, own promises, and no event loop
- * but the simulation's.
+ * An isolated JavaScript realm for one incarnation of an application, with separate globals and
+ * promises. The simulation is its only event loop.
  *
- * Its promises have a queue of their own, which is worked off at the end of each turn. So a turn is over
- * when it returns: callbacks, `process.nextTick` and promises have run, in Node's order, and the simulation
- * goes on synchronously. Promises of the outer world never settle in here: whatever hands out promises
- * makes them with `Promise` of this realm.
+ * Its microtask queue is drained at the end of each turn. When a turn returns, its callbacks, ticks
+ * and promises have all run in Node's order, and the simulation continues synchronously. Host
+ * promises never settle in here, so APIs must create promises with this realm's `Promise`.
  */
 import type { AsyncLocalStorage } from "node:async_hooks";
 import { createContext, Script } from "node:vm";
@@ -13,12 +12,12 @@ import { createContext, Script } from "node:vm";
 const DRAIN = new Script("0");
 const GLOBAL = new Script("globalThis");
 
-/** Node's own name for what works off its queues; it also tells of promises that nobody has handled. */
-const { _tickCallback: tellRejections } = process as unknown as { _tickCallback?: () => void };
+/** Node's internal function for draining its queues, which also reports unhandled rejections. */
+const { _tickCallback: reportRejections } = process as unknown as { _tickCallback?: () => void };
 
 interface Tick {
-  readonly callback: (...words: unknown[]) => void;
-  readonly words: readonly unknown[];
+  readonly callback: (...args: unknown[]) => void;
+  readonly args: readonly unknown[];
 }
 
 type InnerGlobal = { [name: string]: unknown } & {
@@ -28,7 +27,7 @@ type InnerGlobal = { [name: string]: unknown } & {
 };
 
 export class Realm {
-  /** Whose turn it is; null between turns. */
+  /** The realm whose turn is running, or null between turns. */
   static current: Realm | null = null;
   readonly name: string;
   readonly context = createContext({}, { microtaskMode: "afterEvaluate" });
@@ -42,10 +41,10 @@ export class Realm {
 
   constructor(parts: {
     readonly name: string;
-    /** What a callback threw. */
+    /** Called with an exception that a callback threw. */
     readonly uncaught: (error: unknown) => void;
     readonly rejected: (reason: unknown, promise: unknown) => void;
-    /** A turn is over; true: something has been called again, and may have begun more. */
+    /** Called at the end of a turn. Returns true if it ran code that may have queued more work. */
     readonly idle: () => boolean;
   }) {
     this.name = parts.name;
@@ -54,12 +53,12 @@ export class Realm {
     this.#idle = parts.idle;
   }
 
-  /** Of this tool's own text. */
+  /** Evaluates our own source text inside the realm. */
   evaluate(text: string): unknown {
     return new Script(text, { filename: "kafka-trial:realm" }).runInContext(this.context);
   }
 
-  /** An error as the application's own code would make it, with a code as Node's have. */
+  /** Creates an error in the application's realm, with a Node-style code. */
   error(
     message: string,
     details: { readonly code: string; readonly [name: string]: unknown },
@@ -67,13 +66,13 @@ export class Realm {
     return Object.assign(new this.global.Error(message), details);
   }
 
-  /** Nothing of it runs any more. */
+  /** Stops all further execution. */
   end(): void {
     this.#ended = true;
     this.#ticks = [];
   }
 
-  /** Runs a callback and all that follows from it. */
+  /** Runs a callback and all the ticks and promises that it triggers. */
   turn(action: () => void): void {
     if (this.#ended) return;
     if (Realm.current !== null) {
@@ -96,56 +95,59 @@ export class Realm {
     }
   }
 
-  /** What handlers of rejections have started belongs to the same turn. */
+  /** Also runs any work that rejection handlers start, in the same turn. */
   #settleAll(): void {
     this.#settle();
     let before: number;
     do {
       before = this.#reported;
-      tellRejections?.();
+      reportRejections?.();
       if (before !== this.#reported && !this.#ended) this.#settle();
     } while (before !== this.#reported);
   }
 
   #reported = 0;
 
-  /** A promise was rejected in this turn, and nobody handles it. */
+  /** Handles an unhandled rejection from this turn. */
   rejection(reason: unknown, promise: unknown): void {
     this.#reported++;
     if (!this.#ended) this.#rejected(reason, promise);
   }
 
-  /** A callback that will see what the application's storages hold now. */
+  /** Binds a callback to the current values of the application's async storages. */
   bound(callback: Tick["callback"]): Tick["callback"] {
     return this.storages.reduce((inner, storage) => {
       const store = storage.getStore();
-      return store === undefined ? inner : (...words) => storage.run(store, inner, ...words);
+      return store === undefined ? inner : (...args) => storage.run(store, inner, ...args);
     }, callback);
   }
 
-  nextTick(callback: Tick["callback"], words: readonly unknown[]): void {
-    if (!this.#ended) this.#ticks.push({ callback: this.bound(callback), words });
+  nextTick(callback: Tick["callback"], args: readonly unknown[]): void {
+    if (!this.#ended) this.#ticks.push({ callback: this.bound(callback), args });
   }
 
-  /** A function that answers at once, as one that takes a callback and calls it in the next tick. */
-  calledBack(work: (...words: never[]) => unknown): (...words: unknown[]) => void {
-    return (...words) => {
-      const done = words.pop() as Tick["callback"];
+  /** Converts a synchronous function to one that calls a callback on the next tick. */
+  calledBack(work: (...args: never[]) => unknown): (...args: unknown[]) => void {
+    return (...args) => {
+      const done = args.pop() as Tick["callback"];
       try {
-        this.nextTick(done, [null, work(...(words as never[]))]);
+        this.nextTick(done, [null, work(...(args as never[]))]);
       } catch (error) {
         this.nextTick(done, [error]);
       }
     };
   }
 
-  /** As Node does after each callback: all ticks, all promises, and again while there are new ticks. */
+  /**
+   * Runs all ticks and then all promises until both queues are empty, as Node does after each
+   * callback.
+   */
   #settle(): void {
     do {
       const ticks = this.#ticks;
       for (let i = 0; i < ticks.length && !this.#ended; i++) {
-        const { callback, words } = ticks[i] as Tick;
-        this.#guarded(() => callback(...words));
+        const { callback, args } = ticks[i] as Tick;
+        this.#guarded(() => callback(...args));
       }
       if (this.#ended) return;
       this.#ticks = [];

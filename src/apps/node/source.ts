@@ -1,8 +1,8 @@
 /**
- * The text of a module as a function that a realm can run, compiled once per process.
+ * Compiles a module's source into a function that a realm can run, once per process.
  *
- * CommonJS runs as it stands. ES modules and TypeScript become CommonJS first, line by line, so that stack
- * traces name the lines of the file.
+ * CommonJS runs unchanged. ES modules and TypeScript are first converted to CommonJS with line
+ * numbers preserved, so that stack traces match the file.
  */
 import { existsSync, readFileSync, statSync } from "node:fs";
 import { dirname, join } from "node:path";
@@ -14,13 +14,13 @@ import { becomesCommonJs, compiledByProject, compilerOptionsAt } from "./typescr
 export interface CompiledModule {
   readonly script: Script;
   readonly kind: "commonjs" | "module" | "json";
-  /** It waits at its top level, so it runs as an async function. */
+  /** True if it uses top-level await, and therefore runs as an async function. */
   readonly waits: boolean;
-  /** What an ES module imports before it runs. */
+  /** An ES module's static imports. */
   readonly imports?: readonly string[];
 }
 
-/** Within the function these are found at once; a global is looked up each time. */
+/** Globals that are passed as parameters, because global lookups in a context are slow. */
 const GLOBALS = [
   "Array",
   "BigInt",
@@ -56,25 +56,25 @@ const GLOBALS = [
   "setTimeout",
 ] as const;
 
-/** What the function takes. An ES module may have a `require` or a `__dirname` of its own. */
+/** The wrapper's parameters. An ES module may declare its own `require` or `__dirname`. */
 const WORDS = {
   commonjs: "exports, require, module, __filename, __dirname",
   module: "exports, __import, module",
   json: "",
 } as const;
 
-/** Modules that are functions of this process, by path. */
+/** The sources of in-memory modules, by path. */
 const written = new Map<string, string>();
 
 /**
- * A function as a module that calls it: its text alone, so it sees nothing of what is around it but
- * `require` and `import()`.
+ * Registers a function as a module. Only its source is used, so it can access `require` and
+ * `import()` but not its closure.
  */
 export function writeModule(path: string, main: (input: never) => unknown, called: boolean): void {
   const text = main.toString();
   const isExpression = /^(?:async\s*)?(?:function\b|\(|[\w$]+\s*=>)/.test(text);
   const value = isExpression ? `(${text})` : `Object.values({ ${text} })[0]`;
-  // What vitest makes of `import()`: paths begin at the root of the project.
+  // Undo Vitest's rewriting of `import()`, whose paths are relative to the project root.
   const place = `name.startsWith("/@fs/") ? name.slice(4) : require("node:fs").existsSync(name)
     || !name.startsWith("/") ? name : process.cwd() + name`;
   const imports = `const __vite_ssr_dynamic_import__ = (name) => module.import(${place});`;
@@ -82,7 +82,7 @@ export function writeModule(path: string, main: (input: never) => unknown, calle
   written.set(path, `${imports} ${called ? `${value}(${input})` : `module.exports = ${value}`}`);
 }
 
-/** A module that is text of this tool. */
+/** Registers an in-memory module from source text. */
 export function writeText(path: string, text: string): void {
   written.set(path, text);
 }
@@ -93,12 +93,12 @@ export function isModule(path: string): boolean {
 
 const compiled = new Map<string, { readonly changed: number; readonly module: CompiledModule }>();
 
-/** Whether code of this file runs in realms. */
+/** True if this file's code runs inside realms. */
 export function isCompiled(path: string): boolean {
   return compiled.has(path) || written.has(path);
 }
 
-/** Throws SyntaxError, and an error of Node when the file cannot be read. */
+/** Throws SyntaxError, or a Node error if the file cannot be read. */
 export function compileModule(path: string): CompiledModule {
   const text = written.get(path);
   if (text !== undefined)
@@ -113,10 +113,10 @@ export function compileModule(path: string): CompiledModule {
 
 const MODULE_SYNTAX = /^\s*(?:import\s*[\w{*"']|export\s+[\w{*]|export\s*\{)/m;
 const IMPORT_CALL = /(?<![.\w$])import\s*\(/g;
-/** As they stand for the imports of an ES module; its own `require` is another. */
+/** Matches the `require` calls generated for an ES module's imports, but not its own. */
 const IMPORTED = /(var _\w+ = |_createStarExport\(|^|; ?)require\(/gm;
 const META = /\bimport\.meta\b/g;
-/** What `require` of an ES module gives, if the module says so: a name that needs quotes. */
+/** Matches the quoted export name with which an ES module sets its `require` result. */
 const QUOTED = /\bas\s+(["'])module\.exports\1/g;
 export const FOR_REQUIRE = "__moduleExports";
 
@@ -135,12 +135,12 @@ function compile(path: string, text: string): CompiledModule {
     return { script: wrapped(path, code, false), kind: "commonjs", waits: false };
   }
   if (kind === "commonjs" && !isTyped) {
-    // The function that stands for it here returns a promise of the realm.
+    // Replace `import()` with a function that returns a promise from the realm.
     const code = plain.replace(IMPORT_CALL, "module.import(");
     try {
       return { script: wrapped(path, code, false), kind, waits: false };
     } catch (error) {
-      // Sources for Babel have `import` beside `require`.
+      // Sources written for Babel may mix `import` and `require`.
       if (!MODULE_SYNTAX.test(plain)) throw error;
     }
   }
@@ -160,7 +160,7 @@ function compile(path: string, text: string): CompiledModule {
   try {
     return { script: wrapped(path, whole, false, kind), kind, imports, waits: false };
   } catch (error) {
-    // `await` at the top level, or a mistake that is one there, too.
+    // The cause may be top-level `await`. If not, the async version fails with the same error.
     if (!/\bawait\b/.test(whole)) throw error;
     return { script: wrapped(path, whole, true, kind), kind, imports, waits: true };
   }
@@ -174,7 +174,7 @@ function wrapped(
 ): Script {
   const words = WORDS[kind];
   const begin = `${waits ? "async " : ""}function (${words})`;
-  // On the first line of the file, so that the others keep their numbers.
+  // Keep the wrapper on the first line, so that line numbers are unchanged.
   return new Script(
     `(function (${GLOBALS.join(", ")}) { return ${begin} {${code}\n}; })(${GLOBALS.join(", ")})`,
     {
@@ -188,7 +188,7 @@ function kindOf(path: string, text: string, isTyped: boolean): "commonjs" | "mod
   if (/\.c[jt]s$/.test(path)) return "commonjs";
   const type = packageType(dirname(path));
   if (type !== null) return type;
-  // Whatever the project's compiler makes of it: `import.meta` and `await` outside of functions stay what they are.
+  // Regardless of the compiler's target, `import.meta` or top-level `await` makes it an ES module.
   if (isTyped && becomesCommonJs(path) && !/\bimport\.meta\b|^await\b/m.test(text))
     return "commonjs";
   return MODULE_SYNTAX.test(text) && (isTyped || !/\brequire\(|\bmodule\.exports\b/.test(text))
@@ -198,7 +198,7 @@ function kindOf(path: string, text: string, isTyped: boolean): "commonjs" | "mod
 
 const types = new Map<string, "commonjs" | "module" | null>();
 
-/** Of the nearest package.json; null: it does not say. */
+/** Returns the `type` in the nearest package.json, or null if it has none. */
 function packageType(folder: string): "commonjs" | "module" | null {
   const known = types.get(folder);
   if (known !== undefined) return known;
@@ -213,7 +213,7 @@ function packageType(folder: string): "commonjs" | "module" | null {
   return type;
 }
 
-/** The first line of the comment that a file begins with; null: it has none, or is not there. */
+/** Returns the first line of a file's leading comment, or null if the file or comment is missing. */
 export function firstComment(path: string): string | null {
   if (!existsSync(path)) return null;
   const match = /^(?:#!.*\n)?\s*(?:\/\/|\/\*\*?(?:\s*\*)?)\s*([^\n]*?)\s*(?:\*\/)?\n/.exec(

@@ -1,6 +1,6 @@
 /**
- * What the `tsconfig.json` of a project says about the JavaScript that its sources become, and its own compiler
- * for what only that can translate: decorators.
+ * Reads a project's `tsconfig.json` compiler options, and uses the project's own compiler for
+ * decorators.
  */
 import { existsSync, readFileSync } from "node:fs";
 import * as nodeModule from "node:module";
@@ -21,7 +21,7 @@ interface Settings {
 
 const known = new Map<string, CompilerOptions | null>();
 
-/** Of the nearest `tsconfig.json`; null: there is none. */
+/** Returns the options in the nearest `tsconfig.json`, or null if there is none. */
 export function compilerOptionsAt(folder: string): CompilerOptions | null {
   let options = known.get(folder);
   if (options === undefined) {
@@ -36,7 +36,7 @@ export function compilerOptionsAt(folder: string): CompilerOptions | null {
 
 function optionsOf(file: string): CompilerOptions {
   if (!existsSync(file)) return {};
-  // It may have comments and commas that JSON does not know; as an expression it is read with them.
+  // Evaluate it as an expression, because it may have comments and trailing commas.
   const settings = runInNewContext(`(${readFileSync(file, "utf8")}\n)`) as Settings;
   const inherited = [settings.extends ?? []]
     .flat()
@@ -45,7 +45,7 @@ function optionsOf(file: string): CompilerOptions {
   return Object.assign({}, ...inherited, settings.compilerOptions) as CompilerOptions;
 }
 
-/** Whether the sources become CommonJS, which has `require` and `__dirname`. */
+/** True if the sources compile to CommonJS, which provides `require` and `__dirname`. */
 export function becomesCommonJs(path: string): boolean {
   const { module = "" } = compilerOptionsAt(dirname(path)) ?? {};
   return /^(commonjs|node16|node18|node20|nodenext)$/i.test(module);
@@ -59,15 +59,18 @@ interface Compiler {
   readonly ScriptTarget: { readonly ES2022: number };
 }
 
-/** As CommonJS; null: nothing in there needs the project's compiler. Throws where it is not installed. */
+/**
+ * Compiles to CommonJS, or returns null if the project's compiler is not needed. Throws if it is
+ * needed but not installed.
+ */
 export function compiledByProject(path: string, text: string): string | null {
   const options = compilerOptionsAt(dirname(path));
   if (options?.experimentalDecorators !== true || !DECORATOR.test(text)) return null;
   const compiler = compilerOf(path);
   if (compiler?.transpileModule === undefined) {
     throw new SyntaxError(
-      `${path} has decorators, which only TypeScript 5 translates: install it in the project, ` +
-        "or build the project and name what comes of it, such as dist/main.js",
+      `${path} uses decorators, which require TypeScript 5: install it in the project, ` +
+        "or build the project and use its output, such as dist/main.js",
     );
   }
   const { module: _module, target: _target, ...others } = options;
@@ -77,7 +80,7 @@ export function compiledByProject(path: string, text: string): string | null {
       ...others,
       module: compiler.ModuleKind.CommonJS,
       target: compiler.ScriptTarget.ES2022,
-      // Fields that decorators have filled must not be emptied by the class.
+      // Class field initializers must not overwrite the values that decorators set.
       useDefineForClassFields: false,
       moduleResolution: undefined,
       sourceMap: false,

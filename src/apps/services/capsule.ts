@@ -1,19 +1,19 @@
 /**
- * A program for Node in a small world of its own, outside of all trials: an engine that starts with
- * promises and files, and from then on answers at once. What it sees of time and chance is the trial's.
+ * Hosts a database engine in a private world that is shared between trials. The engine starts
+ * asynchronously and is then called synchronously, with the calling trial's time and randomness.
  */
 import { type Micros, type RandomStream, SECOND, type SimNode, World } from "../../sim/index.ts";
 import type { ApplicationHost } from "../host/application-runtime.ts";
 import { live } from "../node/application.ts";
 import { writeText } from "../node/source.ts";
 
-/** A start that takes longer, in virtual time, waits for something that never comes. */
+/** A start that takes longer than this in virtual time is considered stuck. */
 const LONGEST_START = 600 * SECOND;
 
-/** Between two looks at the clock. */
+/** The time that passes per clock read. */
 const LOOK = 2;
 
-/** What counts for the engine while it works. */
+/** The time and randomness that the engine sees during a call. */
 export interface Present {
   readonly now: Micros;
   readonly random: RandomStream;
@@ -27,7 +27,7 @@ export class Capsule {
   #random: RandomStream;
   #now: Micros = 0;
 
-  /** Runs `text`, which sets `globalThis.ready` to what is to be there, or `globalThis.failure`. */
+  /** Runs `text`, which must set either `globalThis.ready` or `globalThis.failure`. */
   constructor(name: string, text: string, env: { readonly [name: string]: string } = {}) {
     this.#world = new World({ seed: name, limits: { maxEvents: Number.MAX_SAFE_INTEGER } });
     const path = `${process.cwd()}/${name}.cjs`;
@@ -62,7 +62,7 @@ export class Capsule {
     const context = this.#node.context as NonNullable<SimNode["context"]>;
     this.#random = this.#world.random.stream("present");
     const present = () => this.#random;
-    // Whoever has the stream of this world draws from the trial's.
+    // Redirect this world's random stream to the calling trial's.
     Object.defineProperties(context.random, {
       below: { value: (bound: number) => present().below(bound) },
       bits: { value: () => present().bits() },
@@ -71,26 +71,26 @@ export class Capsule {
     this.#world.runUntilCondition(settled, LONGEST_START);
     this.#global = global;
     this.#now = this.#world.now;
-    // Who looks at the clock again and again waits for something: that takes time.
+    // Each clock read advances time, so that busy waits end.
     Object.defineProperty(this.#world, "now", { get: () => (this.#now += LOOK) });
     if ("ready" in global) return;
     const why = (global["failure"] as Error | undefined)?.stack ?? ended;
     throw new Error(
-      `${name} does not start: ${why || "it waits"}\n${this.#printed.slice(-5).join("\n")}`,
+      `${name} failed to start: ${why || "it is still waiting"}\n${this.#printed.slice(-5).join("\n")}`,
     );
   }
 
-  /** A global of its realm. */
+  /** Returns a global from the engine's realm. */
   valueOf(name: string): unknown {
     return this.#global[name];
   }
 
-  /** Chance, as long as it works. */
+  /** Fills a buffer from the current random stream. */
   fill(bytes: Uint8Array): void {
     for (let i = 0; i < bytes.length; i++) bytes[i] = this.#random.below(256);
   }
 
-  /** The engine works, at once; `present` is what it sees. `took`: what passed for it. */
+  /** Runs `work` with the given time and randomness. `took` is the virtual time that it used. */
   within<T>({ now, random }: Present, work: () => T): { readonly value: T; readonly took: Micros } {
     this.#now = now;
     this.#random = random;

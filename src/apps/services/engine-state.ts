@@ -1,7 +1,7 @@
 /**
- * Memory and files of a program that emscripten has made: all that it knows, to be put back later.
+ * Snapshots and restores the memory and files of an Emscripten program.
  *
- * The names are those of emscripten's own file system.
+ * The field names are those of Emscripten's file system.
  */
 
 interface FileNode {
@@ -33,7 +33,7 @@ interface FileSystem {
 interface SavedFile {
   readonly node: FileNode;
   readonly contents: unknown;
-  /** Of a folder: -1. */
+  /** -1 for a directory. */
   readonly usedBytes: number;
   readonly times: readonly unknown[];
 }
@@ -57,7 +57,7 @@ export class MemoryFiles {
     this.module = module;
   }
 
-  /** What its devices of chance give. */
+  /** Sets the source for the program's random devices. */
   drawFrom(fill: (bytes: Uint8Array) => void): void {
     const { FS } = this.module;
     const read = (_stream: unknown, into: Uint8Array, offset: number, length: number) => {
@@ -74,7 +74,7 @@ export class MemoryFiles {
       const { contents, usedBytes, mtime, ctime, atime } = node;
       const times = [mtime, ctime, atime];
       if (FS.isDir(node.mode)) {
-        // Devices and processes keep theirs elsewhere.
+        // Device and process nodes store their contents elsewhere.
         if (node.node_ops !== FS.root.node_ops && !isTable(contents)) return;
         files.push({ node, contents: { ...(contents as object) }, usedBytes: -1, times });
         for (const child of Object.values(contents as object)) walk(child as FileNode);
@@ -98,7 +98,7 @@ export class MemoryFiles {
     const { FS, wasmMemory } = this.module;
     const present = new Uint8Array(wasmMemory.buffer);
     present.set(memory);
-    // It never gets smaller.
+    // WebAssembly memory never shrinks, so zero the excess.
     if (present.length > memory.length) present.fill(0, memory.length);
     for (const { node, contents, usedBytes, times } of files) {
       if (usedBytes < 0) node.contents = { ...(contents as object) };

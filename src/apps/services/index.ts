@@ -1,10 +1,10 @@
-/** The services that a scenario may ask for, each loaded when the first one does. */
+/** The services that a scenario can use, each loaded on first use. */
 import type { ServiceData } from "../host/neighbors/service-host.ts";
 import { MongoData } from "./mongodb.ts";
 import { PostgresData } from "./postgres.ts";
 import { RedisData } from "./redis.ts";
 
-/** Throws where what it takes is not installed. */
+/** Throws if the service's dependencies are not installed. */
 export function serviceOf(kind: string, place: number, init: readonly string[]): ServiceData {
   switch (kind) {
     case "postgres":
@@ -14,6 +14,6 @@ export function serviceOf(kind: string, place: number, init: readonly string[]):
     case "mongodb":
       return new MongoData();
     default:
-      throw new Error(`services: nobody here is ${kind}`);
+      throw new Error(`services: unknown service ${kind}`);
   }
 }

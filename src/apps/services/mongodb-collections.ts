@@ -1,9 +1,9 @@
-/** Collections of a MongoDB server: documents in the order in which they came, and what must be unique. */
+/** MongoDB collections: documents in insertion order, with unique indexes. */
 import { type Document, mongoEngines, newId, type Value } from "./mongodb-documents.ts";
 
 export class MongoError extends Error {
   readonly code: number;
-  /** More fields of the answer. */
+  /** Additional fields for the error response. */
   readonly details: Document;
   constructor(code: number, message: string, details: Document = {}) {
     super(message);
@@ -89,7 +89,10 @@ export class Collection {
     return whole;
   }
 
-  /** Applies the changes from `before` to `after`; false: they conflict with what happened here since. */
+  /**
+   * Applies the changes from `before` to `after`. Returns false if they conflict with concurrent
+   * changes.
+   */
   merge(before: readonly Document[], after: readonly Document[]): boolean {
     const idOf = (document: Document) => JSON.stringify(document["_id"]);
     const [old, kept] = [new Set(before), new Set(after)];
@@ -133,7 +136,7 @@ export class Collection {
     });
   }
 
-  /** What became of it: documents found, those that changed, and one that had to be made. */
+  /** Returns the number of matched and modified documents, and any upserted one. */
   update({ q, u, multi = false, upsert = false, arrayFilters = [] }: UpdateSpec): {
     readonly found: number;
     readonly changed: number;
@@ -162,7 +165,7 @@ export class Collection {
     former: Document,
     change: Document | Document[],
     filters: Document[],
-    /** The query that found it, to which `$` in a path refers; null: it is new. */
+    /** The matching query, which `$` in a path refers to. Null for an upsert. */
     query: Document | null,
   ): Document {
     const { mingo } = mongoEngines();
@@ -173,7 +176,7 @@ export class Collection {
     }
     const { $setOnInsert: first = {}, ...others } = change;
     if ("$set" in others) {
-      // mingo refuses any `_id` here; MongoDB refuses only a different one.
+      // mingo rejects any `_id` here, while MongoDB rejects only a different one.
       const { _id: id, ...fields } = others["$set"] as Document;
       if (id !== undefined) copy["_id"] ??= id;
       if (id === copy["_id"]) others["$set"] = fields;
@@ -186,7 +189,7 @@ export class Collection {
     return id === undefined ? copy : { ...copy, _id: id };
   }
 
-  /** Returns how many there were. */
+  /** Returns the number of removed documents. */
   remove(filter: Document, one: boolean): number {
     const gone = new Set(one ? this.find(filter).slice(0, 1) : this.find(filter));
     this.documents = this.documents.filter((document) => !gone.has(document));
@@ -200,7 +203,7 @@ function at(document: Value, path: string): Value {
   return value;
 }
 
-/** What a new document has by the filter that found none. */
+/** Extracts the filter's equality conditions, which initialize an upserted document. */
 function equalities(filter: Document): Document {
   const found: Document = {};
   for (const [name, value] of Object.entries(filter)) {

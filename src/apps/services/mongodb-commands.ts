@@ -1,4 +1,4 @@
-/** What MongoDB does for a command about data. */
+/** Handlers for MongoDB's data commands. */
 import {
   type Catalog,
   type Collection,
@@ -11,13 +11,13 @@ export const OK = { ok: 1 };
 
 type Handler = (server: Catalog, command: Document, target: string) => Document;
 
-/** All at once: nobody has to ask for more. */
+/** Returns all results in the first batch, so clients never need `getMore`. */
 const cursor = (ns: string, firstBatch: unknown[]): Document => ({
   ...OK,
   cursor: { id: plain(mongoEngines().bson.Long.fromNumber(0)), ns, firstBatch },
 });
 
-/** Each by itself, so that one that fails is told with its place. */
+/** Applies the items one at a time, so that a failure is reported with its index. */
 function each<T>(
   list: readonly T[],
   ordered: unknown,

@@ -1,4 +1,7 @@
-/** BSON, and the documents of a database as plain data: ids and the like are texts, so that they compare. */
+/**
+ * BSON encoding. Documents are stored as plain data, with ObjectIds and similar types as comparable
+ * strings.
+ */
 import type * as Bson from "bson";
 import type * as Mingo from "mingo";
 import { ofProject } from "./packages.ts";
@@ -24,7 +27,7 @@ function packageOf(name: string): unknown {
   return ofProject("mongodb", PACKAGES, (require) => require(name));
 }
 
-/** Before the hexadecimal digits of an id, and before what else is no plain data. */
+/** String prefixes that mark an ObjectId (in hex) and other BSON-only types. */
 const ID = "\u0000id:";
 const OTHER = "\u0000bson:";
 
@@ -41,7 +44,7 @@ function isNested(value: Value): value is object {
   );
 }
 
-/** A command with `$$NOW` and `$currentDate` filled in: mingo would read the real clock. */
+/** Substitutes `$$NOW` and `$currentDate` in a command, because mingo would read the real clock. */
 export function dated(value: Value, now: Date): Value {
   if (value === "$$NOW") return now;
   if (!isNested(value)) return value;
@@ -79,7 +82,7 @@ export function typed(value: Value): Value {
   return Object.fromEntries(Object.entries(value).map(([name, one]) => [name, typed(one)]));
 }
 
-/** An id as drivers make them. */
+/** Generates an ObjectId. */
 export function newId(digits: (count: number) => string): string {
   return ID + digits(24);
 }
@@ -87,17 +90,17 @@ export function newId(digits: (count: number) => string): string {
 const MESSAGE = 2013;
 const QUERY = 2004;
 const REPLY = 1;
-/** The flag of a request that wants no answer. */
+/** Flag on a request that expects no response. */
 const MORE_TO_COME = 2;
 
-/** One request: the command with its documents, and how to answer it. */
+/** A decoded request: the command with its documents, and an encoder for the response. */
 export interface Request {
   readonly command: Document;
-  /** null: it wants none. */
+  /** Null if the request expects no response. */
   readonly answer: ((reply: Document) => Buffer) | null;
 }
 
-/** Throws for what no driver of today sends. */
+/** Decodes a request. Throws on opcodes that current drivers do not send. */
 export function requestOf(bytes: Buffer): Request {
   const { bson } = mongoEngines();
   const id = bytes.readInt32LE(4);
@@ -116,8 +119,7 @@ export function requestOf(bytes: Buffer): Request {
     fields.writeInt32LE(1, 16);
     return { command, answer: (reply) => head(REPLY, Buffer.concat([fields, encoded(reply)])) };
   }
-  if (code !== MESSAGE)
-    throw new Error(`operation ${code} of MongoDB's protocol is not there in a trial`);
+  if (code !== MESSAGE) throw new Error(`MongoDB opcode ${code} is not supported in a trial`);
   const command: Document = {};
   for (let at = 20; at < bytes.length; ) {
     const kind = bytes[at++];

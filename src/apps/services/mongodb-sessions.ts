@@ -1,6 +1,6 @@
 /**
- * Sessions of MongoDB: transactions on a snapshot, and writes that take effect once however often a driver
- * retries them. Of two writers of a document the first to commit wins; MongoDB lets the first to write win.
+ * MongoDB sessions: snapshot transactions and retryable writes. On a write conflict the first
+ * transaction to commit wins here, whereas in real MongoDB the first to write wins.
  */
 import { type Catalog, MongoError } from "./mongodb-collections.ts";
 import type { Document } from "./mongodb-documents.ts";
@@ -12,7 +12,7 @@ const conflict = () =>
 class Transaction {
   readonly #live: Catalog;
   readonly #snapshot: Catalog;
-  /** The snapshot with the transaction's own writes. */
+  /** The snapshot plus the transaction's own writes. */
   readonly view: Catalog;
 
   constructor(live: Catalog) {
@@ -21,7 +21,7 @@ class Transaction {
     this.view = live.copy();
   }
 
-  /** Its writes on top of what is committed by now. Throws where they conflict. */
+  /** Applies the transaction's writes to the current committed state. Throws on a conflict. */
   merged(): Catalog {
     const merged = this.#live.copy();
     for (const [name, { documents }] of this.view.collections) {
@@ -32,12 +32,12 @@ class Transaction {
   }
 }
 
-/** The latest `txnNumber` of a session. */
+/** State of a session's latest `txnNumber`. */
 interface Latest {
   readonly number: unknown;
-  /** null: it has ended, or it was a single write. */
+  /** Null if the transaction has ended or this was a single write. */
   open: Transaction | null;
-  /** What a retry is answered; null: nothing has taken effect. */
+  /** The response to a retry, or null if nothing has taken effect. */
   reply: Document | null;
 }
 
@@ -53,7 +53,7 @@ export class Sessions {
     for (const latest of this.#latest.values()) latest.open = null;
   }
 
-  /** `work` does the command on the data that its session sees. Throws MongoError. */
+  /** Calls `work` with the data visible to the command's session. Throws MongoError. */
   run(command: Document, work: (catalog: Catalog) => Document): Document {
     const { lsid, txnNumber: number, startTransaction, autocommit } = command;
     if (number === undefined) return work(this.#live);
@@ -84,7 +84,7 @@ export class Sessions {
         ...TRANSIENT,
       });
     }
-    // Any error aborts it.
+    // Any error aborts the transaction.
     latest.open = null;
     if ("abortTransaction" in command) return { ok: 1 };
     if ("commitTransaction" in command) {

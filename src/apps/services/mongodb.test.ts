@@ -29,7 +29,7 @@ function run(module = "./shelf.cjs") {
   return { ...runTrial({ scenario: resolveScenario(file, "1"), seed: "1", onWorld }), printed };
 }
 
-it("keeps documents, what must be unique, and what a transaction took back", () => {
+it("stores documents, enforces unique indexes and rolls back aborted transactions", () => {
   const { verdict, printed, fingerprint } = run();
   expect(verdict).toBe("held");
   expect(printed).toEqual([
@@ -42,7 +42,7 @@ it("keeps documents, what must be unique, and what a transaction took back", () 
   expect(run().fingerprint).toBe(fingerprint);
 }, 60_000);
 
-it("isolates transactions, applies a retried write once, and keeps the trial's time", () => {
+it("isolates transactions, applies a retried write once and uses virtual time", () => {
   expect(run("./sessions.cjs").printed).toEqual([
     'open [{"_id":"outside","n":0}]',
     'aborted [{"_id":"outside","n":0}]',

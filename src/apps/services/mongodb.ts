@@ -1,9 +1,9 @@
 /**
- * A MongoDB server on a machine of a trial: documents by mingo, which has MongoDB's queries, updates and
- * aggregations in JavaScript, behind the protocol of its drivers.
+ * A simulated MongoDB server. It speaks the drivers' wire protocol and uses mingo, a JavaScript
+ * implementation of MongoDB's queries, updates and aggregations.
  *
- * What is written survives a kill, as with its journal.
- * Left out: change streams, text and geographic searches.
+ * Writes survive a kill, as they do with MongoDB's journal. Change streams, text search and
+ * geospatial queries are not supported.
  */
 
 import type { SocketHandler, VirtualSocket } from "../../cluster/sockets.ts";
@@ -46,7 +46,7 @@ export class MongoData implements ServiceData {
       this.#sessions = new Sessions(this.#catalog);
     }
     disk.cell<string>(DATA).write("7");
-    // What was not committed when the last process ended never was.
+    // Discard transactions that were still open when the previous process ended.
     this.#sessions.abortAll();
     this.#digits = (count) =>
       Array.from({ length: count }, () => context.random.below(16).toString(16)).join("");
@@ -87,13 +87,15 @@ export class MongoData implements ServiceData {
 
   #run({ context, note }: ServiceHost, name: string, command: Document): Document {
     const { random } = Math;
-    // mingo draws from it for `$sample` and `$rand`.
+    // mingo uses Math.random for `$sample` and `$rand`.
     Math.random = () => (context.random.bits() >>> 0) / 2 ** 32;
     try {
       return this.#sessions.run(command, (catalog) => {
         const handler = HANDLERS[name];
         if (handler === undefined) {
-          note(`A trial's MongoDB has no command ${name}: the application got an error`);
+          note(
+            `The simulated MongoDB does not support the command ${name}; the application received an error`,
+          );
           throw new MongoError(59, `no such command: '${name}'`, { codeName: "CommandNotFound" });
         }
         const whole = dated(command, new Date(context.wallMillis())) as Document;

@@ -1,10 +1,16 @@
-/** Packages that a service takes, and that a project installs when it wants one. */
+/**
+ * Loads the optional packages that services need. A project installs them only if it uses the
+ * service.
+ */
 import * as nodeModule from "node:module";
 import { join } from "node:path";
 import { ScenarioError } from "../../scenario/scenario-error.ts";
 import { load } from "../load.ts";
 
-/** `use` gets a `require` of this tool, then one of the project. Throws ScenarioError with what to install. */
+/**
+ * Calls `use` with this tool's `require`, then with the project's. If both fail, throws a
+ * ScenarioError that says what to install.
+ */
 export function ofProject<T>(
   service: string,
   packages: readonly string[],
@@ -15,10 +21,15 @@ export function ofProject<T>(
     try {
       return use(require);
     } catch {
-      // Perhaps the project has it.
+      // Try the project next.
     }
   }
   const install = `npm install --save-dev ${packages.join(" ")}`;
   const what = packages.length === 1 ? "a package" : "packages";
-  throw new ScenarioError("services", null, service, `it takes ${what} of the project: ${install}`);
+  throw new ScenarioError(
+    "services",
+    null,
+    service,
+    `requires ${what} in your project: ${install}`,
+  );
 }

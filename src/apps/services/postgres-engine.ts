@@ -1,8 +1,8 @@
 /**
- * Postgres itself: PGlite, which is Postgres in WebAssembly, started once for each process of Node and put
- * back to its first state for each trial.
+ * The Postgres engine: PGlite (Postgres in WebAssembly), started once per Node process and reset to
+ * its initial state for each trial.
  *
- * What it sees of time and chance is the trial's, so it answers the same to the byte each time.
+ * Its clock and randomness come from the trial, so its responses are byte-for-byte reproducible.
  */
 import { existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -14,7 +14,7 @@ import { ofProject } from "./packages.ts";
 const PACKAGE = "@electric-sql/pglite";
 export const PGLITE_VERSION = "0.6.3";
 
-/** Of those that come with the engine, what applications ask for most. */
+/** The bundled extensions that applications use most. */
 const EXTENSIONS = [
   "uuid_ossp",
   "pgcrypto",
@@ -38,7 +38,7 @@ function packagePath(): string {
   return ofProject("postgres", packages, (require) => require.resolve(PACKAGE));
 }
 
-/** The folder of data is made once for each installation: that takes longer than everything else. */
+/** Caches the data directory per installation, because creating it is the slowest step. */
 function cachedData(path: string): string {
   const { version } = JSON.parse(readFileSync(join(dirname(path), "../package.json"), "utf8")) as {
     readonly version: string;
@@ -73,7 +73,7 @@ export class PostgresEngine {
   readonly #database: Database;
   readonly #files: MemoryFiles;
   readonly #first: EngineState;
-  /** Whose data are in there, and those of the others. */
+  /** The owner whose data is loaded, and the saved state of the other owners. */
   #owner: object | null = null;
   readonly #others = new WeakMap<object, EngineState>();
 
@@ -95,7 +95,7 @@ export class PostgresEngine {
     this.#first = this.#files.save();
   }
 
-  /** Its data are those of `owner` from now on: the first ones, if it had none. */
+  /** Loads the data of `owner`, or the initial data if it has none yet. */
   take(owner: object): void {
     if (this.#owner === owner) return;
     if (this.#owner !== null) this.#others.set(this.#owner, this.#files.save());
@@ -104,13 +104,13 @@ export class PostgresEngine {
     this.#others.delete(owner);
   }
 
-  /** Nobody asks for the data of `owner` any more. */
+  /** Discards the data of `owner`. */
   leave(owner: object): void {
     this.#others.delete(owner);
     if (this.#owner === owner) this.#owner = null;
   }
 
-  /** Answers messages of Postgres' protocol, at once. `took`: what passed while it worked. */
+  /** Processes Postgres protocol messages synchronously. `took` is the virtual time that elapsed. */
   answer(present: Present, bytes: Uint8Array): { readonly bytes: Buffer; readonly took: number } {
     const { value, took } = this.#capsule.within(present, () =>
       Buffer.from(this.#database.execProtocolRawSync(bytes)),
@@ -119,7 +119,10 @@ export class PostgresEngine {
   }
 }
 
-/** Others may do the same at the same time. Where nothing can be written, it is made again next time. */
+/**
+ * Writes a cache file, tolerating concurrent writers. If the write fails, the next run recreates
+ * the data.
+ */
 function keep(file: string, bytes: Uint8Array): void {
   const own = `${file}.${process.pid}-${Math.floor(performance.now() * 1000)}`;
   try {
@@ -127,13 +130,13 @@ function keep(file: string, bytes: Uint8Array): void {
     writeFileSync(own, bytes);
     renameSync(own, file);
   } catch {
-    // It works without.
+    // The cache is optional.
   }
 }
 
 const engines: PostgresEngine[] = [];
 
-/** The n-th of this process, from 0: a trial may have several. */
+/** Returns this process's engine with the given zero-based index. A trial may use several. */
 export function postgresEngine(place: number): PostgresEngine {
   for (let i = engines.length; i <= place; i++) engines.push(new PostgresEngine());
   return engines[place] as PostgresEngine;

@@ -1,23 +1,32 @@
-/** Messages of Postgres' protocol, version 3, as far as a server in front of one session has to know them. */
+/**
+ * The parts of the Postgres wire protocol (version 3) needed to multiplex connections onto one
+ * session.
+ */
 
-/** Codes in the place of a version, before anything else. */
+/** Special codes sent in place of the protocol version in the first message. */
 export const SSL_REQUEST = 80_877_103;
 export const GSS_REQUEST = 80_877_104;
 export const CANCEL_REQUEST = 80_877_102;
 
-/** What a session is at: idle, in a transaction, or in one that failed; `busy`: in the middle of an exchange. */
+/**
+ * Session status: idle, in a transaction, in a failed transaction, or `busy` in the middle of an
+ * exchange.
+ */
 export type Status = "I" | "T" | "E" | "busy";
 
-/** A message of a client, its type before its length. */
+/** A client message: a type byte followed by a length. */
 export interface ClientMessage {
   readonly type: string;
   readonly bytes: Buffer;
 }
 
-/** Up to these a server works on what it got: queries, ends of a sequence and of a copy. */
+/**
+ * Message types that end an exchange: queries, and the end of an extended-query sequence or of a
+ * copy.
+ */
 const ENDS = "QSHcfF";
 
-/** Cuts what came into messages; returns those of whole exchanges, and what is left. */
+/** Splits input into messages. Returns the messages of complete exchanges and the remaining bytes. */
 export function exchangesOf(bytes: Buffer): {
   readonly messages: readonly ClientMessage[];
   readonly rest: Buffer;
@@ -43,7 +52,7 @@ export function message(type: string, ...texts: readonly string[]): Buffer {
   return Buffer.concat([head, body]);
 }
 
-/** An error, or a notice, as a server tells it. */
+/** Encodes an error response. */
 export function errorMessage(severity: string, code: string, text: string): Buffer {
   return message("E", `S${severity}`, `V${severity}`, `C${code}`, `M${text}`, "");
 }
@@ -57,7 +66,7 @@ export function startupOf(parameters: { readonly [name: string]: string }): Buff
   return Buffer.concat([head, body]);
 }
 
-/** Of a startup message without its first eight bytes. */
+/** Parses the parameters of a startup message. `body` excludes the first eight bytes. */
 export function parametersOf(body: Buffer): { [name: string]: string } {
   const texts = body.toString().split("\0");
   const found: { [name: string]: string } = {};
@@ -67,7 +76,7 @@ export function parametersOf(body: Buffer): { [name: string]: string } {
   return found;
 }
 
-/** Where the names of statements and portals stand, by the type of a message. */
+/** Offsets of statement and portal names, by message type. */
 const NAMES: { readonly [type: string]: readonly number[] } = {
   P: [5],
   B: [5, -1],
@@ -76,7 +85,7 @@ const NAMES: { readonly [type: string]: readonly number[] } = {
   E: [5],
 };
 
-/** All sessions have one backend: names of prepared statements get a prefix, unless they are empty. */
+/** Prefixes nonempty prepared statement names, because all sessions share one backend. */
 export function withOwnNames({ type, bytes }: ClientMessage, prefix: string): Buffer {
   const places = NAMES[type];
   if (places === undefined) return bytes;
@@ -94,7 +103,10 @@ export function withOwnNames({ type, bytes }: ClientMessage, prefix: string): Bu
   return whole;
 }
 
-/** The text of what a message runs; null: nothing. `prepared` keeps a session's statements by name. */
+/**
+ * Returns the SQL that a message executes, or null. `prepared` maps the session's statement names
+ * to SQL.
+ */
 export function sqlOf(
   { type, bytes }: ClientMessage,
   prepared: Map<string, string>,
@@ -105,14 +117,14 @@ export function sqlOf(
   return type === "Q" ? first : null;
 }
 
-/** What an answer says of the session, and of what was done. */
+/** A parsed response: the session status and the commands that completed. */
 export interface Answered {
   readonly status: Status;
-  /** As in `INSERT 0 1`, in order. */
+  /** Command tags such as `INSERT 0 1`, in order. */
   readonly tags: readonly string[];
-  /** The message of its error; null without one. */
+  /** The error message, or null. */
   readonly error: string | null;
-  /** Without notifications, which belong to whoever listens. */
+  /** The response without notifications, which are routed to the listening sessions. */
   readonly bytes: Buffer;
   readonly notifications: readonly { readonly channel: string; readonly bytes: Buffer }[];
 }

@@ -30,8 +30,8 @@ function run(text: string) {
   return { ...runTrial({ scenario: resolveScenario(file, "1"), seed: "1", onWorld }), printed };
 }
 
-describe("Postgres beside an application", () => {
-  it("keeps what was committed over a loss of power, and is part of the universe", () => {
+describe("Postgres service", () => {
+  it("keeps committed data across a power loss and is deterministic", () => {
     const text = scenarioOf(`
 apps:
   - { module: ./ledger.cjs, count: 2 }
@@ -45,7 +45,7 @@ faults:
     expect(run(text).fingerprint).toBe(first.fingerprint);
   }, 120_000);
 
-  it("says so when a transaction waits for one that never ends", () => {
+  it("reports a transaction that waits for one that never ends", () => {
     const { verdict, why } = run(scenarioOf("apps:\n  - { module: ./locked.cjs }"));
     expect(verdict).toBe("unknown");
     expect(why).toMatch(
@@ -53,7 +53,7 @@ faults:
     );
   }, 120_000);
 
-  it("runs its SQL files first, takes TLS on any port, and says that it is one database", () => {
+  it("runs init files first, accepts TLS on any port and warns that databases are shared", () => {
     const withFile = (file: string) =>
       run(
         scenarioOf("apps: [{ module: ./hosted.cjs }]").replace(
@@ -69,7 +69,7 @@ faults:
     );
   }, 120_000);
 
-  it("lets others pass a transaction that has only read, but not its advisory lock", () => {
+  it("lets others run past a read-only transaction, but not past its advisory lock", () => {
     const { printed, verdict } = run(scenarioOf("apps: [{ module: ./migrates.cjs, count: 2 }]"));
     expect(printed.map((line) => line.replace(/^\S+ /, ""))).toEqual([
       "locked",
@@ -80,7 +80,7 @@ faults:
     expect(verdict).toBe("held");
   }, 120_000);
 
-  it("is written with its name", () => {
+  it("rejects a misspelled service name", () => {
     expect(() => run(scenarioOf("").replace("postgres: 17", "postgress: 17"))).toThrow(/postgress/);
   });
 });

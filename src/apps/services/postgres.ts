@@ -1,11 +1,11 @@
 /**
- * A Postgres server on a machine of a trial: many connections in front of one session of the engine.
+ * A simulated Postgres server that multiplexes many connections onto one engine session.
  *
- * The engine works for one transaction at a time. Where another one comes in between it has to wait, which it
- * would not in a Postgres of one's own unless both want the same rows: the service says who waited for what.
- * A transaction that has only read steps aside: under READ COMMITTED it loses nothing by beginning again.
+ * The engine runs one transaction at a time, so other transactions wait even where real Postgres
+ * would block only on conflicting rows. The service reports these waits. A transaction that has
+ * only read is suspended instead, because restarting it is harmless under READ COMMITTED.
  *
- * What was committed has been synced, so it survives a kill and a loss of power; what was not is rolled back.
+ * Committed data is synced and survives a kill or a power loss. Everything else is rolled back.
  */
 import { readFileSync } from "node:fs";
 import { MILLISECOND, type Process, SECOND } from "../../sim/index.ts";
@@ -27,23 +27,29 @@ import {
   withOwnNames,
 } from "./postgres-messages.ts";
 
-/** What a statement takes besides the disk. */
+/** Statement latency, excluding disk time. */
 const ANSWERS_IN = 300;
-/** From the start of the process until it accepts connections; after a crash it reads its log first. */
+/** Time from process start until connections are accepted. Recovery after a crash takes longer. */
 const STARTS_IN = 100 * MILLISECOND;
 const RECOVERS_IN = 900 * MILLISECOND;
-/** Who waits so long for the transaction of another may wait for ever. */
+/** A wait this long for another transaction is reported as a possible deadlock. */
 const LONG_WAIT = 10 * SECOND;
-const STATEMENTS_TOLD = 3;
+const STATEMENTS_SHOWN = 3;
 const MARK = "postgres/PG_VERSION";
 
-/** Settings of a session: the engine gets them again when another session had it. */
+/**
+ * Statements that change session settings. They are replayed when the engine switches back to the
+ * session.
+ */
 const SETTING = /^\s*(set|reset)\s+(?!local\b|transaction\b|constraints\b)/i;
-/** In SQL files: what makes or picks a database, of which there is one, and the guards of pg_dump. */
+/**
+ * Stripped from SQL files: creating or selecting a database (there is only one), and pg_dump's
+ * guards.
+ */
 const NOT_FOR_THE_ENGINE =
   /^\s*(\\(c|connect|restrict|unrestrict)\b.*|create\s+database\b[^;]*;)/gim;
 const BEGINS = /^\s*(begin|start transaction)( isolation level read committed)?\s*;?\s*$/i;
-/** Statements that may leave nothing in their transaction; the engine knows whether they did. */
+/** Statements that may be read-only. The engine confirms whether they were. */
 const READS = /^\s*(select|show)\b(?![\s\S]*(set_config|pg_notify|;\s*\S))/i;
 const COMMENT = /^\s*\/\*.*?\*\//s;
 const IF_UNTOUCHED = `select where pg_current_xact_id_if_assigned() is null
@@ -60,35 +66,35 @@ interface Exchange {
   readonly messages: readonly ClientMessage[];
   readonly statements: readonly string[];
   readonly since: number;
-  /** Behind whose transaction it waits, in words; null: it did not have to. */
+  /** Describes the transaction this exchange waited for, or null if it did not wait. */
   behind: string | null;
 }
 
 interface Session {
   readonly id: number;
-  /** The machine at the other end. */
+  /** The client's machine. */
   readonly client: string;
   readonly socket: VirtualSocket;
   open: boolean;
   status: Status;
-  /** What it has set, in order. */
+  /** The session's SET and RESET statements, in order. */
   readonly settings: string[];
   readonly channels: Set<string>;
-  /** Of its present transaction. */
+  /** Statements of the current transaction. */
   statements: string[];
   writes: number;
-  /** The text of each statement that it has prepared, by name. */
+  /** SQL of each prepared statement, by name. */
   readonly prepared: Map<string, string>;
 }
 
-/** The data of one machine, over all its lives. */
+/** The data of one machine, kept across incarnations. */
 export class PostgresData {
   readonly engine: PostgresEngine;
   #greeting: Buffer | null = null;
   readonly #init: readonly string[];
-  /** SQL files that this installation has not run yet. */
+  /** Init files that have not run yet. */
   pending: string[] = [];
-  /** The name by which the first client asked for its database. */
+  /** The database name that the first client requested. */
   database: string | null = null;
 
   constructor(place: number, init: readonly string[]) {
@@ -98,7 +104,7 @@ export class PostgresData {
 
   launch(host: ServiceHost): Process {
     const { disk } = host.context;
-    // A new disk: the data are those that a new installation has.
+    // On a new disk, start from a fresh installation.
     if (disk.cell<string>(MARK).read() === null) {
       this.engine.leave(this);
       this.pending = [...this.#init];
@@ -120,7 +126,7 @@ export class PostgresData {
     );
   }
 
-  /** What a session is told first. */
+  /** The server's response to a startup message. */
   greeting(host: ServiceHost): Buffer {
     this.#greeting ??= this.ask(host, startupOf({ user: "postgres", database: "postgres" })).bytes;
     return this.#greeting;
@@ -130,9 +136,9 @@ export class PostgresData {
 class Server implements Process {
   readonly #host: ServiceHost;
   readonly #data: PostgresData;
-  /** Whose transaction is open, or whose exchange is not over. */
+  /** The session with an open transaction or an unfinished exchange. */
   #owner: Session | null = null;
-  /** Whose settings the engine has. */
+  /** The session whose settings are loaded in the engine. */
   #present: Session | null = null;
   readonly #sessions = new Set<Session>();
   readonly #waiting: Exchange[] = [];
@@ -144,7 +150,7 @@ class Server implements Process {
   }
 
   begin(): void {
-    // Whatever was open when the last process ended is rolled back, and its session forgotten.
+    // Roll back whatever the previous process left open and discard its session.
     this.#forgetSession();
     this.#data.greeting(this.#host);
     for (const file of this.#data.pending.splice(0)) {
@@ -156,13 +162,16 @@ class Server implements Process {
     this.#host.listen((socket, from) => this.#accept(socket, from));
   }
 
-  /** Apart, because statements that are sent together are a transaction, in which DISCARD ALL is refused. */
+  /**
+   * Sent separately, because statements sent together form a transaction, where DISCARD ALL is not
+   * allowed.
+   */
   #forgetSession(): void {
     this.#sql("rollback");
     this.#sql("discard all");
   }
 
-  /** Returns what went wrong, or null. */
+  /** Returns an error message, or null on success. */
   #runFile(file: string): string | null {
     let text: string;
     try {
@@ -175,15 +184,18 @@ class Server implements Process {
     return error;
   }
 
-  /** Tables of the same name in two databases would be one table, and the findings false. */
+  /**
+   * Warns when a second database is opened: same-named tables would be shared and could cause false
+   * findings.
+   */
   #opens({ user, database = "postgres" }: { readonly [name: string]: string }): void {
-    // What a client asks for when nobody has named a database.
+    // Clients use these names when no database is configured.
     if (database === "postgres" || database === user) return;
     this.#data.database ??= database;
     if (database === this.#data.database) return;
     this.#host.note(
       `The databases "${this.#data.database}" and "${database}" share their tables on ${this.#host.context.name}. ` +
-        "To keep them apart, add a second Postgres with its own name or port",
+        "To separate them, add a second Postgres with its own name or port",
     );
   }
 
@@ -278,7 +290,7 @@ class Server implements Process {
     this.#work();
   }
 
-  /** What can be answered now, in the order in which it came. */
+  /** Processes the exchanges that are not blocked, in arrival order. */
   #work(): void {
     for (let i = 0; i < this.#waiting.length; ) {
       const exchange = this.#waiting[i] as Exchange;
@@ -294,13 +306,13 @@ class Server implements Process {
     }
   }
 
-  /** Whose transaction it has to wait for; null: the engine is free for it. */
+  /** Returns the session whose transaction blocks this exchange, or null. */
   #blockerOf({ session, statements }: Exchange): Session | null {
     const owner = this.#owner;
     if (owner === session) return null;
     const locks = (all: readonly string[]) => all.some((sql) => TRANSACTION_LOCK.test(sql));
     if (locks(statements)) {
-      // The engine has forgotten the locks of those who stepped aside.
+      // The engine no longer holds the locks of suspended transactions, so check them here.
       const holder = [...this.#sessions].find((one) => one !== session && locks(one.statements));
       if (holder !== undefined) return holder;
     }
@@ -314,8 +326,8 @@ class Server implements Process {
   }
 
   /**
-   * Flyway records a migration over a second connection while the migration's own transaction is open, and
-   * would wait for itself. Its record becomes a part of that transaction.
+   * Flyway records a migration on a second connection while the migration's transaction is still
+   * open, which would deadlock here. That write joins the open transaction instead.
    */
   #isGuest(session: Session, statements: readonly string[]): boolean {
     const owner = this.#owner;
@@ -328,7 +340,7 @@ class Server implements Process {
   #waits(exchange: Exchange, owner: Session): void {
     if (exchange.behind !== null) return;
     const [first] = exchange.statements;
-    const behind = owner.statements.slice(-STATEMENTS_TOLD).map(brief).join("; ");
+    const behind = owner.statements.slice(-STATEMENTS_SHOWN).map(brief).join("; ");
     const words = `"${brief(first ?? "a statement")}" of ${exchange.session.client} waited for the transaction of ${owner.client}, "${behind}"`;
     exchange.behind = words;
     this.#host.context.after(LONG_WAIT, () => {
@@ -336,7 +348,7 @@ class Server implements Process {
     });
   }
 
-  /** The engine is the session's: with what it has set. */
+  /** Switches the engine to this session and restores its settings. */
   #become(session: Session): void {
     if (this.#present === session) return;
     const before = this.#present?.settings ?? [];
@@ -361,7 +373,7 @@ class Server implements Process {
       if (SETTING.test(sql)) session.settings.push(sql.replace(/;\s*$/, ""));
       if (SESSION_LOCK.test(sql))
         this.#host.note(
-          "In a trial, pg_advisory_lock excludes nobody: all connections share one session",
+          "In a trial, pg_advisory_lock does not block other connections, because they all share one session",
         );
       const [, channel] = /^\s*listen\s+"?([^";\s]+)/i.exec(sql) ?? [];
       if (channel !== undefined) session.channels.add(channel);
@@ -388,12 +400,12 @@ class Server implements Process {
   }
 }
 
-/** Settings count, too: they come back with their session. */
+/** Includes SET statements, because they are replayed when the session resumes. */
 function isPlain(sql: string): boolean {
   return SETTING.test(sql) || BEGINS.test(sql) || READS.test(sql.replace(COMMENT, ""));
 }
 
-/** A statement as one reads it in passing. */
+/** Shortens a statement for display. */
 function brief(sql: string): string {
   const line = sql.replace(/\s+/g, " ").trim();
   return line.length <= 80 ? line : `${line.slice(0, 77)}...`;

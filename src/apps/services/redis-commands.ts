@@ -1,12 +1,11 @@
-/** What Redis does for a command: keys, texts, hashes, lists and sets. */
+/** Redis commands for keys, strings, hashes, lists and sets. */
 import { OK, RedisError, type Reply, Status, Table } from "./redis-protocol.ts";
 import { SORTED_SETS } from "./redis-sorted-sets.ts";
 import type { Store } from "./redis-store.ts";
 import { STREAMS } from "./redis-streams.ts";
 
-export type Command = (store: Store, ...words: string[]) => Reply;
+export type Command = (store: Store, ...args: string[]) => Reply;
 
-/** It is done. */
 const ok = (_done: unknown): Reply => OK;
 
 export function integer(text: string | undefined): number {
@@ -15,7 +14,7 @@ export function integer(text: string | undefined): number {
   throw new RedisError("ERR value is not an integer or out of range");
 }
 
-/** `*` and `?`, as KEYS has them. */
+/** Compiles a KEYS pattern with `*` and `?`. */
 export function matcher(pattern: string): RegExp {
   const text = pattern
     .replace(/[.+^${}()|\\]/g, "\\$&")
@@ -24,7 +23,7 @@ export function matcher(pattern: string): RegExp {
   return new RegExp(`^${text}$`);
 }
 
-/** The part of a list that `from` and `to` name, both included; negative ones count from the end. */
+/** Returns the inclusive range `from` to `to`. Negative indexes count from the end. */
 export function part<T>(list: readonly T[], from: string, to: string): T[] {
   const place = (text: string) => {
     const number = integer(text);
@@ -42,17 +41,17 @@ const TIMES: { readonly [word: string]: (value: number, now: number) => number }
 };
 
 const set: Command = (store, key = "", value = "", ...options) => {
-  const words = options.map((word) => word.toUpperCase());
-  const before = words.includes("GET") ? (store.string(key) ?? null) : null;
-  const place = words.findIndex((word) => word in TIMES);
-  const time = words[place];
-  let expires = words.includes("KEEPTTL") ? store.expires(key) : null;
+  const args = options.map((word) => word.toUpperCase());
+  const before = args.includes("GET") ? (store.string(key) ?? null) : null;
+  const place = args.findIndex((word) => word in TIMES);
+  const time = args[place];
+  let expires = args.includes("KEEPTTL") ? store.expires(key) : null;
   if (time !== undefined)
     expires = (TIMES[time] as (typeof TIMES)[string])(integer(options[place + 1]), store.now);
   const isWanted =
-    !(words.includes("NX") && store.has(key)) && !(words.includes("XX") && !store.has(key));
+    !(args.includes("NX") && store.has(key)) && !(args.includes("XX") && !store.has(key));
   if (isWanted) store.put(key, value, expires);
-  if (words.includes("GET")) return before;
+  if (args.includes("GET")) return before;
   return isWanted ? OK : null;
 };
 
@@ -138,9 +137,9 @@ const TEXTS: { readonly [name: string]: Command } = {
   },
   MGET: (store, ...keys) =>
     keys.map((key) => (store.kindOf(key) === "string" ? (store.string(key) ?? null) : null)),
-  MSET(store, ...words) {
-    for (let i = 0; i + 1 < words.length; i += 2)
-      store.put(words[i] as string, words[i + 1] as string, null);
+  MSET(store, ...args) {
+    for (let i = 0; i + 1 < args.length; i += 2)
+      store.put(args[i] as string, args[i + 1] as string, null);
     return OK;
   },
   INCR: (store, key = "") => add(store, key, 1),
@@ -161,15 +160,14 @@ const TEXTS: { readonly [name: string]: Command } = {
 };
 
 const HASHES: { readonly [name: string]: Command } = {
-  HSET(store, key = "", ...words) {
+  HSET(store, key = "", ...args) {
     const hash = store.hash(key);
     const before = hash.size;
-    for (let i = 0; i + 1 < words.length; i += 2)
-      hash.set(words[i] as string, words[i + 1] as string);
+    for (let i = 0; i + 1 < args.length; i += 2) hash.set(args[i] as string, args[i + 1] as string);
     store.put(key, hash);
     return hash.size - before;
   },
-  HMSET: (store, ...words) => ok(HASHES["HSET"]?.(store, ...words)),
+  HMSET: (store, ...args) => ok(HASHES["HSET"]?.(store, ...args)),
   HSETNX: (store, key = "", field = "", value = "") =>
     store.hash(key).has(field) ? 0 : (HASHES["HSET"]?.(store, key, field, value) ?? 0),
   HGET: (store, key = "", field = "") => store.hash(key).get(field) ?? null,
@@ -193,7 +191,7 @@ const HASHES: { readonly [name: string]: Command } = {
   },
 };
 
-/** Takes elements off one end: one, or a list of so many. */
+/** Pops one element from an end of a list, or several if a count is given. */
 const pop =
   (end: "shift" | "pop"): Command =>
   (store, key = "", count) => {
@@ -236,7 +234,7 @@ const LISTS: { readonly [name: string]: Command } = {
   LINDEX: (store, key = "", place) => store.list(key).at(integer(place)) ?? null,
   LPOS(store, key = "", value = "", ...options) {
     if (options.length > 0)
-      throw new RedisError("ERR a trial's Redis has LPOS without options only");
+      throw new RedisError("ERR the simulated Redis does not support LPOS options");
     const place = store.list(key).indexOf(value);
     return place < 0 ? null : place;
   },
@@ -264,7 +262,7 @@ const LISTS: { readonly [name: string]: Command } = {
   LMOVE: move,
 };
 
-/** What two or more sets have together, or apart. */
+/** Builds a command that intersects or subtracts sets. */
 const combined =
   (keep: (member: string, others: readonly ReadonlySet<string>[]) => boolean): Command =>
   (store, first = "", ...keys) => {

@@ -1,6 +1,6 @@
 /**
- * The Lua that Redis has, made of fengari. Redis has Lua 5.1, where every number is a double; fengari is 5.3
- * with integers of 32 bits, which timestamps overflow.
+ * Redis's Lua environment, built on fengari. Redis uses Lua 5.1, where every number is a double.
+ * fengari implements 5.3 with 32-bit integers, which timestamps overflow.
  */
 import type * as Fengari from "fengari";
 import type * as MessagePack from "msgpackr";
@@ -13,7 +13,7 @@ interface Slot {
   setsvalue(text: unknown): void;
 }
 
-/** Where fengari turns text into numbers and back. */
+/** fengari's internal conversions between strings and numbers. */
 interface Conversions {
   luaO_str2num(text: Uint8Array, slot: Slot): number;
   luaO_tostring(state: unknown, slot: Slot): void;
@@ -68,9 +68,9 @@ redis = {
 }`;
 
 interface Codec {
-  /** Of its two functions in Lua. */
+  /** The Lua names of the two functions. */
   readonly names: readonly [encode: string, decode: string];
-  /** Whether null is a value of its own, and not nil. */
+  /** Whether null is a distinct value rather than nil. */
   readonly hasNull: boolean;
   encode(data: unknown): Uint8Array;
   decode(bytes: Buffer): unknown;
@@ -94,7 +94,7 @@ const CODECS: { readonly [library: string]: Codec } = {
   },
 };
 
-/** Without the libraries that know the time and the files of this machine. */
+/** Creates a Lua state without the libraries that access the host's clock and files. */
 export function newLuaState(): unknown {
   const { lua, lauxlib, lualib } = fengari();
   const state = lauxlib.luaL_newstate();

@@ -1,6 +1,9 @@
-/** RESP, the protocol of Redis, in its versions 2 and 3. Bytes are text with a unit for each. */
+/**
+ * The Redis protocol, RESP2 and RESP3. Bytes are represented as strings with one code unit per
+ * byte.
+ */
 
-/** A short answer that is no data, such as `OK`. */
+/** A simple status reply such as `OK`. */
 export class Status {
   readonly text: string;
   constructor(text: string) {
@@ -8,10 +11,10 @@ export class Status {
   }
 }
 
-/** An answer that clients take for an error; as an exception it is what a command fails with. */
+/** An error reply. Commands throw it to fail. */
 export class RedisError extends Error {}
 
-/** What version 3 has a form for: a table, a number with a fraction, members with their scores, news. */
+/** Types with their own RESP3 encoding: maps, doubles, scored members and push messages. */
 export class Table {
   readonly flat: readonly Reply[];
   constructor(flat: readonly Reply[]) {
@@ -33,7 +36,7 @@ export class Ranking {
   }
 }
 
-export class News {
+export class Push {
   readonly parts: readonly Reply[];
   constructor(parts: readonly Reply[]) {
     this.parts = parts;
@@ -42,21 +45,21 @@ export class News {
 
 type Plain = string | number | null | Status | RedisError;
 
-/** `null`: there is nothing. */
-export type Reply = Plain | Table | Score | Ranking | News | readonly Reply[];
+/** A reply. `null` is the nil reply. */
+export type Reply = Plain | Table | Score | Ranking | Push | readonly Reply[];
 
 export const OK = new Status("OK");
-/** The answer comes later. */
+/** Marks a deferred reply. */
 export const LATER = Symbol("later");
 
-/** `version` of the protocol. */
+/** Encodes a reply for the given protocol version. */
 export function written(reply: Reply, version: number): string {
   const isNew = version >= 3;
   const list = (mark: string, parts: readonly Reply[], count = parts.length) =>
     `${mark}${count}\r\n${parts.map((part) => written(part, version)).join("")}`;
   if (reply instanceof Table)
     return isNew ? list("%", reply.flat, reply.flat.length / 2) : list("*", reply.flat);
-  if (reply instanceof News) return list(isNew ? ">" : "*", reply.parts);
+  if (reply instanceof Push) return list(isNew ? ">" : "*", reply.parts);
   if (reply instanceof Score)
     return isNew ? `,${reply.value}\r\n` : written(String(reply.value), version);
   if (reply instanceof Ranking) {
@@ -71,27 +74,25 @@ export function written(reply: Reply, version: number): string {
   return list("*", reply);
 }
 
-/** Cuts what came into commands; null where the next one is not whole yet. */
-export function commandOf(
-  text: string,
-): { readonly words: string[]; readonly rest: string } | null {
+/** Parses the next command from the input. Returns null if it is incomplete. */
+export function commandOf(text: string): { readonly args: string[]; readonly rest: string } | null {
   const first = text.indexOf("\r\n");
   if (first < 0) return null;
   if (text[0] !== "*") {
-    // As people type it.
-    const words = text.slice(0, first).trim().split(/\s+/).filter(Boolean);
-    return { words, rest: text.slice(first + 2) };
+    // Inline command.
+    const args = text.slice(0, first).trim().split(/\s+/).filter(Boolean);
+    return { args, rest: text.slice(first + 2) };
   }
   const count = Number(text.slice(1, first));
-  const words: string[] = [];
+  const args: string[] = [];
   let at = first + 2;
   for (let i = 0; i < count; i++) {
     const end = text.indexOf("\r\n", at);
     if (end < 0) return null;
     const length = Number(text.slice(at + 1, end));
     if (text.length < end + 4 + length) return null;
-    words.push(text.slice(end + 2, end + 2 + length));
+    args.push(text.slice(end + 2, end + 2 + length));
     at = end + 4 + length;
   }
-  return { words, rest: text.slice(at) };
+  return { args, rest: text.slice(at) };
 }

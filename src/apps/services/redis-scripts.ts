@@ -1,11 +1,11 @@
-/** Lua in Redis: scripts that read and write keys in one step, run by fengari. */
+/** Redis Lua scripts, run atomically by fengari. */
 import type * as Fengari from "fengari";
 import { hashString } from "../../sim/index.ts";
 import { bytesOfText, textOfBytes } from "../host/neighbors/tcp.ts";
 import { fengari, newLuaState } from "./redis-lua.ts";
 import {
-  News,
   OK,
+  Push,
   Ranking,
   RedisError,
   type Reply,
@@ -14,20 +14,20 @@ import {
   Table,
 } from "./redis-protocol.ts";
 
-type Call = (name: string, words: string[]) => Reply;
+type Call = (name: string, args: string[]) => Reply;
 
 export class Scripts {
   readonly #texts = new Map<string, string>();
 
   #state: unknown = null;
 
-  /** One for all scripts of a server, as in Redis. */
+  /** All scripts on a server share one Lua state, as in Redis. */
   get state(): unknown {
     this.#state ??= newLuaState();
     return this.#state;
   }
 
-  /** Its digest, as Redis has it. */
+  /** Stores a script and returns its SHA-1 digest. */
   add(text: string): string {
     const { createHash } = process.getBuiltinModule("node:crypto");
     const digest = createHash("sha1").update(bytesOfText(text)).digest("hex");
@@ -45,10 +45,10 @@ export class Scripts {
 }
 
 /** EVAL, EVALSHA and SCRIPT. */
-export function evaluate(scripts: Scripts, name: string, words: string[], call: Call): Reply {
-  const [first = "", count = "0", ...rest] = words;
+export function evaluate(scripts: Scripts, name: string, args: string[], call: Call): Reply {
+  const [first = "", count = "0", ...rest] = args;
   if (name === "SCRIPT") {
-    const [, ...texts] = words;
+    const [, ...texts] = args;
     switch (first.toUpperCase()) {
       case "LOAD":
         return scripts.add(texts[0] ?? "");
@@ -74,9 +74,9 @@ function run(state: unknown, text: string, keys: string[], args: string[], call:
   values.global("ARGV", args);
   const calls = (isProtected: boolean) => (inner: unknown) => {
     const own = new LuaValues(lua, inner);
-    const words = Array.from({ length: lua.lua_gettop(inner) }, (_, i) => own.argument(i + 1));
+    const args = Array.from({ length: lua.lua_gettop(inner) }, (_, i) => own.argument(i + 1));
     try {
-      own.push(call((words[0] ?? "").toUpperCase(), words.slice(1)));
+      own.push(call((args[0] ?? "").toUpperCase(), args.slice(1)));
       return 1;
     } catch (error) {
       if (!(error instanceof RedisError)) throw error;
@@ -101,7 +101,7 @@ function run(state: unknown, text: string, keys: string[], args: string[], call:
   throw new RedisError(`${why} script: ${hashString(text) >>> 0}`);
 }
 
-/** Values of Redis in Lua, and back, as Redis converts them. */
+/** Converts values between Redis and Lua by Redis's rules. */
 class LuaValues {
   readonly #lua: typeof Fengari.lua;
   readonly #state: unknown;
@@ -122,7 +122,7 @@ class LuaValues {
     else if (value instanceof Score) this.push(String(value.value));
     else if (value instanceof Ranking)
       this.push(value.members.flatMap(([one, score]) => [one, String(score)]));
-    else if (value instanceof News) this.push(value.parts);
+    else if (value instanceof Push) this.push(value.parts);
     else if (value === null) lua.lua_pushboolean(state, false);
     else if (typeof value === "number") lua.lua_pushnumber(state, value);
     else if (typeof value === "string") lua.lua_pushstring(state, bytesOfText(value));
@@ -140,7 +140,7 @@ class LuaValues {
     }
   }
 
-  /** Of a command: unlike a reply, a number keeps its fraction. */
+  /** Converts a command argument. Unlike in a reply, a number keeps its fraction. */
   argument(place: number): string {
     const isNumber = this.#lua.lua_type(this.#state, place) === this.#lua.LUA_TNUMBER;
     return String(isNumber ? this.#lua.lua_tonumber(this.#state, place) : this.at(place));
@@ -182,7 +182,7 @@ class LuaValues {
     for (let i = 1; ; i++) {
       const value = taken(
         () => lua.lua_rawgeti(state, place, i),
-        // A list ends at nil; false is a null in it.
+        // A list ends at the first nil. `false` becomes a null element.
         (one) => (lua.lua_isnil(state, -1) ? undefined : one),
       );
       if (value === undefined) return list;

@@ -1,8 +1,8 @@
-/** Sorted sets of Redis: members by score. */
+/** Redis sorted set commands. */
 import { Ranking, RedisError, type Reply, Score } from "./redis-protocol.ts";
 import type { Store } from "./redis-store.ts";
 
-type Command = (store: Store, ...words: string[]) => Reply;
+type Command = (store: Store, ...args: string[]) => Reply;
 type Ranked = [member: string, score: number][];
 
 function scoreOf(text = ""): number {
@@ -11,7 +11,7 @@ function scoreOf(text = ""): number {
   return value;
 }
 
-/** `(5` leaves five itself out. */
+/** Parses a score range. A leading `(` makes a bound exclusive. */
 function within(from = "", to = ""): (score: number) => boolean {
   const low = scoreOf(from.replace("(", ""));
   const high = scoreOf(to.replace("(", ""));
@@ -21,12 +21,12 @@ function within(from = "", to = ""): (score: number) => boolean {
 }
 
 function reported(ranked: Ranked, options: readonly string[]): Reply {
-  const words = options.map((word) => word.toUpperCase());
-  const limit = words.indexOf("LIMIT");
+  const args = options.map((word) => word.toUpperCase());
+  const limit = args.indexOf("LIMIT");
   const from = limit < 0 ? 0 : Number(options[limit + 1]);
   const count = limit < 0 ? ranked.length : Number(options[limit + 2]);
   const some = ranked.slice(from, count < 0 ? undefined : from + count);
-  return words.includes("WITHSCORES") ? new Ranking(some) : some.map(([member]) => member);
+  return args.includes("WITHSCORES") ? new Ranking(some) : some.map(([member]) => member);
 }
 
 function byRank(ranked: Ranked, from: string, to: string): Ranked {
@@ -61,13 +61,13 @@ const removed = (store: Store, key: string, gone: Ranked): number => {
 };
 
 export const SORTED_SETS: { readonly [name: string]: Command } = {
-  ZADD(store, key = "", ...words) {
+  ZADD(store, key = "", ...args) {
     const set = store.sorted(key);
-    const first = words.findIndex((word) => !/^(nx|xx|gt|lt|ch|incr)$/i.test(word));
-    const rules = words.slice(0, first).map((word) => word.toUpperCase());
+    const first = args.findIndex((word) => !/^(nx|xx|gt|lt|ch|incr)$/i.test(word));
+    const rules = args.slice(0, first).map((word) => word.toUpperCase());
     let [added, changed] = [0, 0];
-    for (let i = first; i + 1 < words.length; i += 2) {
-      const [score, member] = [scoreOf(words[i]), words[i + 1] as string];
+    for (let i = first; i + 1 < args.length; i += 2) {
+      const [score, member] = [scoreOf(args[i]), args[i + 1] as string];
       const before = set.get(member);
       if (rules.includes(before === undefined ? "XX" : "NX")) continue;
       if (before !== undefined && rules.includes("GT") && score <= before) continue;
@@ -102,11 +102,11 @@ export const SORTED_SETS: { readonly [name: string]: Command } = {
   ZRANK: rank(false),
   ZREVRANK: rank(true),
   ZRANGE(store, key = "", from = "0", to = "-1", ...options) {
-    const words = options.map((word) => word.toUpperCase());
+    const args = options.map((word) => word.toUpperCase());
     const ranked = store.sorted(key).ranked();
-    if (words.includes("REV")) ranked.reverse();
-    if (!words.includes("BYSCORE")) return reported(byRank(ranked, from, to), options);
-    const isIn = words.includes("REV") ? within(to, from) : within(from, to);
+    if (args.includes("REV")) ranked.reverse();
+    if (!args.includes("BYSCORE")) return reported(byRank(ranked, from, to), options);
+    const isIn = args.includes("REV") ? within(to, from) : within(from, to);
     return reported(
       ranked.filter(([, score]) => isIn(score)),
       options,

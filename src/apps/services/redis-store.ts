@@ -1,4 +1,4 @@
-/** Keys of a Redis server, with their values and when they expire. */
+/** The Redis keyspace: values and expiration times. */
 import type { RandomStream } from "../../sim/index.ts";
 import { RedisError } from "./redis-protocol.ts";
 
@@ -6,13 +6,13 @@ export type Value = string | string[] | Map<string, string> | Set<string> | Sort
 
 export class Stream {
   entries: { readonly id: bigint; readonly fields: readonly string[] }[] = [];
-  /** The highest id that it ever had. */
+  /** The highest ID ever added. */
   last = 0n;
 }
 
-/** Members by score. */
+/** Maps members to scores. */
 export class SortedSet extends Map<string, number> {
-  /** From the lowest score on; equal ones by member. */
+  /** Sorted by ascending score, then by member. */
   ranked(): [member: string, score: number][] {
     return [...this].sort(([a, x], [b, y]) => x - y || (a < b ? -1 : 1));
   }
@@ -32,9 +32,9 @@ export type Kind = keyof typeof KINDS;
 
 interface Entry {
   readonly value: Value;
-  /** Milliseconds; null: never. */
+  /** Expiration time in milliseconds, or null for none. */
   expires: number | null;
-  /** Changed since somebody watches it. */
+  /** Changes on every write, for WATCH. */
   readonly version: number;
 }
 
@@ -60,7 +60,7 @@ export class Store {
     return undefined;
   }
 
-  /** Throws where the key holds something else. */
+  /** Throws if the key holds another type. */
   #as<T extends Value>(kind: Kind, key: string): T | undefined {
     const value = this.#entry(key)?.value;
     if (value === undefined || KINDS[kind](value)) return value as T | undefined;
@@ -84,7 +84,10 @@ export class Store {
     return this.#entry(key) !== undefined;
   }
 
-  /** Without members a key is gone. It keeps its time unless another is given. */
+  /**
+   * Stores a value, or deletes the key if the collection is empty. Keeps the expiration time by
+   * default.
+   */
   put(key: string, value: Value, expires: number | null = this.#entry(key)?.expires ?? null): void {
     const size =
       typeof value === "string" || value instanceof Stream

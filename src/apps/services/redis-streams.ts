@@ -1,13 +1,13 @@
-/** Streams of Redis without consumer groups: job queues keep their events in them. */
+/** Redis streams, which job queues use for events. Consumer groups are not supported. */
 import { RedisError, type Reply } from "./redis-protocol.ts";
 import type { Store, Stream } from "./redis-store.ts";
 
-type Command = (store: Store, ...words: string[]) => Reply;
+type Command = (store: Store, ...args: string[]) => Reply;
 
 const SEQUENCES = 2n ** 64n;
 const textOf = (id: bigint) => `${id / SEQUENCES}-${id % SEQUENCES}`;
 
-/** `milliseconds-sequence` as one number; `missing` stands in for a sequence that is left out. */
+/** Parses `milliseconds-sequence` into one number. `missing` is the default sequence. */
 function idOf(text: string, missing = 0n): bigint {
   if (text === "-" || text === "+") return text === "-" ? 0n : SEQUENCES ** 2n;
   const [, time, sequence] = /^(\d+)(?:-(\d+))?$/.exec(text) ?? [];
@@ -15,10 +15,10 @@ function idOf(text: string, missing = 0n): bigint {
   throw new RedisError("ERR Invalid stream ID specified as stream command argument");
 }
 
-/** The word after an option's name. */
-function optionOf(words: readonly string[], name: string): string | undefined {
-  const place = words.findIndex((word) => word.toUpperCase() === name);
-  return place < 0 ? undefined : words[place + 1];
+/** Returns the argument that follows an option's name. */
+function optionOf(args: readonly string[], name: string): string | undefined {
+  const place = args.findIndex((word) => word.toUpperCase() === name);
+  return place < 0 ? undefined : args[place + 1];
 }
 
 function reported(entries: Stream["entries"], options: readonly string[]): Reply[] {
@@ -34,17 +34,17 @@ function between({ entries }: Stream, from: string, to: string): Stream["entries
 
 type Keeps = (entry: Stream["entries"][number], place: number, all: readonly unknown[]) => boolean;
 
-/** Takes `MAXLEN ~ 100` or `MINID 5-0` off the front of `words`. */
-function takeLimit(words: string[]): Keeps {
-  if (!/^(maxlen|minid)$/i.test(words[0] ?? "")) return () => true;
-  const [rule = "", ...rest] = words.splice(0, /^[~=]$/.test(words[1] ?? "") ? 3 : 2);
+/** Removes a leading `MAXLEN ~ 100` or `MINID 5-0` from `args`. */
+function takeLimit(args: string[]): Keeps {
+  if (!/^(maxlen|minid)$/i.test(args[0] ?? "")) return () => true;
+  const [rule = "", ...rest] = args.splice(0, /^[~=]$/.test(args[1] ?? "") ? 3 : 2);
   const limit = rest.at(-1) ?? "";
   return /minid/i.test(rule)
     ? ({ id }) => id >= idOf(limit)
     : (_, place, all) => all.length - place <= Number(limit);
 }
 
-/** Returns how many entries are gone. */
+/** Returns the number of entries removed. */
 function trim(stream: Stream, keeps: Keeps): number {
   const { length } = stream.entries;
   stream.entries = stream.entries.filter(keeps);
@@ -52,10 +52,10 @@ function trim(stream: Stream, keeps: Keeps): number {
 }
 
 export const STREAMS: { readonly [name: string]: Command } = {
-  XADD(store, key = "", ...words) {
+  XADD(store, key = "", ...args) {
     const stream = store.stream(key);
-    const keeps = takeLimit(words);
-    const [wanted = "", ...fields] = words;
+    const keeps = takeLimit(args);
+    const [wanted = "", ...fields] = args;
     const id = idOf(wanted === "*" ? String(store.now) : wanted);
     if (wanted !== "*" && id <= stream.last) {
       throw new RedisError(
@@ -68,7 +68,7 @@ export const STREAMS: { readonly [name: string]: Command } = {
     store.put(key, stream);
     return textOf(stream.last);
   },
-  XTRIM: (store, key = "", ...words) => trim(store.stream(key), takeLimit(words)),
+  XTRIM: (store, key = "", ...args) => trim(store.stream(key), takeLimit(args)),
   XDEL: (store, key = "", ...ids) =>
     trim(store.stream(key), ({ id }) => !ids.some((one) => idOf(one) === id)),
   XLEN: (store, key = "") => store.stream(key).entries.length,
@@ -78,14 +78,14 @@ export const STREAMS: { readonly [name: string]: Command } = {
     reported(between(store.stream(key), from, to).reverse(), options),
 };
 
-/** XREAD: how many milliseconds it may block, and the streams that have news, each with its entries. */
-export function streamReader(store: Store, words: readonly string[]) {
-  const first = words.findIndex((word) => /^streams$/i.test(word)) + 1;
-  const count = (words.length - first) / 2;
+/** Parses XREAD into its block time in milliseconds and a reader for the streams with new entries. */
+export function streamReader(store: Store, args: readonly string[]) {
+  const first = args.findIndex((word) => /^streams$/i.test(word)) + 1;
+  const count = (args.length - first) / 2;
   if (first === 0 || !Number.isInteger(count)) throw new RedisError("ERR syntax error");
-  const options = words.slice(0, first);
-  const positions = words.slice(first, first + count).map((key, i) => {
-    const id = words[first + count + i];
+  const options = args.slice(0, first);
+  const positions = args.slice(first, first + count).map((key, i) => {
+    const id = args[first + count + i];
     return [key, `(${id === "$" ? textOf(store.stream(key).last) : id}`] as const;
   });
   const read = () =>

@@ -40,7 +40,7 @@ it("runs BullMQ: priorities, retries, delays and events", () => {
   ]);
 }, 60_000);
 
-it("answers locks, scripts, transactions, news and those who wait, on virtual time", () => {
+it("supports locks, scripts, transactions, pub/sub and blocking commands in virtual time", () => {
   const { verdict, printed } = run("./cache.cjs");
   expect(verdict).toBe("held");
   expect(printed).toEqual([

@@ -1,8 +1,10 @@
 /**
- * A Redis server on a machine of a trial: what clients and ordinary services need of it, on virtual time.
+ * A simulated Redis server with the commands that clients and typical services need, in virtual
+ * time.
  *
- * As with Redis' own settings it writes to its disk when it is stopped in good order, and seldom before: a kill
- * or a loss of power takes all. Left out: consumer groups of streams, clusters, replicas, modules.
+ * Redis by default saves to disk on graceful shutdown and rarely otherwise, so here a kill or a
+ * power loss discards everything since the last shutdown. Stream consumer groups, clustering,
+ * replicas and modules are not supported.
  */
 
 import type { SocketHandler, VirtualSocket } from "../../cluster/sockets.ts";
@@ -13,8 +15,8 @@ import { COMMANDS, integer, matcher } from "./redis-commands.ts";
 import {
   commandOf,
   LATER,
-  News,
   OK,
+  Push,
   type Ranking,
   RedisError,
   type Reply,
@@ -30,7 +32,7 @@ import { streamReader } from "./redis-streams.ts";
 const DATABASES = 16;
 const STARTS_IN = 50 * MILLISECOND;
 const ANSWERS_IN = 50;
-/** Commands that change nothing. */
+/** Read-only commands. */
 const READS = new RegExp(
   "^(GET|MGET|H(GET|MGET|GETALL|LEN|KEYS|VALS|EXISTS)|L(LEN|RANGE|INDEX)|S(MEMBERS|ISMEMBER|CARD)|" +
     "Z(SCORE|CARD|COUNT|RANGE|REVRANGE|RANK).*|EXISTS|TYPE|KEYS|SCAN|P?TTL|DBSIZE|STRLEN|LPOS|X(LEN|RANGE|REVRANGE))$",
@@ -40,31 +42,31 @@ interface Session {
   readonly client: string;
   readonly socket: VirtualSocket;
   readonly id: number;
-  /** The database that it has selected. */
+  /** The selected database. */
   store: Store;
-  /** Commands since MULTI; null: there was none. */
+  /** Commands queued since MULTI, or null outside a transaction. */
   queue: string[][] | null;
-  /** Version of each key that it watches. */
+  /** The version of each watched key. */
   readonly watched: Map<string, number>;
   readonly channels: Set<string>;
   readonly patterns: Set<string>;
   open: boolean;
-  /** Of the protocol. */
+  /** The protocol version. */
   version: number;
-  /** It waits for an answer, and what it sends meanwhile waits as well. */
+  /** True while blocked on a reply. Later commands from the session wait too. */
   waits: boolean;
-  /** Goes on with what has come. */
+  /** Resumes processing buffered input. */
   proceed: () => void;
 }
 
-/** Waits for an element of a list. */
+/** A session blocked on a command such as BLPOP. */
 interface Blocked {
   readonly session: Session;
   readonly attempt: () => Reply;
 }
 
 export class RedisData implements ServiceData {
-  /** What the last orderly stop has written. */
+  /** The data saved by the last graceful shutdown. */
   #saved: readonly Store[] | null = null;
 
   launch(host: ServiceHost): Process {
@@ -120,7 +122,7 @@ class Server {
       proceed: () => {
         for (let next = commandOf(text); next !== null && !session.waits; next = commandOf(text)) {
           text = next.rest;
-          if (next.words.length > 0) this.#received(session, next.words);
+          if (next.args.length > 0) this.#received(session, next.args);
         }
       },
     };
@@ -148,31 +150,31 @@ class Server {
     });
   }
 
-  #received(session: Session, words: string[]): void {
-    const name = (words[0] as string).toUpperCase();
+  #received(session: Session, args: string[]): void {
+    const name = (args[0] as string).toUpperCase();
     if (session.queue !== null && !["EXEC", "DISCARD", "MULTI", "WATCH"].includes(name)) {
-      session.queue.push(words);
+      session.queue.push(args);
       this.#send(session, new Status("QUEUED"));
       return;
     }
-    const reply = this.#run(session, words);
+    const reply = this.#run(session, args);
     if (reply !== LATER) this.#send(session, reply as Reply);
     this.#wake();
   }
 
-  /** For scripts: nothing blocks, and errors are thrown. */
-  #atOnce(session: Session, words: readonly string[]): Reply {
-    if (/^(EVAL|SCRIPT|MULTI|EXEC|P?(UN)?SUBSCRIBE)/.test(words[0] ?? "")) {
+  /** Runs a command for a script: it never blocks, and errors are thrown. */
+  #atOnce(session: Session, args: readonly string[]): Reply {
+    if (/^(EVAL|SCRIPT|MULTI|EXEC|P?(UN)?SUBSCRIBE)/.test(args[0] ?? "")) {
       throw new RedisError("ERR This Redis command is not allowed from script");
     }
-    const reply = this.#run({ ...session, version: 2, open: false }, words);
+    const reply = this.#run({ ...session, version: 2, open: false }, args);
     if (reply instanceof RedisError) throw reply;
     return reply as Reply;
   }
 
-  /** Errors are answers, too. */
-  #run(session: Session, words: readonly string[]): Reply | typeof LATER {
-    const [first = "", ...rest] = words;
+  /** Runs a command and returns errors as replies. */
+  #run(session: Session, args: readonly string[]): Reply | typeof LATER {
+    const [first = "", ...rest] = args;
     const name = first.toUpperCase();
     try {
       const own = this.#own(session, name, rest);
@@ -183,29 +185,31 @@ class Server {
     }
   }
 
-  #command({ client, store }: Session, name: string, words: readonly string[]): Reply {
+  #command({ client, store }: Session, name: string, args: readonly string[]): Reply {
     const command = COMMANDS[name];
     if (command === undefined) {
-      this.#host.note(`A trial's Redis has no command ${name}: the application got an error`);
+      this.#host.note(
+        `The simulated Redis does not support the command ${name}; the application received an error`,
+      );
       throw new RedisError(
-        `ERR unknown command '${name.toLowerCase()}': a trial's Redis does not have it`,
+        `ERR unknown command '${name.toLowerCase()}': not supported by the simulated Redis`,
       );
     }
-    const reply = command(store, ...words);
+    const reply = command(store, ...args);
     if (!READS.test(name) && reply !== null && reply !== 0)
-      this.#host.committed(client, `${name} ${words[0] ?? ""}`);
+      this.#host.committed(client, `${name} ${args[0] ?? ""}`);
     return reply;
   }
 
-  /** Commands of connections; undefined: it is one about data. */
-  #own(session: Session, name: string, words: string[]): Reply | typeof LATER | undefined {
+  /** Handles connection commands. Returns undefined for data commands. */
+  #own(session: Session, name: string, args: string[]): Reply | typeof LATER | undefined {
     switch (name) {
       case "PING":
-        return words[0] ?? new Status("PONG");
+        return args[0] ?? new Status("PONG");
       case "ECHO":
-        return words[0] ?? "";
+        return args[0] ?? "";
       case "HELLO":
-        session.version = Number(words[0] ?? 2);
+        session.version = Number(args[0] ?? 2);
         return new Table([
           "server",
           "redis",
@@ -219,7 +223,7 @@ class Server {
       case "INFO":
         return "# Server\r\nredis_version:7.4.0\r\nredis_mode:standalone\r\nloading:0\r\nrole:master\r\n";
       case "CLIENT":
-        return /^id$/i.test(words[0] ?? "") ? session.id : OK;
+        return /^id$/i.test(args[0] ?? "") ? session.id : OK;
       case "CONFIG":
       case "COMMAND":
         return [];
@@ -232,7 +236,7 @@ class Server {
         this.#host.context.after(ANSWERS_IN + 1, () => session.socket.finish());
         return OK;
       case "SELECT": {
-        const store = this.#stores[integer(words[0])];
+        const store = this.#stores[integer(args[0])];
         if (store === undefined) throw new RedisError("ERR DB index is out of range");
         session.store = store;
         return OK;
@@ -247,14 +251,14 @@ class Server {
       case "EVAL":
       case "EVALSHA":
       case "SCRIPT":
-        return evaluate(this.#scripts, name, words, (own, rest) =>
+        return evaluate(this.#scripts, name, args, (own, rest) =>
           this.#atOnce(session, [own, ...rest]),
         );
       default: {
-        const inTransaction = this.#transaction(session, name, words);
+        const inTransaction = this.#transaction(session, name, args);
         if (inTransaction !== undefined) return inTransaction;
-        const toChannel = this.#channel(session, name, words);
-        return toChannel === undefined ? this.#waits(session, name, words) : toChannel;
+        const toChannel = this.#channel(session, name, args);
+        return toChannel === undefined ? this.#waits(session, name, args) : toChannel;
       }
     }
   }
@@ -280,7 +284,7 @@ class Server {
         session.queue = null;
         watched.clear();
         if (name === "DISCARD") return OK;
-        return changed ? null : queue.map((words) => this.#run(session, words) as Reply);
+        return changed ? null : queue.map((args) => this.#run(session, args) as Reply);
       }
       default:
         return undefined;
@@ -316,14 +320,17 @@ class Server {
   }
 
   #tell(session: Session, parts: readonly Reply[]): 1 {
-    this.#send(session, new News(parts));
+    this.#send(session, new Push(parts));
     return 1;
   }
 
-  /** BLPOP and the like: at once, or when there is something, or not within their time. */
-  #waits(session: Session, name: string, words: string[]): Reply | typeof LATER | undefined {
+  /**
+   * Handles blocking commands such as BLPOP, which reply immediately, when data arrives, or on
+   * timeout.
+   */
+  #waits(session: Session, name: string, args: string[]): Reply | typeof LATER | undefined {
     if (name === "XREAD") {
-      const { block, read } = streamReader(session.store, words);
+      const { block, read } = streamReader(session.store, args);
       const attempt = (): Reply => {
         const news = read();
         if (news.length === 0) return null;
@@ -333,8 +340,8 @@ class Server {
     }
     const plain = /^B(ZPOPMIN|ZPOPMAX|LPOP|RPOP|LMOVE|RPOPLPUSH)$/.exec(name)?.[1];
     if (plain === undefined) return undefined;
-    const seconds = Number(words.at(-1));
-    const keys = words.slice(0, -1);
+    const seconds = Number(args.at(-1));
+    const keys = args.slice(0, -1);
     const isMove = plain === "LMOVE" || plain === "RPOPLPUSH";
     const attempt = (): Reply => {
       if (isMove) return this.#command(session, plain, keys);
@@ -365,7 +372,7 @@ class Server {
     return LATER;
   }
 
-  /** Something has changed: whoever waits looks again, the first one first. */
+  /** Retries blocked commands after a change, oldest first. */
   #wake(): void {
     const released: [Session, Reply][] = [];
     this.#blocked = this.#blocked.filter(({ session, attempt }) => {

@@ -1,7 +1,7 @@
 /**
- * From messages of the wire to those of the model, and back. Both have the names of Kafka's
- * schemas; what differs by version, what only addresses of machines make whole, and what one
- * request of the wire asks of several of the model, is evened out here.
+ * Translates between wire messages and the model's messages. Both use the field names of Kafka's
+ * schemas. A bridge handles version differences, fills in host addresses, and splits one wire
+ * request into several model requests where needed.
  */
 import type { RequestOf, ResponseOf } from "../../protocol/api.ts";
 import type {
@@ -21,32 +21,32 @@ export interface Endpoint {
   readonly port: number;
 }
 
-/** What a bridge knows of the cluster beyond the messages. */
+/** Cluster information that a bridge needs beyond the messages themselves. */
 export interface Surroundings {
   readonly clusterId: string;
-  /** Whether controllers of KRaft stand behind the brokers, not ZooKeeper. */
+  /** True for KRaft, false for ZooKeeper. */
   readonly isKRaft: boolean;
-  /** By which rules its transactions run; absent: 0. */
+  /** The cluster's transaction version. Defaults to 0. */
   readonly transactionVersion?: number;
-  /** Whether partitions have eligible leader replicas (KIP-966); absent: no. */
+  /** Whether eligible leader replicas (KIP-966) are enabled. Defaults to false. */
   readonly hasEligibleLeaders?: boolean;
   readonly decompress: Decompress;
-  /** Where clients reach a broker. */
+  /** A broker's advertised endpoint. */
   listener(broker: number): Endpoint;
-  /** What clients are told of a controller's own listener, which they do not use. */
+  /** A controller's listener, which clients are told about but do not use. */
   controller(id: number): Endpoint;
   readonly topics: TopicIds;
   readonly credentials: Credentials;
 }
 
-/** Names and ids of topics, as clients were told them: later requests may have the id alone. */
+/** The topic IDs given to clients, because later requests may identify a topic by ID alone. */
 export class TopicIds {
   readonly #names = new Map<string, string>();
   readonly #ids = new Map<string, string>();
-  /** What the model calls an id: its last character may say more than a uuid can. */
+  /** Maps each UUID to the model's ID, whose last character may carry more bits than a UUID can. */
   readonly #own = new Map<string, string>();
 
-  /** `id` as the model has it. */
+  /** `id` is the model's topic ID. */
   learn(name: string, id: string): void {
     const uuid = wholeUuid(id);
     this.#names.set(uuid, name);
@@ -54,7 +54,7 @@ export class TopicIds {
     this.#own.set(uuid, id);
   }
 
-  /** As brokers of the model know it. */
+  /** Returns the model's form of a topic ID. */
   own(id: string): string {
     return this.#own.get(id) ?? id;
   }
@@ -71,13 +71,13 @@ export class TopicIds {
 type Wire<A extends ClientApi> = (typeof CLIENT_APIS)[A];
 type Answer<A extends ClientApi> = Partly<ResponseOf<Wire<A>>>;
 
-/** A request of the wire on its way through a broker. */
+/** A wire request in flight, translated into model requests. */
 export interface Exchange {
-  /** null: no broker is asked. */
+  /** Null if no broker is involved. */
   readonly api: ApiName | null;
-  /** Sent one after the other; none: the answer is known already. */
+  /** Sent sequentially. Empty if the response is already known. */
   readonly requests: readonly RequestBody[ApiName][];
-  /** False for acks=0: then nothing is sent back. */
+  /** False for acks=0, which gets no response. */
   readonly answered: boolean;
   answer(responses: readonly ResponseBody[ApiName][]): unknown;
 }
@@ -90,7 +90,10 @@ interface Plan<A extends ClientApi> {
   answer(responses: readonly ResponseBody[A][]): Answer<A>;
 }
 
-/** `plan` turns a request into the model's, and says how the answer follows from the model's. */
+/**
+ * Creates a bridge. `plan` translates the request and says how to build the response from the
+ * model's.
+ */
 export function bridge<A extends ClientApi>(
   api: A,
   plan: (request: RequestOf<Wire<A>>, version: number, cluster: Surroundings) => Plan<A>,
@@ -102,7 +105,7 @@ export function bridge<A extends ClientApi>(
   };
 }
 
-/** The common case: one request of the model, and the answer that follows from its own. */
+/** Creates a bridge for the common case of one model request per wire request. */
 export function direct<A extends ClientApi>(
   api: A,
   plan: (
@@ -117,7 +120,7 @@ export function direct<A extends ClientApi>(
   });
 }
 
-/** The requests that are the same to simulated nodes and to others, and so are their answers. */
+/** The APIs whose requests and responses are the same on the wire and in the model. */
 export type Unchanged = {
   [A in ClientApi]: RequestOf<Wire<A>> extends RequestBody[A]
     ? ResponseBody[A] extends Answer<A>
@@ -126,13 +129,13 @@ export type Unchanged = {
     : never;
 }[ClientApi];
 
-/** Older clients know no PRODUCER_FENCED, and understand INVALID_PRODUCER_EPOCH. */
+/** Older clients do not know PRODUCER_FENCED and get INVALID_PRODUCER_EPOCH instead. */
 export function fencedSince(since: number, version: number, errorCode: number): number {
   const unknown = errorCode === ErrorCode.PRODUCER_FENCED && version < since;
   return unknown ? ErrorCode.INVALID_PRODUCER_EPOCH : errorCode;
 }
 
-/** Older clients know no TRANSACTION_ABORTABLE [TXN-51, TXN-67]. */
+/** Older clients do not know TRANSACTION_ABORTABLE [TXN-51, TXN-67]. */
 export function abortableSince(since: number, version: number, errorCode: number): number {
   const unknown = errorCode === ErrorCode.TRANSACTION_ABORTABLE && version < since;
   return unknown ? ErrorCode.INVALID_TXN_STATE : errorCode;

@@ -1,4 +1,4 @@
-/** Brokers and topics: what clients ask first. */
+/** Bridges for broker and topic metadata requests. */
 import { isInternal } from "../../model/protocol/internal-topics.ts";
 import type { MetadataResponse } from "../../protocol/messages/cluster.ts";
 import { NO_UUID, wholeUuid } from "../../protocol/schema.ts";
@@ -6,7 +6,7 @@ import { direct, type Surroundings } from "./bridge.ts";
 
 export const Metadata = direct("Metadata", (request, version, cluster) => {
   const { topics, allowAutoTopicCreation } = request;
-  // Version 0 has no null: an empty list asks for all.
+  // Version 0 has no null, so an empty list means all topics.
   const all = topics === null || (version === 0 && topics.length === 0);
   const wanted = (topics ?? []).map(({ name, topicId }) => ({
     name: name ?? cluster.topics.name(topicId) ?? `?${topicId}`,
@@ -21,13 +21,13 @@ function described({ brokers, controllerId, topics }: MetadataResponse, cluster:
     clusterId: cluster.clusterId,
     controllerId,
     topics: topics.map((topic) => {
-      return { ...topic, topicId: learnt(topic, cluster), isInternal: isInternal(topic.name) };
+      return { ...topic, topicId: learned(topic, cluster), isInternal: isInternal(topic.name) };
     }),
   };
 }
 
-/** The id of a topic, by which clients may name it from now on. */
-function learnt(
+/** Records a topic's ID so that clients can use it in later requests. */
+function learned(
   { name, topicId }: { readonly name: string; readonly topicId: string },
   { topics }: Surroundings,
 ): string {
@@ -47,7 +47,7 @@ export const DescribeTopicPartitions = direct(
         const partitions = page.take(topic);
         if (partitions === null) return [];
         const { name } = topic;
-        const topicId = learnt(topic, cluster);
+        const topicId = learned(topic, cluster);
         return [{ ...topic, topicId, isInternal: isInternal(name), partitions }];
       });
       return { topics: shown, nextCursor: page.next };
@@ -60,11 +60,11 @@ interface Cursor {
   readonly partitionIndex: number;
 }
 
-/** So many partitions at a time, from a place on. */
+/** One page of partitions, starting at a cursor. */
 class Page {
   readonly #from: Cursor;
   #left: number;
-  /** Where the next page begins; null: this is the last. */
+  /** The start of the next page, or null on the last page. */
   next: Cursor | null = null;
 
   constructor(from: Cursor | null, limit: number) {
@@ -72,7 +72,7 @@ class Page {
     this.#left = limit;
   }
 
-  /** What of a topic is on the page; null: nothing. */
+  /** Returns the part of a topic that falls on this page, or null. */
   take<P extends { readonly partitionIndex: number }>(topic: {
     readonly name: string;
     readonly partitions: readonly P[];

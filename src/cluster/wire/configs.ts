@@ -1,4 +1,4 @@
-/** Settings of topics and brokers: as Kafka describes them, and how they are changed. */
+/** Bridges for describing and altering topic and broker configs. */
 import { wrongBrokerSetting } from "../../model/kafka/broker-settings.ts";
 import { NO_LIMIT } from "../../model/kafka/config.ts";
 import {
@@ -32,11 +32,11 @@ export const DescribeConfigs = direct(
         const isBroker = asked.resourceType === BROKER_RESOURCE;
         const isKnown = isBroker || asked.resourceType === TOPIC_RESOURCE;
         const isFine = result.errorCode === ErrorCode.NONE;
-        const configs = isFine ? asKafkaHasThem(asked, result.configs, cluster) : [];
+        const configs = isFine ? asKafkaLists(asked, result.configs, cluster) : [];
         return {
           ...result,
           errorMessage: null,
-          // Nobody has configured groups or clients.
+          // Groups and clients have no configs here.
           errorCode: isKnown ? result.errorCode : ErrorCode.NONE,
           configs: configs.map(({ synonyms, ...config }) => ({
             ...config,
@@ -51,18 +51,18 @@ export const DescribeConfigs = direct(
   ],
 );
 
-/** In KRaft mode the controllers learn of a broker's addresses when it starts. */
+/** In KRaft mode a broker registers its addresses with the controllers at startup. */
 function isReadOnly(name: string, { isKRaft }: Surroundings): boolean {
   return wrongBrokerSetting(name, null) !== null || (isKRaft && name === "advertised.listeners");
 }
 
-/** Kafka's word for "no limit". */
+/** Kafka's value for "no limit". */
 const LONGEST = "9223372036854775807";
 
-const inKafkasWords = <V extends { readonly value: string }>(one: V): V =>
+const withKafkaNoLimit = <V extends { readonly value: string }>(one: V): V =>
   one.value === `${NO_LIMIT}` ? { ...one, value: LONGEST } : one;
 
-/** Their defaults are those of other names, in hours or without a unit, and Kafka does not list these. */
+/** Kafka lists no default for these, because it comes from a synonym in hours or without a unit. */
 const WITHOUT_DEFAULT = [
   "log.retention.ms",
   "log.roll.ms",
@@ -74,17 +74,20 @@ function isTold({ name, source }: Config["synonyms"][number]): boolean {
   return source !== DEFAULT_CONFIG || !WITHOUT_DEFAULT.includes(name);
 }
 
-/** Without the testbed's switches; a broker tells who it is, and a topic has what changes nothing here. */
-function asKafkaHasThem(asked: Asked, configs: readonly Config[], cluster: Surroundings): Config[] {
+/**
+ * Matches Kafka's listing: hides testbed switches, and adds broker identity and unmodeled topic
+ * configs.
+ */
+function asKafkaLists(asked: Asked, configs: readonly Config[], cluster: Surroundings): Config[] {
   const strange = cluster.isKRaft ? /^(feature|zookeeper)\./ : /^feature\./;
   const own = configs
     .filter(({ name }) => !strange.test(name))
-    .map((one) => ({ ...inKafkasWords(one), synonyms: one.synonyms.map(inKafkasWords) }));
+    .map((one) => ({ ...withKafkaNoLimit(one), synonyms: one.synonyms.map(withKafkaNoLimit) }));
   const { resourceName, configurationKeys: wanted } = asked;
   const isOfAll = asked.resourceType === BROKER_RESOURCE && resourceName === "";
   if (isOfAll) return own.sort(byName);
   const others =
-    asked.resourceType === BROKER_RESOURCE ? identityOf(resourceName, cluster) : UNFOLLOWED;
+    asked.resourceType === BROKER_RESOURCE ? identityOf(resourceName, cluster) : UNMODELED;
   return [
     ...own,
     ...others
@@ -95,8 +98,8 @@ function asKafkaHasThem(asked: Asked, configs: readonly Config[], cluster: Surro
 
 const byName = (a: Config, b: Config) => (a.name < b.name ? -1 : 1);
 
-/** What topics have by default of settings that change nothing here. */
-const UNFOLLOWED: readonly Config[] = Object.entries(UNFOLLOWED_DEFAULTS).map(([name, value]) => {
+/** Defaults of the topic configs that the model ignores. */
+const UNMODELED: readonly Config[] = Object.entries(UNFOLLOWED_DEFAULTS).map(([name, value]) => {
   const ofBroker = UNFOLLOWED_SYNONYMS[name];
   const source = DEFAULT_CONFIG;
   const synonyms = ofBroker === undefined ? [] : [{ name: ofBroker, value, source }];
@@ -113,7 +116,7 @@ function identityOf(id: string, { isKRaft, listener }: Surroundings): readonly C
     ...(isKRaft ? { "process.roles": "broker" } : {}),
   };
   return Object.entries(settings).map(([name, value]) => {
-    // The file that comes with brokers of ZooKeeper leaves it to them.
+    // The properties file shipped for ZooKeeper mode leaves this unset.
     if (name === "advertised.listeners" && !isKRaft) {
       return { name, value, configSource: DEFAULT_CONFIG, synonyms: [] };
     }
@@ -122,7 +125,7 @@ function identityOf(id: string, { isKRaft, listener }: Surroundings): readonly C
   });
 }
 
-/** Numbers of brokers are of type INT, but for those that begin so. */
+/** Numeric broker configs have type INT, except those with these prefixes. */
 const LONG = [
   "controlled.shutdown.retry.",
   "leader.imbalance.check.",
@@ -152,7 +155,7 @@ function brokerSettingKind({ name, value }: Pick<Config, "name" | "value">): num
     : SETTING_KIND.int;
 }
 
-/** Brokers have no quotas here: taking them back, as tools do after a reassignment, changes nothing. */
+/** Quotas are not modeled, so removing throttles after a reassignment, as tools do, has no effect. */
 const QUOTA = /\.throttled\.rate$|^replica\.alter\.log\.dirs\.io\./;
 
 export const IncrementalAlterConfigs = bridge(

@@ -1,4 +1,4 @@
-/** Requests about who may log in by SCRAM, in the words and with the limits of Kafka. */
+/** SCRAM credential requests, with Kafka's error messages and limits. */
 import type { RequestOf } from "../../protocol/api.ts";
 import { ErrorCode } from "../../protocol/errors.ts";
 import type * as messages from "../../protocol/messages/credentials.ts";
@@ -9,7 +9,7 @@ const KNOWN = Object.values(SCRAM_MECHANISMS);
 const LEAST_ITERATIONS = 4096;
 const MOST_ITERATIONS = 16_384;
 
-/** No broker is asked. */
+/** Responds without involving a broker. */
 const answered = (body: object) => ({
   api: null,
   requests: [],
@@ -46,7 +46,7 @@ export const DescribeUserScramCredentials: Bridge = (request, _version, { creden
 
 type Alteration = RequestOf<typeof messages.AlterUserScramCredentials>;
 
-/** Of a user all that is asked is done, or nothing. */
+/** Each user's alterations are applied atomically. */
 export const AlterUserScramCredentials: Bridge = (request, _version, { credentials }) => {
   const { deletions, upsertions } = request as Alteration;
   const names = new Set([...deletions, ...upsertions].map(({ name }) => name));
@@ -64,7 +64,7 @@ export const AlterUserScramCredentials: Bridge = (request, _version, { credentia
   return answered({ results });
 };
 
-/** Why Kafka refuses what is asked of one user; null: it does not. */
+/** Returns the error Kafka gives for one user's alterations, or null if they are valid. */
 function wrongWith(
   { deletions, upsertions }: Alteration,
   credentials: Credentials,

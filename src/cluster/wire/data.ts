@@ -1,4 +1,4 @@
-/** Records and offsets: what producers and consumers live on. */
+/** Bridges for producing, fetching and listing offsets. */
 import { FetchPartition } from "../../model/protocol/fetch-partition.ts";
 import { ErrorCode } from "../../protocol/errors.ts";
 import type { ProduceTopicData } from "../../protocol/messages/data.ts";
@@ -16,7 +16,10 @@ interface Refused {
   readonly errorMessage: string;
 }
 
-/** The one batch that a partition's records are; else why they are refused. */
+/**
+ * Decodes a partition's records, which must be exactly one batch. Otherwise returns an error code
+ * and message.
+ */
 function batchOf(records: Uint8Array | null, cluster: Surroundings): WholeBatch | [number, string] {
   try {
     const batches = readBatches(records ?? new Uint8Array(0), cluster.decompress);
@@ -32,8 +35,8 @@ function batchOf(records: Uint8Array | null, cluster: Surroundings): WholeBatch 
   }
 }
 
-/** Which records a compacted topic refuses: clients send the others again (KIP-467). */
-function whatIsWrong(name: string, partition: number, accepted: readonly ProduceTopicData[]) {
+/** Lists the records that a compacted topic rejects, so clients can resend the others (KIP-467). */
+function recordErrorsOf(name: string, partition: number, accepted: readonly ProduceTopicData[]) {
   const { partitionData = [] } = accepted.find((topic) => topic.name === name) ?? {};
   const { records = [] } = partitionData.find(({ index }) => index === partition)?.records ?? {};
   const recordErrors = records.flatMap(({ key }, batchIndex) => {
@@ -80,7 +83,7 @@ export const Produce = bridge(
               ...partition,
               errorCode: abortableSince(11, version, errorCode),
               ...(errorCode === ErrorCode.INVALID_RECORD
-                ? whatIsWrong(name, partition.index, accepted)
+                ? recordErrorsOf(name, partition.index, accepted)
                 : {}),
               ...(currentLeader === null ? {} : { currentLeader }),
             })),
@@ -153,7 +156,7 @@ export const Fetch = direct("Fetch", (request, version, { topics }) => {
   ];
 });
 
-/** Version 0 had a list of offsets in the place of one: here it has at most one. */
+/** Version 0 returns a list of offsets, which here has at most one element. */
 export const ListOffsets = direct("ListOffsets", (request, version) => [
   request,
   ({ topics }) => ({

@@ -1,4 +1,4 @@
-/** Consumer groups: membership and committed offsets. */
+/** Bridges for consumer group membership and committed offsets. */
 import type { ResponseBody } from "../../protocol/apis.ts";
 import { ErrorCode, errorName } from "../../protocol/errors.ts";
 import { bridge, direct } from "./bridge.ts";
@@ -27,7 +27,7 @@ export const JoinGroup = direct("JoinGroup", (request, version) => {
   const { rebalanceTimeoutMs, sessionTimeoutMs } = request;
   const body = {
     ...request,
-    // Version 0 had one time-out for both.
+    // Version 0 uses the session timeout for both.
     rebalanceTimeoutMs: version === 0 ? sessionTimeoutMs : rebalanceTimeoutMs,
     ...(version < 4 ? { requireKnownMemberId: false as const } : {}),
   };
@@ -47,7 +47,7 @@ export const LeaveGroup = direct("LeaveGroup", (request, version) => {
     { groupId, members: leaving },
     (response) => ({
       ...response,
-      // The members' own errors came with version 3.
+      // Per-member errors were added in version 3.
       errorCode: response.errorCode || (version < 3 ? (response.members[0]?.errorCode ?? 0) : 0),
     }),
   ];
@@ -80,7 +80,7 @@ export const OffsetFetch = bridge(
       answer(responses) {
         const all = responses.map(({ topics: found, ...response }, i) => ({
           ...response,
-          topics: version === 0 ? found.map(withoutNothing) : found,
+          topics: version === 0 ? found.map(withMissingAsError) : found,
           groupId: asked[i]?.groupId ?? "",
         }));
         return version < 8 ? { ...all[0] } : { groups: all };
@@ -91,8 +91,8 @@ export const OffsetFetch = bridge(
 
 type Fetched = ResponseBody["OffsetFetch"]["topics"][number];
 
-/** In version 0, whose offsets lay in ZooKeeper, it was an error that there was none. */
-function withoutNothing({ name, partitions }: Fetched): Fetched {
+/** In version 0, which stored offsets in ZooKeeper, a missing offset is an error. */
+function withMissingAsError({ name, partitions }: Fetched): Fetched {
   const errorCode = ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
   return {
     name,

@@ -1,4 +1,7 @@
-/** The requests of the wire that the simulated cluster answers; and ApiVersions, which tells of them. */
+/**
+ * The wire APIs that the simulated cluster supports, and the ApiVersions response that advertises
+ * them.
+ */
 import { type AnyApi, CLIENT_APIS, type ClientApi, WIRE_APIS } from "../../protocol/apis.ts";
 import { ErrorCode } from "../../protocol/errors.ts";
 import { ApiVersions } from "../../protocol/messages/connection.ts";
@@ -9,16 +12,16 @@ import * as configs from "./configs.ts";
 import { AlterUserScramCredentials, DescribeUserScramCredentials } from "./credentials.ts";
 import * as data from "./data.ts";
 import * as groups from "./groups.ts";
-import { AlterConfigs } from "./older.ts";
+import { AlterConfigs } from "./legacy.ts";
 import * as quorum from "./quorum.ts";
 import * as transactions from "./transactions.ts";
 
-/** Where the two forms of a request differ; the compiler asks for it. */
+/** Bridges for the APIs whose wire and model forms differ. The type requires one for each. */
 const BRIDGES: { readonly [A in Exclude<ClientApi, Unchanged>]: Bridge } & {
   readonly [A in Unchanged]?: Bridge;
 } = { ...data, ...clusterBridges, ...configs, ...groups, ...transactions, ...quorum };
 
-/** Without KRaft brokers do not know them. */
+/** APIs available only in KRaft mode. */
 const OF_KRAFT: ReadonlySet<ClientApi> = new Set<ClientApi>([
   "DescribeTopicPartitions",
   "DescribeQuorum",
@@ -27,7 +30,7 @@ const OF_KRAFT: ReadonlySet<ClientApi> = new Set<ClientApi>([
   "UnregisterBroker",
 ]);
 
-/** The oldest versions answered: before them records had other formats. */
+/** The oldest supported versions. Earlier ones use older record formats. */
 const OLDEST: { readonly [A in ClientApi]?: number } = {
   Produce: 3,
   Fetch: 4,
@@ -36,7 +39,7 @@ const OLDEST: { readonly [A in ClientApi]?: number } = {
 
 interface Answered {
   readonly key: number;
-  /** Oldest and newest that clients are told of. */
+  /** The advertised minimum and maximum versions. */
   readonly versions: readonly [number, number];
   readonly isOfKRaft: boolean;
   readonly bridge: Bridge;
@@ -65,7 +68,7 @@ const ANSWERED: readonly Answered[] = [
 ];
 const BY_KEY = new Map(ANSWERED.map((one) => [one.key, one]));
 
-/** Undefined: this cluster does not answer the request, or not in this version. */
+/** Returns undefined if this cluster does not support the API or the version. */
 export function bridgeOf(key: number, version: number, cluster: ClusterKind): Bridge | undefined {
   const answered = BY_KEY.get(key);
   if (answered === undefined || (answered.isOfKRaft && !cluster.isKRaft)) return undefined;
@@ -75,7 +78,10 @@ export function bridgeOf(key: number, version: number, cluster: ClusterKind): Br
 
 type ClusterKind = Pick<Surroundings, "isKRaft" | "transactionVersion">;
 
-/** Where transactions run by the rules of version 0, nobody hears of the versions that ask for others. */
+/**
+ * With transaction version 0, API versions that imply a later transaction version are not
+ * advertised.
+ */
 function versionsIn(
   { transactionVersion = 0 }: ClusterKind,
   { key, versions: [oldest, newest] }: Pick<AnyApi, "key" | "versions">,
@@ -91,7 +97,10 @@ const OF_VERSION_2 = new Map<number, number>(
   ]),
 );
 
-/** Of Kafka 3.9, whose last `metadata.version` is called 3.9-IV0. Clusters with ZooKeeper have none. */
+/**
+ * The features of Kafka 3.9, whose latest `metadata.version` is 3.9-IV0. ZooKeeper clusters have
+ * none.
+ */
 const FEATURES = {
   supportedFeatures: [
     { name: "kraft.version", minVersion: 0, maxVersion: 1 },
@@ -101,7 +110,7 @@ const FEATURES = {
   finalizedFeaturesEpoch: 0,
 };
 
-/** Java clients 3.3 to 3.7 take no minimum of 0: below version 4 Kafka is silent about such features. */
+/** Java clients 3.3 to 3.7 reject a minimum of 0, so Kafka omits such features below version 4. */
 function featuresOf(version: number, transactionVersion = 0): object {
   const { supportedFeatures: all, finalizedFeatures, ...others } = FEATURES;
   const supportedFeatures = version < 4 ? all.filter(({ minVersion }) => minVersion > 0) : all;
@@ -119,8 +128,8 @@ function featuresOf(version: number, transactionVersion = 0): object {
 }
 
 /**
- * What ApiVersions answers; an unknown version of it gets the list with an error, in version 0. `more`: what
- * is answered besides, before the cluster hears of the client.
+ * Builds the ApiVersions response. An unsupported version gets the list with an error, encoded as
+ * version 0. `more` lists additional APIs that are handled before a request reaches the cluster.
  */
 export function supportedVersions(
   version: number,

@@ -1,4 +1,4 @@
-/** The quorum of KRaft's controllers: who votes, how far each is, and how that changes (KIP-853). */
+/** Bridges for the KRaft quorum: its voters, their progress and membership changes (KIP-853). */
 import { bytesToText, textToBytes } from "../../protocol/bytes.ts";
 import type { QuorumReplica } from "../../protocol/messages/quorum.ts";
 import { Reader } from "../../protocol/reader.ts";
@@ -10,7 +10,7 @@ const METADATA_TOPIC = "__cluster_metadata";
 const UUID_BYTES = 16;
 const ANY_VERSION = { number: 0, flexible: true };
 
-/** The model names directories by words of its own, which have room in a uuid. */
+/** The model's directory names are short enough to be packed into a UUID. */
 function directoryUuid(name: string): string {
   const bytes = new Uint8Array(UUID_BYTES);
   bytes.set(textToBytes(name).subarray(0, UUID_BYTES));

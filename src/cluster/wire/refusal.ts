@@ -1,4 +1,4 @@
-/** An error instead of an answer, for all that a request asks: what mocks of Kafka are used for. */
+/** Builds error responses that fail everything in a request, as a Kafka mock would. */
 import type { RequestOf, ResponseOf } from "../../protocol/api.ts";
 import { CLIENT_APIS, type ClientApi } from "../../protocol/apis.ts";
 import type { Partly } from "../../protocol/schema.ts";
@@ -11,7 +11,7 @@ type Refuse<W extends ClientApi> = (
 
 const whole = (_request: unknown, errorCode: number) => ({ errorCode });
 
-/** Where each answer has its error codes. */
+/** Where each response carries its error codes. */
 const REFUSALS: { readonly [W in ClientApi]?: Refuse<W> } = {
   Produce: ({ topicData }, errorCode) => ({
     responses: topicData.map(({ name, partitionData }) => ({
@@ -20,7 +20,7 @@ const REFUSALS: { readonly [W in ClientApi]?: Refuse<W> } = {
     })),
   }),
   Fetch: ({ topics, sessionId }, errorCode) => ({
-    // A session that goes on names no partitions.
+    // An incremental fetch may list no partitions.
     errorCode: topics.length === 0 ? errorCode : 0,
     sessionId,
     responses: topics.map(({ topic, topicId, partitions }) => ({
@@ -73,7 +73,7 @@ const REFUSALS: { readonly [W in ClientApi]?: Refuse<W> } = {
   DescribeCluster: whole,
 };
 
-/** Keys of the APIs whose requests can be refused, by the words that people write: `produce`, `joinGroup`. */
+/** Keys of the APIs that can be failed, by user-facing name such as `produce` or `joinGroup`. */
 export const REFUSABLE: ReadonlyMap<string, number> = new Map(
   (Object.keys(REFUSALS) as ClientApi[]).map((api) => [
     api.charAt(0).toLowerCase() + api.slice(1),
@@ -85,7 +85,7 @@ const BY_KEY = new Map(
   Object.entries(REFUSALS).map(([api, refuse]) => [CLIENT_APIS[api as ClientApi].key, refuse]),
 );
 
-/** An exchange that no broker takes part in. */
+/** Creates an exchange that returns the error without involving a broker. */
 export function refusalOf(apiKey: number, request: unknown, errorCode: number): Exchange {
   const refuse = BY_KEY.get(apiKey) as Refuse<never> | undefined;
   const acks = (request as { readonly acks?: number }).acks;

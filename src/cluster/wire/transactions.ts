@@ -1,4 +1,4 @@
-/** Transactions: what producers ask their coordinators, and administrators. */
+/** Bridges for transaction requests from producers and admin clients. */
 import { ErrorCode } from "../../protocol/errors.ts";
 import { transactionVersionOf } from "../../protocol/transaction-version.ts";
 import { abortableSince, direct, fencedSince } from "./bridge.ts";
@@ -19,7 +19,7 @@ export const EndTxn = direct("EndTxn", (request, version) => [
 ]);
 
 export const AddPartitionsToTxn = direct("AddPartitionsToTxn", (request, version) => {
-  // Up to version 3 the one transaction stands in fields of its own.
+  // Up to version 3 the single transaction has its own fields.
   const own = {
     transactionalId: request.v3AndBelowTransactionalId,
     producerId: request.v3AndBelowProducerId,

@@ -1,13 +1,13 @@
-/** Who may log in by SCRAM, as clients have set them: simulated brokers know of no users. */
+/** Stores the SCRAM users that clients create. Simulated brokers have no concept of users. */
 
-/** What a broker keeps in place of a password. */
+/** What a broker stores instead of a password. */
 export interface Credential {
   readonly iterations: number;
   readonly salt: Uint8Array;
   readonly saltedPassword: Uint8Array;
 }
 
-/** Mechanisms by their numbers in Kafka's protocol. */
+/** SCRAM mechanisms and their numbers in the Kafka protocol. */
 export const SCRAM_MECHANISMS: { readonly [name: string]: number } = {
   "SCRAM-SHA-256": 1,
   "SCRAM-SHA-512": 2,
@@ -20,7 +20,7 @@ export class Credentials {
     return [...this.#users.keys()].sort();
   }
 
-  /** By mechanism; undefined: there is no such user. */
+  /** Returns the user's credentials by mechanism, or undefined for an unknown user. */
   of(name: string): ReadonlyMap<number, Credential> | undefined {
     return this.#users.get(name);
   }
@@ -30,7 +30,7 @@ export class Credentials {
     this.#users.set(name, own.set(mechanism, credential));
   }
 
-  /** Who has none left is no user any more. */
+  /** Deleting a user's last credential deletes the user. */
   delete(name: string, mechanism: number): void {
     const own = this.#users.get(name);
     own?.delete(mechanism);

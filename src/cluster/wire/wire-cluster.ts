@@ -1,11 +1,11 @@
-/** A trial's cluster as clients see it that speak Kafka's protocol in bytes. */
+/** A trial's cluster as seen by clients that use the Kafka wire protocol. */
 import { controllerName } from "../../observe/state/roles.ts";
 import type { Cluster } from "../cluster.ts";
 import { Credentials, type Surroundings, TopicIds } from "./index.ts";
 
 const CONTROLLER_PORT = 9093;
 
-/** `more`: what depends on where the clients are. */
+/** `more` supplies the parts that depend on where the clients run. */
 export function wireCluster(
   cluster: Cluster,
   seed: string,

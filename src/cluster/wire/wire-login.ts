@@ -1,9 +1,12 @@
-/** Kafka's two SASL requests on a connection of an application, which may log in but does not have to. */
+/**
+ * Handles SaslHandshake and SaslAuthenticate on an application's connection. Authentication is
+ * optional.
+ */
 import { ErrorCode } from "../../protocol/errors.ts";
 import { SaslAuthenticate, SaslHandshake } from "../../protocol/messages/connection.ts";
 import type { Reader } from "../../protocol/reader.ts";
 
-/** The server's answer to each message of one SASL conversation; null: refused. */
+/** Returns the server's reply to each message of one SASL conversation, or null to reject it. */
 export type Login = (message: Uint8Array) => Uint8Array | null;
 
 const MECHANISMS = ["PLAIN", "SCRAM-SHA-256", "SCRAM-SHA-512", "OAUTHBEARER"];
@@ -17,7 +20,7 @@ export class WireLogin {
     this.#begin = begin;
   }
 
-  /** The body of the response; undefined: the request is about something else. */
+  /** Returns the response body, or undefined if this is not a SASL request. */
   answer(apiKey: number, version: number, reader: Reader): object | undefined {
     if (apiKey === SaslHandshake.key) {
       const { mechanism } = SaslHandshake.request.read(reader, version);

@@ -1,9 +1,9 @@
 /**
- * One connection of a client that speaks Kafka's protocol in bytes: frames in, frames out, and the
- * connection to the simulated broker behind it.
+ * One wire-protocol client connection. It decodes frames, forwards them to a simulated broker and
+ * encodes the responses.
  *
- * It answers in the order of its requests, as a broker does. What no client sends has no place here: a
- * request that is unknown, damaged or too large ends it.
+ * Responses are sent in request order, as a real broker does. An unknown, corrupt or oversized
+ * request closes the connection.
  */
 
 import { type Frame, requestFrame } from "../../model/protocol/frame.ts";
@@ -22,37 +22,40 @@ import {
 import type { WireLogin } from "./wire-login.ts";
 
 const API_VERSIONS = 18;
-/** Kafka's own default of `socket.request.max.bytes`. */
+/** Kafka's default `socket.request.max.bytes`. */
 const LARGEST_REQUEST = 104_857_600;
 
 interface Waiting {
   readonly exchange: Exchange;
   readonly reply: (responses: readonly ResponseBody[ApiName][]) => Uint8Array;
-  /** Correlation id of its first request to the broker. */
+  /** Correlation ID of the first request forwarded to the broker. */
   readonly first: number;
   readonly responses: ResponseBody[ApiName][];
 }
 
-/** Hears what a client asks and is answered, in the words of the model. */
+/** Observes a client's requests and responses in the model's form. */
 export interface ExchangeListener {
   asked(exchange: Exchange, request: RequestBody[ApiName]): void;
-  /** In the order of the requests; never for a request that wants no answer. */
+  /** Called in request order, and never for a request that expects no response. */
   answered(exchange: Exchange, responses: readonly ResponseBody[ApiName][]): void;
 }
 
 export interface WireSessionParts {
   readonly cluster: Surroundings;
-  /** An error that the next request of an API gets, instead of the broker's answer. */
+  /**
+   * Returns an error code to inject in place of the broker's response to the next request of an
+   * API.
+   */
   readonly refused?: (apiKey: number) => number | undefined;
-  /** Absent: SASL is not offered here. */
+  /** If absent, SASL is not offered. */
   readonly login?: WireLogin;
   readonly listener?: ExchangeListener;
-  /** The broker has accepted the connection. */
+  /** Called when the broker accepts the connection. */
   readonly opened?: () => void;
-  /** A request ends the connection, and why. */
+  /** Called with the reason when an invalid request closes the connection. */
   readonly unreadable?: (why: string) => void;
   readonly send: (bytes: Uint8Array) => void;
-  /** The connection has ended, and not by `end`. */
+  /** Called when the connection closes other than through `end`. */
   readonly lost: (reason: CloseReason) => void;
 }
 
@@ -60,7 +63,7 @@ export class WireSession {
   readonly #parts: WireSessionParts;
   readonly #splitter = new FrameSplitter(LARGEST_REQUEST);
   #connection: Connection<Frame> | null = null;
-  /** What came before the handshake was done. */
+  /** Frames received before the connection to the broker was established. */
   #unsent: Frame[] | null = [];
   readonly #waiting: Waiting[] = [];
   #nextCorrelationId = 0;
@@ -100,7 +103,7 @@ export class WireSession {
     if (api === undefined) throw new WireError(`unknown API ${apiKey}`);
     if (apiKey === API_VERSIONS) {
       const supported = supportedVersions(version, this.#parts.cluster, this.#parts.login?.apis);
-      // The broker itself must be there to tell, so it is asked something that costs nothing.
+      // Only a live broker should respond, so send it a cheap request first.
       const probe: Exchange = {
         api: "DescribeCluster",
         requests: [{ includeClusterAuthorizedOperations: false }],
@@ -167,7 +170,7 @@ export class WireSession {
     this.#flush();
   }
 
-  /** Answers go out in the order of their requests. */
+  /** Sends the responses that are ready, in request order. */
   #flush(): void {
     for (;;) {
       const next = this.#waiting[0];

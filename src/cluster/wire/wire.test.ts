@@ -1,4 +1,4 @@
-/** Kafka's protocol as bytes: against bytes that Kafka's own classes wrote, and against damage. */
+/** Tests the wire encoding against bytes written by Kafka's own classes, and against corrupt input. */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import fc from "fast-check";
@@ -23,7 +23,7 @@ import { bridgeOf, supportedVersions } from "./index.ts";
 const hex = (bytes: Uint8Array) => Buffer.from(bytes).toString("hex");
 const unhex = (text: string) => Uint8Array.from(Buffer.from(text, "hex"));
 
-/** Written by the classes of Kafka 3.9.2, fields filled at random. */
+/** Written by Kafka 3.9.2's classes with random field values. */
 const VECTORS = readFileSync(join(import.meta.dirname, "testing", "vectors.txt"), "utf8")
   .trim()
   .split("\n")
@@ -34,7 +34,7 @@ const VECTORS = readFileSync(join(import.meta.dirname, "testing", "vectors.txt")
     return { name: `${name} ${kind} ${version}`, message, version: Number(version), bytes };
   });
 
-/** A value, or a WireError: nothing else may come of bytes. */
+/** Any input must produce either a value or a WireError. */
 function readAnything(read: () => unknown): void {
   try {
     read();
@@ -44,7 +44,7 @@ function readAnything(read: () => unknown): void {
 }
 
 describe("messages", () => {
-  test("what Kafka wrote is read whole, and written the same", () => {
+  test("round-trips the bytes written by Kafka", () => {
     const different = VECTORS.filter(({ message, version, bytes }) => {
       const reader = new Reader(unhex(bytes));
       const writer = new Writer();
@@ -55,7 +55,7 @@ describe("messages", () => {
     expect(VECTORS.length).toBeGreaterThan(350);
   });
 
-  test("what is left out has its default in every version", () => {
+  test("uses defaults for omitted fields in every version", () => {
     for (const { versions, request, response } of Object.values(WIRE_APIS)) {
       for (let version = versions[0]; version <= versions[1]; version++) {
         for (const message of [request, response] as unknown as Message<object>[]) {
@@ -69,7 +69,7 @@ describe("messages", () => {
     }
   });
 
-  test("cut, changed and random bytes end in a value or a WireError", () => {
+  test("truncated, corrupt and random bytes produce a value or a WireError", () => {
     const damaged = fc.record({
       vector: fc.constantFrom(...VECTORS),
       at: fc.nat(300),
@@ -92,7 +92,7 @@ describe("frames", () => {
   const body = { topics: [{ name: "orders" }] };
   const header = { version: 12, correlationId: 7, clientId: "zürich" };
 
-  test("come out whole however the stream is cut", () => {
+  test("are reassembled however the stream is split", () => {
     const frame = writeRequest(WIRE_APIS.Metadata as never, header, body);
     const splitter = new FrameSplitter(1_000);
     const stream = Uint8Array.from([...frame, ...frame, ...frame]);
@@ -107,7 +107,7 @@ describe("frames", () => {
     expect(found).toEqual(["orders", "orders", "orders"]);
   });
 
-  test("a length that no request has ends the stream before any memory is taken", () => {
+  test("an invalid length ends the stream before any memory is allocated", () => {
     for (const length of [-1, 1, 1_001, 2_147_483_647]) {
       const writer = new Writer();
       writer.int32(length);
@@ -115,19 +115,19 @@ describe("frames", () => {
     }
   });
 
-  test("the answer to ApiVersions has a header that everybody can read", () => {
+  test("the ApiVersions response uses a header that every client can read", () => {
     const answer = writeResponse(WIRE_APIS.ApiVersions as never, 3, 7, {});
     expect(hex(answer.subarray(4, 10))).toBe("000000070000");
   });
 });
 
-/** With a checksum that fits. */
+/** Recomputes the checksum. */
 function resealed(bytes: Uint8Array): Uint8Array {
   new DataView(bytes.buffer, bytes.byteOffset).setUint32(17, crc32c(bytes.subarray(21)));
   return bytes;
 }
 
-/** Calls itself compressed by gzip. */
+/** Marks the batch as gzip-compressed. */
 function compressed(bytes: Uint8Array): Uint8Array {
   bytes[22] = 1;
   return resealed(bytes);
@@ -142,18 +142,18 @@ describe("record batches", () => {
     throw new Error("not compressed");
   };
 
-  test("the checksum is Castagnoli's", () => {
+  test("uses the CRC-32C checksum", () => {
     expect(crc32c(textToBytes("123456789"))).toBe(0xe3069283);
     expect(crc32c(new Uint8Array(32))).toBe(0x8a9136aa);
   });
 
-  test("what the model has is written and read back", () => {
+  test("round-trips a batch from the model", () => {
     const batch = stampBatch(newBatch({ records, producerId: 5, producerEpoch: 1 }), 40, 3);
     const [read] = readBatches(writeBatches([batch]), noCompression);
     expect(read).toMatchObject({ baseOffset: 40, partitionLeaderEpoch: 3, producerId: 5, records });
   });
 
-  test("a batch from outside goes out again as it came, but for offset and epoch", () => {
+  test("returns a client's batch unchanged except for offset and epoch", () => {
     const bytes = writeBatches([newBatch({ records })]);
     const [batch] = readBatches(bytes, noCompression);
     const out = writeBatches([stampBatch(batch as NonNullable<typeof batch>, 40, 3)]);
@@ -161,14 +161,14 @@ describe("record batches", () => {
     expect(readBatches(out, noCompression)[0]).toMatchObject({ baseOffset: 40 });
   });
 
-  test("records from outside are read when one is looked at, and count before", () => {
+  test("decodes a client's records lazily but counts them up front", () => {
     const bytes = compressed(writeBatches([newBatch({ records })]));
     let unpacked = 0;
     const [batch] = readBatches(bytes, (_, body) => {
       unpacked++;
       return body;
     });
-    // Once to check them.
+    // Decompressed once, for validation.
     expect([batch?.records.length, unpacked]).toEqual([2, 1]);
     expect(hex(writeBatches([batch as NonNullable<typeof batch>]))).toBe(hex(bytes));
     expect(unpacked).toBe(1);
@@ -177,7 +177,7 @@ describe("record batches", () => {
     expect(unpacked).toBe(2);
   });
 
-  test("a leader's own time is stamped onto a batch that stays as it came", () => {
+  test("stamps the log append time without re-encoding the batch", () => {
     const [batch] = readBatches(
       compressed(writeBatches([newBatch({ records })])),
       (_, body) => body,
@@ -196,7 +196,7 @@ describe("record batches", () => {
     ]);
   });
 
-  test("whatever passes the check can be read", () => {
+  test("every batch that passes validation can be decoded", () => {
     const bytes = writeBatches([newBatch({ records })]);
     const damage = fc.array(fc.tuple(fc.nat(bytes.length - HEADER - 1), fc.nat(255)), {
       minLength: 1,
@@ -216,7 +216,7 @@ describe("record batches", () => {
     );
   });
 
-  test("damage is found by the checksum, and cut batches are refused", () => {
+  test("detects corruption by checksum and rejects truncated batches", () => {
     const bytes = writeBatches([newBatch({ records })]);
     const changed = Uint8Array.from(bytes);
     changed[70] = (changed[70] ?? 0) ^ 1;
@@ -227,7 +227,7 @@ describe("record batches", () => {
   });
 });
 
-test("clients hear of transactions of version 2 only where the cluster has them [TV2-1]", () => {
+test("advertises transaction version 2 only if the cluster has it [TV2-1]", () => {
   const told = (transactionVersion: number) => {
     const { body } = supportedVersions(4, { isKRaft: true, transactionVersion });
     const { apiKeys, finalizedFeatures } = body as {
@@ -244,16 +244,13 @@ test("clients hear of transactions of version 2 only where the cluster has them 
   expect(told(2)).toEqual([[12, 5, 5], { name, minVersionLevel: 2, maxVersionLevel: 2 }]);
 });
 
-test.each([false, true])(
-  "what clients are told of is what the cluster answers, KRaft: %s",
-  (isKRaft) => {
-    const { body } = supportedVersions(3, { isKRaft });
-    const { apiKeys } = body as { apiKeys: { apiKey: number; maxVersion: number }[] };
-    const others = apiKeys.filter(({ apiKey }) => apiKey !== WIRE_APIS.ApiVersions.key);
-    expect(others.length).toBeGreaterThan(30);
-    for (const { apiKey, maxVersion } of others) {
-      expect(bridgeOf(apiKey, maxVersion, { isKRaft })).toBeDefined();
-      expect(bridgeOf(apiKey, maxVersion + 1, { isKRaft })).toBeUndefined();
-    }
-  },
-);
+test.each([false, true])("advertises exactly the supported APIs, KRaft: %s", (isKRaft) => {
+  const { body } = supportedVersions(3, { isKRaft });
+  const { apiKeys } = body as { apiKeys: { apiKey: number; maxVersion: number }[] };
+  const others = apiKeys.filter(({ apiKey }) => apiKey !== WIRE_APIS.ApiVersions.key);
+  expect(others.length).toBeGreaterThan(30);
+  for (const { apiKey, maxVersion } of others) {
+    expect(bridgeOf(apiKey, maxVersion, { isKRaft })).toBeDefined();
+    expect(bridgeOf(apiKey, maxVersion + 1, { isKRaft })).toBeUndefined();
+  }
+});

@@ -15,7 +15,7 @@ import {
 } from "yaml";
 import type { Override } from "../overrides.ts";
 import { ScenarioError } from "../scenario-error.ts";
-import { yamlTrouble } from "../yaml-trouble.ts";
+import { yamlTrouble } from "../yaml-errors.ts";
 import {
   isOfApplication,
   ofApplication,

@@ -1,6 +1,6 @@
 /**
- * A client of a cluster, simulated or real: finds the broker that a request is for, and asks again when the
- * cluster is in the middle of a change.
+ * A Kafka client for simulated or real clusters. It routes each request to the right broker and
+ * retries on transient errors.
  */
 
 import type { WireApiName } from "../../protocol/apis.ts";
@@ -9,10 +9,10 @@ import { type Address, type Answer, BrokerConnection, type Question } from "./co
 import { check, KafkaError, mayRetry, NetworkError } from "./errors.ts";
 
 export interface ClientOptions {
-  /** `host:port`, several with commas. */
+  /** Comma-separated `host:port` pairs. */
   readonly bootstrapServers: string;
   readonly clientId?: string;
-  /** For an answer, and for a request with its repetitions. */
+  /** Timeout for one response, and for a request including its retries. */
   readonly timeoutMs?: number;
 }
 
@@ -23,10 +23,10 @@ const DEFAULT_PORT = 9092;
 const FIRST_BACKOFF_MS = 50;
 const LONGEST_BACKOFF_MS = 1_000;
 const CONNECT_MS = 10_000;
-/** Somebody else may lead by then, although nobody has refused a request. */
+/** Cached leaders expire after this long, because leadership can move without any request failing. */
 const LEADERS_LAST_MS = 1_000;
 
-/** Throws RangeError with what is wrong. */
+/** Parses a list of bootstrap servers. Throws RangeError if it is invalid. */
 export function readServers(text: string): Address[] {
   return text.split(",").map((one) => {
     const match = /^\s*(?:\[(.+)\]|([^:\s]+))(?::(\d+))?\s*$/.exec(one);
@@ -45,7 +45,7 @@ export class KafkaClient {
   readonly #connections = new Map<string, Promise<BrokerConnection>>();
   readonly #brokers = new Map<number, Address>();
   readonly #coordinators = new Map<string, number>();
-  /** What brokers said last of a topic, and when. */
+  /** The latest metadata for each topic, and when it was fetched. */
   readonly #topics = new Map<string, { readonly topic: MetadataTopic; readonly at: number }>();
   #controller = -1;
   #closed = false;
@@ -56,7 +56,7 @@ export class KafkaClient {
     this.timeoutMs = timeoutMs ?? 30_000;
   }
 
-  /** Repeats what fails for a while only. Throws the last error when time is up. */
+  /** Retries on transient errors. Throws the last error on timeout. */
   async retrying<T>(attempt: () => Promise<T>, timeoutMs = this.timeoutMs): Promise<T> {
     const end = Date.now() + timeoutMs;
     for (let wait = FIRST_BACKOFF_MS; ; wait = Math.min(wait * 2, LONGEST_BACKOFF_MS)) {
@@ -70,10 +70,10 @@ export class KafkaClient {
     }
   }
 
-  /** Any broker that answers. */
+  /** Sends a request to any reachable broker. */
   async any<W extends WireApiName>(api: W, body: Question<W>): Promise<Answer<W>> {
     const known = [...this.#brokers.values(), ...this.#bootstrap];
-    let last: unknown = new NetworkError("no broker is known");
+    let last: unknown = new NetworkError("no brokers are known");
     for (const address of known) {
       try {
         const connection = await this.#connect(address);
@@ -98,7 +98,7 @@ export class KafkaClient {
   async connection(id: number): Promise<BrokerConnection> {
     if (!this.#brokers.has(id)) await this.metadata([]);
     const address = this.#brokers.get(id);
-    if (address === undefined) throw new NetworkError(`broker ${id} is not there`);
+    if (address === undefined) throw new NetworkError(`broker ${id} is not available`);
     return this.#connect(address);
   }
 
@@ -108,12 +108,12 @@ export class KafkaClient {
     try {
       return await this.broker(this.#controller, api, body);
     } finally {
-      // It may be another one next time.
+      // The controller may change before the next request.
       this.#controller = -1;
     }
   }
 
-  /** The coordinator of a group. */
+  /** Sends a request to a group's coordinator. */
   async coordinator<W extends WireApiName>(
     group: string,
     api: W,
@@ -138,12 +138,12 @@ export class KafkaClient {
     return nodeId;
   }
 
-  /** After an answer that says NOT_COORDINATOR. */
+  /** Call after a NOT_COORDINATOR response. */
   forgetCoordinator(group: string): void {
     this.#coordinators.delete(group);
   }
 
-  /** null: all topics. */
+  /** Fetches metadata for the given topics, or for all if null. */
   async metadata(
     topics: readonly string[] | null,
     allowAutoTopicCreation = false,
@@ -160,7 +160,7 @@ export class KafkaClient {
     return answer;
   }
 
-  /** As they were at most a second ago: who reads or writes all the time asks for them again and again. */
+  /** Returns topic metadata at most one second old. Producers and consumers call this constantly. */
   async recentTopics(names: readonly string[]): Promise<readonly MetadataTopic[]> {
     const since = Date.now() - LEADERS_LAST_MS;
     const known = names.flatMap((name) => {
@@ -170,7 +170,7 @@ export class KafkaClient {
     return known.length === names.length ? known : (await this.metadata(names)).topics;
   }
 
-  /** After a request that did not reach the leader, or that it refused. */
+  /** Call after a request failed to reach the leader or was rejected by it. */
   forgetLeaders(): void {
     this.#topics.clear();
   }
@@ -208,7 +208,7 @@ const MOVED: readonly number[] = [
   ErrorCode.NOT_COORDINATOR,
 ];
 
-/** Whether an answer means that the group's coordinator is another broker now. */
+/** Whether an error means that the group's coordinator has moved. */
 export function isMoved(error: unknown): boolean {
   return error instanceof KafkaError && MOVED.includes(error.code);
 }

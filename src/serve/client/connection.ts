@@ -1,4 +1,4 @@
-/** One connection to one broker: requests out, answers back, in the newest version that both sides know. */
+/** A connection to one broker. Each request uses the newest version that both sides support. */
 import { connect, type Socket } from "node:net";
 import type { RequestOf, ResponseOf } from "../../protocol/api.ts";
 import { type AnyApi, WIRE_APIS, type WireApiName } from "../../protocol/apis.ts";
@@ -16,9 +16,9 @@ export interface Address {
 export type Question<W extends WireApiName> = Partly<RequestOf<(typeof WIRE_APIS)[W]>>;
 export type Answer<W extends WireApiName> = ResponseOf<(typeof WIRE_APIS)[W]>;
 
-/** Versions that are not used although they are known: later ones name topics by id only. */
+/** Version caps. Later versions identify topics only by ID. */
 const NEWEST: { readonly [W in WireApiName]?: number } = { Fetch: 12 };
-/** Brokers older than 2.4 do not know the flexible one, and say so. */
+/** Brokers older than 2.4 reject the flexible version. */
 const API_VERSIONS = [3, 0] as const;
 const LARGEST_ANSWER = 1_073_741_824;
 const SHORTEST_ANSWER = 4;
@@ -89,7 +89,7 @@ export class BrokerConnection {
     return this.#lost === null;
   }
 
-  /** Throws NetworkError, and KafkaError when the broker is too old or too new for the request. */
+  /** Throws NetworkError, or KafkaError if the broker supports no version of the request that we do. */
   request<W extends WireApiName>(
     name: W,
     body: Question<W>,
@@ -98,14 +98,14 @@ export class BrokerConnection {
     const { api, version, id } = this.#send(name, body);
     return new Promise<unknown>((done, failed) => {
       const timer = setTimeout(() => {
-        this.#lose(`no answer to ${name} within ${timeoutMs} ms`);
+        this.#lose(`no response to ${name} within ${timeoutMs} ms`);
         this.#socket.destroy();
       }, timeoutMs);
       this.#waiting.set(id, { api, version, done, failed, timer });
     }) as Promise<Answer<W>>;
   }
 
-  /** For acks=0, to which no broker answers. */
+  /** Sends a request that gets no response (acks=0). */
   tell<W extends WireApiName>(name: W, body: Question<W>): void {
     this.#send(name, body);
   }
@@ -146,12 +146,12 @@ export class BrokerConnection {
     }
   }
 
-  /** What cannot be read fails the request that it answers; the connection is of no use then. */
+  /** An undecodable response fails its request and leaves the connection unusable. */
   #answer({ api, version, done, failed }: Waiting, reader: Reader): void {
     try {
       done(readResponseBody(api, versionOfAnswer(api, version, reader), reader));
     } catch (error) {
-      const why = `its answer of version ${version} to API ${api.key} cannot be read`;
+      const why = `cannot decode version ${version} of the response to API ${api.key}`;
       failed(new NetworkError(`${this.#name}: ${why}: ${(error as Error).message}`));
       throw error;
     }
@@ -172,7 +172,7 @@ export class BrokerConnection {
   }
 }
 
-/** A broker that does not know the version of ApiVersions says so in version 0, whatever was asked. */
+/** A broker that does not support the requested ApiVersions version responds in version 0. */
 function versionOfAnswer({ key }: AnyApi, version: number, reader: Reader): number {
   if (key !== WIRE_APIS.ApiVersions.key) return version;
   const errorCode = new Reader(reader.bytes, reader.at).int16();

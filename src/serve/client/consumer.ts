@@ -1,4 +1,4 @@
-/** A member of a consumer group, by the classic protocol: joins, takes its share, reads, commits. */
+/** A consumer group member that uses the classic rebalance protocol. */
 import { assignRanges } from "../../model/clients/consumer/group/assignors.ts";
 import {
   CONSUMER_PROTOCOL,
@@ -20,7 +20,7 @@ export interface ConsumerOptions extends ReaderOptions {
   readonly topics: readonly string[];
   readonly groupInstanceId?: string | null;
   readonly sessionTimeoutMs?: number;
-  /** Every so often while it polls; null: only when it is told to. */
+  /** The auto-commit interval during polling, or null to disable auto-commit. */
   readonly autoCommitMs?: number | null;
   readonly onAssigned?: (partitions: readonly TopicPartition[]) => void;
   readonly onRevoked?: (partitions: readonly TopicPartition[]) => void;
@@ -29,14 +29,14 @@ export interface ConsumerOptions extends ReaderOptions {
 const RANGE = "range";
 const HEARTBEAT_MS = 3_000;
 const REBALANCE_MS = 60_000;
-/** After these the member joins again. */
+/** Errors that make the member rejoin. */
 const REJOIN = new Set<number>([
   ErrorCode.ILLEGAL_GENERATION,
   ErrorCode.UNKNOWN_MEMBER_ID,
   ErrorCode.REBALANCE_IN_PROGRESS,
 ]);
 
-/** Needs a client of its own: while it waits for the other members, its connection answers nothing else. */
+/** Needs a dedicated client, because a pending JoinGroup blocks its connection. */
 export class GroupConsumer {
   readonly #client: KafkaClient;
   readonly #options: ConsumerOptions;
@@ -44,7 +44,7 @@ export class GroupConsumer {
   #memberId = "";
   #generationId = -1;
   #joined = false;
-  /** The group has gone on: the next poll joins again. */
+  /** The group has rebalanced, so the next poll rejoins. */
   #isStale = false;
   #heartbeats: NodeJS.Timeout | null = null;
   #nextCommit = 0;
@@ -67,11 +67,11 @@ export class GroupConsumer {
     return this.#reader.seek(partition, offset);
   }
 
-  /** Joins first if it must. Throws KafkaError. */
+  /** Polls for records, joining the group first if necessary. Throws KafkaError. */
   async poll(waitMs: number): Promise<ReadRecord[]> {
     if (!this.#joined || this.#isStale) await this.#join();
     const { autoCommitMs = 5_000 } = this.#options;
-    // What the last poll gave out has been worked on by now.
+    // The records returned by the previous poll have been processed by now.
     if (autoCommitMs !== null && Date.now() >= this.#nextCommit) {
       await this.commit().catch(ignoreRebalance);
       this.#nextCommit = Date.now() + autoCommitMs;
@@ -79,7 +79,10 @@ export class GroupConsumer {
     return this.#reader.poll(waitMs);
   }
 
-  /** Where it stands, or the given offsets. Throws KafkaError when the group has gone on without it. */
+  /**
+   * Commits the current positions or the given offsets. Throws KafkaError if the group has
+   * rebalanced.
+   */
   async commit(
     offsets: readonly (TopicPartition & { readonly offset: number })[] = this.#known(),
   ): Promise<void> {
@@ -111,7 +114,7 @@ export class GroupConsumer {
     }
     this.#revoke();
     const { groupId, groupInstanceId = null } = this.#options;
-    // A static member comes back.
+    // Static members do not leave the group.
     if (groupInstanceId !== null) return;
     await this.#client
       .coordinator(groupId, "LeaveGroup", {
@@ -186,7 +189,7 @@ export class GroupConsumer {
     this.#heartbeats = setInterval(() => void this.#beat(), HEARTBEAT_MS);
   }
 
-  /** The leader deals the partitions out. */
+  /** Computes the assignment as the group leader. */
   async #assign({ members }: Answer<"JoinGroup">) {
     const known = members.map(({ memberId, groupInstanceId, metadata }) => ({
       memberId,

@@ -1,13 +1,13 @@
-/** What goes wrong between a client and a cluster. */
+/** Errors thrown by the client. */
 import { errorName, isRetriable } from "../../protocol/errors.ts";
 
-/** A broker's answer with an error code. */
+/** A broker response with an error code. */
 export class KafkaError extends Error {
   readonly code: number;
 
-  /** `said`: the broker's own words, if it had some. */
-  constructor(code: number, said?: string | null) {
-    super(said || errorName(code));
+  /** `brokerMessage` is the broker's error message, if any. */
+  constructor(code: number, brokerMessage?: string | null) {
+    super(brokerMessage || errorName(code));
     this.name = "KafkaError";
     this.code = code;
   }
@@ -17,7 +17,7 @@ export class KafkaError extends Error {
   }
 }
 
-/** No answer: nobody listens, the connection broke, or time was up. */
+/** No response: the connection was refused, was lost or timed out. */
 export class NetworkError extends Error {
   constructor(message: string) {
     super(message);
@@ -26,8 +26,8 @@ export class NetworkError extends Error {
 }
 
 /** Throws KafkaError unless the code is 0. */
-export function check(code: number, said?: string | null): void {
-  if (code !== 0) throw new KafkaError(code, said);
+export function check(code: number, brokerMessage?: string | null): void {
+  if (code !== 0) throw new KafkaError(code, brokerMessage);
 }
 
 export function mayRetry(error: unknown): boolean {

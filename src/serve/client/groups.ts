@@ -1,4 +1,4 @@
-/** Consumer groups from outside: who is in them, and how far they are. */
+/** Admin operations on consumer groups: members and committed offsets. */
 import { decodeAssignment } from "../../model/protocol/consumer-protocol.ts";
 import { isMoved, type KafkaClient } from "./client.ts";
 import { check, KafkaError } from "./errors.ts";
@@ -15,16 +15,16 @@ export interface GroupMemberDescription {
   readonly memberId: string;
   readonly groupInstanceId: string | null;
   readonly clientId: string;
-  /** With the slash before it that brokers write. */
+  /** Includes the leading slash that brokers add. */
   readonly host: string;
   readonly partitions: readonly TopicPartition[];
 }
 
 export interface GroupDescription {
   readonly groupId: string;
-  /** `Dead`: there is no such group. */
+  /** `Dead` if the group does not exist. */
   readonly state: string;
-  /** The assignor, once there is one. */
+  /** The assignor, once one has been chosen. */
   readonly assignor: string;
   readonly members: readonly GroupMemberDescription[];
   readonly coordinator: number;
@@ -38,7 +38,7 @@ export interface CommittedOffset extends TopicPartition {
 
 const CONSUMER = "consumer";
 
-/** Of all brokers, each of which knows its own groups; those of consumers only. */
+/** Lists consumer groups by querying every broker, since each knows only the groups it coordinates. */
 export async function listGroups(
   client: KafkaClient,
   states: readonly string[] = [],
@@ -63,7 +63,7 @@ export function describeGroup(client: KafkaClient, groupId: string): Promise<Gro
     const coordinator = await client.findCoordinator(groupId);
     const { groups } = await client.broker(coordinator, "DescribeGroups", { groups: [groupId] });
     const [group] = groups;
-    if (group === undefined) throw new KafkaError(-1, `no answer about ${groupId}`);
+    if (group === undefined) throw new KafkaError(-1, `no response for group ${groupId}`);
     check(group.errorCode);
     return {
       groupId,
@@ -109,7 +109,7 @@ export function committedOffsets(client: KafkaClient, groupId: string): Promise<
   });
 }
 
-/** Who commits; a group without members takes it from anybody. */
+/** Identifies the committing member. An empty group accepts commits from anyone. */
 export interface Membership {
   readonly memberId: string;
   readonly generationId: number;
@@ -152,7 +152,7 @@ export function deleteGroup(client: KafkaClient, groupId: string): Promise<void>
   });
 }
 
-/** The error code of each partition. */
+/** Deletes committed offsets and returns each partition's error code. */
 export function deleteOffsets(
   client: KafkaClient,
   groupId: string,
@@ -177,7 +177,7 @@ export function deleteOffsets(
   });
 }
 
-/** Looks for the coordinator again when it has moved. */
+/** Runs a request against the group's coordinator, finding it again if it has moved. */
 export function atCoordinator<T>(
   client: KafkaClient,
   groupId: string,

@@ -1,19 +1,19 @@
-/** How far behind a consumer group is. */
+/** Computes consumer group lag. */
 import type { KafkaClient } from "./client.ts";
 import { committedOffsets, type GroupDescription, type GroupMemberDescription } from "./groups.ts";
 import { inOrder, LATEST, listOffsets, nameOf, type TopicPartition } from "./partitions.ts";
 
 export interface PartitionLag extends TopicPartition {
-  /** What the group has committed; null: nothing. */
+  /** The committed offset, or null if there is none. */
   readonly current: number | null;
-  /** Where the log ends; null: unknown. */
+  /** The log end offset, or null if unknown. */
   readonly end: number | null;
   readonly lag: number | null;
-  /** Who reads the partition now. */
+  /** The member that currently owns the partition. */
   readonly member: GroupMemberDescription | null;
 }
 
-/** First what members read, then what is committed and read by nobody. */
+/** Returns assigned partitions first, then unassigned ones with committed offsets. */
 export async function groupLag(
   client: KafkaClient,
   { groupId, members }: GroupDescription,

@@ -1,4 +1,4 @@
-/** Partitions by name, and questions that only their leaders answer. */
+/** Partition helpers, and requests that must go to partition leaders. */
 import { ErrorCode } from "../../protocol/errors.ts";
 import type { KafkaClient } from "./client.ts";
 import { check, KafkaError } from "./errors.ts";
@@ -8,11 +8,11 @@ export interface TopicPartition {
   readonly partition: number;
 }
 
-/** Of ListOffsets, instead of a time. */
+/** Special ListOffsets timestamps. */
 export const LATEST = -1;
 export const EARLIEST = -2;
 
-/** `orders-0` */
+/** Formats a partition as `orders-0`. */
 export function nameOf({ topic, partition }: TopicPartition): string {
   return `${topic}-${partition}`;
 }
@@ -21,7 +21,7 @@ export function inOrder(a: TopicPartition, b: TopicPartition): number {
   return a.topic === b.topic ? a.partition - b.partition : a.topic < b.topic ? -1 : 1;
 }
 
-/** [topic, its numbers], as requests want partitions. */
+/** Groups partitions by topic, as requests require. */
 export function byTopic<P extends TopicPartition>(partitions: readonly P[]): [string, P[]][] {
   const topics = new Map<string, P[]>();
   for (const one of partitions) {
@@ -32,7 +32,7 @@ export function byTopic<P extends TopicPartition>(partitions: readonly P[]): [st
   return [...topics];
 }
 
-/** Partitions by the broker that leads them. Throws KafkaError when one has no leader. */
+/** Groups partitions by leader. Throws KafkaError if one has no leader. */
 export async function byLeader<P extends TopicPartition>(
   client: KafkaClient,
   partitions: readonly P[],
@@ -61,7 +61,10 @@ export async function byLeader<P extends TopicPartition>(
   return found;
 }
 
-/** The offset at a time, or at `EARLIEST` or `LATEST`, by name; -1: there is nothing so late. */
+/**
+ * Returns, by partition name, the offset for a timestamp, `EARLIEST` or `LATEST`, or -1 if no
+ * record is that recent.
+ */
 export function listOffsets(
   client: KafkaClient,
   partitions: readonly (TopicPartition & { readonly timestamp: number })[],

@@ -1,4 +1,4 @@
-/** Where replicas are and who leads: reassignments and requested elections. */
+/** Partition reassignments and leader elections. */
 import { PREFERRED_ELECTION, UNCLEAN_ELECTION } from "../../protocol/constants.ts";
 import type { KafkaClient } from "./client.ts";
 import { check } from "./errors.ts";
@@ -10,13 +10,13 @@ export interface Reassignment extends TopicPartition {
   readonly removing: readonly number[];
 }
 
-/** What became of one partition; code 0: done. */
+/** The result for one partition. Error code 0 means success. */
 export interface Outcome extends TopicPartition {
   readonly errorCode: number;
   readonly errorMessage: string | null;
 }
 
-/** Those that are running, in order. */
+/** Lists the reassignments in progress, sorted. */
 export function listReassignments(client: KafkaClient): Promise<Reassignment[]> {
   return client.retrying(async () => {
     const { errorCode, errorMessage, topics } = await client.controller(
@@ -37,7 +37,7 @@ export function listReassignments(client: KafkaClient): Promise<Reassignment[]> 
   });
 }
 
-/** `replicas` null: cancels what is running. */
+/** Starts reassignments. Null `replicas` cancels the one in progress. */
 export function reassign(
   client: KafkaClient,
   targets: readonly (TopicPartition & { readonly replicas: readonly number[] | null })[],
@@ -64,7 +64,7 @@ export function reassign(
   });
 }
 
-/** null: all partitions that need it. */
+/** Triggers leader elections. Null means all partitions that need one. */
 export function electLeaders(
   client: KafkaClient,
   type: "preferred" | "unclean",

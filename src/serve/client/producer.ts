@@ -1,6 +1,6 @@
 /**
- * Sends records: one batch at a time to each partition, so that what is sent again keeps its place. With
- * acks=all brokers know a batch that they have already, and nothing is written twice.
+ * A producer. It keeps one batch in flight per partition so that retries preserve order. With
+ * acks=all it is idempotent, so retries do not create duplicates.
  */
 
 import { compressor } from "../../apps/compression.ts";
@@ -14,7 +14,7 @@ import { byLeader } from "./partitions.ts";
 
 export interface Outgoing {
   readonly topic: string;
-  /** null: by the key's hash, else in turn. */
+  /** If null, the partition is chosen by key hash, or round-robin without a key. */
   readonly partition?: number | null;
   readonly key: Bytes | null;
   readonly value: Bytes | null;
@@ -25,14 +25,14 @@ export interface Outgoing {
 export interface WrittenRecord {
   readonly topic: string;
   readonly partition: number;
-  /** -1 with acks=0, when nobody says it. */
+  /** -1 with acks=0. */
   readonly offset: number;
   readonly timestamp: number;
 }
 
 export interface ProducerOptions {
   readonly acks?: -1 | 0 | 1;
-  /** Until a record is given up. */
+  /** How long to retry a record before failing it. */
   readonly deliveryTimeoutMs?: number;
   readonly requestTimeoutMs?: number;
   readonly compression?: Compression;
@@ -52,10 +52,10 @@ interface Queue {
   sequence: number;
 }
 
-/** In one batch; brokers take 1 MB by default. */
+/** Limits per batch. Brokers accept 1 MB by default. */
 const MOST_RECORDS = 1_000;
 const MOST_BYTES = 900_000;
-/** Sequences are 32 bits wide and begin anew. */
+/** Sequence numbers are 32-bit and wrap around. */
 const SEQUENCES = 2_147_483_648;
 
 export class Producer {
@@ -70,7 +70,7 @@ export class Producer {
   readonly #unsent = new Set<Promise<WrittenRecord>>();
   #turn = 0;
 
-  /** Throws Error for a compression that this engine lacks. */
+  /** Throws if this Node version lacks the compression codec. */
   constructor(client: KafkaClient, options: ProducerOptions = {}) {
     this.#pack = packerOf(options.compression ?? "none");
     this.#client = client;
@@ -79,7 +79,7 @@ export class Producer {
     this.#requestTimeoutMs = options.requestTimeoutMs ?? 30_000;
   }
 
-  /** Done when the record is acknowledged. Throws KafkaError or NetworkError. */
+  /** Resolves when the record is acknowledged. Rejects with KafkaError or NetworkError. */
   send(outgoing: Outgoing): Promise<WrittenRecord> {
     const sent = this.#send(outgoing);
     this.#unsent.add(sent);
@@ -100,7 +100,7 @@ export class Producer {
     });
   }
 
-  /** Done when nothing waits any more, whatever became of it. */
+  /** Resolves once every pending record has succeeded or failed. */
   async flush(): Promise<void> {
     await Promise.allSettled(this.#unsent);
   }
@@ -122,7 +122,10 @@ export class Producer {
     return (murmur2(key) & 0x7fffffff) % count;
   }
 
-  /** A partition that was not there when the topic was looked up. Throws KafkaError if it still is not. */
+  /**
+   * Refreshes metadata for a partition that may have been added since. Throws KafkaError if it does
+   * not exist.
+   */
   async #added(topic: string, partition: number): Promise<number> {
     this.#partitions.delete(topic);
     if (partition >= (await this.#countOf(topic))) {
@@ -131,7 +134,7 @@ export class Producer {
     return partition;
   }
 
-  /** The topic is made if the cluster makes topics on demand. */
+  /** Creates the topic if the cluster has auto-creation enabled. */
   #countOf(topic: string): Promise<number> {
     let count = this.#partitions.get(topic);
     if (count === undefined) {
@@ -150,7 +153,7 @@ export class Producer {
   }
 
   async #drain(queue: Queue): Promise<void> {
-    // What is sent in the same turn goes out together.
+    // Batch the records sent in the same event loop turn.
     await new Promise((turn) => setImmediate(turn));
     while (queue.pending.length > 0) {
       const batch = takeBatch(queue.pending);
@@ -166,7 +169,8 @@ export class Producer {
           });
         }
       } catch (error) {
-        // Whether it was written is unknown; a new identity begins new sequences.
+        // The batch may or may not have been written, so restart the sequences with a new producer
+        // ID.
         this.#identity = null;
         for (const one of this.#queues.values()) one.sequence = 0;
         for (const { failed } of batch) failed(error);
@@ -213,7 +217,7 @@ export class Producer {
     }
     const { responses } = await this.#client.broker(leader as number, "Produce", question);
     const result = responses[0]?.partitionResponses[0];
-    if (result === undefined) throw new KafkaError(-1, `no answer for ${topic}-${partition}`);
+    if (result === undefined) throw new KafkaError(-1, `no response for ${topic}-${partition}`);
     if (result.errorCode !== ErrorCode.DUPLICATE_SEQUENCE_NUMBER) {
       check(result.errorCode, result.errorMessage);
     }
@@ -221,15 +225,15 @@ export class Producer {
   }
 }
 
-/** Throws Error for a compression that this engine lacks. */
+/** Throws if this Node version lacks the compression codec. */
 function packerOf(compression: Compression): (batch: Uint8Array) => Uint8Array {
   if (compression === "none") return (batch) => batch;
   const compress = compressor(compression);
-  if (compress === null) throw new Error(`${compression} needs Node 22.15 or newer`);
+  if (compress === null) throw new Error(`${compression} requires Node 22.15 or newer`);
   return (batch) => packBatch(batch, compression, compress);
 }
 
-/** Takes from the front what fits into one batch; at least one. */
+/** Removes as many records from the front as fit in one batch, and at least one. */
 function takeBatch(pending: Pending[]): Pending[] {
   let bytes = 0;
   let count = 0;

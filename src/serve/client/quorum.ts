@@ -1,4 +1,4 @@
-/** The controllers of a cluster in KRaft mode, and what its brokers know of features. */
+/** Describes the KRaft controller quorum and the cluster's features. */
 import type { KafkaClient } from "./client.ts";
 import type { Answer } from "./connection.ts";
 import { check } from "./errors.ts";
@@ -12,13 +12,13 @@ export interface QuorumDescription
     Partition,
     "leaderId" | "leaderEpoch" | "highWatermark" | "currentVoters" | "observers"
   > {
-  /** Where each controller listens. */
+  /** Each controller's listeners. */
   readonly nodes: Described["nodes"];
 }
 
 const METADATA = { topicName: "__cluster_metadata", partitions: [{ partitionIndex: 0 }] };
 
-/** Throws KafkaError; a cluster with ZooKeeper does not know the question. */
+/** Throws KafkaError. ZooKeeper clusters do not support this request. */
 export function describeQuorum(client: KafkaClient): Promise<QuorumDescription> {
   return client.retrying(async () => {
     const answer = await client.any("DescribeQuorum", { topics: [METADATA] });

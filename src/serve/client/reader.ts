@@ -1,4 +1,4 @@
-/** Reads partitions from given offsets on: what a consumer does once it knows its partitions. */
+/** Fetches from assigned partitions, starting at given offsets. */
 
 import { decompress } from "../../apps/compression.ts";
 import { ErrorCode } from "../../protocol/errors.ts";
@@ -10,7 +10,7 @@ import { byLeader, byTopic, EARLIEST, LATEST, listOffsets, nameOf } from "./part
 
 export interface ReadRecord extends FetchedRecord, TopicPartition {}
 
-/** Where a reader begins that knows no offset, or one that is gone. */
+/** Where to start when there is no offset or it is out of range. */
 export type Reset = "earliest" | "latest" | "none";
 
 export interface ReaderOptions {
@@ -20,7 +20,7 @@ export interface ReaderOptions {
 }
 
 interface Position extends TopicPartition {
-  /** null: where `reset` says. */
+  /** If null, `reset` decides. */
   offset: number | null;
 }
 
@@ -36,7 +36,7 @@ export class PartitionReader {
     this.#options = options;
   }
 
-  /** Reads these from now on, and no others. */
+  /** Replaces the current assignment. */
   assign(positions: readonly (TopicPartition & { readonly offset: number | null })[]): void {
     this.#positions = positions.map((one) => ({ ...one }));
   }
@@ -51,7 +51,7 @@ export class PartitionReader {
     return position !== undefined;
   }
 
-  /** What comes within the time; the first records end the wait. Throws KafkaError. */
+  /** Waits up to `waitMs` and returns as soon as there are records. Throws KafkaError. */
   async poll(waitMs: number): Promise<ReadRecord[]> {
     const end = Date.now() + waitMs;
     for (;;) {
@@ -76,7 +76,7 @@ export class PartitionReader {
     const { reset = "latest" } = this.#options;
     if (reset === "none") {
       const names = unknown.map(nameOf);
-      throw new KafkaError(ErrorCode.OFFSET_OUT_OF_RANGE, `no offset to begin at for ${names}`);
+      throw new KafkaError(ErrorCode.OFFSET_OUT_OF_RANGE, `no starting offset for ${names}`);
     }
     const timestamp = reset === "earliest" ? EARLIEST : LATEST;
     const offsets = await listOffsets(
@@ -89,7 +89,7 @@ export class PartitionReader {
   async #fetch(waitMs: number): Promise<ReadRecord[]> {
     const { isolation, maxBytes = PARTITION_BYTES } = this.#options;
     const leaders = await byLeader(this.#client, this.#positions);
-    // One of several leaders may have nothing: the others must not wait for it.
+    // Keep the wait short so that an idle leader does not delay the others.
     const maxWaitMs = leaders.size > 1 ? Math.min(waitMs, 100) : waitMs;
     const found = await Promise.all(
       [...leaders].map(async ([leader, own]) => {
@@ -131,7 +131,7 @@ export class PartitionReader {
     const position = this.#positions.find(
       (one) => one.topic === topic && one.partition === partition,
     );
-    // Taken away while the answer was on its way.
+    // The partition was unassigned while the fetch was in flight.
     if (position === undefined || position.offset === null) return [];
     if (errorCode === ErrorCode.OFFSET_OUT_OF_RANGE) {
       position.offset = null;

@@ -1,4 +1,4 @@
-/** Text that people type and read, and the bytes of records. */
+/** Converts between UTF-8 text and record bytes. */
 import type { Bytes } from "../../protocol/records.ts";
 
 export function toBytes(text: string): Bytes {

@@ -1,4 +1,4 @@
-/** Topics, their places and their settings. */
+/** Admin operations on topics, their replica assignments and their configs. */
 import {
   BROKER_RESOURCE,
   CONFIG_DELETE,
@@ -13,7 +13,7 @@ import { check, KafkaError } from "./errors.ts";
 
 export interface PartitionPlace {
   readonly partition: number;
-  /** -1: none. */
+  /** -1 if there is no leader. */
   readonly leader: number;
   readonly leaderEpoch: number;
   readonly replicas: readonly number[];
@@ -24,16 +24,16 @@ export interface TopicDescription {
   readonly name: string;
   readonly topicId: string;
   readonly isInternal: boolean;
-  /** By number. */
+  /** Sorted by partition number. */
   readonly partitions: readonly PartitionPlace[];
 }
 
 export interface NewTopic {
   readonly name: string;
-  /** -1: the broker's default. */
+  /** -1 uses the broker's default. */
   readonly partitions?: number;
   readonly replicationFactor?: number;
-  /** Replicas of each partition, instead of the two numbers. */
+  /** Explicit replicas per partition, instead of a partition count and replication factor. */
   readonly assignment?: readonly (readonly number[])[];
   readonly configs?: ReadonlyMap<string, string>;
   readonly validateOnly?: boolean;
@@ -45,7 +45,7 @@ export interface ConfigEntry {
   readonly isDefault: boolean;
   readonly isReadOnly: boolean;
   readonly isSensitive: boolean;
-  /** The number of Kafka's protocol: 1 is a topic's own, 5 the default. */
+  /** Kafka's config source: 1 for a topic override, 5 for the default. */
   readonly source: number;
   readonly synonyms: readonly { name: string; value: string | null; source: number }[];
 }
@@ -54,10 +54,13 @@ export { BROKER_RESOURCE as BROKER, TOPIC_RESOURCE as TOPIC };
 
 type Configured = typeof TOPIC_RESOURCE | typeof BROKER_RESOURCE;
 
-/** Until all brokers know of a new topic. */
+/** How long to wait for all brokers to learn about a new topic. */
 const SOON_MS = 2_000;
 
-/** null: all, in the order of their names. Throws KafkaError when one is not there. */
+/**
+ * Describes the given topics, or all of them sorted by name if null. Throws KafkaError if one does
+ * not exist.
+ */
 export async function describeTopics(
   client: KafkaClient,
   names: readonly string[] | null,
@@ -67,7 +70,7 @@ export async function describeTopics(
     if (errorCode === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION) {
       throw new KafkaError(errorCode, `Topic '${name}' does not exist`);
     }
-    // Without a leader the topic is there all the same.
+    // A topic without a leader still exists.
     if (partitions.length === 0) check(errorCode);
     const places = partitions.map((one) => ({
       partition: one.partitionIndex,
@@ -88,8 +91,8 @@ export interface EligibleReplicas {
 }
 
 /**
- * Replicas that may be elected although they are not in the ISR, by partitions such as `orders-0`; null: the
- * brokers know none, as with ZooKeeper.
+ * Returns the eligible leader replicas by partition name, such as `orders-0`, or null if the
+ * cluster does not support them, as with ZooKeeper.
  */
 export async function eligibleReplicas(
   client: KafkaClient,
@@ -121,7 +124,10 @@ export async function eligibleReplicas(
   }
 }
 
-/** One topic, which may have been made just now. Throws KafkaError when it is not there. */
+/**
+ * Describes one topic, retrying in case it was just created. Throws KafkaError if it does not
+ * exist.
+ */
 export async function describeTopic(client: KafkaClient, name: string): Promise<TopicDescription> {
   const [topic] = await client.retrying(() => describeTopics(client, [name]), SOON_MS);
   return topic as TopicDescription;
@@ -169,7 +175,7 @@ export function deleteTopic(client: KafkaClient, name: string): Promise<void> {
   });
 }
 
-/** `count`: the new total; `assignments`: of the added partitions. */
+/** `count` is the new total. `assignments` covers only the added partitions. */
 export function addPartitions(
   client: KafkaClient,
   name: string,
@@ -188,7 +194,7 @@ export function addPartitions(
   });
 }
 
-/** Of topics, or of brokers: those answer for themselves only. */
+/** Describes topic or broker configs. A broker reports only its own. */
 export async function describeConfigs(
   client: KafkaClient,
   type: Configured,
@@ -226,7 +232,7 @@ export async function describeConfigs(
   return found;
 }
 
-/** null takes a setting back. */
+/** A null value deletes the config. */
 export function alterConfigs(
   client: KafkaClient,
   type: Configured,

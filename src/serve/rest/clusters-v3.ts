@@ -1,4 +1,4 @@
-/** v3: clusters, brokers, topics and partitions. Every object tells where it is. */
+/** REST v3: clusters, brokers, topics and partitions. Every resource links to itself. */
 import { type Context, Hono } from "hono";
 import { z } from "zod";
 import type { KafkaClient, Metadata } from "../client/client.ts";
@@ -18,7 +18,7 @@ const CREATE = z.object({
   partitions_count: z.int().min(1).optional(),
   replication_factor: z.int().min(1).optional(),
   configs: z.array(z.object({ name: z.string(), value: z.string().nullable() })).default([]),
-  /** The brokers of each partition by its number: they decide how many there are. */
+  /** Replicas by partition number. This also determines the partition count. */
   replicas_assignments: z.record(z.string().regex(/^\d+$/), z.array(z.int()).min(1)).optional(),
   validate_only: z.boolean().default(false),
 });
@@ -28,7 +28,7 @@ export interface Resource {
   readonly metadata: { readonly self: string };
 }
 
-/** A link to itself and the fields; `kind` is Confluent's. */
+/** Builds a resource with a self link. `kind` uses Confluent's names. */
 export function resource<F extends object>(
   context: Context,
   kind: string,
@@ -46,20 +46,24 @@ export function link(context: Context, path: string): string {
   return `${new URL(context.req.url).origin}/v3/${path}`;
 }
 
-/** Throws Problem unless the path names the cluster that is there. */
+/** Throws Problem unless the path names this cluster. */
 async function metadataOf(client: KafkaClient, context: Context): Promise<Metadata> {
   const metadata = await client.metadata([]);
   const { clusterId } = metadata;
   if (context.req.param("cluster") === clusterId) return metadata;
-  throw new Problem(404, 404, `no cluster ${context.req.param("cluster")}; here is ${clusterId}`);
+  throw new Problem(
+    404,
+    404,
+    `unknown cluster ${context.req.param("cluster")}; this cluster is ${clusterId}`,
+  );
 }
 
-/** Throws Problem, too. */
+/** Returns the cluster ID. Throws Problem unless the path names this cluster. */
 export async function clusterOf(client: KafkaClient, context: Context): Promise<string> {
   return (await metadataOf(client, context)).clusterId as string;
 }
 
-/** The broker that the path names. Throws Problem. */
+/** Returns the broker named in the path. Throws Problem if it does not exist. */
 export async function brokerOf(client: KafkaClient, context: Context) {
   const { brokers } = await metadataOf(client, context);
   const wanted = numberOf(context.req.param("broker") ?? "", "broker_id");
@@ -225,12 +229,16 @@ export function clustersV3(client: KafkaClient): Hono {
   return app;
 }
 
-/** null: left to the brokers. Throws Problem when a partition is missing. */
+/** Returns null to let the brokers assign replicas. Throws Problem if a partition is missing. */
 function assignmentOf(written: z.infer<typeof CREATE>["replicas_assignments"]): number[][] | null {
   const places = Object.entries(written ?? {}).sort(([a], [b]) => Number(a) - Number(b));
   if (places.length === 0) return null;
   if (places.some(([partition], i) => Number(partition) !== i)) {
-    throw new Problem(422, 422, "replicas_assignments: expected each partition from 0 on");
+    throw new Problem(
+      422,
+      422,
+      "replicas_assignments: expected consecutive partitions starting at 0",
+    );
   }
   return places.map(([, brokers]) => brokers);
 }

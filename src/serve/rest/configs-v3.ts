@@ -1,4 +1,4 @@
-/** v3: the settings of topics and of brokers, which are read and changed in the same ways. */
+/** REST v3: topic and broker configs, which share the same endpoints. */
 import { type Context, Hono } from "hono";
 import { z } from "zod";
 import type { KafkaClient } from "../client/client.ts";
@@ -20,7 +20,7 @@ const ALTER = z.object({
   validate_only: z.boolean().default(false),
 });
 
-/** Who has settings. `find` throws when the path names nobody. */
+/** The resource types that have configs. `find` throws if the resource in the path does not exist. */
 const OWNERS = [
   {
     word: "topic",

@@ -1,4 +1,4 @@
-/** v2: consumers that live in the proxy; a client polls them over HTTP. */
+/** REST v2: consumer instances that run in the proxy and are polled over HTTP. */
 import { randomUUID } from "node:crypto";
 import { type Context, Hono } from "hono";
 import { z } from "zod";
@@ -17,7 +17,7 @@ const flag = z
   .transform((one) => `${one}` === "true");
 const CREATE = z.object({
   name: z.string().min(1).optional(),
-  /** The same as `name`, which counts more. */
+  /** Alias for `name`, which takes precedence. */
   id: z.string().min(1).optional(),
   format: z
     .string()
@@ -26,7 +26,7 @@ const CREATE = z.object({
     .default("binary"),
   "auto.offset.reset": z.enum(["earliest", "latest"]).default("latest"),
   "auto.commit.enable": flag.default(true),
-  /** How long a request for records waits when it says nothing itself. */
+  /** The default wait for a records request without its own timeout. */
   "consumer.request.timeout.ms": z.coerce.number().int().min(0).default(DEFAULT_TIMEOUT_MS),
 });
 const SUBSCRIBE = z
@@ -43,7 +43,7 @@ const OFFSETS = z.object({
   offsets: z.array(partition.extend({ offset: z.int().min(0) })).min(1),
 });
 
-/** Nobody asked for so long: the consumer is closed. */
+/** A consumer is closed after being idle this long. */
 const IDLE_MS = 300_000;
 const MOST_INSTANCES = 100;
 const MATCH_AGAIN_MS = 1_000;
@@ -57,12 +57,12 @@ interface Instance {
   readonly timeoutMs: number;
   readonly client: KafkaClient;
   topics: readonly string[];
-  /** Of the subscription; null: topics by name. */
+  /** The subscription pattern, or null if subscribed by topic name. */
   pattern: string | null;
   matchedAt: number;
   consumer: GroupConsumer | PartitionReader | null;
   idle: NodeJS.Timeout | null;
-  /** One request at a time works on a consumer. */
+  /** Serializes requests to this consumer. */
   turn: Promise<unknown>;
 }
 
@@ -144,7 +144,7 @@ export class ConsumersV2 {
       throw new Problem(409, 40_902, "Consumer instance with the specified name already exists.");
     }
     if (this.#instances.size >= MOST_INSTANCES) {
-      throw new Problem(503, 50_003, `there are ${MOST_INSTANCES} consumers already`);
+      throw new Problem(503, 50_003, `the limit of ${MOST_INSTANCES} consumers has been reached`);
     }
     const client = new KafkaClient({ bootstrapServers: this.#bootstrapServers, clientId: name });
     const instance: Instance = {
@@ -224,7 +224,7 @@ export class ConsumersV2 {
     await this.#replace(instance, topics, consumer);
   }
 
-  /** A pattern also means topics that are made later. */
+  /** Re-evaluates a pattern subscription to pick up newly created topics. */
   async #matchAgain(instance: Instance): Promise<void> {
     const { pattern, topics, matchedAt } = instance;
     if (pattern === null || Date.now() - matchedAt < MATCH_AGAIN_MS) return;
@@ -241,7 +241,7 @@ export class ConsumersV2 {
     const asked = Number(context.req.query("timeout") ?? instance.timeoutMs);
     if (!(asked >= 0)) throw new Problem(422, 422, "timeout: expected milliseconds");
     const most = Number(context.req.query("max_bytes") ?? Number.POSITIVE_INFINITY);
-    if (!(most > 0)) throw new Problem(422, 422, "max_bytes: expected a number above 0");
+    if (!(most > 0)) throw new Problem(422, 422, "max_bytes: expected a positive number");
     const polled = instance.turn
       .catch(() => {})
       .then(() => consumer.poll(Math.min(asked, LONGEST_TIMEOUT_MS)));
@@ -264,7 +264,7 @@ export class ConsumersV2 {
     const { consumer, client, group } = instance;
     if (text.trim() !== "") {
       const { offsets } = checked(text, OFFSETS);
-      // As in the proxy, the offset is that of the last record that was worked on.
+      // As in Confluent's proxy, the offset is that of the last processed record.
       const next = offsets.map((one) => ({ ...one, offset: one.offset + 1 }));
       if (consumer instanceof GroupConsumer) await consumer.commit(next);
       else await commitOffsets(client, group, next);
@@ -289,7 +289,7 @@ export class ConsumersV2 {
   }
 }
 
-/** As many as fit, one at least; the others are read again. */
+/** Returns as many records as fit, and at least one. The rest are fetched again later. */
 function upTo(
   most: number,
   records: readonly ReadRecord[],
@@ -302,7 +302,7 @@ function upTo(
   });
   if (fitting < 0) return records;
   const left = records.slice(fitting);
-  // The first of each partition is where it goes on.
+  // Seek each partition back to its first unreturned record.
   for (const one of [...left].reverse()) consumer.seek(one, one.offset);
   return records.slice(0, fitting);
 }
@@ -312,7 +312,7 @@ async function matching(client: KafkaClient, pattern: string): Promise<string[]>
   try {
     expression = new RegExp(`^(?:${pattern})$`);
   } catch {
-    throw new Problem(422, 422, `topic_pattern: ${pattern} is no regular expression`);
+    throw new Problem(422, 422, `topic_pattern: ${pattern} is not a valid regular expression`);
   }
   const topics = await describeTopics(client, null);
   return topics.map(({ name }) => name).filter((name) => expression.test(name));

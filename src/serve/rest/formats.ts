@@ -1,4 +1,4 @@
-/** Keys and values in JSON: as they are, or in Base64 for any bytes. */
+/** Encodes keys and values in JSON bodies, either as JSON or as Base64. */
 import type { Bytes } from "../../protocol/records.ts";
 import { fromBytes, toBytes } from "../client/text.ts";
 import { Problem } from "./problem.ts";
@@ -23,11 +23,11 @@ export function decode(bytes: Bytes | null, format: Format): unknown {
   try {
     return JSON.parse(text);
   } catch {
-    throw new Problem(422, 42_204, "a record is no JSON: read it in the binary format");
+    throw new Problem(422, 42_204, "a record is not valid JSON; use the binary format to read it");
   }
 }
 
-/** By the media type of a request with records. */
+/** Determines the format from the request's content type. */
 export function formatOf(contentType: string | undefined): Format {
   if (contentType?.includes("vnd.kafka.json.v2")) return "json";
   if (contentType?.includes("vnd.kafka.binary.v2")) return "binary";

@@ -1,4 +1,4 @@
-/** v3: consumer groups, their members and how far behind they are. */
+/** REST v3: consumer groups, their members and their lag. */
 import { type Context, Hono } from "hono";
 import type { KafkaClient } from "../client/client.ts";
 import { describeGroup, type GroupDescription, listGroups } from "../client/groups.ts";
@@ -10,14 +10,14 @@ const PARTITION = ":topic/partitions/:partition";
 
 type Lister = (context: Context) => Promise<ReturnType<typeof list>>;
 
-/** Serves a list at `path`, and each of its items below it, where its link points. */
+/** Serves a list at `path`, and each item at its self link. */
 function listed(app: Hono, path: string, item: string, lister: Lister): void {
   const plain = (url: string) => decodeURIComponent(new URL(url).pathname);
   app.get(path, async (context) => context.json(await lister(context)));
   app.get(`${path}/${item}`, async (context) => {
     const { data } = await lister(context);
     const found = data.find(({ metadata }) => plain(metadata.self) === plain(context.req.url));
-    if (found === undefined) throw new Problem(404, 404, `nothing at ${context.req.path}`);
+    if (found === undefined) throw new Problem(404, 404, `not found: ${context.req.path}`);
     return context.json(found);
   });
 }
@@ -41,7 +41,7 @@ export function groupsV3(client: KafkaClient): Hono {
       consumer_group_id: group.groupId,
       is_simple: group.assignor === "" && group.members.length === 0,
       partition_assignor: group.assignor,
-      // PreparingRebalance is PREPARING_REBALANCE here.
+      // Converts PreparingRebalance to PREPARING_REBALANCE.
       state: group.state.replaceAll(/(?<=[a-z])[A-Z]/g, "_$&").toUpperCase(),
       coordinator: { related: link(context, `clusters/${cluster}/brokers/${group.coordinator}`) },
       consumers: { related: link(context, `${own}/consumers`) },
@@ -125,7 +125,7 @@ export function groupsV3(client: KafkaClient): Hono {
     const group = await groupOf(context);
     const lags = await groupLag(client, group);
     const [worst] = [...lags].sort((a, b) => lagOf(b) - lagOf(a));
-    if (worst === undefined) throw new Problem(404, 404, `${group.groupId} reads nothing`);
+    if (worst === undefined) throw new Problem(404, 404, `${group.groupId} has no partitions`);
     const own = `${pathOf(cluster, group.groupId)}/lag-summary`;
     return context.json(
       resource(context, "KafkaConsumerGroupLagSummary", own, {
@@ -142,7 +142,7 @@ export function groupsV3(client: KafkaClient): Hono {
   return app;
 }
 
-/** Without a committed offset all of the log is still to be read. */
+/** Without a committed offset, the whole log counts as lag. */
 function lagOf({ lag, end }: PartitionLag): number {
   return lag ?? end ?? 0;
 }

@@ -1,4 +1,4 @@
-/** What goes wrong, as Confluent's proxy says it: a status, a number of its own, a message. */
+/** Errors in the format of Confluent's REST Proxy: an HTTP status, an error code and a message. */
 import type { Context } from "hono";
 import { z } from "zod";
 import { ErrorCode } from "../../protocol/errors.ts";
@@ -38,7 +38,7 @@ export function problemOf(error: unknown): Problem {
   return new Problem(500, 50_002, error.message);
 }
 
-/** The body of a request. Throws Problem with the field that is wrong. */
+/** Parses and validates a request body. Throws Problem naming the invalid field. */
 export async function read<T>(context: Context, schema: z.ZodType<T>): Promise<T> {
   return checked(await context.req.text(), schema);
 }
@@ -56,11 +56,11 @@ export function checked<T>(text: string, schema: z.ZodType<T>): T {
   throw new Problem(422, 422, `${issue?.path.join(".") || "the body"}: ${issue?.message}`);
 }
 
-/** A whole number in a path or a query. Throws Problem. */
+/** Parses an integer from a path or query. Throws Problem. */
 export function numberOf(text: string, name: string): number {
   if (/^\d+$/.test(text)) return Number(text);
   throw new Problem(404, 404, `${name}: expected a number, found "${text}"`);
 }
 
-/** Partitions as v2 has them in bodies. */
+/** The schema of a partition in v2 request bodies. */
 export const partitionShape = { topic: z.string().min(1), partition: z.int().min(0) };

@@ -1,4 +1,4 @@
-/** v3: records go in, one after the other or as a batch of entries, each with a report of its own. */
+/** REST v3: produces records, streamed or as a batch, with a delivery report for each. */
 import { type Context, Hono } from "hono";
 import { z } from "zod";
 import type { Bytes } from "../../protocol/records.ts";
@@ -67,7 +67,7 @@ export function recordsV3(client: KafkaClient, producer: Producer): Hono {
     };
     const [first = "", ...others] = texts;
     if (others.length === 0) return context.json(await write(first));
-    // Each record has its report, in their order: one that fails takes no other with it.
+    // Each record gets its own report, in order, and one failure does not affect the others.
     const sent = await Promise.allSettled(texts.map(write));
     const reports = sent.map((one) =>
       one.status === "fulfilled" ? one.value : report(one.reason),
@@ -101,7 +101,7 @@ function report(error: unknown): object {
   return { error_code: code, message };
 }
 
-/** JSON values that stand one after the other, with or without blanks between them. */
+/** Splits concatenated JSON values, with or without whitespace between them. */
 export function jsonTexts(text: string): string[] {
   const found: string[] = [];
   let depth = 0;

@@ -1,4 +1,4 @@
-/** Kafka over HTTP, against a served cluster. */
+/** Tests the REST proxy against a served cluster. */
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { startCluster, type TestCluster } from "../server/test-cluster.ts";
 import { type RestServer, startRest } from "./server.ts";
@@ -34,7 +34,7 @@ async function ask(
   return { status: response.status, body: (text === "" ? null : JSON.parse(text)) as never };
 }
 
-test("v2: records go in, and out of a consumer", async () => {
+test("v2: produces records and consumes them", async () => {
   const records = [{ key: "k", value: { n: 1 } }, { value: { n: 2 } }];
   const sent = await ask("POST", "/topics/orders", { records }, JSON_RECORDS);
   expect(sent).toMatchObject({
@@ -95,7 +95,7 @@ test("v3: clusters, topics, records, groups and lags", async () => {
   expect((await ask("DELETE", `${base}/topics/paid`)).status).toBe(204);
 });
 
-test("bad input gets the field that is wrong, web pages get nothing", async () => {
+test("names the invalid field in bad input and rejects web pages", async () => {
   const wrong = await ask("POST", "/topics/orders", { records: [{ partition: -1 }] }, JSON_RECORDS);
   expect([wrong.status, wrong.body]).toMatchObject([
     422,
@@ -106,7 +106,7 @@ test("bad input gets the field that is wrong, web pages get nothing", async () =
   expect((await ask("GET", "/topics", undefined, { origin: "http://page" })).status).toBe(403);
 });
 
-test("v3: records stand one after the other, and each has its report", async () => {
+test("v3: accepts concatenated records and reports on each", async () => {
   const base = await cluster3();
   await ask("POST", `${base}/topics`, { topic_name: "stream", partitions_count: 1 });
   const record = (partition: number) =>
@@ -133,7 +133,7 @@ test("v3: records stand one after the other, and each has its report", async () 
   });
 });
 
-test("v3: a topic is placed as asked for, and single resources are where the lists say", async () => {
+test("v3: honors a replica assignment and serves the resources that lists link to", async () => {
   const base = await cluster3();
   const topic = { topic_name: "placed", replicas_assignments: { 0: [3, 1], 1: [2, 1] } };
   expect(await ask("POST", `${base}/topics`, topic)).toMatchObject({
@@ -155,7 +155,7 @@ test("v3: a topic is placed as asked for, and single resources are where the lis
   expect(brokers.data.length).toBeGreaterThan(10);
 });
 
-test("v2: only the media types of records are taken; a consumer's words may be large", async () => {
+test("v2: accepts only record media types, and consumer options in any case", async () => {
   const records = [{ value: "dGVzdA==" }];
   const plain = { "content-type": "application/json" };
   expect((await ask("POST", "/topics/orders", { records }, plain)).status).toBe(415);
@@ -168,7 +168,7 @@ test("v2: only the media types of records are taken; a consumer's words may be l
   expect((await ask("DELETE", "/consumers/large/instances/one")).status).toBe(204);
 });
 
-/** A consumer of JSON from the first record on; resolves to its path. */
+/** Creates a JSON consumer that starts at the earliest offset and returns its path. */
 async function subscribed(group: string, subscription: object): Promise<string> {
   await ask("POST", `/consumers/${group}`, {
     name: "a",
@@ -180,7 +180,7 @@ async function subscribed(group: string, subscription: object): Promise<string> 
   return own;
 }
 
-test("v2: a pattern takes in later topics until it is given up; max_bytes skips nothing", async () => {
+test("v2: a pattern matches new topics until unsubscribed, and max_bytes skips no records", async () => {
   const own = await subscribed("patterns", { topic_pattern: "late-.*" });
   const records = [{ value: "first" }, { value: "second" }];
   await ask("POST", "/topics/late-1", { records }, JSON_RECORDS);
@@ -188,12 +188,12 @@ test("v2: a pattern takes in later topics until it is given up; max_bytes skips 
   for (const record of records)
     await expect.poll(next, { timeout: 30_000 }).toMatchObject([record]);
   await ask("DELETE", `${own}/subscription`);
-  // Longer than the proxy waits before it looks for new topics.
+  // Longer than the interval at which the proxy checks for new topics.
   await new Promise((later) => setTimeout(later, 1_100));
   expect(await next()).toMatchObject({ error_code: 40_903 });
 });
 
-test("v3: every link leads somewhere", async () => {
+test("v3: every link resolves", async () => {
   await ask("POST", "/topics/linked", { records: [{ value: 1 }] }, JSON_RECORDS);
   const own = await subscribed("linked", { topics: ["linked"] });
   await ask("GET", `${own}/records?timeout=20000`);
@@ -218,7 +218,7 @@ test("v3: every link leads somewhere", async () => {
   expect((await ask("GET", `${base}/consumer-groups/linked/consumers/nobody`)).status).toBe(404);
 });
 
-test("v3: a broker's setting is changed, unless the change is only to be validated", async () => {
+test("v3: alters a broker config unless validate_only is set", async () => {
   const configs = `${await cluster3()}/brokers/2/configs`;
   const setting = async (name: string) => (await ask("GET", `${configs}/${name}`)).body;
   const data = [{ name: "log.roll.ms", value: "7200000" }];

@@ -1,13 +1,13 @@
 /**
- * Kafka over HTTP, with the paths and bodies of Confluent's proxy. It speaks Kafka's protocol to the brokers, so
- * they may be simulated or real.
+ * An HTTP API compatible with Confluent's REST Proxy. It uses the Kafka protocol, so the brokers
+ * may be simulated or real.
  */
 import type { AddressInfo } from "node:net";
 import { serve } from "@hono/node-server";
 import { Hono } from "hono";
 import { bodyLimit } from "hono/body-limit";
 import { KafkaClient } from "../client/client.ts";
-import { isForeign, REFUSED } from "../client/own-requests.ts";
+import { isForeign, REFUSED } from "../client/origin-guard.ts";
 import { Producer } from "../client/producer.ts";
 import { clustersV3 } from "./clusters-v3.ts";
 import { configsV3 } from "./configs-v3.ts";
@@ -20,7 +20,7 @@ import { topicsV2 } from "./topics-v2.ts";
 export interface RestOptions {
   readonly bootstrapServers: string;
   readonly host: string;
-  /** 0: any that is free. */
+  /** 0 picks a free port. */
   readonly port: number;
 }
 
@@ -30,10 +30,10 @@ export interface RestServer {
 }
 
 const LARGEST_BODY = 16 * 1024 * 1024;
-/** For a record that cannot be written. */
+/** Delivery timeout for a record. */
 const DELIVERY_MS = 30_000;
 
-/** Throws when the address is taken. */
+/** Starts the proxy. Throws if the address is in use. */
 export async function startRest({
   bootstrapServers,
   host,

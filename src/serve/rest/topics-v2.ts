@@ -1,4 +1,4 @@
-/** v2: topics, their partitions, and producing to them. */
+/** REST v2: topics, partitions and producing. */
 import { type Context, Hono } from "hono";
 import { z } from "zod";
 import type { KafkaClient } from "../client/client.ts";
@@ -86,7 +86,7 @@ export function topicsV2(client: KafkaClient, producer: Producer): Hono {
         return { partition, offset, error_code: null, error: null };
       }
       const { reason } = result;
-      // 2: may be tried again; 1: not.
+      // Error code 2 is retriable and 1 is not.
       const again = !(reason instanceof KafkaError) || reason.retriable;
       const error = (reason as Error).message;
       return { partition: null, offset: null, error_code: again ? 2 : 1, error };

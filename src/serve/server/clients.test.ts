@@ -1,6 +1,6 @@
 /**
- * Clients that others wrote, unmodified: each sends records while the leader dies, and reads all of them in a
- * group. What docs/your-clients.md says of them is what is seen here.
+ * Tests unmodified third-party clients: each produces while the leader is killed, then consumes
+ * everything in a group. Also checks the versions listed in docs/your-clients.md.
  */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
@@ -28,7 +28,7 @@ beforeAll(async () => {
 afterAll(() => cluster.close());
 
 test.for(Object.entries(CLIENTS))(
-  "%s sends through the death of a leader, and reads in a group",
+  "%s produces through a leader failure and consumes in a group",
   { timeout: 300_000 },
   async ([name, find], { skip, signal }) => {
     const command = await find();

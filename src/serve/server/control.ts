@@ -1,5 +1,6 @@
 /**
- * The control port of a served cluster: faults over HTTP, from a shell or a test in any language.
+ * The control port of a served cluster. It injects faults over HTTP, from a shell or a test in any
+ * language.
  *
  *     POST /faults {"kill": "leader(orders-0)", "for": "10s"}
  *     POST /refusals {"api": "produce", "error": "NOT_ENOUGH_REPLICAS", "times": 3}
@@ -7,7 +8,7 @@
  */
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from "node:http";
 import { formatFault } from "../../faults/written.ts";
-import { isForeign, REFUSED } from "../client/own-requests.ts";
+import { isForeign, REFUSED } from "../client/origin-guard.ts";
 import { checkedFault, FaultTextError } from "./fault-text.ts";
 import { readRefusal } from "./refusal-text.ts";
 import type { ServedCluster } from "./served-cluster.ts";
@@ -87,7 +88,7 @@ async function textOf(request: IncomingMessage): Promise<string> {
   let text = "";
   for await (const part of request) {
     text += String(part);
-    if (text.length > LARGEST_BODY) throw new FaultTextError("a body above 64 KiB");
+    if (text.length > LARGEST_BODY) throw new FaultTextError("the request body exceeds 64 KiB");
   }
   return text;
 }

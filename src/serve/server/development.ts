@@ -1,4 +1,7 @@
-/** The cluster that is served when no scenario is named: calm, with topics made as clients ask for them. */
+/**
+ * The default cluster served when no scenario is given: no faults, and topics are created
+ * automatically.
+ */
 
 import { NEWEST_KAFKA } from "../../scenario/kafka-release.ts";
 import type { Override } from "../../scenario/overrides.ts";
@@ -18,25 +21,28 @@ topics: []
   );
 }
 
-/** What it has besides what was asked for, which counts more. `brokerIds`: those in files of settings. */
+/**
+ * Combines the defaults with the user's overrides, which take precedence. `brokerIds` come from
+ * config files.
+ */
 export function developmentSettings(
   overrides: readonly Override[],
   brokerIds: readonly number[] = [],
 ): Override[] {
-  const isTold = (name: RegExp) => overrides.some(({ key }) => name.test(key));
-  // The newest release, unless somebody says what Kafka it is, or sets what only ZooKeeper has.
-  const isOfRelease = isTold(/^(kafka|mode|cluster\.(?!brokers|firstBroker))|zookeeper/i);
+  const isSet = (name: RegExp) => overrides.some(({ key }) => name.test(key));
+  // Use the latest release unless the user chose a version or set something specific to ZooKeeper.
+  const isOfRelease = isSet(/^(kafka|mode|cluster\.(?!brokers|firstBroker))|zookeeper/i);
   return [
     ...(isOfRelease ? [] : [{ key: "kafka", value: NEWEST_KAFKA.name }]),
     ...replicasFor(overrides),
-    ...(brokerIds.length === 0 || isTold(/firstBroker$/)
+    ...(brokerIds.length === 0 || isSet(/firstBroker$/)
       ? []
       : [{ key: "cluster.firstBroker", value: `${Math.min(...brokerIds)}` }]),
   ];
 }
 
 const COPIES = 3;
-/** Kafka asks for three replicas of these, and the files that come with it for one. */
+/** Replication settings that Kafka defaults to 3 and its sample config files set to 1. */
 const REPLICATED: { readonly [key: string]: number } = {
   "default.replication.factor": COPIES,
   "offsets.topic.replication.factor": COPIES,
@@ -44,7 +50,10 @@ const REPLICATED: { readonly [key: string]: number } = {
   "transaction.state.log.min.isr": 2,
 };
 
-/** As many as there are brokers: with less of them no group would get a coordinator, and no topic be made. */
+/**
+ * Caps replication factors at the broker count. Otherwise a small cluster could not create topics
+ * or elect group coordinators.
+ */
 export function replicasFor(overrides: readonly Override[]): Override[] {
   const asked = overrides.findLast(({ key }) => /^(cluster\.)?brokers$/.test(key));
   const brokers = Number(asked?.value ?? COPIES);

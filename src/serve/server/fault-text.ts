@@ -1,9 +1,12 @@
-/** A fault as people say it: `kill leader(orders-0)`, or with all its fields as a scenario file has it. */
+/**
+ * Parses a fault given as short text, such as `kill leader(orders-0)`, or as the fields of a
+ * scenario file.
+ */
 import { parse } from "yaml";
 import type { Fault } from "../../faults/plan.ts";
 import { readFault } from "../../faults/schema.ts";
 
-/** What is wrong with a fault that somebody asked for. */
+/** An invalid fault description. */
 export class FaultTextError extends Error {
   constructor(message: string) {
     super(message);
@@ -11,7 +14,7 @@ export class FaultTextError extends Error {
   }
 }
 
-/** `duration` such as `10s`. Throws FaultTextError. */
+/** Parses a fault's short form. `duration` is a value such as `10s`. Throws FaultTextError. */
 export function readFaultText(text: string, duration?: string): Fault {
   const words = /^\s*([a-z-]+)\s+(.+)$/s.exec(text);
   const written: unknown =
@@ -27,7 +30,10 @@ function fields(text: string): unknown {
   }
 }
 
-/** The fields of a scenario's fault, without a time: it strikes now. */
+/**
+ * Validates a fault given as scenario fields. It has no start time because it is injected
+ * immediately.
+ */
 export function checkedFault(written: unknown, duration?: string): Fault {
   if (typeof written !== "object" || written === null) {
     throw new FaultTextError(

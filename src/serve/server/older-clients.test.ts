@@ -1,4 +1,4 @@
-/** What clients ask that ours does not: older versions of requests, ordinary settings of topics. */
+/** Tests requests that our own client does not send: older API versions and common topic configs. */
 import { Kafka, logLevel } from "kafkajs";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import {
@@ -40,7 +40,7 @@ describe.each(["zookeeper", "kraft"] as const)("with %s", (mode) => {
 
   const server = (id: number) => cluster.bootstrapServers.split(",")[id - 1] as string;
 
-  /** Makes a topic as applications do. */
+  /** Creates a topic the way applications do. */
   async function create(topic: string, settings: { readonly [name: string]: string }) {
     const admin = kafka.admin();
     await admin.connect();
@@ -49,7 +49,7 @@ describe.each(["zookeeper", "kraft"] as const)("with %s", (mode) => {
     await admin.disconnect();
   }
 
-  test("below version 4 a member is in the group with its first JoinGroup", async () => {
+  test("below version 4 a member joins with its first JoinGroup", async () => {
     const coordinator = await client.retrying(() => client.findCoordinator("old"));
     const join = {
       groupId: "old",
@@ -64,7 +64,7 @@ describe.each(["zookeeper", "kraft"] as const)("with %s", (mode) => {
     expect(newer.errorCode).toBe(ErrorCode.MEMBER_ID_REQUIRED);
   });
 
-  test("ordinary settings of topics are taken, stored and described", async () => {
+  test("accepts, stores and describes common topic configs", async () => {
     const settings = {
       "compression.type": "zstd",
       "file.delete.delay.ms": "1000",
@@ -91,7 +91,7 @@ describe.each(["zookeeper", "kraft"] as const)("with %s", (mode) => {
     }
   });
 
-  test("settings are replaced as a whole, and lists get and lose items", async () => {
+  test("replaces configs as a whole, and appends to and subtracts from lists", async () => {
     await create("changed", { "retention.ms": "1000", "compression.type": "gzip" });
     const own = async () => {
       const resources = [{ resourceType: TOPIC, resourceName: "changed", configurationKeys: null }];
@@ -121,7 +121,7 @@ describe.each(["zookeeper", "kraft"] as const)("with %s", (mode) => {
     expect(await change("segment.bytes", CONFIG_APPEND, "1")).toBe(ErrorCode.INVALID_CONFIG);
   });
 
-  test("brokers are configured while they run, one or all of them", async () => {
+  test("reconfigures one or all brokers at runtime", async () => {
     const BROKER = 4;
     await create("by-brokers", {});
     const change = async (
@@ -181,7 +181,7 @@ describe.each(["zookeeper", "kraft"] as const)("with %s", (mode) => {
     expect(await change(1, "1", "num.partitions", "5")).toMatchObject(refused);
   });
 
-  test("the first versions of requests for offsets are answered", async () => {
+  test("supports the earliest versions of the offset requests", async () => {
     await create("first", {});
     const producer = kafka.producer();
     await producer.connect();
@@ -206,7 +206,7 @@ describe.each(["zookeeper", "kraft"] as const)("with %s", (mode) => {
     expect(await fetched()).toMatchObject({ committedOffset: 1, metadata: "here", errorCode: 0 });
   });
 
-  test("a broker tells what lies in its log directories", async () => {
+  test("describes a broker's log directories", async () => {
     await create("sized", {});
     const producer = kafka.producer();
     await producer.connect();
@@ -229,7 +229,7 @@ describe.each(["zookeeper", "kraft"] as const)("with %s", (mode) => {
     expect(await placed("/elsewhere", 0)).toBe(ErrorCode.LOG_DIR_NOT_FOUND);
   });
 
-  test("followers describe the producers of a partition, too", async () => {
+  test("followers also describe a partition's producers", async () => {
     await create("hanging", {});
     const topics = [{ name: "hanging", partitionIndexes: [0] }];
     for (const id of [1, 2, 3]) {
@@ -239,7 +239,7 @@ describe.each(["zookeeper", "kraft"] as const)("with %s", (mode) => {
     }
   });
 
-  test("groups are listed by their type", async () => {
+  test("lists groups by type", async () => {
     const coordinator = await client.retrying(() => client.findCoordinator("typed"));
     const partitions = [{ partitionIndex: 0, committedOffset: 1, committedMetadata: "" }];
     const commit = {
@@ -256,7 +256,7 @@ describe.each(["zookeeper", "kraft"] as const)("with %s", (mode) => {
     expect([await listed(["consumer"]), await listed(["share"])]).toEqual([false, false]);
   });
 
-  test("a fenced producer hears of it in the words of its version", async () => {
+  test("a fenced producer gets the error code for its version", async () => {
     const find = () => client.any("FindCoordinator", { keyType: 1, coordinatorKeys: ["tx"] });
     await expect.poll(async () => (await find()).coordinators[0]?.errorCode).toBe(0);
     const coordinator = server((await find()).coordinators[0]?.nodeId ?? 1);
@@ -275,7 +275,7 @@ describe.each(["zookeeper", "kraft"] as const)("with %s", (mode) => {
     expect((await end(2)).errorCode).toBe(ErrorCode.PRODUCER_FENCED);
   });
 
-  test("features with a minimum of 0 are for clients that take it", async () => {
+  test("advertises features with a minimum of 0 only to clients that accept them", async () => {
     const features = async (version: number) => {
       const { supportedFeatures } = await ask(server(1), "ApiVersions", version, {});
       return supportedFeatures.map(({ name }) => name);
@@ -285,7 +285,7 @@ describe.each(["zookeeper", "kraft"] as const)("with %s", (mode) => {
     expect(await features(3)).toEqual(newest.slice(1));
   });
 
-  test("the brokers live today: append time, limits of timestamps, retention", async () => {
+  test("brokers use the current date for append time, timestamp limits and retention", async () => {
     const producer = kafka.producer();
     await producer.connect();
     const log = { "message.timestamp.type": "LogAppendTime" };
@@ -309,7 +309,7 @@ describe.each(["zookeeper", "kraft"] as const)("with %s", (mode) => {
     await admin.disconnect();
   });
 
-  test("a compacted topic says which records have no key", async () => {
+  test("a compacted topic reports which records have no key", async () => {
     await create("keyed", { "cleanup.policy": "compact" });
     const { partitions = [] } = (await client.metadata(["keyed"])).topics[0] ?? {};
     const records = ["a", null, "b", null].map((key) => {
@@ -324,7 +324,7 @@ describe.each(["zookeeper", "kraft"] as const)("with %s", (mode) => {
     expect(told?.recordErrors.map(({ batchIndex }) => batchIndex)).toEqual([1, 3]);
   });
 
-  test("consumers get past what compaction has emptied", { timeout: 60_000 }, async () => {
+  test("consumers skip batches emptied by compaction", { timeout: 60_000 }, async () => {
     await create("compacted", { "cleanup.policy": "compact", "segment.bytes": "200" });
     const producer = kafka.producer();
     await producer.connect();
@@ -342,7 +342,7 @@ describe.each(["zookeeper", "kraft"] as const)("with %s", (mode) => {
       const answer = await ask(leader, "Fetch", 11, { maxBytes: 1_000_000, topics });
       return answer.responses[0]?.partitions[0]?.records ?? new Uint8Array(0);
     };
-    // The first batch that is left has a record.
+    // The first remaining batch contains a record.
     const first = async () => Buffer.from(await fetched()).subarray(0, 61);
     await expect
       .poll(async () => (await first()).readBigInt64BE(0) > 0n, { timeout: 20_000 })
@@ -358,7 +358,7 @@ describe.each(["zookeeper", "kraft"] as const)("with %s", (mode) => {
   });
 });
 
-test("AlterConfigs configures one broker of Kafka 4, but for its min.insync.replicas", async () => {
+test("AlterConfigs configures a Kafka 4 broker except for min.insync.replicas", async () => {
   const cluster = await startCluster({ set: { kafka: "4.4" } });
   const [server = ""] = cluster.bootstrapServers.split(",");
   const alter = async (name: string, value: string) => {

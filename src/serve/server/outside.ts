@@ -1,9 +1,10 @@
 /**
- * Clients from outside the simulation: bytes of Kafka's protocol that reach the brokers at virtual times.
+ * Connects external clients to the simulation. Their wire-protocol bytes reach the brokers at
+ * virtual times.
  *
- * What comes in is data. Recorded and given again at the same times, it makes the same universe, whoever sent
- * it: a failure that somebody's service met can be run again without the service. All these clients stand on
- * one machine, `outside`, which faults can strike like any other.
+ * Inputs are recorded, and replaying them at the same times reproduces the same universe, so a
+ * failure can be replayed without the service that hit it. All external clients share one machine,
+ * `outside`, which faults can target like any other.
  */
 
 import { type Exchange, REFUSABLE, type Surroundings } from "../../cluster/wire/index.ts";
@@ -13,11 +14,11 @@ import type { RequestBody, ResponseBody } from "../../protocol/apis.ts";
 import type { Micros, ProcessContext, SimNode, World } from "../../sim/index.ts";
 import type { OutsideClients, OutsideInput, Refusal } from "../../trial/outside-clients.ts";
 
-/** Who hears what brokers answer: sockets, or nobody in a replay. */
+/** Receives the brokers' responses: real sockets when serving, or nothing in a replay. */
 export interface OutsideListener {
   send(connection: number, bytes: Uint8Array): void;
   close(connection: number): void;
-  /** Where a broker is for whoever has this connection: at the listener that they came by. */
+  /** A broker's advertised address on the listener that this connection used. */
   listener(broker: number, connection?: number): ReturnType<Surroundings["listener"]>;
 }
 
@@ -33,7 +34,7 @@ export class Outside implements OutsideClients {
   readonly #refusals = new Refusals();
   readonly #written = new WrittenRecords();
   #context: ProcessContext | null = null;
-  /** Bytes that may still be recorded. */
+  /** Remaining recording capacity in bytes. */
   #room: number;
 
   constructor(parts: {
@@ -41,9 +42,9 @@ export class Outside implements OutsideClients {
     readonly nodeOf: (broker: number) => number | undefined;
     readonly cluster: Surroundings;
     readonly listener: OutsideListener;
-    /** Inputs of an earlier run, for the same times. */
+    /** Inputs of an earlier run, replayed at the same virtual times. */
     readonly replayed?: readonly OutsideInput[];
-    /** Above so many bytes nothing is recorded, and what was is let go. */
+    /** Beyond this many bytes, recording stops and the recorded inputs are discarded. */
     readonly mostRecorded?: number;
   }) {
     this.#room = parts.mostRecorded ?? Number.POSITIVE_INFINITY;
@@ -56,7 +57,7 @@ export class Outside implements OutsideClients {
       name: "outside",
       group: "client",
       factory: (context) => {
-        // A new life knows nothing of the connections of the last.
+        // Connections do not survive into a new incarnation.
         for (const connection of this.#sessions.keys()) this.#listener.close(connection);
         this.#sessions.clear();
         this.#context = context;
@@ -65,17 +66,17 @@ export class Outside implements OutsideClients {
     });
   }
 
-  /** False once clients have sent more than is kept: the trial cannot be run again then. */
+  /** False once clients have exceeded the recording limit, after which the trial cannot be replayed. */
   get isRecorded(): boolean {
     return this.#room >= 0;
   }
 
-  /** Records that brokers have acknowledged to these clients. */
+  /** The number of records that brokers acknowledged to external clients. */
   get acknowledged(): number {
     return this.#written.acknowledged;
   }
 
-  /** Somebody connects to a broker, by id. */
+  /** Opens a connection to the broker with the given ID. */
   open(connection: number, broker: number): void {
     this.#record({ at: this.#soon, connection, open: broker });
   }
@@ -88,7 +89,7 @@ export class Outside implements OutsideClients {
     this.#record({ at: this.#soon, connection, closed: true });
   }
 
-  /** The next requests of an API get an error, whoever sends them. */
+  /** Fails the next requests of an API, from any client. */
   refuse(refusal: Refusal): void {
     this.#record({ at: this.#soon, connection: 0, ...refusal });
   }
@@ -98,7 +99,7 @@ export class Outside implements OutsideClients {
     for (const input of this.#replayed) this.#record(input);
   }
 
-  /** After all that has happened: a replay finds the same order. */
+  /** A time after all past events, so that a replay sees the same order. */
   get #soon(): Micros {
     return this.#world.now + 1;
   }
@@ -145,7 +146,7 @@ export class Outside implements OutsideClients {
   }
 }
 
-/** Errors that clients are to get, in the order in which they were asked for. */
+/** Queues of errors to inject, in the order requested. */
 class Refusals {
   readonly #waiting = new Map<number, number[]>();
 
@@ -156,20 +157,20 @@ class Refusals {
     this.#waiting.set(key, codes);
   }
 
-  /** For a request that comes in now. */
+  /** Returns the error to inject into an arriving request, if any. */
   take(apiKey: number): number | undefined {
     return this.#waiting.get(apiKey)?.shift();
   }
 }
 
-/** Counts what clients have written for good. */
+/** Counts the records that clients have had acknowledged. */
 class WrittenRecords implements ExchangeListener {
   acknowledged = 0;
 
   asked(): void {}
 
   answered({ api, requests }: Exchange, responses: readonly object[]): void {
-    // Of what is refused no broker hears.
+    // A request failed by injection never reaches a broker.
     if (api !== "Produce" || requests.length === 0) return;
     const { topicData } = requests[0] as RequestBody["Produce"];
     const { responses: topics } = responses[0] as ResponseBody["Produce"];

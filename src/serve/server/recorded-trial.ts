@@ -1,4 +1,4 @@
-/** Clients from outside for a trial: live ones, or those that a failure file remembers. */
+/** Supplies a trial's external clients, either live or recorded in a failure file. */
 
 import { decompress } from "../../apps/compression.ts";
 import { wireCluster } from "../../cluster/wire/wire-cluster.ts";
@@ -7,7 +7,7 @@ import type { OutsideInput } from "../../trial/outside-clients.ts";
 import type { Trial, TrialOptions } from "../../trial/trial.ts";
 import { Outside, type OutsideListener } from "./outside.ts";
 
-/** A cluster is served as long as it is wanted; the limit on events guards trials that must end. */
+/** A served cluster runs until it is stopped, so the event limit does not apply. */
 export const UNLIMITED = { maxEvents: Number.MAX_SAFE_INTEGER };
 
 export function outsideClients(
@@ -36,7 +36,7 @@ const NOBODY: OutsideListener = {
   close: () => {},
 };
 
-/** The trial of a failure file, to be run again to the last event. */
+/** Builds the options that replay a failure file's trial exactly. */
 export function recordedTrial(file: FailureFile): TrialOptions {
   const { scenario, drawn, seed, variant, plan, inputs, startDate } = file;
   const outside = (trial: Trial) => outsideClients(trial, NOBODY, inputs);

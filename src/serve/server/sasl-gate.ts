@@ -1,6 +1,6 @@
 /**
- * Who connects has to say who it is before its bytes enter the simulation: so passwords are in no recording,
- * and a replay needs none.
+ * Authenticates clients before their bytes enter the simulation, so recordings contain no passwords
+ * and replays need none.
  */
 
 import {
@@ -20,10 +20,10 @@ import { Reader, WireError } from "../../protocol/reader.ts";
 import { Writer } from "../../protocol/writer.ts";
 import { credentialFor, type Hash, ScramServer } from "./scram.ts";
 
-/** Names and passwords. */
+/** Maps usernames to passwords. */
 export type Users = ReadonlyMap<string, string>;
 
-/** No request before the proof is longer. */
+/** Maximum request size before authentication. */
 const LARGEST = 64 * 1024;
 
 const SCRAM: { readonly [mechanism: string]: Hash } = {
@@ -34,7 +34,7 @@ const MECHANISMS = ["PLAIN", ...Object.keys(SCRAM)];
 
 type OfCluster = Pick<Surroundings, "isKRaft" | "credentials">;
 
-/** Lets users log in by SCRAM, too, until a client changes that. */
+/** Adds SCRAM credentials for the users. Admin clients can change them later. */
 export function addUsers(users: Users, { credentials }: OfCluster): void {
   for (const [name, password] of users) {
     for (const [mechanism, hash] of Object.entries(SCRAM)) {
@@ -48,16 +48,16 @@ interface Answer {
   readonly errorCode?: number;
   readonly errorMessage?: string;
   readonly authBytes?: Uint8Array;
-  /** Absent: more is to come. */
+  /** Absent while the exchange is still in progress. */
   readonly done?: "known" | "refused";
 }
 
-/** One connection until its client is known. */
+/** Handles one connection until its client is authenticated. */
 export class SaslGate {
   readonly #users: Users;
   readonly #cluster: OfCluster;
   readonly #splitter = new FrameSplitter(LARGEST, 0);
-  /** After version 0 of the handshake what the mechanism says travels by itself, with its length only. */
+  /** After a version 0 handshake, SASL messages are sent with only a length prefix. */
   #isBare = false;
   #mechanism = "";
   #scram: ScramServer | null = null;
@@ -68,8 +68,8 @@ export class SaslGate {
   }
 
   /**
-   * Answers what came. Returns "known" when what comes next is for the cluster, "refused" when the connection
-   * has to end, else null.
+   * Handles received bytes. Returns "known" once authenticated, "refused" if the connection must
+   * close, and null otherwise.
    */
   receive(bytes: Uint8Array, send: (bytes: Uint8Array) => void): "known" | "refused" | null {
     try {
@@ -99,7 +99,7 @@ export class SaslGate {
       return undefined;
     }
     const isHandshake = apiKey === SaslHandshake.key;
-    // Anything else has to wait until the client is known.
+    // No other request is allowed before authentication.
     if (!isHandshake && apiKey !== SaslAuthenticate.key) return "refused";
     const [oldest, newest] = api.versions;
     if (version < oldest || version > newest) return "refused";
@@ -113,7 +113,10 @@ export class SaslGate {
     return done;
   }
 
-  /** Who is refused hears nothing: there is no place for an error. */
+  /**
+   * Handles a raw SASL message. This format cannot carry an error, so a rejected client gets no
+   * response.
+   */
   #bare(message: Uint8Array, send: (bytes: Uint8Array) => void): Answer["done"] {
     const { done, authBytes = new Uint8Array(0) } = this.#authenticate(message);
     if (done === "refused") return done;

@@ -1,4 +1,4 @@
-/** Clients that log in, and clients that cannot. */
+/** Tests successful and failed SASL authentication. */
 import { pbkdf2Sync } from "node:crypto";
 import { once } from "node:events";
 import { createConnection } from "node:net";
@@ -28,7 +28,7 @@ function clientOf(mechanism: Mechanism, username: string, password: string): Kaf
   return new Kafka({
     brokers: cluster.bootstrapServers.split(","),
     logLevel: logLevel.NOTHING,
-    // Topics are made on demand, and a moment later.
+    // Topics are auto-created after a short delay.
     retry: { initialRetryTime: 50, retries: 3 },
     sasl: { mechanism, username, password } as never,
   });
@@ -36,7 +36,7 @@ function clientOf(mechanism: Mechanism, username: string, password: string): Kaf
 
 const MECHANISMS: readonly Mechanism[] = ["plain", "scram-sha-256", "scram-sha-512"];
 
-test.each(MECHANISMS)("%s lets in who knows the password", async (mechanism) => {
+test.each(MECHANISMS)("%s accepts the correct password", async (mechanism) => {
   const producer = clientOf(mechanism, "app=1,a", "geheim:ß").producer();
   await producer.connect();
   const [sent] = await producer.send({ topic: mechanism, messages: [{ value: "1" }] });
@@ -51,7 +51,7 @@ test.each(MECHANISMS)("%s lets in who knows the password", async (mechanism) => 
   }
 });
 
-test("who does not log in hears nothing of the cluster", async () => {
+test("an unauthenticated client gets no cluster metadata", async () => {
   const brokers = cluster.bootstrapServers.split(",");
   const kafka = new Kafka({ brokers, logLevel: logLevel.NOTHING, retry: { retries: 0 } });
   const admin = kafka.admin();
@@ -59,7 +59,7 @@ test("who does not log in hears nothing of the cluster", async () => {
   await admin.disconnect();
 });
 
-test("who was refused is not heard any more", async () => {
+test("ignores further requests from a rejected client", async () => {
   const [host = "", port] = (cluster.bootstrapServers.split(",")[0] ?? "").split(":");
   const socket = createConnection({ host, port: Number(port) });
   const ask = (name: WireApiName, body: object) => {
@@ -70,7 +70,7 @@ test("who was refused is not heard any more", async () => {
   await once(socket, "data");
   ask("SaslAuthenticate", { authBytes: Buffer.from("\0nobody\0") });
   await once(socket, "data");
-  // It would make the topic.
+  // This request would create the topic.
   ask("Metadata", { topics: [{ name: "sneaked" }] });
   socket.on("error", () => {});
   await new Promise((closed) => socket.once("close", closed));
@@ -83,7 +83,7 @@ test("who was refused is not heard any more", async () => {
   await admin.disconnect();
 });
 
-test("version 0 of the handshake goes on with the mechanism's own messages", async () => {
+test("version 0 of the handshake continues with raw SASL messages", async () => {
   const [host = "", port] = (cluster.bootstrapServers.split(",")[0] as string).split(":");
   const bare = (text: string) => {
     const message = Buffer.from(text);
@@ -107,7 +107,7 @@ test("version 0 of the handshake goes on with the mechanism's own messages", asy
   }
 });
 
-test("users are made and described as an administrator says", async () => {
+test("an admin client can create and describe users", async () => {
   const [host = "", port] = (cluster.bootstrapServers.split(",")[0] as string).split(":");
   const socket = createConnection({ host, port: Number(port) });
   const ask = async <W extends WireApiName>(
@@ -118,7 +118,7 @@ test("users are made and described as an administrator says", async () => {
     socket.write(writeRequest(api, { version: 0, correlationId: 1, clientId: null }, body));
     const [bytes] = await once(socket, "data");
     const reader = new Reader(bytes);
-    // Length and number of the answer.
+    // Skip the length and the correlation ID.
     reader.skip(8);
     return readResponseBody(api, 0, reader) as ResponseOf<(typeof WIRE_APIS)[W]>;
   };

@@ -1,4 +1,4 @@
-/** The server's half of SCRAM (RFC 5802), without channel binding: whoever knows the password proves it unsaid. */
+/** The server side of SCRAM (RFC 5802), without channel binding. */
 import { createHash, createHmac, pbkdf2Sync, randomBytes, timingSafeEqual } from "node:crypto";
 import type { Credential } from "../../cluster/wire/index.ts";
 
@@ -7,7 +7,7 @@ const NO_BINDING = "biws";
 
 export type Hash = "sha256" | "sha512";
 
-/** What a server keeps of a password. */
+/** Derives the credential that a server stores for a password. */
 export function credentialFor(password: string, hash: Hash): Credential {
   const salt = randomBytes(16);
   const size = hash === "sha256" ? 32 : 64;
@@ -15,14 +15,14 @@ export function credentialFor(password: string, hash: Hash): Credential {
   return { iterations: ITERATIONS, salt, saltedPassword };
 }
 
-/** Answers the client's first and last message. Throws Error where the client is not who it says. */
+/** Handles the client-first and client-final messages. Throws if authentication fails. */
 export class ScramServer {
   readonly #hash: Hash;
   readonly #credentialOf: (user: string) => Credential | undefined;
   #said = "";
   #nonce = "";
   #isKnown = false;
-  /** An unknown name has one that nobody can prove, and is answered alike. */
+  /** An unknown user gets a credential that cannot match, so the responses look the same. */
   #credential: Credential;
 
   constructor(hash: Hash, credentialOf: (user: string) => Credential | undefined) {
@@ -34,7 +34,7 @@ export class ScramServer {
 
   first(message: string): string {
     const match = /^n,(?:a=[^,]*)?,(n=([^,]*),r=([^,]+).*)$/s.exec(message);
-    if (match === null) throw new Error("a first message of SCRAM was expected");
+    if (match === null) throw new Error("expected a SCRAM client-first message");
     const [, bare = "", name = "", nonce = ""] = match;
     const known = this.#credentialOf(name.replaceAll("=2C", ",").replaceAll("=3D", "="));
     this.#isKnown = known !== undefined;

@@ -1,4 +1,4 @@
-/** Clients that others wrote, unmodified, against a served cluster. */
+/** Tests an unmodified third-party client against a served cluster. */
 import { type Consumer, Kafka, logLevel } from "kafkajs";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { MODES } from "../../scenario/mode.ts";
@@ -12,13 +12,13 @@ import { recordedTrial } from "./recorded-trial.ts";
 import { readRefusal } from "./refusal-text.ts";
 import { ServedCluster } from "./served-cluster.ts";
 
-/** Sessions end soon in both, so that a leader that dies has a successor at once. */
+/** Short session timeouts in both modes, so that a killed leader is replaced quickly. */
 const SETTINGS = {
   zookeeper: { "zookeeper.session.timeout.ms": "1500" },
   kraft: { "broker.session.timeout.ms": "1500", "broker.heartbeat.interval.ms": "300" },
 } as const;
 
-/** Values in the order of their arrival, until there are so many. */
+/** Reads `count` values in arrival order. */
 async function read(consumer: Consumer, count: number): Promise<string[]> {
   const values: string[] = [];
   await new Promise<void>((done) => {
@@ -47,7 +47,7 @@ describe.each(MODES)("with %s", (mode) => {
 
   afterAll(() => cluster.close());
 
-  test("kafkajs creates, sends, and reads in a group, through the death of a leader", async () => {
+  test("kafkajs creates a topic, produces and consumes in a group through a leader failure", async () => {
     const admin = kafka.admin();
     await admin.connect();
     await admin.createTopics({ topics: [{ topic: "orders", numPartitions: 1 }] });
@@ -70,7 +70,7 @@ describe.each(MODES)("with %s", (mode) => {
     await admin.disconnect();
   });
 
-  test("the cluster has an id, live brokers, and one of them for its controller", async () => {
+  test("the cluster reports an ID, live brokers and one of them as controller", async () => {
     const admin = kafka.admin();
     await admin.connect();
     const { brokers, controller, clusterId } = await admin.describeCluster();
@@ -80,7 +80,7 @@ describe.each(MODES)("with %s", (mode) => {
   });
 });
 
-test("what clients sent runs again without them, to the last event", async () => {
+test("replays the recorded client traffic exactly, without the clients", async () => {
   const scenario = resolveScenario(developmentScenario(), "2");
   const where = { host: "127.0.0.1", advertisedHost: "localhost", port: 0 };
   const served = await ServedCluster.start({ scenario, seed: "2", ...where });
@@ -94,18 +94,18 @@ test("what clients sent runs again without them, to the last event", async () =>
   await producer.send({ topic: "t", messages: [{ value: "1" }] });
   await producer.disconnect();
   const result = await served.finish();
-  // What a client sends twice stands there twice: that is no finding.
+  // A record that the client sent twice appears twice, which is not a violation.
   expect([result.verdict, result.violations]).toEqual(["held", []]);
   const text = formatFailureFile(failureFile(result, { version: "0", build: "test" }));
   const again = runTrial(recordedTrial(parseFailureFile(text, "served.json")));
   expect(result.inputs?.length).toBeGreaterThan(5);
-  // The brokers' clocks began when it was served, and begin there again.
+  // The replay uses the same start date as the served run.
   expect(again.startDate).toBe(result.startDate);
   expect(result.startDate).toBeGreaterThan(Date.now() - 3_600_000);
   expect([again.fingerprint, again.events]).toEqual([result.fingerprint, result.events]);
 });
 
-test("the control port obeys programs and refuses web pages", async () => {
+test("the control port accepts programs and rejects web pages", async () => {
   const scenario = resolveScenario(developmentScenario(), "3");
   const cluster = await ServedCluster.start({ scenario, seed: "3", host: "127.0.0.1", port: 0 });
   const control = await serveControl(cluster, "127.0.0.1", 0);
@@ -122,7 +122,7 @@ test("the control port obeys programs and refuses web pages", async () => {
   await cluster.close();
 });
 
-test("clients that send more than is recorded still get their verdict and their count", async () => {
+test("reports the verdict and record count even past the recording limit", async () => {
   const scenario = resolveScenario(developmentScenario(), "1");
   const options = { scenario, seed: "1", host: "127.0.0.1", port: 0, mostRecorded: 50_000 };
   const served = await ServedCluster.start(options);
@@ -137,7 +137,7 @@ test("clients that send more than is recorded still get their verdict and their 
   expect(await served.finish()).toMatchObject({ verdict: "held", counts: { acknowledged: 2 } });
 });
 
-test("with a second listener for logins, clients hear of the listener that they came by", async () => {
+test("with a separate SASL listener, advertises the listener that the client used", async () => {
   const scenario = resolveScenario(developmentScenario(), "1");
   const users = new Map([["app", "secret"]]);
   const served = await ServedCluster.start({

@@ -1,10 +1,9 @@
 /**
- * A simulated cluster that real clients connect to: one listener for each broker, virtual time paced to the
- * wall clock.
+ * A simulated cluster that real clients can connect to, with one listener per broker and virtual
+ * time paced to the wall clock.
  *
- * The simulation does not wait for anybody. Between two events of its own the process sleeps; bytes
- * that arrive enter at the virtual time that it is then. When there is more to simulate than there
- * is time for, virtual time falls behind.
+ * The simulation never waits for clients. The process sleeps between events, and incoming bytes
+ * enter at the current virtual time. Under heavy load, virtual time falls behind.
  */
 import { type AddressInfo, createServer, type Server, type Socket } from "node:net";
 import { inKRaft } from "../../faults/kraft-words.ts";
@@ -21,34 +20,37 @@ import type { Outside, OutsideListener } from "./outside.ts";
 import { outsideClients, UNLIMITED } from "./recorded-trial.ts";
 import { addUsers, SaslGate, type Users } from "./sasl-gate.ts";
 
-/** One for each broker, or for the first ones, and the others follow; 0: any that are free. */
+/** One port per broker. Brokers beyond the list use consecutive ports, and 0 picks free ones. */
 export type Ports = number | readonly number[];
 
 export interface ServeOptions {
   readonly scenario: ResolvedScenario;
   readonly seed: string;
   readonly variant?: string | null;
-  /** Address that the brokers listen at. */
+  /** The address that the brokers listen on. */
   readonly host: string;
-  /** By which clients find them, as in `advertised.listeners`; unless given, the address itself. */
+  /** The host advertised to clients, as in `advertised.listeners`. Defaults to `host`. */
   readonly advertisedHost?: string;
   readonly port: Ports;
-  /** A second listener of each broker. `users` log in there, and `port` is open to all. */
+  /**
+   * Ports of a second, SASL listener per broker. If set, `users` authenticate there and `port`
+   * stays open.
+   */
   readonly saslPort?: Ports;
-  /** At once, over all brokers. */
+  /** Maximum concurrent connections across all brokers. */
   readonly maxConnections?: number;
-  /** Bytes of clients that are kept, so that the trial can be run again. */
+  /** Maximum bytes of client traffic to record for replay. */
   readonly mostRecorded?: number;
-  /** Who may connect; absent: everybody, without a name. */
+  /** The users allowed to connect. If absent, no authentication is required. */
   readonly users?: Users;
 }
 
-/** In a file they take twice as much, and one text holds no more than 512 MB. */
+/** Recorded bytes double in size in a file, and a JavaScript string is limited to 512 MB. */
 export const MOST_RECORDED = 128 * 1024 * 1024;
 const MAX_CONNECTIONS = 1_000;
-/** A client that does not read what it asked for is cut off. */
+/** A client is disconnected if this many bytes of responses go unread. */
 const MOST_UNSENT = 256 * 1024 * 1024;
-/** The process looks up at least this often. */
+/** Maximum time that the process sleeps between checks. */
 const LONGEST_SLEEP_MS = 50;
 
 export class ServedCluster {
@@ -57,11 +59,11 @@ export class ServedCluster {
   readonly #servers: Server[] = [];
   readonly #sockets = new Map<number, Socket>();
   readonly #options: ServeOptions;
-  /** Of each broker, in their order. */
+  /** One per broker, in order. */
   readonly #ports: number[] = [];
   readonly #saslPorts: number[] = [];
   #nextConnection = 1;
-  /** Wall clock, in microseconds, at virtual time 0. */
+  /** Wall-clock time in microseconds at virtual time 0. */
   #epoch = 0;
   #wake: NodeJS.Timeout | null = null;
   #running = false;
@@ -101,7 +103,7 @@ export class ServedCluster {
     this.#outside = clients as unknown as Outside;
   }
 
-  /** Boots the cluster and listens. Throws when it does not boot, or an address is taken. */
+  /** Boots the cluster and starts listening. Throws if it fails to boot or an address is in use. */
   static async start(options: ServeOptions): Promise<ServedCluster> {
     const served = new ServedCluster(options);
     const { trial } = served;
@@ -124,12 +126,12 @@ export class ServedCluster {
     return served;
   }
 
-  /** For `bootstrap.servers`. */
+  /** The value for `bootstrap.servers`. */
   get bootstrapServers(): string {
     return this.#addresses(this.#ports);
   }
 
-  /** The same of the second listeners; empty: there are none. */
+  /** The addresses of the SASL listeners, or an empty string if there are none. */
   get saslServers(): string {
     return this.#addresses(this.#saslPorts);
   }
@@ -138,12 +140,12 @@ export class ServedCluster {
     return ports.map((port) => `${this.advertisedHost}:${port}`).join(",");
   }
 
-  /** By which clients find the brokers. */
+  /** The host advertised to clients. */
   get advertisedHost(): string {
     return this.#options.advertisedHost ?? reachable(this.#options.host);
   }
 
-  /** Whether a replay has all that clients have sent. */
+  /** Whether all client traffic was recorded for replay. */
   get isRecorded(): boolean {
     return this.#outside.isRecorded;
   }
@@ -152,7 +154,7 @@ export class ServedCluster {
     return this.#sockets.size;
   }
 
-  /** Strikes now. Throws FaultTextError when it names a machine that the cluster does not have. */
+  /** Injects a fault now. Throws FaultTextError if it names an unknown machine. */
   inject(fault: Fault): void {
     const { injector, roles, world } = this.trial;
     const meant = this.#outside.cluster.isKRaft ? inKRaft(fault) : fault;
@@ -166,16 +168,16 @@ export class ServedCluster {
     this.#run();
   }
 
-  /** The next requests of an API get an error, and reach no broker. */
+  /** Fails the next requests of an API before they reach a broker. */
   refuse(refusal: Refusal): void {
     this.#enter(() => this.#outside.refuse(refusal));
   }
 
-  /** Ends the connections, heals the cluster, and judges what happened. */
+  /** Closes connections, heals the cluster and runs the checks. */
   async finish(): Promise<TrialResult> {
     await this.close();
     const result = this.trial.finish();
-    // The load lasted as long as it was wanted: a replay must know how long that was.
+    // Record how long the cluster was served, which a replay needs.
     const chaos = result.phases.find(({ name }) => name === "chaos");
     const duration = formatDuration((chaos?.to ?? 0) - (chaos?.from ?? 0));
     const { counts, scenario } = result;
@@ -187,7 +189,7 @@ export class ServedCluster {
     };
   }
 
-  /** Ends the connections and listeners. */
+  /** Closes all connections and listeners. */
   async close(): Promise<void> {
     this.#running = false;
     if (this.#wake !== null) clearTimeout(this.#wake);
@@ -196,7 +198,7 @@ export class ServedCluster {
     await Promise.all(this.#servers.map((server) => new Promise((done) => server.close(done))));
   }
 
-  /** A listener for each broker; resolves to their ports. */
+  /** Opens one listener per broker and returns the ports. */
   async #listenAll(asked: Ports, users: Users | undefined): Promise<number[]> {
     const firstBroker = this.#options.scenario.scenario.cluster.firstBroker ?? 1;
     const given = [asked].flat();
@@ -230,7 +232,7 @@ export class ServedCluster {
     this.#sockets.set(connection, socket);
     this.#enter(() => this.#outside.open(connection, broker));
     let gate = users === undefined ? null : new SaslGate(users, this.#outside.cluster);
-    // The buffer of the socket is used again; the record keeps its own.
+    // The socket reuses its buffer, so the recording needs a copy.
     socket.on("data", (bytes) => {
       if (gate !== null) {
         const done = gate.receive(new Uint8Array(bytes as Buffer), (answer) =>
@@ -251,7 +253,7 @@ export class ServedCluster {
   #send(connection: number, bytes: Uint8Array): void {
     const socket = this.#sockets.get(connection);
     if (socket === undefined) return;
-    // Answers of one turn leave together.
+    // Batch the responses written in one event loop turn.
     if (socket.writableCorked === 0) {
       socket.cork();
       process.nextTick(() => socket.uncork());
@@ -260,7 +262,7 @@ export class ServedCluster {
     if (socket.writableLength > MOST_UNSENT) socket.destroy();
   }
 
-  /** What comes in takes effect at the virtual time that it is now. */
+  /** Applies an input at the current virtual time. */
   #enter(input: () => void): void {
     if (!this.#running) return;
     this.trial.advance(this.#virtualNow());
@@ -272,7 +274,7 @@ export class ServedCluster {
     return Math.max(this.trial.world.now, Math.floor(wallMicros() - this.#epoch));
   }
 
-  /** Simulates up to now, and sleeps until the next event. */
+  /** Simulates up to the present, then sleeps until the next event. */
   #run(): void {
     if (!this.#running) return;
     const { world } = this.trial;
@@ -294,7 +296,7 @@ export class ServedCluster {
   }
 }
 
-/** Who listens everywhere is found on this machine at least: a client cannot connect to "everywhere". */
+/** Clients cannot connect to a wildcard address, so advertise loopback instead. */
 function reachable(host: string): string {
   return host === "0.0.0.0" || host === "::" ? "127.0.0.1" : host;
 }

@@ -1,4 +1,4 @@
-/** What test code can do to a cluster that it has started. */
+/** Tests the `startCluster` API. */
 import { Kafka, logLevel } from "kafkajs";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { readSettingsFile } from "../../scenario/settings/settings-file.ts";
@@ -18,7 +18,7 @@ afterAll(async () => {
   await cluster.stop();
 });
 
-test("a group goes on where it was with another coordinator", async () => {
+test("a group resumes from its offsets after the coordinator moves", async () => {
   const producer = kafka.producer();
   await producer.connect();
   const consumer = kafka.consumer({ groupId: "billing", heartbeatInterval: 300 });
@@ -46,7 +46,7 @@ test("a group goes on where it was with another coordinator", async () => {
   await Promise.all([admin.disconnect(), producer.disconnect()]);
 });
 
-test("a request is held, and a round trip takes longer", async () => {
+test("delays one request and lengthens round trips", async () => {
   const producer = kafka.producer();
   await producer.connect();
   const took = async () => {
@@ -62,7 +62,7 @@ test("a request is held, and a round trip takes longer", async () => {
   await producer.disconnect();
 });
 
-test("a cluster in KRaft mode has controllers to strike, and nobody else", async () => {
+test("a KRaft cluster has controllers to target but no ZooKeeper nodes", async () => {
   const other = await startCluster({ mode: "kraft" });
   expect(() => other.kill("zk1")).toThrow(/^no node "zk1" in this cluster/);
   other.kill("zk-leader", "100ms");
@@ -70,7 +70,7 @@ test("a cluster in KRaft mode has controllers to strike, and nobody else", async
   expect((await other.stop()).verdict).toBe("held");
 });
 
-test("a cluster of one broker has groups, and topics on demand", async () => {
+test("a single-broker cluster supports groups and topic auto-creation", async () => {
   const single = await startCluster({ set: { brokers: "1", firstBroker: "0" } });
   const brokers = single.bootstrapServers.split(",");
   const one = new Kafka({ brokers, logLevel: logLevel.NOTHING });
@@ -89,7 +89,7 @@ test("a cluster of one broker has groups, and topics on demand", async () => {
   expect([verdict, counts.acknowledged]).toEqual(["held", 1]);
 });
 
-test("a served cluster has the brokers' ids of the files of settings", () => {
+test("a served cluster takes its broker IDs from the config files", () => {
   const read = (text: string) => developmentSettings([], readSettingsFile(text, ".env").brokerIds);
   const first = { key: "cluster.firstBroker", value: "0" };
   expect(read("KAFKA_BROKER_ID=0\nKAFKA_NUM_PARTITIONS=3")).toContainEqual(first);

@@ -1,6 +1,6 @@
 /**
- * A served cluster for other people's tests: `const cluster = await startCluster()`, then clients connect to
- * `cluster.bootstrapServers`, and the test breaks what it wants to see broken.
+ * A simulated cluster for use in your own tests. Start it with `startCluster`, connect any Kafka
+ * client to `bootstrapServers`, and inject faults from the test.
  */
 import { setTimeout as pause } from "node:timers/promises";
 import { findScenario, parseSource } from "../../campaign/library.ts";
@@ -18,24 +18,38 @@ import { checkedFault, FaultTextError, readFaultText } from "./fault-text.ts";
 import { readRefusal } from "./refusal-text.ts";
 import { ServedCluster } from "./served-cluster.ts";
 
-/** In which another broker takes a group over, with all alive. */
+/** Timeout for moving a group's coordinator while all brokers are up. */
 const MOVED_WITHIN_MS = 10_000;
 
+/** Options for `startCluster`. */
 export interface StartClusterOptions {
-  /** A shipped scenario, a path, or the text of one; none: three brokers and no faults. */
+  /** A bundled scenario's name, a file path or YAML text. Defaults to three brokers and no faults. */
   readonly scenario?: string;
+  /** The seed for the simulation. Defaults to 1. */
   readonly seed?: string | number;
-  /** Who stands behind the brokers, whatever the scenario has: controllers of KRaft, or ZooKeeper. */
+  /** Selects KRaft or ZooKeeper, overriding the scenario. */
   readonly mode?: Mode;
-  /** As `--set key=value` on the command line. */
+  /** Overrides, like `--set key=value` on the command line. */
   readonly set?: { readonly [key: string]: string };
-  /** Of the first broker; default: any that are free. */
+  /** The first broker's port. Defaults to free ports. */
   readonly port?: number;
-  /** Names and passwords for SASL: PLAIN, SCRAM-SHA-256 or SCRAM-SHA-512. */
+  /** Usernames and passwords. If set, clients must use SASL PLAIN, SCRAM-SHA-256 or SCRAM-SHA-512. */
   readonly users?: { readonly [name: string]: string };
 }
 
-/** Ready for clients when it is done. Throws ScenarioError or UsageError. */
+/**
+ * Starts a simulated Kafka cluster on 127.0.0.1 that any Kafka client can connect to.
+ *
+ * @param options The scenario, seed, config overrides, port and SASL users. All are optional.
+ * @returns The cluster, ready for clients. Call `stop` when the test is done.
+ * @throws ScenarioError or UsageError if the scenario or an override is invalid.
+ * @example
+ * const cluster = await startCluster({ mode: "kraft" });
+ * const kafka = new Kafka({ brokers: cluster.bootstrapServers.split(",") });
+ * // Produce to the topic "orders", then:
+ * cluster.kill("leader(orders-0)", "10s");
+ * const { verdict } = await cluster.stop();
+ */
 export async function startCluster(options: StartClusterOptions = {}): Promise<TestCluster> {
   const { scenario, seed = "1", mode, set = {}, port = 0, users } = options;
   const overrides = Object.entries(set).map(([key, value]) => ({ key, value }));
@@ -53,7 +67,13 @@ function fileOf(scenario: string | undefined) {
   return parseSource(findScenario(scenario, process.cwd()));
 }
 
-/** Targets and durations are those of faults in scenarios: `leader(orders-0)`, `10s`. */
+/**
+ * A running cluster returned by `startCluster`, with methods that inject faults immediately.
+ *
+ * Targets and durations are written as in scenario files, such as `b2`, `leader(orders-0)` and
+ * `10s`. The
+ * fault methods throw FaultTextError if either is invalid.
+ */
 export class TestCluster {
   readonly #served: ServedCluster;
 
@@ -61,47 +81,55 @@ export class TestCluster {
     this.#served = served;
   }
 
+  /** Comma-separated broker addresses, for `bootstrap.servers`. */
   get bootstrapServers(): string {
     return this.#served.bootstrapServers;
   }
 
-  /** Name of the broker that leads a partition, such as `b2`; null: none does. */
+  /** Returns the name of the partition's leader, such as `b2`, or null if it has none. */
   leader(topic: string, partition: number): string | null {
     return this.#served.trial.roles.leader(topic, partition)?.name ?? null;
   }
 
-  /** Name of the active controller, such as `b1` or, in KRaft mode, `ctl1`; null: there is none. */
+  /**
+   * The name of the active controller, such as `b1` or (in KRaft mode) `ctl1`, or null if there is
+   * none.
+   */
   get controller(): string | null {
     return this.#served.trial.roles.controller()?.name ?? null;
   }
 
-  /** Any fault: `partition b1`, or with all its fields. Throws FaultTextError. */
+  /**
+   * Injects any fault, given as short text (`"partition b1"`) or as an object with the fields used
+   * in scenario files. Throws FaultTextError if the fault is invalid.
+   */
   fault(fault: string | object, duration?: string): void {
     this.#served.inject(
       typeof fault === "string" ? readFaultText(fault, duration) : checkedFault(fault, duration),
     );
   }
 
-  /** The process dies, and starts again after the duration. */
+  /** Kills the target's process and restarts it after `duration`. */
   kill(target: string, duration?: string): void {
     this.fault({ kill: target }, duration);
   }
 
+  /** Cuts power to the target, losing unsynced writes, and restarts it after `duration`. */
   powerOff(target: string, duration?: string): void {
     this.fault({ "power-off": target }, duration);
   }
 
-  /** Stands still, as in a long garbage collection. */
+  /** Pauses the target's process, like a long garbage collection. */
   pause(target: string, duration?: string): void {
     this.fault({ pause: target }, duration);
   }
 
-  /** Cut off from all others. */
+  /** Isolates the target from all other machines. */
   partition(target: string, duration?: string): void {
     this.fault({ partition: target }, duration);
   }
 
-  /** What a request and its answer take longer between clients and the target, for the duration. */
+  /** Adds `time`, such as `50ms`, to each round trip between clients and the target for `duration`. */
   roundTrip(time: string, duration: string, target = "brokers"): void {
     const match = /^(\d+(?:\.\d+)?)(us|ms|s)$/.exec(time);
     if (match === null) throw new FaultTextError(`expected a time such as 50ms, found "${time}"`);
@@ -110,12 +138,12 @@ export class TestCluster {
     this.fault({ latency: target, peers: "clients", by: `${oneWay}us` }, duration);
   }
 
-  /** The next requests of an API get an error, such as `refuse("produce", "NOT_ENOUGH_REPLICAS", 3)`. */
+  /** Fails the next `times` requests of an API, as in `refuse("produce", "NOT_ENOUGH_REPLICAS", 3)`. */
   refuse(api: string, error: keyof typeof ErrorCode, times = 1): void {
     this.#served.refuse(readRefusal(api, error, times));
   }
 
-  /** The next request of an API, such as `Fetch`, reaches its broker so much later. */
+  /** Delays the next request of an API, such as `Fetch`, by `duration`. */
   hold(api: string, duration: string): void {
     this.fault({
       "delay-messages": "brokers",
@@ -127,7 +155,10 @@ export class TestCluster {
     });
   }
 
-  /** Another broker coordinates the group from now on; its id. Members notice by themselves. */
+  /**
+   * Moves the group's coordinator to another broker and returns that broker's ID. Members discover
+   * the move on their own. Throws if `__consumer_offsets` has only one replica.
+   */
   async moveCoordinator(group: string): Promise<number> {
     const client = new KafkaClient({ bootstrapServers: this.bootstrapServers });
     try {
@@ -136,15 +167,16 @@ export class TestCluster {
       const partition = javaHash(group) % places.length;
       const { replicas = [] } = places[partition] ?? {};
       const next = replicas.find((broker) => broker !== before);
-      if (next === undefined) throw new Error(`${OFFSETS_TOPIC} has one replica only`);
+      if (next === undefined) throw new Error(`${OFFSETS_TOPIC} has only one replica`);
       const order = [next, ...replicas.filter((broker) => broker !== next)];
       const place = { topic: OFFSETS_TOPIC, partition };
       await reassign(client, [{ ...place, replicas: order }]);
-      // The new order has to be stored before somebody can be elected by it, and brokers hear of the leader
-      // one after the other.
+      // Retry, because the new replica order must be stored before an election can use it, and
+      // brokers learn of the new leader at different times.
       const asked = performance.now();
       while ((await client.retrying(() => client.findCoordinator(group))) !== next) {
-        if (performance.now() - asked > MOVED_WITHIN_MS) throw new Error(`b${next} does not lead`);
+        if (performance.now() - asked > MOVED_WITHIN_MS)
+          throw new Error(`b${next} did not become the leader`);
         await electLeaders(client, "preferred", [place]);
         await pause(50);
       }
@@ -154,7 +186,7 @@ export class TestCluster {
     }
   }
 
-  /** Ends all connections, heals the cluster, and judges what it did, as a trial. */
+  /** Closes all connections, heals the cluster, runs the checks and returns the trial's result. */
   stop(): Promise<TrialResult> {
     return this.#served.finish();
   }

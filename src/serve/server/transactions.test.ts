@@ -1,4 +1,4 @@
-/** A transactional producer that others wrote, unmodified, against a served cluster. */
+/** Tests an unmodified third-party transactional producer against a served cluster. */
 import { Kafka, logLevel } from "kafkajs";
 import { expect, test } from "vitest";
 import { resolveScenario } from "../../scenario/scenario.ts";
@@ -6,7 +6,7 @@ import { SECOND } from "../../sim/index.ts";
 import { developmentScenario } from "./development.ts";
 import { ServedCluster } from "./served-cluster.ts";
 
-test("kafkajs commits and aborts, and its consumer reads what was committed", async () => {
+test("kafkajs commits and aborts, and its consumer reads only committed records", async () => {
   const scenario = resolveScenario(developmentScenario(), "1");
   const cluster = await ServedCluster.start({ scenario, seed: "1", host: "127.0.0.1", port: 0 });
   const brokers = cluster.bootstrapServers.split(",");
@@ -50,6 +50,6 @@ test("kafkajs commits and aborts, and its consumer reads what was committed", as
   await admin.disconnect();
   const { phases } = await cluster.finish();
   const { name, from = 0, to = 0 } = phases.at(-1) ?? {};
-  // The last reader passes over markers, and waits for nothing behind them.
+  // The final reader skips transaction markers instead of waiting for records after them.
   expect([name, to - from < 10 * SECOND]).toEqual(["final reads", true]);
 });

@@ -1,4 +1,4 @@
-/** `kafka-configs`: settings of topics and brokers. */
+/** `kafka-configs`: describes and alters topic and broker configs. */
 import type { KafkaClient } from "../client/client.ts";
 import { alterConfigs, BROKER, describeConfigs, describeTopics, TOPIC } from "../client/topics.ts";
 import {
@@ -25,7 +25,7 @@ interface Options extends Connecting {
   readonly deleteConfig?: string;
 }
 
-/** `configSource`, by number. */
+/** Names of the `configSource` values, by number. */
 const SOURCES = [
   "UNKNOWN",
   "DYNAMIC_TOPIC_CONFIG",
@@ -38,27 +38,27 @@ const SOURCES = [
 
 interface Entity {
   readonly type: "topics" | "brokers";
-  /** null: all of them; "": the default of brokers. */
+  /** Null for all entities, or an empty string for the cluster-wide broker default. */
   readonly name: string | null;
 }
 
 export const configs = tool<Options>(
   "configs",
-  "shows and changes settings of topics and brokers",
+  "describe and alter topic and broker configs",
   (command) =>
     connecting(command)
-      .option("--describe", "show what was set")
-      .option("--all", "with --describe: also what is as Kafka has it")
-      .option("--alter", "change settings")
+      .option("--describe", "show dynamic configs")
+      .option("--all", "with --describe: also show static and default configs")
+      .option("--alter", "alter configs")
       .option(
         "--add-config <pairs>",
-        "key=value, with commas between; [a,b] is a value with a comma",
+        "comma-separated key=value pairs; write [a,b] for a value that contains commas",
       )
-      .option("--add-config-file <file>", "the same, a line each")
-      .option("--delete-config <keys>", "take these back, with commas between")
+      .option("--add-config-file <file>", "a properties file of configs to add")
+      .option("--delete-config <keys>", "comma-separated configs to remove")
       .option("--entity-type <type>", "topics or brokers")
-      .option("--entity-name <name>", "of the topic, or the broker's id")
-      .option("--entity-default", "the default of all brokers")
+      .option("--entity-name <name>", "topic name or broker ID")
+      .option("--entity-default", "the default for all brokers")
       .option("--topic <name>", "short for --entity-type topics --entity-name")
       .option("--broker <id>", "short for --entity-type brokers --entity-name")
       .option("--broker-defaults", "short for --entity-type brokers --entity-default"),
@@ -149,7 +149,7 @@ async function alter(
   );
 }
 
-/** Commas within brackets belong to the value. */
+/** Parses --add-config. Commas inside brackets are part of the value. */
 function readAdded(text: string): Map<string, string> {
   const found = new Map<string, string>();
   for (const [part] of text.matchAll(/[^,[]*(?:\[[^\]]*\])?[^,]*/g)) {

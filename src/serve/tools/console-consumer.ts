@@ -45,33 +45,36 @@ const POLL_MS = 200;
 
 export const consoleConsumer = tool<Options>(
   "console-consumer",
-  "writes records to standard output",
+  "write records to standard output",
   (command) =>
     connecting(command)
-      .option("--topic <name>", "which")
-      .option("--include <pattern>", "topics by regular expression")
-      .option("--whitelist <pattern>", "as --include")
-      .option("--partition <number>", "one only, without a group", integer)
+      .option("--topic <name>", "the topic to consume")
+      .option("--include <pattern>", "regular expression of topics to consume")
+      .option("--whitelist <pattern>", "alias for --include")
+      .option("--partition <number>", "consume one partition, without a group", integer)
       .option("--offset <offset>", "with --partition: earliest, latest or a number", "latest")
-      .option("--from-beginning", "when there is no committed offset, from the first record on")
-      .option("--max-messages <number>", "end after so many", integer, -1)
-      .option("--timeout-ms <number>", "end when nothing came for so long", integer, -1)
-      .option("--group <id>", "read in a consumer group, and commit")
+      .option(
+        "--from-beginning",
+        "start at the earliest offset if the group has no committed offset",
+      )
+      .option("--max-messages <number>", "exit after this many records", integer, -1)
+      .option("--timeout-ms <number>", "exit if no record arrives for this long", integer, -1)
+      .option("--group <id>", "consume in this group and commit offsets")
       .option("--isolation-level <level>", "read_committed or read_uncommitted")
-      .option("--skip-message-on-error", "accepted")
-      .option("--formatter <class>", "the default one and its name only")
+      .option("--skip-message-on-error", "ignored")
+      .option("--formatter <class>", "only the default formatter is supported")
       .addOption(
         several(
           "--property <key=value>",
           "print.key, print.offset, print.timestamp, key.separator, ...",
         ),
       )
-      .addOption(several("--formatter-property <key=value>", "as --property"))
-      .option("--formatter-config <file>", "a file of them")
-      .option("--key-deserializer <class>", "of Kafka's own: String, Integer, Long, ...")
-      .option("--value-deserializer <class>", "as --key-deserializer")
-      .addOption(several("--consumer-property <key=value>", "of the client; may be repeated"))
-      .option("--consumer.config <file>", "properties of the client"),
+      .addOption(several("--formatter-property <key=value>", "alias for --property"))
+      .option("--formatter-config <file>", "a file of formatter properties")
+      .option("--key-deserializer <class>", "a built-in deserializer: String, Integer, Long, ...")
+      .option("--value-deserializer <class>", "see --key-deserializer")
+      .addOption(several("--consumer-property <key=value>", "a client property; may be repeated"))
+      .option("--consumer.config <file>", "a file of client properties"),
   async (options, terminal) => {
     const format = formatter(options, terminal);
     const { consumerProperty, "consumer.config": file } = options;
@@ -122,7 +125,7 @@ export const consoleConsumer = tool<Options>(
         if (records.length > 0) last = Date.now();
         for (const [i, record] of records.entries()) {
           if (isDone()) {
-            // What was not written is not read either, in any partition.
+            // Seek back so that unprinted records are not committed, in any partition.
             for (const left of records.slice(i).reverse()) consumer?.seek(left, left.offset);
             break;
           }
@@ -160,11 +163,11 @@ function resetOf(options: Options, properties: ReadonlyMap<string, string>): Res
   return properties.get("auto.offset.reset") === "earliest" ? "earliest" : "latest";
 }
 
-/** One record as text, by the properties of Kafka's default formatter. */
+/** Formats a record according to the properties of Kafka's default formatter. */
 function formatter(options: Options, terminal: Terminal): (record: ReadRecord) => string {
   if (options.formatter !== undefined && !options.formatter.endsWith("DefaultMessageFormatter")) {
     throw new ToolError(
-      `--formatter: only the default formatter is there, not ${options.formatter}`,
+      `--formatter: only the default formatter is supported, not ${options.formatter}`,
     );
   }
   const properties = new Map([

@@ -33,49 +33,52 @@ interface Options extends Connecting {
 }
 
 const ACKS: { readonly [text: string]: -1 | 0 | 1 } = { all: -1, "-1": -1, "0": 0, "1": 1 };
-/** As many records are under way at most. */
+/** Maximum number of records in flight. */
 const MOST_UNSENT = 10_000;
 
 export const consoleProducer = tool<Options>(
   "console-producer",
-  "sends each line of standard input as a record",
+  "send each line of standard input as a record",
   (command) =>
     connecting(command)
-      .option("--topic <name>", "where to")
-      .option("--sync", "wait for each record before the next")
+      .option("--topic <name>", "the topic to produce to")
+      .option("--sync", "wait for each record's acknowledgment before sending the next")
       .option("--request-required-acks <acks>", "all, 1 or 0", "all")
-      .option("--request-timeout-ms <number>", "for the brokers' acknowledgement", integer)
-      .option("--compression-codec [codec]", "gzip (without a codec), snappy, lz4, zstd or none")
+      .option("--request-timeout-ms <number>", "how long to wait for an acknowledgment", integer)
       .option(
-        "--batch-size <number>",
-        "accepted; lines that wait together go out together",
+        "--compression-codec [codec]",
+        "gzip (if no codec is given), snappy, lz4, zstd or none",
+      )
+      .option("--batch-size <number>", "ignored; pending lines are batched automatically", integer)
+      .option("--timeout <number>", "ignored, like --batch-size", integer)
+      .option("--max-block-ms <number>", "ignored", integer)
+      .option(
+        "--message-send-max-retries <number>",
+        "ignored; retries are limited by time",
         integer,
       )
-      .option("--timeout <number>", "accepted, as --batch-size", integer)
-      .option("--max-block-ms <number>", "accepted", integer)
-      .option("--message-send-max-retries <number>", "accepted: time is what counts", integer)
-      .option("--retry-backoff-ms <number>", "accepted", integer)
+      .option("--retry-backoff-ms <number>", "ignored", integer)
       .addOption(
         several(
           "--property <key=value>",
           "parse.key, key.separator, parse.headers, null.marker, ...",
         ),
       )
-      .addOption(several("--reader-property <key=value>", "as --property"))
-      .option("--reader-config <file>", "a file of them")
-      .option("--line-reader <class>", "the default one and its name only")
-      .option("--max-memory-bytes <number>", "accepted", integer)
-      .option("--max-partition-memory-bytes <number>", "accepted", integer)
-      .option("--metadata-expiry-ms <number>", "accepted", integer)
-      .option("--socket-buffer-size <number>", "accepted", integer)
-      .addOption(several("--producer-property <key=value>", "of the client; may be repeated"))
-      .option("--producer.config <file>", "properties of the client"),
+      .addOption(several("--reader-property <key=value>", "alias for --property"))
+      .option("--reader-config <file>", "a file of reader properties")
+      .option("--line-reader <class>", "only the default reader is supported")
+      .option("--max-memory-bytes <number>", "ignored", integer)
+      .option("--max-partition-memory-bytes <number>", "ignored", integer)
+      .option("--metadata-expiry-ms <number>", "ignored", integer)
+      .option("--socket-buffer-size <number>", "ignored", integer)
+      .addOption(several("--producer-property <key=value>", "a client property; may be repeated"))
+      .option("--producer.config <file>", "a file of client properties"),
   async (options, terminal) => {
     if (options.topic === undefined) throw new ToolError('Missing required argument "[topic]"');
     const { topic } = options;
     const { lineReader: className, producerProperty, "producer.config": file } = options;
     if (className !== undefined && !className.endsWith("LineMessageReader")) {
-      throw new ToolError(`--line-reader: only the default reader is there, not ${className}`);
+      throw new ToolError(`--line-reader: only the default reader is supported, not ${className}`);
     }
     const ofReader = pairs([...options.property, ...options.readerProperty]);
     const read = lineReader(
@@ -127,7 +130,10 @@ interface Line {
   readonly headers: readonly (readonly [string, Bytes])[];
 }
 
-/** A line is `headers TAB key TAB value`, of which the first two are there if they are asked for. */
+/**
+ * Parses lines of the form `headers TAB key TAB value`. Headers and key are present only if
+ * enabled.
+ */
 function lineReader(properties: ReadonlyMap<string, string>): (line: string, at: number) => Line {
   const has = (name: string) => properties.get(name)?.toLowerCase() === "true";
   const separator = (name: string, without: string) => properties.get(name) ?? without;

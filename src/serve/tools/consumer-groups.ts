@@ -1,4 +1,4 @@
-/** `kafka-consumer-groups`: who reads, how far, and from where next. */
+/** `kafka-consumer-groups`: lists, describes, resets and deletes consumer groups. */
 import { errorName } from "../../protocol/errors.ts";
 import type { KafkaClient } from "../client/client.ts";
 import { KafkaError } from "../client/errors.ts";
@@ -29,36 +29,39 @@ const ACTIONS = ["list", "describe", "delete", "resetOffsets", "deleteOffsets"] 
 
 export const consumerGroups = tool<GroupOptions>(
   "consumer-groups",
-  "lists, describes, resets and deletes consumer groups",
+  "list, describe, reset and delete consumer groups",
   (command) =>
     connecting(command)
-      .option("--list", "all groups")
-      .option("--describe", "offsets and lag; or --members, or --state")
-      .option("--delete", "groups without members")
-      .option("--delete-offsets", "what the group committed for --topic")
-      .option("--reset-offsets", "set where the group reads on; needs --execute")
-      .addOption(several("--group <id>", "which; may be repeated"))
-      .option("--all-groups", "instead of --group")
+      .option("--list", "list all groups")
+      .option("--describe", "show offsets and lag; see also --members and --state")
+      .option("--delete", "delete groups that have no members")
+      .option("--delete-offsets", "delete the group's committed offsets for --topic")
+      .option("--reset-offsets", "reset the group's offsets; requires --execute")
+      .addOption(several("--group <id>", "the group; may be repeated"))
+      .option("--all-groups", "apply to all groups instead of --group")
       .addOption(several("--topic <topic>", "such as orders or orders:0,1; may be repeated"))
-      .option("--all-topics", "instead of --topic: all that the group has committed for")
-      .option("--members", "with --describe: who is in the group")
-      .option("--offsets", "with --describe: offsets and lag, as without it")
-      .option("--state [states]", "with --describe: the state; with --list: also filters by these")
-      .option("--type [types]", "with --list: accepted, all groups are classic")
-      .option("--verbose", "more columns")
-      .option("--timeout <ms>", "accepted", integer)
-      .option("--dry-run", "say only what --reset-offsets would do")
-      .option("--execute", "do it")
-      .option("--export", "as CSV, for --from-file")
-      .option("--to-earliest", "to the first record")
-      .option("--to-latest", "to the end")
-      .option("--to-current", "to where it is")
-      .option("--to-offset <offset>", "to this one", integer)
-      .option("--to-datetime <time>", "such as 2026-01-31T12:00:00.000")
-      .option("--by-duration <duration>", "such as PT1H: that long before now")
-      .option("--shift-by <number>", "so many records on, or back when negative", integer)
-      .option("--from-file <csv>", "topic,partition,offset on each line")
-      .option("--validate-regex <regex>", "say whether members may subscribe with it"),
+      .option("--all-topics", "apply to all topics with committed offsets instead of --topic")
+      .option("--members", "with --describe: show the members")
+      .option("--offsets", "with --describe: show offsets and lag (the default)")
+      .option(
+        "--state [states]",
+        "with --describe: show the state; with --list: filter by these states",
+      )
+      .option("--type [types]", "with --list: ignored, because all groups are classic")
+      .option("--verbose", "show more columns")
+      .option("--timeout <ms>", "ignored", integer)
+      .option("--dry-run", "only show what --reset-offsets would do")
+      .option("--execute", "apply --reset-offsets")
+      .option("--export", "print CSV for --from-file")
+      .option("--to-earliest", "reset to the earliest offset")
+      .option("--to-latest", "reset to the latest offset")
+      .option("--to-current", "reset to the current offset")
+      .option("--to-offset <offset>", "reset to this offset", integer)
+      .option("--to-datetime <time>", "reset to a time such as 2026-01-31T12:00:00.000")
+      .option("--by-duration <duration>", "reset to this long ago, such as PT1H")
+      .option("--shift-by <number>", "shift offsets forward, or back if negative", integer)
+      .option("--from-file <csv>", "reset from a file with topic,partition,offset on each line")
+      .option("--validate-regex <regex>", "check whether a subscription pattern is valid"),
   async (options, terminal) => {
     if (options.validateRegex !== undefined) {
       terminal.out(
@@ -80,7 +83,7 @@ export const consumerGroups = tool<GroupOptions>(
   },
 );
 
-/** Brokers match subscriptions with RE2, which looks neither ahead nor back. */
+/** Brokers match subscriptions with RE2, which has no lookaround or backreferences. */
 function validity(regex: string): string {
   if (/\(\?<?[=!]|\\[1-9]/.test(regex)) return "is invalid: invalid or unsupported Perl syntax";
   try {
@@ -176,7 +179,7 @@ const DO: { readonly [A in (typeof ACTIONS)[number]]: Act } = {
   resetOffsets,
 };
 
-/** Says so when there is nothing to show. */
+/** Prints a notice about the group's state, and returns false if the group does not exist. */
 function isThere({ groupId, state }: GroupDescription, { out, err }: Terminal): boolean {
   if (state === "Dead") {
     out(`\nError: Consumer group '${groupId}' does not exist.\n`);
@@ -187,7 +190,7 @@ function isThere({ groupId, state }: GroupDescription, { out, err }: Terminal): 
   return true;
 }
 
-/** Columns are as wide as their widest cell, but 15 at least. */
+/** Each column is as wide as its widest cell, with a minimum of 15. */
 function widthOf(cells: readonly string[], least = 15): number {
   return Math.max(least, ...cells.map(({ length }) => length));
 }
@@ -253,7 +256,7 @@ function describeMembers(group: GroupDescription, verbose: boolean, { out }: Ter
           name === "GROUP-INSTANCE-ID" ? 17 : 15,
         ),
   );
-  // Without a last column its place is still there.
+  // The separator before the omitted last column is still printed.
   const end = verbose ? "" : " ";
   for (const row of [header, ...cells]) out(`\n${columns(row, widths)}${end}`);
   out("\n");
@@ -267,7 +270,7 @@ async function describeState(
   const { brokers } = await client.metadata([]);
   const broker = brokers.find(({ nodeId }) => nodeId === group.coordinator);
   const coordinator = `${broker?.host}:${broker?.port}  (${group.coordinator})`;
-  // The first column is as wide as the second needs to be: so it is in Kafka.
+  // Kafka sizes the first column by the contents of the second.
   const widths = [widthOf([coordinator], 25), 25, 20, 15];
   const header = ["GROUP", "COORDINATOR (ID)", "ASSIGNMENT-STRATEGY", "STATE", "#MEMBERS"];
   const { groupId, assignor, state, members } = group;

@@ -1,4 +1,4 @@
-/** Kafka's own deserializers, as the console consumer prints what they make. */
+/** Kafka's built-in deserializers, with output formatted as in the console consumer. */
 import type { Bytes } from "../../protocol/records.ts";
 import { fromBytes } from "../client/text.ts";
 import { ToolError } from "./tool.ts";
@@ -9,7 +9,9 @@ function number(size: number, read: (buffer: Buffer) => number | bigint): Read {
   return (bytes) => {
     const buffer = Buffer.from(bytes, "latin1");
     if (buffer.length === size) return `${read(buffer)}`;
-    throw new ToolError(`expected ${size} bytes, found ${buffer.length}: another deserializer?`);
+    throw new ToolError(
+      `expected ${size} bytes, found ${buffer.length}; is this the right deserializer?`,
+    );
   };
 }
 
@@ -25,11 +27,14 @@ const READERS: { readonly [name: string]: Read } = {
   UUID: fromBytes,
 };
 
-/** By the name of its class; none: text. Throws ToolError on one that is not Kafka's own. */
+/**
+ * Looks up a deserializer by class name, defaulting to text. Throws ToolError if it is not built
+ * in.
+ */
 export function deserializer(name: string | undefined): Read {
   if (name === undefined) return fromBytes;
   const short = /^(?:org\.apache\.kafka\.common\.serialization\.)?(\w+)Deserializer$/.exec(name);
   const found = short === null ? undefined : READERS[short[1] as string];
   if (found !== undefined) return found;
-  throw new ToolError(`${name}: only Kafka's own deserializers are there`);
+  throw new ToolError(`${name}: only Kafka's built-in deserializers are supported`);
 }

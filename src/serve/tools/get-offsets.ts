@@ -1,4 +1,4 @@
-/** `kafka-get-offsets`: where the logs of partitions begin and end. */
+/** `kafka-get-offsets`: prints partition offsets. */
 import {
   EARLIEST,
   LATEST,
@@ -25,14 +25,14 @@ const TIMES: { readonly [name: string]: number } = {
 
 export const getOffsets = tool<Options>(
   "get-offsets",
-  "says where the logs of partitions begin and end",
+  "print the earliest or latest offsets of partitions",
   (command) =>
     connecting(command)
-      .option("--topic <topic>", "a regular expression; none: all")
-      .option("--partitions <numbers>", "with commas between; none: all")
+      .option("--topic <topic>", "a regular expression (default: all topics)")
+      .option("--partitions <numbers>", "comma-separated (default: all partitions)")
       .option("--topic-partitions <list>", "such as orders:0,payments:1-3,audit")
       .option("--time <time>", "latest, earliest, max-timestamp, or milliseconds", "latest")
-      .option("--exclude-internal-topics", "without Kafka's own topics"),
+      .option("--exclude-internal-topics", "skip internal topics"),
   async (options, terminal) => {
     if (options.topicPartitions !== undefined && (options.topic ?? options.partitions)) {
       throw new ToolError("--topic-partitions cannot be used with --topic or --partitions");
@@ -85,7 +85,7 @@ function filterOf(options: Options): (partition: TopicPartition) => boolean {
   return (partition) => rules.some((rule) => rule(partition));
 }
 
-/** `3`, `2-5`, `2-`, `-5`; the end is not part of it. */
+/** Parses `3`, `2-5`, `2-` or `-5`. The end is exclusive. */
 function readRange(text: string): [number, number] {
   if (text === "") return [0, Number.POSITIVE_INFINITY];
   const match = /^(\d*)(-?)(\d*)$/.exec(text);
@@ -97,5 +97,5 @@ function readRange(text: string): [number, number] {
 
 export function readNumber(text: string, option: string): number {
   if (/^\d+$/.test(text.trim())) return Number(text);
-  throw new ToolError(`${option}: expected numbers with commas between, found "${text}"`);
+  throw new ToolError(`${option}: expected comma-separated numbers, found "${text}"`);
 }

@@ -1,4 +1,4 @@
-/** Kafka's command lines, by the names that they have behind `kafka-`. */
+/** Implementations of Kafka's command-line tools, named without the `kafka-` prefix. */
 import { configs } from "./configs.ts";
 import { consoleConsumer } from "./console-consumer.ts";
 import { consoleProducer } from "./console-producer.ts";

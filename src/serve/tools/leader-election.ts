@@ -16,14 +16,14 @@ interface Options extends Connecting {
 
 export const leaderElection = tool<Options>(
   "leader-election",
-  "elects leaders: the preferred ones, or whoever is left",
+  "trigger a preferred or unclean leader election",
   (command) =>
     connecting(command)
       .option("--election-type <type>", "preferred or unclean")
       .option("--topic <name>", "with --partition")
       .option("--partition <number>", "with --topic", integer)
-      .option("--all-topic-partitions", "all that need it")
-      .option("--admin.config <file>", "as --command-config")
+      .option("--all-topic-partitions", "all partitions that need an election")
+      .option("--admin.config <file>", "alias for --command-config")
       .option(
         "--path-to-json-file <file>",
         'such as {"partitions": [{"topic": "t", "partition": 0}]}',
@@ -49,7 +49,7 @@ export const leaderElection = tool<Options>(
         const done = `Successfully completed leader election (${kind}) for partitions`;
         terminal.out(`${done} ${names(elected)}\n`);
       }
-      // Without a list the original is told of those only that had need.
+      // Without an explicit list, Kafka's tool reports only the partitions that needed an election.
       if (kept.length > 0 && partitions !== null) {
         terminal.out(`Valid replica already elected for partitions ${names(kept)}\n`);
       }
@@ -64,7 +64,7 @@ export const leaderElection = tool<Options>(
   },
 );
 
-/** null: all. */
+/** Returns null for all partitions. */
 function readTargets(options: Options, cwd: string): TopicPartition[] | null {
   const { topic, partition, allTopicPartitions, pathToJsonFile } = options;
   const given = [topic, allTopicPartitions, pathToJsonFile].filter((one) => one !== undefined);

@@ -1,4 +1,4 @@
-/** `kafka-metadata-quorum`: the controllers of a cluster in KRaft mode, and how far each has read. */
+/** `kafka-metadata-quorum`: describes the KRaft quorum and each replica's progress. */
 import type { KafkaClient } from "../client/client.ts";
 import { describeQuorum, type QuorumDescription, type QuorumReplica } from "../client/quorum.ts";
 import { type Connecting, connecting, type Terminal, ToolError, tool, withClient } from "./tool.ts";
@@ -13,13 +13,13 @@ const NO_UUID = "AAAAAAAAAAAAAAAAAAAAAA";
 
 export const metadataQuorum = tool<Options>(
   "metadata-quorum",
-  "describes the quorum of controllers in KRaft mode",
+  "describe the KRaft controller quorum",
   (command) =>
     connecting(command)
       .argument("<action>", "describe")
-      .option("--status", "who leads, and how far the others are behind")
-      .option("--replication", "a line for each controller and broker")
-      .option("--human-readable", "with --replication: how long ago"),
+      .option("--status", "show the leader and the followers' lag")
+      .option("--replication", "show one line per controller and broker")
+      .option("--human-readable", "with --replication: show relative times"),
   async (options, terminal, [action]) => {
     if (action !== "describe") throw new ToolError(`expected describe, found ${action}`);
     const { status, replication } = options;

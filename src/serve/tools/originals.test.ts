@@ -1,6 +1,6 @@
 /**
- * Each command line beside Kafka's own: the same words, to two served clusters that have lived through the
- * same, give the same output and exit code.
+ * Compares each tool with Kafka's own: the same commands, run against two identical served
+ * clusters, must give the same output and exit code.
  */
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -8,7 +8,7 @@ import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { startCluster, type TestCluster } from "../server/test-cluster.ts";
 import { findOriginals, Originals } from "./testing/originals.ts";
-import { runTool, type Said } from "./testing/run-tool.ts";
+import { runTool, type ToolOutput } from "./testing/run-tool.ts";
 
 const found = await findOriginals();
 const missing = "missing" in found ? found.missing : null;
@@ -32,8 +32,8 @@ afterAll(async () => {
 
 const serverOf = (cluster: TestCluster) => ["--bootstrap-server", cluster.bootstrapServers];
 
-/** Without what differs from one cluster and one second to the next, and without blanks at the end. */
-function lasting({ code, out, err }: Said, cluster: TestCluster) {
+/** Normalizes output by removing trailing whitespace and whatever varies between clusters and runs. */
+function lasting({ code, out, err }: ToolOutput, cluster: TestCluster) {
   const ports = cluster.bootstrapServers.split(",").join("|");
   const clean = (text: string) =>
     text
@@ -47,8 +47,9 @@ function lasting({ code, out, err }: Said, cluster: TestCluster) {
 }
 
 /**
- * Where ours differ on purpose: members' partitions have their topic and each offset that is reset a line, as
- * before 3.9; what is wrong with a group is Kafka's name of the error, not Java's.
+ * Normalizes intentional differences. Ours include the topic in members' partitions and print one
+ * line per reset offset, as before 3.9, and report group errors by Kafka's error name rather than
+ * the Java exception.
  */
 function asIn39(command: string, said: ReturnType<typeof lasting>) {
   if (command.includes("--delete --group")) {
@@ -72,7 +73,10 @@ async function both(command: string, input: readonly string[] = []) {
 
 const GROUP = "consumer-groups --describe --group";
 const CONFIGS = "configs --entity-type topics --entity-name orders";
-/** A consumer that stops early may not have come to all partitions, so the group is set to their ends. */
+/**
+ * A consumer that stops early may not have reached every partition, so reset the group to the end
+ * offsets.
+ */
 const STEPS = `
 topics --create --topic orders --partitions 2 --replication-factor 3 --config retention.ms=1000000
 topics --create --topic orders --partitions 2
@@ -124,7 +128,7 @@ leader-election --election-type preferred --all-topic-partitions
   .split("\n");
 
 test.skipIf(missing !== null)(
-  `what the originals print (${missing ?? "Java is here"})`,
+  `matches the output of Kafka's tools (${missing ?? "Java is available"})`,
   async () => {
     const partitions = [{ topic: "orders", partition: 0, replicas: [3, 2] }];
     writeFileSync(join(folder, "move.json"), JSON.stringify({ version: 1, partitions }));
@@ -137,20 +141,23 @@ test.skipIf(missing !== null)(
   },
 );
 
-test.skipIf(missing !== null)("the verifiable producer and consumer, line by line", async () => {
-  const [theirs, own] = clusters as [TestCluster, TestCluster];
-  for (const words of [
-    ["verifiable-producer", "--topic", "counted", "--max-messages", "5", "--repeating-keys", "2"],
-    ["verifiable-consumer", "--topic", "counted", "--max-messages", "5", "--group-id", "counts"],
-  ]) {
-    const [name = "", ...more] = words;
-    const original = await originals.runAlone(name, [...serverOf(theirs), ...more]);
-    const ours = await runTool(name, [...serverOf(own), ...more], folder);
-    expect(events(ours.out), name).toEqual(events(original));
-  }
-});
+test.skipIf(missing !== null)(
+  "the verifiable producer and consumer match line by line",
+  async () => {
+    const [theirs, own] = clusters as [TestCluster, TestCluster];
+    for (const words of [
+      ["verifiable-producer", "--topic", "counted", "--max-messages", "5", "--repeating-keys", "2"],
+      ["verifiable-consumer", "--topic", "counted", "--max-messages", "5", "--group-id", "counts"],
+    ]) {
+      const [name = "", ...more] = words;
+      const original = await originals.runAlone(name, [...serverOf(theirs), ...more]);
+      const ours = await runTool(name, [...serverOf(own), ...more], folder);
+      expect(events(ours.out), name).toEqual(events(original));
+    }
+  },
+);
 
-test.skipIf(missing !== null)("Java reads what ours have compressed", async () => {
+test.skipIf(missing !== null)("the Java consumer reads what our producer compressed", async () => {
   const [, own] = clusters as [TestCluster, TestCluster];
   const lines = Array.from({ length: 50 }, (_, i) => `the same words, ${i}`);
   const to = [...serverOf(own), "--topic", "packed"];
@@ -163,7 +170,7 @@ test.skipIf(missing !== null)("Java reads what ours have compressed", async () =
   expect(read.out.trimEnd().split("\n")).toEqual([...lines, ...lines, ...lines]);
 });
 
-/** Without times, and without the order in which partitions answer. */
+/** Ignores timestamps and the order in which partitions respond. */
 function events(text: string): string[] {
   const lines = text.trim().split("\n");
   const objects = lines.map((line) => JSON.parse(line) as { readonly [key: string]: unknown });
@@ -175,7 +182,7 @@ function events(text: string): string[] {
     .sort();
 }
 
-/** A member in each cluster, until the end. */
+/** Keeps a group member running in each cluster until the tests end. */
 async function readInGroup(group: string): Promise<void> {
   for (const cluster of clusters) {
     const words = [...serverOf(cluster), "--topic", "orders", "--group", group, "--from-beginning"];

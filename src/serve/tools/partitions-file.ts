@@ -1,4 +1,4 @@
-/** The JSON files in which tools are given partitions. */
+/** Parses the JSON files that list partitions for the tools. */
 import { z } from "zod";
 import type { TopicPartition } from "../client/partitions.ts";
 import { readText, ToolError } from "./tool.ts";
@@ -14,13 +14,14 @@ const TOPICS = z.object({
   topics: z.array(z.object({ topic: z.string().min(1) })).min(1),
 });
 
-/** Throws ToolError with the field that is wrong. */
+/** Throws ToolError naming the invalid field. */
 function read<T>(schema: z.ZodType<T>, file: string, cwd: string): T {
   let written: unknown;
   try {
     written = JSON.parse(readText(file, cwd));
   } catch (error) {
-    if (error instanceof SyntaxError) throw new ToolError(`${file} is no JSON: ${error.message}`);
+    if (error instanceof SyntaxError)
+      throw new ToolError(`${file} is not valid JSON: ${error.message}`);
     throw error;
   }
   const result = schema.safeParse(written);
@@ -43,7 +44,7 @@ export function readReplicasFile(
     const name = `${topic}-${number}`;
     if (seen.has(name)) throw new ToolError(`${file} contains ${name} twice`);
     if (new Set(replicas).size < replicas.length) {
-      throw new ToolError(`${file}: ${name} has a broker twice: ${replicas}`);
+      throw new ToolError(`${file}: ${name} has duplicate replicas: ${replicas}`);
     }
     seen.add(name);
   }

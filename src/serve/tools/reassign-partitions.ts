@@ -35,38 +35,38 @@ const ACTIONS = ["verify", "generate", "execute", "cancel", "list"] as const;
 
 export const reassignPartitions = tool<Options>(
   "reassign-partitions",
-  "moves replicas to other brokers",
+  "move replicas to other brokers",
   (command) =>
     command
-      .option("--bootstrap-server <servers>", "host:port of brokers, with commas between them")
-      .option("--command-config <file>", "properties of the client")
-      .addOption(several("--command-property <key=value>", "one of them; may be repeated"))
-      .option("--generate", "propose places for the topics of --topics-to-move-json-file")
-      .option("--execute", "begin to move as --reassignment-json-file says")
-      .option("--verify", "say whether it is done")
-      .option("--cancel", "take it back")
-      .option("--list", "all that are running")
+      .option("--bootstrap-server <servers>", "comma-separated host:port of brokers")
+      .option("--command-config <file>", "a file of client properties")
+      .addOption(several("--command-property <key=value>", "a client property; may be repeated"))
+      .option("--generate", "propose an assignment for the topics in --topics-to-move-json-file")
+      .option("--execute", "start the reassignment in --reassignment-json-file")
+      .option("--verify", "check whether the reassignment has completed")
+      .option("--cancel", "cancel the reassignment")
+      .option("--list", "list reassignments in progress")
       .option("--reassignment-json-file <file>", "partitions and their new replicas")
       .option(
         "--topics-to-move-json-file <file>",
         'such as {"topics": [{"topic": "t"}], "version": 1}',
       )
-      .option("--broker-list <ids>", "with --generate: where to, with commas between")
-      .option("--disable-rack-aware", "with --generate: without regard to racks")
-      .option("--additional", "with --execute: although others are running")
-      .option("--throttle <bytes>", "refused: replication is not throttled here")
-      .option("--preserve-throttles", "accepted")
-      .option("--timeout <ms>", "accepted", integer)
+      .option("--broker-list <ids>", "with --generate: comma-separated target brokers")
+      .option("--disable-rack-aware", "with --generate: ignore racks")
+      .option("--additional", "with --execute: proceed even if other reassignments are in progress")
+      .option("--throttle <bytes>", "not supported: replication is never throttled")
+      .option("--preserve-throttles", "ignored")
+      .option("--timeout <ms>", "ignored", integer)
       .option(
         "--disallow-replication-factor-change",
-        "with --execute: refuse a plan that changes how many replicas there are",
+        "with --execute: reject a plan that changes the replication factor",
       ),
   async (options, terminal) => {
     const action = oneAction({ ...options }, ACTIONS);
     if (options.throttle !== undefined) {
       throw new ToolError("--throttle: replication quotas are not supported");
     }
-    // --broker-list means something else here than where the cluster is.
+    // In this tool, --broker-list is not an alias for --bootstrap-server.
     const { brokerList: _, ...connection } = options;
     return withClient(connection, terminal, async (client) => {
       await DO[action](client, options, terminal);
@@ -94,7 +94,7 @@ const DO: { readonly [A in (typeof ACTIONS)[number]]: Act } = {
     const proposed = current.map(({ topic, partition, replicas }) => {
       if (replicas.length > order.length) {
         throw new ToolError(
-          `${topic} has ${replicas.length} replicas, and there are ${order.length} usable brokers`,
+          `${topic} has ${replicas.length} replicas, but only ${order.length} brokers are usable`,
         );
       }
       const places = replicas.map((_, i) => order[(partition + i) % order.length] as number);
@@ -180,7 +180,7 @@ const TOPIC_QUOTAS = [
   "follower.replication.throttled.replicas",
 ];
 
-/** Others may have set them, with the original tool. */
+/** Clears throttles that may have been set with Kafka's own tool. */
 async function clearThrottles(
   client: KafkaClient,
   targets: readonly Target[],
@@ -249,7 +249,7 @@ function format(partitions: readonly Target[]): string {
   return JSON.stringify({ version: 1, partitions: entries });
 }
 
-/** One of each rack in turn, so that neighbours stand in different ones. */
+/** Alternates between racks, so that adjacent brokers are in different ones. */
 function acrossRacks(
   brokers: readonly { readonly nodeId: number; readonly rack: string | null }[],
 ): number[] {

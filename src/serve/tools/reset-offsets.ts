@@ -1,4 +1,4 @@
-/** `kafka-consumer-groups --reset-offsets`: where a group without members reads on. */
+/** `kafka-consumer-groups --reset-offsets`: resets the offsets of a group with no active members. */
 import type { KafkaClient } from "../client/client.ts";
 import { commitOffsets, committedOffsets, describeGroup } from "../client/groups.ts";
 import {
@@ -51,7 +51,7 @@ const WAYS = [
   "fromFile",
 ] as const;
 
-/** `orders`, or `orders:0,2` for two of its partitions. Throws ToolError. */
+/** Parses `orders`, or `orders:0,2` for specific partitions. Throws ToolError. */
 export function readTopicSpec(text: string): {
   readonly topic: string;
   readonly partitions: readonly number[] | null;
@@ -71,12 +71,12 @@ export async function resetOffsets(
   const ways = WAYS.filter((way) => options[way] !== undefined);
   if (ways.length !== 1) {
     const flags = WAYS.map((way) => `--${way.replaceAll(/[A-Z]/g, "-$&").toLowerCase()}`);
-    throw new ToolError(`--reset-offsets needs exactly one of ${flags.join(", ")}`);
+    throw new ToolError(`--reset-offsets requires exactly one of ${flags.join(", ")}`);
   }
   if (options.execute && options.dryRun)
-    throw new ToolError("--execute and --dry-run exclude each other");
+    throw new ToolError("--execute and --dry-run are mutually exclusive");
   if (!options.execute && !options.dryRun && !options.export) {
-    err("WARN: nothing is changed without --execute\n");
+    err("WARN: no offsets are changed without --execute\n");
   }
   const table: (readonly [string, NewOffset])[] = [];
   for (const id of ids) {
@@ -163,10 +163,10 @@ async function chosen(client: KafkaClient, options: GroupOptions): Promise<Topic
   });
 }
 
-/** Milliseconds since 1970; null: no time was asked for. */
+/** Returns epoch milliseconds, or null if no time option was given. */
 function timeOf({ toDatetime, byDuration }: GroupOptions): number | null {
   if (toDatetime !== undefined) {
-    // Without a zone it is UTC, as in the original.
+    // Defaults to UTC, as in Kafka's tool.
     const zoned = /(Z|[+-]\d\d:?\d\d)$/.test(toDatetime) ? toDatetime : `${toDatetime}Z`;
     const time = Date.parse(zoned);
     if (Number.isNaN(time)) {
@@ -188,7 +188,7 @@ function timeOf({ toDatetime, byDuration }: GroupOptions): number | null {
   return Math.floor(Date.now() - all * 1000);
 }
 
-/** Lines of `topic,partition,offset`, or with the group before them. */
+/** Parses lines of `topic,partition,offset`, optionally preceded by the group. */
 function fromFile(file: string, id: string, cwd: string): NewOffset[] {
   const lines = readText(file, cwd)
     .split("\n")

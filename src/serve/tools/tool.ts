@@ -1,6 +1,6 @@
 /**
- * What Kafka's command lines have in common here: flags as the originals have them, their output, and 0 or 1 as
- * the exit code.
+ * Shared code for the Kafka-compatible tools. They match the flags and output of Kafka's own, and
+ * exit with 0 or 1.
  */
 import { readFileSync } from "node:fs";
 import { resolve } from "node:path";
@@ -8,33 +8,36 @@ import { Command, CommanderError, InvalidArgumentError, Option } from "commander
 import { readProperties as readEntries } from "../../scenario/settings/properties.ts";
 import { KafkaClient } from "../client/client.ts";
 
-/** What a tool needs of its surroundings. */
+/** A tool's environment. */
 export interface Terminal {
   readonly out: (text: string) => void;
   readonly err: (text: string) => void;
   /** Standard input, line by line. */
   readonly lines: () => AsyncIterable<string>;
-  /** Whether a person types the input. */
+  /** Whether the input is interactive. */
   readonly prompts: boolean;
   readonly cwd: string;
-  /** Calls back at Ctrl-C until the returned function is called. */
+  /** Registers a Ctrl-C listener and returns a function that removes it. */
   readonly onInterrupt: (listener: () => void) => () => void;
 }
 
 export interface Tool {
-  /** As the original is called, without `kafka-`. */
+  /** The name of Kafka's tool, without `kafka-`. */
   readonly name: string;
   readonly description: string;
   readonly run: (words: readonly string[], terminal: Terminal) => Promise<number>;
 }
 
-/** What the user can fix; told as it is. */
+/** A user error, printed without a stack trace. */
 export class ToolError extends Error {}
 
-/** Scripts look at its first word. */
-const VERSION = "3.9.2 (kafka-trial; names of Kafka 4 count, too)";
+/** Scripts parse the first word. */
+const VERSION = "3.9.2 (kafka-trial; also accepts Kafka 4 option names)";
 
-/** `define` puts options and arguments on the command, `run` gets their values. */
+/**
+ * Defines a tool. `define` adds options and arguments to the command, and `run` receives their
+ * values.
+ */
 export function tool<O extends object>(
   name: string,
   description: string,
@@ -48,8 +51,8 @@ export function tool<O extends object>(
       const command = new Command(`kafka-${name}`);
       command
         .description(description)
-        .helpOption("--help", "print this")
-        .version(VERSION, "--version", "print which Kafka's flags these are")
+        .helpOption("--help", "show this help")
+        .version(VERSION, "--version", "show the Kafka version that these options match")
         .exitOverride()
         .configureOutput({ writeOut: terminal.out, writeErr: terminal.err })
         .showSuggestionAfterError(true)
@@ -74,16 +77,16 @@ export interface Connecting {
   readonly commandProperty?: readonly string[];
 }
 
-/** The options that say where the cluster is. */
+/** Adds the connection options. */
 export function connecting(command: Command): Command {
   return command
-    .option("--bootstrap-server <servers>", "host:port of brokers, with commas between them")
-    .addOption(new Option("--broker-list <servers>", "as --bootstrap-server").hideHelp())
-    .option("--command-config <file>", "properties of the client")
-    .addOption(several("--command-property <key=value>", "one of them; may be repeated"));
+    .option("--bootstrap-server <servers>", "comma-separated host:port of brokers")
+    .addOption(new Option("--broker-list <servers>", "alias for --bootstrap-server").hideHelp())
+    .option("--command-config <file>", "a file of client properties")
+    .addOption(several("--command-property <key=value>", "a client property; may be repeated"));
 }
 
-/** Properties of the client: what is nearer to the user's hand counts more. */
+/** Merges the client properties. Command-line values take precedence over files. */
 export function propertiesOf(
   options: Connecting,
   terminal: Terminal,
@@ -97,7 +100,7 @@ export function propertiesOf(
   ]);
 }
 
-/** Throws ToolError when nothing says where the cluster is. */
+/** Creates a client. Throws ToolError if no bootstrap server is given. */
 export function clientOf(
   options: Connecting,
   terminal: Terminal,
@@ -110,7 +113,7 @@ export function clientOf(
   }
   const protocol = known.get("security.protocol") ?? "PLAINTEXT";
   if (protocol !== "PLAINTEXT") {
-    throw new ToolError(`security.protocol=${protocol}: these tools speak PLAINTEXT only`);
+    throw new ToolError(`security.protocol=${protocol}: these tools support only PLAINTEXT`);
   }
   const timeout = Number(known.get("request.timeout.ms") ?? 30_000);
   const clientId = known.get("client.id");
@@ -125,7 +128,7 @@ export function clientOf(
   }
 }
 
-/** Uses a client and closes it. */
+/** Runs an action with a client and closes the client afterward. */
 export async function withClient<T>(
   options: Connecting,
   terminal: Terminal,
@@ -139,7 +142,7 @@ export async function withClient<T>(
   }
 }
 
-/** A file of `key=value`; none: nothing. Throws ToolError. */
+/** Reads a properties file, or returns an empty map if none is given. Throws ToolError. */
 export function readProperties(file: string | undefined, { cwd }: Terminal): Map<string, string> {
   if (file === undefined) return new Map();
   const entries = readEntries(readText(file, cwd));
@@ -155,7 +158,10 @@ export function readText(file: string, cwd: string): string {
   }
 }
 
-/** `key=value` each, with all blanks: a separator may be one. Throws ToolError. */
+/**
+ * Parses `key=value` pairs, preserving whitespace because a separator may be a space. Throws
+ * ToolError.
+ */
 export function pairs(words: readonly string[]): Map<string, string> {
   return new Map(
     words.map((word) => {
@@ -166,7 +172,7 @@ export function pairs(words: readonly string[]): Map<string, string> {
   );
 }
 
-/** For options that may be given more than once. */
+/** Creates a repeatable option. */
 export function several(flags: string, description: string): Option {
   return new Option(flags, description)
     .argParser((value: string, before: readonly string[]) => [...before, value])
@@ -174,11 +180,11 @@ export function several(flags: string, description: string): Option {
 }
 
 export function integer(text: string): number {
-  if (!/^-?\d+$/.test(text)) throw new InvalidArgumentError("expected a whole number.");
+  if (!/^-?\d+$/.test(text)) throw new InvalidArgumentError("expected an integer.");
   return Number(text);
 }
 
-/** One of these must be there, and no other. Throws ToolError. */
+/** Returns the one action that was given. Throws ToolError if there are none or several. */
 export function oneAction<A extends string>(
   options: { readonly [name: string]: unknown },
   actions: readonly A[],
@@ -189,7 +195,7 @@ export function oneAction<A extends string>(
   throw new ToolError(`Command must include exactly one action: ${flags.join(", ")}`);
 }
 
-/** The names that a list such as `orders,pay.*` means; each is a regular expression. Throws ToolError. */
+/** Compiles a comma-separated list of regular expressions, such as `orders,pay.*`. Throws ToolError. */
 export function matching(list: string): (name: string) => boolean {
   const source = list.trim().replaceAll(",", "|").replaceAll(/["']/g, "").replaceAll(/\s/g, "");
   try {
@@ -200,7 +206,7 @@ export function matching(list: string): (name: string) => boolean {
   }
 }
 
-/** Texts in columns of given widths, the last one as long as it is. */
+/** Pads cells to the given column widths. The last column is not padded. */
 export function columns(cells: readonly (string | number)[], widths: readonly number[]): string {
   return cells.map((cell, i) => `${cell}`.padEnd(widths[i] ?? 0)).join(" ");
 }

@@ -1,4 +1,4 @@
-/** Kafka's command lines against a served cluster: what they print is what the originals print. */
+/** Tests the Kafka-compatible tools against a served cluster. */
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { type AddressInfo, createServer } from "node:net";
 import { tmpdir } from "node:os";
@@ -7,7 +7,7 @@ import { Kafka, logLevel } from "kafkajs";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { KafkaClient } from "../client/client.ts";
 import { startCluster, type TestCluster } from "../server/test-cluster.ts";
-import { runTool, type Said } from "./testing/run-tool.ts";
+import { runTool, type ToolOutput } from "./testing/run-tool.ts";
 
 let cluster: TestCluster;
 const folder = mkdtempSync(join(tmpdir(), "tools-"));
@@ -21,13 +21,13 @@ afterAll(async () => {
   rmSync(folder, { recursive: true });
 });
 
-/** `kafka("topics --list")`, with lines for its standard input. */
-function kafka(command: string, input: readonly string[] = []): Promise<Said> {
+/** Runs a command such as `topics --list`, with lines for its standard input. */
+function kafka(command: string, input: readonly string[] = []): Promise<ToolOutput> {
   const [name = "", ...words] = command.split(" ");
   return runTool(name, ["--bootstrap-server", cluster.bootstrapServers, ...words], folder, input);
 }
 
-test("kafka-topics makes, describes, grows, lists and deletes", async () => {
+test("kafka-topics creates, describes, alters, lists and deletes topics", async () => {
   const create = "topics --create --topic orders --partitions 2 --replication-factor 3";
   expect(await kafka(`${create} --config retention.ms=1000000`)).toEqual({
     code: 0,
@@ -60,7 +60,7 @@ test("kafka-topics makes, describes, grows, lists and deletes", async () => {
   ]);
 });
 
-test("console producer and consumer pass keys, values, headers and nothing", async () => {
+test("the console producer and consumer pass keys, values, headers and nulls", async () => {
   await kafka("topics --create --topic lines --partitions 1");
   const keys = "--property parse.key=true --property key.separator=:";
   const lines = ["k:väl", "k:NULL"];
@@ -87,7 +87,7 @@ test("console producer and consumer pass keys, values, headers and nothing", asy
   expect(one.out).toBe("null\n");
 });
 
-test("a group is read, described, reset and deleted", async () => {
+test("consumes in a group, then describes, resets and deletes it", async () => {
   await kafka("topics --create --topic queue --partitions 1");
   await kafka("console-producer --topic queue", ["a", "b", "c"]);
   const read = "console-consumer --topic queue --group billing --from-beginning";
@@ -114,7 +114,7 @@ test("a group is read, described, reset and deleted", async () => {
   );
 });
 
-test("settings, offsets, elections and moves", async () => {
+test("configs, offsets, elections and reassignments", async () => {
   await kafka("topics --create --topic moves --replica-assignment 1:2");
   expect(
     (await kafka("configs --alter --topic moves --add-config cleanup.policy=compact")).out,
@@ -122,7 +122,7 @@ test("settings, offsets, elections and moves", async () => {
   expect((await kafka("configs --describe --topic moves")).out).toMatch(
     /^Dynamic configs for topic moves are:\n {2}cleanup.policy=compact sensitive=false synonyms=\{DYNAMIC_TOPIC_CONFIG:cleanup.policy=compact, DEFAULT_CONFIG:log.cleanup.policy=delete\}\n$/,
   );
-  // A compacted topic takes no record without a key.
+  // A compacted topic rejects records without a key.
   expect((await kafka("console-producer --topic moves", ["a"])).err).toContain("moves");
   await kafka(
     "console-producer --topic moves --property parse.key=true --property key.separator=:",
@@ -154,7 +154,7 @@ test("settings, offsets, elections and moves", async () => {
   expect((await kafka(election)).out).toMatch(/partitions moves-0\n$/);
 });
 
-test("the verifiable producer and consumer count the same", async () => {
+test("the verifiable producer and consumer report the same count", async () => {
   const events = (text: string): Record<string, unknown>[] =>
     text
       .trim()
@@ -172,7 +172,7 @@ test("the verifiable producer and consumer count the same", async () => {
   expect(read.at(-1)).toMatchObject({ name: "shutdown_complete" });
 });
 
-test("the quorum of controllers is described in KRaft mode, and there only", async () => {
+test("describes the controller quorum only in KRaft mode", async () => {
   expect((await kafka("metadata-quorum describe --status")).err).toMatch(/does not support/);
   const other = await startCluster({ mode: "kraft", set: { controllers: "3" } });
   const ask = (words: string) => {
@@ -195,7 +195,7 @@ test("the quorum of controllers is described in KRaft mode, and there only", asy
   const topics = (words: string) =>
     runTool("topics", ["--bootstrap-server", other.bootstrapServers, ...words.split(" ")], folder);
   expect((await topics("--create --topic t --partitions 3")).code).toBe(0);
-  // Brokers hear of it half a second later.
+  // Brokers learn of the topic half a second later.
   const described = async () => (await topics("--describe --topic t")).out;
   await expect.poll(described, { timeout: 10_000 }).toMatch(/\tElr: \tLastKnownElr: \n$/);
   const client = new KafkaClient({ bootstrapServers: other.bootstrapServers });
@@ -210,7 +210,7 @@ test("the quorum of controllers is described in KRaft mode, and there only", asy
   await other.stop();
 });
 
-test("wrong words get a short answer and exit code 1", async () => {
+test("invalid arguments give a short error and exit code 1", async () => {
   const answers = await Promise.all([
     kafka("topics --list --describe"),
     kafka("topics --lst"),
@@ -228,7 +228,7 @@ test("wrong words get a short answer and exit code 1", async () => {
   ]);
 });
 
-test("patterns for subscriptions are checked without a cluster", async () => {
+test("validates subscription patterns without a cluster", async () => {
   const said = async (regex: string) =>
     (await words("consumer-groups", "--validate-regex", regex)).out;
   expect(await said("^orders-.*")).toBe("The regular expression `^orders-.*` is valid.\n");
@@ -236,13 +236,13 @@ test("patterns for subscriptions are checked without a cluster", async () => {
   expect(await said("(?=orders)")).toContain("is invalid: ");
 });
 
-/** One word may hold blanks. */
-function words(...all: readonly string[]): Promise<Said> {
+/** Runs a command whose arguments may contain spaces. */
+function words(...all: readonly string[]): Promise<ToolOutput> {
   const [name = "", ...rest] = all;
   return runTool(name, ["--bootstrap-server", cluster.bootstrapServers, ...rest], folder, []);
 }
 
-test("separators and other values keep their blanks", async () => {
+test("separators and other values keep their whitespace", async () => {
   await kafka("topics --create --topic blanks --partitions 1");
   const properties = ["--property", "parse.key=true", "--property", "key.separator= "];
   const servers = ["--bootstrap-server", cluster.bootstrapServers];
@@ -263,7 +263,7 @@ test("separators and other values keep their blanks", async () => {
   const wrong = await words(...consume, "--value-deserializer", "com.shop.OrderDeserializer");
   expect([wrong.code, wrong.err]).toEqual([
     1,
-    "com.shop.OrderDeserializer: only Kafka's own deserializers are there\n",
+    "com.shop.OrderDeserializer: only Kafka's built-in deserializers are supported\n",
   ]);
 });
 
@@ -271,7 +271,7 @@ function kafkajs(): Kafka {
   return new Kafka({ brokers: cluster.bootstrapServers.split(","), logLevel: logLevel.NOTHING });
 }
 
-test("settings of the client count, wherever they stand", async () => {
+test("applies client properties from every source", async () => {
   await kafka("topics --create --topic ledger --partitions 1");
   const producer = kafkajs().producer({ transactionalId: "ledger" });
   await producer.connect();
@@ -311,7 +311,7 @@ test("--max-messages commits only what was printed, in every partition", async (
   expect((first.out + rest.out).trim().split("\n").sort()).toEqual(["0", "1", "2"]);
 });
 
-test("flags that name files, with Java's escapes in them, and flags that only tune", async () => {
+test("reads property files with Java escapes and accepts tuning flags", async () => {
   const files = {
     reader: "key.separator=\\ ",
     formatter: "print.key=true\nkey.separator=\\t\\u003e",
@@ -356,7 +356,7 @@ test("flags that name files, with Java's escapes in them, and flags that only tu
   }
 });
 
-test("settings of the brokers are shown with their topics", async () => {
+test("shows broker-level configs when describing topics", async () => {
   const own = await startCluster({ set: { "log.retention.ms": "86400000" } });
   try {
     const topics = (...rest: readonly string[]) =>
@@ -369,13 +369,13 @@ test("settings of the brokers are shown with their topics", async () => {
   }
 });
 
-test("an answer that cannot be read fails the request, and an old broker is asked again", async () => {
+test("fails a request on an undecodable response, and retries with an old broker", async () => {
   const answers: Buffer[] = [];
   const server = createServer((socket) => {
     socket.on("data", (bytes) => {
       const request = Buffer.from(bytes as Uint8Array);
       const id = request.subarray(8, 12);
-      // Version 0 in both: "unsupported", and then the one API that there is.
+      // Both responses use version 0: first "unsupported", then a list with one API.
       const isOld = request.readInt16BE(6) > 0;
       const body = isOld
         ? Buffer.from([0, 35, 0, 0, 0, 0])

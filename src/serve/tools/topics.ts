@@ -1,4 +1,4 @@
-/** `kafka-topics`: makes, changes, lists, describes and deletes topics. */
+/** `kafka-topics`: creates, alters, lists, describes and deletes topics. */
 import { ErrorCode } from "../../protocol/errors.ts";
 import type { KafkaClient } from "../client/client.ts";
 import { KafkaError } from "../client/errors.ts";
@@ -51,29 +51,29 @@ const ACTIONS = ["list", "describe", "create", "alter", "delete"] as const;
 
 export const topics = tool<Options>(
   "topics",
-  "makes, changes, lists, describes and deletes topics",
+  "create, alter, list, describe and delete topics",
   (command) =>
     connecting(command)
-      .option("--create", "make a topic")
+      .option("--create", "create a topic")
       .option("--alter", "add partitions")
       .option("--delete", "delete topics")
-      .option("--describe", "leaders, replicas and settings")
-      .option("--list", "all names")
-      .option("--topic <topic>", "its name; but for --create, a regular expression")
+      .option("--describe", "show leaders, replicas and configs")
+      .option("--list", "list all topics")
+      .option("--topic <topic>", "a regular expression, or the exact name with --create")
       .option("--topic-id <id>", "with --describe")
-      .option("--partitions <number>", "how many; with --alter the new total", integer)
-      .option("--replication-factor <number>", "of each partition", integer)
-      .option("--replica-assignment <brokers>", "such as 1:2,2:3: replicas of each partition")
-      .addOption(several("--config <key=value>", "a setting of the topic; may be repeated"))
-      .option("--if-exists", "do nothing when the topic is not there")
-      .option("--if-not-exists", "do nothing when the topic is there")
-      .option("--exclude-internal", "without Kafka's own topics")
-      .option("--under-replicated-partitions", "describe only those with fewer replicas in sync")
-      .option("--unavailable-partitions", "describe only those without a leader")
-      .option("--under-min-isr-partitions", "describe only those below min.insync.replicas")
-      .option("--at-min-isr-partitions", "describe only those at min.insync.replicas")
-      .option("--topics-with-overrides", "describe only topics with settings that were made")
-      .option("--partition-size-limit-per-response <number>", "accepted", integer),
+      .option("--partitions <number>", "the partition count; with --alter, the new total", integer)
+      .option("--replication-factor <number>", "replicas per partition", integer)
+      .option("--replica-assignment <brokers>", "replicas for each partition, such as 1:2,2:3")
+      .addOption(several("--config <key=value>", "a topic config; may be repeated"))
+      .option("--if-exists", "do nothing if the topic does not exist")
+      .option("--if-not-exists", "do nothing if the topic already exists")
+      .option("--exclude-internal", "skip internal topics")
+      .option("--under-replicated-partitions", "describe only under-replicated partitions")
+      .option("--unavailable-partitions", "describe only partitions without a leader")
+      .option("--under-min-isr-partitions", "describe only partitions below min.insync.replicas")
+      .option("--at-min-isr-partitions", "describe only partitions at min.insync.replicas")
+      .option("--topics-with-overrides", "describe only topics with config overrides")
+      .option("--partition-size-limit-per-response <number>", "ignored", integer),
   async (options, terminal) => {
     const action = oneAction({ ...options }, ACTIONS);
     if (options.topic === undefined && action !== "list" && action !== "describe") {
@@ -169,7 +169,8 @@ async function existing(client: KafkaClient, options: Options): Promise<TopicDes
   const found = await find(client, options);
   const { topic, topicId, ifExists } = options;
   if (found.length === 0 && !ifExists && (topic ?? topicId) !== undefined) {
-    // In Kafka's words, wrapper included: scripts may look for them.
+    // Matches Kafka's message exactly, including the Optional wrapper, because scripts may depend
+    // on it.
     const wanted =
       topicId === undefined ? `Topic 'Optional[${topic}]'` : `TopicId 'Optional[${topicId}]'`;
     throw new ToolError(`${wanted} does not exist as expected`);
@@ -182,7 +183,7 @@ function readAssignment(text: string | undefined): number[][] | null {
   return text.split(",").map((one, partition) => {
     const brokers = one.split(":").map((word) => integer(word.trim()));
     if (new Set(brokers).size < brokers.length) {
-      throw new ToolError(`partition ${partition} has a broker twice: ${one}`);
+      throw new ToolError(`partition ${partition} has duplicate replicas: ${one}`);
     }
     return brokers;
   });

@@ -1,4 +1,4 @@
-/** `kafka-verifiable-consumer`: reads in a group, and says in JSON what it got and committed. */
+/** `kafka-verifiable-consumer`: consumes in a group and prints JSON events for records and commits. */
 import { GroupConsumer } from "../client/consumer.ts";
 import { nameOf, type TopicPartition } from "../client/partitions.ts";
 import type { ReadRecord } from "../client/reader.ts";
@@ -28,19 +28,24 @@ interface Options extends Connecting {
 
 export const verifiableConsumer = tool<Options>(
   "verifiable-consumer",
-  "reads in a group, and says in JSON what it got and committed",
+  "consume in a group and print JSON events for records and commits",
   (command) =>
     connecting(command)
-      .option("--topic <name>", "which")
+      .option("--topic <name>", "the topic to consume")
       .option("--group-id <id>", "the consumer group")
-      .option("--group-instance-id <id>", "of a static member")
-      .option("--max-messages <number>", "-1: until it is stopped", integer, -1)
-      .option("--session-timeout <ms>", "after which the group goes on without it", integer, 30_000)
-      .option("--verbose", "also each record")
-      .option("--enable-autocommit", "commit now and then instead of after each poll")
+      .option("--group-instance-id <id>", "instance ID for static membership")
+      .option(
+        "--max-messages <number>",
+        "stop after this many records; -1 for no limit",
+        integer,
+        -1,
+      )
+      .option("--session-timeout <ms>", "the group session timeout", integer, 30_000)
+      .option("--verbose", "also print each record")
+      .option("--enable-autocommit", "commit periodically instead of after each poll")
       .option("--reset-policy <where>", "earliest, latest or none", "earliest")
-      .option("--assignment-strategy <class>", "accepted: it deals out by range")
-      .option("--consumer.config <file>", "properties of the client"),
+      .option("--assignment-strategy <class>", "ignored; the range assignor is always used")
+      .option("--consumer.config <file>", "a file of client properties"),
   async (options, terminal) => {
     const { topic, groupId, maxMessages, resetPolicy, enableAutocommit } = options;
     if (topic === undefined) throw new ToolError("argument --topic is required");
@@ -112,7 +117,7 @@ interface Summary extends TopicPartition {
   readonly maxOffset: number;
 }
 
-/** Records of a partition come in the order of their offsets. */
+/** Summarizes records per partition, relying on their offset order. */
 function summaries(records: readonly ReadRecord[]): Summary[] {
   const found = new Map<string, Summary>();
   for (const { topic, partition, offset } of records) {

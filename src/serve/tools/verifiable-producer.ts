@@ -1,4 +1,4 @@
-/** `kafka-verifiable-producer`: sends counted records, and says in JSON what became of each. */
+/** `kafka-verifiable-producer`: produces numbered records and prints a JSON event for each result. */
 import { setTimeout as wait } from "node:timers/promises";
 import { Producer } from "../client/producer.ts";
 import { toBytes } from "../client/text.ts";
@@ -24,22 +24,27 @@ interface Options extends Connecting {
   readonly repeatingKeys?: number;
 }
 
-/** Wait for their answers at most. */
+/** Maximum number of records in flight. */
 const MOST_UNSENT = 5_000;
 
 export const verifiableProducer = tool<Options>(
   "verifiable-producer",
-  "sends counted records, and says in JSON what became of each",
+  "produce numbered records and print a JSON event for each result",
   (command) =>
     connecting(command)
-      .option("--topic <name>", "where to")
-      .option("--max-messages <number>", "-1: until it is stopped", integer, -1)
-      .option("--throughput <number>", "records a second; -1: as fast as it goes", integer, -1)
+      .option("--topic <name>", "the topic to produce to")
+      .option(
+        "--max-messages <number>",
+        "stop after this many records; -1 for no limit",
+        integer,
+        -1,
+      )
+      .option("--throughput <number>", "records per second; -1 for no limit", integer, -1)
       .option("--acks <number>", "-1, 1 or 0", integer, -1)
-      .option("--producer.config <file>", "properties of the client")
+      .option("--producer.config <file>", "a file of client properties")
       .option("--message-create-time <ms>", "timestamp of the first record", integer, -1)
-      .option("--value-prefix <number>", "before each value, with a dot", integer)
-      .option("--repeating-keys <number>", "keys from 0 to this, over and over", integer),
+      .option("--value-prefix <number>", "prefix each value with this number and a dot", integer)
+      .option("--repeating-keys <number>", "cycle through keys from 0 up to this number", integer),
   async (options, terminal) => {
     const { topic, acks, throughput, maxMessages, valuePrefix, repeatingKeys } = options;
     if (topic === undefined) throw new ToolError("argument --topic is required");
@@ -95,7 +100,7 @@ export const verifiableProducer = tool<Options>(
   },
 );
 
-/** One JSON object a line, with the time before all else. */
+/** Prints one JSON object per line, with the timestamp first. */
 export function events({ out }: Terminal): (name: string, fields: object) => void {
   return (name, fields) => {
     out(`${JSON.stringify({ timestamp: Date.now(), name, ...fields })}\n`);

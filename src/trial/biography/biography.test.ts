@@ -1,4 +1,4 @@
-/** Biographies and moments of a real trial in which an offset is used twice [REP-42, C-8]. */
+/** Tests biographies and moments on a trial in which an offset is reused [REP-42, C-8]. */
 import { describe, expect, test } from "vitest";
 import { resolveScenario } from "../../scenario/scenario.ts";
 import { parseScenarioFile } from "../../scenario/scenario-file.ts";
@@ -6,7 +6,10 @@ import { runTrial, type Trial, type TrialOptions } from "../trial.ts";
 import { biographyOf, type LifeEventKind } from "./biography.ts";
 import { momentOf } from "./moment.ts";
 
-/** b1 acknowledges a record alone and dies; b2, outside of the ISR, takes over and reuses offset 1. */
+/**
+ * b1 acknowledges a record alone and dies. b2, which is outside the ISR, takes over and reuses
+ * offset 1.
+ */
 const TEXT = `name: twice
 description: An offset has two lives.
 timeouts: fast
@@ -27,7 +30,7 @@ faults:
   - { partition: b1, peers: b2, at: 400ms, for: 4s }
   - { kill: b1, at: 4500ms, for: 5s }
 `;
-/** In this universe b1 is the controller, too, and cuts the ISR while b2 is out of reach. */
+/** With this seed b1 is also the controller, and shrinks the ISR while b2 is unreachable. */
 const SEED = "2";
 const scenario = resolveScenario(parseScenarioFile(TEXT, "twice.yaml"), SEED);
 const trial: TrialOptions = { scenario, seed: SEED };
@@ -44,7 +47,7 @@ function loadBegin(): number {
   return from;
 }
 
-describe("a record that stays", () => {
+describe("a record that survives", () => {
   const { lives } = biographyOf(trial, { topic: "orders", partition: 0, offset: 0 });
 
   test("has one life, on both replicas, committed and acknowledged", () => {
@@ -62,7 +65,7 @@ describe("a record that stays", () => {
     });
   });
 
-  test("is sent, appended, copied, committed, acknowledged, exposed and polled, in this order", () => {
+  test("is sent, appended, copied, committed, acknowledged, exposed and polled, in that order", () => {
     const order: LifeEventKind[] = ["sent", "appended", "copied", "committed", "acknowledged"];
     const kinds = lives[0]?.events.map(({ kind }) => kind) ?? [];
     expect(kinds.filter((kind) => order.includes(kind)).slice(0, 5)).toEqual(order);
@@ -71,7 +74,7 @@ describe("a record that stays", () => {
   });
 });
 
-describe("an offset that is used twice", () => {
+describe("a reused offset", () => {
   const { lives, logEnd } = biographyOf(trial, { topic: "orders", partition: 0, offset: 1 });
 
   test("has two lives under two leader epochs", () => {
@@ -81,15 +84,16 @@ describe("an offset that is used twice", () => {
     expect(lives[1]?.leaderEpoch).toBeGreaterThan(0);
   });
 
-  test("the first was acknowledged, was cut off at its leader by the next epoch, and is lost", () => {
+  test("the first was acknowledged, then truncated from its leader in the next epoch, and is lost", () => {
     const [first, second] = lives;
     expect(first).toMatchObject({ fate: "lost", heldBy: [], acknowledged: true, committed: true });
     const cut = first?.events.find(({ kind }) => kind === "truncated");
-    // The preferred leader came back before the offset was used again: the cut is of the epoch between.
+    // The preferred leader returned before the offset was reused, so the truncation is in the epoch
+    // between.
     expect(cut).toMatchObject({ node: "b1" });
     expect(cut?.leaderEpoch).toBeGreaterThan(first?.leaderEpoch as number);
     expect(cut?.leaderEpoch).toBeLessThanOrEqual(second?.leaderEpoch as number);
-    expect(cut?.detail).toMatch(/^log cut from 2 to 1 \(divergence\)$/);
+    expect(cut?.detail).toMatch(/^log truncated from 2 to 1 \(divergence\)$/);
     expect(second).toMatchObject({ fate: "kept", heldBy: ["b1", "b2"] });
   });
 });
@@ -102,7 +106,7 @@ test("an offset that was never written has no life", () => {
 describe("a moment", () => {
   const from = loadBegin();
 
-  test("in the partition: who leads, who is in sync, what is broken, what waits for an answer", () => {
+  test("during the network partition: shows leaders, ISRs, faults and pending requests", () => {
     const moment = momentOf(trial, from + 4_100_000);
     expect(moment).toMatchObject({ phase: "chaos", zooKeeperLeader: "zk1" });
     expect(moment.faults.map(({ fault }) => fault.kind)).toEqual(["partition"]);
@@ -119,14 +123,14 @@ describe("a moment", () => {
     for (const { sentAt } of moment.inFlight) expect(sentAt).toBeLessThanOrEqual(moment.at);
   });
 
-  test("after the kill: the node is down, and the other one leads", () => {
+  test("after the kill: the node is down and the other one is the leader", () => {
     const moment = momentOf(trial, from + 9_000_000);
     expect(moment.nodes.find(({ name }) => name === "b1")).toEqual({ name: "b1", state: "down" });
     expect(moment.partitions[0]).toMatchObject({ leader: "b2", isr: ["b2"] });
     expect(moment.controller).toBe("b2");
   });
 
-  test("before the boot and after the end", () => {
+  test("before boot and after the end", () => {
     expect(momentOf(trial, 1000)).toMatchObject({
       phase: "boot",
       controller: null,

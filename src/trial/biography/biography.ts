@@ -1,10 +1,10 @@
 /**
- * The biography of an offset: every record that ever stood there, on which replicas and when, and what
- * became of it.
+ * The biography of an offset: every record that was ever written there, on which replicas and when,
+ * and what happened to it.
  *
- * An offset can have several lives: what a deposed leader wrote is cut off, and its successor writes
- * something else in the same place. A life is one batch as one leader wrote it (content and leader
- * epoch). The trial is run and watched; nothing had to be recorded before.
+ * An offset can have several lives, because a deposed leader's records are truncated and its
+ * successor writes others in their place. A life is one batch as written by one leader (its content
+ * and leader epoch). The trial is rerun with observers, so no prior recording is needed.
  */
 import type { RecordEffect } from "../../checks/stream-account.ts";
 import type { TransferEffect } from "../../checks/transfer-account.ts";
@@ -15,7 +15,7 @@ import type { Micros, Observation, Observers, SimNode } from "../../sim/index.ts
 import { Trial, type TrialOptions } from "../trial.ts";
 import { watchGroupReaders } from "./group-readers.ts";
 
-/** `orders-0@17`. */
+/** A record's address, written as `orders-0@17`. */
 export interface RecordName {
   readonly topic: string;
   readonly partition: number;
@@ -44,55 +44,55 @@ export type LifeEventKind =
 export interface LifeEvent {
   readonly kind: LifeEventKind;
   readonly at: Micros;
-  /** Name of the node at which it happened. */
+  /** The name of the node where the event happened. */
   readonly node: string;
-  /** Leader epoch of the replica; -1 for clients. */
+  /** The replica's leader epoch, or -1 for clients. */
   readonly leaderEpoch: number;
-  /** The rest in words: attempt, reason, code, other offset; may be empty. */
+  /** Free-form details such as the attempt, reason, error code or other offset. May be empty. */
   readonly detail: string;
 }
 
 export interface Life {
   readonly key: string | null;
   readonly value: string | null;
-  /** A marker that is no record of an application. */
+  /** True for a transaction marker. */
   readonly isControl: boolean;
-  /** Client that sent it; null when no client here did. */
+  /** The client that sent it, or null if unknown. */
   readonly producer: string | null;
-  /** Under which it was written by its leader. */
+  /** The leader epoch in which it was written. */
   readonly leaderEpoch: number;
   readonly batch: {
     readonly baseOffset: number;
     readonly lastOffset: number;
-    /** -1 without idempotence; the next two too. */
+    /** -1 without idempotence, as are the next two fields. */
     readonly producerId: number;
     readonly producerEpoch: number;
     readonly baseSequence: number;
   };
-  /** In order of time. */
+  /** In chronological order. */
   readonly events: readonly LifeEvent[];
   /** Brokers that have it at the end of the trial. */
   readonly heldBy: readonly string[];
   readonly committed: boolean;
   readonly acknowledged: boolean;
   /**
-   * `kept`: the last leader has it. `lost`: it was committed or acknowledged, and the last leader does
-   * not have it. `dropped`: nobody was promised anything, and the last leader does not have it.
-   * `deleted`: retention or deletion took it away.
+   * `kept`: the final leader has it. `lost`: it was committed or acknowledged, but the final leader
+   * does not have it. `dropped`: it was never committed or acknowledged, and the final leader does
+   * not have it. `deleted`: removed by retention or deletion.
    */
   readonly fate: "kept" | "lost" | "dropped" | "deleted";
 }
 
 export interface Biography {
   readonly record: RecordName;
-  /** In the order in which they began; empty when nothing was ever written there. */
+  /** In the order they were written. Empty if the offset was never used. */
   readonly lives: readonly Life[];
-  /** One past the greatest offset that any replica ever had. */
+  /** One past the highest offset that any replica ever had. */
   readonly logEnd: number;
   readonly endedAt: Micros;
-  /** How often it counts in the results of a stream application that has processed it. */
+  /** How many times it is counted in the results of a streams application that processed it. */
   readonly effect?: RecordEffect;
-  /** What became of the transfer that it is one side of. */
+  /** The outcome of the transfer that this record is one side of. */
   readonly transfer?: TransferEffect;
 }
 
@@ -102,7 +102,7 @@ type ClientOf<K extends ClientObservation["kind"]> = Extract<
   { readonly kind: K }
 >;
 
-/** Runs the trial to its end. Errors of the model propagate. */
+/** Runs the trial to completion. Model errors propagate. */
 export function biographyOf(options: TrialOptions, record: RecordName): Biography {
   const found: { biographer?: Biographer } = {};
   const trial = new Trial({
@@ -127,14 +127,14 @@ export function biographyOf(options: TrialOptions, record: RecordName): Biograph
   };
 }
 
-/** What is being found out about a life. */
+/** A life under construction. */
 interface Draft {
   readonly id: string;
   readonly batch: RecordBatch;
   readonly place: number;
   readonly events: LifeEvent[];
   readonly holders: Set<string>;
-  /** Nodes that served it, consumers that polled it: told once each. */
+  /** Nodes that served it and consumers that polled it, so that each is reported once. */
   readonly shown: Set<string>;
   committed: boolean;
   deleted: boolean;
@@ -144,9 +144,9 @@ class Biographer {
   readonly #record: RecordName;
   readonly #nameOf: (node: number) => string;
   readonly #lives = new Map<string, Draft>();
-  /** What each broker has at the offset. */
+  /** The life that each broker currently holds at the offset. */
   readonly #held = new Map<string, Draft>();
-  /** What clients said of each value, and where leaders wrote it, in this partition. */
+  /** For each value in this partition, the client events and the offsets where leaders wrote it. */
   readonly #values = new Map<string, LifeEvent[]>();
   #logEnd = 0;
 
@@ -159,7 +159,7 @@ class Biographer {
       kind: K,
       listen: (fact: Of<K>, name: string, at: Micros) => void,
     ) => {
-      // Only kinds that are about one partition are asked for below.
+      // Only partition-specific observation kinds are subscribed to below.
       observers.on<Observation>(kind, (observation, id, at) => {
         const fact = observation as unknown as Of<K> & RecordName;
         if (ours(fact)) listen(fact, this.#nameOf(id), at);
@@ -169,21 +169,21 @@ class Biographer {
     on("LogTruncated", (fact, name, at) => {
       const { offset } = record;
       if (fact.to > offset) return;
-      const detail = `log cut from ${fact.from} to ${fact.to} (${fact.reason})`;
+      const detail = `log truncated from ${fact.from} to ${fact.to} (${fact.reason})`;
       this.#gone(name, { kind: "truncated", at, leaderEpoch: fact.leaderEpoch, detail });
     });
     on("LogLoaded", (fact, name, at) => {
       const { offset } = record;
       const hole = (fact.holes ?? []).some(({ from, to }) => from <= offset && offset < to);
       if (fact.logEndOffset > offset && !hole) return;
-      const detail = hole ? "a hole in the log" : `the log ends at ${fact.logEndOffset} now`;
+      const detail = hole ? "a hole in the log" : `the log now ends at ${fact.logEndOffset}`;
       this.#gone(name, { kind: "not-recovered", at, leaderEpoch: -1, detail });
     });
     on("LogStartMoved", (fact, name, at) => {
       if (fact.logStartOffset <= record.offset) return;
       const life = this.#held.get(name);
       if (life !== undefined) life.deleted = true;
-      const detail = `the log starts at ${fact.logStartOffset} now`;
+      const detail = `the log now starts at ${fact.logStartOffset}`;
       this.#gone(name, { kind: "deleted", at, leaderEpoch: -1, detail });
     });
     on("LogCleaned", (fact, name, at) => {
@@ -193,7 +193,7 @@ class Biographer {
       if (!gone) return;
       const life = this.#held.get(name);
       if (life !== undefined) life.deleted = true;
-      const detail = "compaction: a later record has its key";
+      const detail = "compaction: a later record has the same key";
       this.#gone(name, { kind: "deleted", at, leaderEpoch: -1, detail });
     });
     on("ReplicaStopped", (fact, name, at) => {
@@ -219,7 +219,7 @@ class Biographer {
     });
     this.#watchClients(observers, ours);
     watchGroupReaders(observers, record, (event) => {
-      // Of several lives, the one that this consumer has seen.
+      // If there are several lives, use the one that this consumer saw.
       const seen = [...this.#lives.values()].filter(({ shown }) => shown.has(event.node));
       seen.at(-1)?.events.push(event);
     });
@@ -251,12 +251,12 @@ class Biographer {
     };
     observers.on("RecordSent", sent);
     observers.on("RecordAcknowledged", acknowledged);
-    // Applications say the same of theirs.
+    // Applications emit equivalent observations.
     observers.on("ApplicationSent" as "RecordSent", sent);
     observers.on("ApplicationAcknowledged" as "RecordAcknowledged", acknowledged);
     observers.on<ClientOf<"RecordFailed">>("RecordFailed", (fact, id, at) => {
       if (!ours(fact)) return;
-      const detail = fact.definite ? fact.code : `${fact.code}; it may be written nevertheless`;
+      const detail = fact.definite ? fact.code : `${fact.code}; it may still have been written`;
       said(fact.value, { kind: "failed", at, node: this.#nameOf(id), leaderEpoch: -1, detail });
     });
     observers.on<ClientOf<"RecordsPolled">>("RecordsPolled", (fact, id, at) => {
@@ -308,7 +308,7 @@ class Biographer {
       this.#lives.set(id, life);
     }
     const before = this.#held.get(name);
-    // What stood there without having been cut off: only a broken replica writes over its log.
+    // The previous record was not truncated first. Only a buggy replica overwrites its log.
     if (before !== undefined && before !== life) before.holders.delete(name);
     const kind = fact.asLeader ? "appended" : "copied";
     life.events.push({ kind, at, node: name, leaderEpoch, detail: "" });
@@ -343,7 +343,7 @@ class Biographer {
     const value = record?.value ?? null;
     const said = (value === null ? undefined : this.#values.get(value)) ?? [];
     const events = [...draft.events, ...said];
-    // Facts of one time stay in the order in which each list has them.
+    // The sort is stable, so simultaneous events keep their order.
     events.sort((a, b) => a.at - b.at || RANK[a.kind] - RANK[b.kind]);
     const heldBy = [...draft.holders].sort();
     const acknowledged = said.some(({ kind }) => kind === "acknowledged");
@@ -371,7 +371,7 @@ class Biographer {
   }
 }
 
-/** At equal times: cause before consequence. */
+/** Orders simultaneous events so that causes precede effects. */
 const RANK: { readonly [K in LifeEventKind]: number } = {
   sent: 0,
   resent: 1,

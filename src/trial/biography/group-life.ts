@@ -1,6 +1,7 @@
 /**
- * The life of a consumer group: its generations, why each began, who was in it and read what, and how long
- * nobody read. The trial is run and watched; nothing had to be recorded before.
+ * The history of a consumer group: its generations, why each began, its members and their
+ * assignments, and how long partitions went unread. The trial is rerun with observers, so no prior
+ * recording is needed.
  */
 import type { PollIntervalExceeded, RecordsProcessed } from "../../model/clients/observations.ts";
 import type {
@@ -22,45 +23,45 @@ interface TopicPartition {
   readonly partition: number;
 }
 
-/** Offsets that a member did in one generation, as it believed; both ends included. */
+/** An inclusive range of offsets that a member processed in what it believed was one generation. */
 export interface DoneRange extends TopicPartition {
   readonly from: number;
   readonly to: number;
-  /** More than the offsets where some were done again. */
+  /** Exceeds the size of the range if some records were reprocessed. */
   readonly records: number;
 }
 
 export interface GroupGeneration {
   readonly generation: number;
   readonly coordinator: string;
-  /** When members were called together for it, why, and about whom it was. */
+  /** When the rebalance began, why, and which client triggered it. */
   readonly calledAt: Micros;
   readonly reason: RebalanceReason;
   readonly client: string | null;
-  /** `max.poll.interval.ms` of who left because its next poll did not come in time; null: nobody did. */
+  /** The `max.poll.interval.ms` of the member that left for exceeding it, or null. */
   readonly maxPollIntervalMs: number | null;
-  /** When all had joined. */
+  /** When all members had joined. */
   readonly beganAt: Micros;
-  /** When the partitions were dealt; null: it never came to that. */
+  /** When partitions were assigned, or null if they never were. */
   readonly assignedAt: Micros | null;
-  /** When the next one was called for; null: never. */
+  /** When the next rebalance began, or null if none did. */
   readonly endedAt: Micros | null;
   readonly assignor: string | null;
   readonly members: readonly {
     readonly client: string;
     readonly instance: string | null;
-    /** Dealt the partitions. */
+    /** Whether this member was the group leader. */
     readonly leads: boolean;
     readonly partitions: readonly TopicPartition[];
     readonly done: readonly DoneRange[];
-    /** Commits that were refused, by partition. */
+    /** Rejected commits, counted per partition. */
     readonly refusedCommits: number;
   }[];
   readonly removed: readonly {
     readonly client: string;
     readonly at: Micros;
     readonly reason: MemberRemoved["reason"];
-    /** As above. */
+    /** The member's `max.poll.interval.ms` if it left for exceeding it, or null. */
     readonly maxPollIntervalMs: number | null;
   }[];
 }
@@ -68,14 +69,17 @@ export interface GroupGeneration {
 export interface GroupLife {
   readonly group: string;
   readonly generations: readonly GroupGeneration[];
-  /** Brokers that took the group over, the first included. */
+  /** Every broker that became the group's coordinator. */
   readonly coordinators: readonly { readonly broker: string; readonly at: Micros }[];
-  /** Spans in which a partition that had been read was read by nobody; null: until the end. */
+  /**
+   * Periods in which a previously consumed partition had no consumer. A null end means until the
+   * trial ended.
+   */
   readonly unread: readonly (TopicPartition & {
     readonly from: Micros;
     readonly to: Micros | null;
   })[];
-  /** Committed offsets that are no more. */
+  /** Committed offsets that were lost or removed. */
   readonly forgotten: readonly (TopicPartition & {
     readonly offset: number;
     readonly at: Micros;
@@ -84,7 +88,7 @@ export interface GroupLife {
   readonly endedAt: Micros;
 }
 
-/** Runs the trial to its end. Errors of the model propagate. */
+/** Runs the trial to completion. Model errors propagate. */
 export function groupLifeOf(options: TrialOptions, group: string): GroupLife {
   const found: { watch?: GroupWatch } = {};
   const trial = new Trial({
@@ -95,7 +99,7 @@ export function groupLifeOf(options: TrialOptions, group: string): GroupLife {
     },
   });
   trial.run();
-  // Then all members leave, one after the other: the end of the trial, not of the group.
+  // Members leave during the final reads because the trial is ending, so ignore that part.
   const end = trial.phases.find(({ name }) => name === "final reads")?.from ?? trial.world.now;
   return (found.watch as GroupWatch).finish(end);
 }
@@ -116,13 +120,13 @@ interface Draft extends Omit<GroupGeneration, "members" | "removed" | "assignedA
   readonly removed: GroupGeneration["removed"][number][];
 }
 
-/** A group whose coordinator changed before anything was said of a rebalance. */
+/** The default for a group whose coordinator changed before any rebalance was observed. */
 const FIRST_CALL = { reason: "member joined", client: null, maxPollIntervalMs: null } as const;
 
 export class GroupWatch {
   readonly #group: string;
   readonly #generations: Draft[] = [];
-  /** By number; one may come again, after a coordinator that lost the end of its log. */
+  /** By generation number, which can repeat if a coordinator lost the end of its log. */
   readonly #newest = new Map<number, Draft>();
   readonly #coordinators: GroupLife["coordinators"][number][] = [];
   readonly #unread: (TopicPartition & { readonly from: Micros; to: Micros | null })[] = [];
@@ -133,7 +137,7 @@ export class GroupWatch {
     readonly client: string | null;
     readonly maxPollIntervalMs: number | null;
   } | null = null;
-  /** By client id: who has not polled in time, and with which `max.poll.interval.ms`. */
+  /** The `max.poll.interval.ms` of each client that exceeded it, by client ID. */
   readonly #late = new Map<string, number>();
 
   constructor(observers: Observers, group: string) {
@@ -256,7 +260,7 @@ export class GroupWatch {
     });
   }
 
-  /** Everything up to `endedAt`. */
+  /** Returns the history up to `endedAt`. */
   finish(endedAt: Micros): GroupLife {
     const until = (at: Micros | null) => (at === null || at >= endedAt ? null : at);
     const generations = this.#generations
@@ -275,7 +279,7 @@ export class GroupWatch {
       group: this.#group,
       generations,
       coordinators: this.#coordinators,
-      // What changes hands in one moment was not unread.
+      // An instantaneous handover is not a gap.
       unread: this.#unread
         .filter(({ from, to }) => from < endedAt && to !== from)
         .map((span) => ({ ...span, to: until(span.to) })),

@@ -1,6 +1,6 @@
 /**
- * What consumer groups and stream applications did with a record: who processed it, what it counted for,
- * and when its offset was committed.
+ * Tracks what consumer groups and streams applications did with a record: who processed it, how it
+ * was counted, and when its offset was committed.
  */
 import type { TopicPartition } from "../../model/clients/api.ts";
 import type {
@@ -20,13 +20,13 @@ export interface ReaderEvent {
   readonly detail: string;
 }
 
-/** `tell` gets each event with the name of the consumer. */
+/** Calls `tell` with each event, which includes the consumer's name. */
 export function watchGroupReaders(
   observers: Observers,
   { topic, partition, offset }: TopicPartition & { readonly offset: number },
   tell: (event: ReaderEvent) => void,
 ): void {
-  /** Whose commit has passed the record, and may pass it again after a return. */
+  /** Whether each group's committed offset is past the record. It can pass again after a rewind. */
   const passed = new Map<string, boolean>();
   observers.on<RecordsProcessed>("RecordsProcessed", (o, _node, at) => {
     if (o.topic !== topic || o.partition !== partition) return;
@@ -38,13 +38,13 @@ export function watchGroupReaders(
     o.topic === topic && o.partition === partition && o.offset === offset;
   observers.on<ResultMade>("ResultMade", (o, _node, at) => {
     if (!isIt(o)) return;
-    const detail = o.count === null ? "" : `${inWindow(o.count)} is ${o.count.number} now`;
+    const detail = o.count === null ? "" : `${inWindow(o.count)} is now ${o.count.number}`;
     tell({ kind: "counted", at, node: o.member, leaderEpoch: -1, detail });
   });
   observers.on<RecordTooLate>("RecordTooLate", (o, _node, at) => {
     if (!isIt(o)) return;
     const seen = formatTime(o.streamTime * MILLISECOND);
-    const detail = `${inWindow(o)} is closed, after a record of ${seen}`;
+    const detail = `${inWindow(o)} was closed by a record with timestamp ${seen}`;
     tell({ kind: "too-late", at, node: o.member, leaderEpoch: -1, detail });
   });
   observers.on<OffsetCommitAnswered>("OffsetCommitAnswered", (o, _node, at) => {
@@ -52,7 +52,7 @@ export function watchGroupReaders(
     const before = passed.get(o.group) ?? false;
     passed.set(o.group, o.offset > offset);
     if (before || o.offset <= offset) return;
-    const detail = `group ${o.group} goes on at ${o.offset} from now on`;
+    const detail = `group ${o.group} now resumes at ${o.offset}`;
     tell({ kind: "offset-committed", at, node: o.client, leaderEpoch: -1, detail });
   });
 }

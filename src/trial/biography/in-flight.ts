@@ -1,8 +1,8 @@
 /**
- * What is on its way between nodes: packets, and requests of Kafka that are not answered yet.
+ * Tracks what is in flight between nodes: packets, and Kafka requests awaiting a response.
  *
- * Looks at what the network puts into the event queue; the world goes on as if nobody looked. Messages
- * that wait behind a broken path are not in the queue and are not seen: the faults in force tell them.
+ * It passively observes what the network adds to the event queue. Messages held behind a broken
+ * link are not in the queue and are not listed, but the active faults account for them.
  */
 import type { Frame } from "../../model/protocol/frame.ts";
 import type { Micros, World } from "../../sim/index.ts";
@@ -10,9 +10,9 @@ import type { Micros, World } from "../../sim/index.ts";
 export interface InFlight {
   readonly from: string;
   readonly to: string;
-  /** As the service names it, such as `Fetch.request`. */
+  /** The message type, such as `Fetch.request`. */
   readonly type: string;
-  /** `moving`: in the network. `served`: arrived, and not answered yet. */
+  /** `moving`: in the network. `served`: received, with no response yet. */
   readonly state: "moving" | "served";
   /** When it was sent. */
   readonly sentAt: Micros;
@@ -20,7 +20,7 @@ export interface InFlight {
   readonly arrivesAt: Micros;
 }
 
-/** The receiving side of a connection, as the queue's events carry it. */
+/** The receiving side of a connection, as stored in queued events. */
 interface Receiver {
   readonly node: number;
   readonly peerNode: number;
@@ -33,16 +33,16 @@ interface SentRequest extends InFlight {
   readonly correlationId: number;
 }
 
-/** So many packets are remembered; older ones have arrived. */
+/** The number of recent packets to keep. Older ones have already arrived. */
 const REMEMBERED = 4096;
 
 export class InFlightWatch {
   readonly #world: World;
   #recent: SentRequest[] = [];
-  /** Requests without an answer on its way, by receiver and correlation id. */
+  /** Requests whose response has not been sent, by receiver and correlation ID. */
   readonly #requests = new Map<Receiver, Map<number, SentRequest>>();
 
-  /** `deliver` is the kind of event that carries a packet. Make it before anything starts. */
+  /** `deliver` is the event kind that carries packets. Construct this before the trial starts. */
   constructor(world: World, deliver: number) {
     this.#world = world;
     const { queue } = world;
@@ -79,7 +79,7 @@ export class InFlightWatch {
       this.#requests.set(receiver, open);
       return;
     }
-    // The answer leaves: the request was on the other side of the same connection.
+    // A response is being sent, so its request is on the other side of the same connection.
     for (const [other, open] of this.#requests) {
       if (other.node !== receiver.peerNode || other.peerNode !== receiver.node) continue;
       if (open.get(frame.correlationId)?.type.startsWith(`${frame.api}.`)) {
@@ -90,7 +90,7 @@ export class InFlightWatch {
     }
   }
 
-  /** What is on its way now, the oldest first. */
+  /** Returns what is in flight now, oldest first. */
   now(): InFlight[] {
     const { now } = this.#world;
     const found: InFlight[] = [];

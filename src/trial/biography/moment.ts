@@ -1,6 +1,6 @@
 /**
- * One moment of a trial: who led, who was in sync, who was controller, what was broken and what was on
- * its way. The trial is run up to that time and looked at.
+ * A snapshot of a trial at one moment: leaders, ISRs, the controller, active faults and in-flight
+ * messages. The trial is rerun up to that time and inspected.
  */
 import type { Fault } from "../../faults/plan.ts";
 import { brokerName } from "../../observe/state/roles.ts";
@@ -14,7 +14,7 @@ import { type InFlight, InFlightWatch } from "./in-flight.ts";
 
 export interface ReplicaMoment {
   readonly broker: string;
-  /** What the replica takes itself for; `none` after a restart, before the controller told it. */
+  /** The replica's own view of its role. `none` after a restart, until the controller assigns one. */
   readonly role: "leader" | "follower" | "none";
   readonly leaderEpoch: number;
   readonly logEndOffset: number;
@@ -25,10 +25,10 @@ export interface ReplicaMoment {
 export interface PartitionMoment {
   readonly topic: string;
   readonly partition: number;
-  /** The elected leader; null while there is none. */
+  /** The elected leader, or null if there is none. */
   readonly leader: string | null;
   readonly isr: readonly string[];
-  /** In the order of the assignment. */
+  /** In assignment order. */
   readonly replicas: readonly ReplicaMoment[];
 }
 
@@ -46,13 +46,13 @@ export interface Moment {
   readonly faults: readonly { readonly fault: Fault; readonly since: Micros }[];
   readonly partitions: readonly PartitionMoment[];
   readonly inFlight: readonly InFlight[];
-  /** Clients that could not write or read then, each with the one cause of that moment. */
+  /** Clients that could not write or read at this moment, each with its cause. */
   readonly unavailable: readonly Outage[];
 }
 
 /**
- * The moment just after the last event at or before `at`. The trial goes on to its end: what was an outage
- * shows afterwards.
+ * Returns the state just after the last event at or before `at`. The trial then runs to completion,
+ * because outages are only known in hindsight.
  */
 export function momentOf(options: TrialOptions, at: Micros): Moment {
   const found: { seen?: Seen; watch?: Watch } = {};
@@ -72,7 +72,7 @@ export function momentOf(options: TrialOptions, at: Micros): Moment {
     },
   });
   const { outcome } = trial.run();
-  // After the end nothing moves: waits are counted up to there.
+  // If `at` is past the end, count waiting times only up to the end.
   const seen = found.seen ?? (found.watch as Watch).moment(Math.min(at, trial.world.now), true);
   return { ...seen, unavailable: outagesAt(outcome, at) };
 }

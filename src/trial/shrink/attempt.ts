@@ -1,8 +1,8 @@
 /**
- * One attempt: runs a case and says whether the finding that is looked for shows, and what there was.
+ * One shrinking attempt: runs a case and reports whether the target finding occurs.
  *
- * The trial ends at the first matching finding. That is sound because a finding is classified when it
- * is made: the same case run to its end makes the same finding.
+ * The trial stops at the first matching finding. This is sound because findings are classified when
+ * they are made, so running the case to completion yields the same finding.
  */
 
 import type { Finding } from "../../checks/finding.ts";
@@ -15,25 +15,28 @@ import { Trial } from "../trial.ts";
 import type { Case } from "./case.ts";
 import { watchPlacement } from "./placement.ts";
 
-/** A violation of `check`, or with `clause` a finding of it outside of the guarantee under that clause. */
+/**
+ * The finding that shrinking must preserve: a violation of `check`, or, if `clause` is set, a
+ * finding of that check that the clause exempts.
+ */
 export interface ShrinkTarget {
   readonly check: string;
-  /** null: a violation. */
+  /** The exempting clause, such as `C-8`, or null for a violation. */
   readonly clause: string | null;
 }
 
 export interface Outcome {
   readonly trial: Trial;
   readonly finding: Finding;
-  /** When the trial ended: at the finding, or at its end for what is judged there. */
+  /** When the trial ended: at the finding, or at completion for checks that run at the end. */
   readonly endedAt: Micros;
-  /** In which phase the finding was made; null: judged at the end. */
+  /** The phase in which the finding was made, or null if it came from the final checks. */
   readonly phase: TrialPhase["name"] | null;
-  /** Begin of the load: zero of the times of a case. */
+  /** When the load started. A case's times are relative to this. */
   readonly loadFrom: Micros;
-  /** Records sent, and polls that returned some, until the finding; the final reads not counted. */
+  /** Records sent plus nonempty polls before the finding, excluding the final reads. */
   readonly operations: number;
-  /** Replicas of each partition as they were placed, by topic. */
+  /** The initial replica assignment of each partition, by topic. */
   readonly placement: ReadonlyMap<string, readonly number[][]>;
 }
 
@@ -45,7 +48,7 @@ export interface AttemptOptions {
 }
 
 export interface Attempted {
-  /** null: not found. */
+  /** Null if the finding did not occur. */
   readonly outcome: Outcome | null;
   readonly events: number;
 }
@@ -53,7 +56,7 @@ export interface Attempted {
 interface Input {
   readonly scenario: ResolvedScenario;
   readonly seed: string;
-  /** Explicit faults at absolute times instead of the scenario's; null: the scenario's own. */
+  /** Explicit faults at absolute times, or null to use the scenario's. */
   readonly plan: FaultPlan | null;
 }
 

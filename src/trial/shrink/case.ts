@@ -1,19 +1,19 @@
 /**
- * What is being cut down: a resolved scenario with explicit faults, records and replicas, and a seed.
+ * The unit of shrinking: a seed and a resolved scenario with explicit faults, records and replicas.
  *
- * Everything is data of the scenario itself, at times from the begin of the load, so that a case is at
- * the same time a scenario file and can be run by any later version of the tool. Left out: which cuts
- * to try (the passes) and whether one still fails (attempt.ts).
+ * Everything is scenario data, with times relative to the start of the load, so a case is also a
+ * scenario file that later versions can run. The passes choose which reductions to try, and
+ * attempt.ts runs them.
  */
 import type { Fault } from "../../faults/plan.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import { formatDuration, type Micros, parseDuration } from "../../sim/index.ts";
 
 export interface Case {
-  /** Without a nemesis: all faults are in `faults`, by name. */
+  /** Has no nemesis. All faults are in `faults` and name their targets. */
   readonly scenario: Scenario;
   readonly seed: string;
-  /** For each fault its number in the original's list of explicit faults. */
+  /** Each fault's index in the original list of explicit faults. */
   readonly origins: readonly number[];
 }
 
@@ -21,7 +21,7 @@ export type Producer = Scenario["producers"][number];
 export type Send = NonNullable<Producer["sends"]>[number];
 export type Topic = Scenario["topics"][number];
 
-/** A case with another scenario; faults stay what they are. */
+/** Patches a case's scenario, leaving the faults unchanged. */
 export function withScenario(from: Case, patch: Partial<Scenario>): Case {
   return { ...from, scenario: { ...from.scenario, ...patch } };
 }
@@ -30,7 +30,7 @@ export function withSeed(from: Case, seed: string): Case {
   return { ...from, seed };
 }
 
-/** Keeps the faults for which `change` gives one. */
+/** Maps the faults, dropping those for which `change` returns null. */
 export function withFaults(from: Case, change: (fault: Fault, i: number) => Fault | null): Case {
   const faults: Fault[] = [];
   const origins: number[] = [];
@@ -43,7 +43,7 @@ export function withFaults(from: Case, change: (fault: Fault, i: number) => Faul
   return { ...from, origins, scenario: { ...from.scenario, faults } };
 }
 
-/** One explicit record with the group of producers that sends it. */
+/** An explicit record and the producer group that sends it. */
 export interface PlacedSend {
   readonly producer: number;
   readonly send: Send;
@@ -58,7 +58,7 @@ export function sendsOf({ scenario }: Case): PlacedSend[] {
   return placed;
 }
 
-/** With these records only; producers that send by rate stay as they are. */
+/** Keeps only these records. Rate-based producers are unchanged. */
 export function withSends(from: Case, placed: readonly PlacedSend[]): Case {
   const producers = from.scenario.producers.map((group, i): Producer => {
     if (group.sends === undefined) return group;
@@ -78,7 +78,7 @@ export function sendTime({ at }: Send): Micros {
   return parseDuration(at) as Micros;
 }
 
-/** `orders-3` as topic and number. */
+/** Splits `orders-3` into topic and partition number. */
 export function splitPartition(name: string): {
   readonly topic: string;
   readonly partition: number;
@@ -95,16 +95,13 @@ export function withDuration(from: Case, duration: Micros): Case {
   return withScenario(from, { duration: formatDuration(duration) });
 }
 
-/** Names of nodes that a fault mentions on either side. */
+/** Returns the node names on both sides of a fault. */
 export function namesIn(fault: Fault): string[] {
   const peers = "peers" in fault ? fault.peers : null;
   return [...fault.target.split(", "), ...(peers === null ? [] : peers.split(", "))];
 }
 
-/**
- * The fault with other names on both sides: null drops a node, and with the last of a side the whole
- * fault.
- */
+/** Renames a fault's nodes. Null removes a node, and removing a side's last node removes the fault. */
 export function renamed(fault: Fault, rename: (name: string) => string | null): Fault | null {
   const side = (text: string): string | null => {
     const names: string[] = [];

@@ -1,4 +1,4 @@
-/** Cuts clients and what they do: consumers, producers, records, keys, settings that do nothing. */
+/** Shrinks the clients: consumers, producers, records, keys and irrelevant settings. */
 import {
   type Case,
   mapSends,
@@ -14,7 +14,7 @@ import { renumber } from "./topology.ts";
 export function* cutConsumers(best: Best): Search {
   const { consumers } = best.case.scenario;
   const all = consumers.map((_, i) => i);
-  // Numbers are of the consumers as they were: keep a case to build from.
+  // The indexes refer to the original consumers, so build each candidate from the original case.
   const origin = best.case;
   return yield* leaveOut(all, (kept) => keepConsumers({ ...origin, seed: best.case.seed }, kept));
 }
@@ -38,7 +38,7 @@ export function* cutRecords(best: Best, others: number): Search {
   return changed;
 }
 
-/** Producers that send nothing. */
+/** Removes producers that send nothing. */
 function* cutIdleProducers(best: Best): Search {
   const { producers } = best.case.scenario;
   const busy: number[] = [];
@@ -49,7 +49,7 @@ function* cutIdleProducers(best: Best): Search {
   return yield* tryCase(keepProducers(best.case, busy));
 }
 
-/** Groups of one producer each, or of several that stay as they are. */
+/** Keeps the given producer groups. A group of several producers is not split. */
 function keepProducers(from: Case, kept: readonly number[]): Case {
   const numbers = new Map<number, number>();
   let before = 0;
@@ -64,7 +64,7 @@ function keepProducers(from: Case, kept: readonly number[]): Case {
   return renumber(withScenario(from, { producers }), "p", numbers);
 }
 
-/** One producer that sends what several did. */
+/** Merges several producers into one. */
 function* mergeProducers(best: Best): Search {
   const { producers } = best.case.scenario;
   const first = producers[0];
@@ -74,7 +74,7 @@ function* mergeProducers(best: Best): Search {
   return yield* tryCase(keepProducers(withSends(best.case, all), [0]));
 }
 
-/** Fields that do nothing any more go back to their defaults; then those that may. */
+/** Resets fields to their defaults, first those that have no effect and then those that might. */
 export function* plainClients(best: Best): Search {
   const { producers, consumers } = best.case.scenario;
   const plain = producers.map((group): Producer => {

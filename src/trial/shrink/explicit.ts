@@ -1,7 +1,6 @@
 /**
- * Makes a trial that was run explicit: its faults as they struck, its records as they were sent, its
- * partitions where they were placed. What the seed drew is written down, so that cutting one thing
- * does not draw the others anew.
+ * Makes a completed trial explicit by writing down its injected faults, sent records and replica
+ * placement. Once the random choices are fixed, removing one thing does not resample the others.
  */
 import type { Fault } from "../../faults/plan.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
@@ -9,7 +8,7 @@ import { formatDuration, type Micros } from "../../sim/index.ts";
 import type { Outcome } from "./attempt.ts";
 import type { Case, Producer, Send, Topic } from "./case.ts";
 
-/** The faults that struck before the end of the trial, at times from the begin of the load. */
+/** Returns the faults injected before the trial ended, with times relative to the start of the load. */
 export function explicitFaults({ trial, endedAt, loadFrom }: Outcome): Fault[] {
   const faults: Fault[] = [];
   for (const fault of trial.injector.recorded().faults) {
@@ -19,7 +18,7 @@ export function explicitFaults({ trial, endedAt, loadFrom }: Outcome): Fault[] {
   return faults;
 }
 
-/** The same trial with its faults written down. Under the same seed it acts identically. */
+/** Returns the same trial with explicit faults. With the same seed it behaves identically. */
 export function caseOf(outcome: Outcome): Case {
   const faults = explicitFaults(outcome);
   const { trial } = outcome;
@@ -28,7 +27,10 @@ export function caseOf(outcome: Outcome): Case {
   return { scenario, seed: trial.options.seed, origins: faults.map((_, i) => i) };
 }
 
-/** With records, one producer each; groups whose history shows no plain sends stay as they are. */
+/**
+ * Makes records explicit, with one producer per group. Groups with no plain sends in the history
+ * are unchanged.
+ */
 export function withExplicitSends(from: Case, outcome: Outcome): Case {
   const byProducer = sendsByProducer(outcome);
   const producers: Producer[] = [];
@@ -45,7 +47,7 @@ export function withExplicitSends(from: Case, outcome: Outcome): Case {
   return { ...from, scenario: { ...from.scenario, producers } };
 }
 
-/** As `FIRST_PRODUCER_PROCESS` and `PROCESSES_PER_PRODUCER` of the clients of a trial. */
+/** Must match `FIRST_PRODUCER_PROCESS` and `PROCESSES_PER_PRODUCER` in the trial's clients. */
 const FIRST_PROCESS = 1_000_000;
 const PROCESSES_EACH = 100_000;
 
@@ -63,14 +65,14 @@ function sendsByProducer({ trial, loadFrom }: Outcome): Map<number, Send[]> {
   return sends;
 }
 
-/** Values are `producer:key:number`, with `-` for no key. */
+/** Values have the form `producer:key:number`, with `-` for no key. */
 function sendOf(at: Micros, partition: string, value: string): Send {
   const key = value.split(":")[1] ?? "-";
   const send: Send = { at: formatDuration(at), to: partition };
   return key === "-" ? send : { ...send, key };
 }
 
-/** With the replicas where this trial placed them when it created the topics. */
+/** Pins replicas to where this trial placed them at topic creation. */
 export function withExplicitReplicas(from: Case, { placement }: Outcome): Case {
   const topics = from.scenario.topics.map((topic): Topic => {
     const replicas = placement.get(topic.name);
@@ -81,7 +83,7 @@ export function withExplicitReplicas(from: Case, { placement }: Outcome): Case {
   return { ...from, scenario: { ...from.scenario, topics } };
 }
 
-/** Consumers, one entry each. */
+/** Splits consumer groups into one entry per consumer. */
 export function withSingleConsumers(from: Case): Case {
   const consumers = from.scenario.consumers.flatMap((group) =>
     Array.from({ length: group.count }, () => ({ ...group, count: 1 })),

@@ -1,4 +1,7 @@
-/** Cuts instances of applications. One of each stays: what an application never did is no failure of it. */
+/**
+ * Removes application instances. One of each is kept, because an application that never ran cannot
+ * have failed.
+ */
 import { applicationNames } from "../../scenario/facts.ts";
 import { namesIn, withScenario } from "./case.ts";
 import { type Best, type Search, tryCase } from "./search.ts";

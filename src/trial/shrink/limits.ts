@@ -1,20 +1,20 @@
 /**
- * Makes limits smaller that a failure has to fill: a segment of 100,000 bytes takes a thousand records
- * before the next one begins, a segment of 200 takes two. Left out: limits of time (times.ts), and
- * going back to defaults (settings.ts), which takes away again what turns out not to matter.
+ * Lowers size limits that a failure has to reach. A 100,000-byte segment takes a thousand records
+ * to roll, and a 200-byte one takes two. See times.ts for time limits, and settings.ts, which
+ * resets limits that turn out not to matter.
  */
 import type { Case } from "./case.ts";
 import { sendsOf, withScenario, withSends } from "./case.ts";
 import { type Best, type Search, tryCase } from "./search.ts";
 
-/** Whose configuration it is, its key, and small values, the smallest first. */
+/** A config's owner and key, with small values to try in ascending order. */
 interface Limit {
   readonly of: "cluster" | "consumers";
   readonly key: string;
   readonly values: readonly number[];
 }
 
-/** A fetch of one byte still brings one batch [REP-60]; a segment must be able to take a batch. */
+/** A one-byte fetch still returns one batch [REP-60], but a segment must fit a batch. */
 const LIMITS: readonly Limit[] = [
   { of: "cluster", key: "replica.fetch.max.bytes", values: [1] },
   { of: "cluster", key: "log.segment.bytes", values: [200, 1000] },
@@ -22,10 +22,10 @@ const LIMITS: readonly Limit[] = [
   { of: "consumers", key: "max.poll.records", values: [1] },
 ];
 
-/** A case with so few is small enough to be read. */
+/** A case with this few records is already readable. */
 const FEW_RECORDS = 8;
 
-/** A smaller limit is worth keeping with half of the records: the first of them, or the last. */
+/** Keeps a lower limit only if it lets the first or the second half of the records be removed. */
 export function* lowerLimits(best: Best): Search {
   let changed = false;
   for (const { of, key, values } of LIMITS) {
@@ -46,7 +46,7 @@ export function* lowerLimits(best: Best): Search {
   return changed;
 }
 
-/** null where the limit is as small already, or nobody has it. */
+/** Returns null if the limit is already this low or does not apply. */
 function withLimit(from: Case, of: Limit["of"], key: string, value: number): Case | null {
   const { cluster, consumers } = from.scenario;
   const lower = (config: { readonly [key: string]: unknown }) => {

@@ -1,6 +1,6 @@
 /**
- * Operators' work (`admin`) in a case: cut entry by entry, moved in time, and renamed with the topics,
- * partitions and brokers that it is about.
+ * Shrinks a case's `admin` operations: removes entries, shifts them in time, and renames the
+ * topics, partitions and brokers that they refer to.
  */
 
 import type { AdminEntry } from "../../scenario/admin-schema.ts";
@@ -21,7 +21,7 @@ export function operationTime({ at }: AdminEntry): Micros {
   return parseDuration(at) as Micros;
 }
 
-/** Keeps the entries for which `change` gives one. */
+/** Maps the entries, dropping those for which `change` returns null. */
 export function mapOperations(from: Case, change: (entry: AdminEntry) => AdminEntry | null): Case {
   const admin: AdminEntry[] = [];
   for (const entry of from.scenario.admin) {
@@ -35,7 +35,7 @@ export function operationAt(entry: AdminEntry, at: Micros): AdminEntry {
   return { ...entry, at: formatDuration(at) };
 }
 
-/** Topics that an entry is about. */
+/** Returns the topics that an entry refers to. */
 export function topicsOfOperation(entry: AdminEntry): string[] {
   const topics: string[] = [];
   for (const field of ["create-topic", "delete-topic", "add-partitions", "configure"] as const) {
@@ -52,7 +52,7 @@ export function topicsOfOperation(entry: AdminEntry): string[] {
 
 const PARTITION_FIELDS = ["reassign", "cancel-reassignment", "delete-records"] as const;
 
-/** With partitions under other names; null when the entry is about one that is gone. */
+/** Renames an entry's partitions. Returns null if it refers to a removed one. */
 export function renamePartitions(
   entry: AdminEntry,
   rename: (name: string) => string | null,
@@ -70,7 +70,7 @@ export function renamePartitions(
   return of.length === 0 ? null : { ...changed, of };
 }
 
-/** Brokers that an entry names. */
+/** Returns the brokers that an entry refers to. */
 export function brokersOfOperation(entry: AdminEntry): number[] {
   const { reconfigure } = entry;
   return [
@@ -79,7 +79,7 @@ export function brokersOfOperation(entry: AdminEntry): number[] {
   ];
 }
 
-/** With brokers under other numbers; null when one of them is gone. */
+/** Renumbers an entry's brokers. Returns null if it refers to a removed one. */
 export function renumberBrokers(
   entry: AdminEntry,
   numbers: ReadonlyMap<number, number>,

@@ -1,6 +1,6 @@
 /**
- * The order of the passes: first what makes trials cheap, then what counts, again and again until
- * nothing more can be cut; in the end each fault alone, under other seeds too.
+ * Orders the shrinking passes. Those that make trials cheaper run first, then the rest repeat until
+ * nothing more can be removed. Finally each fault is removed individually, also under other seeds.
  */
 import type { Fault } from "../../faults/plan.ts";
 import { withFaults } from "./case.ts";
@@ -23,9 +23,9 @@ import {
 } from "./times.ts";
 import { cutTopology } from "./topology.ts";
 
-/** Rounds through all passes at most: each must have changed something to go on. */
+/** Maximum rounds through all passes. A round with no change ends the loop. */
 const ROUNDS = 4;
-/** Seeds that a small case may be tried under besides its own. */
+/** The number of additional seeds to try for a small case. */
 const OTHERS = 3;
 
 export function* shrinkPasses(best: Best): Search {
@@ -61,12 +61,12 @@ export function* shrinkPasses(best: Best): Search {
   yield* waitInFull(best, converge);
   yield* settle(best);
   yield* trim(best);
-  // Each fault alone: what this pass leaves is necessary.
+  // Try removing each fault individually, so every remaining fault is necessary.
   yield* cutFaults(best, OTHERS);
   return true;
 }
 
-/** Writes down what the seed drew; what cannot be now, may be when less is left of the case. */
+/** Makes random choices explicit. A step that fails now may succeed once the case is smaller. */
 function* makeExplicit(best: Best, others: number): Search {
   const { topics, producers } = best.case.scenario;
   const placed = topics.every(({ replicas }) => replicas !== undefined);
@@ -80,7 +80,7 @@ function* makeExplicit(best: Best, others: number): Search {
   return !listed && (yield* tryCase(withExplicitSends(from, outcome), others));
 }
 
-/** Networks faults without peers that say nothing: the target itself. */
+/** Simplifies network faults by dropping peers that add no information. */
 function* plainFaults(best: Best): Search {
   const plain = withFaults(best.case, (fault) => {
     if (!("peers" in fault) || fault.peers === null) return fault;

@@ -1,7 +1,7 @@
-/** Where the replicas of each topic were placed when it was created. */
+/** Records each topic's replica assignment at creation. */
 import type { ClusterView } from "../../observe/state/cluster-view.ts";
 
-/** By topic: the replicas of each partition at its first creation. Filled while the trial runs. */
+/** Returns a map from topic to its first replica assignment, filled in as the trial runs. */
 export function watchPlacement(view: ClusterView): ReadonlyMap<string, readonly number[][]> {
   const placed = new Map<string, number[][]>();
   view.onAssigned(({ topic }) => {

@@ -1,6 +1,6 @@
 /**
- * A cut-down trial as a scenario file: YAML that `trial run FILE --seed S` takes, to be kept as a
- * regression. Fields that have their default are left out.
+ * Formats a shrunk trial as a YAML scenario for `trial run FILE --seed S`, to keep as a regression
+ * test. Fields with default values are omitted.
  */
 import { Document, isPair, isScalar, visit } from "yaml";
 import { toWritten } from "../../faults/schema.ts";
@@ -9,7 +9,7 @@ import { scenarioSchema } from "../../scenario/scenario-schema.ts";
 import { inPresentNames } from "../../util/former-names.ts";
 import type { ShrinkResult } from "./shrink.ts";
 
-/** The text of the file; `command` is what to type to run it. */
+/** Returns the file's text, with `command` (how to run it) as a leading comment. */
 export function regressionText(result: Pick<ShrinkResult, "scenario">, command: string): string {
   return `# ${command}\n${scenarioText(result.scenario)}`;
 }
@@ -18,7 +18,7 @@ export function scenarioText(scenario: ShrinkResult["scenario"]): string {
   const written = { ...inPresentNames(scenario), faults: scenario.faults.map(toWritten) };
   const document = new Document(withoutDefaults(written, defaults()));
   visit(document, {
-    // Lists of numbers, and maps that fit on a line, are read best on one line.
+    // Use flow style for lists of numbers and for short maps.
     Seq(_, node, path) {
       if (keyOf(path) === "replicas") node.flow = true;
     },
@@ -30,13 +30,13 @@ export function scenarioText(scenario: ShrinkResult["scenario"]): string {
   return document.toString({ lineWidth: 100 });
 }
 
-/** The key of the pair that a node is the value of. */
+/** Returns the key under which a node is stored. */
 function keyOf(path: readonly unknown[]): string | null {
   const pair = path[path.length - 1];
   return isPair(pair) && isScalar(pair.key) ? String(pair.key.value) : null;
 }
 
-/** What the schema makes of the least that a file must say. */
+/** The schema's defaults, obtained by parsing a minimal scenario. */
 function defaults(): Fields {
   return scenarioSchema.parse({
     name: "x",
@@ -48,7 +48,7 @@ function defaults(): Fields {
   }) as unknown as Fields;
 }
 
-/** Lists are compared with the one element of the default, entry by entry. */
+/** Each list element is compared with the default list's single element. */
 function withoutDefaults(value: unknown, normal: unknown): unknown {
   if (Array.isArray(value)) {
     const one: unknown = Array.isArray(normal) ? normal[0] : undefined;

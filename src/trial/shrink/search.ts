@@ -1,27 +1,27 @@
 /**
- * The search as generators: a pass yields a case to try and gets back whether it still fails.
+ * The shrinking search, written as generators. A pass yields a candidate case and is told whether
+ * it still fails.
  *
- * A case that still fails becomes the best one known, and later cases are built from it. Passes are
- * generators so that whoever drives them decides when to run the next trial: a command in one go, a
- * page one per frame.
+ * A failing candidate becomes the new best case. Generators let the caller decide when to run the
+ * next trial: the CLI runs them all at once, and a web page runs one per frame.
  */
 import type { Outcome } from "./attempt.ts";
 import type { Case } from "./case.ts";
 import { withSeed } from "./case.ts";
 
-/** The smallest failing case known, with the trial that showed it. */
+/** The smallest failing case so far, and the trial that showed the failure. */
 export interface Best {
   case: Case;
   outcome: Outcome;
 }
 
-/** `true`: the case still fails, and `best` is now it. */
+/** A yield evaluates to true if the case still fails, in which case it becomes `best`. */
 export type Search<Result = boolean> = Generator<Case, Result, boolean>;
 
-/** Seeds tried for a case besides its own: other run-time draws, same plan. */
+/** Additional seeds to try for a case. They keep the plan but change the runtime randomness. */
 export const OTHER_SEEDS: readonly string[] = ["1", "2", "3", "4", "5", "6"];
 
-/** Tries the case, then under up to `others` other seeds. */
+/** Tries the case with its own seed, then with up to `others` other seeds. */
 export function* tryCase(candidate: Case, others = 0): Search {
   if (yield candidate) return true;
   for (let i = 0; i < others; i++) {
@@ -31,12 +31,12 @@ export function* tryCase(candidate: Case, others = 0): Search {
   return false;
 }
 
-/** Cases that one search through a list may try: thousands of records are not tried one by one. */
+/** Maximum candidates per list, so that thousands of records are not tried one by one. */
 const MOST_TRIES = 150;
 
 /**
- * Delta debugging: leaves out ever smaller runs of items as long as the rest still fails. In the end
- * no single item can be left out (under the seeds tried). Returns whether anything was.
+ * Delta debugging: removes ever smaller runs of items while the case still fails. Afterward no
+ * single item can be removed under the seeds tried. Returns whether anything was removed.
  */
 export function* leaveOut<Item>(
   items: readonly Item[],
@@ -51,7 +51,7 @@ export function* leaveOut<Item>(
   let tries = 0;
   for (;;) {
     let removed = false;
-    // From the end: what came last is the least likely to have caused anything.
+    // Start from the end, because later items are less likely to be the cause.
     for (let end = kept.length, from = 0; end > 0; end = from) {
       from = Math.max(0, end - size);
       if (tries++ >= MOST_TRIES) return changed;

@@ -1,9 +1,9 @@
-/** Puts configuration keys back to their defaults, as many at once as still fail. */
+/** Resets configs to their defaults, as many as possible while the case still fails. */
 import type { Scenario } from "../../scenario/scenario.ts";
 import { type Case, withScenario } from "./case.ts";
 import { type Best, leaveOut, type Search, tryCase } from "./search.ts";
 
-/** Which of the configuration maps of a scenario, and which key of it. */
+/** Identifies one key in one of a scenario's config maps. */
 interface Setting {
   readonly place: string;
   readonly key: string;
@@ -40,7 +40,7 @@ function keepSettings(from: Case, kept: readonly Setting[]): Case {
   return { ...from, scenario };
 }
 
-/** The scenario with every configuration map replaced by what `change` makes of it. */
+/** Applies `change` to every config map in the scenario. */
 function visit(scenario: Scenario, change: (place: string, config: Config) => Config): Scenario {
   const { cluster, topics, producers, consumers } = scenario;
   const at = <Map extends Config>(place: string, config: Map): Map => change(place, config) as Map;

@@ -1,7 +1,7 @@
 /**
- * Makes a small case hang less on its random draws: if it fails under few other seeds, other waiting
- * times and durations are tried, and those are taken under which it fails most often. A case that
- * needs no luck is also one that later versions of the tool, which draw otherwise, can still run.
+ * Makes a small case less dependent on its seed. If it fails under few other seeds, this tries
+ * other delays and durations and keeps those that fail most often. Such a case is also more likely
+ * to reproduce in later versions, whose random choices differ.
  */
 import type { Fault } from "../../faults/plan.ts";
 import { MILLISECOND, type Micros, SECOND } from "../../sim/index.ts";
@@ -9,7 +9,7 @@ import { type Case, withFaults, withSeed } from "./case.ts";
 import { type Best, OTHER_SEEDS, type Search } from "./search.ts";
 import { momentsOf, warped } from "./times.ts";
 
-/** Failing under so many other seeds is good enough. */
+/** Failing under this many other seeds is good enough. */
 const ENOUGH = 4;
 const TRIED_SEEDS = 5;
 const MOST_VARIATIONS = 16;
@@ -25,13 +25,13 @@ export function* settle(best: Best): Search {
     most = count;
     chosen = candidate;
   }
-  // Counting has left the last success behind as the best one.
+  // Counting left the last failing candidate as the best case, so restore the chosen one.
   if (yield withSeed(chosen, start.seed)) return chosen !== start;
   for (const seed of OTHER_SEEDS) if (yield withSeed(chosen, seed)) return true;
   return false;
 }
 
-/** Under how many other seeds the case fails; stops where it can no longer be more than `best`. */
+/** Counts the other seeds under which the case fails, stopping once the count cannot exceed `best`. */
 function* failures(candidate: Case, best: number): Search<number> {
   let count = 0;
   const seeds = OTHER_SEEDS.filter((seed) => seed !== candidate.seed).slice(0, TRIED_SEEDS);
@@ -66,7 +66,7 @@ function longer(from: Case, which: (i: number) => boolean, factor: number): Case
   });
 }
 
-/** Everything from a moment on happens later. */
+/** Delays everything from `moment` onward. */
 function widened(from: Case, moment: Micros, by: Micros): Case {
   return warped(from, (at) => (at >= moment ? at + by : at));
 }

@@ -1,4 +1,4 @@
-/** Shrinking of real trials: what is left, that it fails by itself, and that it is necessary. */
+/** Tests that shrunk trials are small, fail on their own and contain only necessary faults. */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
@@ -9,7 +9,10 @@ import { NotReproduced, Shrinker, type ShrinkRequest, shrink } from "./shrink.ts
 
 const SCENARIOS = join(import.meta.dirname, "../../../scenarios");
 
-/** The first seed of the swarm under which the variant shows the check: seeds change with the swarm. */
+/**
+ * Finds the first swarm seed for which the variant fails the check, since seeds change with the
+ * swarm.
+ */
 function firstSeed(variant: string, check: string): string {
   for (let seed = 1; seed <= 60; seed++) {
     const { scenario } = request("swarm", String(seed), variant, check);
@@ -31,14 +34,14 @@ function request(
   return { scenario, seed, variant, plan: null, target: { check, clause } };
 }
 
-describe("a violation of the swarm", () => {
+describe("a violation found by the swarm", () => {
   const unclean = "unclean-election-always";
   const swarmSeed = firstSeed(unclean, "LeaderFromIsr");
   const asked = request("swarm", swarmSeed, unclean, "LeaderFromIsr");
   const result = shrink(asked);
   const { scenario, seed, variant } = result;
 
-  test("at most four faults and ten operations are left", () => {
+  test("leaves at most four faults and ten operations", () => {
     expect(result.complete).toBe(true);
     expect(result.faultsAfter).toBeLessThanOrEqual(4);
     expect(result.opsAfter).toBeLessThanOrEqual(10);
@@ -47,14 +50,14 @@ describe("a violation of the swarm", () => {
     expect(result.necessary).toEqual(result.plan.faults);
   });
 
-  test("the small scenario fails by itself, run to its end", () => {
+  test("the shrunk scenario fails when run to completion", () => {
     const { violations, verdict } = runTrial({ scenario: { scenario, drawn: [] }, seed, variant });
     expect(verdict).toBe("violated");
     expect(violations.map(({ check }) => check)).toContain("LeaderFromIsr");
     expect(violations[0]).toEqual(result.finding);
   });
 
-  test("without any one of its faults it does not fail", () => {
+  test("removing any one fault makes it pass", () => {
     for (const left of scenario.faults) {
       const faults = scenario.faults.filter((fault) => fault !== left);
       const less = { scenario: { ...scenario, faults }, drawn: [] };
@@ -63,7 +66,7 @@ describe("a violation of the swarm", () => {
     }
   });
 
-  test("the unmodified model holds on it", () => {
+  test("passes without the variant", () => {
     const { violations } = runTrial({ scenario: { scenario, drawn: [] }, seed });
     expect(violations).toEqual([]);
   });
@@ -73,7 +76,7 @@ describe("a violation of the swarm", () => {
     expect(shrink(few)).toEqual(shrink(few));
   });
 
-  test("the plan of a failure file is cut down as well", () => {
+  test("also shrinks the plan from a failure file", () => {
     const { plan } = runTrial({ ...asked, variant });
     const again = shrink({ ...asked, plan });
     expect(again.faultsAfter).toBeLessThanOrEqual(4);
@@ -81,7 +84,7 @@ describe("a violation of the swarm", () => {
 });
 
 describe("other targets", () => {
-  test("a finding outside of the guarantee keeps its clause [C-8]", () => {
+  test("a finding outside the guarantee keeps its clause [C-8]", () => {
     const asked = request("jepsen-2013", "1", null, "NoAcknowledgedWriteLost", "C-8");
     const result = shrink(asked);
     expect(result.target).toEqual({ check: "NoAcknowledgedWriteLost", clause: "C-8" });
@@ -94,7 +97,7 @@ describe("other targets", () => {
     ).toBe(true);
   });
 
-  test("what a checker finds in the history", () => {
+  test("an anomaly found by a history checker", () => {
     const rewinds = "consumer-rewinds";
     const found = firstSeed(rewinds, "nonmonotonic-poll");
     const asked = request("swarm", found, rewinds, "nonmonotonic-poll");
@@ -103,8 +106,9 @@ describe("other targets", () => {
     expect(result.opsAfter).toBeLessThanOrEqual(10);
   });
 
-  test("a limit that thousands of records fill becomes smaller", () => {
-    // The consumer skips where an answer ends before the log does: at the end of a segment.
+  test("lowers a limit that takes thousands of records to reach", () => {
+    // The consumer skips records when a fetch response stops short of the log end, at a segment
+    // boundary.
     const text = `name: segments
 description: A log of many segments is read.
 timeouts: fast
@@ -121,12 +125,12 @@ producers: [{ rate: 20 }]
     expect(result.complete).toBe(true);
   });
 
-  test("what is not found cannot be cut down", () => {
+  test("throws if the finding does not reproduce", () => {
     const asked = request("healthy", "1", null, "LeaderFromIsr");
     expect(() => new Shrinker(asked)).toThrow(NotReproduced);
   });
 
-  test("a budget ends the search with what is known", () => {
+  test("returns the best case so far when the budget runs out", () => {
     const ignores = "high-watermark-ignores-isr";
     const asked = request("healthy", "1", ignores, "HighWatermarkBelowIsr");
     const result = shrink({ ...asked, budget: { attempts: 10 } });
@@ -150,7 +154,7 @@ admin:
 faults: [{ pause: b2, at: 5s, for: 100ms }]
 `;
 
-  test("operations are cut like faults; replicas stay as they were placed at first", () => {
+  test("shrinks admin operations like faults and keeps the initial replica placement", () => {
     const scenario = resolveScenario(parseScenarioFile(TEXT, "moved.yaml"), "1");
     const variant = "acknowledge-before-commit";
     const target = { check: "NoAcknowledgedWriteLost", clause: null };

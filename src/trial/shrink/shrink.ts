@@ -1,10 +1,9 @@
 /**
- * Cuts a failing trial down to what is necessary: faults, nodes, partitions, clients, records, times
- * and configuration, as long as the same check still fails.
+ * Shrinks a failing trial to a minimal one by reducing faults, nodes, partitions, clients, records,
+ * times and configs while the same check still fails.
  *
- * A `Shrinker` does one trial per `step`, so that a command can show progress and a page stay alive;
- * `shrink` does them all. The same request gives the same result. What comes out is explicit: faults
- * by name and time, records one by one, replicas by broker; nothing of it is drawn when it runs.
+ * Shrinking is deterministic. The result is fully explicit, with faults by name and time,
+ * individual records and replicas by broker, so none of it is sampled at run time.
  */
 import type { Finding } from "../../checks/finding.ts";
 import type { Fault, FaultPlan } from "../../faults/plan.ts";
@@ -17,24 +16,28 @@ import { type Best, OTHER_SEEDS, type Search } from "./search.ts";
 
 export type { ShrinkTarget } from "./attempt.ts";
 
+/** The failing trial to shrink, and the finding to preserve. */
 export interface ShrinkRequest {
   readonly scenario: ResolvedScenario;
   readonly seed: string;
   readonly variant: string | null;
-  /** Explicit faults at absolute times, as in a failure file; null: the scenario's own. */
+  /** Explicit faults at absolute times, as in a failure file, or null to use the scenario's. */
   readonly plan: FaultPlan | null;
-  /** What must still be found. */
+  /** The finding that must still occur. */
   readonly target: ShrinkTarget;
   readonly budget?: ShrinkBudget;
 }
 
 export interface ShrinkBudget {
-  /** Trials at most. */
+  /** Maximum number of trials. Defaults to 1,000. */
   readonly attempts?: number;
-  /** Events of all trials together at most. */
+  /** Maximum total events across all trials. Defaults to 30 million. */
   readonly events?: number;
 }
 
+/**
+ * Progress so far: trials and events used, and the current size of the case next to the original's.
+ */
 export interface ShrinkProgress {
   readonly attempts: number;
   readonly events: number;
@@ -44,48 +47,63 @@ export interface ShrinkProgress {
   readonly operationsNow: number;
 }
 
+/** The smallest failing trial found, with statistics about the search. */
 export interface ShrinkResult {
   readonly target: ShrinkTarget;
-  /** Resolved, with the faults that are left, from the begin of the load, and no nemesis. */
+  /**
+   * The shrunk, resolved scenario. It has no nemesis, and fault times are relative to the start of
+   * the load.
+   */
   readonly scenario: Scenario;
-  /** The scenario's faults: the plan, from the begin of the load. */
+  /** The scenario's faults as a plan, relative to the start of the load. */
   readonly plan: FaultPlan;
-  /** Under which the cut-down trial fails; may be another one than the original's. */
+  /** A seed with which the shrunk trial fails. It may differ from the original seed. */
   readonly seed: string;
   readonly variant: string | null;
-  /** The finding of the cut-down trial, which ends there when `stopAt` asks it to. */
+  /** The shrunk trial's finding. Use `stopAt` to end the trial there. */
   readonly finding: Finding;
-  /** Faults of the cut-down trial without each of which the finding is gone. */
+  /** The remaining faults, each of which is needed for the finding. Empty unless `complete`. */
   readonly necessary: readonly Fault[];
-  /** Faults of the original that are not needed, explicit, from the begin of the load. */
+  /** The original faults that were not needed, with times relative to the start of the load. */
   readonly irrelevant: readonly Fault[];
   readonly faultsBefore: number;
   readonly faultsAfter: number;
-  /** Records sent and polls that returned some, until the finding. */
+  /** Records sent plus nonempty polls before the finding. */
   readonly opsBefore: number;
   readonly opsAfter: number;
   readonly attempts: number;
   readonly events: number;
-  /** false: the budget was used up before nothing more could be cut. */
+  /** False if the search stopped before it ran out of reductions to try. */
   readonly complete: boolean;
-  /** Of so many other seeds (other latencies, same plan), under how many it fails, too. */
+  /** How many other seeds (same plan, different latencies) were tried, and how many also failed. */
   readonly otherSeeds: { readonly tried: number; readonly failed: number };
 }
 
-/** The trial that was to be cut down does not show the finding. */
+/** Thrown by `shrink` and `Shrinker` if the original trial does not produce the target finding. */
 export class NotReproduced extends Error {
   constructor({ check, clause }: ShrinkTarget, seed: string) {
     const under = clause === null ? "" : ` under ${clause}`;
-    super(`seed ${seed} shows no finding of ${check}${under}`);
+    super(`seed ${seed} produces no finding of ${check}${under}`);
     this.name = "NotReproduced";
   }
 }
 
-/** So many are needed to try every fault alone where a dozen are necessary. */
+/** Enough to try each fault individually when a dozen are necessary. */
 const DEFAULT_ATTEMPTS = 1000;
 const DEFAULT_EVENTS = 30_000_000;
 
-/** All steps at once. `onProgress` is called after each trial; `false` ends the search there. */
+/**
+ * Shrinks a failing trial to a minimal one that still produces the target finding.
+ *
+ * @param request The trial, the finding to preserve and an optional budget.
+ * @param onProgress Called after each trial. Return `false` to stop early.
+ * @returns The smallest failing case found. The same request always gives the same result.
+ * @throws NotReproduced if the original trial does not produce the finding.
+ * @example
+ * const target = { check: "NoAcknowledgedWriteLost", clause: null };
+ * const small = shrink({ scenario, seed: "7", variant: null, plan: null, target });
+ * console.log(`${small.faultsBefore} faults shrunk to ${small.faultsAfter}`);
+ */
 export function shrink(
   request: ShrinkRequest,
   onProgress?: (progress: ShrinkProgress) => boolean | undefined,
@@ -95,6 +113,11 @@ export function shrink(
   return shrinker.result();
 }
 
+/**
+ * Shrinks incrementally, one trial per `step`, so that a caller can show progress or keep a page
+ * responsive.
+ * Call `step` until it returns false, then `result`. To do everything in one call, use `shrink`.
+ */
 export class Shrinker {
   readonly #request: ShrinkRequest;
   readonly #best: Best;
@@ -104,11 +127,11 @@ export class Shrinker {
   readonly #maxEvents: number;
   #attempts = 0;
   #events = 0;
-  /** What `search` wants to know next; null when it has come to its end. */
+  /** The next case to try, or null when the search has finished. */
   #next: Case | null;
   #complete = false;
 
-  /** Runs the original. Throws NotReproduced when it does not show the finding. */
+  /** Runs the original trial. Throws NotReproduced if it does not produce the finding. */
   constructor(request: ShrinkRequest) {
     this.#request = request;
     const { target, variant, seed } = request;
@@ -142,7 +165,7 @@ export class Shrinker {
     };
   }
 
-  /** One trial; false when nothing is left to try or the budget is used up. */
+  /** Runs one trial. Returns false when there is nothing left to try or the budget is exhausted. */
   step(): boolean {
     const candidate = this.#next;
     if (candidate === null) return false;
@@ -160,7 +183,7 @@ export class Shrinker {
     return null;
   }
 
-  /** True when the case shows the finding; it is then the best of `best`. */
+  /** Returns whether the case produces the finding, and if so stores it in `best`. */
   #attempt(candidate: Case, best: Best): boolean {
     const { target, variant } = this.#request;
     const { phase } = best.outcome;
@@ -179,7 +202,7 @@ export class Shrinker {
     return true;
   }
 
-  /** With a name and a sentence of its own. */
+  /** Gives the shrunk scenario its own name and description. */
   #described(scenario: Scenario, { check, observed }: Finding): Scenario {
     const { target, seed } = this.#request;
     const name = scenario.name.replace(/-shrunk$/, "");
@@ -187,13 +210,16 @@ export class Shrinker {
     return {
       ...scenario,
       name: `${name}-shrunk`,
-      description: `Cut down from ${name}, seed ${seed}, to what ${check}${under} needs: ${observed}`,
-      // Without the variant, or once the bug is gone, it holds.
+      description: `Shrunk from ${name}, seed ${seed}, to a minimal case for ${check}${under}: ${observed}`,
+      // The scenario is expected to hold without the variant, or once the bug is fixed.
       expect: { verdict: "held", outside: target.clause === null ? [] : [target.clause] },
     };
   }
 
-  /** What is known now; more trials tell under how many other seeds the case fails. */
+  /**
+   * Returns the best result so far. Runs a few more trials to count the other seeds under which it
+   * fails.
+   */
   result(): ShrinkResult {
     const { case: current, outcome } = this.#best;
     const { faults } = current.scenario;
@@ -212,7 +238,7 @@ export class Shrinker {
       seed: current.seed,
       variant: this.#request.variant,
       finding: outcome.finding,
-      // The last pass took each of them away alone, and the finding was gone.
+      // The last pass removed each fault individually, and the finding disappeared each time.
       necessary: this.#complete ? faults : [],
       irrelevant: this.#originalFaults.filter((_, i) => !kept.has(i)),
       faultsBefore: this.#originalFaults.length,

@@ -1,6 +1,6 @@
 /**
- * Shortens and rounds times: what comes after the finding goes, long waits become short ones, faults
- * last less, and times become numbers that can be read.
+ * Shrinks times: drops everything after the finding, shortens waits and faults, and rounds times to
+ * readable values.
  */
 import type { Fault } from "../../faults/plan.ts";
 import {
@@ -24,10 +24,10 @@ import {
 import { mapOperations, operationAt, operationTime } from "./operations.ts";
 import { type Best, type Search, tryCase } from "./search.ts";
 
-/** Between the finding and the end of the load, so that a small shift does not hide it. */
+/** Margin between the finding and the end of the load, so that a small shift does not hide it. */
 const MARGIN: Micros = 2 * SECOND;
 
-/** Without what came after the finding; nothing changes before it. */
+/** Drops everything after the finding, which cannot affect what happens before it. */
 export function* trim(best: Best): Search {
   const { outcome } = best;
   if (outcome.phase !== "chaos" && outcome.phase !== "boot") return false;
@@ -50,8 +50,8 @@ export function* trim(best: Best): Search {
 }
 
 /**
- * A finding of the healed cluster, made while the load still runs: faults end where healing would
- * have ended them. Then nothing has to be run after the finding.
+ * Moves a finding made after healing into the load phase, by ending the faults when healing would
+ * have. Then nothing needs to run after the finding.
  */
 export function* findDuringLoad(best: Best): Search {
   const { phase, endedAt, loadFrom } = best.outcome;
@@ -66,10 +66,10 @@ export function* findDuringLoad(best: Best): Search {
   return yield* tryCase(withDuration(ended, endedAt - loadFrom + 10 * SECOND));
 }
 
-/** Longer than a session, a lagging replica and a delivery take, with some to spare. */
+/** Comfortably longer than the session, replica lag and delivery timeouts. */
 const CONVERGED = { fast: "60s", medium: "2m", default: "4m" } as const;
 
-/** Less waiting for what never comes; `waitInFull` says afterwards whether that was right. */
+/** Shortens the wait for convergence. `waitInFull` later confirms that the finding still occurs. */
 export function* waitLess(best: Best): Search {
   if (best.outcome.finding.check !== "Convergence") return false;
   const converge = CONVERGED[best.case.scenario.timeouts];
@@ -93,7 +93,7 @@ export function* shortenTimes(best: Best): Search {
   return changed;
 }
 
-/** Where something of the case happens, in order, from 0 on. */
+/** Returns the sorted times at which something happens in the case, starting with 0. */
 export function momentsOf(from: Case): Micros[] {
   const moments = new Set<Micros>([0]);
   for (const { at, duration } of from.scenario.faults) {
@@ -105,7 +105,7 @@ export function momentsOf(from: Case): Micros[] {
   return [...moments].sort((a, b) => a - b);
 }
 
-/** Every time `t` of the case becomes `warp(t)`, which must not decrease. */
+/** Maps every time `t` in the case to `warp(t)`, which must be nondecreasing. */
 export function warped(from: Case, warp: (at: Micros) => Micros): Case {
   const faults = withFaults(from, (fault) => {
     const at = warp(fault.at);
@@ -134,7 +134,7 @@ function* shiftStart(best: Best): Search {
   return false;
 }
 
-/** No two things that follow each other further apart than needed: all at once, then each. */
+/** Shortens the gaps between consecutive events, first all at once and then individually. */
 function* closeGaps(best: Best): Search {
   let changed = false;
   for (const most of [500 * MILLISECOND, 2 * SECOND, 5 * SECOND]) {
@@ -170,7 +170,7 @@ function* closeGaps(best: Best): Search {
   return changed;
 }
 
-/** Moves each moment so far forward that the gap before it is at most `most(i)`. */
+/** Moves each moment earlier so that the gap before it is at most `most(i)`. */
 function capped(moments: readonly Micros[], most: (i: number) => Micros): (at: Micros) => Micros {
   const places = moments.slice();
   for (let i = 1; i < moments.length; i++) {
@@ -184,7 +184,7 @@ function capped(moments: readonly Micros[], most: (i: number) => Micros): (at: M
   };
 }
 
-/** What is judged at the end needs less of a load after the last thing that happens. */
+/** For findings from the final checks, shortens the load after the last event. */
 function* shortenEnd(best: Best): Search {
   const { phase } = best.outcome;
   if (phase === "boot" || phase === "chaos") return false;
@@ -227,7 +227,7 @@ export function* roundTimes(best: Best): Search {
   return changed;
 }
 
-/** Whole seconds of load. */
+/** Rounds the load duration up to whole seconds. */
 export function* roundDuration(best: Best): Search {
   const duration = Math.ceil(durationOf(best.case) / SECOND) * SECOND;
   if (duration === durationOf(best.case)) return false;
@@ -244,7 +244,7 @@ function roundFault(fault: Fault, grain: Micros): Fault {
   return { ...fault, at, duration: Math.max(grain, round(fault.duration, grain)) } as Fault;
 }
 
-/** null when all times are round already. */
+/** Returns null if all times are already round. */
 function roundAll(from: Case, grain: Micros): Case | null {
   const faults = withFaults(from, (fault) => roundFault(fault, grain));
   const rounded = mapSends(

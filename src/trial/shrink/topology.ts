@@ -1,6 +1,6 @@
 /**
- * Cuts nodes, topics, partitions and replicas. What stays is renumbered from 1 (or 0), and the names
- * in faults and records with it: a smaller cluster is a cluster of its own, with no gaps in it.
+ * Removes nodes, topics, partitions and replicas. The remaining ones are renumbered without gaps,
+ * and faults and records are updated to match.
  */
 import type { Fault } from "../../faults/plan.ts";
 import type { AdminEntry } from "../../scenario/admin-schema.ts";
@@ -28,7 +28,7 @@ export function* cutTopology(best: Best, others: number): Search {
   let changed = yield* focusPartition(best, others);
   if (yield* cutTopics(best, others)) changed = true;
   if (yield* cutPartitions(best, others)) changed = true;
-  // Groups and transactions of applications need as many as there are copies of Kafka's own topics.
+  // Applications' groups and transactions need enough brokers for the internal topics' replicas.
   if (best.case.scenario.apps.length === 0) {
     if (yield* cutBrokers(best, others)) changed = true;
     if (yield* cutReplicas(best, others)) changed = true;
@@ -37,7 +37,7 @@ export function* cutTopology(best: Best, others: number): Search {
   return changed;
 }
 
-/** Only the partition that the finding is about. */
+/** Keeps only the partition named in the finding. */
 function* focusPartition(best: Best, others: number): Search {
   const { topic, partition } = best.outcome.finding;
   if (topic === undefined || partition === undefined) return false;
@@ -50,7 +50,7 @@ function* focusPartition(best: Best, others: number): Search {
 
 function* cutTopics(best: Best, others: number): Search {
   let changed = false;
-  // Applications know theirs by name.
+  // Applications refer to their topics by name.
   if (best.case.scenario.apps.length > 0) return false;
   for (const { name } of best.case.scenario.topics) {
     const names = best.case.scenario.topics.map((topic) => topic.name);
@@ -109,7 +109,7 @@ function keptSends(
   return { sends: kept };
 }
 
-/** The partition alone, as number 0 of its topic. */
+/** Keeps one partition and renumbers it to 0. */
 function keepPartition(from: Case, topic: string, partition: number): Case {
   const name = `${topic}-${partition}`;
   const topics = from.scenario.topics.map((other): Topic => {
@@ -157,7 +157,7 @@ function* cutBrokers(best: Best, others: number): Search {
   return changed;
 }
 
-/** Brokers that hold replicas; null unless all topics say where they are. */
+/** Returns the brokers that hold replicas, or null unless every topic has an explicit assignment. */
 function replicaIds({ scenario }: Case): Set<number> | null {
   const ids = new Set<number>();
   for (const { replicas } of scenario.topics) {
@@ -168,7 +168,7 @@ function replicaIds({ scenario }: Case): Set<number> | null {
   return ids;
 }
 
-/** One replica less for every partition, and for min.insync.replicas where it would be too many. */
+/** Removes one replica from every partition, lowering min.insync.replicas if necessary. */
 function* cutReplicas(best: Best, others: number): Search {
   let changed = false;
   for (;;) {
@@ -183,7 +183,10 @@ function* cutReplicas(best: Best, others: number): Search {
   }
 }
 
-/** The replica at a place of each list of the greatest length goes, with its broker if it can. */
+/**
+ * Removes the replica at `place` from each of the longest replica lists, and its broker if
+ * possible.
+ */
 function dropReplica(from: Case, length: number, place: number): Case {
   const topics = from.scenario.topics.map((topic): Topic => {
     if (topic.replicationFactor !== length || topic.replicas === undefined) return topic;
@@ -233,7 +236,8 @@ function* cutZooKeeper(best: Best, others: number): Search {
     const { zookeeper, controllers } = best.case.scenario.cluster;
     const present = controllers ?? zookeeper;
     if (present <= count) continue;
-    // The last ones: among equals the greatest id leads. Those that faults strike first.
+    // Keep the nodes that faults target, then the highest IDs, because the highest ID wins election
+    // ties.
     const ids = idsUpTo(present).reverse();
     const struck = idsIn(best.case.scenario.faults, controllers === undefined ? "zk" : "ctl");
     const order = [...ids.filter((id) => struck.has(id)), ...ids.filter((id) => !struck.has(id))];
@@ -276,20 +280,20 @@ function idsIn(faults: readonly Fault[], prefix: string): Set<number> {
   return ids;
 }
 
-/** 3 of `b3`; null for names of another kind. */
+/** Returns 3 for `b3`, or null for a name with another prefix. */
 function numberOf(name: string, prefix: string): number | null {
   if (!name.startsWith(prefix)) return null;
   const digits = name.slice(prefix.length);
   return /^\d+$/.test(digits) ? Number(digits) : null;
 }
 
-/** New numbers in a row, in the old order. */
+/** Assigns consecutive numbers, preserving the order. */
 function numbering(kept: readonly number[], first = 1): ReadonlyMap<number, number> {
   const sorted = [...kept].sort((a, b) => a - b);
   return new Map(sorted.map((id, i) => [id, first + i]));
 }
 
-/** Nodes `prefix`N in faults under their new numbers; those without one are gone. */
+/** Renumbers the nodes named `prefix`N in faults, removing those that have no new number. */
 export function renumber(from: Case, prefix: string, numbers: ReadonlyMap<number, number>): Case {
   return withFaults(from, (fault) =>
     renamed(fault, (name) => {

@@ -1,6 +1,6 @@
-/** Reads what a page carries: compressed text in its script elements. */
+/** Reads compressed text embedded in a page's script elements. */
 
-/** The text of an element's compressed content; null when there is none. */
+/** Returns an element's decompressed content, or null if it has none. */
 export async function readEmbedded(id: string): Promise<string | null> {
   const content = document.getElementById(id)?.textContent?.trim() ?? "";
   if (content === "") return null;

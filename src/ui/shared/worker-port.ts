@@ -1,6 +1,6 @@
 /**
- * Runs a script that the page carries in a worker, so that the page stays alive meanwhile. Where a browser
- * refuses workers for files from disk, it runs in the page.
+ * Runs an embedded script in a worker to keep the page responsive. Falls back to the main thread if
+ * the browser blocks workers on file URLs.
  */
 import { readEmbedded } from "./embedded.ts";
 
@@ -8,7 +8,7 @@ export interface Port<Question> {
   post(question: Question): void;
 }
 
-/** null: the page carries no script of that name. */
+/** Returns null if the page has no script with that ID. */
 export async function connectWorker<Question, Answer>(
   id: string,
   hear: (answer: Answer) => void,

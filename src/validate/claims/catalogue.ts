@@ -1,11 +1,14 @@
-/** All claims: those about Kafka with ZooKeeper, or whatever its control plane, then those about KRaft. */
+/** Loads all claims: first those about ZooKeeper mode or any mode, then those about KRaft. */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { parse } from "yaml";
 import { packageRoot } from "../../campaign/library.ts";
 import type { Claim, Exhibit, Exploration } from "./claim.ts";
 
-/** Lists and the clause of an exhibit may be left out; all values are text. */
+/**
+ * A claim as written in YAML. Lists and an exhibit's clause are optional, and all values are
+ * strings.
+ */
 interface Written extends Omit<Claim, "searches" | "exhibits" | "explored"> {
   readonly searches?: Claim["searches"];
   readonly exhibits?: readonly (Omit<Exhibit, "clause"> & Partial<Exhibit>)[];
@@ -30,7 +33,7 @@ export const CLAIMS: readonly Claim[] = FILES.flatMap((file) => {
   })),
 }));
 
-/** Each exhibit once: several claims may share one. */
+/** Returns the distinct exhibits. Several claims may share one. */
 export function exhibitsOf(claims: readonly Claim[]): Exhibit[] {
   const byFile = new Map<string, Exhibit>();
   for (const { exhibits } of claims) {

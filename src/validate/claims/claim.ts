@@ -1,6 +1,6 @@
 /**
- * What a claim is: a sentence that is said about Kafka, the conditions under which it must hold, and
- * the exceptions, each of which must be shown.
+ * Types for claims. A claim is a statement about Kafka, the conditions under which it must hold,
+ * and its exceptions, each of which must be demonstrated.
  */
 import type { CatalogueEntry } from "../../checks/catalogue-entry.ts";
 import type { GoalName } from "../../checks/goals.ts";
@@ -9,56 +9,56 @@ import type { WitnessName } from "./witnesses.ts";
 
 export type CheckName = CatalogueEntry["name"];
 
-/** A search for a counterexample: many seeds of a base scenario, under a configuration. */
+/** A search for a counterexample: many seeds of a base scenario with a given configuration. */
 export interface ClaimSearch {
-  /** Under which faults and settings it must hold, in words. */
+  /** Describes the faults and settings under which the claim must hold. */
   readonly under: string;
-  /** Name of a scenario in scenarios/claims: load and budget of faults. */
+  /** The name of a scenario in scenarios/claims, which sets the load and the fault budget. */
   readonly scenario: string;
-  /** `--set` on top. */
+  /** Overrides, as with `--set`. */
   readonly set?: { readonly [key: string]: string };
-  /** A finding of one of these is a counterexample. */
+  /** A finding from any of these checks is a counterexample. */
   readonly checks: readonly CheckName[];
-  /** Unless it lies outside of the guarantee under one of these clauses. */
+  /** Clauses whose findings do not count as counterexamples. */
   readonly excused?: readonly string[];
-  /** Situations that must not occur either. */
+  /** Goals that must never be reached. */
   readonly never?: readonly GoalName[];
-  /** What no consumer group may do with a record. */
+  /** What no consumer group may do: process a record again, or skip one. */
   readonly groupsNever?: readonly ("again" | "skipped")[];
 }
 
-/** How an exhibit shows its exception. */
+/** How an exhibit demonstrates its exception. */
 export type Shows =
-  /** A finding outside of the guarantee under the exhibit's clause. */
+  /** A finding that the exhibit's clause exempts. */
   | { readonly check: CheckName }
-  /** A situation that was reached. */
+  /** A goal that is reached. */
   | { readonly goal: GoalName }
-  /** A fact of the run. */
+  /** A behavior that a witness observes. */
   | { readonly witness: WitnessName };
 
-/** One scenario and seed that show that the claim has an exception, or is false in general. */
+/** A scenario and seed that demonstrate an exception to a claim, or that the claim is false. */
 export interface Exhibit {
-  /** Clause, such as C-1a. */
+  /** The clause, such as C-1a. */
   readonly clause: string;
-  /** What it shows, in one sentence. */
+  /** What it demonstrates, in one sentence. */
   readonly description: string;
-  /** File in scenarios/claims, without .yaml. */
+  /** The file in scenarios/claims, without .yaml. */
   readonly file: string;
   readonly shows: Shows;
-  /** Where a seed that shows it is looked for; absent where the file was written by hand. */
+  /** The scenario to search for a seed. Absent if the file is handwritten. */
   readonly from?: { readonly scenario: string; readonly set?: { readonly [key: string]: string } };
 }
 
-/** A proof within small sizes, by the explorer. */
+/** An exhaustive check at small sizes by the model checker. */
 export interface Exploration {
   readonly protocol: string;
-  /** As `trial explore` takes them; absent: three replicas, two records, three epochs. */
+  /** In the format of `trial explore`. Defaults to three replicas, two records and three epochs. */
   readonly sizes?: string;
-  /** Of KRaft: which property; absent: StrongIsr. */
+  /** For KRaft, the property to check. Defaults to StrongIsr. */
   readonly property?: string;
-  /** Of KRaft: as Kafka was, or would be with another disk. */
+  /** For KRaft, a variant: Kafka's past behavior, or its behavior with a different disk. */
   readonly variant?: VariantId;
-  /** Steps of the shortest violation; null: it holds. */
+  /** Length of the shortest violation, or null if the property holds. */
   readonly steps: number | null;
   readonly description: string;
 }
@@ -66,20 +66,20 @@ export interface Exploration {
 export interface Claim {
   readonly id: string;
   readonly description: string;
-  /** The release to try it on, where newer ones lack what it is about; absent: any. */
+  /** The release to check, if newer ones lack the feature. Defaults to any. */
   readonly kafka?: string;
-  /** `false`: the sentence is wrong as it stands, and the exhibits show it. */
+  /** `false` means that the statement is wrong as written, which the exhibits demonstrate. */
   readonly truth: "true" | "with exceptions" | "false";
-  /** What holds in fact, in one or two sentences. */
+  /** What is actually true, in one or two sentences. */
   readonly fact: string;
   readonly searches: readonly ClaimSearch[];
-  /** Why no search can contradict it; absent where there is one, or where nobody says anything of it. */
+  /** Why no search can contradict the claim, if it has no search and that needs explaining. */
   readonly unsearched?: string;
   readonly exhibits: readonly Exhibit[];
   readonly explored: readonly Exploration[];
 }
 
-/** Checks that see a record gone that was acknowledged or committed. */
+/** Checks that detect the loss of an acknowledged or committed record. */
 export const LOSS: readonly CheckName[] = [
   "NoAcknowledgedWriteLost",
   "NoCommittedRecordLost",

@@ -1,4 +1,4 @@
-/** Runs an exhibit, and says whether it shows what it is there for. */
+/** Runs an exhibit and reports whether it demonstrates its exception. */
 import { join } from "node:path";
 import { findScenario, packageRoot, parseSource } from "../../campaign/library.ts";
 import type { Override } from "../../scenario/overrides.ts";
@@ -9,10 +9,10 @@ import { Trial } from "../../trial/trial.ts";
 import type { Exhibit } from "./claim.ts";
 import { WITNESSES } from "./witnesses.ts";
 
-/** Where claims keep their scenarios, from the root of the package. */
+/** The folder of the claims' scenarios, relative to the package root. */
 export const CLAIM_SCENARIOS = "scenarios/claims";
 
-/** Path of a scenario of the claims, from the root of the package. */
+/** Returns the path of a claim scenario, relative to the package root. */
 export function scenarioPath(name: string): string {
   return `${CLAIM_SCENARIOS}/${name}.yaml`;
 }
@@ -25,7 +25,7 @@ export function overridesOf(set: { readonly [key: string]: string } | undefined)
   return Object.entries(set ?? {}).map(([key, value]) => ({ key, value }));
 }
 
-/** What the exhibit shows under this seed, in words; null if it does not. */
+/** Describes what the exhibit demonstrates with this seed, or returns null if it does not reproduce. */
 export function showExhibit(exhibit: Exhibit, seed: string, kafka?: string): string | null {
   const overrides = overridesOf(kafka === undefined ? {} : { kafka });
   const scenario = resolveScenario(parseSource(claimSource(exhibit.file)), seed, overrides);
@@ -37,7 +37,7 @@ export function showExhibit(exhibit: Exhibit, seed: string, kafka?: string): str
   return seenIn(result, exhibit);
 }
 
-/** The same on another release than its file's; null also where the file cannot be moved there. */
+/** Like `showExhibit`, on a different release. Also returns null if the scenario is invalid there. */
 export function showExhibitOn(exhibit: Exhibit, seed: string, kafka: string): string | null {
   const { scenario } = resolveScenario(parseSource(claimSource(exhibit.file)), seed);
   const hasFeatures = Object.keys(scenario.cluster.config).some((key) =>
@@ -47,13 +47,13 @@ export function showExhibitOn(exhibit: Exhibit, seed: string, kafka: string): st
   try {
     return showExhibit(exhibit, seed, kafka);
   } catch (error) {
-    // It names something that only ZooKeeper has.
+    // The scenario refers to something that exists only with ZooKeeper.
     if (error instanceof ScenarioError) return null;
     throw error;
   }
 }
 
-/** The same for what a result tells by itself. */
+/** Like `showExhibit`, for exhibits that can be read from a result without a witness. */
 export function seenIn(
   result: Pick<TrialResult, "outside" | "goals">,
   { clause, shows }: Exhibit,

@@ -1,4 +1,4 @@
-/** Facts of a run with consumer groups that no check complains about, because they are allowed. */
+/** Witnesses for consumer group behavior that is allowed, so no check reports it. */
 import type {
   OffsetCommitAnswered,
   OffsetsServed,
@@ -7,7 +7,7 @@ import { TIMEOUTS } from "../../scenario/timeouts.ts";
 import { formatTime } from "../../sim/index.ts";
 import type { Witness } from "./witness.ts";
 
-/** The workload's values are `producer:key:number`, the numbers of a producer in the order of its sends. */
+/** Workload values are `producer:key:number`, numbered in each producer's send order. */
 const VALUE = /^([^:]+:[^:]+):(\d+)/;
 
 function keyReadOutOfOrder(): Witness {
@@ -26,7 +26,7 @@ function keyReadOutOfOrder(): Witness {
           if (last !== undefined && other && number < last.number) {
             return (
               `"${last.value}" was read at ${formatTime(last.at)} (${last.where}), and "${value}", which the ` +
-              `producer had sent before it, at ${formatTime(time)} (${where})`
+              `producer had sent earlier, at ${formatTime(time)} (${where})`
             );
           }
           if (last === undefined || number > last.number) {
@@ -59,12 +59,12 @@ function unreadForLong(): Witness {
       const { topic, partition, from, to } = unread;
       if (to - from < sessionMs * 1000 * 1.5) return null;
       const time = ((to - from) / (sessionMs * 1000)).toFixed(1);
-      return `nobody read ${topic}-${partition} for ${time} times session.timeout.ms, from ${formatTime(from)}`;
+      return `${topic}-${partition} went unread for ${time} times session.timeout.ms, starting at ${formatTime(from)}`;
     };
   };
 }
 
-/** A commit whose outcome nobody had learned counts after a failover [GRP-51]. */
+/** A commit that never got a response takes effect after a failover [GRP-51]. */
 function unansweredCommitCounts(): Witness {
   return (trial) => {
     const answered = new Set<string>();
@@ -76,8 +76,8 @@ function unansweredCommitCounts(): Witness {
     observers.on<OffsetsServed>("OffsetsServed", (o, _node, at) => {
       if (found !== null || o.appendedAt < 0 || answered.has(`${o.home}@${o.appendedAt}`)) return;
       found =
-        `${o.client} began ${o.topic}-${o.partition} at offset ${o.offset} at ${formatTime(at)}; the commit of ` +
-        "that offset had never been answered";
+        `${o.client} started ${o.topic}-${o.partition} at offset ${o.offset} at ${formatTime(at)}, although the commit of ` +
+        "that offset never got a response";
     });
     return () => found;
   };

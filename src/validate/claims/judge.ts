@@ -1,4 +1,4 @@
-/** Puts claims on trial: their searches on many seeds, their exhibits under the seeds that are kept. */
+/** Checks claims by running their searches over many seeds and their exhibits with the stored seeds. */
 import type { OutcomeSummary } from "../../campaign/outcome-sum.ts";
 import type { TrialSummary } from "../../campaign/task.ts";
 import { PROTOCOLS } from "../model-checker/catalogue.ts";
@@ -11,9 +11,9 @@ import type { Measured, MeasuredSearch } from "./measured.ts";
 import { runSearches, type SearchJob, type SearchOptions } from "./search.ts";
 
 /**
- * `false`: as it is said, and shown to be. `counterexample`: the search found what the exceptions do
- * not cover. `not shown`: an exhibit shows nothing, or nothing could be searched. `not tried`: the model has
- * no means to, and the claim says why.
+ * `false`: the claim is declared false and its exhibits confirm that. `counterexample`: a search
+ * found something that the exceptions do not cover. `not shown`: an exhibit did not reproduce, or
+ * no search could run. `not tried`: the model cannot test it, and the claim says why.
  */
 export type ClaimVerdict =
   | "holds"
@@ -28,15 +28,15 @@ export interface JudgedExhibit {
   readonly seed: string;
   /** Path of the scenario file. */
   readonly scenario: string;
-  /** The release that was asked for, if it shows there; null: it ran as its file has it. */
+  /** The requested release if the exhibit reproduces there, or null if it ran on its file's release. */
   readonly kafka: string | null;
-  /** What it showed; null: nothing. */
+  /** What it demonstrated, or null if it did not reproduce. */
   readonly observed: string | null;
 }
 
 export interface JudgedExploration {
   readonly explored: Exploration;
-  /** Steps of the shortest violation; null: it holds. */
+  /** Length of the shortest violation, or null if the property holds. */
   readonly steps: number | null;
 }
 
@@ -48,21 +48,21 @@ export interface JudgedSearch extends MeasuredSearch {
 export interface JudgedClaim {
   readonly claim: Claim;
   readonly verdict: ClaimVerdict;
-  /** Trials of all its searches. */
+  /** Total trials across the claim's searches. */
   readonly trials: number;
   readonly searches: readonly JudgedSearch[];
   readonly exhibits: readonly JudgedExhibit[];
   readonly explored: readonly JudgedExploration[];
-  /** Bugs of the tool that came up. */
+  /** Internal errors that occurred. */
   readonly errors: readonly string[];
 }
 
 const THREE = { replicas: 3, logSize: 2, maxRecords: 2, maxLeaderEpoch: 2 };
 
-/** Lets the process hear a signal: exhibits and explorations run on its main thread. */
+/** Yields so that signals are handled, since exhibits and explorations run on the main thread. */
 const turn = () => new Promise((resolve) => setImmediate(resolve));
 
-/** Once it is stopped, only claims against which something was found are in the answer, without exhibits. */
+/** If stopped early, returns only the claims that have a counterexample, without exhibits. */
 export async function judgeClaims(
   asked: readonly Claim[],
   measured: Measured,
@@ -102,7 +102,7 @@ export async function judgeClaims(
   return judged;
 }
 
-/** Each search runs on the release, unless it or its claim names another one. */
+/** Runs each search on `release` unless the search or its claim names another. */
 export function onRelease(claim: Claim, release: string): Claim {
   const { kafka = release, searches } = claim;
   return { ...claim, searches: searches.map((one) => ({ ...one, set: { kafka, ...one.set } })) };
@@ -145,7 +145,7 @@ function jobOf(search: ClaimSearch): SearchJob<string> {
   };
 }
 
-/** What a trial shows against a claim, in words. */
+/** Describes how a trial contradicts a claim, or returns null. */
 export function counterexampleIn(
   {
     violations,
@@ -174,7 +174,7 @@ export function counterexampleIn(
   return null;
 }
 
-/** Steps of the shortest violation; null: there is none. */
+/** Returns the length of the shortest violation, or null if there is none. */
 export function exploredSteps({
   protocol,
   sizes = "",
@@ -190,7 +190,7 @@ export function exploredSteps({
   }
   const entry = PROTOCOLS.find(({ name }) => name === protocol);
   const decisions = entry?.model ?? entry?.module;
-  if (decisions == null) throw new Error(`no protocol ${protocol}`);
+  if (decisions == null) throw new Error(`unknown protocol ${protocol}`);
   const options = { protocol: decisions, sizes: THREE, symmetry: true, property: strongIsr };
   return explore(options).violation?.length ?? null;
 }

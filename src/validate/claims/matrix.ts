@@ -1,6 +1,6 @@
 /**
- * The durability matrix: which settings keep acknowledged records under which kind of failure. Each
- * cell is a search that ends with the first acknowledged record that is lost.
+ * The durability matrix: which settings preserve acknowledged records under which kinds of failure.
+ * Each cell is a search that stops at the first lost record.
  */
 import { LOSS } from "./claim.ts";
 import { claimSource, overridesOf, scenarioPath } from "./exhibit.ts";
@@ -28,17 +28,17 @@ export interface MatrixCell extends MatrixRow {
   readonly failure: FailureName;
 }
 
-/** A search for the first acknowledged record that is lost. */
+/** A search for the first lost acknowledged record. */
 export interface LossCell extends MatrixRow {
-  /** In the measured data. */
+  /** The cell's key in the measured data. */
   readonly name: string;
-  /** Name of its scenario in scenarios/claims. */
+  /** The name of its scenario in scenarios/claims. */
   readonly failure: string;
-  /** Beside the settings of the row. */
+  /** Overrides in addition to the row's settings. */
   readonly set?: { readonly [key: string]: string };
 }
 
-/** The strongest settings first. */
+/** Ordered from the strongest settings to the weakest. */
 export const MATRIX_ROWS: readonly MatrixRow[] = (["all", "1", "0"] as const).flatMap((acks) =>
   [
     [3, 3],
@@ -48,7 +48,7 @@ export const MATRIX_ROWS: readonly MatrixRow[] = (["all", "1", "0"] as const).fl
     [2, 1],
     [1, 1],
   ].flatMap(([replicationFactor = 1, minInsyncReplicas = 1]) =>
-    // With one replica nobody is outside of the ISR: the setting says nothing.
+    // With one replica, unclean election makes no difference.
     (replicationFactor === 1 ? [false] : [false, true]).map((unclean) => ({
       acks,
       replicationFactor,
@@ -72,7 +72,7 @@ export function rowName({
   return `acks=${acks} rf=${replicationFactor} min=${minInsyncReplicas} ${election}`;
 }
 
-/** Name of a cell in the measured data. */
+/** Returns a cell's key in the measured data. */
 export function cellName(cell: MatrixCell): string {
   return `${rowName(cell)} ${cell.failure}`;
 }
@@ -89,7 +89,7 @@ export function cellSettings(cell: Omit<LossCell, "name" | "failure">): {
   };
 }
 
-/** What to type to see a loss again. */
+/** Returns the command that reproduces a loss. */
 export function cellCommand(cell: Omit<LossCell, "name">, seed: string): string {
   const sets = Object.entries(cellSettings(cell)).map(([key, value]) => {
     if (key === "mode" || key === "kafka") return `--${key} ${value}`;
@@ -127,7 +127,7 @@ export async function measureLosses(
   return measured;
 }
 
-/** Cells that stand for a way to lose records: one per clause and kind of failure. */
+/** Picks one representative cell per clause and kind of failure. */
 export function waysToLose(cells: {
   readonly [cell: string]: MeasuredCell;
 }): Map<string, MatrixCell> {
@@ -153,13 +153,13 @@ interface Loss {
   readonly clause: string;
 }
 
-/** With acks=0 nobody was told anything: whatever is lost at any failure is lost under C-5. */
+/** With acks=0 nothing is acknowledged, so every loss falls under C-5. */
 function unheardLossIn(findings: Findings): Loss | null {
   const loss = lossIn(findings);
   return loss?.clause === "violation" ? { ...loss, clause: "C-5" } : loss;
 }
 
-/** The first acknowledged record that a trial lost; a violation has the clause "violation". */
+/** Returns the first acknowledged record that a trial lost. A violation gets the clause "violation". */
 export function lossIn({ violations, outside }: Findings): Loss | null {
   const violation = violations.find(({ check }) => LOSS.includes(check));
   if (violation !== undefined) return { check: violation.check, clause: "violation" };

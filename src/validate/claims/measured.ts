@@ -1,6 +1,6 @@
 /**
- * What was measured: seeds and counts, kept in measured.json so that the document can be checked
- * against them, and the exhibits against the model.
+ * The seeds and counts stored in measured.json. Tests check the documentation against them, and the
+ * exhibits against the model.
  */
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -14,29 +14,29 @@ export interface MeasuredExhibit {
 export interface MeasuredSearch {
   readonly seeds: number;
   readonly trials: number;
-  /** Seed of the first counterexample, and what it was; null if there was none. */
+  /** The first counterexample's seed and description, or null if there was none. */
   readonly counterexample: { readonly seed: string; readonly observed: string } | null;
 }
 
 export interface MeasuredCell {
-  /** Trials until the first loss, or all of them. */
+  /** Trials run up to the first loss, or all of them. */
   readonly trials: number;
   readonly loss: { readonly seed: string; readonly clause: string; readonly check: string } | null;
 }
 
 export interface Measured {
-  /** Build that it was measured with. */
+  /** The build that took the measurements. */
   readonly build: string;
   /** The release that the claims were searched on. */
   readonly kafka: string;
   readonly seeds: number;
-  /** By name of the file. */
+  /** Keyed by file name. */
   readonly exhibits: { readonly [file: string]: MeasuredExhibit };
-  /** By claim, in the order of its searches. */
+  /** Keyed by claim, in the order of its searches. */
   readonly claims: { readonly [id: string]: readonly MeasuredSearch[] };
   /** The durability matrix, by release. */
   readonly matrices: { readonly [kafka: string]: MeasuredCells };
-  /** The same for a few settings, by control plane. */
+  /** A subset of the matrix for each control plane. */
   readonly planes: MeasuredCells;
 }
 

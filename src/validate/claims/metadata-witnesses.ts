@@ -1,4 +1,4 @@
-/** Facts of a run in KRaft mode that no check complains about: topics, partitions and their replicas. */
+/** Witnesses for allowed KRaft behavior involving topics, partitions and replicas. */
 import type { KafkaObservation } from "../../model/kafka/observations.ts";
 import { SECOND } from "../../sim/index.ts";
 import type { Trial } from "../../trial/trial.ts";
@@ -7,7 +7,7 @@ import { acknowledged, firstSeen, seconds, type Witness } from "./witness.ts";
 
 type Ended = Extract<AdminObservation, { kind: "AdminEnded" }>;
 
-/** What the operator was told, and when. */
+/** Observes the results of admin operations. */
 function watchOperator(
   trial: Trial,
   ended: (operation: string, error: string | null, at: number) => void,
@@ -17,7 +17,7 @@ function watchOperator(
   });
 }
 
-/** Partitions were added, and whoever asked for them is told that it did not work. */
+/** Partitions were added, but the admin client got an error. */
 function refusedAndDone(): Witness {
   return (trial) => {
     const before = trial.view.topics.get("orders")?.length ?? 0;
@@ -25,7 +25,7 @@ function refusedAndDone(): Witness {
     watchOperator(trial, (operation, error, at) => {
       const length = trial.view.topics.get("orders")?.length ?? 0;
       if (error === null || length === before) return;
-      found ??= `"${operation}" ended with ${error} at ${seconds(at)}, and the topic had ${length} partitions by then`;
+      found ??= `"${operation}" failed with ${error} at ${seconds(at)}, but the topic already had ${length} partitions`;
     });
     return () => found;
   };
@@ -37,7 +37,7 @@ function deletedWithoutBroker(): Witness {
     watchOperator(trial, (operation, error, at) => {
       const down = trial.cluster.brokers.find(({ running }) => !running);
       if (!operation.startsWith("delete ") || error !== null || down === undefined) return;
-      found ??= `"${operation}" had worked at ${seconds(at)}, while ${down.name} was down`;
+      found ??= `"${operation}" succeeded at ${seconds(at)}, while ${down.name} was down`;
     });
     return () => found;
   };
@@ -51,12 +51,12 @@ function refusedNewTopic(): Witness {
     });
     return firstSeen((fact, at) => {
       if (created < 0 || fact.kind !== "ProduceAnswered" || fact.errorCode === 0) return null;
-      return `the topic was created at ${seconds(created)}, and broker ${fact.broker} refused a record for it at ${seconds(at)}`;
+      return `the topic was created at ${seconds(created)}, but broker ${fact.broker} rejected a record for it at ${seconds(at)}`;
     })(trial);
   };
 }
 
-/** Values that were sent before a topic was deleted, and are read from the one of its name. */
+/** A record sent before its topic was deleted is read from the recreated topic. */
 function lateForFormerTopic(): Witness {
   return (trial) => {
     let deleted = -1;
@@ -76,7 +76,7 @@ function lateForFormerTopic(): Witness {
           for (const { value: polled, key, offset } of micro.records) {
             const at = sent.get(polled) ?? created;
             if (at >= deleted) continue;
-            return `"${polled}" was sent at ${seconds(at)}; the topic was deleted at ${seconds(deleted)} and created again at ${seconds(created)}; it was read from the new one, at offset ${offset} of ${key}`;
+            return `"${polled}" was sent at ${seconds(at)}; the topic was deleted at ${seconds(deleted)} and recreated at ${seconds(created)}; the record was read from the new topic, at offset ${offset} of ${key}`;
           }
         }
       }
@@ -87,7 +87,7 @@ function lateForFormerTopic(): Witness {
 
 // --- elections and ISRs -------------------------------------------------------------------------------
 
-/** In the order of their logs' ends, as they are on the disks. */
+/** Returns each replica's log end offset, as stored on disk. */
 function endsOf(trial: Trial, topic: string, partition: number): Map<number, number> {
   const ends = new Map<number, number>();
   for (const [broker, replica] of trial.view.partition(topic, partition).replicas.entries()) {
@@ -108,11 +108,11 @@ function longerLogPassedOver(): Witness {
       );
     });
     if (longer === undefined) return null;
-    return `broker ${leader} was elected at ${seconds(at)} with a log that ended at ${own}; that of broker ${longer[0]}, which lived, ended at ${longer[1]}`;
+    return `broker ${leader} was elected at ${seconds(at)} with log end offset ${own}, although live broker ${longer[0]} had ${longer[1]}`;
   });
 }
 
-/** The first operation allows unclean election for a partition that has no leader. */
+/** The first admin operation enables unclean election for a leaderless partition. */
 function waitedForUncleanElection(): Witness {
   return (trial) => {
     let allowed = -1;
@@ -123,7 +123,7 @@ function waitedForUncleanElection(): Witness {
       if (fact.kind !== "PartitionLeaderElected" || allowed < 0 || at - allowed < 2 * SECOND)
         return null;
       if (fact.strategy !== "unclean") return null;
-      return `unclean election was allowed at ${seconds(allowed)}, and took place ${seconds(at - allowed)} later`;
+      return `unclean election was enabled at ${seconds(allowed)} and took place ${seconds(at - allowed)} later`;
     })(trial);
   };
 }
@@ -134,7 +134,7 @@ function acknowledgedByMinority(): Witness {
     const { state, replicas } = view.partition(fact.topic, fact.partition);
     const count = replicas.filter((replica) => replica !== undefined).length;
     if (state === null || 2 * state.isr.length > count) return null;
-    return `broker ${fact.broker} acknowledged a record at ${seconds(at)} that ${state.isr.length} of ${count} replicas had`;
+    return `broker ${fact.broker} acknowledged a record at ${seconds(at)} that only ${state.isr.length} of ${count} replicas had`;
   });
 }
 
@@ -151,18 +151,18 @@ function isrChangedAlone(): Witness {
       ({ isr, leader }) => isr !== undefined && leader === undefined,
     );
     if (change === undefined) return null;
-    return `the ISR became [${change.isr?.join(", ")}] at ${seconds(at)}, and the leader epoch stayed as it was`;
+    return `the ISR became [${change.isr?.join(", ")}] at ${seconds(at)} without a change of leader epoch`;
   });
 }
 
-/** The former leader has given up its replica, and its successor does not lead yet. */
+/** The former leader has stopped its replica before its successor takes over. */
 function gapAtTheEnd(): Witness {
   return (trial) => {
     let stopped: { readonly broker: number; readonly at: number } | null = null;
     return firstSeen((fact, at) => {
       if (fact.kind === "ReplicaStopped") stopped ??= { broker: fact.broker, at };
       if (fact.kind !== "BecameLeader" || stopped === null || at === stopped.at) return null;
-      return `broker ${stopped.broker} gave up its replica at ${seconds(stopped.at)}, and broker ${fact.broker} began to lead at ${seconds(at)}`;
+      return `broker ${stopped.broker} stopped its replica at ${seconds(stopped.at)}, and broker ${fact.broker} became leader at ${seconds(at)}`;
     })(trial);
   };
 }

@@ -1,6 +1,7 @@
 /**
- * The same settings and failures under each control plane: ZooKeeper, KRaft, and KRaft with eligible leader
- * replicas. A few rows of the durability matrix, and the failure that eligible leader replicas are for.
+ * Compares the same settings and failures across control planes: ZooKeeper, KRaft, and KRaft with
+ * eligible leader replicas. Covers a few rows of the durability matrix, plus the failure that ELR
+ * addresses.
  */
 import { FAILURES, type LossCell, type MatrixRow, rowName } from "./matrix.ts";
 
@@ -19,7 +20,7 @@ export type PlaneName = (typeof PLANES)[number]["name"];
 
 export const PLANE_FAILURES = [
   ...FAILURES.slice(0, -1),
-  { name: "last-power-loss", words: "power loss of the last in sync" },
+  { name: "last-power-loss", words: "power loss of the last ISR member" },
   ...FAILURES.slice(-1),
 ] as const;
 
@@ -32,11 +33,11 @@ const SETTINGS: readonly MatrixRow[] = [
 
 export interface PlaneRow extends MatrixRow {
   readonly failure: (typeof PLANE_FAILURES)[number]["name"];
-  /** How screens call it. */
+  /** The display label. */
   readonly words: string;
 }
 
-/** The strongest settings first, each under all failures. */
+/** Ordered from the strongest settings to the weakest, each under all failures. */
 export const PLANE_ROWS: readonly PlaneRow[] = SETTINGS.flatMap((settings) =>
   PLANE_FAILURES.map(({ name, words }) => ({ ...settings, failure: name, words })),
 );

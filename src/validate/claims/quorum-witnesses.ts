@@ -1,4 +1,4 @@
-/** Facts of a run in KRaft mode that no check complains about: controllers, and brokers as they see them. */
+/** Witnesses for allowed KRaft behavior involving controllers and their view of brokers. */
 import type { QuorumObservation } from "../../model/kafka/quorum/observations.ts";
 import { controllerName } from "../../observe/state/roles.ts";
 import { MILLISECOND, SECOND } from "../../sim/index.ts";
@@ -7,7 +7,7 @@ import { acknowledged, firstSeen, seconds, type Witness } from "./witness.ts";
 
 type Of<K extends QuorumObservation["kind"]> = Extract<QuorumObservation, { kind: K }>;
 
-/** Voters that take themselves for the leader, with their epochs, as far as their processes live. */
+/** Returns the live voters that believe they are the leader, with their epochs. */
 function leadersOf({ view, cluster }: Trial): Map<number, number> {
   const leaders = new Map<number, number>();
   for (const { id, role, epoch } of view.quorum.voters.values()) {
@@ -23,11 +23,11 @@ function twoActive(): Witness {
     const other = [...leadersOf(trial)].find(([id]) => id !== fact.controller);
     if (other === undefined) return null;
     const [id, epoch] = other;
-    return `${controllerName(fact.controller)} was elected in epoch ${fact.epoch} at ${seconds(at)}, while ${controllerName(id)} took itself for the leader of epoch ${epoch}`;
+    return `${controllerName(fact.controller)} was elected in epoch ${fact.epoch} at ${seconds(at)}, while ${controllerName(id)} still acted as the leader of epoch ${epoch}`;
   });
 }
 
-/** What a deposed leader had written for itself is cut off when it follows the next one. */
+/** A deposed leader's uncommitted records are truncated when it follows the next leader. */
 function decisionsVanished(): Witness {
   return (trial) => {
     const written = new Map<number, { readonly offset: number; readonly brokers: number[] }[]>();
@@ -53,12 +53,12 @@ function decisionsVanished(): Witness {
       );
       if (gone.length === 0) return null;
       const names = [...new Set(gone)].map((id) => `b${id}`).join(", ");
-      return `${controllerName(fact.controller)} had fenced ${names} while it was cut off; at ${seconds(at)} that was cut from its log, and nobody had heard of it`;
+      return `${controllerName(fact.controller)} fenced ${names} while it was isolated; at ${seconds(at)} that was truncated from its log before any other node saw it`;
     })(trial);
   };
 }
 
-/** Controllers are deposed although none was ever down. */
+/** Controllers are deposed although none ever went down. */
 function needlessElections(): Witness {
   return (trial) => {
     const lost: string[] = [];
@@ -71,11 +71,11 @@ function needlessElections(): Witness {
       }
     });
     return () =>
-      lost.length === 0 ? null : `no controller failed, and these were deposed: ${lost.join(", ")}`;
+      lost.length === 0 ? null : `no controller failed, but these were deposed: ${lost.join(", ")}`;
   };
 }
 
-/** The first fault of the plan kills the active controller. */
+/** The plan's first fault kills the active controller. */
 function withoutController(): Witness {
   return (trial) => {
     const patience = trial.cluster.config["controller.quorum.fetch.timeout.ms"] * MILLISECOND;
@@ -92,7 +92,7 @@ function withoutController(): Witness {
   };
 }
 
-/** A leader stays, and commits nothing for much longer than it pauses between two records without content. */
+/** The leader stays, but commits nothing for much longer than the interval between no-op records. */
 function metadataStoodStill(): Witness {
   return (trial) => {
     let last = { at: 0, epoch: -1 };
@@ -101,7 +101,7 @@ function metadataStoodStill(): Witness {
       const before = last;
       last = { at, epoch: fact.epoch };
       if (before.epoch !== fact.epoch || at - before.at < 3 * SECOND) return null;
-      return `${controllerName(fact.controller)} led from before ${seconds(before.at)} on, and committed nothing until ${seconds(at)}`;
+      return `${controllerName(fact.controller)} remained leader but committed nothing from ${seconds(before.at)} to ${seconds(at)}`;
     })(trial);
   };
 }
@@ -112,7 +112,7 @@ function committedWithoutBrokers(): Witness {
       return null;
     return at < SECOND
       ? null
-      : `metadata were committed at ${seconds(at)}, while no broker was running`;
+      : `metadata was committed at ${seconds(at)}, while no broker was running`;
   });
 }
 
@@ -126,7 +126,7 @@ function acknowledgedWithoutQuorum(): Witness {
   });
 }
 
-/** A leader that dies meanwhile has no successor before it is back. */
+/** A partition leader that dies while there is no quorum is not replaced until the quorum returns. */
 function electionWaitedForQuorum(): Witness {
   return (trial) => {
     let died = -1;
@@ -135,14 +135,14 @@ function electionWaitedForQuorum(): Witness {
       const runs = cluster.brokers.some(({ name, running }) => name === `b${leader}` && running);
       if (died < 0 && leader >= 0 && !runs && !hasQuorum(cluster)) died = at;
       if (fact.kind !== "PartitionLeaderElected" || died < 0) return null;
-      return `the leader of orders-0 was down by ${seconds(died)}, and the next was elected at ${seconds(at)}, when there was a quorum again`;
+      return `the leader of orders-0 was down by ${seconds(died)}, and the next was elected at ${seconds(at)}, once there was a quorum again`;
     })(trial);
   };
 }
 
 // --- brokers ------------------------------------------------------------------------------------------
 
-/** Who is fenced as far as the controllers have committed it. */
+/** Tracks which brokers are fenced in the committed metadata. */
 function watchFenced(trial: Trial): ReadonlyMap<number, number> {
   const fenced = new Map<number, number>();
   const { observers } = trial.world;
@@ -164,12 +164,12 @@ function servedWhileFenced(): Witness {
       if (since === undefined || (fact.kind === "ProduceAnswered" && fact.errorCode !== 0))
         return null;
       const what = fact.kind === "FetchServed" ? "served a consumer" : "acknowledged a record";
-      return `broker ${fact.broker} was fenced at ${seconds(since)}, and ${what} of ${fact.topic}-${fact.partition} at ${seconds(at)}`;
+      return `broker ${fact.broker} was fenced at ${seconds(since)}, but ${what} of ${fact.topic}-${fact.partition} at ${seconds(at)}`;
     })(trial);
   };
 }
 
-/** The first fault of the plan kills a broker, and another one the active controller with it. */
+/** The plan's first fault kills a broker, and another kills the active controller at the same time. */
 function fencedLate(): Witness {
   return (trial) => {
     const session = trial.cluster.config["broker.session.timeout.ms"] * MILLISECOND;
@@ -181,16 +181,16 @@ function fencedLate(): Witness {
       const died = plan.faults[0]?.at ?? 0;
       const first = fenced.find(({ at }) => at > died);
       if (first === undefined || first.at - died <= session) return null;
-      return `broker ${first.broker} died at ${seconds(died)}, and was fenced ${((first.at - died) / session).toFixed(1)} sessions later`;
+      return `broker ${first.broker} died at ${seconds(died)} and was fenced ${((first.at - died) / session).toFixed(1)} session timeouts later`;
     };
   };
 }
 
-/** A broker learns of a change several seconds after another one. */
+/** One broker learns of a change several seconds after another. */
 function metadataOfLongAgo(): Witness {
   return (trial) => {
     const fenced = watchFenced(trial);
-    /** What each broker went by, and since when. */
+    /** The metadata offsets that each broker applied, and when. */
     const applied: { readonly broker: number; readonly offset: number; readonly at: number }[] = [];
     return firstSeen((fact, at, { cluster }) => {
       if (fact.kind !== "MetadataApplied") return null;
@@ -200,12 +200,12 @@ function metadataOfLongAgo(): Witness {
       const ahead = applied.find((one) => own !== undefined && one.offset > own.offset);
       if (ahead === undefined || at - ahead.at < 3 * SECOND || fenced.has(broker)) return null;
       const sessions = (at - ahead.at) / MILLISECOND / cluster.config["broker.session.timeout.ms"];
-      return `broker ${ahead.broker} knew of a change at ${seconds(ahead.at)}, and broker ${broker} at ${seconds(at)}: ${sessions.toFixed(1)} sessions later, and it was not fenced`;
+      return `broker ${ahead.broker} learned of a change at ${seconds(ahead.at)}, and broker ${broker} at ${seconds(at)}, ${sessions.toFixed(1)} session timeouts later, without being fenced`;
     })(trial);
   };
 }
 
-/** A new process of a broker is registered, whose end nobody had noticed. */
+/** A new incarnation of a broker registers although the previous one was never fenced. */
 function backUnnoticed(): Witness {
   return (trial) => {
     const known = new Map<number, string>();
@@ -222,7 +222,7 @@ function backUnnoticed(): Witness {
         const former = known.get(brokerId);
         known.set(brokerId, incarnationId);
         if (former !== undefined && former !== incarnationId && !fenced.has(brokerId)) {
-          found ??= `broker ${brokerId} was registered anew at ${seconds(at)}, and had not been fenced before`;
+          found ??= `broker ${brokerId} re-registered at ${seconds(at)} without having been fenced`;
         }
         fenced.add(brokerId);
       }

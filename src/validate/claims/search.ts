@@ -1,8 +1,8 @@
 /**
- * Looks for counterexamples: seeds 1 to N of several scenarios, on any runner of batches.
+ * Searches for counterexamples over seeds 1 to N of several scenarios, on any batch runner.
  *
- * What comes out does not depend on the number of workers: the counterexample is the one with the
- * smallest seed, and trials behind it do not count.
+ * The result is independent of the number of workers, because the smallest failing seed is reported
+ * and later trials are not counted.
  */
 import type { ScenarioSource } from "../../campaign/library.ts";
 import { OutcomeSum, type OutcomeSummary } from "../../campaign/outcome-sum.ts";
@@ -12,19 +12,19 @@ import type { Override } from "../../scenario/overrides.ts";
 export interface SearchJob<Found> {
   readonly source: ScenarioSource;
   readonly overrides: readonly Override[];
-  /** What a trial shows against the claim; null for nothing. */
+  /** Returns how a trial contradicts the claim, or null. */
   readonly judge: (trial: TrialSummary) => Found | null;
 }
 
 export interface SearchOutcome<Found> {
-  /** Trials up to the counterexample, that one included; all of them if there was none. */
+  /** Trials up to and including the counterexample, or all of them if there was none. */
   readonly trials: number;
-  /** Of these, trials that ended without a verdict. */
+  /** How many of those ended without a verdict. */
   readonly unknown: number;
-  /** Message of the first trial that ended in an error of the tool. */
+  /** The message of the first internal error, if any. */
   readonly error: string | null;
   readonly found: { readonly seed: string; readonly what: Found } | null;
-  /** What these trials did to the data. */
+  /** What happened to the data in these trials. */
   readonly outcome: OutcomeSummary;
 }
 
@@ -32,18 +32,18 @@ export interface SearchOptions {
   readonly seeds: number;
   readonly runner: BatchRunner;
   readonly onTrial?: () => void;
-  /** Asked before each batch: true ends the search with what there is. */
+  /** Polled before each batch. Returning true ends the search with the results so far. */
   readonly stopped?: () => boolean;
 }
 
-/** Seeds per message to a worker: few, because most searches that find something find it soon. */
+/** Seeds per worker message. Kept small because most counterexamples appear early. */
 const BATCH = 2;
 
 interface Running<Found> {
   readonly job: SearchJob<Found>;
   next: number;
   inFlight: number;
-  /** Position in seeds of the best counterexample; Infinity for none. */
+  /** Index of the smallest failing seed, or Infinity if there is none. */
   best: number;
   what: Found | null;
   readonly ended: Map<number, TrialSummary>;

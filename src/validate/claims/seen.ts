@@ -1,8 +1,8 @@
-/** Exceptions that a story shows on real processes, too, and on which versions of Kafka it has done so. */
+/** Lists the exceptions that a story also reproduces on real Kafka, and on which versions. */
 import type { AllCompared } from "../../stories/real/compared.ts";
 import { optionsOf, VERSIONS } from "../../stories/real/versions.ts";
 
-/** Story by the file of an exhibit. */
+/** Maps exhibit files to stories. */
 export const STORIES: { readonly [file: string]: string } = {
   "C-1a": "20-acks-0-and-fsync",
   "C-1c": "08-kip-903",
@@ -65,14 +65,14 @@ export const STORIES: { readonly [file: string]: string } = {
   "K-36": "77-no-broker-epoch",
 };
 
-/** Exceptions of some versions only: what the name of one has in it. */
+/** For exceptions limited to some versions, a substring of those versions' names. */
 const ONLY: { readonly [file: string]: string } = {
   "C-15-until-3.6": "3.6",
   "C-16": "protocol 0.11.0-IV0",
   "C-17": "protocol 0.11.0-IV0",
 };
 
-/** The versions on which a story gave no differing line. */
+/** Returns the versions on which a story's output matched exactly. */
 function seenOn(all: AllCompared, story: string): string[] {
   return VERSIONS.map(({ name }) => name).filter((kafka) => {
     const compared = all[kafka]?.[story];
@@ -80,7 +80,10 @@ function seenOn(all: AllCompared, story: string): string[] {
   });
 }
 
-/** `3.9.2, 4.4.0`, and the command that shows it; null: in the model only. */
+/**
+ * Returns the versions, such as `3.9.2, 4.4.0`, and the command to reproduce it, or null if seen
+ * only in the model.
+ */
 export function seenOnKafka(
   file: string,
   all: AllCompared,

@@ -1,4 +1,4 @@
-/** Facts of a run with transactions that no check complains about, because they are allowed. */
+/** Witnesses for transaction behavior that is allowed, so no check reports it. */
 import { SIDE } from "../../checks/invariants/transfer-ledger.ts";
 import { formatTime } from "../../sim/index.ts";
 import type { TrialResult } from "../../trial/result.ts";
@@ -22,7 +22,7 @@ function* readsOf({ history }: TrialResult): Iterable<Read> {
   }
 }
 
-/** By value: when its transaction ended so. */
+/** Maps each value to the time at which its transaction ended with the given outcome. */
 function endedAs({ history }: TrialResult, how: "ok" | "fail"): ReadonlyMap<string, number> {
   const ended = new Map<string, number>();
   for (const { type, f, value: micros, time } of history) {
@@ -32,7 +32,7 @@ function endedAs({ history }: TrialResult, how: "ok" | "fail"): ReadonlyMap<stri
   return ended;
 }
 
-/** Markers reach the partitions one after another. */
+/** Transaction markers reach partitions at different times. */
 function halfRead(): Witness {
   return () => (result) => {
     const first = new Map<string, Read>();
@@ -59,13 +59,13 @@ function abortedRead(): Witness {
     for (const { value, where, at } of readsOf(result)) {
       const since = aborted.get(value);
       if (since === undefined) continue;
-      return `the transaction of "${value}" was aborted at ${formatTime(since)}, and it was read at ${formatTime(at)} (${where})`;
+      return `the transaction of "${value}" was aborted at ${formatTime(since)}, but the record was read at ${formatTime(at)} (${where})`;
     }
     return null;
   };
 }
 
-/** Longer than it takes to ask a leader. */
+/** Longer than a fetch round trip. */
 const LONG = 1_000_000;
 
 function committedUnread(): Witness {
@@ -79,8 +79,8 @@ function committedUnread(): Witness {
       const meanwhile = times.filter((time) => time > since && time < at).length;
       if (at - since > LONG && meanwhile > 0) {
         return (
-          `"${value}" was committed at ${formatTime(since)}, and read at ${formatTime(at)} (${where}); meanwhile ` +
-          "the reader had got other records"
+          `"${value}" was committed at ${formatTime(since)} but not read until ${formatTime(at)} (${where}); meanwhile ` +
+          "the consumer received other records"
         );
       }
       if (times.at(-1) !== at) times.push(at);

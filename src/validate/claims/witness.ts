@@ -1,12 +1,15 @@
-/** What looks for a fact of a run, in place of a check that would complain about it. */
+/** A witness looks for a behavior in a run that no check reports. */
 import type { KafkaObservation } from "../../model/kafka/observations.ts";
 import type { TrialResult } from "../../trial/result.ts";
 import type { Trial } from "../../trial/trial.ts";
 
-/** Listens to a trial from its begin; answers at its end, with what it saw in words, or null. */
+/** Attaches to a trial before it starts. At the end, returns a description of what it saw, or null. */
 export type Witness = (trial: Trial) => (result: TrialResult) => string | null;
 
-/** Watches what brokers and controllers state; keeps the first words that `see` returns. */
+/**
+ * Builds a witness from broker and controller observations. Keeps the first description that `see`
+ * returns.
+ */
 export function firstSeen(
   see: (fact: KafkaObservation, at: number, trial: Trial) => string | null,
 ): Witness {
@@ -21,7 +24,7 @@ export function firstSeen(
 
 export const seconds = (micros: number): string => `${(micros / 1_000_000).toFixed(3)} s`;
 
-/** A write with acks=all was answered with success. */
+/** Whether the observation is a successful response to an acks=all write. */
 export function acknowledged(fact: KafkaObservation): boolean {
   return fact.kind === "ProduceAnswered" && fact.acks === -1 && fact.errorCode === 0;
 }

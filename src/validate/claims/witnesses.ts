@@ -1,6 +1,6 @@
 /**
- * Facts of a run that show what no check complains about, because it is allowed: they are looked for in
- * the exhibits of claims that are false as they are said.
+ * Witnesses for behavior that is allowed, so no check reports it. They are used in the exhibits of
+ * claims that are false as stated.
  */
 import type { KafkaObservation } from "../../model/kafka/observations.ts";
 import { GROUP_WITNESSES } from "./group-witnesses.ts";
@@ -21,7 +21,7 @@ function givenUpAndRead(): Witness {
         for (const { value: polled, key, offset } of micro.records) {
           const since = givenUp.get(polled);
           if (since === undefined) continue;
-          return `"${polled}": the producer gave up at ${seconds(since)}, and it was read at offset ${offset} of ${key} at ${seconds(time)}`;
+          return `"${polled}": the producer gave up at ${seconds(since)}, but the record was read at offset ${offset} of ${key} at ${seconds(time)}`;
         }
       }
     }
@@ -38,7 +38,7 @@ function storedTwice(): Witness {
         for (const { value: polled, key, offset } of micro.records) {
           const known = places.get(`${key} ${polled}`);
           if (known !== undefined && known !== offset) {
-            return `"${polled}" stands at offsets ${known} and ${offset} of ${key}`;
+            return `"${polled}" is stored at offsets ${known} and ${offset} of ${key}`;
           }
           places.set(`${key} ${polled}`, offset);
         }
@@ -61,7 +61,7 @@ function twoControllers(): Witness {
           (one) => one.name === `b${other}` && one.running,
         );
         if (other === fact.broker || !running) continue;
-        return `broker ${fact.broker} was elected controller with epoch ${fact.controllerEpoch} at ${seconds(at)}, while broker ${other} took itself for the controller of epoch ${epoch}`;
+        return `broker ${fact.broker} was elected controller with epoch ${fact.controllerEpoch} at ${seconds(at)}, while broker ${other} still acted as the controller of epoch ${epoch}`;
       }
       believing.set(fact.broker, fact.controllerEpoch);
       return null;
@@ -85,7 +85,7 @@ function acknowledgedWithoutZooKeeper(): Witness {
   });
 }
 
-/** The first partition fault of the plan cuts the leader off; nobody is elected before it ends. */
+/** The plan's first network partition isolates the leader, and no other is elected before it heals. */
 function uselessLeaderKept(): Witness {
   return (trial) => {
     const elections: number[] = [];
@@ -107,7 +107,7 @@ function uselessLeaderKept(): Witness {
   };
 }
 
-/** The first fault of the plan keeps a follower from fetching; its leader takes it out of the ISR. */
+/** The plan's first fault stops a follower from fetching, and the leader removes it from the ISR. */
 function leftInTime(): Witness {
   return (trial) => {
     const proposals: number[] = [];
@@ -120,7 +120,7 @@ function leftInTime(): Witness {
       const begin = plan.faults[0]?.at ?? 0;
       const left = proposals.find((at) => at > begin);
       if (left === undefined || left - begin <= lag || left - begin > lag * 1.6) return null;
-      return `a follower cut off at ${seconds(begin)} was to leave the ISR at ${seconds(left)}: after ${((left - begin) / lag).toFixed(2)} times replica.lag.time.max.ms`;
+      return `a follower cut off at ${seconds(begin)} was proposed for removal from the ISR at ${seconds(left)}, after ${((left - begin) / lag).toFixed(2)} times replica.lag.time.max.ms`;
     };
   };
 }
@@ -142,7 +142,7 @@ function joinedBehind(): Witness {
         const leaderEnd = ends.get(`${fact.broker} ${name}`) ?? 0;
         const end = ends.get(`${joining} ${name}`) ?? 0;
         if (end >= leaderEnd) return null;
-        return `broker ${joining} was to join the ISR of ${name} at ${seconds(at)} with a log that ended at ${end}; the leader's ended at ${leaderEnd}`;
+        return `broker ${joining} was proposed for the ISR of ${name} at ${seconds(at)} with log end offset ${end}, while the leader's was ${leaderEnd}`;
       }
       return null;
     })(trial);
@@ -152,7 +152,7 @@ function joinedBehind(): Witness {
 function sentToFormerLeader(): Witness {
   return firstSeen((fact, at) => {
     if (fact.kind !== "ProduceAnswered" || fact.errorCode !== NOT_LEADER_OR_FOLLOWER) return null;
-    return `broker ${fact.broker} answered a write to ${fact.topic}-${fact.partition} at ${seconds(at)} that it does not lead it`;
+    return `broker ${fact.broker} rejected a write to ${fact.topic}-${fact.partition} at ${seconds(at)} because it was not the leader`;
   });
 }
 

@@ -1,4 +1,4 @@
-/** The model beside Kafka's own classes, as far as a JDK and Maven are here. */
+/** Compares the model with Kafka's own classes, if a JDK and Maven are available. */
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { CannotCompare } from "../../real-kafka/java-helpers.ts";
@@ -25,7 +25,7 @@ const missing = await compare({
   },
 );
 
-describe.skipIf(missing !== null)(`Kafka's own classes (${missing ?? "Java is here"})`, () => {
+describe.skipIf(missing !== null)(`Kafka's own classes (${missing ?? "Java is available"})`, () => {
   const all = SUBJECTS.flatMap((subject) =>
     Object.keys(subject.releases).map((release) => ({ name: subject.name, subject, release })),
   );
@@ -44,7 +44,7 @@ describe.skipIf(missing !== null)(`Kafka's own classes (${missing ?? "Java is he
     ["log", "epoch-cache-survives-truncation", "epochs"],
     ["quorum", "quorum-state-is-not-stored", "leader"],
   ])(
-    "%s tells the variant %s",
+    "%s detects the variant %s",
     async (name, variant, field) => {
       const subject = SUBJECTS.find((one) => one.name === name) as (typeof SUBJECTS)[number];
       const { found } = await compare({ subject, release: "3.9.2", variant, steps: 100_000 });
@@ -53,7 +53,7 @@ describe.skipIf(missing !== null)(`Kafka's own classes (${missing ?? "Java is he
     120_000,
   );
 
-  it("tells a wrong decision by the steps that it needs", async () => {
+  it("reports a wrong decision with only the steps needed to reproduce it", async () => {
     const subject = SUBJECTS.find(({ name }) => name === "controller") as (typeof SUBJECTS)[number];
     const variant = "fenced-broker-stays-in-isr";
     const { found } = await compare({ subject, release: "3.9.2", variant });

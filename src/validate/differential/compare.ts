@@ -1,4 +1,7 @@
-/** The model beside Kafka's own classes, by random steps: fetches and starts what that needs. */
+/**
+ * Differential testing of the model against Kafka's own classes with random steps. Downloads and
+ * starts what it needs.
+ */
 import { mkdtempSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -13,11 +16,11 @@ export interface Asked extends Omit<Comparing, "config"> {
   /** The folder of the Java sources. */
   readonly helpers: string;
   readonly say: (text: string) => void;
-  /** Gets a way to end it all before its time. */
+  /** Receives a function that aborts the comparison. */
   readonly started?: (close: () => Promise<void>) => void;
 }
 
-/** Logs sync their files all the time: they lie in memory where the system has a folder for that. */
+/** Kafka's logs fsync constantly, so use a memory-backed folder if there is one. */
 function scratchFolder(): string {
   try {
     return mkdtempSync("/dev/shm/kafka-trial-");
@@ -26,7 +29,7 @@ function scratchFolder(): string {
   }
 }
 
-/** Of all subjects together: starting the compiler takes longer than compiling. */
+/** Returns the sources of all subjects, because starting the compiler takes longer than compiling. */
 function sourcesOf(release: string): string[] {
   const folders = SUBJECTS.flatMap(({ name, releases }) => {
     const own = releases[release];
@@ -35,10 +38,10 @@ function sourcesOf(release: string): string[] {
   return [".", ...new Set(folders)];
 }
 
-/** Looked for once, since it starts two JVMs. */
+/** Cached, because the check starts two JVMs. */
 let missing: string[] | undefined;
 
-/** Throws CannotCompare when something is missing. No process outlives it. */
+/** Throws CannotCompare if a prerequisite is missing. Leaves no processes running. */
 export async function compareByRandom(asked: Asked): Promise<Outcome> {
   missing ??= missingTools();
   if (missing.length > 0) throw new CannotCompare(`Kafka's classes need ${missing.join(", and ")}`);

@@ -1,4 +1,4 @@
-/** Feeds both sides, and cuts a difference down to the steps that it needs. */
+/** Sends the same steps to both sides and shrinks any difference to the steps that it needs. */
 import type { BrokerConfig } from "../../model/kafka/config.ts";
 import { type ReplacedByVariant, replacedBy } from "../../model/variants/registry.ts";
 import { RandomStream } from "../../sim/index.ts";
@@ -14,9 +14,9 @@ import {
   spell,
 } from "./subject.ts";
 
-/** Steps of a run: both sides begin anew after them. */
+/** Steps per run. Both sides are reset between runs. */
 const RUN_STEPS = 200;
-/** Runs that Kafka's side may be behind. */
+/** How many runs Kafka's side may lag behind. */
 const AHEAD = 64;
 
 export interface Comparing {
@@ -25,29 +25,29 @@ export interface Comparing {
   readonly config: Partial<BrokerConfig>;
   readonly seed: string;
   readonly steps: number;
-  /** A behaviour that is known to be wrong: it should differ. */
+  /** A known-wrong variant of the model, which should produce a difference. */
   readonly variant: string | null;
-  /** Go on after the first difference, and tell one of each kind. */
+  /** Continue after the first difference and report one of each kind. */
   readonly all: boolean;
 }
 
-export interface ToldStep {
+export interface ReportedStep {
   readonly text: string;
   readonly strange: boolean;
-  /** What both sides answer; of the last step, what the model does. */
+  /** The response of both sides. For the last step, the model's response. */
   readonly answer: string;
 }
 
 export interface Found {
   readonly difference: Difference;
-  readonly story: readonly ToldStep[];
-  /** After so many steps in all. */
+  readonly story: readonly ReportedStep[];
+  /** Total steps run before it was found. */
   readonly after: number;
   readonly runs: number;
 }
 
 export interface Outcome {
-  /** Steps after which both sides said the same. */
+  /** The number of steps on which both sides agreed. */
   readonly agreed: number;
   readonly known: readonly { readonly difference: KnownDifference; readonly runs: number }[];
   readonly found: readonly Found[];
@@ -68,7 +68,7 @@ interface Kind {
 
 interface Attempt {
   readonly taken: Promise<unknown>;
-  /** Steps that were compared, and the first difference. */
+  /** The number of steps compared, and the first difference. */
   readonly outcome: Promise<{ readonly agreed: number; readonly difference: Difference | null }>;
 }
 
@@ -106,7 +106,7 @@ export class RandomComparison {
     };
     for (let number = 0; agreed < steps && (all || found.size === 0); ) {
       const pending: (() => Promise<void>)[] = [];
-      // Few at first: most differences show at once.
+      // Start with few runs in flight, because most differences appear immediately.
       const ahead = Math.min(AHEAD, number + 2);
       for (; pending.length < ahead && agreed + pending.length * this.#runSteps < steps; number++) {
         const run = this.#draw(number);
@@ -141,7 +141,7 @@ export class RandomComparison {
     for (const drawn of steps) {
       const step = drawn.on(model);
       const answer = answerOf(model, step);
-      // What chance has decided is compared no more.
+      // Stop comparing once the outcome depends on randomness.
       if (model.isOpen) break;
       const state = answer === "fault" ? "" : model.state();
       taken.push({ step, answer, state });
@@ -162,7 +162,7 @@ export class RandomComparison {
     return { taken: sent.taken, outcome };
   }
 
-  /** Leaves steps out as long as a difference of this kind remains. */
+  /** Removes steps while a difference of the same kind remains. */
   async #shrink(
     { run, difference: first }: Pick<Kind, "run" | "difference">,
     kind: string,
@@ -194,7 +194,7 @@ export class RandomComparison {
     return { difference: found, story: this.#tell({ setup, steps: best }) };
   }
 
-  #tell({ setup, steps }: Run): ToldStep[] {
+  #tell({ setup, steps }: Run): ReportedStep[] {
     const { subject, config } = this.#asked;
     const model = subject.open(setup, config, this.#variant);
     return steps.map((drawn) => {
@@ -204,7 +204,7 @@ export class RandomComparison {
   }
 }
 
-/** An error inside the model is its answer, and differs from any of Kafka's. */
+/** An exception in the model becomes its response, which never matches Kafka's. */
 function answerOf(model: ModelSide, step: RandomStep): string {
   try {
     return model.decide(step);

@@ -1,25 +1,25 @@
-/** Where the model and Kafka part, and what kind of difference it is. */
+/** Describes and classifies a difference between the model and Kafka. */
 import type { RandomStep, Setup } from "./subject.ts";
 
-export interface Said {
+export interface SideOutput {
   readonly answer: string;
   readonly state: string;
 }
 
 export interface Difference {
   readonly setup: Setup;
-  /** Number of the step in its run. */
+  /** The step's index within its run. */
   readonly at: number;
   readonly step: RandomStep;
-  /** The state before it, the same on both sides. */
+  /** The state before the step, which is the same on both sides. */
   readonly before: string;
-  readonly model: Said;
-  readonly kafka: Said;
-  /** What of the states is not the same: names of fields. */
+  readonly model: SideOutput;
+  readonly kafka: SideOutput;
+  /** The names of the state fields that differ. */
   readonly fields: readonly string[];
 }
 
-/** By what it belongs to and its name: `a-0 isr`. */
+/** Parses a state into fields keyed by owner and name, such as `a-0 isr`. */
 function fieldsOf(state: string): Map<string, string> {
   const fields = new Map<string, string>();
   for (const part of state.split(" | ")) {
@@ -43,7 +43,7 @@ export function differingFields(model: string, kafka: string): string[] {
   return [...names].sort();
 }
 
-/** Two of the same kind have the same request, the same answers, and the same fields that differ. */
+/** Differences are of the same kind if they have the same request, responses and differing fields. */
 export function kindOf({ step, model, kafka, fields }: Difference): string {
   const plain = (text: string) => text.replaceAll(/\d+/g, "n");
   const fault = kafka.answer === "fault" ? ` ${kafka.state.slice(0, 80)}` : "";

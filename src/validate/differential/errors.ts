@@ -1,4 +1,4 @@
-/** Error codes by the names that Kafka's side has for them. */
+/** Maps error codes to the names that Kafka's side uses. */
 import { ErrorCode } from "../../protocol/errors.ts";
 
 const NAMES = new Map<number, string>(

@@ -1,4 +1,4 @@
-/** Kafka's side: a JVM with its classes, which takes whole runs and answers each with one line. */
+/** Kafka's side of the comparison: a JVM that takes whole runs and responds to each with one line. */
 import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
 import { createInterface } from "node:readline";
@@ -10,7 +10,7 @@ const SAID_LIMIT = 4_000;
 export class KafkaSide {
   readonly #child: ChildProcess;
   readonly #waiting: { resolve: (line: string) => void; reject: (error: Error) => void }[] = [];
-  /** The last words of its error output. */
+  /** The tail of its stderr. */
   #said = "";
   #ended = false;
 
@@ -35,10 +35,10 @@ export class KafkaSide {
   }
 
   #gone(): Error {
-    return new CannotCompare(`Kafka's classes cannot be asked any more:\n${this.#said.trim()}`);
+    return new CannotCompare(`the JVM running Kafka's classes has exited:\n${this.#said.trim()}`);
   }
 
-  /** The answer to one run. Resolves `taken` when more may be sent. */
+  /** Sends one run. `taken` resolves when more input may be sent. */
   ask(lines: readonly string[]): {
     readonly taken: Promise<unknown>;
     readonly answer: Promise<string>;

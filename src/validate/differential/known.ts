@@ -1,19 +1,19 @@
 /**
- * Where the model is known not to be Kafka, and why that is left so. What a user can meet does not belong
- * here: it is fixed in the model.
+ * Known differences between the model and Kafka, and why each is accepted. A difference that users
+ * could observe must be fixed in the model instead.
  */
 import type { Difference } from "./difference.ts";
 
 export interface KnownDifference {
   /** The name of the subject. */
   readonly subject: string;
-  /** Releases begin so: `4.` for all of 4.x; empty for all. */
+  /** A release prefix, such as `4.` for all of 4.x. Empty matches every release. */
   readonly kafka: string;
   readonly why: string;
   is(difference: Difference): boolean;
 }
 
-/** Offsets that Kafka looks up in the log, where it finds the beginning of a batch. */
+/** Offsets that Kafka rounds to the start of a batch when it looks them up in the log. */
 const ROUNDED = ["stable", "highWatermark"];
 
 const numberOf = (name: string, state: string) =>
@@ -23,7 +23,7 @@ export const KNOWN_DIFFERENCES: readonly KnownDifference[] = [
   {
     subject: "controller",
     kafka: "4.",
-    why: "Kafka's index of eligible replicas keeps what was cleared [ELR-7], so a broker that was eligible twice has the same election written twice when it registers; leader and ISR are the same",
+    why: "Kafka's index of eligible replicas keeps cleared entries [ELR-7], so when a broker that was eligible twice registers, the same election is written twice; the leader and ISR are the same",
     is: ({ step, before, fields, model, kafka }) =>
       step.kind === "register" &&
       before.includes("eligibleLeaderReplicas=") &&
@@ -33,7 +33,7 @@ export const KNOWN_DIFFERENCES: readonly KnownDifference[] = [
   {
     subject: "log",
     kafka: "4.",
-    why: "where the log starts inside a batch, Kafka rounds the offsets that rest on its start down to that batch; nothing is readable either way",
+    why: "if the log starts inside a batch, Kafka rounds offsets derived from the log start down to that batch; nothing is readable either way",
     is: ({ fields, kafka }) =>
       fields.length > 0 &&
       fields.every(
@@ -44,7 +44,7 @@ export const KNOWN_DIFFERENCES: readonly KnownDifference[] = [
   {
     subject: "log",
     kafka: "",
-    why: "where compaction has removed the batch at the last stable offset or the high watermark, Kafka rounds it up to the next batch or the log end; no record lies between",
+    why: "if compaction has removed the batch at the last stable offset or the high watermark, Kafka rounds the offset up to the next batch or the log end; there are no records in between",
     is: ({ setup, fields, model, kafka }) =>
       setup["policy"] !== "delete" &&
       fields.length > 0 &&
@@ -61,7 +61,7 @@ export const KNOWN_DIFFERENCES: readonly KnownDifference[] = [
   {
     subject: "log",
     kafka: "",
-    why: "the model always keeps the last batch that it compacts, even without records; Kafka drops some of those",
+    why: "the model always keeps the last batch that it compacts, even if it is empty; Kafka sometimes drops it",
     is: ({ model, kafka }) =>
       numberOf("to", kafka.answer) === numberOf("to", model.answer) &&
       numberOf("batchesTo", kafka.answer) < numberOf("batchesTo", model.answer),

@@ -1,33 +1,36 @@
-/** The surroundings of the model's parts when they stand alone: time that passes when a step says so. */
+/**
+ * A manual clock for running parts of the model in isolation. Time advances only when a step says
+ * so.
+ */
 import type { Disk, Micros, ProcessContext, RandomStream } from "../../sim/index.ts";
 
 interface Armed {
   at: Micros;
-  /** Of two for the same moment the one that was set first comes first. */
+  /** Timers due at the same time fire in the order they were set. */
   order: number;
   readonly callback: () => void;
 }
 
 export class ManualTime {
   now: Micros = 0;
-  /** How long the present request has waited for its turn. */
+  /** How long the current request has been queued. */
   waited: Micros = 0;
   readonly #armed = new Set<Armed>();
   #order = 0;
 
-  /** Without any timer. */
+  /** Advances time without firing any timers. */
   pass(time: Micros): void {
     this.now += time;
   }
 
-  /** Every timer runs, be it early: what is due by then is done, whenever it would have been looked for. */
+  /** Advances time and fires every timer, even early, so that all work due by then is done. */
   jump(time: Micros): void {
     this.now += time;
     for (const one of [...this.#armed]) this.#run(one);
     for (let due = this.#next(this.now); due !== null; due = this.#next(this.now)) this.#run(due);
   }
 
-  /** Each timer has its moment; `after` follows each. */
+  /** Fires each timer at its own time, calling `after` after each. */
   advance(time: Micros, after: () => void = () => {}): void {
     const end = this.now + time;
     for (let due = this.#next(end); due !== null; due = this.#next(end)) {
@@ -38,7 +41,7 @@ export class ManualTime {
     this.now = end;
   }
 
-  /** The timer that was set last runs now: what it stands for takes no time. */
+  /** Fires the most recently set timer now, so that the operation it represents takes no time. */
   hurryNewest(): void {
     const newest = [...this.#armed].find(({ order }) => order === this.#order);
     if (newest !== undefined) this.#run(newest);
@@ -76,7 +79,7 @@ export class ManualTime {
     };
   }
 
-  /** What of a process's context such parts use. */
+  /** The subset of a process context that these parts use. */
   context(random: RandomStream, disk?: Disk): ProcessContext {
     const time = this;
     const context = {
@@ -87,7 +90,7 @@ export class ManualTime {
       },
       observe: () => {},
       assert: (holds: boolean, what: string) => {
-        if (!holds) throw new Error(`not so: ${what}`);
+        if (!holds) throw new Error(`assertion failed: ${what}`);
       },
       random,
       disk,

@@ -1,38 +1,41 @@
 /**
- * A part of Kafka that decides alone, without threads, sockets or a cluster: the same steps go to the model
- * and to Kafka's own classes.
+ * A subject is a part of Kafka that can run in isolation, without threads, sockets or a cluster.
+ * The same steps are sent to the model and to Kafka's own classes.
  */
 import type { BrokerConfig } from "../../model/kafka/config.ts";
 import type { ReplacedByVariant } from "../../model/variants/registry.ts";
 import type { RandomStream } from "../../sim/index.ts";
 
-/** One request. Its fields go to Kafka's side under their names; those that are false or absent do not. */
+/** One request. Its fields are sent to Kafka's side by name, except those that are false or absent. */
 export interface RandomStep {
   readonly kind: string;
-  /** No honest client sends it in this state. */
+  /** A well-behaved client would not send this in the current state. */
   readonly strange?: boolean;
 }
 
-/** The model's side, between two steps. */
+/** The model's side of a comparison. */
 export interface ModelSide<Step extends RandomStep = RandomStep> {
   decide(step: Step): string;
   state(): string;
-  /** Something was left to chance on both sides: what follows cannot be compared. */
+  /** True once both sides have made a random choice, after which they cannot be compared. */
   readonly isOpen?: boolean;
 }
 
-/** A step before it meets a state. Its numbers are filled in when it is taken, so that others may go. */
+/**
+ * A generated step that is resolved against the state when it runs, so that earlier steps can be
+ * removed.
+ */
 export interface Drawn<Step extends RandomStep, Model> {
   on(model: Model): Step;
 }
 
-/** What a run is about, besides its steps: `elr=true`. */
+/** A run's parameters, such as `elr=true`. */
 export type Setup = { readonly [name: string]: string | number | boolean };
 
 export interface Draws {
   readonly random: RandomStream;
   readonly setup: Setup;
-  /** Whether requests that no honest client sends may be among them. */
+  /** Whether to include requests that a well-behaved client would not send. */
   readonly strange: boolean;
 }
 
@@ -41,20 +44,23 @@ export interface Subject<
   Model extends ModelSide<Step> = ModelSide<Step>,
 > {
   readonly name: string;
-  /** Kafka's classes. */
+  /** The Kafka classes under test. */
   readonly classes: string;
-  /** The main class of Kafka's side; its sources are in `java/random/<name>`. */
+  /** The main class of Kafka's side. Its sources are in `java/random/<name>`. */
   readonly main: string;
-  /** Of each release, as on Maven Central, the folder there with what is its own; empty: nothing is. */
+  /**
+   * Maps each Maven Central release to the subfolder with its release-specific sources, or to "" if
+   * there are none.
+   */
   readonly releases: { readonly [release: string]: string };
-  /** Steps of a run, where it takes more than usual to get anywhere. */
+  /** Steps per run, for subjects that need more than the default. */
   readonly runSteps?: number;
   setup(random: RandomStream, release: string): Setup;
   open(setup: Setup, config: Partial<BrokerConfig>, variant: ReplacedByVariant): Model;
   draw(draws: Draws): Drawn<Step, Model>;
 }
 
-/** As Kafka's side reads it. */
+/** Serializes a step for Kafka's side. */
 export function spell({ kind, strange: _, ...fields }: RandomStep): string {
   let text = kind;
   for (const [name, value] of Object.entries(fields)) {

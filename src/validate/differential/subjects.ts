@@ -1,4 +1,4 @@
-/** All that can be compared by random steps, in the order in which it is listed. */
+/** All differential subjects, in display order. */
 import { ASSIGNORS } from "./assignors/subject.ts";
 import { CONTROLLER } from "./controller/subject.ts";
 import { GROUPS } from "./groups/subject.ts";

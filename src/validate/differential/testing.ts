@@ -1,8 +1,8 @@
-/** For tests of what the comparison has shown: the model's side alone, which needs no Java. */
+/** Runs only the model's side, without Java, for regression tests of differences that were found. */
 import { brokerDefaultsOf, findRelease, type KafkaRelease } from "../../scenario/kafka-release.ts";
 import type { ModelSide, RandomStep, Setup, Subject } from "./subject.ts";
 
-/** `ask` takes steps, and gives the answer to the last one. */
+/** `ask` runs steps and returns the response to the last one. */
 export function modelOf<Step extends RandomStep, Model extends ModelSide<Step>>(
   subject: Subject<Step, Model>,
   kafka: string,

@@ -1,6 +1,6 @@
 /**
- * Whether two protocols decide alike: every question that is asked in a state, to both. Equal counts of
- * states could be luck; equal answers in every state are not.
+ * Checks that two protocols make the same decisions by asking both every question in each state.
+ * Equal state counts alone could be a coincidence.
  */
 import { NOT_NOW, type Protocol } from "./protocol.ts";
 import type { State } from "./state.ts";
@@ -8,7 +8,7 @@ import type { State } from "./state.ts";
 export interface Disagreement {
   readonly decision: keyof Protocol;
   readonly leader: number;
-  /** The follower; the leader itself where no other replica is asked about. */
+  /** The follower, or the leader itself if the decision involves no other replica. */
   readonly follower: number;
   readonly answers: readonly [unknown, unknown];
 }

@@ -20,18 +20,18 @@ function shortest(protocol: Protocol, sizes: Sizes, property = strongIsr): numbe
   return violation?.length ?? null;
 }
 
-// The figures are those of TLC on the modules.
+// The expected numbers come from running TLC on the modules.
 describe.each([
   ["the modules", MODULES],
   ["the model's own decisions", MODEL],
-])("distinct states as TLC counts them, by %s", (_, protocols) => {
+])("distinct state counts match TLC, using %s", (_, protocols) => {
   it("2 replicas, 2 records, 3 epochs: 5,973, 9,027 and 8,429", () => {
     expect(all(protocols.Kip320, TWO)).toEqual({ states: 5973, depth: 18 });
     expect(all(protocols.Kip279, TWO)).toEqual({ states: 9027, depth: 18 });
     expect(all(protocols.Kip320FirstTry, TWO)).toMatchObject({ states: 8429 });
   });
 
-  it("3 replicas, up to their names: 123,311", () => {
+  it("3 replicas with symmetry reduction: 123,311", () => {
     expect(all(protocols.Kip320, THREE, true)).toEqual({ states: 123_311, depth: 26 });
   });
 
@@ -62,7 +62,7 @@ describe.each([
 
 describe("the model and the modules", () => {
   it.each(Object.keys(MODULES) as (keyof typeof MODULES)[])(
-    "decide alike in every state of %s",
+    "agree in every state of %s",
     (name) => {
       let asked = 0;
       let disagreements = 0;
@@ -80,7 +80,7 @@ describe("the model and the modules", () => {
     },
   );
 
-  it("differ for leader-epoch caches only where epochs decrease along a log", () => {
+  it("differ with leader epoch caches only where epochs decrease along a log", () => {
     let differing = 0;
     explore({
       protocol: MODULES.Kip279,
@@ -108,7 +108,7 @@ describe("the model and the modules", () => {
     expect(shortest(Kip320WithOwnRule, THREE, leaderInIsr)).toBe(null);
   });
 
-  it("without fencing, caches and the fall-back lose records with two replicas already", () => {
+  it("without fencing, caches and the fallback lose records with just two replicas", () => {
     expect(shortest(AS_KAFKA_HAS_IT.Kip279WithCaches, TWO)).toBe(11);
     expect(shortest(AS_KAFKA_HAS_IT.Kip279WithFallback, TWO)).toBe(11);
   });
@@ -136,7 +136,7 @@ describe("Kip320 with one guard removed", () => {
 });
 
 describe("a counterexample", () => {
-  it("is told step by step, under symmetry too", () => {
+  it("is reported step by step, also with symmetry reduction", () => {
     const { violation } = explore({
       protocol: MODULES.KafkaTruncateToHighWatermark,
       sizes: THREE,

@@ -1,32 +1,32 @@
 /**
- * Exhaustive breadth-first search of all states that a protocol can reach, and the shortest way to one
- * that violates a property.
+ * Exhaustive breadth-first search of a protocol's reachable states, which finds the shortest path
+ * to a property violation.
  */
 import type { Property } from "./properties.ts";
 import type { Protocol } from "./protocol.ts";
 import { Layout, type Sizes, State } from "./state.ts";
 import { StateSet } from "./state-set.ts";
-import { Stepper, stepWords } from "./steps.ts";
+import { describeStep, Stepper } from "./steps.ts";
 
 export interface ExploreOptions {
   readonly protocol: Protocol;
   readonly sizes: Sizes;
-  /** Stops at the first state in which it does not hold; absent: all states are visited. */
+  /** Stops at the first state that violates it. If absent, all states are visited. */
   readonly property?: Property;
-  /** States that differ only by the names of replicas count as one. */
+  /** Treats states that differ only in replica names as one. */
   readonly symmetry?: boolean;
-  /** Called for every distinct state; the state is reused. */
+  /** Called for every distinct state. The state object is reused. */
   readonly visit?: (state: State) => void;
 }
 
 export interface Exploration {
-  /** Distinct states; up to the violation if there is one. */
+  /** Distinct states visited, up to the violation if there is one. */
   readonly states: number;
-  /** States with the shortest path of each length, from 0 steps on. */
+  /** The number of states at each depth, starting at 0. */
   readonly levels: readonly number[];
-  /** Steps that were taken, to known states too. */
+  /** Transitions taken, including those to known states. */
   readonly transitions: number;
-  /** The shortest way to a violation, in words; null if the property holds in all states. */
+  /** The steps of the shortest violation, or null if the property holds in all states. */
   readonly violation: readonly string[] | null;
 }
 
@@ -99,7 +99,10 @@ class Search {
     }
   }
 
-  /** Walks forward again: under symmetry each kept state may have its replicas renamed. */
+  /**
+   * Replays the path forward, because symmetry reduction may have renamed the replicas in each
+   * stored state.
+   */
   #trace(last: number): string[] {
     const path: number[] = [];
     for (let i = last; this.#found.parent(i) >= 0; i = this.#found.parent(i)) path.unshift(i);
@@ -118,7 +121,7 @@ class Search {
         there.copyFrom(next);
       });
       stepper.expand(here);
-      trace.push(stepWords(taken));
+      trace.push(describeStep(taken));
       here.copyFrom(there);
     }
     return trace;

@@ -1,18 +1,18 @@
 /**
- * Exhaustive breadth-first search of the states of anything that says which steps it can take. For protocols
- * whose states are too varied for the packed ones of state.ts; a tenth as fast.
+ * Exhaustive breadth-first search of any state machine. It is for protocols whose states do not fit
+ * the packed format of state.ts, and is about ten times slower.
  */
 import type { Exploration } from "./explore.ts";
 
 export interface Machine<State> {
   readonly initial: State;
-  /** Equal for states between which nothing makes a difference. */
+  /** Returns the same key for equivalent states. */
   readonly keyOf: (state: State) => string;
-  /** Takes each step once. States are not changed, but made anew. */
+  /** Enumerates a state's transitions. States are immutable. */
   readonly steps: (state: State, take: (words: string, next: State) => void) => void;
 }
 
-/** Stops at the first state in which `property` does not hold; without one all states are visited. */
+/** Stops at the first state that violates `property`. Without one, visits all states. */
 export function exploreMachine<State>(
   { initial, keyOf, steps }: Machine<State>,
   property: (state: State) => boolean = () => true,

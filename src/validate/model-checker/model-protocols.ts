@@ -1,10 +1,10 @@
 /**
- * The decisions as the model of kafka-trial takes them: the same functions that its brokers and its
- * controller call, asked about states of the explorer.
+ * Protocols that call the kafka-trial model's own broker and controller functions on the model
+ * checker's states.
  *
- * What the abstraction leaves out is filled in here and nowhere else: what a leader knows of a
- * follower is what a fetch could have told it in this state, time never excuses a follower, and the
- * leader-epoch cache of a log is what its records say.
+ * This file alone fills in what the abstraction omits. A leader knows about a follower what a fetch
+ * in this state could have told it, every follower has exceeded the lag time, and a log's leader
+ * epoch cache is derived from its records.
  */
 import { electPreferred } from "../../model/kafka/controller/elections.ts";
 import {
@@ -28,13 +28,13 @@ import { cutByTailMatch, hasReachedOwnEpoch, isCaughtUpToEpoch } from "./module-
 import { type Decision, NOT_NOW, type Protocol } from "./protocol.ts";
 import type { State } from "./state.ts";
 
-/** No time: every follower was last caught up longer ago than is allowed. */
+/** There is no time, so every follower counts as having exceeded the lag limit. */
 const NOW = 1;
 const LAG_TIME_MAX = 0;
 
-// --- what the model's functions ask for ---------------------------------------------------------------
+// --- inputs to the decision functions -----------------------------------------------------------------
 
-/** The leader-epoch cache of a log, from its records [EPO-1]. */
+/** Derives a log's leader epoch cache from its records [EPO-1]. */
 function epochsOf(state: State, replica: number): readonly EpochEntry[] {
   let entries: readonly EpochEntry[] = [];
   const end = state.logEnd(replica);
@@ -49,7 +49,7 @@ function latestEpoch(entries: readonly EpochEntry[]): number {
   return entries[entries.length - 1]?.epoch ?? -1;
 }
 
-/** The same with the entry that a leader writes when it begins to lead [REP-20.5]. */
+/** Also includes the entry that a leader writes when it takes over [REP-20.5]. */
 function epochsOfLeader(state: State, leader: number): readonly EpochEntry[] {
   const entries = epochsOf(state, leader);
   if (!state.presumesLeadership(leader)) return entries;
@@ -58,7 +58,7 @@ function epochsOfLeader(state: State, leader: number): readonly EpochEntry[] {
   return assignEpoch(entries, epoch, state.logEnd(leader));
 }
 
-/** Where the log ended when this leader began to lead [REP-20.5]. */
+/** The log end offset when this leader took over [REP-20.5]. */
 function leaderEpochStart(state: State, leader: number): number {
   const end = state.logEnd(leader);
   for (let offset = 0; offset < end; offset++) {
@@ -67,7 +67,7 @@ function leaderEpochStart(state: State, leader: number): number {
   return end;
 }
 
-/** What the leader can know of a replica's log end: -1 for nothing. */
+/** What the leader can know about a replica's log end offset, or -1 for nothing. */
 type Knowledge = (state: State, leader: number, follower: number) => number;
 
 function progress(
@@ -86,12 +86,12 @@ function progress(
 
 const isFollowing: Decision = (state, leader, follower) => state.leader(follower) === leader;
 
-/** Its fetches carry the leader's epoch [REP-10]. */
+/** The follower's fetches carry the leader's current epoch [REP-10]. */
 const passesFencing: Decision = (state, leader, follower) =>
   isFollowing(state, leader, follower) &&
   leaderEpochError(state.leaderEpoch(follower), state.leaderEpoch(leader)) === ErrorCode.NONE;
 
-/** The leader finds that its log continues the follower's [REP-64]. */
+/** The leader finds that the follower's log is a prefix of its own [REP-64]. */
 const continuesLog: Decision = (state, leader, follower) => {
   const epoch = latestEpoch(epochsOf(state, follower));
   if (epoch < 0) return true;
@@ -103,13 +103,13 @@ const continuesLog: Decision = (state, leader, follower) => {
 const fencedKnowledge: Knowledge = (state, leader, follower) =>
   passesFencing(state, leader, follower) ? state.logEnd(follower) : -1;
 
-/** A fetch beyond the leader's end is out of range: it tells of no more than that end. */
+/** A fetch beyond the leader's log end is out of range, so it counts only up to that end. */
 const unfencedKnowledge: Knowledge = (state, leader, follower) =>
   isFollowing(state, leader, follower)
     ? Math.min(state.logEnd(follower), state.logEnd(leader))
     : -1;
 
-/** What epochs of records can tell, without the epoch of the leader: the first try of KIP-320. */
+/** The first draft of KIP-320, which uses record epochs but not the leader's current epoch. */
 const knowledgeByRecords: Knowledge = (state, leader, follower) => {
   let offset = Math.min(state.logEnd(follower), state.logEnd(leader));
   while (offset >= 0 && !isCaughtUpToEpoch(state, leader, follower, offset)) offset--;
@@ -144,7 +144,10 @@ function mayShrink(knowledge: Knowledge): Decision {
   };
 }
 
-/** Kafka's rule: up to the high watermark, and to the start of the leader's epoch [REP-53]. */
+/**
+ * Kafka's rule: the follower has reached the high watermark and the start of the leader's epoch
+ * [REP-53].
+ */
 function mayExpand(knowledge: Knowledge): Decision {
   return (state, leader, follower) => {
     const replica = progress(state, leader, follower, knowledge);
@@ -152,28 +155,31 @@ function mayExpand(knowledge: Knowledge): Decision {
   };
 }
 
-/** Before KAFKA-7128: up to the high watermark, wherever that is. */
+/** Before KAFKA-7128: the follower only has to reach the high watermark. */
 function mayExpandEarly(knowledge: Knowledge): Decision {
   return (state, leader, follower) =>
     mayJoin(progress(state, leader, follower, knowledge), state.highWatermark(leader), 0);
 }
 
-/** The module's rule: moreover the high watermark itself has reached the leader's epoch. */
+/** The module's rule: in addition, the high watermark must have reached the leader's epoch. */
 function mayExpandLate(expand: Decision): Decision {
   return (state, leader, follower) =>
     hasReachedOwnEpoch(state, leader) && expand(state, leader, follower);
 }
 
-/** How the leader's answer leads to the cut. */
+/** Computes the truncation offset from the leader's response. */
 type Lookup = (state: State, leader: number, follower: number) => number;
 
 /**
- * What a follower does when the leader knows nothing of its epoch: Kafka's follower falls back to its
- * high watermark; the modules know every record, as if it asked for the epoch before.
+ * What a follower does if the leader does not know its epoch. Kafka falls back to the high
+ * watermark. The modules know every record, which is like asking for the previous epoch.
  */
 type WhenUnknown = "to the high watermark" | "ask for the epoch before";
 
-/** A younger record with an older epoch: only a zombie leader's followers, unfenced, get such logs. */
+/**
+ * Whether a later record has an older epoch. Only unfenced followers of a zombie leader get such
+ * logs.
+ */
 export function hasDecreasingEpochs(state: State, replica: number): boolean {
   for (let offset = 1; offset < state.logEnd(replica); offset++) {
     if (state.recordEpoch(replica, offset) < state.recordEpoch(replica, offset - 1)) return true;
@@ -181,7 +187,7 @@ export function hasDecreasingEpochs(state: State, replica: number): boolean {
   return false;
 }
 
-/** No leader-epoch cache can tell such a log from another: there the modules' own answer is taken. */
+/** A leader epoch cache cannot represent such a log, so use the module's own result there. */
 function whereCachesCan(lookup: Lookup): Lookup {
   return (state, leader, follower) =>
     hasDecreasingEpochs(state, leader) || hasDecreasingEpochs(state, follower)
@@ -189,7 +195,7 @@ function whereCachesCan(lookup: Lookup): Lookup {
       : lookup(state, leader, follower);
 }
 
-/** Answers with epoch and offset, in as many rounds as it takes [REP-86]. */
+/** Looks up epoch and offset, in as many rounds as needed [REP-86]. */
 function cutInRounds(whenUnknown: WhenUnknown): Lookup {
   return (state, leader, follower) => {
     const leaderEpochs = epochsOfLeader(state, leader);
@@ -213,20 +219,20 @@ function cutInRounds(whenUnknown: WhenUnknown): Lookup {
   };
 }
 
-/** Answers with the offset alone, as KIP-101 had it. */
+/** Looks up only the offset, as in KIP-101. */
 const cutByOffsetAlone: Lookup = (state, leader, follower) => {
   const entries = epochsOf(state, follower);
   const epoch = latestEpoch(entries);
   if (epoch < 0) return 0;
   const found = endOffsetFor(epochsOf(state, leader), epoch, state.logEnd(leader));
-  // The module cannot cut beyond the end, and then does not follow at all.
+  // The module cannot truncate beyond the log end, so the replica does not become a follower.
   if (found !== null && found.endOffset > state.logEnd(follower)) return NOT_NOW;
   const answer = { epoch: -1, endOffset: found?.endOffset ?? -1 };
   const watermark = state.highWatermark(follower);
   return truncationPoint(answer, entries, state.logEnd(follower), watermark).offset;
 };
 
-/** The leader answers only in the epoch that it leads in [REP-10]. */
+/** The leader responds only in its current epoch [REP-10]. */
 function fenced(lookup: Lookup): Protocol["cutWhenFollowing"] {
   return (state, leader, follower, epoch) => {
     const answers =
@@ -271,13 +277,13 @@ const UNFENCED = {
 
 const TAIL_MATCH = cutInRounds("ask for the epoch before");
 
-/** continuesLog where a leader-epoch cache can tell. */
+/** Uses continuesLog wherever a leader epoch cache can represent the logs. */
 const continuesRecords: Decision = (state, leader, follower) =>
   hasDecreasingEpochs(state, leader) || hasDecreasingEpochs(state, follower)
     ? isCaughtUpToEpoch(state, leader, follower, state.logEnd(follower))
     : continuesLog(state, leader, follower);
 
-/** What the model does, with Kafka's own rule for joining the ISR. */
+/** The model's actual behavior, with Kafka's own rule for joining the ISR. */
 export const KAFKA: Protocol = {
   ...DECIDED_ELSEWHERE,
   mayFetch: (state, leader, follower) =>
@@ -288,7 +294,7 @@ export const KAFKA: Protocol = {
   cutWhenFollowing: fenced(cutInRounds("to the high watermark")),
 };
 
-/** The modules, each decision taken by the model's functions. */
+/** The modules, with each decision made by the model's functions. */
 export const MODEL = {
   KafkaTruncateToHighWatermark: {
     ...UNFENCED,
@@ -314,12 +320,12 @@ export const MODEL = {
   Kip320: { ...KAFKA, mayExpand: mayExpandLate(KAFKA.mayExpand) },
 } as const satisfies { readonly [name: string]: Protocol };
 
-/** What happens with Kafka's own means where the modules know more. */
+/** Variants that use only what Kafka knows, where the modules know more. */
 export const AS_KAFKA_HAS_IT = {
-  /** Leader-epoch caches also for logs whose epochs decrease. */
+  /** Uses leader epoch caches even for logs whose epochs decrease. */
   Kip279WithCaches: { ...UNFENCED, cutWhenFollowing: TAIL_MATCH },
-  /** Moreover the high watermark where the leader knows nothing of the epoch. */
+  /** Also falls back to the high watermark if the leader does not know the epoch. */
   Kip279WithFallback: { ...UNFENCED, cutWhenFollowing: cutInRounds("to the high watermark") },
-  /** ISR members join by Kafka's own rule [REP-53]. */
+  /** Replicas join the ISR by Kafka's own rule [REP-53]. */
   Kip320WithOwnRule: KAFKA,
 } as const satisfies { readonly [name: string]: Protocol };

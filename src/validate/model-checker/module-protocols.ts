@@ -1,14 +1,14 @@
 /**
- * The decisions as Kafka's TLA+ modules state them (hachikuji/kafka-specification): the reference that
- * the model's own decisions (model-protocols.ts) are compared with.
+ * The decisions as specified by Kafka's TLA+ modules (hachikuji/kafka-specification). They are the
+ * reference for the model's own decisions in model-protocols.ts.
  *
- * Written from the modules' facts, with the letter of their guards: `KafkaTruncateToHighWatermark`,
- * `Kip101`, `Kip279`, `Kip320FirstTry`, `Kip320`.
+ * The guards follow these modules exactly: `KafkaTruncateToHighWatermark`, `Kip101`, `Kip279`,
+ * `Kip320FirstTry`, `Kip320`.
  */
 import { NOT_NOW, type Protocol } from "./protocol.ts";
 import type { State } from "./state.ts";
 
-/** Only the leader that the quorum knows, in the quorum's epoch, may change the ISR. */
+/** Only the quorum's current leader, in the quorum's epoch, may change the ISR. */
 function isTrueLeader(state: State, leader: number): boolean {
   return (
     state.quorumLeader === leader &&
@@ -29,7 +29,7 @@ export function isFollowingInEpoch(state: State, leader: number, follower: numbe
   );
 }
 
-/** For each member of the leader's ISR, the leader included. */
+/** Tests every member of the leader's ISR, including the leader. */
 function everyMember(state: State, leader: number, test: (member: number) => boolean): boolean {
   const isr = state.isr(leader);
   for (let member = 0; member < state.replicas; member++) {
@@ -38,13 +38,16 @@ function everyMember(state: State, leader: number, test: (member: number) => boo
   return true;
 }
 
-/** Core module: follows, and has everything below `end`. */
+/** Core module: the replica follows this leader and has everything below `end`. */
 function isCaughtUp(state: State, leader: number, follower: number, end: number): boolean {
   if (!isFollowing(state, leader, follower)) return false;
   return end === 0 || (end <= state.logEnd(leader) && end <= state.logEnd(follower));
 }
 
-/** First try of KIP-320: follows, and its record before `end` has the leader's epoch. */
+/**
+ * First draft of KIP-320: the replica follows this leader, and its record before `end` has the
+ * leader's epoch.
+ */
 export function isCaughtUpToEpoch(
   state: State,
   leader: number,
@@ -57,7 +60,7 @@ export function isCaughtUpToEpoch(
   return state.recordEpoch(leader, end - 1) === state.recordEpoch(follower, end - 1);
 }
 
-/** The high watermark of a leader is at the start of its epoch, or beyond. */
+/** Whether a leader's high watermark has reached the start of its epoch. */
 export function hasReachedOwnEpoch(state: State, leader: number): boolean {
   const watermark = state.highWatermark(leader);
   return (
@@ -66,13 +69,13 @@ export function hasReachedOwnEpoch(state: State, leader: number): boolean {
   );
 }
 
-// --- where to cut -------------------------------------------------------------------------------------
+// --- truncation ---------------------------------------------------------------------------------------
 
 type Cut = (state: State, leader: number, follower: number) => number;
 
 export const cutToHighWatermark: Cut = (state, _, follower) => state.highWatermark(follower);
 
-/** KIP-101: the end of the follower's last epoch in the leader's log, else the high watermark. */
+/** KIP-101: where the follower's last epoch ends in the leader's log, or else the high watermark. */
 export const cutByEpochEnd: Cut = (state, leader, follower) => {
   const end = state.logEnd(follower);
   if (end === 0) return 0;
@@ -86,7 +89,7 @@ export const cutByEpochEnd: Cut = (state, leader, follower) => {
   return state.highWatermark(follower);
 };
 
-/** KIP-279: behind the last record that both have at the same offset. */
+/** KIP-279: just after the last record that both logs have at the same offset. */
 export const cutByTailMatch: Cut = (state, leader, follower) => {
   let offset = Math.min(state.logEnd(follower), state.logEnd(leader));
   while (offset > 0 && state.record(follower, offset - 1) !== state.record(leader, offset - 1)) {
@@ -95,7 +98,7 @@ export const cutByTailMatch: Cut = (state, leader, follower) => {
   return offset;
 };
 
-/** A log cannot be cut beyond its end: the module's step is then not possible. */
+/** A log cannot be truncated beyond its end, in which case the module's action is disabled. */
 function whenPossible(cut: Cut): Protocol["cutWhenFollowing"] {
   return (state, leader, follower) => {
     const offset = cut(state, leader, follower);
@@ -103,7 +106,7 @@ function whenPossible(cut: Cut): Protocol["cutWhenFollowing"] {
   };
 }
 
-/** Asks only a leader that leads in the very epoch [KIP-320]. */
+/** Consults a leader only in that exact epoch [KIP-320]. */
 function fenced(cut: Cut): Protocol["cutWhenFollowing"] {
   const possible = whenPossible(cut);
   return (state, leader, follower, epoch) => {
@@ -114,7 +117,7 @@ function fenced(cut: Cut): Protocol["cutWhenFollowing"] {
 
 // --- the modules ----------------------------------------------------------------------------------------
 
-/** KafkaReplication: everything but the cut. */
+/** The KafkaReplication module: everything except truncation. */
 const CORE: Omit<Protocol, "cutWhenFollowing"> = {
   mayFetch: isFollowing,
   mayAdvance: (state, leader) => {
@@ -193,7 +196,7 @@ export const MODULES = {
 
 export type ModuleName = keyof typeof MODULES;
 
-/** Kip320 with one guard removed: each must lose committed records. */
+/** Kip320 with one guard removed. Each of these should lose committed records. */
 export const ABLATIONS = {
   UNCLEAN_ELECTION: { ...KIP_320, elect: (_, candidate) => 1 << candidate },
   ISR_NO_CAS: { ...KIP_320, mayWriteIsr: (state, leader) => state.presumesLeadership(leader) },

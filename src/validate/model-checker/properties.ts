@@ -1,11 +1,12 @@
 /**
- * What the TLA+ modules promise. A hold in every reachable state is a proof within the sizes.
+ * The properties of the TLA+ modules. Holding in every reachable state proves one for the given
+ * sizes.
  */
 import { NOBODY, type State } from "./state.ts";
 
 export type Property = (state: State) => boolean;
 
-/** Below the high watermark of whoever presumes to lead, its own ISR has the same records. */
+/** Below the high watermark of any presumed leader, all members of its ISR have the same records. */
 export function weakIsr(state: State): boolean {
   for (let replica = 0; replica < state.replicas; replica++) {
     if (!state.presumesLeadership(replica)) continue;
@@ -14,7 +15,7 @@ export function weakIsr(state: State): boolean {
   return true;
 }
 
-/** The same for the ISR in the quorum: what was exposed is on every electable replica. */
+/** The same for the quorum's ISR: every exposed record is on every electable replica. */
 export function strongIsr(state: State): boolean {
   for (let replica = 0; replica < state.replicas; replica++) {
     if (!state.presumesLeadership(replica)) continue;
@@ -23,7 +24,7 @@ export function strongIsr(state: State): boolean {
   return true;
 }
 
-/** Nobody leads, or a member of the ISR does. The module forgets the first half. */
+/** There is either no leader, or the leader is in the ISR. The module omits the first case. */
 export function leaderInIsr(state: State): boolean {
   const { quorumLeader, quorumIsr } = state;
   return quorumLeader === NOBODY || (quorumIsr & (1 << quorumLeader)) !== 0;
@@ -31,7 +32,7 @@ export function leaderInIsr(state: State): boolean {
 
 function holdsCommitted(state: State, leader: number, members: number): boolean {
   const watermark = state.highWatermark(leader);
-  // No member, nobody who could lack anything.
+  // An empty set satisfies this trivially.
   if (members !== 0 && state.logEnd(leader) < watermark) return false;
   for (let member = 0; member < state.replicas; member++) {
     if ((members & (1 << member)) === 0 || member === leader) continue;

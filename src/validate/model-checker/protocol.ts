@@ -1,13 +1,13 @@
 /**
- * What a replication protocol decides, as questions about a state. The steps (steps.ts) ask them; a
- * version of Kafka's protocol, or one with a guard removed, is a set of answers.
+ * A replication protocol, expressed as decisions about a state. steps.ts calls them. Each version
+ * of Kafka's protocol, or one with a guard removed, is one implementation.
  */
 import type { State } from "./state.ts";
 
-/** A question whose answer changes nothing. */
+/** A pure predicate on a state. */
 export type Decision = (state: State, leader: number, follower: number) => boolean;
 
-/** The follower cannot cut its log now. */
+/** The follower cannot truncate its log in this state. */
 export const NOT_NOW = -1;
 
 export interface Protocol {
@@ -15,23 +15,26 @@ export interface Protocol {
   readonly mayFetch: Decision;
   /** Whether `leader`'s high watermark may pass its next record. */
   readonly mayAdvance: (state: State, leader: number) => boolean;
-  /** Whether `leader` would take `follower` out of its ISR. */
+  /** Whether `leader` would remove `follower` from its ISR. */
   readonly mayShrink: Decision;
-  /** Whether `leader` would take `follower` into its ISR. */
+  /** Whether `leader` would add `follower` to its ISR. */
   readonly mayExpand: Decision;
-  /** Whether the quorum takes an ISR change of `leader`. */
+  /** Whether the quorum accepts an ISR change from `leader`. */
   readonly mayWriteIsr: (state: State, leader: number) => boolean;
-  /** Where `follower` cuts its log when it follows `leader` in `epoch`; NOT_NOW if it may not. */
+  /** The offset that `follower` truncates to when it follows `leader` in `epoch`, or NOT_NOW. */
   readonly cutWhenFollowing: (
     state: State,
     leader: number,
     follower: number,
     epoch: number,
   ) => number;
-  /** Where `follower` cuts its log later, told by a fetch; null where that does not exist. */
+  /**
+   * The offset that `follower` truncates to after a fetch, or null if the protocol has no such
+   * step.
+   */
   readonly cutWhenFetching: ((state: State, leader: number, follower: number) => number) | null;
-  /** Whether a request of `epoch` means something to a replica in `ownEpoch`. */
+  /** Whether a replica in `ownEpoch` acts on a request with `epoch`. */
   readonly isNewer: (epoch: number, ownEpoch: number) => boolean;
-  /** The ISR after `candidate` was elected; null if it may not be. */
+  /** The ISR after electing `candidate`, or null if it cannot be elected. */
   readonly elect: (state: State, candidate: number) => number | null;
 }

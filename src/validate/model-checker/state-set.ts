@@ -1,6 +1,6 @@
 /**
- * The states found so far, in the order of finding: packed words, parent and step of each, and an
- * open-addressing table over them. Typed arrays that grow; nothing is allocated per state.
+ * The states found so far, in discovery order. Stores each state's packed words, parent and step in
+ * growable typed arrays with an open-addressing hash table, so nothing is allocated per state.
  */
 
 export class StateSet {
@@ -8,7 +8,7 @@ export class StateSet {
   #words: Uint32Array;
   #parents: Int32Array;
   #steps: Uint16Array;
-  /** Index of a state plus one, 0 for empty; the length is a power of two. */
+  /** Each slot holds a state's index plus one, or 0 if empty. The length is a power of two. */
   #table: Int32Array;
   size = 0;
 
@@ -20,12 +20,15 @@ export class StateSet {
     this.#table = new Int32Array(4096);
   }
 
-  /** The packed states, one after the other; invalid after the next `add`. */
+  /** The packed states, concatenated. Invalidated by the next `add`. */
   get words(): Uint32Array {
     return this.#words;
   }
 
-  /** Index of the state that this one was first reached from; -1 for the first. */
+  /**
+   * Returns the index of the state from which this one was first reached, or -1 for the initial
+   * state.
+   */
   parent(index: number): number {
     return this.#parents[index] as number;
   }
@@ -34,7 +37,7 @@ export class StateSet {
     return this.#steps[index] as number;
   }
 
-  /** True if the state was not known. */
+  /** Returns true if the state is new. */
   add(state: Uint32Array, parent: number, step: number): boolean {
     const mask = this.#table.length - 1;
     let slot = hash(state, 0, this.#wordCount) & mask;

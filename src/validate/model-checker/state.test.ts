@@ -19,8 +19,8 @@ function sample(): State {
   return state;
 }
 
-describe("a state in words", () => {
-  it("comes back as it was", () => {
+describe("state packing", () => {
+  it("round-trips", () => {
     const words = new Uint32Array(layout.wordCount + 1);
     const packed = words.subarray(1);
     sample().encode(packed);
@@ -32,7 +32,7 @@ describe("a state in words", () => {
     expect(back.allWritten).toBe(true);
   });
 
-  it("is the same for all names of the replicas, if canonical", () => {
+  it("gives the same canonical form for every renaming of the replicas", () => {
     const scratch = new State(layout);
     const candidate = new Uint32Array(layout.wordCount);
     const canonical = (leader: number): Uint32Array => {
@@ -50,7 +50,7 @@ describe("a state in words", () => {
 });
 
 describe("a set of states", () => {
-  it("keeps each once, with its parent, while it grows", () => {
+  it("stores each state once, with its parent, as it grows", () => {
     const set = new StateSet(2);
     const words = new Uint32Array(2);
     for (let round = 0; round < 2; round++) {

@@ -1,43 +1,43 @@
 /**
- * The state of one partition's replication without time: bounded logs, what each replica believes,
- * what the quorum (ZooKeeper) holds, and every LeaderAndIsr request ever sent.
+ * The untimed replication state of one partition: bounded logs, each replica's view, the quorum's
+ * (ZooKeeper's) state, and every LeaderAndIsr request ever sent.
  *
- * The abstraction is that of Kafka's own TLA+ modules (FiniteReplicatedLog, KafkaReplication of
- * hachikuji/kafka-specification). A request is never used up: that is loss, duplication and
- * reordering of LeaderAndIsr. One flat vector of small integers, packed into 32-bit words to be kept.
+ * The abstraction is that of Kafka's TLA+ modules (FiniteReplicatedLog and KafkaReplication in
+ * hachikuji/kafka-specification). Requests are never consumed, which models their loss, duplication
+ * and reordering. A state is a flat vector of small integers, packed into 32-bit words for storage.
  */
 
 export interface Sizes {
   readonly replicas: number;
-  /** Most records that a log can hold. */
+  /** Maximum records per log. */
   readonly logSize: number;
-  /** Most records that are ever written. */
+  /** Maximum records ever written. */
   readonly maxRecords: number;
-  /** Leader epochs go from 0 to this one. */
+  /** Leader epochs range from 0 to this value. */
   readonly maxLeaderEpoch: number;
 }
 
 export const NOBODY = -1;
 export const NO_EPOCH = -1;
-/** Content of a log slot beyond the log's end. */
+/** The value of a log slot beyond the log end. */
 const NO_RECORD = 0;
 
-/** Where things are in the vector of cells, and how many bits each takes. */
+/** The position and bit width of each field in the cell vector. */
 export class Layout {
   readonly sizes: Sizes;
-  /** Cells of one replica: its records, then end, high watermark, epoch, leader, ISR. */
+  /** Cells per replica: its records, then log end, high watermark, epoch, leader and ISR. */
   readonly stride: number;
-  /** First cell that belongs to no replica: quorum epoch, leader, ISR, next record, next epoch. */
+  /** First shared cell. These hold the quorum epoch, leader, ISR, next record and next epoch. */
   readonly shared: number;
-  /** First cell of the requests: leader and ISR per epoch. */
+  /** First request cell. These hold the leader and ISR for each epoch. */
   readonly requests: number;
   readonly cellCount: number;
-  /** Bits per cell; 0 for a cell that follows from others. */
+  /** Bits per cell, or 0 for a cell that is derived from others. */
   readonly widths: Uint8Array;
   readonly wordCount: number;
-  /** Every order of the replicas, the identity first; maps old index to new. */
+  /** All permutations of the replicas, starting with the identity. Each maps old index to new. */
   readonly orders: readonly (readonly number[])[];
-  /** For each order, what becomes of each set of replicas. */
+  /** For each permutation, the image of each replica set. */
   readonly setImages: readonly Uint8Array[];
 
   constructor(sizes: Sizes) {
@@ -68,7 +68,7 @@ export class Layout {
   }
 }
 
-/** Bits for the values 0 to `largest`. */
+/** Bits needed for the values 0 to `largest`. */
 function bitsFor(largest: number): number {
   let bits = 0;
   while (1 << bits <= largest) bits++;
@@ -92,7 +92,7 @@ function imagesOf(order: readonly number[]): Uint8Array {
   );
 }
 
-/** One state, to be read and changed in place. Replicas are 0 to n-1, sets of them are bit masks. */
+/** A mutable state. Replicas are numbered 0 to n-1, and replica sets are bit masks. */
 export class State {
   readonly layout: Layout;
   readonly replicas: number;
@@ -102,7 +102,7 @@ export class State {
   readonly #stride: number;
   readonly #shared: number;
 
-  /** The initial state: nobody leads, all are in the ISR, no request was sent. */
+  /** Creates the initial state: no leader, all replicas in the ISR, and no requests sent. */
   constructor(layout: Layout) {
     this.layout = layout;
     const { replicas, logSize, maxLeaderEpoch } = layout.sizes;
@@ -125,7 +125,7 @@ export class State {
     return this.#cells[replica * this.#stride + this.logSize] as number;
   }
 
-  /** Identity of the record; equal on two replicas only if it is the same record. */
+  /** A record's identity. It is equal on two replicas only if they hold the same record. */
   record(replica: number, offset: number): number {
     return this.#cells[replica * this.#stride + offset] as number;
   }
@@ -147,7 +147,7 @@ export class State {
     this.#cells[first + this.logSize] = offset;
   }
 
-  /** The record that is written next, by a leader of `epoch`; 0 when all have been written. */
+  /** Returns the next record for a leader in `epoch` to write, or 0 if none are left. */
   takeNextRecord(epoch: number): number {
     const id = this.#cells[this.#shared + 3] as number;
     this.#cells[this.#shared + 3] = id + 1;
@@ -158,7 +158,7 @@ export class State {
     return this.#cells[this.#shared + 3] === this.layout.sizes.maxRecords;
   }
 
-  // --- what a replica believes ------------------------------------------------------------------------
+  // --- replica state ----------------------------------------------------------------------------------
 
   highWatermark(replica: number): number {
     return this.#cells[replica * this.#stride + this.logSize + 1] as number;
@@ -219,7 +219,7 @@ export class State {
     this.#cells[this.#shared + 2] = isr;
   }
 
-  /** Requests have been sent for all epochs below. */
+  /** Requests have been sent for all lower epochs. */
   get nextEpoch(): number {
     return this.#cells[this.#shared + 4] as number;
   }
@@ -232,7 +232,10 @@ export class State {
     return this.#cells[this.layout.requests + 2 * epoch + 1] as number;
   }
 
-  /** The controller's write: a new epoch in the quorum, and its request; the epoch must exist. */
+  /**
+   * The controller's write: starts a new quorum epoch and sends its request. An epoch must be
+   * available.
+   */
   publish(leader: number, isr: number): void {
     const epoch = this.nextEpoch;
     this.setQuorum(epoch, leader, isr);
@@ -241,7 +244,7 @@ export class State {
     this.#cells[this.#shared + 4] = epoch + 1;
   }
 
-  // --- words ----------------------------------------------------------------------------------------
+  // --- packing --------------------------------------------------------------------------------------
 
   /** Packs the state into `words`. */
   encode(words: Uint32Array): void {
@@ -249,8 +252,8 @@ export class State {
   }
 
   /**
-   * Packs the smallest of the states that differ from this one only by the names of replicas.
-   * `scratch` is a state, `candidate` words, of the same layout.
+   * Packs the smallest state that differs from this one only in replica names. `scratch` and
+   * `candidate` are work buffers with the same layout.
    */
   encodeCanonical(words: Uint32Array, scratch: State, candidate: Uint32Array): void {
     this.encode(words);
@@ -323,7 +326,7 @@ function pack(cells: Int8Array, widths: Uint8Array, words: Uint32Array): void {
     if (used >= 32) {
       words[word++] = filling;
       used -= 32;
-      // What did not fit; a shift by 32 would shift by nothing.
+      // Carry over the bits that did not fit. A shift by 32 would be a no-op.
       filling = used === 0 ? 0 : value >>> (width - used);
     }
   }

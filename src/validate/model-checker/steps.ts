@@ -1,6 +1,6 @@
 /**
- * Every step that can be taken in a state: the actions of Kafka's TLA+ modules, with the decisions
- * left to a protocol. A step is written down as one small number, for the trace.
+ * Enumerates a state's transitions: the actions of Kafka's TLA+ modules, with decisions delegated
+ * to a protocol. Each step is encoded as a small integer for the trace.
  */
 import { NOT_NOW, type Protocol } from "./protocol.ts";
 import { NOBODY, type State } from "./state.ts";
@@ -29,18 +29,21 @@ const ADVANCE = 7;
 const SHRINK_BY_LEADER = 8;
 const EXPAND_BY_LEADER = 9;
 
-/** Action, replica and operand (another replica, or an epoch), eight of each at most. */
+/**
+ * Encodes an action, a replica and an operand (a replica or an epoch). The last two must be below
+ * 8.
+ */
 function code(action: number, replica: number, operand = 0): number {
   return (action << 6) | (replica << 3) | operand;
 }
 
-/** Takes each step once; `found` gets the state after it, which it must copy. */
+/** Enumerates every step. `found` receives each successor state and must copy it. */
 export class Stepper {
   readonly #protocol: Protocol;
   readonly #next: State;
   readonly #found: (next: State, step: number) => void;
 
-  /** `next` is a state of the same layout, for the stepper alone. */
+  /** `next` is a scratch state with the same layout, owned by the stepper. */
   constructor(protocol: Protocol, next: State, found: (next: State, step: number) => void) {
     this.#protocol = protocol;
     this.#next = next;
@@ -61,7 +64,7 @@ export class Stepper {
     const { quorumLeader, quorumIsr } = state;
     const bit = 1 << replica;
     if (quorumLeader === replica) {
-      // The last member stays in the ISR, without leading.
+      // The last member stays in the ISR but is no longer the leader.
       const rest = quorumIsr === bit ? quorumIsr : quorumIsr & ~bit;
       this.#start(state).publish(NOBODY, rest);
       this.#found(this.#next, code(SHRINK_BY_CONTROLLER, replica));
@@ -100,7 +103,7 @@ export class Stepper {
     this.#found(next, code(BECOME_FOLLOWER, replica, epoch));
   }
 
-  /** What a replica does that believes to lead, and what others do because of it. */
+  /** The steps of a replica that believes it is the leader, and of its followers. */
   #lead(state: State, leader: number): void {
     const protocol = this.#protocol;
     const isr = state.isr(leader);
@@ -165,14 +168,14 @@ function cut(state: State, replica: number, offset: number): void {
   if (offset < state.highWatermark(replica)) state.setHighWatermark(replica, offset);
 }
 
-/** One step in words, replicas named b1, b2, ... */
-export function stepWords(step: number): string {
+/** Describes one step, with replicas named b1, b2 and so on. */
+export function describeStep(step: number): string {
   const action = step >> 6;
   const replica = `b${((step >> 3) & 7) + 1}`;
   const operand = step & 7;
   switch (action) {
     case SHRINK_BY_CONTROLLER:
-      return `controller takes ${replica} out of the ISR`;
+      return `controller removes ${replica} from the ISR`;
     case ELECT:
       return `controller elects ${replica}`;
     case BECOME_LEADER:
@@ -188,10 +191,10 @@ export function stepWords(step: number): string {
     case ADVANCE:
       return `${replica} advances its high watermark`;
     case SHRINK_BY_LEADER:
-      return `${replica} takes b${operand + 1} out of its ISR`;
+      return `${replica} removes b${operand + 1} from its ISR`;
     case EXPAND_BY_LEADER:
-      return `${replica} takes b${operand + 1} into its ISR`;
+      return `${replica} adds b${operand + 1} to its ISR`;
     default:
-      throw new Error(`no action ${action}`);
+      throw new Error(`unknown action ${action}`);
   }
 }

@@ -1,15 +1,18 @@
 /**
- * Whom an application means by a host and a port, when it is no broker.
+ * Resolves a host and port to a machine other than a broker.
  *
- * Names are those of a Compose file: of an application, of one of its machines, of a service. Code that
- * comes from elsewhere has other names, and then the port tells: whoever listens there, or did before.
+ * Names work as in a Compose file: they refer to an application, one of its machines, or a service.
+ * An unknown name is resolved by port, to a machine that listens there or did so earlier.
  */
 import type { SimNode } from "../../../sim/index.ts";
 
-/** Machines that answer to one name, in turn. */
+/** The machines that share one name, which are used round-robin. */
 interface Named {
   readonly nodes: SimNode[];
-  /** For each client: with one turn for all, two clients in step would each meet one machine only. */
+  /**
+   * Each client's next index. With a shared index, two clients in lockstep would each reach only
+   * one machine.
+   */
   readonly next: Map<SimNode, number>;
 }
 
@@ -18,7 +21,7 @@ export const isLoopback = (host: string) =>
 
 export class Addresses {
   readonly #named = new Map<string, Named>();
-  /** By port: machines that have listened there, in the order in which they began. */
+  /** The machines that have listened on each port, in the order in which they started. */
   readonly #ports = new Map<number, SimNode[]>();
 
   add(node: SimNode, names: readonly string[]): void {
@@ -29,7 +32,7 @@ export class Addresses {
     }
   }
 
-  /** It listens there from now on; its machine is meant by the port as long as the trial lasts. */
+  /** Maps the port to this machine for the rest of the trial. */
   listens(node: SimNode, port: number): void {
     const nodes = this.#ports.get(port) ?? [];
     if (!nodes.includes(node)) nodes.push(node);
@@ -47,7 +50,7 @@ export class Addresses {
     return this.#named.has(host);
   }
 
-  /** null: nobody. */
+  /** Returns null if no machine matches. */
   find(host: string, port: number, from: SimNode): SimNode | null {
     const there = this.#ports.get(port) ?? [];
     if (isLoopback(host)) {
@@ -60,7 +63,7 @@ export class Addresses {
   }
 }
 
-/** As the names of a Compose file: each time the next machine that runs. */
+/** Picks the next running machine, like a Compose service name. */
 function inTurn({ nodes, next }: Named, from: SimNode): SimNode {
   const first = next.get(from) ?? 0;
   for (let i = 0; i < nodes.length; i++) {

@@ -1,6 +1,6 @@
 /**
- * People who ask applications by HTTP: `requests` of a scenario. Each waits for its answer, and asks again if it
- * may. Answers and time-outs are kept for the history and for checks.
+ * The HTTP clients for a scenario's `requests`. Each waits for its response and retries if
+ * configured to. Responses and timeouts are recorded for the history and the checks.
  */
 
 import type { Cluster } from "../../../cluster/cluster.ts";
@@ -21,22 +21,22 @@ import { HttpReader, HttpSyntaxError } from "./http-reader.ts";
 import { bytesOfText, openTcp, textOfBytes } from "./tcp.ts";
 import { filled, textOfTemplate } from "./template.ts";
 
-/** One request with what came of it. */
+/** One request and its outcome. */
 export interface HttpExchange {
-  /** When it was sent first. */
+  /** When it was first sent. */
   readonly at: Micros;
   readonly method: string;
   readonly path: string;
   readonly headers: { readonly [name: string]: string };
   readonly body: string;
-  /** Machine that was asked last. */
+  /** The machine that the last attempt went to. */
   to: string;
-  /** null: nobody has answered. */
+  /** Null if there was no response. */
   status: number | null;
   answer: string;
-  /** Why there is no answer; null: there is one. */
+  /** Why there was no response, or null if there was one. */
   error: string | null;
-  /** When that was clear; null: it is under way. */
+  /** When it completed, or null while it is in flight. */
   ended: Micros | null;
   attempts: number;
 }
@@ -46,14 +46,14 @@ type Request = NonNullable<Scenario["http"]>["requests"][number];
 interface Parts {
   readonly cluster: Cluster;
   readonly addresses: Addresses;
-  /** Whom a request goes to that does not say it. */
+  /** The default target of a request. */
   readonly first: string;
 }
 
-/** Between two attempts. */
+/** The delay between attempts. */
 const PAUSE = SECOND;
-/** Characters of an answer that a verdict quotes. */
-const ANSWER_TOLD = 200;
+/** The maximum number of response characters quoted in a verdict. */
+const MAX_QUOTED_RESPONSE = 200;
 
 const methodOf = (request: Request) => METHODS.find((one) => request[one] !== undefined) ?? "get";
 
@@ -80,7 +80,7 @@ export class HttpLoad {
     for (const node of this.nodes) this.#parts.cluster.world.start(node);
   }
 
-  /** Nothing new is asked; what is under way gets its answer. */
+  /** Stops sending new requests. Those in flight still complete. */
   stop(): void {
     this.#stopped = true;
   }
@@ -89,7 +89,7 @@ export class HttpLoad {
     return this.exchanges.some(({ ended }) => ended === null);
   }
 
-  /** For each request of the scenario that never succeeded, what it got instead. */
+  /** Describes the last failure of each configured request that never succeeded. */
   get failures(): string[] {
     return [...this.#sent].flatMap(([request, sent]) => {
       if (sent.some(({ status }) => status !== null && status < 400)) return [];
@@ -98,9 +98,9 @@ export class HttpLoad {
       const last = sent.findLast(({ status }) => status !== null) ?? sent.at(-1);
       if (last === undefined)
         return `${what} was never sent: ${request.to ?? this.#parts.first} was not listening when it was due`;
-      const answer = last.answer.replace(/\s+/g, " ").slice(0, ANSWER_TOLD);
+      const answer = last.answer.replace(/\s+/g, " ").slice(0, MAX_QUOTED_RESPONSE);
       const got =
-        last.status === null ? last.error : `${last.to} answered ${last.status} ${answer}`;
+        last.status === null ? last.error : `${last.to} responded ${last.status} ${answer}`;
       return `${what} never succeeded: ${got}`.trimEnd();
     });
   }
@@ -115,11 +115,11 @@ export class HttpLoad {
       if (this.#stopped) return;
       timer.set(every);
       const node = this.#nodeOf(request, context);
-      // It has not begun to listen yet.
+      // The application is not listening yet.
       if (node === null) return;
       number++;
       const filling = { random: context.random, number };
-      // One text, so that an id is the same in all parts.
+      // Expand all parts as one template, so that an ID has the same value in each.
       const whole = filled([path, JSON.stringify(request.headers), body].join("\n"), filling);
       const [own = "", headers = "{}", ...lines] = whole.split("\n");
       const exchange: HttpExchange = {
@@ -171,7 +171,7 @@ export class HttpLoad {
     };
     let isOver = false;
     const timeout = context.after(parseDuration(request.timeout) as Micros, () =>
-      end(null, "", `no answer within ${request.timeout}`),
+      end(null, "", `no response within ${request.timeout}`),
     );
     const socket: VirtualSocket = openTcp(
       context,
@@ -183,7 +183,7 @@ export class HttpLoad {
 
 type End = (status: number | null, answer: string, error: string | null) => void;
 
-/** Sends the message once there is a connection, and reads what comes. */
+/** Returns a socket handler that sends the request once connected and parses the response. */
 function answered(message: string, socket: () => VirtualSocket, end: End) {
   let status = 0;
   let text = "";
@@ -201,7 +201,8 @@ function answered(message: string, socket: () => VirtualSocket, end: End) {
     "answers",
   );
   const over = (reason: string) => {
-    // An answer without a length ends here, and then it comes first.
+    // A response without a length ends when the connection closes, and takes precedence over the
+    // error.
     reader.finish();
     end(null, "", reason);
   };
@@ -215,7 +216,7 @@ function answered(message: string, socket: () => VirtualSocket, end: End) {
         end(null, "", error.message);
       }
     },
-    finished: () => over("the connection was closed without an answer"),
+    finished: () => over("the connection was closed without a response"),
     ended: (reason: string) => over(`connection ${reason}`),
   };
 }

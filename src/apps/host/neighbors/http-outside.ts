@@ -1,6 +1,6 @@
 /**
- * The rest of the world, as one machine: it has the hosts that a scenario gives answers for, and notes what
- * it was asked. Some of its answers are errors or get lost, as the scenario says.
+ * One machine that stands in for external HTTP services. It serves the scenario's mock responses,
+ * including errors and lost responses, and records the requests.
  */
 
 import type { Cluster } from "../../../cluster/cluster.ts";
@@ -21,12 +21,12 @@ import { type HttpHead, HttpReader, HttpSyntaxError } from "./http-reader.ts";
 import { bytesOfText, listenTcp, textOfBytes } from "./tcp.ts";
 import { filled, textOfTemplate } from "./template.ts";
 
-/** What an application has asked the world outside, and whether it could hear the answer. */
+/** An application's outgoing request, and whether the response was delivered. */
 export interface OutsideCall {
   readonly at: Micros;
   readonly from: string;
   readonly method: string;
-  /** With its host, as in `https://api.example.com/charges`. */
+  /** The full URL, such as `https://api.example.com/charges`. */
   readonly url: string;
   readonly headers: { readonly [name: string]: string };
   readonly body: string;
@@ -35,13 +35,13 @@ export interface OutsideCall {
   readonly lost: boolean;
 }
 
-/** An application has asked something outside, and something was done there. */
+/** An external service has handled an application's request. */
 export interface OutsideAsked {
   readonly kind: "OutsideAsked";
   readonly client: string;
   readonly what: string;
   readonly body: string;
-  /** The client will not hear of it. */
+  /** True if the response is lost. */
   readonly lost: boolean;
 }
 

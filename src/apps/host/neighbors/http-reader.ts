@@ -1,29 +1,29 @@
 /**
- * HTTP/1.1 as it comes over a connection, piece by piece: heads, bodies of a known length, in chunks, or
- * up to the end of the connection. Bytes are text with a unit for each.
+ * An incremental HTTP/1.1 parser. Bodies may have a fixed length, be chunked, or end with the
+ * connection. Bytes are passed as strings with one character per byte.
  */
 
 export interface HttpHead {
-  /** Of a request. */
+  /** Set for a request. */
   readonly method: string;
   readonly url: string;
-  /** Of an answer; 0 otherwise. */
+  /** The response status, or 0 for a request. */
   readonly status: number;
   readonly reason: string;
   /** `1.1` or `1.0`. */
   readonly version: string;
-  /** Names as they came. */
+  /** Header names keep their original case. */
   readonly headers: readonly (readonly [name: string, value: string])[];
-  /** The connection may be used again afterwards. */
+  /** True if the connection can be reused. */
   readonly keepAlive: boolean;
-  /** Another protocol is asked for, or agreed on. */
+  /** True if a protocol upgrade is requested or accepted. */
   readonly upgrade: boolean;
 }
 
 export interface HttpListener {
   /**
-   * What follows: the `body` that the head tells of, `nothing` whatever it says, as behind an answer to HEAD,
-   * or an `other` protocol.
+   * Returns what follows the head: the declared `body`, `nothing` (as after a HEAD response), or an
+   * `other` protocol.
    */
   head(head: HttpHead): "body" | "nothing" | "other";
   body(bytes: string): void;
@@ -31,7 +31,7 @@ export interface HttpListener {
   end(): void;
 }
 
-/** What came is no HTTP. `code` is as Node has it. */
+/** Thrown for invalid HTTP. `code` matches Node's. */
 export class HttpSyntaxError extends Error {
   readonly code: string;
 
@@ -51,7 +51,7 @@ export class HttpReader {
   readonly #answers: boolean;
   #state: State = "head";
   #text = "";
-  /** Bytes of the body or chunk that are to come. */
+  /** The bytes remaining in the current body or chunk. */
   #left = 0;
   #paused = false;
 
@@ -60,19 +60,19 @@ export class HttpReader {
     this.#answers = of === "answers";
   }
 
-  /** What came behind a head that changes the protocol, or was not read yet. */
+  /** Removes and returns the unparsed input, such as data after a protocol upgrade. */
   takeRest(): string {
     const text = this.#text;
     this.#text = "";
     return text;
   }
 
-  /** In the middle of a message. */
+  /** True in the middle of a message. */
   get isWithin(): boolean {
     return this.#state !== "head" || this.#text !== "";
   }
 
-  /** No further head is read before `resume`: one request after the other. */
+  /** Stops parsing new messages until `resume`, so that requests are handled one at a time. */
   pause(): void {
     this.#paused = true;
   }
@@ -88,14 +88,14 @@ export class HttpReader {
     while (this.#step());
   }
 
-  /** The connection has ended: true when the message that was under way is complete by that. */
+  /** Called when the connection ends. Returns true if no message is left incomplete. */
   finish(): boolean {
     if (this.#state !== "rest") return !this.isWithin;
     this.#ended();
     return true;
   }
 
-  /** False when more has to come first. */
+  /** Returns false if more input is needed. */
   #step(): boolean {
     switch (this.#state) {
       case "head":

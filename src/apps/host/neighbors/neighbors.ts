@@ -1,4 +1,4 @@
-/** What is beside the applications of a trial: databases, the world outside, and who asks by HTTP. */
+/** The machines around a trial's applications: databases, external services and HTTP clients. */
 
 import type { Cluster } from "../../../cluster/cluster.ts";
 import type { Scenario } from "../../../scenario/scenario.ts";
@@ -9,7 +9,7 @@ import { type HttpExchange, HttpLoad } from "./http-load.ts";
 import { HttpOutside, type OutsideCall } from "./http-outside.ts";
 import { Services } from "./services.ts";
 
-/** What went over HTTP between applications and the world outside. */
+/** The applications' incoming and outgoing HTTP traffic. */
 export interface HttpSeen {
   readonly requests: readonly HttpExchange[];
   readonly calls: readonly OutsideCall[];
@@ -21,7 +21,7 @@ interface Parts {
   readonly runtime: ApplicationRuntime;
   readonly addresses: Addresses;
   readonly stuck: (why: string) => void;
-  /** Name of the application that is asked when nobody says which. */
+  /** The application that receives requests by default. */
   readonly first: string;
 }
 
@@ -39,25 +39,28 @@ export class Neighbours {
     this.#load = requests.length === 0 ? null : new HttpLoad(requests, parts);
   }
 
-  /** What is there before the applications are. */
+  /** The machines that start before the applications. */
   get servers(): readonly SimNode[] {
     const { nodes } = this.#services;
     return this.#outside === null ? nodes : [...nodes, this.#outside.node];
   }
 
-  /** What readers should know besides the verdict. */
+  /** Notes to show next to the verdict. */
   get notes(): readonly string[] {
     const failures = this.whyUseless === null ? (this.#load?.failures ?? []) : [];
     return [...this.#services.notes, ...failures];
   }
 
-  /** A load of which no request succeeded has tested nothing; null: some did, or there is none. */
+  /**
+   * Explains why no request succeeded, which makes the trial inconclusive. Null if some did, or if
+   * there are none.
+   */
   get whyUseless(): string | null {
     const { failures = [], nodes = [] } = this.#load ?? {};
     return failures.length === nodes.length ? (failures[0] ?? null) : null;
   }
 
-  /** null: there is no HTTP in the scenario. */
+  /** Null if the scenario has no HTTP traffic. */
   get seen(): HttpSeen | null {
     if (this.#load === null && this.#outside === null) return null;
     return { requests: this.#load?.exchanges ?? [], calls: this.#outside?.calls ?? [] };
@@ -71,7 +74,7 @@ export class Neighbours {
     this.#load?.stop();
   }
 
-  /** Somebody waits for an answer. */
+  /** True while a request is in flight. */
   get isBusy(): boolean {
     return this.#load?.isBusy === true;
   }

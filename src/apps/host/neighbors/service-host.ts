@@ -1,34 +1,37 @@
-/** What a service is to a trial, and what its machine gives it. */
+/** The interface between a trial and a service such as a database. */
 
 import type { SocketHandler, VirtualSocket } from "../../../cluster/sockets.ts";
 import type { Micros, Process, ProcessContext } from "../../../sim/index.ts";
 
-/** What a service may ask of its machine, in one life. */
+/** The machine, as seen by one incarnation of a service. */
 export interface ServiceHost {
   readonly context: ProcessContext;
   readonly port: number;
   listen(accept: (socket: VirtualSocket, from: string) => SocketHandler): void;
-  /** Whether a client really encrypts when it asks for TLS: Java does, JavaScript in a trial does not. */
+  /**
+   * True if the client's TLS is real. Java clients encrypt, but JavaScript clients in a trial do
+   * not.
+   */
   encrypts(client: string): boolean;
-  /** Something that readers of the verdict should know; told once. */
+  /** Adds a note to show next to the verdict. Duplicates are dropped. */
   note(text: string): void;
-  /** The service cannot start, so the trial proves nothing. */
+  /** Reports that the service cannot start, which makes the trial inconclusive. */
   failed(why: string): void;
   print(text: string): void;
-  /** What a client has written is there from now on. */
+  /** Reports that a client's write has been committed. */
   committed(client: string, what: string): void;
-  /** One client has waited for another, which it would not have elsewhere. */
+  /** Reports that one client waited for another, which the real service might not have required. */
   waited(words: string, duration: Micros): void;
-  /** It waits and waits: nothing can be said of what would have come. */
+  /** Reports a wait that will never end, which makes the trial inconclusive. */
   stuck(words: string): void;
 }
 
-/** A service with its data, over all lives of its machine. */
+/** A service's data, which persists across its machine's restarts. */
 export interface ServiceData {
   launch(host: ServiceHost): Process;
 }
 
-/** A client has written something to a service, and it stays. */
+/** A client's write to a service has been committed. */
 export interface ServiceWritten {
   readonly kind: "ServiceWritten";
   readonly service: string;

@@ -1,6 +1,6 @@
 /**
- * The machines of `services:`: databases that applications reach over the simulated network, and that are killed,
- * paused, cut off and switched off as any other machine.
+ * The machines for `services:`. Applications reach these databases over the simulated network, and
+ * faults affect them like any other machine.
  */
 
 import type { Cluster } from "../../../cluster/cluster.ts";
@@ -33,15 +33,15 @@ interface ServicesParts {
   readonly stuck: (why: string) => void;
 }
 
-/** Shorter waits are counted, and not told in the log. */
-const TOLD_FROM = 100 * MILLISECOND;
+/** Shorter waits are counted but not logged. */
+const MIN_LOGGED_WAIT = 100 * MILLISECOND;
 
 export class Services {
   readonly nodes: readonly SimNode[];
   readonly #notes = new Set<string>();
   #waits = 0;
   #longest: Micros = 0;
-  /** Who waited longest, for whom. */
+  /** A description of the longest wait. */
   #words = "";
   readonly #parts: ServicesParts;
 
@@ -61,14 +61,14 @@ export class Services {
     });
   }
 
-  /** What readers should know about the answers that applications got. */
+  /** Notes on where the services behaved differently from the real ones. */
   get notes(): readonly string[] {
     if (this.#waits === 0) return [...this.#notes];
     const times = this.#waits === 1 ? "Once a client" : `${this.#waits} times a client`;
     return [
       ...this.#notes,
-      `${times} waited for a transaction of another one, at most ${formatDuration(this.#longest)}: ` +
-        `${this.#words}. This database works for one transaction at a time; others do unless both want the same rows`,
+      `${times} waited for another client's transaction, at most ${formatDuration(this.#longest)}: ` +
+        `${this.#words}. This database runs one transaction at a time; a real one blocks only on conflicting rows`,
     ];
   }
 
@@ -104,7 +104,7 @@ export class Services {
         context.observe(fact);
       },
       waited: (words, duration) => {
-        if (duration >= TOLD_FROM) print(`${words}, for ${formatDuration(duration)}`);
+        if (duration >= MIN_LOGGED_WAIT) print(`${words}, for ${formatDuration(duration)}`);
         this.#waits++;
         if (duration <= this.#longest) return;
         this.#longest = duration;
@@ -112,7 +112,7 @@ export class Services {
       },
       stuck: (words) =>
         this.#parts.stuck(
-          `${words}: ${name} works for one transaction at a time, and this one does not end`,
+          `${words}: ${name} runs one transaction at a time, and this one never ends`,
         ),
     };
   }

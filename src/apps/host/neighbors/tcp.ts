@@ -1,8 +1,7 @@
 /**
- * Plain TCP between machines of a trial: whatever an application speaks that is not Kafka's protocol.
+ * Plain TCP between a trial's machines, for any protocol other than Kafka's.
  *
- * Bytes travel as text with a unit for each, which nobody can change on its way. One side may say that it
- * sends no more, and still listen.
+ * Bytes travel as immutable strings with one character per byte. Half-close is supported.
  */
 
 import type { SocketHandler, VirtualSocket } from "../../../cluster/sockets.ts";
@@ -13,12 +12,12 @@ import {
   type Service,
 } from "../../../sim/index.ts";
 
-/** What the sender puts behind its last byte. */
+/** The message that marks the end of one side's data. */
 const NO_MORE = "";
 
 const services = new Map<number, Service<string>>();
 
-/** All that is spoken at a port. */
+/** Returns the service for all traffic on a port. */
 export function tcpService(port: number): Service<string> {
   let service = services.get(port);
   if (service === undefined) {
@@ -54,7 +53,7 @@ export function bytesOfText(text: string): Uint8Array {
 class Side implements VirtualSocket {
   readonly #handler: () => SocketHandler;
   #connection: Connection<string> | null = null;
-  /** This side sends no more; nor does the other. */
+  /** Whether this side, and the peer, have stopped sending. */
   #silent = false;
   #peerSilent = false;
 
@@ -116,7 +115,7 @@ export function openTcp(
   return side;
 }
 
-/** Accepts connections at a port until the process ends or the returned function is called. */
+/** Accepts connections on a port until the process ends or the returned function is called. */
 export function listenTcp(
   context: ProcessContext,
   port: number,

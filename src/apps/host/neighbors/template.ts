@@ -1,23 +1,23 @@
-/** Texts of a scenario with places that are filled anew for each message. */
+/** Templates in a scenario, whose placeholders are filled for each message. */
 import type { RandomStream } from "../../../sim/index.ts";
 
 export interface Filling {
   readonly random: RandomStream;
-  /** Of the message, from 1. */
+  /** The message number, starting at 1. */
   readonly number: number;
-  /** Of a request that is answered: its body, if that is JSON. */
+  /** For a response, the body of its request if that is JSON. */
   readonly request?: unknown;
 }
 
 const PLACE = /\{\{\s*([a-z]+)((?:\s+|\.)[^}]*?)?\s*\}\}/g;
 
-/** Data become JSON first, so that numbers and texts stay what they are. */
+/** Serializes structured data as JSON before placeholders are filled, so that types are preserved. */
 export function textOfTemplate(template: unknown): string {
   if (template === undefined) return "";
   return typeof template === "string" ? template : JSON.stringify(template);
 }
 
-/** An unknown place stays as it stands. */
+/** Unknown placeholders are left unchanged. */
 export function filled(template: string, { random, number, request }: Filling): string {
   let id: string | null = null;
   let uuid: string | null = null;
@@ -44,7 +44,7 @@ export function filled(template: string, { random, number, request }: Filling): 
   });
 }
 
-/** No other message has it, in no trial. */
+/** Generates a random ID that is unique in practice. */
 function identifier(random: RandomStream): string {
   const digits = () => (random.bits() >>> 0).toString(16).padStart(8, "0");
   return digits() + digits();

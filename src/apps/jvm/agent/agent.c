@@ -1,4 +1,4 @@
-/* The agent as the JVM loads it: its options, the native methods that it replaces, and the end of the process. */
+/* The agent's entry point: option parsing, native method replacement and process exit. */
 #include <dlfcn.h>
 #include <signal.h>
 #include <stdlib.h>
@@ -40,7 +40,7 @@ int hasMethod(JNIEnv *env, const char *class, const char *name, const char *sign
   return id != NULL;
 }
 
-/* ---- the end ---- */
+/* ---- exit ---- */
 
 void end(int code) {
   TRACE("%lld exit %d steps %llu\n", (long long)now, code, (unsigned long long)steps);
@@ -50,23 +50,24 @@ void end(int code) {
   _exit(code);
 }
 
-/* System.exit has run all hooks. */
+/* Called after System.exit has run all shutdown hooks. */
 static void halt(JNIEnv *env, jclass class, jint code) {
   if (!begun) _exit(code);
   pthread_mutex_lock(&lock);
   end(code);
 }
 
-/* The last thread has ended: only the launcher knows whether main threw something. */
+/* Called after the last thread ends. Only the launcher knows whether main threw an exception. */
 static void onExit(int code, void *nothing) {
   if (begun) end(code);
 }
 
-/* ---- the begin ---- */
+/* ---- startup ---- */
 
 /*
- * The order of Set.of and Map.of comes from a salt, which the JIT keeps as a constant in whatever it has compiled while
- * the JVM started. So it is right from the first: the JDK asks this function for it before it would ask the clock.
+ * The iteration order of Set.of and Map.of depends on a salt, which the JIT inlines during startup,
+ * so it must be seeded from the start. The JDK calls this function for the salt before it falls
+ * back on the clock.
  */
 #define SOURCE_OF_SALT "Java_jdk_internal_misc_CDS_getRandomSeedForDumping"
 
@@ -77,7 +78,7 @@ static jlong salt(JNIEnv *env, jclass class) {
   return (jlong)((options.seed + 1) * 0x9E3779B97F4A7C15ULL | 1);
 }
 
-/* So early a method has no name yet, but its function has. */
+/* Methods have no names this early in startup, so identify them by their C function. */
 static void JNICALL onBind(jvmtiEnv *ti_, JNIEnv *env, jthread thread, jmethodID method, void *address, void **instead) {
   Dl_info function;
   if (!isSalted && dladdr(address, &function) && function.dli_sname && !strcmp(function.dli_sname, SOURCE_OF_SALT))
@@ -85,7 +86,7 @@ static void JNICALL onBind(jvmtiEnv *ti_, JNIEnv *env, jthread thread, jmethodID
   else onNativeBind(ti_, env, thread, method, address, instead);
 }
 
-/* Java's side, in the main thread and before the first line of the application. */
+/* Initializes the agent's Java side on the main thread, before the application runs. */
 static void prepare(JNIEnv *env) {
   Dl_info library;
   char jar[4096];
@@ -109,11 +110,11 @@ static void prepare(JNIEnv *env) {
   }
   if (!(*env)->ExceptionCheck(env)) return;
   (*env)->ExceptionDescribe(env);
-  die("Java's side of the agent has failed");
+  die("the agent's Java side failed to initialize");
 }
 
 static void JNICALL onInit(jvmtiEnv *ti_, JNIEnv *env, jthread thread) {
-  if (!isSalted) die("this JVM takes the order of its sets from elsewhere");
+  if (!isSalted) die("this JVM does not let the agent seed the iteration order of sets");
   registerClock(env);
   registerThreads(env);
   registerMonitors(env);
@@ -128,7 +129,7 @@ static void readOptions(char *text) {
   char *rest = NULL;
   for (char *word = strtok_r(text, ",", &rest); word; word = strtok_r(NULL, ",", &rest)) {
     char *value = strchr(word, '=');
-    if (value == NULL) die("an option of the agent has no value");
+    if (value == NULL) die("an agent option has no value");
     *value++ = 0;
     if (!strcmp(word, "seed")) options.seed = strtoull(value, NULL, 10);
     else if (!strcmp(word, "host")) options.host = value;
@@ -136,13 +137,13 @@ static void readOptions(char *text) {
     else if (!strcmp(word, "sync")) options.syncs = atoi(value);
     else if (!strcmp(word, "slack")) options.slack = atoll(value);
     else if (!strcmp(word, "trace")) options.trace = value;
-    else die("the agent does not know one of its options");
+    else die("unknown agent option");
   }
 }
 
 /*
- * Virtual threads are bound to threads of the operating system here (-XX:-VMContinuations), and differ only in the
- * events that tell of their start and end. Those have no names in the headers of Java 17.
+ * With -XX:-VMContinuations, virtual threads are bound to OS threads and differ only in their start
+ * and end events. The Java 17 headers have no names for those events.
  */
 enum { VIRTUAL_THREADS_BIT = 44, VIRTUAL_THREAD_START = 87, VIRTUAL_THREAD_END = 88 };
 
@@ -165,7 +166,7 @@ static void setCallbacks(const jvmtiEventCallbacks *callbacks) {
 }
 
 JNIEXPORT jint JNICALL Agent_OnLoad(JavaVM *vm, char *text, void *reserved) {
-  /* Not even kill -9 of the simulator leaves a JVM behind. */
+  /* Kill the JVM when the simulator dies, even by kill -9. */
   prctl(PR_SET_PDEATHSIG, SIGKILL);
   if (text) readOptions(strdup(text));
   if (options.trace && (trace = fopen(options.trace, "w"))) setlinebuf(trace);
@@ -192,7 +193,7 @@ JNIEXPORT jint JNICALL Agent_OnLoad(JavaVM *vm, char *text, void *reserved) {
   return JNI_OK;
 }
 
-/* Called by the main thread before the first line of the application. */
+/* Called by the main thread before the application runs. */
 JNIEXPORT void JNICALL Java_kafkatrial_Machine_begin(JNIEnv *env, jclass class) {
   beginNames(env);
   beginThreads(env);

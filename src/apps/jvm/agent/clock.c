@@ -1,11 +1,11 @@
-/* Virtual time: what the application sees when it looks at a clock. */
+/* Virtual time, as the application's clocks report it. */
 #include <string.h>
 
 #include "machine.h"
 
 int64_t now, wallOffset;
 
-enum { PATIENCE = 8 }; /* slices */
+enum { PATIENCE = 8 }; /* in time slices */
 
 static int64_t sliceFrom;
 static jlong (*nanoTimeOfJvm)(JNIEnv *, jclass), (*millisOfJvm)(JNIEnv *, jclass),
@@ -15,7 +15,10 @@ void beginSlice(void) { sliceFrom = now; }
 
 int64_t realMillis(JNIEnv *env) { return millisOfJvm(env, NULL); }
 
-/* The JVM has locks of its own for classes that are loaded or initialised; nobody waits while holding one. */
+/*
+ * True if the thread is loading or initializing a class. It holds internal JVM locks then, and must
+ * not yield.
+ */
 static int holdsClass(void) {
   jvmtiFrameInfo frames[256];
   jint count = 0;
@@ -31,9 +34,9 @@ static int holdsClass(void) {
 }
 
 /*
- * A thread that never blocks would starve the others: after a slice it is their turn. One that goes on and on gets the
- * processor less and less. Brokers have such a thread while they find no controller, and a trial would take as long as
- * on real machines.
+ * Advances time, and yields after each slice so that a thread that never blocks cannot starve the
+ * others. A thread that keeps spinning is scheduled less and less often. Brokers spin while they
+ * have no controller, which would otherwise slow the trial down to real time.
  */
 void spend(JNIEnv *env, int64_t nanos) {
   now += nanos;
@@ -74,7 +77,7 @@ void registerClock(JNIEnv *env) {
   replace(env, "jdk/internal/misc/VM", "getNanoTimeAdjustment", "(J)J", nanoAdjustment);
 }
 
-/* What a call into the operating system takes. */
+/* Charges the time of a system call. */
 JNIEXPORT void JNICALL Java_kafkatrial_Machine_spend(JNIEnv *env, jclass class, jlong nanos) {
   if (isOwn()) spend(env, nanos);
 }

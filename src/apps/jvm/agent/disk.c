@@ -1,6 +1,6 @@
 /*
- * Files, as far as the simulator has a say in them: a sync takes as long as it wants, a disk may be full or fail, and a
- * process may end at one of its next writes. What is written is in the file at once, as in a page cache.
+ * Lets the simulator control file I/O: sync latency, full or failing disks, and crashes at a later
+ * write. Writes reach the file immediately, as with a page cache.
  */
 #include <errno.h>
 #include <fcntl.h>
@@ -15,10 +15,10 @@
 static jfieldID fdField, streamField;
 static int64_t tickets;
 
-/* What the simulator has said of the disk. */
+/* The disk state that the simulator last sent. */
 static int full, failing;
-static int64_t writesLeft; /* until the process ends; 0: it does not */
-static char *failingBelow; /* absolute paths, each in a line; NULL: none */
+static int64_t writesLeft; /* before the crash point; 0 for none */
+static char *failingBelow; /* absolute paths, one per line; NULL for none */
 
 void hearOfDisk(int64_t writes, uint32_t length) {
   char *state = malloc(length + 1);
@@ -55,7 +55,7 @@ static int isBelowFailing(int fd) {
   return 0;
 }
 
-/* 0: an exception says why not. */
+/* Returns 0 with a pending Java exception if the write is rejected. */
 static int mayWrite(JNIEnv *env, int fd) {
   if (!isOwn() || !begun) return 1;
   if (writesLeft > 0 && --writesLeft == 0) {
@@ -70,7 +70,7 @@ static int mayWrite(JNIEnv *env, int fd) {
   return 0;
 }
 
-/* What Java's own code makes of the end of a write. */
+/* Converts the result of a write as the JDK's own code does. */
 static jlong written(JNIEnv *env, int fd, ssize_t n) {
   enum { UNAVAILABLE = -2, INTERRUPTED = -3, THROWN = -5 };
   if (n > 0) markWritten(fd);
@@ -114,7 +114,10 @@ static void writeStream(JNIEnv *env, jobject stream, jbyteArray bytes, jint at, 
   free(from);
 }
 
-/* The simulator knows files by their inodes. A second name keeps that of a deleted file from going to a new one. */
+/*
+ * The simulator identifies files by inode. A hard link keeps a deleted file's inode from being
+ * reused.
+ */
 static void keepInode(int fd, ino_t inode) {
   char file[40], name[40];
   snprintf(file, sizeof file, "/proc/self/fd/%d", fd);
@@ -139,7 +142,7 @@ static jint force(JNIEnv *env, jclass class, jobject descriptor, jboolean metada
 
 static void sync_(JNIEnv *env, jobject descriptor) { force(env, NULL, descriptor, 1); }
 
-/* Mapped files count as they are. */
+/* Syncing a memory-mapped file does nothing. */
 static void forceMapped(JNIEnv *env, jclass class, jobject descriptor, jlong address, jlong length) {}
 
 void registerDisk(JNIEnv *env) {

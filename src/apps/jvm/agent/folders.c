@@ -1,4 +1,4 @@
-/* What file systems decide by themselves, and each in its own way: the order of names in a folder, and times of files. */
+/* Makes directory order and file timestamps deterministic, since they vary between file systems. */
 #include <dirent.h>
 #include <fcntl.h>
 #include <limits.h>
@@ -91,7 +91,10 @@ static void closeListing(JNIEnv *env, jclass class, jlong folder) {
 
 /* ---- times ---- */
 
-/* Virtual times are whole milliseconds and so many nanoseconds: that tells them from those of the operating system. */
+/*
+ * Virtual timestamps have this many nanoseconds past a whole millisecond, which distinguishes them
+ * from real ones.
+ */
 enum { VIRTUAL = 1 };
 
 #define TIMES(millis) ((struct timespec[]){{0, UTIME_OMIT}, {(millis) / 1000, (millis) % 1000 * 1000000 + VIRTUAL}})
@@ -104,7 +107,7 @@ static int isOnOwnDisk(const char *path) {
   return !strstr(path, "..") && (path[0] != '/' || !strncmp(path, "/proc/self/cwd/", 15));
 }
 
-/* A file that was made or cut, and not written since, has the time at which somebody first asks. */
+/* A file that was created or truncated, but not written since, gets the time of the first query. */
 static jlong lastModified(JNIEnv *env, jobject this, jobject file) {
   char path[PATH_MAX];
   struct stat found;
@@ -122,7 +125,7 @@ static jboolean setLastModified(JNIEnv *env, jobject this, jobject file, jlong m
   return utimensat(AT_FDCWD, path, TIMES(millis), 0) == 0;
 }
 
-/* Newer JDKs have a 0 behind the name of the native method. */
+/* Newer JDKs append a 0 to the native method's name. */
 static void replaceEither(JNIEnv *env, const char *class, const char *name, const char *signature, void *function) {
   char newer[40];
   snprintf(newer, sizeof newer, "%s0", name);

@@ -1,13 +1,13 @@
 /*
- * A JVM as one machine of a simulation: what the files of the agent share.
+ * Shared declarations of the agent that runs a JVM as a simulated machine.
  *
- * One Java thread of the application runs at a time, and hands over only where it blocks. No byte code is changed: the
- * native methods through which a Java thread can block, wake another one, look at a clock or sync a file are registered
- * anew, and the JIT is told not to replace them. When no thread can run, the simulator is told "idle until T", and
- * answers with the time it is now and with what has come in.
+ * Only one application thread runs at a time, and it yields only when it blocks. No bytecode is
+ * changed. Instead, the agent re-registers the native methods that block, wake a thread, read a
+ * clock or sync a file, and disables their JIT intrinsics. When no thread can run, the agent sends
+ * "idle until T", and the simulator responds with the current time and any input.
  *
- * Threads that the JVM started for itself (garbage collection, JIT, reference handler) run on in real time: they are
- * "free". Those of the application are "own".
+ * The JVM's internal threads (garbage collector, JIT, reference handler) run in real time and are
+ * called "free". Application threads are called "own".
  */
 #ifndef MACHINE_H
 #define MACHINE_H
@@ -20,33 +20,33 @@
 typedef enum { RUNNABLE, RUNNING, PARKED, WAITING, SLEEPING, BLOCKED, NETWORK, SYNCING, DEAD } State;
 
 typedef struct Thread {
-  struct Thread *next;   /* all threads that live, in the order of their start */
-  struct Thread *queued; /* next in the queue of those that can run */
+  struct Thread *next;   /* all live threads, in start order */
+  struct Thread *queued; /* next in the run queue */
   int id, own, daemon, arrived, go, permit;
   State state;
-  int64_t deadline;      /* virtual nanoseconds; -1: none */
-  uint64_t since;        /* order of equal deadlines and of waiters */
+  int64_t deadline;      /* virtual nanoseconds; -1 for none */
+  uint64_t since;        /* breaks ties between deadlines and between waiters */
   int notified;
-  int64_t ticket;        /* of the sync that it waits for */
-  int selector;          /* on the network: whose sockets it looks at; 0: any */
-  int slices;            /* that it has used up since it waited last */
-  jobject object;        /* waited for or blocked on */
+  int64_t ticket;        /* identifies the sync that it is waiting for */
+  int selector;          /* the selector that it is waiting on; 0 for any socket */
+  int slices;            /* time slices used since it last blocked */
+  jobject object;        /* the monitor that it is waiting or blocked on */
   int isVirtual;
-  jobject *held;         /* monitors of a virtual thread, while others run */
+  jobject *held;         /* a virtual thread's monitors, while other threads run */
   int heldCount;
   jobject thread;
   pthread_cond_t turn;
 } Thread;
 
-/* ---- agent.c: what the JVM is told when it starts ---- */
+/* ---- agent.c: startup options ---- */
 
 typedef struct Options {
   uint64_t seed;
-  int shuffles;          /* which of the threads that can run goes on is the seed's; else the first */
-  int syncs;             /* the simulator has a say in files */
-  int64_t slack;         /* nanoseconds that a wait may take longer, so that several end together */
+  int shuffles;          /* if set, the seed picks the next thread; otherwise FIFO */
+  int syncs;             /* if set, the simulator controls file I/O */
+  int64_t slack;         /* nanoseconds by which waits may be extended to end together */
   const char *host;      /* name of this machine */
-  const char *trace;     /* file for each switch of threads */
+  const char *trace;     /* file that logs each thread switch */
 } Options;
 
 extern Options options;
@@ -55,22 +55,22 @@ extern FILE *trace;
 #define TRACE(...) do { if (trace) fprintf(trace, __VA_ARGS__); } while (0)
 
 _Noreturn void die(const char *why);
-/* A function of the JVM by its exported name; it must be there. */
+/* Returns a function that the JVM exports. Exits if it is missing. */
 void *original(const char *name);
 int hasMethod(JNIEnv *env, const char *class, const char *name, const char *signature, int isStatic);
-/* Java's native method is `function` from now on. */
+/* Replaces a Java native method with `function`. */
 void replace(JNIEnv *env, const char *class, const char *name, const char *signature, void *function);
 
-/* ---- pipe.c: messages to and from the simulator. ../protocol.ts says what they mean ---- */
+/* ---- pipe.c: messages to and from the simulator, as described in ../protocol.ts ---- */
 
 void openPipe(void);
 void say(char kind, int64_t number, const void *bytes, uint32_t length);
 void flushPipe(void);
-/* Says "idle until", and hears what has come in until it is told the time. */
+/* Sends "idle until", then reads input until the simulator sends the time. */
 void hear(int64_t until);
 void take(void *into, size_t length);
 
-/* ---- threads.c: who runs. Functions with a thread as argument are called with the lock ---- */
+/* ---- threads.c: scheduling. Functions that take a thread require the lock ---- */
 
 extern pthread_mutex_t lock;
 extern __thread Thread *self;
@@ -81,7 +81,7 @@ extern uint64_t steps;
 void registerThreads(JNIEnv *env);
 void beginThreads(JNIEnv *env);
 void enqueue(Thread *thread);
-/* The thread waits, at most so long (-1: for ever), and others run. */
+/* Blocks the thread for at most `nanos` (-1 for no limit) and runs the others. */
 void block(JNIEnv *env, Thread *thread, State state, int64_t nanos);
 Thread *threadOf(JNIEnv *env, jthread thread);
 Thread *me(JNIEnv *env);
@@ -92,18 +92,18 @@ void wakeNetwork(int selector);
 void terminate(void);
 void JNICALL onThreadStart(jvmtiEnv *ti, JNIEnv *env, jthread thread);
 void JNICALL onThreadEnd(jvmtiEnv *ti, JNIEnv *env, jthread thread);
-/* Says how the process ends, and ends it. */
+/* Reports the exit code to the simulator and exits. */
 _Noreturn void end(int code);
 
 /* ---- clock.c: virtual time ---- */
 
 extern int64_t now, wallOffset; /* nanoseconds */
-#define SLICE 1000000           /* so long a thread runs while others could */
-#define LOOK 1000               /* what a look at the clock takes */
+#define SLICE 1000000           /* how long a thread runs before yielding */
+#define LOOK 1000               /* the cost of reading the clock */
 
 void registerClock(JNIEnv *env);
 void spend(JNIEnv *env, int64_t nanos);
-/* A thread goes on. */
+/* Starts the time slice of the next thread. */
 void beginSlice(void);
 int64_t realMillis(JNIEnv *env);
 
@@ -118,25 +118,25 @@ void JNICALL onContended(jvmtiEnv *ti, JNIEnv *env, jthread thread, jobject obje
 
 /* ---- network.c: sockets of the simulated network ---- */
 
-/* One message about a socket; what it carries is taken from the pipe. */
+/* Handles one socket message, reading its body from the pipe. */
 void hearOfSocket(char kind, int64_t number, uint32_t length);
 
-/* ---- names.c: names, addresses, numbers of processes ---- */
+/* ---- names.c: host names, addresses and process IDs ---- */
 
 void beginNames(JNIEnv *env);
 void JNICALL onNativeBind(jvmtiEnv *ti, JNIEnv *env, jthread thread, jmethodID method, void *address, void **instead);
 
-/* ---- watchdog.c: ends a JVM that stands still ---- */
+/* ---- watchdog.c: kills a JVM that hangs ---- */
 
 void beginWatchdog(void);
-/* Another turn, or the wait for one. */
+/* Records progress: a new turn, or the wait for one. */
 void countTurn(int waits);
 
-/* ---- wall.c: what the kernel refuses this process ---- */
+/* ---- wall.c: the sandbox ---- */
 
 void buildWall(void);
 
-/* ---- folders.c: names and times of files ---- */
+/* ---- folders.c: directory order and file timestamps ---- */
 
 void registerFolders(JNIEnv *env);
 void markWritten(int fd);
@@ -144,7 +144,7 @@ void markWritten(int fd);
 /* ---- disk.c: files ---- */
 
 void registerDisk(JNIEnv *env);
-/* Messages of the simulator; what they carry is taken from the pipe. */
+/* Handle messages from the simulator, reading their bodies from the pipe. */
 void hearOfDisk(int64_t writes, uint32_t length);
 void hearOfSync(int64_t ticket, uint32_t length);
 

@@ -15,14 +15,17 @@ static jthread ownerOf(jobject object) {
   return usage.owner;
 }
 
-/* From Java 23 on the JVM names no virtual thread as an owner: each notes what it holds before it hands over. */
+/*
+ * Since Java 23 the JVM does not report virtual threads as monitor owners, so each records its
+ * monitors before yielding.
+ */
 void noteMonitors(JNIEnv *env, Thread *t) {
   jint count = 0;
   if (!t->isVirtual) return;
   if ((*ti)->GetOwnedMonitorInfo(ti, NULL, &count, &t->held) != JVMTI_ERROR_NONE) die("no owned monitors");
   for (int i = 0; i < count; i++) {
     jobject object = t->held[i];
-    /* The stack still lists the one that it has given back to wait. */
+    /* The stack still lists a monitor that was released in order to wait. */
     if (holdsLock(env, NULL, object)) t->held[t->heldCount++] = (*env)->NewGlobalRef(env, object);
     (*env)->DeleteLocalRef(env, object);
   }
@@ -34,7 +37,10 @@ void forgetMonitors(JNIEnv *env, Thread *t) {
   (*ti)->Deallocate(ti, (unsigned char *)t->held);
 }
 
-/* The thread of the application that has the monitor, or NULL. A free one gives it back by itself. */
+/*
+ * Returns the application thread that holds the monitor, or NULL. Free threads release theirs
+ * without help.
+ */
 static Thread *ownHolderOf(JNIEnv *env, jobject object) {
   for (Thread *t = threads; t; t = t->next)
     for (int i = 0; i < t->heldCount; i++)
@@ -45,14 +51,17 @@ static Thread *ownHolderOf(JNIEnv *env, jobject object) {
   return owner != NULL && owner->own ? owner : NULL;
 }
 
-/* Threads whose monitor was given back since can run. */
+/* Makes threads runnable if the monitor that blocked them has been released. */
 void wakeUnblocked(JNIEnv *env) {
   if (blockedCount == 0) return;
   for (Thread *t = threads; t; t = t->next)
     if (t->state == BLOCKED && ownHolderOf(env, t->object) == NULL) blockedCount--, enqueue(t);
 }
 
-/* A thread is about to wait for a monitor that another one has. A third may take it before this one runs again. */
+/*
+ * Called before a thread blocks on a monitor. It loops, because a third thread may take the monitor
+ * first.
+ */
 void JNICALL onContended(jvmtiEnv *ti_, JNIEnv *env, jthread thread, jobject object) {
   if (!isOwn()) return;
   pthread_mutex_lock(&lock);
@@ -68,7 +77,7 @@ void JNICALL onContended(jvmtiEnv *ti_, JNIEnv *env, jthread thread, jobject obj
   pthread_mutex_unlock(&lock);
 }
 
-/* The monitor is given back by as many exits as it takes, and entered as often again. */
+/* Releases the monitor fully, and later reenters it the same number of times. */
 static void waitFor(JNIEnv *env, jobject object, jlong millis) {
   if (!isOwn() || !holdsLock(env, NULL, object) || millis < 0) {
     waitOfJvm(env, object, millis);
@@ -111,7 +120,7 @@ static int wake(JNIEnv *env, jobject object, int all) {
   return woken;
 }
 
-/* Free threads wait in the JVM's own way. */
+/* Free threads use the JVM's own wait, so notify them through the JVM. */
 static void notify(JNIEnv *env, jobject object) {
   if (!wake(env, object, 0)) notifyOfJvm(env, object);
 }

@@ -1,4 +1,7 @@
-/* What the JDK asks the machine for by native methods that are bound late: names, addresses, numbers of processes. */
+/*
+ * Replaces late-bound native methods that query the machine for host names, addresses and process
+ * IDs.
+ */
 #include <string.h>
 
 #include "machine.h"
@@ -24,13 +27,16 @@ static jstring ownName(JNIEnv *env, jobject this) { return (*env)->NewStringUTF(
 static jboolean isReachable(JNIEnv *env, jobject this) { return 0; }
 static jobject noInterfaces(JNIEnv *env, jclass class) { return NULL; }
 
-/* As in a container. */
+/* The process ID is 1, as in a container. */
 static jlong processId(JNIEnv *env, jclass class) { return 1; }
 static jint processIdOfBean(JNIEnv *env, jobject this) { return 1; }
 static jlong startedAt(JNIEnv *env, jobject this) { return wallOffset / 1000000; }
 static jlong upTime(JNIEnv *env, jobject this) { return now / 1000000; }
 
-/* Listeners to garbage collections, such as Micrometer's, would run in real time beside the application. */
+/*
+ * Disable GC notifications. Listeners such as Micrometer's would run in real time, outside the
+ * simulation.
+ */
 static void noNotifications(JNIEnv *env, jobject this) {}
 
 static jint noProcess(JNIEnv *env, jobject this) {
@@ -58,7 +64,7 @@ static const struct Native {
   {"Lsun/management/VMManagementImpl;", "getUptime0", upTime},
 };
 
-/* The JVM has found the function of a native method, and would take another one. */
+/* Called when the JVM binds a native method, which lets the agent substitute its own function. */
 void JNICALL onNativeBind(jvmtiEnv *ti_, JNIEnv *env, jthread thread, jmethodID method, void *address, void **instead) {
   char *name = NULL, *class = NULL;
   jclass owner;

@@ -1,4 +1,4 @@
-/* Sockets: what the simulator has said of each, until Java asks. Java's side is in ../java. */
+/* Buffers each socket's state and data until Java reads them. The Java side is in ../java. */
 #include <stdlib.h>
 #include <string.h>
 
@@ -10,12 +10,12 @@ typedef struct Socket {
   int state;
   uint8_t *data;
   size_t from, to, room;
-  int selector;               /* that looks at it; 0: any */
-  int *waiting, first, count; /* of a listener: connections not yet accepted */
+  int selector;               /* the selector watching it; 0 for any */
+  int *waiting, first, count; /* a listener's pending connections */
   char peer[64];              /* address and port */
 } Socket;
 
-/* Those that this machine opens have odd numbers, accepted ones have even numbers. */
+/* Sockets opened by this machine have odd numbers, and accepted ones have even numbers. */
 static Socket **sockets;
 static int64_t room;
 static int opened;
@@ -38,7 +38,7 @@ static void receive(Socket *s, uint32_t length) {
   s->to += length;
 }
 
-/* listener:8 peer */
+/* The message body is the listener's number (8 bytes), followed by the peer's address. */
 static Socket *accept(Socket *s, int64_t number, uint32_t length) {
   int64_t listener;
   take(&listener, 8), length -= 8;
@@ -58,7 +58,7 @@ void hearOfSocket(char kind, int64_t number, uint32_t length) {
   else if (kind == 'B') s->state |= FAILED;
   else if (kind == 'R') receive(s, length);
   else if (kind == 'A') s = accept(s, number, length);
-  else die("the simulator speaks another protocol");
+  else die("unknown message from the simulator");
   wakeNetwork(s->selector);
 }
 
@@ -109,7 +109,7 @@ JNIEXPORT void JNICALL Java_kafkatrial_Machine_write(JNIEnv *env, jclass class, 
   sayBytes(env, 'W', number, from, length);
 }
 
-/* Sends no more. */
+/* Half-closes the socket. */
 JNIEXPORT void JNICALL Java_kafkatrial_Machine_finish(JNIEnv *env, jclass class, jint number) {
   pthread_mutex_lock(&lock);
   say('H', number, NULL, 0);
@@ -124,11 +124,11 @@ JNIEXPORT void JNICALL Java_kafkatrial_Machine_close(JNIEnv *env, jclass class, 
   int selector = s->selector;
   memset(s, 0, sizeof *s);
   s->state = ENDED;
-  wakeNetwork(selector); /* who waits for it learns of the end */
+  wakeNetwork(selector); /* so that waiting threads see the close */
   pthread_mutex_unlock(&lock);
 }
 
-/* 0: nobody is there. */
+/* Returns 0 if no connection is pending. */
 JNIEXPORT jint JNICALL Java_kafkatrial_Machine_accept(JNIEnv *env, jclass class, jint listener) {
   Socket *l = socketOf(listener);
   return l->first < l->count ? l->waiting[l->first++] : 0;

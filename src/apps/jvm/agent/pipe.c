@@ -1,4 +1,4 @@
-/* Messages between this JVM and the simulator, over two pipes that it was started with. */
+/* Exchanges messages with the simulator over two inherited pipes. */
 #include <errno.h>
 #include <fcntl.h>
 #include <stdlib.h>
@@ -9,7 +9,10 @@
 
 enum { IN = 3, OUT = 4 };
 
-/* All that is said in a turn: the simulator must not act while this process still runs. */
+/*
+ * Buffers a whole turn's output, because the simulator must not act while this process is still
+ * running.
+ */
 static uint8_t *buffer;
 static size_t filled, room;
 
@@ -34,7 +37,7 @@ void flushPipe(void) {
 static void put(const void *bytes, size_t length) {
   if (length == 0) return;
   if (filled + length > room) buffer = realloc(buffer, room = (filled + length) * 2);
-  if (buffer == NULL) die("no memory for what it sends and prints");
+  if (buffer == NULL) die("out of memory for outgoing messages");
   memcpy(buffer + filled, bytes, length);
   filled += length;
 }

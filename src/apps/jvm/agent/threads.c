@@ -1,4 +1,4 @@
-/* Who runs: threads, from their start to their end, and how they wait for each other. */
+/* The scheduler: thread start and exit, blocking and waking. */
 #include <stdlib.h>
 #include <string.h>
 #include <time.h>
@@ -13,12 +13,12 @@ int begun;
 uint64_t steps;
 
 static pthread_cond_t arrival = PTHREAD_COND_INITIALIZER;
-static Thread *first, *last; /* those that can run */
-static Thread *destroyer;    /* ends the JVM after the last thread of the application */
+static Thread *first, *last; /* the run queue */
+static Thread *destroyer;    /* ends the JVM after the last application thread */
 static Thread *terminator;   /* waits for SIGTERM */
 static jobject dying;
 static int threadCount, userThreads, ending, isTerminated;
-static int64_t told;         /* when the simulator was heard last */
+static int64_t told;         /* when the simulator last sent the time */
 static uint64_t chance;
 static jfieldID interruptedField;
 static int sleepsInNanos;
@@ -52,7 +52,7 @@ void wakeNetwork(int selector) {
     if (t->state == NETWORK && (selector == 0 || t->selector == 0 || t->selector == selector)) enqueue(t);
 }
 
-/* Whose time has come, in the order of their times. */
+/* Wakes the threads whose deadlines have passed, in deadline order. */
 static void wakeDue(void) {
   for (;;) {
     Thread *due = NULL;
@@ -65,7 +65,7 @@ static void wakeDue(void) {
   }
 }
 
-/* The simulator says how it goes on. */
+/* Hands control to the simulator and waits for the next turn. */
 static void idle(void) {
   int64_t until = first ? now : -1;
   for (Thread *t = threads; t; t = t->next)
@@ -74,7 +74,7 @@ static void idle(void) {
   told = now;
 }
 
-/* The world goes on at least once in a slice, also while a thread looks again and again for what it brings. */
+/* Lets the simulation advance at least once per slice, even while a thread is polling for input. */
 static Thread *choose(JNIEnv *env) {
   if (now - told >= SLICE) idle();
   for (;;) {
@@ -98,7 +98,7 @@ static void pass(Thread *next) {
   pthread_cond_signal(&next->turn);
 }
 
-/* A thread that has ended must be seen as such before another goes on. */
+/* Waits until an exited thread is visibly dead before another one runs. */
 static void settleDying(JNIEnv *env) {
   if (!dying) return;
   for (;;) {
@@ -111,7 +111,7 @@ static void settleDying(JNIEnv *env) {
   dying = NULL;
 }
 
-/* The state of the thread says what it waits for. */
+/* Yields to another thread. This thread's state records what it is waiting for. */
 static void handOver(JNIEnv *env, Thread *t) {
   noteMonitors(env, t);
   pass(choose(env));
@@ -120,7 +120,7 @@ static void handOver(JNIEnv *env, Thread *t) {
   settleDying(env);
 }
 
-/* With slack, waits that end about the same time end together, each late by a sixteenth of its length at most. */
+/* Rounds a deadline up, so that nearby waits end together. A wait grows by at most a sixteenth. */
 static int64_t withSlack(int64_t deadline, int64_t nanos) {
   int64_t grid = 1;
   while (grid * 2 <= options.slack && grid * 32 <= nanos) grid *= 2;
@@ -157,7 +157,7 @@ static void forget(JNIEnv *env, Thread *t) {
   free(t);
 }
 
-/* NULL: it does not run. */
+/* Returns NULL if the thread is not running. */
 Thread *threadOf(JNIEnv *env, jthread thread) {
   void *known = NULL;
   if ((*ti)->GetThreadLocalStorage(ti, thread, &known) != JVMTI_ERROR_NONE) return NULL;
@@ -187,7 +187,7 @@ int throwIfInterrupted(JNIEnv *env, Thread *t) {
   return 1;
 }
 
-/* ---- what Java calls ---- */
+/* ---- native methods ---- */
 
 static void parkFree(JNIEnv *env, Thread *t, jboolean absolute, jlong time) {
   struct timespec at;
@@ -226,7 +226,7 @@ static void unpark(JNIEnv *env, jobject unsafe, jobject thread) {
     else if (t->state == PARKED || t->state == NETWORK) enqueue(t);
   }
   pthread_mutex_unlock(&lock);
-  if (free) interruptOfJvm(env, thread); /* may sit in the JVM's own park since before */
+  if (free) interruptOfJvm(env, thread); /* it may still be in the JVM's own park */
 }
 
 static void interrupt(JNIEnv *env, jobject thread) {
@@ -289,7 +289,7 @@ static void start(JNIEnv *env, jobject thread) {
   pthread_mutex_unlock(&lock);
 }
 
-/* ---- what the JVM tells ---- */
+/* ---- JVMTI events ---- */
 
 void JNICALL onThreadStart(jvmtiEnv *ti_, JNIEnv *env, jthread thread) {
   if (!begun) return;
@@ -307,7 +307,7 @@ void JNICALL onThreadStart(jvmtiEnv *ti_, JNIEnv *env, jthread thread) {
     jvmtiThreadInfo info = {0};
     (*ti)->GetThreadInfo(ti, thread, &info);
     if (info.name && strcmp(info.name, "DestroyJavaVM") == 0) {
-      /* The main thread has returned from main: it ends the JVM after the last of the others. */
+      /* The main thread has returned from main, and will end the JVM after the other threads exit. */
       self = destroyer = create(env, thread, 1);
       (*ti)->SetThreadLocalStorage(ti, thread, destroyer);
       destroyer->arrived = 1, destroyer->daemon = 1;
@@ -327,7 +327,7 @@ void JNICALL onThreadEnd(jvmtiEnv *ti_, JNIEnv *env, jthread thread) {
   if (!t->daemon) userThreads--;
   settleDying(env);
   dying = (*env)->NewGlobalRef(env, thread);
-  wakeWaiters(env, thread, 1); /* who joins it */
+  wakeWaiters(env, thread, 1); /* the threads that are joining it */
   int isMain = t->id == 1;
   (*ti)->SetThreadLocalStorage(ti, thread, NULL);
   forget(env, t);
@@ -356,7 +356,7 @@ void registerThreads(JNIEnv *env) {
   int found = 0;
   while (!hasMethod(env, thread, names[found], "(J)V", 1)) found++;
   sleepsInNanos = found < 2;
-  /* Java 21 counts in nanoseconds under the former name. */
+  /* Java 21 takes nanoseconds but still uses the old function name. */
   *(void **)&sleepOfJvm = original(found == 0 ? "JVM_SleepNanos" : "JVM_Sleep");
   replace(env, thread, names[found], "(J)V", sleepFor);
 }
@@ -370,7 +370,7 @@ void beginThreads(JNIEnv *env) {
   t->arrived = 1, t->state = RUNNING;
   (*ti)->SetThreadLocalStorage(ti, thread, t);
   userThreads = 1, self = t, begun = 1;
-  idle(); /* learns the time */
+  idle(); /* gets the current time */
   pthread_mutex_unlock(&lock);
 }
 
@@ -379,7 +379,7 @@ void terminate(void) {
   if (terminator && terminator->state == PARKED) enqueue(terminator);
 }
 
-/* Until the simulator sends SIGTERM. */
+/* Blocks until the simulator sends SIGTERM. */
 JNIEXPORT void JNICALL Java_kafkatrial_Machine_awaitTermination(JNIEnv *env, jclass class) {
   Thread *t = me(env);
   pthread_mutex_lock(&lock);
@@ -388,10 +388,13 @@ JNIEXPORT void JNICALL Java_kafkatrial_Machine_awaitTermination(JNIEnv *env, jcl
   pthread_mutex_unlock(&lock);
 }
 
-/* Until something happens to a socket of this selector, somebody unparks the thread, or the time is over. */
+/*
+ * Blocks until one of the selector's sockets has an event, the thread is unparked, or the timeout
+ * expires.
+ */
 JNIEXPORT void JNICALL Java_kafkatrial_Machine_await(JNIEnv *env, jclass class, jlong nanos, jint selector) {
   Thread *t = me(env);
-  if (!t->own) die("a thread of the JDK waits on the network");
+  if (!t->own) die("an internal JDK thread is waiting on the network");
   pthread_mutex_lock(&lock);
   t->selector = selector;
   if (!t->permit && !isInterrupted(env, t)) block(env, t, NETWORK, nanos);

@@ -1,6 +1,7 @@
 /*
- * The wall around this process: the kernel refuses it sockets, other programs, signals to others, and files outside of
- * its folder. Java's own ways lead to the simulation; this stops native code, and whatever else was forgotten.
+ * The sandbox. The kernel denies this process sockets, exec, signals to other processes, and writes
+ * outside its folder. Java's own APIs already lead to the simulation, so this is a backstop for
+ * native code and anything missed.
  */
 #include <errno.h>
 #include <fcntl.h>
@@ -24,7 +25,7 @@
 #define UNLESS(value, skip) BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, value, 0, skip)
 #define ANSWER(what) BPF_STMT(BPF_RET | BPF_K, what)
 #define REFUSE(call) UNLESS(call, 1), ANSWER(SECCOMP_RET_ERRNO | EACCES)
-/* To itself only. */
+/* Allows the call only if it targets this process. */
 #define OWN(call, pid) \
   UNLESS(call, 4), LOAD(args[0]), UNLESS(pid, 1), ANSWER(SECCOMP_RET_ALLOW), ANSWER(SECCOMP_RET_ERRNO | EPERM)
 
@@ -39,12 +40,12 @@ static void refuseCalls(void) {
     ANSWER(SECCOMP_RET_ALLOW),
   };
   struct sock_fprog program = {sizeof rules / sizeof *rules, rules};
-  /* For all threads, the launcher's too. */
+  /* Apply the filter to all threads, including the launcher's. */
   if (syscall(__NR_seccomp, SECCOMP_SET_MODE_FILTER, SECCOMP_FILTER_FLAG_TSYNC, &program) != 0)
-    die("this kernel cannot keep a program from the network (seccomp)");
+    die("this kernel cannot block network access (seccomp)");
 }
 
-/* Landlock, as in linux/landlock.h, which older systems do not have. */
+/* Landlock constants from linux/landlock.h, which older systems lack. */
 enum { CREATE_RULESET = 444, ADD_RULE = 445, RESTRICT_SELF = 446, PATH_BENEATH = 1 };
 enum { WRITE_FILE = 1 << 1, REMOVE_AND_MAKE = 0x1ff0, REFER = 1 << 13, TRUNCATE = 1 << 14 };
 
@@ -59,7 +60,7 @@ static void allow(int rules, const char *path, uint64_t what) {
   close(rule.folder);
 }
 
-/* All may be read; written is only below the working directory. Kernels before 5.13 cannot say so. */
+/* Allows reads everywhere, but writes only under the working directory. This requires Linux 5.13. */
 static void refuseFiles(void) {
   long version = syscall(CREATE_RULESET, NULL, 0, 1);
   if (version < 1) return;

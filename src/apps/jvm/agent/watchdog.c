@@ -1,11 +1,11 @@
-/* Ends a JVM that does not give its turn back: the simulation would wait for ever. */
+/* Kills a JVM that never finishes its turn, which would block the simulation forever. */
 #include <signal.h>
 #include <time.h>
 #include <unistd.h>
 
 #include "machine.h"
 
-/* Seconds of CPU time that no turn takes, and of real time in which nothing at all happens. */
+/* The limits in seconds: CPU time within one turn, and real time without any progress. */
 enum { BUSY = 30, STILL = 30 };
 
 static volatile uint64_t turns;
@@ -30,10 +30,10 @@ static void *watch(void *nothing) {
     if (cpu - moved > 0.05) moved = cpu, still = 0;
     else still++;
     if (cpu - began < BUSY && still < STILL) continue;
-    fprintf(stderr, still < STILL ? "kafka-trial: it ran for %d s of CPU time, and never came to an end\n"
-                                  : "kafka-trial: a thread has waited for %d s for something that is not in the trial\n",
+    fprintf(stderr, still < STILL ? "kafka-trial: it used %d s of CPU time without yielding\n"
+                                  : "kafka-trial: a thread has waited %d s for something outside the trial\n",
             still < STILL ? BUSY : STILL);
-    kill(getpid(), SIGQUIT); /* where its threads are */
+    kill(getpid(), SIGQUIT); /* prints a thread dump */
     sleep(2);
     _exit(71);
   }

@@ -11,7 +11,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
-/** A server that sends back what it gets, and a client that sends it a line each second. */
+/** An echo server, and a client that sends it a line every second. */
 public class Echo {
   public static void main(String[] words) throws Exception {
     if (words[0].equals("serve")) serve();

@@ -1,6 +1,6 @@
 import kafkatrial.KafkaTrial;
 
-/** Says what becomes of expectations that are met, are not met, or cannot be tried. */
+/** Prints the result of expectations that pass, fail, or cannot run. */
 public class Expectations {
   public static void main(String[] words) {
     say(() -> brief("healthy").set("duration", "2s").toLoseNothing());

@@ -3,7 +3,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** The order of sets and maps that have none. */
+/** Prints the iteration order of unordered sets and maps. */
 public class Sets {
   public static void main(String[] words) {
     for (Set<Integer> set : List.of(Set.of(1, 2), Set.of(1, 2, 3, 4, 5), Map.of(1, 1, 2, 2, 3, 3).keySet())) {

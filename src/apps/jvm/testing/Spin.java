@@ -1,4 +1,4 @@
-/** Looks at the clock for ten seconds and never waits. */
+/** Reads the clock in a busy loop for ten seconds. */
 public class Spin {
   public static void main(String[] words) {
     long end = System.nanoTime() + 10_000_000_000L;

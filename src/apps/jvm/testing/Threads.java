@@ -11,7 +11,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.ThreadFactory;
 
-/** Threads of one kind, `platform` or `virtual`, that get in each other's way. */
+/** Runs contending threads of one kind, `platform` or `virtual`. */
 public class Threads {
   static ThreadFactory factory;
   static ExecutorService pool;

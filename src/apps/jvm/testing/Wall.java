@@ -17,7 +17,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
 
-/** Tries to reach the real machine: a port at which somebody listens, and a folder. */
+/** Tries to reach a listening port and a folder on the real machine. */
 public class Wall {
   public static void main(String[] words) throws Exception {
     int port = Integer.parseInt(words[0]);
@@ -48,7 +48,7 @@ public class Wall {
     say("pair", Wall::pair);
   }
 
-  /** The agent answers: nothing is sent. */
+  /** The agent responds locally, so nothing is sent. */
   static String askNameServer() throws Exception {
     byte[] query = "id\1\0\0\1\0\0\0\0\0\0\2db\7example\3com\0\0\1\0\1".getBytes();
     DatagramChannel channel = DatagramChannel.open();

@@ -1,6 +1,6 @@
 import { installation, NoJava } from "../index.ts";
 
-/** What is missing here, or "". */
+/** Why Java cannot run on this machine, or "" if it can. */
 export const missing = (() => {
   try {
     installation();

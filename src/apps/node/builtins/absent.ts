@@ -1,6 +1,6 @@
 /**
- * Modules of Node whose work needs what a trial has not: other processes, threads, datagrams, HTTP/2.
- * They can be loaded, and say so when they are used.
+ * Stubs for Node modules that a trial cannot support: child processes, threads, UDP and HTTP/2.
+ * They load normally and report an error when used.
  */
 import { EventEmitter } from "node:events";
 import { promisify } from "node:util";
@@ -9,19 +9,19 @@ import type { Surroundings } from "./net.ts";
 import type { OwnProcess } from "./process.ts";
 import { channelsOf } from "./web.ts";
 
-type Call = (...words: unknown[]) => unknown;
+type Call = (...args: unknown[]) => unknown;
 
 function absence({ realm }: Surroundings, what: string): Error {
-  return realm.error(`${what} not there in a trial`, {
+  return realm.error(`${what} not available in a trial`, {
     code: "ERR_FEATURE_UNAVAILABLE_ON_PLATFORM",
   });
 }
 
 export function childProcessesOf(of: Surroundings): object {
   const { realm } = of;
-  const error = () => absence(of, "other processes are");
-  const called: Call = (...words) => {
-    const done = words.at(-1);
+  const error = () => absence(of, "child processes are");
+  const called: Call = (...args) => {
+    const done = args.at(-1);
     const child = Object.assign(new EventEmitter(), {
       stdout: new EventEmitter(),
       stderr: new EventEmitter(),
@@ -42,7 +42,7 @@ export function childProcessesOf(of: Surroundings): object {
     throw error();
   };
   const later = (): Call =>
-    Object.assign((...words: unknown[]) => called(...words), {
+    Object.assign((...args: unknown[]) => called(...args), {
       [promisify.custom]: () => realm.global.Promise.reject(error()),
     });
   return {
@@ -67,7 +67,7 @@ export function childProcessesOf(of: Surroundings): object {
 export function threadsOf(of: Surroundings): object {
   class Worker {
     constructor() {
-      throw absence(of, "threads are");
+      throw absence(of, "worker threads are");
     }
   }
   return {
@@ -87,7 +87,7 @@ export function threadsOf(of: Surroundings): object {
   };
 }
 
-/** What `pino.transport()` hands its lines to: a thread that formats them. Here they are printed as they are. */
+/** Replaces the worker thread behind `pino.transport()`. Lines are printed without formatting. */
 export function threadStreamOf({ realm }: Surroundings, own: OwnProcess): unknown {
   return class ThreadStream extends EventEmitter {
     writable = true;
@@ -121,16 +121,16 @@ export function threadStreamOf({ realm }: Surroundings, own: OwnProcess): unknow
   };
 }
 
-/** Datagrams are sent, and nobody gets them, as it is with most that collect metrics. */
+/** Datagrams are silently discarded, which suits typical metrics clients. */
 export function datagramsOf({ realm, handles }: Surroundings): object {
   class Socket extends EventEmitter {
-    send(...words: unknown[]): void {
-      const done = words.at(-1);
+    send(...args: unknown[]): void {
+      const done = args.at(-1);
       if (typeof done === "function") realm.nextTick(done as Call, [null, 0]);
     }
 
-    bind(...words: unknown[]): this {
-      const done = words.find((word) => typeof word === "function");
+    bind(...args: unknown[]): this {
+      const done = args.find((word) => typeof word === "function");
       if (done !== undefined) this.once("listening", done as () => void);
       handles.add(this);
       realm.nextTick(() => this.emit("listening"), []);
@@ -180,10 +180,10 @@ export function inspectorOf(of: Surroundings): object {
   class Session extends EventEmitter {
     connect(): void {}
     disconnect(): void {}
-    post(...words: unknown[]): void {
-      const done = words.at(-1);
+    post(...args: unknown[]): void {
+      const done = args.at(-1);
       if (typeof done === "function")
-        of.realm.nextTick(done as Call, [absence(of, "an inspector is")]);
+        of.realm.nextTick(done as Call, [absence(of, "the inspector is")]);
     }
   }
   return {
@@ -195,11 +195,11 @@ export function inspectorOf(of: Surroundings): object {
   };
 }
 
-/** What runs in a domain runs; its errors are those of the process. */
+/** Domains run their callbacks but do not catch errors. */
 export function domainsOf(): object {
   const create = () =>
     Object.assign(new EventEmitter(), {
-      run: (work: Call, ...words: unknown[]) => work(...words),
+      run: (work: Call, ...args: unknown[]) => work(...args),
       bind: (work: Call) => work,
       add: () => undefined,
       remove: () => undefined,

@@ -1,8 +1,14 @@
-/** `node:async_hooks`: Node carries a storage's value across promises, the realm across its timers and ticks. */
+/**
+ * `node:async_hooks`. Node propagates a storage's value across promises, and the realm does so
+ * across timers and ticks.
+ */
 import * as asyncHooks from "node:async_hooks";
 import type { Surroundings } from "./net.ts";
 
-/** Node serves each storage at every promise until it is disabled, also after its application is killed. */
+/**
+ * Tracks storages so that they can be disabled. Otherwise Node keeps updating them on every promise
+ * after their application dies.
+ */
 const owners = new Map<asyncHooks.AsyncLocalStorage<unknown>, { readonly alive: boolean }>();
 
 export function asyncHooksOf({ realm, host }: Surroundings): object {

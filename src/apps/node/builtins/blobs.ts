@@ -1,4 +1,4 @@
-/** `Blob` and `File` of a realm, whose promises are its own. */
+/** `Blob` and `File` implementations that return the realm's promises. */
 import type { Realm } from "../realm.ts";
 
 const TEXT = `(function (Buffer) {

@@ -1,8 +1,8 @@
 /**
- * Node's own modules as an application in a trial gets them.
+ * Node's built-in modules for an application in a trial.
  *
- * Some work as they are. Those that hand out promises, wait, use threads or reach the machine have a twin
- * here. What is left out says so when it is asked for.
+ * Some are used unchanged. Those that return promises, wait, use threads or access the machine are
+ * reimplemented here. Requiring an unsupported module throws an error.
  */
 import assert from "node:assert";
 import * as buffer from "node:buffer";
@@ -39,7 +39,7 @@ import { timerPromises } from "./timers.ts";
 import { quietly, vmOf, webStreamsOf } from "./web.ts";
 import { zlibOf } from "./zlib.ts";
 
-type Call = (...words: unknown[]) => unknown;
+type Call = (...args: unknown[]) => unknown;
 type Table = { readonly [name: string]: unknown };
 
 export interface Machine extends Surroundings {
@@ -48,12 +48,12 @@ export interface Machine extends Surroundings {
   readonly process: OwnProcess;
   readonly console: object;
   readonly performance: object;
-  /** A module of a package of this tool, run within the realm. */
+  /** Loads one of our own dependencies inside the realm. */
   readonly own: (name: string) => unknown;
   readonly modules: ModuleFunctions;
 }
 
-/** They keep no time, have no threads, and make no promises. */
+/** Modules that use no clock, threads or promises, and therefore work unchanged. */
 const AS_THEY_ARE: { readonly [name: string]: object | undefined } = {
   constants,
   diagnostics_channel: diagnostics,
@@ -123,26 +123,26 @@ function isBuiltin(name: string): boolean {
   return NAMES.includes(name.replace(/^node:/, ""));
 }
 
-/** Throws an error of the application for a module that there is not. */
+/** Throws an error in the application's realm if the module is unsupported. */
 export function builtinOf(machine: Machine, name: string): unknown {
   const plain = AS_THEY_ARE[name];
-  // An ordinary object that belongs to the application alone.
+  // Copy the module, so that the application cannot modify the shared one.
   const known = plain === undefined ? TWINS[name]?.(machine) : { ...plain };
   if (known !== undefined) return known;
-  const text = `node:${name} is not there in a trial; there are ${NAMES.join(", ")}`;
+  const text = `node:${name} is not available in a trial; the supported modules are ${NAMES.join(", ")}`;
   throw machine.realm.error(text, { code: "ERR_UNKNOWN_BUILTIN_MODULE" });
 }
 
-/** An assertion that fails counts, also where a library catches the error. */
+/** Wraps `assert` so that a failure is reported even if a library catches the error. */
 function assertOf(
   module: typeof assert | typeof assert.strict,
   asserted: (observed: string) => void,
 ): unknown {
   const heard =
     (check: Call) =>
-    (...words: unknown[]): unknown => {
+    (...args: unknown[]): unknown => {
       try {
-        return check(...words);
+        return check(...args);
       } catch (error) {
         if (error instanceof assert.AssertionError) asserted(error.message);
         throw error;
@@ -156,7 +156,7 @@ function assertOf(
   return Object.assign(own, { strict: own });
 }
 
-/** Functions that take a callback, as ones that return a promise. */
+/** Promisifies a table of callback-style functions. */
 function promisesOf({ realm }: Surroundings, table: Table): object {
   const entries = Object.entries(table).filter(([, value]) => typeof value === "function");
   return Object.fromEntries(
@@ -167,9 +167,9 @@ function promisesOf({ realm }: Surroundings, table: Table): object {
 function promisified(Inner: PromiseConstructor, work: Call): Call {
   const own = (work as unknown as { readonly [name: symbol]: Call })[util.promisify.custom];
   if (own !== undefined) return own;
-  return function (this: unknown, ...words: unknown[]) {
+  return function (this: unknown, ...args: unknown[]) {
     return new Inner((resolve, reject) => {
-      work.call(this, ...words, (error: unknown, value: unknown) => {
+      work.call(this, ...args, (error: unknown, value: unknown) => {
         if (error) reject(error);
         else resolve(value);
       });
@@ -180,19 +180,18 @@ function promisified(Inner: PromiseConstructor, work: Call): Call {
 function utilOf({ realm }: Surroundings): object {
   const promisify = (work: Call) => promisified(realm.global.Promise, work);
   const own = { promisify: Object.assign(promisify, { custom: util.promisify.custom }) };
-  // Where Node says that it is old.
   return { ...util, ...own };
 }
 
 function pathsOf(own: OwnProcess): object {
-  const resolve = (...words: string[]) => path.resolve(own.cwd(), ...words);
+  const resolve = (...args: string[]) => path.resolve(own.cwd(), ...args);
   const relative = (from: string, to: string) => path.relative(resolve(from), resolve(to));
   const twin: { [name: string]: unknown } = { ...path, resolve, relative };
   twin["posix"] = twin;
   return twin;
 }
 
-/** What measures real time measures nothing here. */
+/** `node:perf_hooks`, with the real-time measurements stubbed out. */
 function performanceOf(performance: object): object {
   class PerformanceObserver {
     static readonly supportedEntryTypes = [];
@@ -234,29 +233,29 @@ function osOf(hostname: string): object {
   };
 }
 
-/** Every name is known: what listens there is another question. */
+/** Every name resolves. An unknown host fails only when connecting. */
 function dnsOf({ realm, names }: Surroundings): Table {
-  const lookup = (name: string, ...words: unknown[]) => {
-    const [options] = words;
+  const lookup = (name: string, ...args: unknown[]) => {
+    const [options] = args;
     const one = { address: names.addressOf(name), family: 4 };
     const all = typeof options === "object" && options !== null && "all" in options && options.all;
-    realm.nextTick(words.at(-1) as Call, all ? [null, [one]] : [null, one.address, one.family]);
+    realm.nextTick(args.at(-1) as Call, all ? [null, [one]] : [null, one.address, one.family]);
   };
-  const answer = (name: string, ...words: unknown[]) =>
-    realm.nextTick(words.at(-1) as Call, [null, [names.addressOf(name)]]);
-  const nothing = (...words: unknown[]) => {
+  const answer = (name: string, ...args: unknown[]) =>
+    realm.nextTick(args.at(-1) as Call, [null, [names.addressOf(name)]]);
+  const nothing = (...args: unknown[]) => {
     const error = realm.error("queryX ENODATA", { code: "ENODATA" });
-    realm.nextTick(words.at(-1) as Call, [error]);
+    realm.nextTick(args.at(-1) as Call, [error]);
   };
-  // `mongodb+srv://` addresses ask where their servers are.
+  // `mongodb+srv://` URLs look up their servers with an SRV query.
   const resolveSrv = (name: string, done: Call) => {
     const [, domain] = /^_mongodb\._tcp\.(.+)/.exec(name) ?? [];
     const server = { name: `db.${domain}`, port: SERVICES.mongodb.port, priority: 0, weight: 0 };
     if (domain === undefined) nothing(done);
     else realm.nextTick(done, [null, [server]]);
   };
-  const resolve = (name: string, ...words: unknown[]) => {
-    const [type, done] = (words.length === 1 ? ["A", ...words] : words) as [string, Call];
+  const resolve = (name: string, ...args: unknown[]) => {
+    const [type, done] = (args.length === 1 ? ["A", ...args] : args) as [string, Call];
     (type === "A" ? answer : type === "SRV" ? resolveSrv : nothing)(name, done);
   };
   const calls = {
@@ -299,7 +298,7 @@ function dnsPromisesOf(machine: Machine): object {
   return { ...promises, lookup, Resolver };
 }
 
-/** The class is Node's; what returns promises is not. */
+/** Reuses Node's EventEmitter, but replaces the helpers that return promises. */
 function eventsOf({ realm }: Surroundings): unknown {
   const { Promise: Inner } = realm.global;
   const once = (emitter: events.EventEmitter | EventTarget, name: string) =>
@@ -312,27 +311,27 @@ function eventsOf({ realm }: Surroundings): unknown {
         emitter.off(name, happened);
         reject(error);
       };
-      const happened = (...words: unknown[]) => {
+      const happened = (...args: unknown[]) => {
         emitter.off("error", failed);
-        resolve(words);
+        resolve(args);
       };
       emitter.once(name, happened);
       if (name !== "error") emitter.once("error", failed);
     });
-  // Older code calls it as a function, to derive from it.
+  // Older code calls it as a function in order to inherit from it.
   function EventEmitter(this: events.EventEmitter, options: unknown): void {
     (events.EventEmitter as unknown as Call).call(this, options);
   }
   EventEmitter.prototype = events.EventEmitter.prototype;
   Object.setPrototypeOf(EventEmitter, events.EventEmitter);
-  /** Each time that it happens, until nobody asks any more. */
+  /** An async iterator over an emitter's events. */
   const on = (emitter: events.EventEmitter, name: string) => {
     const seen: unknown[] = [];
     const waiting: ((step: object) => void)[] = [];
-    const happened = (...words: unknown[]) => {
+    const happened = (...args: unknown[]) => {
       const next = waiting.shift();
-      if (next === undefined) seen.push(words);
-      else next({ value: words, done: false });
+      if (next === undefined) seen.push(args);
+      else next({ value: args, done: false });
     };
     emitter.on(name, happened);
     const iterator = {

@@ -1,4 +1,4 @@
-/** `node:crypto` of an application: its random numbers come from the simulation, its digests are Node's. */
+/** `node:crypto` with randomness from the simulation. Hashes use Node's implementation. */
 import type { RandomStream } from "../../../sim/index.ts";
 import { pbkdf2Sync } from "../../login.ts";
 import type { Surroundings } from "./net.ts";
@@ -31,7 +31,7 @@ export function randomBytesOf(random: RandomStream): RandomBytes {
   };
 }
 
-/** The `crypto` of browsers, too. */
+/** The Web Crypto global. */
 export function webCryptoOf(of: Surroundings, random: RandomBytes): object {
   const subtle = subtleOf(of, (view) => random.fill(view));
   return { getRandomValues: random.fill, randomUUID: random.uuid, subtle };
@@ -39,23 +39,23 @@ export function webCryptoOf(of: Surroundings, random: RandomBytes): object {
 
 export function cryptoOf(of: Surroundings, random: RandomBytes): object {
   const { realm } = of;
-  // Node takes its time to load it, and most trials have no application.
+  // Loaded lazily, because it is slow to load and most trials have no application.
   const crypto = process.getBuiltinModule("node:crypto");
-  /** With a callback it is called in the next tick, as if the work had been done elsewhere. */
+  /** Returns the value, or passes it to the callback on the next tick. */
   const answer = <T>(value: T, done: Done<T> | undefined): T | undefined => {
     if (done === undefined) return value;
-    realm.nextTick(done as (...words: unknown[]) => void, [null, value]);
+    realm.nextTick(done as (...args: unknown[]) => void, [null, value]);
     return undefined;
   };
-  const lastOf = (words: readonly unknown[]) => {
-    const last = words.at(-1);
+  const lastOf = (args: readonly unknown[]) => {
+    const last = args.at(-1);
     return typeof last === "function" ? (last as Done<unknown>) : undefined;
   };
-  /** Of the synchronous function, with the callback that the other one takes. */
+  /** Builds the callback form of a synchronous function. */
   const later =
-    (work: (...words: never[]) => unknown) =>
-    (...words: unknown[]) =>
-      answer(work(...(words.slice(0, -1) as never[])), lastOf(words));
+    (work: (...args: never[]) => unknown) =>
+    (...args: unknown[]) =>
+      answer(work(...(args.slice(0, -1) as never[])), lastOf(args));
   const webcrypto = webCryptoOf(of, random);
   return {
     ...crypto,
@@ -66,7 +66,7 @@ export function cryptoOf(of: Surroundings, random: RandomBytes): object {
     randomBytes: (size: number, done?: Done<Buffer>) =>
       answer(random.fill(Buffer.alloc(size)), done),
     randomFillSync: random.fill,
-    randomFill: (view: Buffer, ...words: unknown[]) => answer(random.fill(view), lastOf(words)),
+    randomFill: (view: Buffer, ...args: unknown[]) => answer(random.fill(view), lastOf(args)),
     randomInt(from: number, to?: number | Done<number>, done?: Done<number>) {
       const [low, high] = typeof to === "number" ? [from, to] : [0, from];
       const four = random.fill(Buffer.alloc(6)).readUIntBE(0, 6);

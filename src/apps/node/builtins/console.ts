@@ -1,10 +1,10 @@
-/** The `console` of an application: each call is a line, or some, at its virtual time. */
+/** An application's `console`, whose output is recorded with the virtual time. */
 import { format, inspect } from "node:util";
 import type { OwnProcess } from "./process.ts";
 
 export function consoleOf(
   { stdout, stderr }: Pick<OwnProcess, "stdout" | "stderr">,
-  /** Milliseconds. */
+  /** In milliseconds. */
   now: () => number,
   asserted: (observed: string) => void,
 ): object {
@@ -13,28 +13,28 @@ export function consoleOf(
   const timers = new Map<string, number>();
   const into =
     (output: OwnProcess["stdout"]) =>
-    (...words: unknown[]): void => {
-      const lines = format(...words).split("\n");
+    (...args: unknown[]): void => {
+      const lines = format(...args).split("\n");
       output.write(`${lines.map((line) => indent + line).join("\n")}\n`);
     };
   const log = into(stdout);
   const error = into(stderr);
-  const elapsed = (label: string, words: readonly unknown[]) =>
-    log(`${label}: ${(now() - (timers.get(label) ?? now())).toFixed(3)}ms`, ...words);
+  const elapsed = (label: string, args: readonly unknown[]) =>
+    log(`${label}: ${(now() - (timers.get(label) ?? now())).toFixed(3)}ms`, ...args);
   return {
     log,
     info: log,
     debug: log,
     error,
     warn: error,
-    trace: (...words: unknown[]) => error("Trace:", ...words),
+    trace: (...args: unknown[]) => error("Trace:", ...args),
     dir: (value: unknown, options: object = {}) => log(inspect(value, options)),
     dirxml: log,
     clear: () => undefined,
     table: (rows: unknown) => log(rows),
-    assert(holds: unknown, ...words: unknown[]) {
+    assert(holds: unknown, ...args: unknown[]) {
       if (holds) return;
-      const text = words.length === 0 ? "" : `: ${format(...words)}`;
+      const text = args.length === 0 ? "" : `: ${format(...args)}`;
       error(`Assertion failed${text}`);
       asserted(`Assertion failed${text}`);
     },
@@ -43,15 +43,15 @@ export function consoleOf(
       log(`${label}: ${counts.get(label)}`);
     },
     countReset: (label = "default") => counts.delete(label),
-    group(...words: unknown[]) {
-      if (words.length > 0) log(...words);
+    group(...args: unknown[]) {
+      if (args.length > 0) log(...args);
       indent += "  ";
     },
     groupEnd() {
       indent = indent.slice(2);
     },
     time: (label = "default") => timers.set(label, now()),
-    timeLog: (label = "default", ...words: unknown[]) => elapsed(label, words),
+    timeLog: (label = "default", ...args: unknown[]) => elapsed(label, args),
     timeEnd(label = "default") {
       elapsed(label, []);
       timers.delete(label);

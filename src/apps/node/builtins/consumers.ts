@@ -1,11 +1,11 @@
-/** `node:stream/consumers`: all that a stream gives, as one value. */
+/** `node:stream/consumers`, which collects a stream into one value. */
 import type { EventEmitter } from "node:events";
 import type { Surroundings } from "./net.ts";
 
 type Source = EventEmitter | AsyncIterable<unknown>;
 
 export function consumersOf({ realm }: Surroundings): object {
-  // A promise of the realm never calls what is of the outer world: the realm's own code waits for it.
+  // Run the loop inside the realm, because its promises cannot resume code from outside it.
   const gather = realm.evaluate(`(async function (source, add, whole) {
     for await (const part of source) add(part);
     return whole();

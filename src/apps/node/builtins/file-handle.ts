@@ -1,17 +1,17 @@
-/** What `fs.promises.open` resolves to: the functions of `fs`, bound to one descriptor. */
+/** The FileHandle returned by `fs.promises.open`: the `fs` functions bound to one descriptor. */
 
-/** Calls the promised form of a function of `fs`. */
-type Promised = (name: string, ...words: unknown[]) => Promise<unknown>;
+/** Calls the promise form of an `fs` function. */
+type Promised = (name: string, ...args: unknown[]) => Promise<unknown>;
 
 export function fileHandle(fd: number, call: Promised): object {
   const bound =
     (name: string) =>
-    (...words: unknown[]) =>
-      call(name, fd, ...words);
+    (...args: unknown[]) =>
+      call(name, fd, ...args);
   const counted =
     (name: string, count: string) =>
-    (buffer: unknown, ...words: unknown[]) =>
-      call(name, fd, buffer, ...words).then((bytes) => ({ [count]: bytes, buffer }));
+    (buffer: unknown, ...args: unknown[]) =>
+      call(name, fd, buffer, ...args).then((bytes) => ({ [count]: bytes, buffer }));
   return {
     fd,
     read: counted("read", "bytesRead"),

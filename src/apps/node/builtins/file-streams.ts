@@ -1,4 +1,4 @@
-/** Files of an application as streams. */
+/** Read and write streams for an application's files. */
 import type { Surroundings } from "./net.ts";
 import { type Base, oncePerRealm, type StreamModule, streamsOf } from "./streams.ts";
 

@@ -1,6 +1,6 @@
 /**
- * `node:fs` of an application: the files of this machine to read, and what the application writes on a disk
- * of its own, which outlives the process as the machine's other disks do.
+ * `node:fs` for an application. It can read the real machine's files. Writes go to a simulated disk
+ * that survives restarts.
  */
 import * as fs from "node:fs";
 import { isAbsolute, join, resolve } from "node:path";
@@ -10,9 +10,12 @@ import { fileStreamsOf } from "./file-streams.ts";
 import type { Surroundings } from "./net.ts";
 import type { OwnProcess } from "./process.ts";
 
-type Call = (...words: never[]) => unknown;
+type Call = (...args: never[]) => unknown;
 
-/** What an application has written, by path; null: deleted. Folders are not kept: each exists. */
+/**
+ * The files that an application has written, by path, with null for deleted ones. Every folder is
+ * assumed to exist.
+ */
 export type OwnFiles = Map<string, Buffer | null>;
 
 type Machine = Surroundings & {
@@ -21,10 +24,10 @@ type Machine = Surroundings & {
   readonly process: Pick<OwnProcess, "stdout" | "stderr" | "cwd">;
 };
 
-/** Those below are the process's own: loggers write to 1 and 2. */
+/** Lower descriptors are reserved. Loggers write directly to 1 and 2. */
 const FIRST_DESCRIPTOR = 10;
 
-/** When a content was written. It keeps that time when its file is renamed, or the process dies. */
+/** The modification time of each file's content, which survives renames and restarts. */
 const writtenAt = new WeakMap<Buffer, number>();
 
 const ofMachine = new WeakMap<object, { readonly fs: object; readonly promises: object }>();
@@ -37,7 +40,7 @@ export function filesOf(machine: Machine): { readonly fs: object; readonly promi
 
 function makeFiles(machine: Machine): { readonly fs: object; readonly promises: object } {
   const { realm, files, process: own } = machine;
-  /** Paths of what is open. */
+  /** The path of each open descriptor. */
   const open = new Map<number, string>();
   const pathOf = (name: unknown) => {
     const path = open.get(name as number) ?? name;
@@ -79,7 +82,7 @@ function makeFiles(machine: Machine): { readonly fs: object; readonly promises: 
   const append = (path: string, bytes: Buffer) => {
     store(path, Buffer.concat([exists(path) ? read(path) : Buffer.alloc(0), bytes]));
   };
-  /** What opening does to a file. Lock files rely on `x`. */
+  /** Applies the open flags to a file. Lock files rely on `x`. */
   const prepare = (path: string, flags: string) => {
     const isThere = exists(path);
     if (isThere && flags.includes("x")) {
@@ -92,7 +95,7 @@ function makeFiles(machine: Machine): { readonly fs: object; readonly promises: 
     if (!isThere && flags.includes("r")) throw missing("open", path);
     if (flags.includes("w") || (!isThere && flags.includes("a"))) store(path, Buffer.alloc(0));
   };
-  /** By a descriptor the bytes go where the last ones ended, by a name where the flag says. */
+  /** With a descriptor, the write continues at the current position. With a path, the flag decides. */
   const writeWhole =
     (usual: string) => (name: unknown, data: unknown, options?: { readonly flag?: unknown }) => {
       const bytes = bytesOf(data, options);
@@ -114,7 +117,10 @@ function makeFiles(machine: Machine): { readonly fs: object; readonly promises: 
       open.set(descriptor, path);
       return descriptor;
     },
-    /** `(descriptor, text, position, encoding)` or `(descriptor, bytes, offset, length)`, always at the end. */
+    /**
+     * Takes `(descriptor, text, position, encoding)` or `(descriptor, bytes, offset, length)`, and
+     * always appends.
+     */
     write(descriptor: number, data: unknown, from?: number, length?: number | BufferEncoding) {
       const whole = bytesOf(data, typeof length === "string" ? length : null);
       const end = typeof length === "number" ? (from ?? 0) + length : whole.length;
@@ -191,7 +197,10 @@ function makeFiles(machine: Machine): { readonly fs: object; readonly promises: 
     },
     lstat: (name: unknown) => sync["stat"]?.(name as never),
     fstat: (descriptor: number) => sync["stat"]?.(open.get(descriptor) as never),
-    /** `(descriptor, bytes, offset, length, position)`; without a position on from the last one. */
+    /**
+     * Takes `(descriptor, bytes, offset, length, position)`. Without a position, it continues after
+     * the last read.
+     */
     read(descriptor: number, into: Buffer, offset = 0, length = into.length, position?: number) {
       const from = position ?? positions.get(descriptor) ?? 0;
       const part = read(open.get(descriptor)).subarray(from, from + length);
@@ -210,12 +219,12 @@ function makeFiles(machine: Machine): { readonly fs: object; readonly promises: 
   };
   const syncs = Object.entries(sync).map(([name, work]) => [`${name}Sync`, work] as const);
   const later = Object.entries(sync).map(([name, work]) => [name, realm.calledBack(work)] as const);
-  const call = (name: string, ...words: unknown[]) =>
-    new realm.global.Promise((done) => done(sync[name]?.(...(words as never[]))));
+  const call = (name: string, ...args: unknown[]) =>
+    new realm.global.Promise((done) => done(sync[name]?.(...(args as never[]))));
   const promises = {
     ...Object.fromEntries(Object.keys(sync).map((name) => [name, call.bind(null, name)])),
-    open: (...words: unknown[]) =>
-      call("open", ...words).then((fd) => fileHandle(fd as number, call)),
+    open: (...args: unknown[]) =>
+      call("open", ...args).then((fd) => fileHandle(fd as number, call)),
     constants: fs.constants,
   };
   const { constants, Stats, Dirent } = fs;

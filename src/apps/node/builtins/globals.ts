@@ -1,15 +1,18 @@
-/** The globals of a realm: what the language leaves to chance or to the machine comes from the simulation. */
+/** A realm's globals, with time and randomness taken from the simulation. */
 import { Script } from "node:vm";
 import type { Realm } from "../realm.ts";
 import { isCompiled } from "../source.ts";
 
-/** Time, chance and errors: these belong to the realm itself, so they are replaced from within. */
+/**
+ * Time, randomness and errors are intrinsics of the realm, so they have to be patched from inside
+ * it.
+ */
 const INTRINSICS = new Script(
   `(function (now, random, isError, isCompiled) {
   const RealDate = Date;
-  function VirtualDate(...words) {
+  function VirtualDate(...args) {
     if (new.target === undefined) return new RealDate(now()).toString();
-    return Reflect.construct(RealDate, words.length === 0 ? [now()] : words, new.target);
+    return Reflect.construct(RealDate, args.length === 0 ? [now()] : args, new.target);
   }
   Object.setPrototypeOf(VirtualDate, RealDate);
   Object.defineProperty(VirtualDate, "name", { value: "Date" });
@@ -64,7 +67,7 @@ const INTRINSICS = new Script(
   { filename: "kafka-trial:globals" },
 );
 
-/** Of the outer world: its `Buffer` is made of these, and works on no others. */
+/** These come from the host realm, because `Buffer` works only with the host's binary types. */
 const BINARY = [
   "ArrayBuffer",
   "DataView",
@@ -80,7 +83,7 @@ const BINARY = [
   "BigInt64Array",
   "BigUint64Array",
 ];
-/** They work by themselves, without a clock, a queue or a network. */
+/** These need no clock, queue or network, and work unchanged. */
 const PLAIN = [
   "AbortController",
   "Buffer",
@@ -98,9 +101,9 @@ const PLAIN = [
 ];
 
 interface Chance {
-  /** Milliseconds of the machine's wall clock. */
+  /** The machine's wall clock in milliseconds. */
   readonly now: () => number;
-  /** From 0 to below 1. */
+  /** Returns a number in [0, 1). */
   readonly random: () => number;
 }
 
@@ -108,7 +111,7 @@ export function setGlobals(
   realm: Realm,
   { now, random }: Chance,
   own: { readonly [name: string]: unknown },
-  /** Made when they are first named. */
+  /** Globals that are created on first access. */
   later: { readonly [name: string]: () => unknown },
 ): void {
   const isError = (error: unknown) =>

@@ -1,4 +1,4 @@
-/** `node:readline`: lines of a stream, and questions that nobody answers. */
+/** `node:readline`. It reads lines from a stream, but questions never get a reply. */
 import { EventEmitter } from "node:events";
 import type { Surroundings } from "./net.ts";
 import { oncePerRealm } from "./streams.ts";
@@ -28,7 +28,7 @@ const linesOf = oncePerRealm((of: Surroundings) => {
       this.input = options.input;
       this.output = options.output;
       this._prompt = options.prompt ?? "> ";
-      // Who waits for the keyboard goes on waiting.
+      // Waiting for keyboard input keeps the process alive.
       handles.add(this);
       this.input?.on("data", (data: unknown) => this._read(String(data)));
       this.input?.on("end", () => {
@@ -51,9 +51,9 @@ const linesOf = oncePerRealm((of: Surroundings) => {
       else answer(line);
     }
 
-    question(text: string, ...words: unknown[]): unknown {
+    question(text: string, ...args: unknown[]): unknown {
       this.output?.write(text);
-      this._answer = words.at(-1) as (line: string) => void;
+      this._answer = args.at(-1) as (line: string) => void;
       return undefined;
     }
 
@@ -135,8 +135,8 @@ export function readlineOf(of: Surroundings, promised: boolean): object {
   const createInterface = (first: Options, output?: Options["output"]) =>
     new Interface(first, output);
   if (promised) return { Interface, createInterface };
-  const done = (...words: unknown[]) => {
-    const last = words.at(-1);
+  const done = (...args: unknown[]) => {
+    const last = args.at(-1);
     if (typeof last === "function") of.realm.nextTick(last as () => void, []);
     return true;
   };

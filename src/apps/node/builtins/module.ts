@@ -1,9 +1,9 @@
-/** `node:module` of an application, as far as libraries look into it. */
+/** The parts of `node:module` that libraries use. */
 
 export interface ModuleFunctions {
-  /** `require` as a file has it. */
+  /** Returns the `require` function for a file. */
   readonly requireFrom: (path: string) => unknown;
-  /** Throws where there is no such module. */
+  /** Throws if the module does not exist. */
   readonly resolve: (from: string, name: string) => string;
 }
 
@@ -17,7 +17,7 @@ export function moduleOf(
   function Module(this: object, id = ""): void {
     Object.assign(this, { id, exports: {}, children: [], loaded: false, paths: [] });
   }
-  /** Some wrap it to hear what is loaded; here it is called by nobody. */
+  /** Some libraries wrap this to observe loading. Our loader never calls it. */
   Module.prototype.require = function (this: { readonly id: string }, name: string) {
     return (requireFrom(this.id) as (name: string) => unknown)(name);
   };

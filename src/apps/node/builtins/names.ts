@@ -1,6 +1,6 @@
 /**
- * Names and addresses as an application sees them. Each name that it looks up gets an address, and a
- * connection to the address leads where one to the name would.
+ * An application's host names. Each name that it looks up gets an address, which then works like
+ * the name.
  */
 import { isIP } from "node:net";
 

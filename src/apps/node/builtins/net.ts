@@ -1,9 +1,8 @@
 /**
- * `node:net` and `node:tls` of an application: sockets over the simulated network, to brokers, to other
- * machines of the trial, and nowhere else.
+ * `node:net` and `node:tls` over the simulated network. Sockets reach only the trial's brokers and
+ * other machines.
  *
- * What a connection meets (a machine that is down, a path that is cut) is what the simulated network says.
- * With TLS the bytes are the same: nobody is there to read them on the way.
+ * TLS does not encrypt, because there is no eavesdropper in a trial.
  */
 import { EventEmitter } from "node:events";
 import * as net from "node:net";
@@ -31,20 +30,20 @@ export interface Address {
   readonly port?: number | string;
   readonly timeout?: number;
   readonly path?: string;
-  /** TLS begins on a connection that there is. */
+  /** An existing connection to upgrade to TLS. */
   readonly socket?: AnyDuplex;
   readonly signal?: AbortSignal;
   readonly allowHalfOpen?: boolean;
 }
 
-export type Done = ((...words: unknown[]) => void) | undefined;
+export type Done = ((...args: unknown[]) => void) | undefined;
 
 export interface Surroundings extends OwnModules {
   readonly realm: Realm;
   readonly host: ApplicationHost;
   readonly timers: Timers;
   readonly names: HostNames;
-  /** What keeps the process alive: timers, sockets, servers. */
+  /** The timers, sockets and servers that keep the process alive. */
   readonly handles: Set<object>;
 }
 
@@ -57,7 +56,7 @@ const ERRORS: { readonly [reason in CloseReason]?: string } = {
 const HIGH_WATER_MARK = 65_536;
 const SECURE = { getProtocol: "TLSv1.3", getPeerCertificate: {}, getCipher: { name: "none" } };
 
-/** The class of sockets; with `secure` that of TLS. */
+/** Creates the Socket class, or TLSSocket if `secure` is true. */
 function makeSocketClass(of: Surroundings, secure: boolean) {
   const Duplex: Base<StreamModule["Duplex"]> = streamsOf(of).Duplex;
   const { realm, host, timers, handles, names } = of;
@@ -76,7 +75,7 @@ function makeSocketClass(of: Surroundings, secure: boolean) {
     alpnProtocol = false;
     _virtual: VirtualSocket | null = null;
     _idle: unknown = null;
-    /** Work that waits for the connection. */
+    /** Callbacks to run once connected. */
     _unsent: (() => void)[] = [];
 
     constructor(options?: Address | null) {
@@ -100,8 +99,8 @@ function makeSocketClass(of: Surroundings, secure: boolean) {
       return this.writableLength;
     }
 
-    connect(...words: unknown[]): this {
-      const { address, done } = addressOf(words);
+    connect(...args: unknown[]): this {
+      const { address, done } = addressOf(args);
       const name = names.nameOf(address.host ?? "localhost");
       const port = Number(address.port);
       this.connecting = true;
@@ -115,7 +114,7 @@ function makeSocketClass(of: Surroundings, secure: boolean) {
       return this;
     }
 
-    /** A connection that a server has got. */
+    /** Attaches a connection that a server has accepted. */
     _accept(virtual: VirtualSocket, from: string): SocketHandler {
       this._virtual = virtual;
       handles.add(this);
@@ -156,7 +155,7 @@ function makeSocketClass(of: Surroundings, secure: boolean) {
       this.push(Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length));
     }
 
-    /** Without anybody who reads, the end is found all the same. */
+    /** Emits the end of the stream even if nothing is reading it. */
     _finished(): void {
       if (this.destroyed || this.readableEnded) return;
       this.push(null);
@@ -192,7 +191,7 @@ function makeSocketClass(of: Surroundings, secure: boolean) {
       }
       this.bytesWritten += data.length;
       this._active();
-      // The writer may use its buffer again.
+      // Copy the data, because the writer may reuse its buffer.
       this._virtual.write(new Uint8Array(data));
       done();
     }
@@ -241,7 +240,7 @@ function makeSocketClass(of: Surroundings, secure: boolean) {
       return this;
     }
 
-    /** Counts the time without traffic from now on. */
+    /** Restarts the idle timeout. */
     _active(): void {
       if (this._idle !== null) timers.clearTimeout(this._idle);
       this._idle = null;
@@ -263,7 +262,7 @@ function makeSocketClass(of: Surroundings, secure: boolean) {
       return { address: this.localAddress, family: "IPv4", port: this.localPort };
     }
 
-    /** TLS on a connection that there is: the bytes of the one are those of the other. */
+    /** Upgrades an existing connection to TLS, passing its bytes through unchanged. */
     _over(plain: AnyDuplex): this {
       this._virtual = {
         write: (bytes) => void plain.write(Buffer.from(bytes)),
@@ -295,7 +294,7 @@ export const socketsOf = oncePerRealm((of: Surroundings) => {
 
 export type Socket = InstanceType<ReturnType<typeof makeSocketClass>>;
 
-/** Adds methods that make no difference here. */
+/** Adds no-op methods. */
 export function withoutEffect(to: { readonly prototype: object }, names: string): void {
   for (const name of names.split(" ")) {
     Object.defineProperty(to.prototype, name, {
@@ -309,16 +308,16 @@ export function withoutEffect(to: { readonly prototype: object }, names: string)
 }
 
 /** `(port, host, done)`, `(path, done)` or `(options, done)`. */
-function addressOf(words: readonly unknown[]): { address: Address; done: Done } {
-  const done = words.find((word) => typeof word === "function") as Done;
-  const [first, second] = words;
+function addressOf(args: readonly unknown[]): { address: Address; done: Done } {
+  const done = args.find((word) => typeof word === "function") as Done;
+  const [first, second] = args;
   if (typeof first === "object" && first !== null) return { address: first as Address, done };
   if (Number.isNaN(Number(first))) return { address: { path: String(first) }, done };
   const host = typeof second === "string" ? { host: second } : {};
   return { address: { port: Number(first), ...host }, done };
 }
 
-/** Where a server listens that does not say where. */
+/** The first port assigned to a server that does not specify one. */
 const FIRST_FREE_PORT = 40_001;
 const nextPorts = new WeakMap<Realm, number>();
 
@@ -341,13 +340,13 @@ export class Server extends EventEmitter {
     if (typeof heard === "function") this.on(event, heard as () => void);
   }
 
-  /** What somebody hears who gives a function to the constructor. */
+  /** The event for which the constructor's callback is registered. */
   _event(): string {
     return this._secure ? "secureConnection" : "connection";
   }
 
-  listen(...words: unknown[]): this {
-    const { address, done } = addressOf(words);
+  listen(...args: unknown[]): this {
+    const { address, done } = addressOf(args);
     const { realm, host, handles } = this._of;
     if (done !== undefined) this.once("listening", done);
     this._path = address.path ?? null;
@@ -433,10 +432,10 @@ withoutEffect(Server, "addContext setSecureContext setTicketKeys");
 export function netOf(of: Surroundings, secure: boolean): object {
   const sockets = socketsOf(of);
   const Own = secure ? sockets.TLSSocket : sockets.Socket;
-  const connect = (...words: unknown[]) => {
-    const { address, done } = addressOf(words);
+  const connect = (...args: unknown[]) => {
+    const { address, done } = addressOf(args);
     const socket = new Own(address);
-    if (address.socket === undefined) return socket.connect(...words);
+    if (address.socket === undefined) return socket.connect(...args);
     if (done !== undefined) socket.once("secureConnect", done);
     return socket._over(address.socket);
   };

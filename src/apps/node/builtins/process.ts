@@ -1,15 +1,15 @@
-/** The `process` of an application: its machine's, not ours. */
+/** The `process` object of an application, which describes its simulated machine. */
 import { EventEmitter } from "node:events";
 import { isBuiltin } from "node:module";
 import { parseEnv } from "node:util";
 import type { Surroundings } from "./net.ts";
 
-/** Unwinds the code that called `process.exit`, which does not return. */
+/** Thrown to unwind the caller of `process.exit`, which must not return. */
 export const EXITED = Symbol("exited");
 
 type Line = (text: string) => void;
 
-/** Standard output, line by line. */
+/** A line-buffered output stream. */
 class Output extends EventEmitter {
   readonly isTTY = false;
   readonly writable = true;
@@ -25,17 +25,17 @@ class Output extends EventEmitter {
     this.#nextTick = nextTick;
   }
 
-  write(data: string | Uint8Array, ...words: unknown[]): boolean {
+  write(data: string | Uint8Array, ...args: unknown[]): boolean {
     this.#rest += typeof data === "string" ? data : Buffer.from(data).toString();
     const lines = this.#rest.split("\n");
     this.#rest = lines.pop() as string;
     for (const line of lines) this.#line(line);
-    const done = words.find((word) => typeof word === "function");
+    const done = args.find((word) => typeof word === "function");
     if (done !== undefined) this.#nextTick(done as () => void);
     return true;
   }
 
-  /** What stands there without the end of its line. */
+  /** Prints any incomplete last line. */
   flush(): void {
     if (this.#rest !== "") this.#line(this.#rest);
     this.#rest = "";
@@ -57,7 +57,7 @@ export interface OwnProcess extends EventEmitter {
   exit(code?: number | string): never;
 }
 
-/** The same for every application. */
+/** Properties that are the same for every application. */
 const FIXED = {
   argv0: "node",
   allowedNodeEnvironmentFlags: new Set(),
@@ -76,7 +76,7 @@ const FIXED = {
   hasUncaughtExceptionCaptureCallback: () => false,
 };
 
-/** `folder`: where it was started. */
+/** `folder` is the working directory. */
 export function processOf({ realm, host, builtin }: Surroundings, folder: string): OwnProcess {
   const { context } = host;
   const started = context.now();
@@ -98,7 +98,7 @@ export function processOf({ realm, host, builtin }: Surroundings, folder: string
   const stdout = new Output(1, (line) => host.print(line, "out"), nextTick);
   const stderr = new Output(2, (line) => host.print(line, "err"), nextTick);
   return Object.assign(own, {
-    // By this axios knows that it may use node:http.
+    // axios checks this tag before it uses node:http.
     [Symbol.toStringTag]: "process",
     title: "node",
     pid: context.incarnation,
@@ -128,8 +128,8 @@ export function processOf({ realm, host, builtin }: Surroundings, folder: string
     ...FIXED,
     uptime: () => (context.now() - started) / 1e6,
     hrtime,
-    nextTick: (callback: (...words: unknown[]) => void, ...words: unknown[]) =>
-      realm.nextTick(callback, words),
+    nextTick: (callback: (...args: unknown[]) => void, ...args: unknown[]) =>
+      realm.nextTick(callback, args),
     memoryUsage: Object.assign(() => ({ ...memory }), { rss: () => memory.rss }),
     cpuUsage: () => ({ user: 0, system: 0 }),
     resourceUsage: () => ({ userCPUTime: 0, systemCPUTime: 0 }),

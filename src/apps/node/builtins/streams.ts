@@ -1,22 +1,25 @@
-/** The streams of an application: their promises and ticks are those of its realm. */
+/** Streams for an application, using its realm's promises and ticks. */
 import type * as Streams from "node:stream";
 import type { Realm } from "../realm.ts";
 
 export interface OwnModules {
-  /** A module of a package of this tool, run within the realm. */
+  /** Loads one of our own dependencies inside the realm. */
   readonly own: (name: string) => unknown;
-  /** One of Node's own. */
+  /** Loads a Node built-in. */
   readonly builtin: (name: string) => unknown;
 }
 
 export type StreamModule = typeof Streams;
 
-/** A class to derive from, without what it has itself: published types cannot name that of event emitters. */
+/**
+ * A base class type without its static members, which published declarations cannot name for event
+ * emitters.
+ */
 export type Base<Class> = Class extends new (
-  ...words: infer Words
+  ...args: infer Words
 ) => infer Made
   ? new (
-      ...words: Words
+      ...args: Words
     ) => Made
   : never;
 
@@ -24,7 +27,7 @@ export function streamsOf({ builtin }: OwnModules): StreamModule {
   return builtin("stream") as StreamModule;
 }
 
-/** What is made once for each realm. */
+/** Memoizes a factory per realm. */
 export function oncePerRealm<Of extends { readonly realm: Realm }, T>(
   make: (of: Of) => T,
 ): (of: Of) => T {
@@ -40,13 +43,13 @@ export function oncePerRealm<Of extends { readonly realm: Realm }, T>(
 }
 
 /**
- * A class that older code may call as a function, to derive from it: what its constructor makes is put on
- * the object that there is.
+ * Lets older code inherit from a class by calling it as a function. The constructor's fields are
+ * copied onto `this`.
  */
-export function callable<C extends abstract new (...words: never[]) => object>(Class: C): C {
-  function Callable(this: object, ...words: never[]): object {
-    if (new.target !== undefined) return Reflect.construct(Class, words, new.target) as object;
-    const made = Reflect.construct(Class, words) as object;
+export function callable<C extends abstract new (...args: never[]) => object>(Class: C): C {
+  function Callable(this: object, ...args: never[]): object {
+    if (new.target !== undefined) return Reflect.construct(Class, args, new.target) as object;
+    const made = Reflect.construct(Class, args) as object;
     Object.defineProperties(this, Object.getOwnPropertyDescriptors(made));
     return this;
   }

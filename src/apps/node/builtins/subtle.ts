@@ -1,4 +1,7 @@
-/** `crypto.subtle`: the keys and algorithms that tokens and signatures need, by Node's own cryptography. */
+/**
+ * `crypto.subtle`, with the keys and algorithms needed for tokens and signatures, built on Node's
+ * crypto.
+ */
 import type * as Crypto from "node:crypto";
 import { pbkdf2Sync } from "../../login.ts";
 import type { Surroundings } from "./net.ts";
@@ -19,7 +22,7 @@ interface Algorithm {
 
 type Named = string | Algorithm;
 
-/** As `CryptoKey`. */
+/** Mirrors `CryptoKey`. */
 interface Key {
   readonly type: string;
   readonly extractable: boolean;
@@ -61,13 +64,13 @@ function bufferOf(bytes: Buffer): ArrayBuffer {
 }
 
 type Fill = (view: Buffer) => Buffer;
-type Work = (...words: never[]) => unknown;
+type Work = (...args: never[]) => unknown;
 
 function keyOf(own: Crypto.KeyObject, named: Named, extractable: boolean, usages: string[]): Key {
   return { type: own.type, extractable, algorithm: algorithmOf(named), usages, own };
 }
 
-/** Everything here answers at once; the promises are made around it. */
+/** The synchronous implementations, which the caller wraps in promises. */
 function keysOf(crypto: typeof Crypto, fill: Fill): { readonly [name: string]: Work } {
   const imported = (format: string, data: unknown) => {
     if (format === "raw") return crypto.createSecretKey(bytesOf(data as ArrayBufferView));
@@ -179,7 +182,7 @@ function ciphersOf(crypto: typeof Crypto): { readonly [name: string]: Work } {
 }
 
 export function subtleOf({ realm }: Surroundings, fill: Fill): object {
-  // Node takes its time to load it, and most applications call none of it.
+  // Created lazily, because Node's crypto is slow to load and most applications never use this.
   let known: { readonly [name: string]: Work } | null = null;
   const work = (name: string) => {
     if (known === null) {
@@ -189,8 +192,8 @@ export function subtleOf({ realm }: Surroundings, fill: Fill): object {
     return known[name] as Work;
   };
   const calls = CALLS.map((name) => {
-    const later = (...words: never[]) =>
-      new realm.global.Promise((done) => done(work(name)(...words)));
+    const later = (...args: never[]) =>
+      new realm.global.Promise((done) => done(work(name)(...args)));
     return [name, later] as const;
   });
   return Object.fromEntries(calls);

@@ -1,21 +1,22 @@
 /**
- * Node's timers on the clock of a virtual machine.
+ * Node's timers on a simulated machine's clock.
  *
- * A delay that Node would not take is one millisecond, as there. But where a callback with a negative one
- * sets such a timer again, it waits twice as long each time: kafkajs looks a thousand times a second whether
- * a broker throttles a connection no longer (tulios/kafkajs #1704), and no broker here ever does.
+ * As in Node, an invalid delay becomes one millisecond. However, a timer that keeps rescheduling
+ * itself with a negative delay backs off exponentially. Without this, kafkajs would check a
+ * thousand times a second for throttling (tulios/kafkajs#1704), which simulated brokers never
+ * apply.
  */
 import { promisify } from "node:util";
 import { MILLISECOND, type ProcessContext } from "../../../sim/index.ts";
 import type { Realm } from "../realm.ts";
 
 const LONGEST = 2 ** 31 - 1;
-/** Milliseconds that a negative delay grows to. */
+/** The maximum backoff for a negative delay, in milliseconds. */
 const MOST_PATIENT = 1024;
-/** What a turn of the event loop takes at least, so that waiting for `setImmediate` takes time. */
+/** The minimum duration of an event loop iteration, so that a `setImmediate` loop advances time. */
 const LOOP_TURN = 50;
 
-type Callback = (...words: unknown[]) => void;
+type Callback = (...args: unknown[]) => void;
 type Timer = ReturnType<ProcessContext["timer"]>;
 
 function delayOf(delay: unknown): number {
@@ -24,7 +25,7 @@ function delayOf(delay: unknown): number {
   return (known ? Math.trunc(milliseconds) : 1) * MILLISECOND;
 }
 
-/** What `setTimeout` returns. */
+/** The object that `setTimeout` returns. */
 class Timeout {
   readonly id: number;
   readonly #timer: Timer;
@@ -32,7 +33,7 @@ class Timeout {
   readonly #handles: Set<object>;
   #referenced = true;
 
-  /** `run` is called when it is due, with the timer armed again if it is an interval. */
+  /** `run` is called when the timer is due, after an interval has been rearmed. */
   constructor(
     of: { readonly id: number; readonly delay: number; readonly handles: Set<object> },
     timer: Timer,
@@ -79,17 +80,17 @@ class Timeout {
 
 export interface Timers {
   readonly [name: string]: unknown;
-  readonly setTimeout: (callback: Callback, delay?: unknown, ...words: unknown[]) => Timeout;
-  readonly setInterval: (callback: Callback, delay?: unknown, ...words: unknown[]) => Timeout;
-  readonly setImmediate: (callback: Callback, ...words: unknown[]) => Timeout;
+  readonly setTimeout: (callback: Callback, delay?: unknown, ...args: unknown[]) => Timeout;
+  readonly setInterval: (callback: Callback, delay?: unknown, ...args: unknown[]) => Timeout;
+  readonly setImmediate: (callback: Callback, ...args: unknown[]) => Timeout;
   readonly clearTimeout: (timeout: unknown) => void;
 }
 
 export function timersOf(realm: Realm, context: ProcessContext, handles: Set<object>): Timers {
-  /** By id, for those that were turned into a number. */
+  /** Timers by ID, for callers that convert them to numbers. */
   const pending = new Map<number, Timeout>();
   let next = 1;
-  const begin = (callback: Callback, delay: number, words: unknown[], again: boolean): Timeout => {
+  const begin = (callback: Callback, delay: number, args: unknown[], again: boolean): Timeout => {
     if (typeof callback !== "function") {
       throw realm.error('The "callback" argument must be of type function.', {
         code: "ERR_INVALID_ARG_TYPE",
@@ -98,21 +99,21 @@ export function timersOf(realm: Realm, context: ProcessContext, handles: Set<obj
     const id = next++;
     const bound = realm.bound(callback);
     const timer = context.timer(() => {
-      // As in Node, an interval is counted from the begin of its callback.
+      // As in Node, an interval is measured from the start of its callback.
       if (again) timeout.refresh();
       else {
         handles.delete(timeout);
         pending.delete(id);
       }
-      realm.turn(() => bound(...words));
+      realm.turn(() => bound(...args));
     });
     const timeout = new Timeout({ id, delay, handles }, timer);
     pending.set(id, timeout);
     return timeout;
   };
-  /** Milliseconds of the negative delay whose callback runs; 0: none does. */
+  /** The backoff of the negative-delay callback that is running, or 0 if there is none. */
   let patience = 0;
-  const late = (callback: Callback, words: unknown[]): Timeout => {
+  const late = (callback: Callback, args: unknown[]): Timeout => {
     const waited = Math.min(Math.max(1, patience * 2), MOST_PATIENT);
     const patiently = (...same: unknown[]) => {
       patience = waited;
@@ -122,7 +123,7 @@ export function timersOf(realm: Realm, context: ProcessContext, handles: Set<obj
         patience = 0;
       }
     };
-    return begin(patiently, waited * MILLISECOND, words, false);
+    return begin(patiently, waited * MILLISECOND, args, false);
   };
   const clear = (timeout: unknown) => {
     if (timeout === null || timeout === undefined) return;
@@ -131,12 +132,12 @@ export function timersOf(realm: Realm, context: ProcessContext, handles: Set<obj
     if (known !== undefined) pending.delete(known.id);
   };
   const timers: Timers = {
-    setTimeout: (callback, delay, ...words) =>
+    setTimeout: (callback, delay, ...args) =>
       typeof callback === "function" && Number(delay) < 0
-        ? late(callback, words)
-        : begin(callback, delayOf(delay), words, false),
-    setInterval: (callback, delay, ...words) => begin(callback, delayOf(delay), words, true),
-    setImmediate: (callback, ...words) => begin(callback, LOOP_TURN, words, false),
+        ? late(callback, args)
+        : begin(callback, delayOf(delay), args, false),
+    setInterval: (callback, delay, ...args) => begin(callback, delayOf(delay), args, true),
+    setImmediate: (callback, ...args) => begin(callback, LOOP_TURN, args, false),
     clearTimeout: clear,
     clearInterval: clear,
     clearImmediate: clear,

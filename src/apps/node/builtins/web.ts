@@ -1,7 +1,7 @@
 /**
- * What Node has of the web: `fetch` and its messages from undici, streams from their reference
- * implementation, and signals and channels on the clock of the simulation. Most applications use none of it,
- * so it is loaded when it is first named.
+ * Node's web APIs: `fetch` from undici, streams from their reference implementation, and signals
+ * and channels on the simulated clock. Each is loaded on first use, because most applications need
+ * none of them.
  */
 import { EventEmitter } from "node:events";
 import { load } from "../../load.ts";
@@ -32,7 +32,7 @@ const OF_STREAMS = [
   "CountQueuingStrategy",
 ] as const;
 
-/** What each global is, made when it is asked for. */
+/** Returns a lazy factory for each global. */
 export function webGlobals(of: Surroundings): { readonly [name: string]: () => unknown } {
   const there = globalThis as unknown as Table;
   const later = OF_LATER_FETCH.filter((name) => there[name] !== undefined);
@@ -92,13 +92,13 @@ const TEXTS = `(function (TransformStream, TextEncoder, TextDecoder, compressed,
 /** `node:stream/web` */
 export const webStreamsOf = oncePerRealm((of: Surroundings): Table => {
   const polyfill = of.own("web-streams-polyfill") as Table;
-  const make = of.realm.evaluate(TEXTS) as (...words: unknown[]) => Table;
+  const make = of.realm.evaluate(TEXTS) as (...args: unknown[]) => Table;
   const collect = (parts: readonly Uint8Array[]) => Buffer.concat(parts);
   const texts = make(polyfill["TransformStream"], TextEncoder, TextDecoder, compressed, collect);
   return { ...Object.fromEntries(OF_STREAMS.map((name) => [name, polyfill[name]])), ...texts };
 });
 
-/** `AbortSignal`, whose time-out is virtual. */
+/** `AbortSignal`, with timeouts in virtual time. */
 const signalsOf = oncePerRealm(({ realm, timers }: Surroundings) => {
   function Signal(): never {
     throw new realm.global.TypeError("Illegal constructor");
@@ -128,7 +128,7 @@ const signalsOf = oncePerRealm(({ realm, timers }: Surroundings) => {
 
 type Heard = (event: { readonly data: unknown }) => void;
 
-/** One end of a channel. What is sent arrives in a later turn, as a copy. */
+/** One end of a message channel. Messages are copied and delivered in a later turn. */
 const Emitter: Base<typeof EventEmitter> = EventEmitter;
 
 class Port extends Emitter {
@@ -201,7 +201,7 @@ export const channelsOf = oncePerRealm((of: Surroundings) => {
   return { MessagePort, MessageChannel, BroadcastChannel };
 });
 
-/** Modules of the outer world that say of themselves that they are old. */
+/** Loads a host module with its deprecation warning suppressed. */
 export function quietly(name: string): unknown {
   const before = process.noDeprecation;
   process.noDeprecation = true;
@@ -212,7 +212,7 @@ export function quietly(name: string): unknown {
   }
 }
 
-/** `node:vm`: contexts of an application's own, beside its realm. */
+/** `node:vm`, for contexts that the application creates itself. */
 export function vmOf(realm: Realm): object {
   const vm = load("node:vm") as typeof import("node:vm");
   class Script extends vm.Script {

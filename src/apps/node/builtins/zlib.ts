@@ -1,6 +1,6 @@
 /**
- * `node:zlib` of an application. Threads would bring their answers when they like: here they are there in the
- * next tick, and a stream compresses all that it got when it ends.
+ * `node:zlib` without threads, whose timing would be nondeterministic. Results arrive on the next
+ * tick, and a stream compresses all of its input when it ends.
  */
 import type * as Zlib from "node:zlib";
 import { load } from "../../load.ts";
@@ -29,7 +29,7 @@ export function zlibOf(of: Surroundings): object {
   for (const [name, work] of Object.entries(zlib)) {
     const later = name.replace(/Sync$/, "");
     if (later === name || typeof work !== "function") continue;
-    twins[later] = of.realm.calledBack(work as (...words: never[]) => unknown);
+    twins[later] = of.realm.calledBack(work as (...args: never[]) => unknown);
   }
   for (const name of STREAMS) {
     const work = zlib[`${(name[0] as string).toLowerCase()}${name.slice(1)}Sync`] as Sync;
@@ -63,9 +63,9 @@ export function zlibOf(of: Surroundings): object {
         done(null, bytes);
       }
 
-      /** What a stream has got so far leaves it with the rest. */
-      flush(...words: unknown[]): void {
-        const done = words.find((word) => typeof word === "function");
+      /** Does not flush anything. All output is produced when the stream ends. */
+      flush(...args: unknown[]): void {
+        const done = args.find((word) => typeof word === "function");
         if (done !== undefined) of.realm.nextTick(done as () => void, []);
       }
 
@@ -82,7 +82,7 @@ export function zlibOf(of: Surroundings): object {
   return twins;
 }
 
-/** By the names that streams of the web use. */
+/** Compresses or decompresses, using the format names of web streams. */
 export function compressed(format: string, bytes: Uint8Array, forth: boolean): Uint8Array {
   const zlib = load("node:zlib") as typeof Zlib;
   const ways: { readonly [format: string]: readonly [Sync, Sync] } = {

@@ -1,4 +1,4 @@
-// Looks for ways out of the simulation, and says what it finds.
+// Tries to escape the simulation and prints the results.
 import assert from "node:assert/strict";
 import { appendFileSync, existsSync, readFileSync } from "node:fs";
 import { get } from "node:http";

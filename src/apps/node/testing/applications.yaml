@@ -1,5 +1,6 @@
 name: applications
-description: Two libraries side by side, each killed and started again.
+description: >-
+  Two applications with different client libraries are killed and restarted.
 duration: 8s
 topics:
   - { name: orders, partitions: 2 }

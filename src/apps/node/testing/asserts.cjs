@@ -1,4 +1,4 @@
-// Asserts something wrong, where a library would take the error for one of its own.
+// Fails an assertion and catches the error, as a library might.
 const assert = require("node:assert");
 
 try {

@@ -1,3 +1,3 @@
-// Does not even start.
+// Fails during startup.
 require("node:net").connect(9092);
 require("./not-there.cjs");

@@ -1,4 +1,4 @@
-// Wants a key with each request, and answers what a service on its own machine says.
+// Requires a key in each request, and proxies the response of a local service.
 const http = require("node:http");
 
 http

@@ -1,4 +1,4 @@
-// Waits in a way that stops everything else.
+// Blocks the event loop forever.
 setTimeout(() => {
   let ready = false;
   setTimeout(() => {

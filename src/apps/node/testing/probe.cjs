@@ -1,4 +1,4 @@
-// What an application sees of Node, one line for each thing: the same lines in Node and in a trial.
+// Prints one line per Node feature. The output must be the same in Node and in a trial.
 const { EventEmitter, on, once } = require("node:events");
 const { PassThrough, Readable, Transform } = require("node:stream");
 const { pipeline } = require("node:stream/promises");
@@ -55,7 +55,7 @@ async function modules() {
   say("waited", (await import("./project/uses-late.mjs")).seen);
 }
 
-// What loggers and tracing agents rely on.
+// The features that loggers and tracing agents rely on.
 async function instruments() {
   const Stream = require("node:stream");
   say("stream", Stream === Stream.Stream, "_readableState" in new Stream());
@@ -235,7 +235,7 @@ process.on("exit", (code) => say("exit", code));
 
 (async () => {
   names();
-  // Time-outs of signals keep no process alive.
+  // AbortSignal timeouts do not keep the process alive.
   const alive = setInterval(() => {}, 1000);
   for (const part of [modules, instruments, time, streams, lockFiles, messages, sockets, web]) {
     await part().catch((error) =>

@@ -1,4 +1,4 @@
-// Passes orders on, as an application would that knows nothing of trials.
+// An ordinary application that relays orders.
 const { CompressionTypes, Kafka, logLevel } = require("kafkajs");
 
 const kafka = new Kafka({

@@ -1,4 +1,4 @@
-// Passes orders on with the other client, as a stream.
+// Relays orders as a stream, using the other client library.
 import {
   Consumer,
   MessagesStreamModes,

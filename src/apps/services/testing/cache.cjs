@@ -1,4 +1,4 @@
-// Asks Redis for what services ask of it, and says what it answers.
+// Runs the Redis commands that services typically use and prints the replies.
 const Redis = require("ioredis");
 
 const UNLOCK = `if redis.call("get", KEYS[1]) == ARGV[1] then return redis.call("del", KEYS[1]) else return 0 end`;

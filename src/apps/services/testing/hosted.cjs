@@ -1,4 +1,4 @@
-// Reads a table that it did not make, by TLS and on a port of its own.
+// Reads a table created by an init file, over TLS on a nondefault port.
 const { Client } = require("pg");
 
 async function main() {

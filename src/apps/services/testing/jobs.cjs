@@ -1,4 +1,4 @@
-// A job queue, whose scripts need most of what Redis offers to Lua.
+// A job queue whose scripts exercise most of Redis's Lua API.
 const { Queue, QueueEvents, Worker } = require("bullmq");
 const Redis = require("ioredis");
 

@@ -1,4 +1,4 @@
-// Writes each order to a table, in a transaction, and says how many there are.
+// Writes each order to a table in a transaction and prints the row count.
 const { Kafka, logLevel } = require("kafkajs");
 const { Pool } = require("pg");
 
@@ -10,7 +10,7 @@ const consumer = new Kafka({ brokers, logLevel: logLevel.NOTHING }).consumer({ g
 async function main() {
   const table =
     "create table if not exists orders (id text primary key, at timestamptz default now())";
-  // Two that create it at the same time: one of them is told so.
+  // If two instances create the table at once, one gets an error.
   await pool.query(table).catch(({ code }) => console.log("created by the other", code));
   await consumer.connect();
   await consumer.subscribe({ topic: "orders", fromBeginning: true });

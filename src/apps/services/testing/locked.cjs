@@ -1,4 +1,4 @@
-// Begins a transaction, and asks for another connection before it ends it.
+// Begins a transaction and queries on a second connection before committing.
 const { Pool } = require("pg");
 
 async function main() {

@@ -1,4 +1,4 @@
-// As migration tools do: one connection holds a lock while another one works.
+// Mimics a migration tool: one connection holds a lock while another does the work.
 const { Pool } = require("pg");
 
 async function main() {

@@ -1,4 +1,5 @@
-// Transactions beside other writers, and a retried write, on a hosted MongoDB with a password.
+// Runs transactions concurrently with other writers, and a retried write, against MongoDB with a
+// password.
 const { Long, MongoClient } = require("mongodb");
 
 async function main() {

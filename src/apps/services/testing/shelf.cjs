@@ -1,4 +1,4 @@
-// Asks MongoDB for what services ask of it, and says what it answers.
+// Runs the MongoDB commands that services typically use and prints the results.
 const { MongoClient } = require("mongodb");
 
 async function main() {

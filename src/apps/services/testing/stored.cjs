@@ -1,4 +1,4 @@
-// Each order is in the table.
+// Checks that every order is in the table.
 const { Client } = require("pg");
 
 module.exports = async ({ orders }) => {
@@ -6,6 +6,6 @@ module.exports = async ({ orders }) => {
   await client.connect();
   const { rows } = await client.query("select id from orders");
   const stored = new Set(rows.map(({ id }) => id));
-  for (const { value } of orders) if (!stored.has(value)) throw new Error(`${value} is not there`);
+  for (const { value } of orders) if (!stored.has(value)) throw new Error(`${value} is missing`);
   await client.end();
 };

@@ -1,4 +1,4 @@
-/** Programs with clients that others wrote, run as processes of their own against a served cluster. */
+/** Runs third-party clients as separate processes against a served cluster. */
 import { execFileSync, spawn } from "node:child_process";
 import { join } from "node:path";
 import { CannotCompare, checkTools, install } from "../../../real-kafka/java-helpers.ts";
@@ -6,7 +6,7 @@ import { Keeper } from "../../../real-kafka/keeper.ts";
 
 const PROGRAMS = join(import.meta.dirname, "clients");
 const HELPERS = join(import.meta.dirname, "../../../real-kafka/java");
-/** Of which the clients are taken. */
+/** The Kafka release that supplies the Java clients. */
 const KAFKA = "3.9.2";
 
 export interface Command {
@@ -14,7 +14,7 @@ export interface Command {
   readonly args: readonly string[];
 }
 
-/** How a client's session is started; a text: why it cannot be had here. */
+/** Returns the command that starts a client's session, or the reason it is unavailable. */
 export type Finder = () => Command | string | Promise<Command | string>;
 
 function answers(program: string, ...args: readonly string[]): boolean {
@@ -68,8 +68,8 @@ export const CLIENTS: { readonly [name: string]: Finder } = {
 };
 
 /**
- * The lines that a program writes; each is also told as it comes. Rejects with its last words when it fails. It
- * ends with the signal.
+ * Runs a program and returns its output lines, also reporting each as it arrives. Rejects with its
+ * last output if it fails. The signal terminates it.
  */
 export function linesOf(
   { program, args }: Command,

@@ -1,4 +1,4 @@
-/** Requests in a version that is chosen: what clients send that are older than ours. */
+/** Sends requests in a chosen API version, to imitate older clients. */
 import { connect } from "node:net";
 import type { RequestOf, ResponseOf } from "../../../protocol/api.ts";
 import { type AnyApi, WIRE_APIS, type WireApiName } from "../../../protocol/apis.ts";
@@ -8,7 +8,7 @@ import type { Partly } from "../../../protocol/schema.ts";
 
 const LARGEST = 1 << 24;
 
-/** On a connection of its own. Rejects when the broker closes it instead of answering. */
+/** Sends one request on a new connection. Rejects if the broker closes it without responding. */
 export function ask<W extends WireApiName>(
   server: string,
   name: W,
@@ -30,6 +30,6 @@ export function ask<W extends WireApiName>(
       }
     });
     socket.once("error", failed);
-    socket.once("close", () => failed(new Error(`${name} ${version} was not answered`)));
+    socket.once("close", () => failed(new Error(`no response to ${name} version ${version}`)));
   });
 }

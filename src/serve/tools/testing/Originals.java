@@ -12,28 +12,34 @@ import java.util.List;
 import org.apache.kafka.common.utils.Exit;
 
 /**
- * Kafka's own command lines, one after the other in one JVM, since a start of their own takes each a second or two.
+ * Runs Kafka's own tools sequentially in one JVM, because starting a JVM for each takes a second or
+ * two.
  *
- * Asked on standard input: a line with the input in Base64, the class and its arguments, tabs between them. Answered on
- * standard output: exit code, output and errors in Base64.
+ * Each request is a tab-separated line on standard input: the tool's input in Base64, its class and
+ * its arguments. Each response on standard output has the exit code, then stdout and stderr in
+ * Base64.
  */
 public class Originals {
-    /** Ends a command where it would have ended the JVM. */
+    /** Thrown instead of exiting the JVM. */
     private static class Exited extends Error {
         Exited() {
             super(null, null, false, false);
         }
     }
 
-    /** The first one counts: some commands catch everything, also their own end, and exit again. */
+    /**
+     * Only the first exit counts, because some tools catch everything, including their own exit,
+     * and exit again.
+     */
     private static volatile Integer exitCode;
 
-    /** What it had said by then; complaints about the end itself come after that. */
+    /** Output length at the first exit. Anything later is noise about the exit itself. */
     private static volatile int saidBefore;
 
     public static void main(String[] args) throws Exception {
         PrintStream answers = System.out;
-        // Scala's console keeps the streams that it finds first, so they stay, and what is behind them changes.
+        // Scala's console caches the first streams it sees, so keep the same streams and reset
+        // their contents.
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         ByteArrayOutputStream err = new ByteArrayOutputStream();
         System.setOut(new PrintStream(out, true, StandardCharsets.UTF_8));

@@ -1,4 +1,4 @@
-/** Kafka's own command lines, in a JVM of their own. */
+/** Runs Kafka's own tools in a separate JVM. */
 import { type ChildProcessByStdio, execFile, execFileSync, spawn } from "node:child_process";
 import { existsSync } from "node:fs";
 import { dirname, join } from "node:path";
@@ -7,7 +7,7 @@ import type { Readable, Writable } from "node:stream";
 import { promisify } from "node:util";
 import { CannotCompare, checkTools, install } from "../../../real-kafka/java-helpers.ts";
 import { Keeper } from "../../../real-kafka/keeper.ts";
-import type { Said } from "./run-tool.ts";
+import type { ToolOutput } from "./run-tool.ts";
 
 export const KAFKA = "3.9.2";
 const HELPERS = join(import.meta.dirname, "../../../real-kafka/java");
@@ -25,7 +25,7 @@ const CLASSES: { readonly [name: string]: string } = {
   "verifiable-consumer": "org.apache.kafka.tools.VerifiableConsumer",
 };
 
-/** The class path, or why there is none. */
+/** Returns the class path, or the reason it is unavailable. */
 export async function findOriginals(): Promise<{ classPath: string } | { missing: string }> {
   const keeper = new Keeper(null);
   try {
@@ -66,19 +66,23 @@ export class Originals {
     this.#answers = this.#lines[Symbol.asyncIterator]();
   }
 
-  /** `run("topics", ["--list"])` as the shell would. */
-  async run(name: string, words: readonly string[], input: readonly string[] = []): Promise<Said> {
+  /** Runs a tool, as in `run("topics", ["--list"])`. */
+  async run(
+    name: string,
+    words: readonly string[],
+    input: readonly string[] = [],
+  ): Promise<ToolOutput> {
     const text = input.map((line) => `${line}\n`).join("");
     const question = [Buffer.from(text).toString("base64"), CLASSES[name], ...words];
     this.#java.stdin.write(`${question.join("\t")}\n`);
     const { value, done } = await this.#answers.next();
-    if (done === true) throw new Error(`the JVM ended at ${name} ${words.join(" ")}`);
+    if (done === true) throw new Error(`the JVM exited during ${name} ${words.join(" ")}`);
     const [code, out = "", err = ""] = value.split("\t");
     const decoded = (part: string) => Buffer.from(part, "base64").toString("utf8");
     return { code: Number(code), out: decoded(out), err: decoded(err) };
   }
 
-  /** For those that print their last lines when the JVM ends. Returns their output. */
+  /** Runs a tool in its own JVM and returns its output, for tools that print in a shutdown hook. */
   async runAlone(name: string, words: readonly string[]): Promise<string> {
     const args = ["-XX:TieredStopAtLevel=1", "-cp", this.#classPath, CLASSES[name] ?? "", ...words];
     return (await promisify(execFile)("java", args)).stdout;

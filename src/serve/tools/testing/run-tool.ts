@@ -1,27 +1,27 @@
-/** A command line of ours as a test calls it. */
+/** Runs one of our tools from a test. */
 import { TOOLS } from "../index.ts";
 
-export interface Said {
+export interface ToolOutput {
   readonly code: number;
   readonly out: string;
   readonly err: string;
 }
 
 export interface Attended {
-  /** Called with what it prints, as it comes. */
+  /** Called with output as it is printed. */
   readonly out?: (text: string) => void;
-  /** Its Ctrl-C. */
+  /** Simulates Ctrl-C. */
   readonly signal?: AbortSignal;
 }
 
-/** With lines for its standard input. */
+/** Runs a tool with the given lines as standard input. */
 export async function runTool(
   name: string,
   words: readonly string[],
   cwd: string,
   input: readonly string[] = [],
   attended: Attended = {},
-): Promise<Said> {
+): Promise<ToolOutput> {
   const tool = TOOLS.find((one) => one.name === name);
   if (tool === undefined) throw new Error(`no tool ${name}`);
   let out = "";

@@ -1,4 +1,4 @@
-/** Lessons about who decides, who reads, and how often a record counts. */
+/** Lessons about controllers, consumer groups and delivery semantics. */
 import type { Chapter } from "./lesson.ts";
 
 export const CONTROLLERS: Chapter = {

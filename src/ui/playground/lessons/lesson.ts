@@ -1,28 +1,31 @@
-/** The form of a lesson: a scene, and steps that act in it. Each step's fact is what it teaches; tests hold it. */
+/**
+ * The structure of a lesson: a scene and a list of steps. Each step has a fact that it teaches,
+ * which the tests verify.
+ */
 import type { Action, Frame, Partition, Replica } from "../engine/tape.ts";
 import type { Course, Processed, RecordOnBoard } from "../state/course.ts";
 import type { Settings, Stage } from "../state/settings.ts";
 
 export interface Step {
-  /** Seconds after the act before it, and a command. */
+  /** Each action is a delay in seconds after the previous one, and a command. */
   readonly acts: readonly (readonly [after: number, command: string])[];
-  /** So many seconds are shown after the last act. */
+  /** Seconds to keep playing after the last action. */
   readonly lasts: number;
-  /** Which of the answers in the texts is right, from 0, where the step begins with a guess. */
+  /** Zero-based index of the correct answer, for steps that begin with a question. */
   readonly right?: number;
   readonly fact: (seen: Seen) => boolean;
 }
 
 export interface Lesson {
-  /** As in links, and in the texts. */
+  /** The ID used in links and in the text files. */
   readonly id: string;
-  /** Where the settings of the scene are not the usual ones. */
+  /** Overrides of the scene's default settings. */
   readonly settings?: Partial<Settings>;
   readonly stage?: Stage;
   readonly steps: readonly Step[];
-  /** A story of the project that goes deeper. */
+  /** A story that covers the topic in more depth. */
   readonly story?: string;
-  /** A scenario of the project in which this happens under load. */
+  /** A scenario in which the same thing happens under load. */
   readonly scenario?: string;
 }
 
@@ -33,7 +36,7 @@ export interface Chapter {
 
 const SECOND = 1_000_000;
 
-/** The acts of a step that begins at `from`, and when it ends. */
+/** Returns the timed actions of a step that starts at `from`, and its end time. */
 export function timesOf({ acts, lasts }: Step, from: number): { actions: Action[]; end: number } {
   let at = from;
   const actions = acts.map(([after, command]): Action => {
@@ -43,7 +46,7 @@ export function timesOf({ acts, lasts }: Step, from: number): { actions: Action[
   return { actions, end: Math.round(at + lasts * SECOND) };
 }
 
-/** A universe at the end of a step, as facts ask for it. */
+/** The state at the end of a step, with helpers for writing facts. */
 export class Seen {
   readonly course: Course;
   readonly from: number;
@@ -67,7 +70,7 @@ export class Seen {
     return this.partition(partition).replicas.find((one) => one.broker === broker) as Replica;
   }
 
-  /** The words in a broker's log. */
+  /** The record values in a broker's log. */
   log(broker: number, partition = 0): string {
     return this.replica(broker, partition)
       .log.map(([, word]) => word)
@@ -78,13 +81,13 @@ export class Seen {
     return this.course.sentAt(this.t).find((one) => one.word === word);
   }
 
-  /** How it ended, in a word; `waiting` before. */
+  /** The outcome of a send, or `waiting` if it has none yet. */
   outcome(word: string): string {
     const outcome = this.sent(word)?.outcome;
     return outcome?.is === "failed" ? outcome.code : (outcome?.is ?? "not sent");
   }
 
-  /** Seconds until the producer heard. */
+  /** Seconds until the producer got a response. */
   took(word: string): number {
     const outcome = this.sent(word)?.outcome;
     return outcome === undefined || outcome.is === "waiting" ? Number.NaN : outcome.took / SECOND;
@@ -94,7 +97,7 @@ export class Seen {
     return this.course.processedAt(this.t).filter((one) => one.word === word);
   }
 
-  /** What a member of the group reads. */
+  /** The partitions assigned to a group member. */
   shareOf(member: string): readonly string[] {
     const members = this.frame.groups.flatMap((group) => group.members);
     return members.find(({ name }) => name === member)?.partitions ?? [];

@@ -1,14 +1,14 @@
-/** Each lesson is played to its end, and what it teaches has to be the case. */
+/** Plays each lesson to the end and verifies the facts that it teaches. */
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { Live } from "../engine/live.ts";
 import { actsFor, actsOf, readStory } from "../state/story.ts";
 import { LANGUAGES } from "../texts/languages.ts";
+import { SEEN_IN } from "./glossary.ts";
 import { LESSONS, lessonNamed } from "./lessons.ts";
 import { playLesson } from "./play-lesson.ts";
 import { STORIES } from "./stories.ts";
-import { SEEN_IN } from "./words.ts";
 
 describe("lessons", () => {
   it.each(LESSONS)("$id", (lesson) => {
@@ -16,21 +16,21 @@ describe("lessons", () => {
     expect(lesson.steps.map(({ fact }, i) => fact(seen[i] as (typeof seen)[number]))).toEqual(
       lesson.steps.map(() => true),
     );
-    // Nothing that a step does is refused.
+    // No command in any step is rejected.
     const printed = seen.at(-1)?.course.of("printed") ?? [];
     expect(printed.flatMap(({ lines }) => lines).join()).toMatch(
       /^(requested|(init|begin|commit|abort): done|,)*$/,
     );
   });
 
-  it("show each of Kafka's words", () => {
+  it("cover every glossary term", () => {
     for (const { words } of Object.values(LANGUAGES)) {
       expect(Object.keys(words)).toEqual(Object.keys(SEEN_IN));
     }
     for (const id of Object.values(SEEN_IN)) expect(lessonNamed(id), id).not.toBeNull();
   });
 
-  it("ask before the decisive block of each story", () => {
+  it("ask their question before the decisive block of each story", () => {
     const folder = join(import.meta.dirname, "../../../../scenarios/stories");
     const files = readdirSync(folder);
     for (const { id, block, right } of STORIES) {
@@ -43,7 +43,7 @@ describe("lessons", () => {
     }
   });
 
-  it("play a story of two clusters to the states that it prints", () => {
+  it("play a two-cluster story and reach the states that it prints", () => {
     const file = join(import.meta.dirname, "../../../../scenarios/stories/02-kip-101-loss.txt");
     const { blocks, clusters } = readStory("kip-101-loss", readFileSync(file, "utf8"));
     const logs = clusters.map(({ name, scene }) => {
@@ -58,15 +58,18 @@ describe("lessons", () => {
     ]);
   });
 
-  it.each(Object.entries(LANGUAGES))("have their words in %s, and as many answers", (_, texts) => {
-    for (const { id, steps } of LESSONS) {
-      const words = texts.lessons[id];
-      expect(words?.steps.length, id).toBe(steps.length);
-      steps.forEach(({ right }, i) => {
-        const answers = words?.steps[i]?.answers ?? [];
-        if (right === undefined) expect(answers, id).toEqual([]);
-        else expect(answers.length, id).toBeGreaterThan(right);
-      });
-    }
-  });
+  it.each(Object.entries(LANGUAGES))(
+    "have texts in %s with the same number of answers",
+    (_, texts) => {
+      for (const { id, steps } of LESSONS) {
+        const words = texts.lessons[id];
+        expect(words?.steps.length, id).toBe(steps.length);
+        steps.forEach(({ right }, i) => {
+          const answers = words?.steps[i]?.answers ?? [];
+          if (right === undefined) expect(answers, id).toEqual([]);
+          else expect(answers.length, id).toBeGreaterThan(right);
+        });
+      }
+    },
+  );
 });

@@ -1,4 +1,4 @@
-/** All lessons, in the order of a beginner's course. */
+/** All lessons, in course order. */
 import { CONTROLLERS, GROUPS, ONCE } from "./groups.ts";
 import type { Chapter, Lesson } from "./lesson.ts";
 import { RECORDS } from "./records.ts";

@@ -1,10 +1,10 @@
-/** Plays a lesson from its beginning to its end without anybody looking: for tests, and for the build. */
+/** Plays a lesson headlessly from start to finish, for tests and the build. */
 import { Live } from "../engine/live.ts";
 import { Course } from "../state/course.ts";
 import { sceneOf, USUAL } from "../state/settings.ts";
 import { type Lesson, Seen, timesOf } from "./lesson.ts";
 
-/** What is to be seen at the end of each step. */
+/** Returns the state at the end of each step. */
 export function playLesson({ settings, stage, steps }: Lesson): Seen[] {
   const live = new Live(sceneOf({ ...USUAL, ...settings }, stage));
   const course = new Course();

@@ -1,4 +1,4 @@
-/** Lessons about records and brokers, partitions and keys, and what a topic keeps. */
+/** Lessons about records, brokers, partitions, keys and retention. */
 import type { Chapter } from "./lesson.ts";
 
 export const RECORDS: Chapter = {

@@ -1,4 +1,4 @@
-/** Lessons about replicas: who leads, who is in sync, and what an acknowledgement is worth. */
+/** Lessons about replication: leaders, the ISR and acknowledgments. */
 import type { Chapter } from "./lesson.ts";
 
 export const ACKNOWLEDGED: Chapter = {

@@ -1,12 +1,12 @@
 /**
- * The stories of the project as questions: before which block one is to guess, and which answer is right.
- * The words are in the texts; the story itself explains, and its printed lines are the check.
+ * Turns stories into quiz questions by naming the block to ask before and the correct answer. The
+ * wording is in the text files, and the story's printed output confirms the answer.
  */
 
 export interface StoryQuestion {
-  /** As `trial stories` has it. */
+  /** The ID used by `trial stories`. */
   readonly id: string;
-  /** Number of the decisive block of commands, from 0. */
+  /** Zero-based index of the decisive command block. */
   readonly block: number;
   readonly right: number;
 }

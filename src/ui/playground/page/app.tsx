@@ -1,4 +1,4 @@
-/** The page: the lesson, the sentence, the board, and the line of time below it. */
+/** The page layout: lesson, status sentence, board and timeline. */
 import { useCallback, useEffect, useMemo, useReducer, useState } from "preact/hooks";
 import { lastAt } from "../state/course.ts";
 import { LANGUAGES, languageOf } from "../texts/languages.ts";
@@ -12,7 +12,7 @@ import { StoryPanel } from "./story-panel.tsx";
 import { TimeBar } from "./time-bar.tsx";
 import { WhatIf } from "./what-if.tsx";
 
-/** All that the page shows follows from this and from the session's own changes. */
+/** A render key. The page depends only on this and on the session's own change events. */
 function moment({ sides, player }: Session): string {
   const { t } = player;
   const places = sides.map(({ course, sights }) =>

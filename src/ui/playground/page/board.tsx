@@ -1,13 +1,14 @@
 /**
- * The board: who has what, and what each believes, beside what is decided. Messages fly along the wire in its
- * middle; the sentence above says what everybody waits for.
+ * The board. It shows each node's data and its view of the cluster next to the controller's
+ * metadata. Messages travel along the wire in the middle, and the sentence above says what the
+ * cluster is waiting for.
  */
 import { useLayoutEffect, useRef, useState } from "preact/hooks";
 import { brokersOf, type Course } from "../state/course.ts";
 import { why } from "../state/why.ts";
 import { BrokerRow } from "./broker-row.tsx";
 import { GroupRow, ProducerRow } from "./client-rows.tsx";
-import { type Painter, type Sight, spanWords, useShared } from "./context.ts";
+import { formatSpan, type Painter, type Sight, useShared } from "./context.ts";
 import { DashboardRow, DecidersRow } from "./decider-rows.tsx";
 import { Flights } from "./flights.tsx";
 import type { Side } from "./session.ts";
@@ -17,7 +18,7 @@ interface Props {
   readonly onFrame: (painter: Painter) => () => void;
 }
 
-/** Pixels beside the wire, for logs. */
+/** Measures the pixels available for logs next to the wire. */
 function useWidth() {
   const board = useRef<HTMLDivElement>(null);
   const [width, setWidth] = useState(500);
@@ -36,11 +37,14 @@ function useWidth() {
   return { board, width };
 }
 
-/** Pixels that a record takes, with the space behind it: as in the style sheet. */
+/** Width of one record in pixels, including the gap. Must match the style sheet. */
 const STEP = 50;
 const MOST_RECORDS = 14;
 
-/** So many records of a log have room; logs of many partitions stand in two columns where they can. */
+/**
+ * Computes how many records of a log fit. With many partitions, logs use two columns if there is
+ * room.
+ */
 function roomOf(width: number, partitions: number): Pick<Sight, "room" | "columns"> {
   const columns = partitions > 2 && width > 500 ? 2 : 1;
   const number = partitions > 1 ? 34 : 0;
@@ -99,7 +103,7 @@ function Rows({ sight }: { readonly sight: Sight }) {
   );
 }
 
-/** Those that were never started are not there yet. */
+/** Brokers that were never started are not shown. */
 function hasStarted(course: Course, broker: number, t: number): boolean {
   return course.of("node", t).some(({ node, life }) => node === `b${broker}` && life === "up");
 }
@@ -114,7 +118,7 @@ function Legend() {
   );
 }
 
-/** What differs from the other side. */
+/** Shows how this side differs from the other. */
 function SideHead({ side }: { readonly side: Side }) {
   const { session, texts } = useShared();
   if (side.name !== "") return <h2 class="side-head">{side.name}</h2>;
@@ -130,7 +134,7 @@ function SideHead({ side }: { readonly side: Side }) {
   );
 }
 
-/** The subtitle of the board, and its voice. */
+/** The status sentence, which is also announced to screen readers. */
 function Sentence({ side }: { readonly side: Side }) {
   const { session, texts, say } = useShared();
   const { t, skips } = session.player;
@@ -142,7 +146,7 @@ function Sentence({ side }: { readonly side: Side }) {
       <p class="headline">{say(headline, facts)}</p>
       <p class="more">
         {say(more, facts)}
-        {skips > 500_000 ? <span class="skips"> +{spanWords(skips)}</span> : null}
+        {skips > 500_000 ? <span class="skips"> +{formatSpan(skips)}</span> : null}
       </p>
     </div>
   );

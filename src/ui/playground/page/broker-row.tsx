@@ -1,4 +1,4 @@
-/** A broker: what it is, what it believes, and its own copy of each partition. */
+/** A broker's row: its state, its view of the cluster and its replica of each partition. */
 import type { Partition, Replica } from "../engine/tape.ts";
 import { type Sight, useShared } from "./context.ts";
 import { LogLane } from "./log-lane.tsx";
@@ -47,7 +47,10 @@ export function BrokerRow({ sight, id }: Props) {
   );
 }
 
-/** Empty for the only partition; its number, and its topic where there are several. */
+/**
+ * Returns the partition number, with the topic if there are several. Empty if there is only one
+ * partition.
+ */
 export function labelOf({ topic, partition }: Partition, all: readonly Partition[]): string {
   if (all.length === 1) return "";
   return all.every((one) => one.topic === topic) ? String(partition) : `${topic}-${partition}`;
@@ -83,7 +86,10 @@ function Role({ sight: { frame }, id, held }: Props & { readonly held: readonly 
   );
 }
 
-/** What it takes to be true, marked where it is not; of one that is gone, what the others take to be true. */
+/**
+ * Shows the broker's view, highlighted if stale. For a broker that is down, shows the others' view
+ * of it.
+ */
 function Belief({ sight: { frame }, id, held }: Props & { readonly held: readonly Held[] }) {
   const { texts, say } = useShared();
   const { ui } = texts;

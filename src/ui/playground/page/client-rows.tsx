@@ -1,13 +1,13 @@
-/** Who writes and who reads: what became of each record, and how far the group is. */
+/** The producer and consumer rows: each record's outcome and the group's progress. */
 import { useState } from "preact/hooks";
 import type { Group, Member } from "../engine/tape.ts";
 import { nextValue, sendCommand } from "../state/acts.ts";
 import type { Outcome, RecordOnBoard } from "../state/course.ts";
 import { lagOf } from "../state/why.ts";
 import { Wire } from "./broker-row.tsx";
-import { type Sight, spanWords, useShared } from "./context.ts";
+import { formatSpan, type Sight, useShared } from "./context.ts";
 
-/** In the order of a telephone book; their partitions differ where there are three. */
+/** Alphabetical keys that hash to different partitions when there are three. */
 const KEYS = ["ann", "bob", "cem"];
 const LAST_SENT = 6;
 const LAST_PROCESSED = 8;
@@ -67,18 +67,18 @@ function SentChip({
   const waits = outcome.is === "waiting" ? t - at : 0;
   return (
     <li class={`chip ${LOOKS[outcome.is]}`}>
-      <b>{word}</b> {outcomeWords(outcome, ui)}
-      {waits > 500_000 ? `, ${spanWords(Math.floor(waits / 1_000_000) * 1_000_000)}` : ""}
+      <b>{word}</b> {outcomeLabel(outcome, ui)}
+      {waits > 500_000 ? `, ${formatSpan(Math.floor(waits / 1_000_000) * 1_000_000)}` : ""}
     </li>
   );
 }
 
-function outcomeWords(outcome: Outcome, ui: ReturnType<typeof useShared>["texts"]["ui"]): string {
+function outcomeLabel(outcome: Outcome, ui: ReturnType<typeof useShared>["texts"]["ui"]): string {
   if (outcome.is === "waiting") return ui.waiting;
   if (outcome.is === "failed") return `${ui.refused}: ${outcome.code}`;
   const { acks, took } = outcome;
   if (acks === 0) return ui.thrown;
-  return `${acks === 1 ? ui.taken : ui.safe}, ${spanWords(took)}`;
+  return `${acks === 1 ? ui.taken : ui.safe}, ${formatSpan(took)}`;
 }
 
 export function GroupRow({ sight }: { readonly sight: Sight }) {
@@ -108,7 +108,7 @@ export function GroupRow({ sight }: { readonly sight: Sight }) {
   );
 }
 
-/** Also those that are in no assignment: they have left, are dead, or not there yet. */
+/** Includes members with no assignment, which have left, are dead or have not joined yet. */
 function membersOf(group: Group, { frame }: Sight): Member[] {
   const members = Object.entries(frame.clients).filter(([, client]) => client.group === group.name);
   return members.map(

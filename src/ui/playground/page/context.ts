@@ -1,20 +1,20 @@
-/** What all components of the page know: the session, and the language. */
+/** Context shared by all components: the session and the language. */
 import { createContext } from "preact";
 import { useContext } from "preact/hooks";
 import type { Frame } from "../engine/tape.ts";
 import { type Facts, fill, type Texts } from "../texts/texts.ts";
 import type { Session, Side } from "./session.ts";
 
-/** Draws what moves, without making the page anew. */
+/** Draws animations without re-rendering the page. */
 export type Painter = () => void;
 
-/** A moment of one side, as its rows show it. */
+/** One side's state at the current moment, as its rows display it. */
 export interface Sight {
   readonly side: Side;
   readonly frame: Frame;
   readonly t: number;
   readonly min: number;
-  /** So many records of a log have room. */
+  /** How many records of a log fit. */
   readonly room: number;
   readonly columns: number;
 }
@@ -31,8 +31,8 @@ export function useShared(): Shared & { say: (template: string, facts: Facts) =>
   return { ...shared, say: (template, facts) => fill(shared.texts, template, facts) };
 }
 
-/** `1.2 ms`, `8.3 s`. */
-export function spanWords(micros: number): string {
+/** Formats a duration, such as `1.2 ms` or `8.3 s`. */
+export function formatSpan(micros: number): string {
   if (micros < 950_000) return `${(micros / 1000).toFixed(micros < 10_000 ? 1 : 0)} ms`;
   return `${(micros / 1_000_000).toFixed(micros < 10_000_000 ? 1 : 0)} s`;
 }

@@ -1,4 +1,4 @@
-/** The course as text: a line for each act, to be changed and played again; and as a story for a terminal. */
+/** Shows the actions as editable, replayable text, one per line, and as a story for the terminal. */
 import type { RefObject } from "preact";
 import { useState } from "preact/hooks";
 import { actionsText, readActions, storyText } from "../state/acts.ts";

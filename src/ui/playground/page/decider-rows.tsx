@@ -1,4 +1,4 @@
-/** Who decides, what is decided, and what a dashboard would show meanwhile. */
+/** The controller and dashboard rows. */
 import { gaugesOf } from "../state/gauges.ts";
 import { labelOf, Wire } from "./broker-row.tsx";
 import { type Sight, useShared } from "./context.ts";

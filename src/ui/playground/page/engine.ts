@@ -1,4 +1,4 @@
-/** Talks to the engine that the page carries: one question at a time, in order. */
+/** Sends requests to the embedded engine, one at a time and in order. */
 import { connectWorker, type Port } from "../../shared/worker-port.ts";
 import type { Answer, Ask } from "../engine/tape.ts";
 
@@ -13,7 +13,7 @@ export class Engine {
       this.#waiting.delete(answer.id);
     });
     const port = await this.#port;
-    if (port === null) throw new Error("this page carries no engine");
+    if (port === null) throw new Error("this page has no embedded engine");
     const id = ++this.#asked;
     return new Promise((resolve) => {
       this.#waiting.set(id, resolve);

@@ -1,4 +1,4 @@
-/** Messages under way. Each is one element that moves; the page is not made anew for it. */
+/** Animates in-flight messages. Each is one element that moves without a re-render. */
 import { useEffect, useRef } from "preact/hooks";
 import type { Flight, Frame } from "../engine/tape.ts";
 import { endOf } from "../state/player.ts";
@@ -13,13 +13,13 @@ interface Props {
   readonly rows: string;
 }
 
-/** Answers go on the right of the wire, questions on its left. */
+/** Responses travel on the right of the wire, and requests on the left. */
 const ANSWERS = ["ok", "error", "data", "mark"];
 
 function stopOf(machine: string, clients: Frame["clients"]): string {
   if (/^(ctl|zk)\d/.test(machine)) return "deciders";
   if (/^b\d/.test(machine)) return machine;
-  // Requests by hand come from a machine that nobody named.
+  // Manual requests come from an unnamed machine.
   const writes = (clients[machine]?.type ?? "producer") === "producer";
   return writes ? "producer" : "group";
 }
@@ -41,7 +41,7 @@ class Air {
     this.#shown.clear();
   }
 
-  /** Rows grow and shrink with what they hold: looked up now and then, not for each picture. */
+  /** Rows resize with their contents, so measure them periodically instead of on every frame. */
   #measure(): void {
     const now = performance.now();
     if (now - this.#measured < 250) return;
@@ -98,7 +98,7 @@ function move(
   const x = from[0] + (to[0] - from[0]) * eased + bulge;
   const y = from[1] + (to[1] - from[1]) * eased;
   element.style.transform = `translate(${x.toFixed(1)}px, ${y.toFixed(1)}px) translate(-50%, -50%)`;
-  // What is lost fades on its way.
+  // Lost messages fade out in flight.
   element.style.opacity = flight.arrived === null ? String(1 - eased) : "1";
 }
 

@@ -1,9 +1,9 @@
-/** The head of the page: all questions, Kafka's words, the language, and the link to this universe. */
+/** The page header: lessons, glossary, language selector and share link. */
 import { useRef, useState } from "preact/hooks";
 import { LANGUAGES } from "../texts/languages.ts";
 import { useShared } from "./context.ts";
+import { Words } from "./glossary.tsx";
 import { Questions } from "./questions.tsx";
-import { Words } from "./words.tsx";
 
 interface Props {
   readonly language: string;

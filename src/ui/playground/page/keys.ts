@@ -1,4 +1,4 @@
-/** The keyboard: everything that the pointer can do has a button, too; these are short cuts. */
+/** Keyboard shortcuts. Every action also has a button. */
 import { useEffect } from "preact/hooks";
 import { nextValue, sendCommand } from "../state/acts.ts";
 import type { Session } from "./session.ts";
@@ -18,7 +18,7 @@ export function useKeys(session: Session): void {
   }, [session]);
 }
 
-/** Whether the key means something. */
+/** Returns whether the key was handled. */
 function carryOut(session: Session, key: string): boolean {
   const { t } = session.player;
   const { course } = session.main;

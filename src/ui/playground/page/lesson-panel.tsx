@@ -1,10 +1,10 @@
-/** A question in steps: foresee, try, understand. Without a question: free play. */
+/** Shows a lesson as steps of predict, try and explain, or free play if there is no lesson. */
 import { LESSONS } from "../lessons/lessons.ts";
 import { actWords } from "../state/acts.ts";
 import { useShared } from "./context.ts";
 import { useNextFocus } from "./use-focus.ts";
 
-/** Reports lie beside the page. */
+/** Whether reports are published next to the page. */
 const HAS_REPORTS = document.documentElement.dataset["reports"] !== undefined;
 
 export function LessonPanel() {
@@ -57,13 +57,13 @@ function Step({ number }: { readonly number: number }) {
   );
 }
 
-/** On a phone the lesson stands above the board, and what is going to happen below the fold. */
+/** On a phone the board is below the lesson, so scroll it into view. */
 export function showBoard(): void {
   const stage = document.querySelector(".stage");
   if (matchMedia("(max-width: 900px)").matches) stage?.scrollIntoView({ behavior: "smooth" });
 }
 
-/** A guess first, where there is one; then the button that acts. */
+/** Shows the question, if there is one, and then the button that runs the step. */
 function Task({
   number,
   answers,

@@ -1,4 +1,4 @@
-/** The log of one replica. The same offset stands at the same place on all brokers, so that gaps are seen. */
+/** One replica's log. Offsets line up across brokers, so that gaps are visible. */
 import type { Partition, Replica } from "../engine/tape.ts";
 import { useShared } from "./context.ts";
 
@@ -6,12 +6,12 @@ interface Props {
   readonly partition: Partition;
   readonly replica: Replica;
   readonly room: number;
-  /** Empty: the only partition needs no name. */
+  /** Empty if there is only one partition. */
   readonly label: string;
 }
 
-/** Epochs share so many colours; a board seldom shows more. */
-const COLOURS = 4;
+/** Epochs cycle through this many colors. A board rarely shows more. */
+const COLORS = 4;
 
 export function LogLane({ partition, replica, room, label }: Props) {
   const { texts } = useShared();
@@ -71,7 +71,7 @@ function Cell({ place, offset, word, epoch, open }: CellProps) {
   const state = open ? texts.ui.legendOpen : texts.ui.legendCommitted;
   return (
     <li
-      class={`cell epoch${((epoch % COLOURS) + COLOURS) % COLOURS} ${open ? "open" : ""} ${marker === null ? "" : "marker"}`}
+      class={`cell epoch${((epoch % COLORS) + COLORS) % COLORS} ${open ? "open" : ""} ${marker === null ? "" : "marker"}`}
       style={{ "--place": place }}
       title={`offset ${offset}, epoch ${epoch}: ${word} – ${state}`}
     >

@@ -1,4 +1,4 @@
-/** Entry of the playground: reads the link, shows what was recorded, and starts the engine. */
+/** Playground entry point: parses the link, shows the prerecorded opening and starts the engine. */
 import { render } from "preact";
 import type { Answer } from "../engine/tape.ts";
 import { lessonNamed } from "../lessons/lessons.ts";
@@ -9,7 +9,7 @@ import { Session } from "./session.ts";
 import "./style.css";
 
 interface Opening {
-  /** Of the universe that was recorded. */
+  /** The scene that was prerecorded. */
   readonly scene: string;
   readonly answer: Answer;
 }
@@ -28,7 +28,7 @@ const { place, error } = readPlace();
 const recorded = document.getElementById("opening")?.textContent?.trim() ?? "";
 const opening = recorded === "" ? null : (JSON.parse(recorded) as Opening);
 const scene = sceneOf(place.settings, lessonNamed(place.lesson)?.stage).join("\n");
-// The very same universe: the first picture does not wait for the engine.
+// If the scene matches, the first frame does not have to wait for the engine.
 const session = new Session(place, opening?.scene === scene ? opening.answer : null);
 session.error = error;
 render(<App session={session} />, document.getElementById("root") as HTMLElement);

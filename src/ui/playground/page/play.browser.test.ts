@@ -1,6 +1,6 @@
 /**
- * The playground in a real browser: it opens from disk without a request to any network, and a beginner gets
- * through it by pointer, by keyboard and on a phone.
+ * Tests the playground in a real browser. It must open from disk with no network requests, and work
+ * with a mouse, with a keyboard and on a phone.
  */
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -34,7 +34,7 @@ describe.runIf(present)("the playground", () => {
   }
 
   const text = (page: Page, selector: string) => page.locator(selector).first().innerText();
-  /** Goes to the end of what is known: nobody has time to watch. */
+  /** Skips to the end of the simulated time instead of watching the animation. */
   const skip = async (page: Page) => {
     await page.waitForSelector("main.playing:not(.busy)");
     await page.locator(".track").press("End");
@@ -57,23 +57,23 @@ describe.runIf(present)("the playground", () => {
   });
 
   afterEach(() => {
-    // No console error and no request in anything that was done.
+    // No test may cause a console error or a network request.
     expect(problems.splice(0)).toEqual([]);
   });
 
-  it("a question: guess, try, understand; and the link brings all of it to somebody else", async () => {
+  it("completes a lesson and restores it from the shared link", async () => {
     const page = await open("#q=second-broker");
-    expect(await text(page, "h1")).toBe("What if the second broker dies?");
-    await description(page, /^Quiet/);
+    expect(await text(page, "h1")).toBe("What if a second broker dies?");
+    await description(page, /^Idle/);
     for (const step of [0, 1]) {
       await page.locator(".steps .now button.main").click();
       await skip(page);
       await expect.poll(() => page.locator(".steps .done").count()).toBe(step + 1);
     }
-    await page.getByRole("button", { name: "An error, at once" }).click();
+    await page.getByRole("button", { name: "An immediate error" }).click();
     await page.locator(".steps .now button.main").click();
     await skip(page);
-    await description(page, "f is refused: 2 brokers have to be in sync, and only broker 1 is.");
+    await description(page, "f is rejected: 2 brokers must be in sync, but only broker 1 is.");
     expect(await text(page, ".done:nth-child(3) .result")).toMatch(
       /^✗ Not quite. Nothing for 30 seconds/,
     );
@@ -88,69 +88,69 @@ describe.runIf(present)("the playground", () => {
     await page.close();
   });
 
-  it("a question by keyboard alone", async () => {
+  it("completes a lesson using only the keyboard", async () => {
     const page = await open("#q=acks-0");
     await page.locator(".guesses button").first().focus();
     await page.keyboard.press("Enter");
     await expect.poll(() => page.evaluate(() => document.activeElement?.className)).toBe("main");
     await page.keyboard.press("Enter");
     await skip(page);
-    expect(await text(page, ".result")).toMatch(/^✓ Right\./);
+    expect(await text(page, ".result")).toMatch(/^✓ Correct\./);
     await page.close();
   });
 
-  it("by keyboard: send, kill, step back, fork, and undo that", async () => {
+  it("sends, kills, steps back, forks and undoes with the keyboard", async () => {
     const page = await open("#q=free");
     await page.keyboard.press("s");
     await expect.poll(() => page.url()).toContain("send_p1_orders_d");
     await skip(page);
     await expect.poll(() => text(page, ".chips")).toMatch(/d safe, 1\.\d ms/);
     await page.keyboard.press("1");
-    await description(page, "Broker 1 has stopped, and nobody knows it yet.");
+    await description(page, "Broker 1 has stopped, but nobody has noticed yet.");
     await page.keyboard.press("ArrowLeft");
     await page.keyboard.press("ArrowLeft");
-    // Acting in the past: broker 1 never died.
+    // Acting in the past forks the run, so broker 1 is never killed.
     await page.keyboard.press("3");
-    await description(page, "Broker 3 has stopped, and nobody knows it yet.");
+    await description(page, "Broker 3 has stopped, but nobody has noticed yet.");
     expect(page.url()).not.toContain("kill_b1");
     await page.goBack();
     await expect.poll(() => page.url()).toContain("kill_b1");
     await page.close();
   });
 
-  it("the same again under another setting, side by side; settings changed while it runs", async () => {
+  it("compares settings side by side and changes them at runtime", async () => {
     const page = await open("#q=free&do=0.1~kill_b3;0.2~send_p1_orders_d&t=3");
     await page.getByLabel("acks", { exact: true }).selectOption("1");
-    await page.getByRole("button", { name: "the same again, side by side" }).click();
+    await page.getByRole("button", { name: "compare side by side" }).click();
     await expect.poll(() => page.locator(".side").count()).toBe(2);
     await expect
       .poll(() => page.locator(".chips").allInnerTexts())
       .toEqual([
-        expect.stringContaining("d no answer yet"),
-        expect.stringContaining("d taken by the leader"),
+        expect.stringContaining("d no response yet"),
+        expect.stringContaining("d accepted by the leader"),
       ]);
-    await page.getByRole("button", { name: "Up to 0.2 s both are the same." }).click();
-    await page.getByRole("button", { name: "Back to one" }).click();
+    await page.getByRole("button", { name: "Both are identical up to 0.2 s." }).click();
+    await page.getByRole("button", { name: "Stop comparing" }).click();
     await page.getByLabel("min.insync.replicas").selectOption("3");
     await page.getByRole("button", { name: "change it now" }).click();
     await expect.poll(() => page.url()).toContain("min.insync.replicas");
     await page.close();
   });
 
-  it("a story: its clusters side by side, and a guess before the decisive block", async () => {
+  it("shows a story's clusters side by side and asks before the decisive block", async () => {
     const page = await open("#q=story-kip-101-loss&blocks=4");
     await expect.poll(() => page.locator(".side-head").allInnerTexts()).toEqual(["old", "new"]);
     expect(await text(page, ".lesson")).not.toContain("nobody has it any more");
-    await page.getByRole("button", { name: "Only in the new one" }).click();
+    await page.getByRole("button", { name: "Only the new one" }).click();
     await page.getByRole("button", { name: "Run", exact: true }).click();
     await skip(page);
-    await expect.poll(() => text(page, ".dock")).toMatch(/^✓ Right\./);
+    await expect.poll(() => text(page, ".dock")).toMatch(/^✓ Correct\./);
     const logs = page.locator(".side").filter({ hasText: "old" }).locator(".cell b");
     expect(await logs.allInnerTexts()).toEqual(["a", "a", "a"]);
     await page.close();
   });
 
-  it("a phone has all of it, in Vietnamese, too; and a board of its own for other pages", async () => {
+  it("works on a phone, in Vietnamese and as an embedded board", async () => {
     const phone = await open("", 390, 844, "vi-VN");
     expect(await text(phone, "h1")).toBe("Một record đi đâu?");
     const wide = await phone.evaluate(() => document.documentElement.scrollWidth);

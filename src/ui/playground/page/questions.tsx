@@ -1,4 +1,4 @@
-/** All questions, by chapter; and free play, where nobody asks. */
+/** Lists all lessons by chapter, plus free play. */
 import type { RefObject } from "preact";
 import { CHAPTERS } from "../lessons/lessons.ts";
 import { STORIES } from "../lessons/stories.ts";

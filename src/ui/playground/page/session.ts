@@ -1,6 +1,6 @@
 /**
- * What a learner does with the page: plays, acts, forks, compares and goes through a lesson. It owns the
- * universes as far as they are known, and tells the components when there is something new to be drawn.
+ * The learner's session: playing, acting, forking, comparing and stepping through a lesson. It owns
+ * the simulated universes and notifies components when they need to redraw.
  */
 import { readEmbedded } from "../../shared/embedded.ts";
 import type { Action, Answer, Scene } from "../engine/tape.ts";
@@ -14,17 +14,17 @@ import { actsFor, actsOf, readStory, type Story } from "../state/story.ts";
 import { why } from "../state/why.ts";
 import { Engine } from "./engine.ts";
 
-/** As the command that wrote the page names itself. */
+/** The build ID of the command that wrote the page. */
 const BUILD = document.documentElement.dataset["build"] ?? null;
 
-/** For so long somebody may wait in silence: a producer does for two minutes. */
+/** How long to simulate without activity. A producer can wait silently for two minutes. */
 const PATIENCE = 130_000_000;
-/** What an act does at once. */
+/** How long to simulate to capture an action's immediate effects. */
 const AT_ONCE = 10_000;
 
 /** A universe on the board. */
 export interface Side {
-  /** Of a story's cluster; empty for the only one. */
+  /** The name of a story's cluster, or empty if there is only one. */
   readonly name: string;
   readonly scene: Scene;
   readonly settings: Settings;
@@ -38,13 +38,13 @@ export class Session {
   sides: Side[];
   readonly player = new Player();
   line: Line;
-  /** The step of the lesson that comes next. */
+  /** The index of the next lesson step. */
   step = 0;
-  /** By step: what was answered. */
+  /** The answer given at each step. */
   guesses: (number | undefined)[] = [];
-  /** By step: whether the cluster did what the lesson says. */
+  /** Whether each step's fact held. */
   facts: (boolean | undefined)[] = [];
-  /** What is played instead of a lesson. */
+  /** The story being played instead of a lesson, if any. */
   story: Story | null = null;
   #script: readonly Action[] = [];
   busy = false;
@@ -79,7 +79,7 @@ export class Session {
     return this.story === null ? this.place.actions : this.#script;
   }
 
-  /** min.insync.replicas as it is at a time: it can be altered. */
+  /** Returns min.insync.replicas at time `t`, since it can be altered. */
   minAt({ settings }: Side, t: number): number {
     const altered = this.place.actions.findLast(
       ([at, command]) => at <= t && /^alter orders .*min\.insync\.replicas=/.test(command),
@@ -89,7 +89,7 @@ export class Session {
       : Number(/min\.insync\.replicas=(\d+)/.exec(altered[1])?.[1]);
   }
 
-  /** The link is of another program. */
+  /** Whether the link was created by a different build. */
   get isForeign(): boolean {
     const { build } = this.place;
     return build !== null && BUILD !== null && build !== BUILD;
@@ -106,7 +106,7 @@ export class Session {
 
   // --- universes ----------------------------------------------------------------------------------
 
-  /** Begins with a link: its universe, at its moment. */
+  /** Opens a link's universe at its saved moment. */
   async open(place: LinkState): Promise<void> {
     this.#life++;
     this.#ends = null;
@@ -127,7 +127,7 @@ export class Session {
     if (place.t === null && place.actions.length > 0) this.play();
   }
 
-  /** Its clusters stand side by side, and some of its blocks may have been played. */
+  /** Opens a story with its clusters side by side, replaying any blocks already played. */
   async #openStory({ id, blocks }: NonNullable<LinkState["story"]>): Promise<void> {
     this.#library ??= readEmbedded("stories");
     const library = JSON.parse((await this.#library) ?? "{}") as { readonly [id: string]: string };
@@ -139,7 +139,7 @@ export class Session {
   }
   #library: Promise<string | null> | null = null;
 
-  /** Another question, from its beginning; `free` is none. */
+  /** Starts another lesson from the beginning. `free` selects free play. */
   async ask(id: string): Promise<void> {
     const { language } = this.place;
     const place = { ...readLink(`#q=${id}`), language, build: BUILD };
@@ -154,7 +154,7 @@ export class Session {
     this.facts = [];
   }
 
-  /** Lets each side run to a time, or play all again where the past has changed. */
+  /** Runs each side up to a time, replaying from the start if the past has changed. */
   #run(until: number, next = false): Promise<void> {
     const life = this.#life;
     this.busy = true;
@@ -182,7 +182,7 @@ export class Session {
     this.line = new Line(this.sights, this.now);
   }
 
-  /** What is worth to be watched on any side. */
+  /** The noteworthy events of all sides. */
   get sights(): Sights {
     const [first, second] = this.sides;
     if (second === undefined) return (first as Side).sights;
@@ -193,7 +193,10 @@ export class Session {
   }
   #both: Sights | null = null;
 
-  /** So far all sides are known; or the last one, as the clusters of a story end at different times. */
+  /**
+   * The time up to which all sides are simulated, or the latest one for a story, whose clusters end
+   * at different times.
+   */
   get now(): number {
     const ends = this.sides.map(({ course }) => course.now);
     return this.story === null ? Math.min(...ends) : Math.max(...ends);
@@ -201,7 +204,7 @@ export class Session {
 
   // --- acting -------------------------------------------------------------------------------------
 
-  /** To act in the past is to fork it: what was done later is undone. */
+  /** Acting in the past forks the run and discards later actions. */
   async act(...commands: readonly string[]): Promise<void> {
     if (this.story !== null) {
       await this.#tell(commands.map((command) => [-1, command]));
@@ -213,7 +216,7 @@ export class Session {
     this.play();
   }
 
-  /** Other actions from the beginning, as somebody wrote them. */
+  /** Replaces all actions and replays from the start. */
   async replace(actions: readonly Action[]): Promise<void> {
     await this.#do(actions, (actions.at(-1)?.[0] ?? 0) + AT_ONCE);
     this.player.go(0);
@@ -232,7 +235,7 @@ export class Session {
     return linkOf({ ...this.place, t, build: BUILD });
   }
 
-  /** Acts in a story, at the end of what is known. */
+  /** Applies a story's actions at the end of the simulated time. */
   async #tell(acts: readonly Action[]): Promise<void> {
     const from = this.now;
     this.#script = [...this.#script, ...acts];
@@ -253,7 +256,7 @@ export class Session {
     await this.#tell(actsOf(block));
   }
 
-  /** The next step of the lesson goes on from the end of what is known. */
+  /** Runs the next lesson step from the end of the simulated time. */
   async doStep(): Promise<void> {
     if (this.story !== null) return this.#doBlock(this.story);
     const { lesson, step } = this;
@@ -278,7 +281,7 @@ export class Session {
 
   // --- what if ------------------------------------------------------------------------------------
 
-  /** The same actions again under other settings, beside this; null: only one. */
+  /** Replays the same actions side by side with other settings. Null stops comparing. */
   async compare(settings: Settings | null): Promise<void> {
     this.player.playing = false;
     this.sides = [this.main];
@@ -314,7 +317,7 @@ export class Session {
     this.changed();
   }
 
-  /** Whoever has seen the end of a step has done it, played or dragged. */
+  /** A step is complete once its end has been reached, by playing or by dragging. */
   #finishStep(): void {
     const { t, stopAt } = this.player;
     if (this.#ends === null || stopAt === null || t < stopAt) return;
@@ -329,7 +332,7 @@ export class Session {
     this.go(to ?? (by > 0 ? this.now : 0));
   }
 
-  /** One frame of the picture, so many of our milliseconds after the last. */
+  /** Advances one animation frame, `passed` real milliseconds after the previous one. */
   tick(passed: number): void {
     const { player } = this;
     if (!player.playing || this.busy) return;
@@ -342,7 +345,7 @@ export class Session {
     else void this.#run(this.now + PATIENCE, true);
   }
 
-  /** Nothing more happens by itself. */
+  /** Whether nothing more will happen without user action. */
   #rests(): boolean {
     const quiet = this.now - (this.sights.moments.at(-1) ?? 0) >= PATIENCE;
     const { t } = this.player;

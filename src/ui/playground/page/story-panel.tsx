@@ -1,4 +1,4 @@
-/** A story as a question: read, guess before the decisive block, run it, and compare with what it prints. */
+/** Presents a story as a quiz: read, guess before the decisive block, run it and compare the output. */
 import { DIVIDER, type StoryBlock, type StoryPart } from "../../../stories/format.ts";
 import { STORIES } from "../lessons/stories.ts";
 import { useShared } from "./context.ts";
@@ -14,7 +14,7 @@ export function StoryPanel() {
   const question = STORIES.find(({ id }) => id === story.id);
   const { step } = session;
   const guess = session.guesses[question?.block ?? -1];
-  // What comes after a question would answer it.
+  // Hide the text after the question, which would give away the answer.
   const asks = question?.block === step && guess === undefined;
   const reached = story.parts.slice(0, endOf(story.parts, asks ? step - 1 : step));
   const old = endOf(story.parts, step - 2);
@@ -75,14 +75,17 @@ export function StoryPanel() {
   );
 }
 
-/** Up to which part one may read when so many blocks are done: the next one, with what leads to it. */
+/**
+ * Returns how far the reader may see after `block` blocks: the next block and the text leading up
+ * to it.
+ */
 function endOf(parts: readonly StoryPart[], block: number): number {
   let count = -1;
   const at = parts.findIndex((part) => part.kind === "commands" && ++count === block);
   return at < 0 ? (block < 0 ? 0 : parts.length) : at + 1;
 }
 
-/** Without the codes of Kafka's rules, which are for those who check the model. */
+/** Strips the rule codes, which matter only to people checking the model. */
 function Prose({ lines }: { readonly lines: readonly string[] }) {
   const text = lines.join(" ").replace(/ \[[A-Z]+-\d[^\]]*\]/g, "");
   return (

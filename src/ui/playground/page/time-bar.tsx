@@ -1,4 +1,4 @@
-/** The line of time: as long as what happens. To be dragged, stepped along, and played. */
+/** The timeline, scaled by activity rather than by time. It can be dragged, stepped and played. */
 import { useEffect, useRef } from "preact/hooks";
 import type { News } from "../engine/tape.ts";
 import { actWords } from "../state/acts.ts";
@@ -87,7 +87,7 @@ interface Mark {
   readonly acted: boolean;
 }
 
-/** What somebody did, and what the cluster did about it. */
+/** Marks for the user's actions and the cluster's reactions. */
 function useMarks(): Mark[] {
   const { session, texts, say } = useShared();
   const reported = (news: News): string | null => {

@@ -1,8 +1,8 @@
-/** The button that was pressed is gone when a step moves on: the next one takes its focus. */
+/** Moves focus to the next button when a step advances and the pressed button disappears. */
 import { useEffect, useRef } from "preact/hooks";
 import { useShared } from "./context.ts";
 
-/** For the element that holds the steps. */
+/** Returns a ref for the element that contains the steps. */
 export function useNextFocus() {
   const { session } = useShared();
   const dock = useRef<HTMLDivElement>(null);

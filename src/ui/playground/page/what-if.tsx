@@ -1,4 +1,7 @@
-/** Other settings: from now on, or from the beginning and side by side. And more of everything. */
+/**
+ * The "What if" panel: changes settings now or replays side by side, and adds brokers, partitions
+ * and consumers.
+ */
 import { useRef, useState } from "preact/hooks";
 import { brokersOf } from "../state/course.ts";
 import { firstDifference } from "../state/difference.ts";
@@ -8,7 +11,7 @@ import { CourseText } from "./course-text.tsx";
 
 type Choice = keyof typeof CHOICES;
 
-/** The command that changes a setting while the cluster runs; null: only from the beginning. */
+/** Returns the command that changes a setting at runtime, or null if it requires a restart. */
 function changeNow(key: Choice, value: string | number): string | null {
   if (key === "acks") return `alter ${PRODUCER} acks=${value}`;
   if (key === "min") return `alter ${TOPIC} min.insync.replicas=${value} within=0s`;
@@ -88,7 +91,7 @@ export function WhatIf() {
   );
 }
 
-/** Up to when both sides are the same, as somebody sees it who only writes and reads. */
+/** Shows up to when both sides look the same to a client. */
 function Difference() {
   const { session, texts, say } = useShared();
   const [first, second] = session.sides;

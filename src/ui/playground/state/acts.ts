@@ -1,10 +1,10 @@
-/** Commands as a learner reads them on buttons and on the line of time. */
+/** Formats commands for buttons and the timeline. */
 import type { Action, Frame, Scene } from "../engine/tape.ts";
 import { fill, type Texts } from "../texts/texts.ts";
 import type { Course } from "./course.ts";
 import { PRODUCER, TOPIC } from "./settings.ts";
 
-/** `b2` is broker 2, or in short 2. */
+/** Formats `b2` as "broker 2", or as "2" in short form. */
 function named(texts: Texts, who: string, short: boolean): string {
   const machines = who.split(/[ ,]/);
   const ids = machines.filter((one) => /^b\d/.test(one)).map((one) => Number(one.slice(1)));
@@ -30,7 +30,7 @@ export function actWords(texts: Texts, command: string, short = false): string {
   return fill(texts, template, { value: named(texts, rest.join(" "), short) });
 }
 
-/** The next letter that no record has. */
+/** Returns the next letter not yet used as a record value. */
 export function nextValue(course: Course, t: number): string {
   const frame = course.frameAt(t);
   const words = [
@@ -55,23 +55,23 @@ export function sendCommand(frame: Frame, key: string, value: string): string {
 
 const SECOND = 1_000_000;
 
-/** Actions a line each, for people to change. */
+/** Formats actions as editable text, one per line. */
 export function actionsText(actions: readonly Action[]): string {
   return actions.map(([at, command]) => `${at / SECOND} ${command}`).join("\n");
 }
 
-/** Throws an Error with the line that is no action. */
+/** Parses actions. Throws an Error that quotes the first invalid line. */
 export function readActions(text: string): Action[] {
   const lines = text.split("\n").filter((line) => line.trim() !== "");
   const actions = lines.map((line): Action => {
     const match = /^\s*(\d+(?:\.\d+)?)\s*s?\s+(\S.*?)\s*$/.exec(line);
-    if (match === null) throw new Error(`"${line.trim()}": 1.5 kill b2`);
+    if (match === null) throw new Error(`"${line.trim()}": expected a line such as 1.5 kill b2`);
     return [Math.round(Number(match[1]) * SECOND), match[2] as string];
   });
   return actions.sort(([a], [b]) => a - b);
 }
 
-/** The course as a story: what `trial stories` plays in a terminal. */
+/** Formats the run as a story for `trial stories`. */
 export function storyText(
   title: string,
   scene: Scene,

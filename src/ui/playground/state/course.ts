@@ -1,4 +1,4 @@
-/** All that is known of a universe so far, and what was the case at any of its moments. */
+/** The simulated history of a universe so far, which can be queried at any moment. */
 import type { Answer, Flight, Frame, News, NewsKind, Partition, Replica } from "../engine/tape.ts";
 
 export type Outcome =
@@ -14,9 +14,9 @@ export type Outcome =
 export interface RecordOnBoard {
   readonly word: string;
   readonly at: number;
-  /** `orders-0`; empty before the producer knows where to. */
+  /** The partition, such as `orders-0`, or empty until the producer has chosen one. */
   readonly partition: string;
-  /** 0: it has not left the producer. */
+  /** 0 if the record has not left the producer. */
   readonly attempts: number;
   readonly outcome: Outcome;
 }
@@ -44,7 +44,7 @@ export function lastAt<T>(list: readonly T[], at: number, timeOf: (one: T) => nu
 
 export class Course {
   now = 0;
-  /** Raised with each answer: what was worked out from it is old. */
+  /** Incremented on each engine response to invalidate derived data. */
   version = 0;
   frames: Frame[] = [];
   flights: Flight[] = [];
@@ -80,7 +80,7 @@ export class Course {
     return this.newsUntil(t).filter((one): one is Of<K> => one.kind === kind);
   }
 
-  /** What was sent until then, in order, with what has become of it. */
+  /** Returns the records sent up to time `t`, in order, with their outcomes. */
   sentAt(t: number): RecordOnBoard[] {
     const sent = new Map<string, RecordOnBoard>();
     for (const news of this.newsUntil(t)) {

@@ -1,4 +1,4 @@
-/** Where two courses part, as a client sees it: who only sends and reads. */
+/** Finds where two runs diverge from the point of view of producers and consumers. */
 import type { Course } from "./course.ts";
 
 interface Seen {
@@ -6,7 +6,7 @@ interface Seen {
   readonly description: string;
 }
 
-/** Less than this is no difference to anybody. */
+/** Timing differences smaller than this are ignored. */
 const NOTICED = 100_000;
 
 function seenIn({ news }: Course): Seen[] {
@@ -20,7 +20,7 @@ function seenIn({ news }: Course): Seen[] {
   });
 }
 
-/** null: both look the same so far. */
+/** Returns null if both look the same so far. */
 export function firstDifference(one: Course, other: Course): number | null {
   const until = Math.min(one.now, other.now);
   const left = seenIn(one);

@@ -1,6 +1,6 @@
 /**
- * What a dashboard shows meanwhile, by the names of Kafka's metrics. Each broker reports what it believes itself,
- * and one that is dead reports nothing: for the first seconds of a failure most of it stands still.
+ * Computes dashboard gauges named after Kafka's metrics. Each broker reports its own view and a
+ * dead broker reports nothing, so most gauges do not move in the first seconds of a failure.
  */
 import type { Frame, Partition, Replica } from "../engine/tape.ts";
 import { brokersOf } from "./course.ts";
@@ -9,7 +9,7 @@ import { lagOf } from "./why.ts";
 export interface Gauge {
   readonly name: string;
   readonly value: number;
-  /** Somebody should be woken. */
+  /** Whether the value would page someone. */
   readonly alarm: boolean;
 }
 

@@ -1,4 +1,4 @@
-/** A link holds the whole universe: the lesson, what differs from its settings, and who did what when. */
+/** Encodes a whole universe in a link: the lesson, the changed settings and the timed actions. */
 import type { Action } from "../engine/tape.ts";
 import type { Lesson } from "../lessons/lesson.ts";
 import { LESSONS, lessonNamed } from "../lessons/lessons.ts";
@@ -6,23 +6,23 @@ import { STORIES } from "../lessons/stories.ts";
 import { CHOICES, type Settings, USUAL } from "./settings.ts";
 
 export interface LinkState {
-  /** null: free play, or a story. */
+  /** Null for free play or a story. */
   readonly lesson: string | null;
-  /** With the number of blocks that were played; null: none. */
+  /** The story and the number of blocks played, or null. */
   readonly story: { readonly id: string; readonly blocks: number } | null;
   readonly settings: Settings;
   readonly actions: readonly Action[];
-  /** The moment that is looked at; null: the beginning. */
+  /** The moment being viewed, or null for the start. */
   readonly t: number | null;
-  /** Only the board, for pages of others. */
+  /** Show only the board, for embedding in other pages. */
   readonly embed: boolean;
   readonly language: string | null;
-  /** The program that it was made with: another one may come to another end. */
+  /** The build that created the link. A different build may play it out differently. */
   readonly build: string | null;
 }
 
 const SECOND = 1_000_000;
-/** In the place of a lesson: nobody asks anything. */
+/** The lesson ID for free play. */
 const FREE = "free";
 
 export function settingsOf(lesson: string | null): Settings {
@@ -60,14 +60,14 @@ export function linkOf({
   return words.join("&");
 }
 
-/** Readable, and still one word for whoever copies it. */
+/** Keeps the link readable while ensuring that it contains no spaces. */
 function encode(value: string): string {
   return encodeURIComponent(value).replace(/%(3B|2C|3A|3D|2F|40)/g, (code) =>
     decodeURIComponent(code),
   );
 }
 
-/** Throws an Error with words for people. */
+/** Parses a link. Throws an Error with a user-facing message. */
 export function readLink(hash: string): LinkState {
   const query = new URLSearchParams(hash.replace(/^#/, "").replaceAll("+", "%2B"));
   const asked = query.get("q") ?? (LESSONS[0] as Lesson).id;
@@ -75,7 +75,7 @@ export function readLink(hash: string): LinkState {
   const story = STORIES.some(({ id }) => id === reported) ? reported : null;
   const lesson = lessonNamed(asked)?.id ?? null;
   if (asked !== FREE && lesson === null && story === null)
-    throw new Error(`no question "${asked}"`);
+    throw new Error(`unknown question "${asked}"`);
   const settings: Record<string, string | number> = { ...settingsOf(lesson) };
   for (const [key, choices] of Object.entries(CHOICES)) {
     const text = query.get(key);
@@ -100,14 +100,14 @@ export function readLink(hash: string): LinkState {
 
 function readAction(text: string): Action {
   const [at, command] = text.split("~");
-  if (at === undefined || command === undefined) throw new Error(`"${text}" is no action`);
+  if (at === undefined || command === undefined) throw new Error(`"${text}" is not a valid action`);
   return [micros(at), command.replaceAll("_", " ")];
 }
 
 function micros(text: string): number {
   const seconds = Number(text);
   if (text === "" || !Number.isFinite(seconds) || seconds < 0 || seconds > 86_400) {
-    throw new Error(`"${text}" is no time`);
+    throw new Error(`"${text}" is not a valid time`);
   }
   return Math.round(seconds * SECOND);
 }

@@ -1,20 +1,20 @@
 /**
- * The picture's time. Messages fly thousands of times slower than they do; silence is skipped; what is said
- * again and again is shown once. The line of time is as long as what happens, not as it takes.
+ * Controls playback time. Messages are slowed down thousands of times, idle periods are skipped,
+ * and repeated messages are shown once. The timeline is scaled by activity, not by duration.
  */
 import type { Action, Flight, News } from "../engine/tape.ts";
 import { type Course, lastAt } from "./course.ts";
 
-/** Microseconds of the cluster in a millisecond of ours. */
+/** Virtual microseconds per real millisecond in slow motion. */
 const SLOW = 0.42;
 export const SLOWER_BY = Math.round(1000 / SLOW);
-/** A message that is lost flies for so long. */
+/** How long a lost message stays in flight. */
 const LOST_AFTER = 300;
-/** The same message within this time is nothing new. */
+/** A message repeated within this time is not shown again. */
 const REPEATED_WITHIN = 5_000_000;
 const READING = 900;
 
-/** After these somebody has to read a sentence. */
+/** Playback pauses after these events so that the status sentence can be read. */
 const TELLING: readonly News["kind"][] = [
   "node",
   "fenced",
@@ -29,11 +29,11 @@ export function endOf({ sent, arrived }: Flight): number {
   return arrived ?? sent + LOST_AFTER;
 }
 
-/** What is worth to be watched in one course or in several: worked out once for each version. */
+/** The noteworthy events of one or more runs, computed once per version. */
 export class Sights {
   readonly version: number;
   readonly flights: readonly Flight[];
-  /** Every time at which something begins, in order. */
+  /** The sorted times at which something starts. */
   readonly moments: readonly number[];
   readonly #longest: number;
 
@@ -83,12 +83,12 @@ export class Player {
   t = 0;
   playing = false;
   speed = 1;
-  /** Goes no further; null: as long as something happens. */
+  /** The time to stop at, or null to play while there is activity. */
   stopAt: number | null = null;
   #jump: Jump | null = null;
   #reads = 0;
 
-  /** Microseconds that are being skipped now; 0 in slow motion. */
+  /** Microseconds currently being skipped, or 0 in slow motion. */
   get skips(): number {
     return this.#jump === null ? 0 : this.#jump.to - this.#jump.from;
   }
@@ -105,7 +105,10 @@ export class Player {
     this.#jump = null;
   }
 
-  /** Goes on by so many of our milliseconds. `true`: all that is known, up to `now`, has been shown. */
+  /**
+   * Advances by `passed` real milliseconds. Returns true once everything up to `now` has been
+   * shown.
+   */
   tick(passed: number, now: number, course: Course, sights: Sights): boolean {
     const limit = Math.min(now, this.stopAt ?? Number.POSITIVE_INFINITY);
     const dt = passed * this.speed;
@@ -138,7 +141,7 @@ export class Player {
   }
 }
 
-/** Where a time stands on the line, from 0 to 1, and back. */
+/** Maps between times and timeline positions from 0 to 1. */
 export class Line {
   readonly #times: readonly number[];
   readonly #places: readonly number[];

@@ -1,4 +1,4 @@
-/** What a learner can set before time begins, and the scene that follows from it. */
+/** The settings that a learner can choose up front, and the scene built from them. */
 import type { Scene } from "../engine/tape.ts";
 
 export interface Settings {
@@ -10,17 +10,17 @@ export interface Settings {
   readonly replicas: number;
   readonly min: number;
   readonly acks: "0" | "1" | "all";
-  /** In the group that reads. */
+  /** The number of consumers in the group. */
   readonly members: number;
 }
 
-/** Words of a lesson's own, added to the commands of its scene. */
+/** Lesson-specific options appended to the scene's commands. */
 export interface Stage {
   readonly cluster?: string;
   readonly topic?: string;
   readonly producer?: string;
   readonly member?: string;
-  /** In the place of the first three records. */
+  /** Commands that replace the first three records. */
   readonly first?: readonly string[];
 }
 
@@ -35,7 +35,7 @@ export const USUAL: Settings = {
   members: 1,
 };
 
-/** What each setting may be; the text of a seed is free. */
+/** The allowed values of each setting. The seed can be any text. */
 export const CHOICES = {
   mode: ["kraft", "zookeeper"],
   brokers: [1, 2, 3, 4, 5],
@@ -59,7 +59,7 @@ export function sceneOf(settings: Settings, stage: Stage = {}): Scene {
   const plane = mode === "kraft" ? "controllers=3" : "zookeeper=3";
   const spare = MOST_BROKERS - brokers;
   const names = Array.from({ length: members }, (_, i) => `c${i + 1}`);
-  // Each partition prefers another broker for its leader.
+  // Each partition has a different preferred leader.
   const lists = Array.from({ length: partitions }, (_, p) =>
     Array.from({ length: factor }, (_, i) => ((p + i) % brokers) + 1).join(","),
   );
@@ -83,7 +83,7 @@ export function sceneOf(settings: Settings, stage: Stage = {}): Scene {
   ];
 }
 
-/** A member joins the group that is there. */
+/** Returns the command that adds a member to the existing group. */
 export function memberLine(name: string, stage: Stage): string {
   return line(`member ${name}`, `${TOPIC} group=${GROUP}`, stage.member);
 }

@@ -1,4 +1,4 @@
-/** A story as it is played on the board: its clusters are the sides, its blocks the steps. */
+/** Adapts a story to the board: its clusters become sides, and its blocks become steps. */
 
 import { parseStory, type StoryBlock, type StoryPart } from "../../../stories/format.ts";
 import type { Action, Scene } from "../engine/tape.ts";
@@ -6,14 +6,14 @@ import { type Settings, USUAL } from "./settings.ts";
 
 export interface Story {
   readonly id: string;
-  /** Without the first line, which is its title. */
+  /** Excludes the first line, which is the title. */
   readonly parts: readonly StoryPart[];
   readonly blocks: readonly StoryBlock[];
   readonly clusters: readonly StoryCluster[];
 }
 
 export interface StoryCluster {
-  /** Empty for the only one. */
+  /** Empty if there is only one cluster. */
   readonly name: string;
   readonly scene: Scene;
   readonly settings: Settings;
@@ -21,7 +21,7 @@ export interface StoryCluster {
 
 const CLUSTER = /^cluster(?: ([a-z][\w.-]*):)?(.*)$/;
 
-/** After the act before it, whenever that has ended. */
+/** Means "as soon as the previous action has finished". */
 const NEXT = -1;
 
 export function readStory(id: string, text: string): Story {
@@ -46,14 +46,14 @@ export function readStory(id: string, text: string): Story {
   return { id, parts, blocks, clusters };
 }
 
-/** The acts of a block, for all clusters. */
+/** Returns a block's actions for all clusters. */
 export function actsOf(block: StoryBlock): Action[] {
   return block.commands
     .filter(({ text }) => !CLUSTER.test(text))
     .map(({ text }) => [NEXT, text] as const);
 }
 
-/** What one cluster has to do of it: `old: kill b2` is for `old` alone. */
+/** Filters actions for one cluster. For example, `old: kill b2` applies only to `old`. */
 export function actsFor(cluster: string, actions: readonly Action[]): Action[] {
   return actions.flatMap(([at, command]) => {
     const only = /^([a-z][\w.-]*): (.*)$/.exec(command);

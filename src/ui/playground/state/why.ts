@@ -1,12 +1,12 @@
 /**
- * One sentence: what does everybody wait for? It is made from the state alone, and is the subtitle of the
- * board as well as its voice. Here it is a name and its facts; the words are in the texts.
+ * Derives the status sentence, which says what the cluster is waiting for, from the state alone.
+ * This module returns a sentence name and its values. The wording is in the text files.
  */
 import type { Frame, Group, Partition, Replica } from "../engine/tape.ts";
 import { brokersOf, type Course, type RecordOnBoard, replicaOn } from "./course.ts";
 
 export interface Sentence {
-  /** In the texts, below `says`. */
+  /** The key under `description` in the text files. */
   readonly name: string;
   readonly value?: string;
   readonly brokers?: readonly number[];
@@ -14,9 +14,9 @@ export interface Sentence {
   readonly member?: string;
   readonly partition?: string;
   readonly count?: number;
-  /** Seconds until the controller gives up on who is silent. */
+  /** Seconds until the controller gives up on a silent broker. */
   readonly patience?: number;
-  /** Nothing more will happen by itself. */
+  /** Nothing more will happen without user action. */
   readonly rests?: true;
 }
 
@@ -27,7 +27,7 @@ interface Scene {
   readonly isCut: (broker: number) => boolean;
 }
 
-/** broker.session.timeout.ms, and zookeeper.session.timeout.ms. */
+/** The defaults of broker.session.timeout.ms and zookeeper.session.timeout.ms, in seconds. */
 const PATIENCE = { kraft: 9, zookeeper: 18 } as const;
 
 export function why(course: Course, t: number, min: number): Sentence {
@@ -55,7 +55,7 @@ function sentenceOf(course: Course, t: number, min: number): Sentence {
   );
 }
 
-/** Why a record has no answer yet. */
+/** Explains why a record has no response yet. */
 function ofRecord(sent: RecordOnBoard, course: Course, t: number, scene: Scene): Sentence | null {
   const { word: value, partition: place } = sent;
   const { frame, min, alive, isCut } = scene;
@@ -97,7 +97,7 @@ function holds({ log }: Replica, value: string): boolean {
   return log.some(([, word]) => word === value);
 }
 
-/** The last answer to its producer was an error. */
+/** Whether the latest response to the record's producer was an error. */
 function isRefused({ flights }: Course, { at }: RecordOnBoard, t: number): boolean {
   for (let i = flights.length - 1; i >= 0; i--) {
     const flight = flights[i];
@@ -143,7 +143,7 @@ function ofCluster({ frame, alive, isCut }: Scene): Sentence | null {
   return null;
 }
 
-/** A majority of those who decide is gone. */
+/** Returns a sentence if a majority of the controllers or ZooKeeper servers is down. */
 function deadDeciders(frame: Frame): Sentence | null {
   const names = Object.keys(frame.lives).filter((name) => /^(ctl|zk)\d/.test(name));
   const up = names.filter((name) => frame.lives[name] === "up");
@@ -173,7 +173,10 @@ function ofGroups({ groups, lives, partitions }: Frame): Sentence | null {
   return null;
 }
 
-/** Records that a group has yet to do: not the markers of transactions, nor what was aborted. */
+/**
+ * Counts the records that a group has yet to process, excluding transaction markers and aborted
+ * records.
+ */
 function workOf(group: Group, partitions: readonly Partition[]): number {
   return partitions.reduce((sum, partition) => {
     const { leader, replicas } = partition;
@@ -182,7 +185,7 @@ function workOf(group: Group, partitions: readonly Partition[]): number {
     let left = 0;
     for (const [offset, word] of log) {
       if (offset < from || offset >= highWatermark || word === "(commit)") continue;
-      // Ends the transaction that stands before it.
+      // An abort marker cancels the records before it.
       if (word === "(abort)") left = 0;
       else left++;
     }
@@ -192,7 +195,7 @@ function workOf(group: Group, partitions: readonly Partition[]): number {
 
 const NO_LOG = { log: [], highWatermark: 0 };
 
-/** Records that the group has not committed, of those that it may read. */
+/** Counts the readable records beyond the group's committed offsets. */
 export function lagOf({ committed }: Group, partitions: readonly Partition[]): number {
   return partitions.reduce((sum, { topic, partition, leader, replicas }) => {
     const end = replicas.find(({ broker }) => broker === leader)?.highWatermark ?? 0;

@@ -1,4 +1,4 @@
-/** The words of the page, one file a language, and how facts get into them. */
+/** The types of the per-language text files, and template substitution. */
 import en from "./en.json" with { type: "json" };
 
 interface Named {
@@ -17,39 +17,39 @@ export interface LessonTexts {
 
 export interface StoryTexts {
   readonly title: string;
-  /** What is asked before the decisive block. */
+  /** The question asked before the decisive block. */
   readonly do: string;
   readonly answers: readonly string[];
 }
 
 export interface Texts {
-  /** As its speakers call it. */
+  /** The language's name in that language. */
   readonly language: string;
-  /** One, several, and what stands before the last. */
+  /** The singular form, the plural form and the conjunction before the last item. */
   readonly brokers: readonly string[];
   readonly ui: { readonly [Name in keyof typeof en.ui]: string };
   readonly settings: Named;
   readonly acts: Named;
   readonly marks: Named;
   readonly flies: Named;
-  /** Sentences, each with what explains it. */
+  /** Status sentences, each with an explanation. */
   readonly description: { readonly [name: string]: readonly string[] };
-  /** Kafka's words. */
+  /** Glossary definitions. */
   readonly words: Named;
   readonly chapters: Named;
   readonly lessons: { readonly [id: string]: LessonTexts };
-  /** One guess for each story of the project. */
+  /** One question for each story. */
   readonly stories: { readonly [id: string]: StoryTexts };
 }
 
-/** Facts by name; a list is of broker ids. */
+/** Template values by name. A list holds broker IDs. */
 export interface Facts {
   readonly [name: string]: string | number | boolean | readonly number[] | undefined;
 }
 
 /**
- * `{value}` is a fact, `{brokers}` "brokers 1 and 2", `{Brokers}` the same at the beginning of a sentence, and
- * `{count:is|are}` one or the other, for one or for many.
+ * Fills a template. `{value}` inserts a value, `{brokers}` gives "brokers 1 and 2", `{Brokers}` is
+ * the capitalized form, and `{count:is|are}` selects singular or plural.
  */
 export function fill(texts: Texts, template: string, facts: Facts): string {
   return template.replace(/\{(\w+)(?::([^|}]*)\|([^}]*))?\}/g, (whole, name: string, one, many) => {

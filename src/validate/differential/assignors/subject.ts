@@ -1,4 +1,7 @@
-/** The consumers' assignors: a group whose members come, go, and miss rebalances. */
+/**
+ * Differential subject for the consumer assignors: a group whose members join, leave and miss
+ * rebalances.
+ */
 import {
   compareText,
   type GroupAssignment,
@@ -68,7 +71,7 @@ export class AssignorsModel implements ModelSide<AssignorStep> {
     return "ok";
   }
 
-  /** Who misses it goes on with what it had. */
+  /** A member that misses the rebalance keeps its previous assignment. */
   #rebalance(missing: readonly string[]): string {
     if (this.#members.size === 0) return "ok";
     this.#generation++;
@@ -122,7 +125,8 @@ function draw({ random, setup }: Draws) {
   if (kind < 2) {
     step = { kind: "topic", name: random.pick(TOPICS), partitions: random.between(1, 9) };
   } else if (kind < 5) {
-    // The sticky ones deal unequal subscriptions by trial and error: as balanced here, but otherwise.
+    // With unequal subscriptions the sticky assignors use a heuristic. The model's result is
+    // equally balanced but differs.
     const isSticky = `${setup["assignor"]}`.includes("sticky");
     const topics = (isSticky ? TOPICS : some(random, TOPICS)).join();
     const instance = random.chance(1, 4) ? `i${name}` : undefined;

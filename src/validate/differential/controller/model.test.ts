@@ -1,4 +1,4 @@
-/** What the active controller decides, step by step, where releases differ or a corner is easily lost. */
+/** Tests the active controller's decisions on release differences and edge cases. */
 import { describe, expect, it } from "vitest";
 import { modelOf } from "../testing.ts";
 import { CONTROLLER } from "./subject.ts";
@@ -12,7 +12,7 @@ function controllerOf(kafka: string, elr = false) {
 }
 
 describe("the active controller", () => {
-  it("lets a restarted broker in when its session is over; in 4.x also one that had stopped [BRK-3]", () => {
+  it("registers a restarted broker once its session expires, and in 4.x also after a shutdown [BRK-3]", () => {
     const restarted = (kafka: string) => {
       const { ask } = controllerOf(kafka);
       ask({ kind: "heartbeat", broker: 2, wantShutDown: true });
@@ -22,22 +22,22 @@ describe("the active controller", () => {
     expect(restarted("4.4")).toEqual(Array(2).fill("DUPLICATE_BROKER_REGISTRATION"));
     const { ask } = controllerOf("4.4");
     ask({ kind: "heartbeat", broker: 2, wantShutDown: true }, { kind: "silence", heard: [1, 3] });
-    // Of a life that was never heard of there is no session.
+    // An incarnation that never sent a heartbeat has no session.
     expect(ask({ kind: "register", broker: 2 }, { kind: "register", broker: 2 })).toBe("ok");
   });
 
-  it("lets a broker stop when one that was just let in has said how far it is [BRK-8]", () => {
+  it("lets a broker shut down once a newly unfenced broker has reported its offset [BRK-8]", () => {
     const { ask } = controllerOf("3.9");
     ask({ kind: "create", topic: "a", replicas: "1" });
     ask({ kind: "register", broker: 4 }, { kind: "heartbeat", broker: 1, wantShutDown: true });
     for (const broker of [2, 3, 4]) ask({ kind: "heartbeat", broker });
-    // Nobody else can lead the partition, and the last member of its ISR stays in it.
+    // No other replica can lead the partition, and the last ISR member stays in the ISR.
     expect(ask({ kind: "heartbeat", broker: 1, wantShutDown: true })).toBe("ok,isCaughtUp");
     ask({ kind: "heartbeat", broker: 4 });
     expect(ask({ kind: "heartbeat", broker: 1, wantShutDown: true })).toContain("shouldShutDown");
   });
 
-  it("elects nobody by itself where unclean elections are not allowed [QCT-17]", () => {
+  it("does not elect automatically when unclean election is disabled [QCT-17]", () => {
     const { model, ask } = controllerOf("3.9");
     ask({ kind: "create", topic: "a", replicas: "1,2" }, { kind: "silence", heard: [2, 3] });
     ask({ kind: "silence", heard: [3] }, { kind: "register", broker: 1 });

@@ -1,4 +1,4 @@
-/** The model's active controller without quorum, network and clock: requests in, answers and state out. */
+/** The model's active controller in isolation, with no quorum, network or clock. */
 import type { BrokerConfig } from "../../../model/kafka/config.ts";
 import { MetadataImage, type PartitionImage } from "../../../model/kafka/metadata/image.ts";
 import { BrokerControl } from "../../../model/kafka/quorum-controller/broker-control.ts";
@@ -30,7 +30,7 @@ const TOPIC_RESOURCE = 2;
 
 export class ControllerModel implements ModelSide<ControllerStep> {
   readonly image = new MetadataImage();
-  /** Who has asked to stop, and who was told that it may. */
+  /** Brokers that requested shutdown, and those that were allowed to shut down. */
   readonly stopping = new Map<number, "asks" | "gone">();
   readonly #time = new ManualTime();
   readonly #partitions: PartitionControl;
@@ -68,7 +68,7 @@ export class ControllerModel implements ModelSide<ControllerStep> {
     return this.image.topicNamed(of.topic)?.partitions[of.partition];
   }
 
-  /** How many sessions may end within that time. */
+  /** Counts the sessions that could expire within `ms`. */
   sessionsUntil(ms: number): number {
     const end = this.#time.now + (ms + 1) * MILLISECOND;
     const ended = [...this.image.brokers.values()].filter(
@@ -259,7 +259,7 @@ export class ControllerModel implements ModelSide<ControllerStep> {
     return told(answer.responses[0]?.partitions[0]?.errorCode ?? -1);
   }
 
-  // --- what is compared -------------------------------------------------------------------------------
+  // --- compared state ---------------------------------------------------------------------------------
 
   state(): string {
     let out = "brokers";

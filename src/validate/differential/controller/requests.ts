@@ -1,7 +1,7 @@
-/** What the active controller is asked, by the names that both sides know. */
+/** Requests to the active controller, with names shared by both sides. */
 
 interface Asked {
-  /** No honest client sends it in this state. */
+  /** A well-behaved client would not send this in the current state. */
   readonly strange?: boolean;
 }
 interface OfPartition extends Asked {
@@ -13,27 +13,27 @@ export type ControllerStep =
   | (Asked & {
       readonly kind: "register";
       readonly broker: number;
-      /** The same registration once more, as after a lost answer. */
+      /** Repeats the same registration, as after a lost response. */
       readonly sameLife?: boolean;
-      /** The former life ended in good order. */
+      /** The previous incarnation shut down gracefully. */
       readonly clean?: boolean;
     })
   | (Asked & {
       readonly kind: "heartbeat";
       readonly broker: number;
-      /** What its broker epoch is off by. */
+      /** An offset added to its broker epoch to make it wrong. */
       readonly wrongEpoch?: number;
       readonly read?: "nothing" | "registration";
       readonly wantFence?: boolean;
       readonly wantShutDown?: boolean;
     })
   | (Asked & { readonly kind: "wait"; readonly ms: number })
-  /** A session's time passes, in which only these are heard of. */
+  /** One session timeout passes, during which only these brokers send heartbeats. */
   | (Asked & { readonly kind: "silence"; readonly heard: readonly number[] })
   | (Asked & {
       readonly kind: "create";
       readonly topic: string;
-      /** `1,2/2,3`: a list for each partition. */
+      /** A replica list per partition, such as `1,2/2,3`. */
       readonly replicas: string;
       readonly "min.insync.replicas"?: string;
       readonly "unclean.leader.election.enable"?: string;
@@ -59,10 +59,10 @@ export type ControllerStep =
       readonly partitionEpoch: number;
       readonly leaderRecoveryState?: number;
       readonly newIsr: readonly number[];
-      /** What the members' broker epochs are off by; 9: not said. */
+      /** Offsets added to the members' broker epochs. 9 means that the epoch is omitted. */
       readonly wrongEpochs?: readonly number[];
     })
   | (OfPartition & { readonly kind: "elect"; readonly type: "preferred" | "unclean" })
-  /** Without replicas: the running one is cancelled. */
+  /** Without `replicas`, cancels the reassignment in progress. */
   | (OfPartition & { readonly kind: "reassign"; readonly replicas?: readonly number[] })
   | (Asked & { readonly kind: "balance" | "elect-missing" });

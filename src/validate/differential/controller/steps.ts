@@ -1,4 +1,7 @@
-/** Random requests to the active controller: mostly what brokers and administrators ask in its state. */
+/**
+ * Generates random requests to the active controller, mostly ones that are plausible in its current
+ * state.
+ */
 import type { PartitionImage } from "../../../model/kafka/metadata/image.ts";
 import type { RandomStream } from "../../../sim/index.ts";
 import type { Drawn, Draws } from "../subject.ts";
@@ -13,7 +16,7 @@ const BALANCE = { kind: "balance" } as const;
 
 const always = (step: ControllerStep): DrawnStep => ({ on: () => step });
 
-/** The kinds of steps, and how often each is drawn. */
+/** The kinds of steps and their weights. */
 const KINDS: readonly (readonly [number, (draws: Draws) => DrawnStep])[] = [
   [10, registration],
   [30, heartbeat],
@@ -44,7 +47,7 @@ function registration({ random, setup }: Draws): DrawnStep {
   const sameLife = random.chance(1, 5);
   const clean = setup["clean"] === true && random.chance(1, 2);
   return {
-    // Nobody registers anew while it stops.
+    // A broker does not re-register while shutting down.
     on: (model) =>
       sameLife && model.stopping.has(broker)
         ? BALANCE
@@ -52,7 +55,10 @@ function registration({ random, setup }: Draws): DrawnStep {
   };
 }
 
-/** An epoch that nobody gets: the heartbeat of one to come would begin the session of a next life. */
+/**
+ * An epoch that is never assigned. A heartbeat with a future epoch would start the next
+ * incarnation's session.
+ */
 const NEVER = 1_000_000_000;
 
 function heartbeat({ random, strange, setup }: Draws): DrawnStep {
@@ -73,7 +79,7 @@ function heartbeat({ random, strange, setup }: Draws): DrawnStep {
     on: (model) => {
       const state = model.stopping.get(broker);
       if (state === undefined) return wrongEpoch === NEVER ? { ...step, strange: true } : step;
-      // It does not take that back, and who may stop is gone.
+      // A broker never withdraws a shutdown request, and exits once it is granted.
       if (strange) return { ...step, strange: true };
       if (state === "asks") return { ...step, wantShutDown: true };
       return { kind: "register", broker, clean: setup["clean"] === true };
@@ -81,9 +87,7 @@ function heartbeat({ random, strange, setup }: Draws): DrawnStep {
   };
 }
 
-/**
- * At most one session ends in a step: whom Kafka 4 fences first of several is left to a hash map.
- */
+/** At most one session expires per step, because Kafka 4 fences several in hash map order. */
 function passing({ random }: Draws): DrawnStep {
   const ms = random.pick([0, 0, 1_001, 3_003]);
   const silent = random.pick(BROKERS);
@@ -125,7 +129,7 @@ function growth({ random }: Draws): DrawnStep {
     on: ({ image }) => {
       const { partitions = [] } = image.topicNamed(topic) ?? {};
       const [count = 1, ...others] = new Set(partitions.map((one) => one.replicas.length));
-      // Which partition tells how many replicas there are to be is left to a hash map.
+      // Which partition Kafka takes the replication factor from depends on hash map order.
       if (others.length > 0) return BALANCE;
       const replicas = order.slice(0, count);
       return { kind: "grow", topic, count: partitions.length + 1, replicas };
@@ -161,7 +165,7 @@ function reassignment({ random }: Draws): DrawnStep {
   };
 }
 
-/** A leader proposes another ISR: somebody joins, somebody leaves. */
+/** A leader proposes an ISR change. */
 function proposal({ random, strange }: Draws): DrawnStep {
   const which = drawPartition(random);
   const off = (odds: number) =>

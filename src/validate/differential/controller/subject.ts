@@ -1,4 +1,7 @@
-/** The active controller of KRaft: elections, ISRs, reassignments, brokers that come and go. */
+/**
+ * Differential subject for the KRaft controller: elections, ISRs, reassignments and broker
+ * membership.
+ */
 import { brokerConfig } from "../../../model/kafka/config.ts";
 import type { Subject } from "../subject.ts";
 import { ControllerModel } from "./model.ts";

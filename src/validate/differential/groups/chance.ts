@@ -1,4 +1,4 @@
-/** What the model's coordinator leaves to chance, decided as on Kafka's side: ids, and the order of hash maps. */
+/** Makes the model coordinator's random choices, IDs and hash map order, match Kafka's side. */
 import type { RandomStream } from "../../../sim/index.ts";
 
 const UUID_START = "-00000000-0000-4000-8000-0000000000";
@@ -14,11 +14,11 @@ function bucketOf(key: string): number {
 }
 
 export class DictatedChance implements Pick<RandomStream, "below" | "between" | "pick"> {
-  /** Two keys shared the first bucket, within which Java and Scala have different orders. */
+  /** Set when two keys share the first bucket, where Java and Scala iterate in different orders. */
   isOpen = false;
   #digits: string[] = [];
 
-  /** The next UUID ends in this number, which is below 256. */
+  /** Makes the next UUID end in this number, which must be below 256. */
   dictate(end: number): void {
     this.#digits = [...UUID_START.replaceAll("-", ""), ...end.toString(16).padStart(2, "0")];
   }

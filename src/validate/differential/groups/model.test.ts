@@ -1,4 +1,4 @@
-/** What the coordinators of 3.9 and 4.4 answer, where they differ or a corner is easily lost. */
+/** Tests the 3.9 and 4.4 group coordinators on release differences and edge cases. */
 import { expect, it } from "vitest";
 import { modelOf } from "../testing.ts";
 import type { GroupStep, Join } from "./requests.ts";
@@ -25,7 +25,7 @@ const STABLE: GroupStep[] = [
   { kind: "sync", ...from("a"), assigns: "a.00" },
 ];
 
-/** With what 3.9 says after the last step, and 4.4 if that says something else. */
+/** Each case has the expected output after the last step for 3.9, and for 4.4 if it differs. */
 const CASES: [string, GroupStep[], string, string?][] = [
   [
     "a static member restarts twice with another assignor, and the write times out",
@@ -55,12 +55,12 @@ const CASES: [string, GroupStep[], string, string?][] = [
     "a join as=a.02",
   ],
   [
-    "a group that was emptied in its initial delay takes members",
+    "a group emptied during its initial delay accepts members",
     [join("a"), leave("a"), join("b"), wait(7_000)],
     "b join as=b.00 generation=1",
   ],
   [
-    "newcomers to a group that was empty again",
+    "new members join a group that became empty",
     [...STABLE, leave("a"), join("b"), join("c"), wait(3_500)],
     "state=CompletingRebalance",
     "state=PreparingRebalance",
@@ -72,7 +72,7 @@ const CASES: [string, GroupStep[], string, string?][] = [
     "state=PreparingRebalance",
   ],
   [
-    "a full group refuses the last one awaited",
+    "a full group rejects the last awaited member",
     [...STABLE, join("b"), join("c"), join("a", { member: "a.00" })],
     "state=CompletingRebalance",
     "state=PreparingRebalance",
@@ -96,7 +96,7 @@ const CASES: [string, GroupStep[], string, string?][] = [
     "offsets a=7",
   ],
   [
-    "a heartbeat behind a commit that is not replicated",
+    "a heartbeat after an unreplicated commit",
     [
       ...STABLE,
       { kind: "replicas", are: "stalled" },

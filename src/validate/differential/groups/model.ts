@@ -1,4 +1,4 @@
-/** The model's coordinator without a broker, and what its clients have been told. */
+/** The model's group coordinator in isolation, plus what its clients have been told. */
 import type { BrokerConfig } from "../../../model/kafka/config.ts";
 import {
   GroupCoordinator,
@@ -28,9 +28,9 @@ const PARTITIONS = ["a", "b"].map((name) => ({ name, partitionIndexes: [0] }));
 export interface Client {
   member: string;
   generation: number;
-  /** Of a leader: the members that it was told of. */
+  /** For the group leader, the members listed in its JoinGroup response. */
   assigns: string;
-  /** What a consumer would do now. */
+  /** What a real consumer would do next. */
   next: "join" | "sync" | "heartbeat" | "wait";
 }
 
@@ -82,7 +82,7 @@ export class GroupModel implements ModelSide<GroupStep> {
     return this.#answers.sort().join("; ") || "-";
   }
 
-  /** To a broker that has the whole log. */
+  /** Moves the coordinator to a broker that has the whole log. */
   #move(): void {
     this.#replicas.answerAll(ErrorCode.NOT_LEADER_OR_FOLLOWER);
     this.#coordinator.resigned(OFFSETS_TOPIC, 0, 1);
@@ -111,7 +111,7 @@ export class GroupModel implements ModelSide<GroupStep> {
     );
   }
 
-  /** The answer belongs to the step in which it comes. */
+  /** A response is attributed to the step during which it arrives. */
   #ask<A extends GroupApi>(
     { client, kind }: Join | MemberRequest | OffsetsRequest,
     api: A,
@@ -126,7 +126,7 @@ export class GroupModel implements ModelSide<GroupStep> {
   #join(step: Join): void {
     this.joins++;
     this.#chance.dictate(step.uuid);
-    // What is still to be answered goes to a connection that is closed.
+    // Responses to the client's earlier requests go to a closed connection.
     const client: Client = { ...this.client(step.client), member: step.member, next: "wait" };
     this.#clients.set(step.client, client);
     const nothingOwned = { ownedPartitions: [], generationId: -1, rackId: null, userData: null };
@@ -204,7 +204,7 @@ export class GroupModel implements ModelSide<GroupStep> {
       );
   }
 
-  /** As an administrator sees it. */
+  /** The state as an admin client sees it. */
   state(): string {
     const parts: string[] = [];
     this.#send("", "DescribeGroups", { groups: [groupId] }, ({ groups }) => {
@@ -227,7 +227,7 @@ function identityOf({ member, instance }: Sender) {
   return { memberId: whole(member), groupInstanceId: instance ?? null };
 }
 
-/** After an error a client joins again, if need be as a new member. */
+/** After an error a client rejoins, as a new member if necessary. */
 function heed(client: Client, errorCode: number): string {
   if (errorCode !== ErrorCode.NONE) client.next = "join";
   if (errorCode === ErrorCode.UNKNOWN_MEMBER_ID || errorCode === ErrorCode.FENCED_INSTANCE_ID)

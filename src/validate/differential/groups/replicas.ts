@@ -1,4 +1,7 @@
-/** What the model's coordinator uses of its broker: one partition, whose followers do as the steps say. */
+/**
+ * A stub broker for the model's coordinator, with one partition whose followers are driven by the
+ * steps.
+ */
 import { ErrorCode } from "../../../protocol/errors.ts";
 import type { ProduceRequest } from "../../../protocol/messages/data.ts";
 import { lastOffset, type RecordBatch, stampBatch } from "../../../protocol/records.ts";

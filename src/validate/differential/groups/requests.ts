@@ -1,25 +1,25 @@
-/** The steps of a group. */
+/** The step types for the group subject. */
 import type { RandomStep } from "../subject.ts";
 
-/** The followers of the group's partition: they fetch, they have stopped, or too few are in sync for a write. */
+/** The state of the group partition's followers: fetching, stalled, or too few in sync for a write. */
 export type Followers = "following" | "stalled" | "few";
 
 export interface Sender {
   readonly client: string;
-  /** In brief: `c1.07`. */
+  /** The abbreviated member ID, such as `c1.07`. */
   readonly member: string;
   readonly instance: string | undefined;
 }
 
 export interface Join extends Sender {
   readonly kind: "join";
-  /** The end of the id that a new member gets. */
+  /** The suffix of the ID assigned to a new member. */
   readonly uuid: number;
   readonly protocols: string;
   readonly topic: string;
   readonly session: number;
   readonly rebalance: number;
-  /** A client from before 2.2, which is not sent back for its id. */
+  /** A client older than 2.2, which does not get MEMBER_ID_REQUIRED. */
   readonly old: boolean;
 }
 

@@ -1,22 +1,22 @@
 /**
- * A group of the classic protocol: members that come, restart, commit and fall silent, and a coordinator
- * that moves. In a run either the group's partition has outages, or offsets expire and are deleted. Left
- * out: transactions.
+ * Differential subject for a classic-protocol group: members join, restart, commit and go silent,
+ * and the coordinator moves. Each run has either outages of the group's partition, or offset
+ * expiration and deletion. Transactions are not covered.
  */
 import { brokerConfig } from "../../../model/kafka/config.ts";
 import type { Drawn, Draws, Subject } from "../subject.ts";
 import { GroupModel } from "./model.ts";
 import type { GroupStep } from "./requests.ts";
 
-/** Those with an `s` are static. */
+/** Names starting with `s` are static members. */
 const CLIENTS = ["c1", "s2", "c3", "s4", "c5"] as const;
 const WAITS_MS = [500, 500, 1_500, 1_500, 3_100, 3_100, 7_000, 16_000] as const;
-/** Of these two names the same one wins a tie in the maps of Java and of Scala. */
+/** These two names break ties the same way in Java's and Scala's maps. */
 const PROTOCOLS = ["range", "custom", "range,custom", "custom,range"] as const;
 /** Longer than any run. */
 const NEVER_MS = 1_000_000_000;
 
-/** What happens around the members. */
+/** Generates an event that is not a member's request. */
 function drawEvent({ random, setup }: Draws): GroupStep {
   const kind = random.below(26);
   const [client, topic] = ["admin", random.pick(["a", "b"])];
@@ -55,7 +55,7 @@ function drawRequest({ random, setup, strange }: Draws): Drawn<GroupStep, GroupM
     if (kind === "join" || kind === "restart") {
       const uuid = model.joins;
       const sender = { client, member: kind === "join" ? member : "", instance };
-      // No two sessions end in the same moment, in which a hash map would decide on their order.
+      // No two sessions may expire at the same time, or hash map order would decide which is first.
       return {
         kind: "join",
         ...sender,

@@ -1,4 +1,4 @@
-/** Corners of the log that are easily lost. */
+/** Tests edge cases of the log. */
 import { expect, it } from "vitest";
 import { modelOf } from "../testing.ts";
 import type { LogStep, Produce } from "./requests.ts";
@@ -27,7 +27,7 @@ const marker = (commit: boolean, epoch = 0): LogStep => ({
   coordinator: 0,
 });
 const verify = (epoch: number): LogStep => ({ kind: "verify", producer: 2, epoch, sequence: 0 });
-/** One record in a new segment, and all is replicated. */
+/** Rolls a new segment with one record and replicates everything. */
 const ROLL: LogStep[] = [
   { kind: "wait", ms: 11_000 },
   produce("z", -1, { producer: -1, epoch: -1, transactional: false }),
@@ -35,7 +35,7 @@ const ROLL: LogStep[] = [
 ];
 const CLEAN: LogStep = { kind: "cleanUp" };
 
-it("compacts what a producer commits after an abort that was cleaned before [LOG-53]", () => {
+it("compacts records committed after an abort that was already cleaned [LOG-53]", () => {
   const ask = logOf("3.9");
   ask(
     produce("x", 0),
@@ -50,37 +50,37 @@ it("compacts what a producer commits after an abort that was cleaned before [LOG
   expect(ask({ kind: "read", offset: 3 })).toBe("records=4,5,6 aborted=");
 });
 
-it("keeps what a producer commits after an abort that was deleted [LOG-53]", () => {
+it("keeps records committed after an abort that was deleted [LOG-53]", () => {
   const ask = logOf("3.9");
   ask(produce("x", 0), marker(false), ...ROLL, { kind: "deleteRecords", offset: 2 }, CLEAN);
   ask(produce("a", 1), marker(true), ...ROLL, CLEAN);
   expect(ask({ kind: "read", offset: 3 })).toBe("records=3,4,5 aborted=");
 });
 
-it("does not know of aborts below the log start when it compacts [LOG-53]", () => {
+it("ignores aborts below the log start offset when compacting [LOG-53]", () => {
   const ask = logOf("3.9");
   ask(produce("x", 0), marker(false), produce("a", 1), marker(true), ...ROLL);
   ask({ kind: "deleteRecords", offset: 2 }, CLEAN);
   expect(ask({ kind: "read", offset: 0 })).toBe("records=0,1,2,3,4 aborted=");
 });
 
-it("searches one segment for a time, even if its records are deleted [LOG-60]", () => {
+it("searches one segment for a timestamp, even if its records are deleted [LOG-60]", () => {
   const ask = logOf("3.9");
   ask(produce("x", 0), ...ROLL, { kind: "deleteRecords", offset: 1 });
   expect(ask({ kind: "offsetForTime", time: 0 })).toBe("none");
   expect(ask(CLEAN, { kind: "offsetForTime", time: 0 })).toMatch(/^1 at/);
 });
 
-it("tells a producer that was fenced during its verification of its epoch [PID-2]", () => {
+it("returns an epoch error to a producer fenced during verification [PID-2]", () => {
   expect(logOf("3.9")(verify(0), marker(false, 1), produce("a", 0))).toBe("INVALID_PRODUCER_EPOCH");
 });
 
-it("refuses a fenced producer unasked in 4.4, also by the old rules [TV2-23]", () => {
+it("in 4.4 rejects a fenced producer without verification, even under the old protocol [TV2-23]", () => {
   expect(logOf("3.9")(marker(false, 1), verify(0))).toBe("ok");
   expect(logOf("4.4")(marker(false, 1), verify(0))).toBe("INVALID_PRODUCER_EPOCH");
 });
 
-it("keeps the verification of the next transaction when the marker of the last one comes [TV2-20]", () => {
+it("keeps the next transaction's verification when the previous one's marker arrives [TV2-20]", () => {
   const steps = [produce("a", 0), verify(1), marker(true, 1), produce("a", 0, { epoch: 1 })];
   expect(logOf("4.4", 2)(...steps)).toBe("2..2");
 });

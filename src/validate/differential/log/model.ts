@@ -1,4 +1,4 @@
-/** One log of the model on a disk of its own, without a broker. */
+/** One of the model's logs in isolation, on its own disk. */
 import { type BrokerConfig, isCompacted, topicConfig } from "../../../model/kafka/config.ts";
 import { LogCleaner } from "../../../model/kafka/log/cleaner.ts";
 import { loadLog, nothingCheckpointed } from "../../../model/kafka/log/loader.ts";
@@ -24,13 +24,13 @@ import { ManualTime } from "../manual-time.ts";
 import type { ModelSide } from "../subject.ts";
 import type { Change, LogStep, Marker, Produce, Restart, Sequenced } from "./requests.ts";
 
-/** As Kafka writes one. The model's sizes are estimates, which would move the ends of segments. */
+/** The size of a marker in Kafka. The model's estimate would shift segment boundaries. */
 const MARKER_BYTES = 78;
 
 export class LogModel implements ModelSide<LogStep> {
   log: Log;
   leaderEpoch = 0;
-  /** What may be sent again. */
+  /** Batches that can be resent. */
   readonly sent: Produce[] = [];
   readonly #config: BrokerConfig;
   readonly #time = new ManualTime();
@@ -52,7 +52,7 @@ export class LogModel implements ModelSide<LogStep> {
     this.log = loadLog(identity, nothingCheckpointed(), true);
   }
 
-  /** Kafka takes the age of an empty segment from the file system's clock. */
+  /** Kafka takes an empty segment's age from the file system clock. */
   get isOpen(): boolean {
     return this.log.segments.some(
       (one) => one.length === 0 && one.baseOffset < this.log.logEndOffset,
@@ -161,14 +161,14 @@ export class LogModel implements ModelSide<LogStep> {
     this.log = loadLog(log.identity, checkpointed, clean);
   }
 
-  /** Retention, after one round of the cleaner where there is one. */
+  /** Runs one round of the cleaner, if enabled, and then retention. */
   #cleanUp(): string {
     const { log } = this;
     if (!isCompacted(log.config)) {
       applyRetention(log, this.nowMillis);
       return "ok";
     }
-    // It looks once for what is dirty, and once for retention.
+    // The cleaner checks once for dirty segments and once for retention.
     let looks = 2;
     let answer = "ok";
     const cleaner = new LogCleaner(log.identity, this.#config, {

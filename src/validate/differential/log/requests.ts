@@ -1,8 +1,8 @@
-/** The steps of a log. */
+/** The step types for the log subject. */
 import type { RandomStep } from "../subject.ts";
 
 export interface Sequenced {
-  /** -1, like the others: not idempotent. */
+  /** -1, like the other fields, for a non-idempotent producer. */
   readonly producer: number;
   readonly epoch: number;
   readonly sequence: number;
@@ -10,12 +10,12 @@ export interface Sequenced {
 
 export interface Produce extends Sequenced {
   readonly kind: "produce";
-  /** A record for each letter; a capital is a tombstone. */
+  /** One record per letter. An uppercase letter is a tombstone. */
   readonly keys: string;
-  /** Milliseconds since the first record was made. */
+  /** Milliseconds since the first record was created. */
   readonly age: number;
   readonly transactional: boolean;
-  /** It comes from the leader, and is not checked. */
+  /** The batch was fetched from the leader and is not validated. */
   readonly fetched: boolean;
 }
 
@@ -25,14 +25,14 @@ export interface Marker extends Pick<Produce, "producer" | "epoch" | "fetched"> 
   readonly coordinator: number;
 }
 
-/** With what the checkpoint files say. */
+/** A restart, with the contents of the checkpoint files. */
 export interface Restart {
   readonly kind: "restart";
   readonly clean: boolean;
   readonly start: number;
   readonly recoveryPoint: number;
   readonly highWatermark: number;
-  /** A power failure takes the active segment from this offset on. */
+  /** A power loss drops the active segment's records from this offset on. */
   readonly loses: number | undefined;
 }
 
@@ -50,7 +50,10 @@ export type LogStep = RandomStep &
     | Produce
     | Marker
     | Change
-    /** The leader begins to ask the coordinator; the producer's next batch goes by that. */
+    /**
+     * The leader starts verifying with the coordinator. The result applies to the producer's next
+     * batch.
+     */
     | ({ readonly kind: "verify" } & Sequenced)
     | { readonly kind: "read"; readonly offset: number }
     | { readonly kind: "endOfEpoch"; readonly epoch: number }

@@ -1,6 +1,7 @@
 /**
- * The log of one replica: sequences, transactions, epochs, truncation, restarts, retention and compaction.
- * Compacted logs go by time alone, since the model only estimates the size of what is left of a batch.
+ * Differential subject for one replica's log: sequences, transactions, epochs, truncation,
+ * restarts, retention and compaction. Compacted logs use only time limits, because the model merely
+ * estimates the size of a compacted batch.
  */
 import { brokerConfig } from "../../../model/kafka/config.ts";
 import type { Log } from "../../../model/kafka/log/log.ts";
@@ -10,15 +11,15 @@ import type { LogStep } from "./requests.ts";
 
 type On = (model: LogModel) => LogStep;
 
-/** The producers from this one on are transactional. */
+/** Producers with this ID or higher are transactional. */
 const TRANSACTIONAL = 2;
-/** ListOffsets asks with it for the largest timestamp. */
+/** The ListOffsets value that requests the largest timestamp. */
 const MAX_TIMESTAMP = -3;
 
 const between = (from: number, to: number, percent: number) =>
   from + Math.round(((to - from) * percent) / 100);
 
-/** Replicas agree on whole batches. */
+/** Replicas diverge only at batch boundaries. */
 function batchStart(log: Log, offset: number): number {
   const [batch] = log.read(offset, log.logEndOffset, 0, true) ?? [];
   return Math.min(batch?.baseOffset ?? offset, offset);
@@ -39,7 +40,7 @@ function drawWrite({ random, setup }: Draws): On {
           "verify",
         ] as const);
   const fetched = random.chance(1, 4);
-  // What a leader has taken is in order.
+  // Batches that a leader accepted are always in order.
   const slip = () => (random.chance(1, 8) ? random.pick([fetched ? 0 : -1, 1]) : 0);
   const [epochOff, coordinatorOff, sequenceOff] = [slip(), slip(), fetched ? 0 : slip()];
   const keys = Array.from({ length: random.between(1, 3) }, () =>
@@ -109,7 +110,7 @@ function drawChange({ random }: Draws): On {
         kind: "deleteRecords",
         offset: batchStart(log, between(start, highWatermark, percent)),
       };
-    // Below the high watermark after an unclean election.
+    // Truncating below the high watermark happens after an unclean election.
     if (kind < 99) return { kind: "truncate", offset: from(kind < 98 ? highWatermark : 0) };
     return { kind: "startAt", offset: end + 1 + percent };
   };

@@ -1,4 +1,7 @@
-/** The producer's partitioner: by key, or sticky while batches fill and drain and leaders come and go. */
+/**
+ * Differential subject for the producer's partitioner: keyed, or sticky as batches fill and drain
+ * and leaders change.
+ */
 import { PartitionMetadata } from "../../../model/clients/network/metadata.ts";
 import { partitionForKey } from "../../../model/clients/producer/partitioners.ts";
 import { RecordAccumulator } from "../../../model/clients/producer/record-accumulator.ts";
@@ -12,7 +15,7 @@ interface Send {
   /** In hexadecimal. */
   readonly key?: string;
   readonly bytes: number;
-  /** What any random number is during this step. */
+  /** The value of every random number during this step. */
   readonly dice: number;
 }
 
@@ -20,7 +23,7 @@ export type PartitionerStep = RandomStep &
   (
     | Send
     | { readonly kind: "drain"; readonly partition: number }
-    /** Of each partition, -1 for none. */
+    /** Each partition's leader, or -1 for none. */
     | { readonly kind: "metadata"; readonly leaders: readonly number[] }
   );
 
@@ -85,7 +88,7 @@ export class PartitionerModel implements ModelSide<PartitionerStep> {
 
 function draw({ random }: Draws) {
   const [kind, dice] = [random.below(100), random.below(100_000)];
-  // From 64 bytes on a record is as long as the model reckons.
+  // The model's record size estimate is exact from 64 bytes up.
   const bytes = random.pick([70, 70, 104, 250, 900]);
   const key = Buffer.from(
     Array.from({ length: random.below(12) }, () => random.below(256)),

@@ -1,13 +1,13 @@
-/** What nodes of the quorum send, where releases differ or a corner is easily lost. */
+/** Tests the quorum's messages on release differences and edge cases. */
 import { expect, it } from "vitest";
 import { type BrokerConfig, brokerConfig } from "../../../model/kafka/config.ts";
 import { QuorumModel } from "./model.ts";
 
-/** Voters 1 and 3 have stood for election, and 1 has won. */
+/** Voters 1 and 3 were candidates, and 1 won. */
 function elected(config: Partial<BrokerConfig> = {}) {
   const model = new QuorumModel(3, brokerConfig(config), {});
   const wait = (ms: number) => model.decide({ kind: "wait", ms });
-  /** A request and its answer, on each link. */
+  /** Delivers a request and its response on each link. */
   const exchange = (...links: string[]) => {
     for (const link of links.flatMap((one) => [one, one])) {
       if (model.network.busyLinks.includes(link)) model.decide({ kind: "deliver", link });
@@ -20,7 +20,7 @@ function elected(config: Partial<BrokerConfig> = {}) {
   return { model, wait, exchange };
 }
 
-it("a follower that is asking another voter does not ask its leader meanwhile [KRA-22]", () => {
+it("a follower with a request pending to another voter does not fetch from its leader [KRA-22]", () => {
   const { model, wait, exchange } = elected();
   model.decide({ kind: "fail", link: "2>1" });
   wait(100);
@@ -40,7 +40,7 @@ it.each([
 });
 
 it.each([false, true])(
-  "a leader tells only silent voters of its epoch again: %s [KRA-15]",
+  "a leader re-announces its epoch only to silent voters: %s [KRA-15]",
   (onlySilent) => {
     const { model, wait, exchange } = elected({ "feature.announcesToSilent": onlySilent });
     wait(500);
@@ -52,14 +52,17 @@ it.each([false, true])(
   },
 );
 
-it.each([false, true])("a broker keeps asking a leader that has resigned: %s [KRA-22]", (keeps) => {
-  const { model, wait, exchange } = elected({ "feature.observersKeepLeader": keeps });
-  exchange("0>1");
-  wait(3_000);
-  const asked = Array.from({ length: 6 }, () => {
-    const link = model.network.busyLinks.find((one) => one.startsWith("0>")) as string;
-    exchange(link);
-    return link;
-  });
-  expect(asked.every((link) => link === "0>1")).toBe(keeps);
-});
+it.each([false, true])(
+  "a broker keeps fetching from a leader that has resigned: %s [KRA-22]",
+  (keeps) => {
+    const { model, wait, exchange } = elected({ "feature.observersKeepLeader": keeps });
+    exchange("0>1");
+    wait(3_000);
+    const asked = Array.from({ length: 6 }, () => {
+      const link = model.network.busyLinks.find((one) => one.startsWith("0>")) as string;
+      exchange(link);
+      return link;
+    });
+    expect(asked.every((link) => link === "0>1")).toBe(keeps);
+  },
+);

@@ -1,4 +1,4 @@
-/** The model's voters and one broker, node 0, without controllers behind them. */
+/** The model's Raft voters and one broker (node 0) in isolation, without controllers. */
 import type { BrokerConfig } from "../../../model/kafka/config.ts";
 import type { Transport } from "../../../model/kafka/quorum/peers.ts";
 import type { QuorumOptions } from "../../../model/kafka/quorum/quorum-state.ts";
@@ -23,17 +23,20 @@ interface Process {
   readonly raft: RaftNode;
   readonly time: ManualTime;
   readonly disk: Disk;
-  /** What its listener was told: the end of what is committed, and the last epoch that it was to lead. */
+  /**
+   * What its listener was told: the committed end offset, and the last epoch in which it was
+   * elected.
+   */
   readonly told: { committed: number; elected: number };
 }
 
 export class QuorumModel implements ModelSide<QuorumStep> {
   readonly network = new ManualNetwork();
-  /** What random numbers are made of, on both sides. */
+  /** The step count, from which both sides derive their random numbers. */
   steps = 0;
   readonly #options: Omit<QuorumOptions, "context" | "id">;
   readonly #processes: Process[] = [];
-  /** Of fetches that wait, which Kafka ends on another thread. */
+  /** The clock for delayed fetches, which Kafka completes on another thread. */
   readonly #purgatory = new ManualTime();
   #hasHalted = false;
 
@@ -50,7 +53,7 @@ export class QuorumModel implements ModelSide<QuorumStep> {
     this.#pass(0);
   }
 
-  /** More than one where a former leader has not heard of the next. */
+  /** There can be several if a former leader has not learned of its successor. */
   get leaders(): number[] {
     return this.#processes.flatMap(({ raft }, node) => (raft.role === "leader" ? [node] : []));
   }
@@ -68,7 +71,7 @@ export class QuorumModel implements ModelSide<QuorumStep> {
     return this.#hasHalted ? "fault" : "ok";
   }
 
-  /** Nodes wake at the end of it, as after a pause. */
+  /** Advances time. Nodes wake only at the end, as after a pause. */
   #pass(ms: number): void {
     this.#purgatory.advance(ms * MILLISECOND);
     for (const { time } of this.#processes) {
@@ -112,7 +115,7 @@ export class QuorumModel implements ModelSide<QuorumStep> {
   #randomOf(node: number): RandomStream {
     const below = (bound: number) => (this.steps * 7919 + node * 337) % bound;
     const others = this.#options.voters.map(({ id }) => id).filter((id) => id !== node);
-    // Kafka goes round the voters from a random one, until it finds one that is free.
+    // Kafka starts at a random voter and picks the first one that is free.
     const pick = (free: readonly number[]) =>
       free.find((id) => others.indexOf(id) >= below(others.length)) ?? free[0];
     return { below, pick } as RandomStream;

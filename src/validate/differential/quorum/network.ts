@@ -1,4 +1,4 @@
-/** A network that moves a message when a step says so. */
+/** A network that delivers a message only when a step says so. */
 import type {
   ControllerRequest,
   ControllerResponseBody,
@@ -9,7 +9,7 @@ import { told } from "../errors.ts";
 type Request = ControllerRequest<QuorumApi>;
 type Response = ControllerResponseBody[QuorumApi];
 
-/** A request, and what has become of it. */
+/** A request and its progress. */
 interface Exchange {
   readonly arrive: (reply: (response: Response) => void) => void;
   readonly answered: (response: Response | null) => void;
@@ -20,10 +20,10 @@ interface Exchange {
 const WAITING = "waiting";
 
 export class ManualNetwork {
-  /** By link, such as `1>2`: a new request takes the place of the one before. */
+  /** Keyed by link, such as `1>2`. A new request replaces the previous one. */
   readonly #exchanges = new Map<string, Exchange>();
 
-  /** Those with a request or an answer on its way. */
+  /** The links with a request or response in flight. */
   get busyLinks(): string[] {
     return [...this.#exchanges].filter(([, { words }]) => words !== WAITING).map(([link]) => link);
   }
@@ -45,7 +45,7 @@ export class ManualNetwork {
     });
   }
 
-  /** null: the connection is lost. */
+  /** A null response means that the connection was lost. */
   answer(link: string, response: Response | null): void {
     const exchange = this.#exchanges.get(link);
     this.#exchanges.delete(link);

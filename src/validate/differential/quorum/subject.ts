@@ -1,13 +1,13 @@
 /**
- * KRaft's quorum: elections and replication among nodes that restart and are cut off, with messages that are late
- * or lost. Left out: snapshots, and voters that change.
+ * Differential subject for the KRaft quorum: elections and replication under restarts, isolation,
+ * and delayed or lost messages. Snapshots and voter changes are not covered.
  */
 import { brokerConfig } from "../../../model/kafka/config.ts";
 import type { Draws, Subject } from "../subject.ts";
 import { QuorumModel, type QuorumStep } from "./model.ts";
 
 const WAITS_MS = [10, 30, 30, 110, 110, 270, 510, 1_100] as const;
-/** After so many steps another node is cut off, or none. */
+/** The isolated node, if any, changes after this many steps. */
 const PHASE_STEPS = 70;
 
 function draw({ random, setup }: Draws) {

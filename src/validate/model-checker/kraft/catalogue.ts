@@ -1,15 +1,15 @@
-/** What of KRaft can be explored, by name: sizes, properties, and how. */
+/** The KRaft specifications that can be explored, with their sizes and properties. */
 import type { VariantId } from "../../../model/variants/registry.ts";
 import type { Exploration } from "../explore.ts";
 import { exploreMachine } from "../machine.ts";
 import { PARTITION_PROPERTIES, type PartitionOptions, partitionMachine } from "./partition.ts";
 import { QUORUM_PROPERTIES, type QuorumOptions, quorumMachine } from "./quorum.ts";
 
-/** What one of the numbers behind `--sizes` is. */
+/** Describes one of the numbers in `--sizes`. */
 export interface Size {
   readonly description: string;
   readonly usual: number;
-  /** 1 if absent. */
+  /** Defaults to 1. */
   readonly least?: number;
   readonly most: number;
 }
@@ -18,7 +18,7 @@ export interface ExploreRequest {
   /** In the order of `sizes`. */
   readonly sizes: readonly number[];
   readonly variant?: VariantId;
-  /** Ends with the first state in which it does not hold; absent: all states are visited. */
+  /** Stops at the first state that violates it. If absent, all states are visited. */
   readonly property?: string;
 }
 
@@ -26,9 +26,9 @@ export interface ExplorableDecisions {
   readonly name: string;
   readonly description: string;
   readonly sizes: readonly Size[];
-  /** States that differ only by these names count as one. */
+  /** States that differ only in the names of these are treated as one. */
   readonly symmetry?: string;
-  /** By name, in words. */
+  /** Property descriptions by name. */
   readonly properties: { readonly [name: string]: { readonly description: string } };
   readonly explore: (request: ExploreRequest) => Exploration;
 }
@@ -39,10 +39,10 @@ const PARTITION_SIZES: readonly Size[] = [
   { description: "restarts that may lose records", usual: 1, least: 0, most: 4 },
 ];
 
-/** Without restarts, which lose records with or without it. */
+/** No restarts by default, because they lose records with or without a reassignment. */
 const MOVING_SIZES: readonly Size[] = [
   ...PARTITION_SIZES.map((size) => (size.least === 0 ? { ...size, usual: 0 } : size)),
-  { description: "replicas that move, or are taken back", usual: 1, most: 2 },
+  { description: "reassignments started or canceled", usual: 1, most: 2 },
 ];
 
 function partitions(
@@ -96,7 +96,7 @@ export const DECISIONS: readonly ExplorableDecisions[] = [
   quorums(
     {
       name: "Quorum",
-      description: "KRaft's controllers: votes, fetches, what is committed, cuts, restarts",
+      description: "the KRaft quorum: votes, fetches, commits, truncation and restarts",
       sizes: [{ description: "controllers", usual: 3, most: 3 }, ...QUORUM_SIZES],
       symmetry: "controllers",
     },
@@ -105,7 +105,7 @@ export const DECISIONS: readonly ExplorableDecisions[] = [
   quorums(
     {
       name: "QuorumOfTwoLists",
-      description: "five controllers, of which two know three voters only (K-11)",
+      description: "five controllers, two of which know only three voters (K-11)",
       sizes: QUORUM_SIZES.map((size) => ({ ...size, usual: 1 })),
     },
     ([logSize = 0, maxEpoch = 0]) => ({
@@ -115,11 +115,11 @@ export const DECISIONS: readonly ExplorableDecisions[] = [
       lists: [0, 1, 2, 3, 4].map((id) => (id < 2 ? [0, 1, 2] : [0, 1, 2, 3, 4])),
     }),
   ),
-  partitions("Partition", "a partition as KRaft's controller changes it", {}),
+  partitions("Partition", "one partition, as managed by the KRaft controller", {}),
   partitions("PartitionWithElr", "the same with eligible leader replicas (KIP-966)", {
     eligible: true,
   }),
-  partitions("PartitionMoves", "the same while its replicas move to another broker", {
+  partitions("PartitionMoves", "the same during a reassignment to another broker", {
     moves: true,
   }),
 ];

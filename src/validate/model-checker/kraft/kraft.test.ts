@@ -10,14 +10,14 @@ import {
 } from "./partition.ts";
 import { QUORUM_PROPERTIES, quorumMachine } from "./quorum.ts";
 
-/** Steps to the shortest violation; null: it holds in every state. */
+/** Returns the length of the shortest violation, or null if the property always holds. */
 function shortest(name: string, sizes: number[], property: string, variant?: VariantId) {
   const entry = DECISIONS.find((one) => one.name === name);
   const given = variant === undefined ? {} : { variant };
   return entry?.explore({ sizes, property, ...given }).violation?.length ?? null;
 }
 
-describe("the quorum of controllers", () => {
+describe("the controller quorum", () => {
   it("has no violation in 8,204 states: three controllers, two records, two epochs", () => {
     const properties = Object.values(QUORUM_PROPERTIES);
     const machine = quorumMachine({ voters: 3, logSize: 2, maxEpoch: 2 });
@@ -37,7 +37,7 @@ describe("the quorum of controllers", () => {
   });
 });
 
-describe("a partition as the controller changes it", () => {
+describe("a partition managed by the controller", () => {
   function everything(options: PartitionOptions) {
     const properties = Object.entries(PARTITION_PROPERTIES);
     const left = options.eligible
@@ -48,17 +48,17 @@ describe("a partition as the controller changes it", () => {
     );
   }
 
-  it("has no violation in any of its states, whatever is lost, but for what is committed", () => {
+  it("satisfies every property except committedKept, whatever is lost", () => {
     const found = everything({ replicas: 3, minIsr: 2, restarts: 1, eligible: false });
     expect(found).toMatchObject({ states: 2663, violation: null });
   });
 
-  it("with eligible leader replicas keeps that, too", () => {
+  it("also satisfies committedKept with eligible leader replicas", () => {
     const found = everything({ replicas: 3, minIsr: 2, restarts: 1, eligible: true });
     expect(found).toMatchObject({ states: 2672, violation: null });
   });
 
-  it("keeps all of it while a replica moves to another broker, or is taken back", () => {
+  it("satisfies every property while a reassignment runs or is canceled", () => {
     const moving = { replicas: 3, minIsr: 2, restarts: 0, moves: 1, eligible: false };
     const every = Object.values(PARTITION_PROPERTIES);
     const found = exploreMachine(partitionMachine(moving), (state) =>
@@ -67,7 +67,7 @@ describe("a partition as the controller changes it", () => {
     expect(found).toMatchObject({ states: 8718, violation: null });
   });
 
-  it("eligible leader replicas bear one restart less than min.insync.replicas", () => {
+  it("eligible leader replicas tolerate one restart fewer than min.insync.replicas", () => {
     const lost = (minIsr: number, restarts: number) =>
       shortest("PartitionWithElr", [3, minIsr, restarts], "committedKept");
     expect([lost(1, 0), lost(2, 1), lost(3, 2)]).toEqual([null, null, null]);
@@ -89,7 +89,7 @@ describe("a partition as the controller changes it", () => {
     expect(shortest("PartitionMoves", [3, 2, 0, 1], "movesEndInSync", variant)).toBe(5);
   });
 
-  it("would tell a leader outside of its ISR, and epochs that are out of order", () => {
+  it("detects a leader outside its ISR and out-of-order epochs", () => {
     const options = { replicas: 3, minIsr: 2, restarts: 0, eligible: false };
     const { initial } = partitionMachine(options);
     const { partition } = initial;

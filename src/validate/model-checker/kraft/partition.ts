@@ -1,10 +1,11 @@
 /**
- * One partition as the active controller of KRaft changes it, without time: brokers are fenced and come back,
- * restart and may lose records, leaders propose other ISRs, and the controller answers late.
+ * An untimed model of one partition under the KRaft controller. Brokers are fenced, unfenced and
+ * restarted, possibly losing records. Leaders propose ISR changes, and the controller may respond
+ * late.
  *
- * All decisions are those of the model's controller, PartitionControl itself. Of the records only this is
- * kept: which replicas have all that is committed. Epochs are not a part of what tells states apart, because
- * no decision depends on how high they are: all histories of a partition end in one of these states.
+ * All decisions come from the model's own PartitionControl. Records are reduced to whether each
+ * replica has everything committed. Epoch values are excluded from state identity, because no
+ * decision depends on their magnitude, so these states cover every history of a partition.
  */
 import { type BrokerConfig, brokerConfig } from "../../../model/kafka/config.ts";
 import {
@@ -26,14 +27,17 @@ import type { Machine } from "../machine.ts";
 export interface PartitionSizes {
   readonly replicas: number;
   readonly minIsr: number;
-  /** So many times a broker restarts; each may lose what it had. */
+  /** The number of broker restarts, each of which may lose records. */
   readonly restarts: number;
-  /** So many times an operator moves a replica to a spare broker, or takes that back; absent: never. */
+  /**
+   * How many times an operator moves a replica to a spare broker or cancels the move. Defaults to
+   * 0.
+   */
   readonly moves?: number;
 }
 
 export interface PartitionOptions extends PartitionSizes {
-  /** Eligible leader replicas (KIP-966). */
+  /** Enables eligible leader replicas (KIP-966). */
   readonly eligible: boolean;
   readonly variant?: VariantId;
 }
@@ -41,7 +45,7 @@ export interface PartitionOptions extends PartitionSizes {
 interface Proposal {
   readonly leader: number;
   readonly isr: readonly number[];
-  /** Of each member, as the leader knows it. */
+  /** Each member's broker epoch, as known to the leader. */
   readonly epochs: readonly number[];
   readonly leaderEpoch: number;
   readonly partitionEpoch: number;
@@ -50,17 +54,17 @@ interface Proposal {
 export interface PartitionState {
   readonly partition: PartitionImage;
   readonly brokers: readonly BrokerImage[];
-  /** By broker: whether its process runs. */
+  /** Whether each broker's process is running. */
   readonly runs: readonly boolean[];
-  /** By broker: whether it has all that was ever committed. */
+  /** Whether each broker has every record ever committed. */
   readonly complete: readonly boolean[];
   readonly restarts: number;
   readonly moves: number;
-  /** On its way to the controller. */
+  /** The ISR proposal in flight to the controller. */
   readonly proposal: Proposal | null;
-  /** Epochs have risen as they must, up to here [J-7]. */
+  /** Whether epochs have increased correctly so far [J-7]. */
   readonly inOrder: boolean;
-  /** Each reassignment has ended with all its replicas in the ISR [QCT-40]. */
+  /** Whether every reassignment ended with all its replicas in the ISR [QCT-40]. */
   readonly endedInSync: boolean;
 }
 
@@ -68,7 +72,7 @@ type Take = (words: string, next: PartitionState) => void;
 
 const TOPIC = "t";
 
-/** A copy of a list with another value at one place. */
+/** Returns a copy of a list with one element replaced. */
 function put<T>(list: readonly T[], index: number, value: T): readonly T[] {
   return list.map((one, i) => (i === index ? value : one));
 }
@@ -134,7 +138,7 @@ function keyOf(state: PartitionState): string {
   return `${leader}/${sets.join("/")}/${rest}/${proposalKey(state, proposal)}`;
 }
 
-/** Of a proposal only what the controller can find wrong with it. */
+/** Reduces a proposal to the parts that the controller could reject. */
 function proposalKey({ partition, brokers }: PartitionState, proposal: Proposal | null): string {
   if (proposal === null) return "";
   const isLate = proposal.partitionEpoch !== partition.partitionEpoch;
@@ -151,7 +155,7 @@ function stepsOf(
 ): Machine<PartitionState>["steps"] {
   const variant = replacedBy(options.variant ?? null);
   const { quorumController: decisions } = kafkaDecisions(config, variant);
-  /** The controller decides; what it writes, or hands back to be written, is true at once. */
+  /** Runs a controller decision and applies the resulting records immediately. */
   function decide(
     state: PartitionState,
     decision: (control: PartitionControl, runtime: QuorumControllerRuntime) => Changes | null,
@@ -161,7 +165,7 @@ function stepsOf(
     image.topicIds.set(TOPIC, TOPIC);
     for (const broker of state.brokers) image.brokers.set(broker.id, broker);
     const runtime: QuorumControllerRuntime = {
-      // It decides without time and without chance.
+      // These decisions use neither time nor randomness.
       context: null as never,
       id: -1,
       config,
@@ -176,13 +180,13 @@ function stepsOf(
     for (const record of changes?.records ?? []) image.apply(record);
     const partition = image.partition(TOPIC, 0) as PartitionImage;
     const inOrder = state.inOrder && areInOrder(state.partition, partition);
-    // Who is no replica any more deletes what it has.
+    // A broker that is no longer a replica deletes its data.
     const complete = state.complete.map((has, id) => has && partition.replicas.includes(id));
     const endedInSync = state.endedInSync && endsInSync(state.partition, partition);
     return { ...state, partition, inOrder, endedInSync, complete };
   }
 
-  /** One replica goes to a broker that has none, or all that is under way is taken back. */
+  /** Moves one replica to a spare broker, or cancels the reassignment in progress. */
   function move(state: PartitionState, take: Take): void {
     const { partition, brokers, moves } = state;
     const { replicas, addingReplicas, removingReplicas } = partition;
@@ -196,13 +200,13 @@ function stepsOf(
       take(words, { ...next, moves: moves + 1 });
     };
     if (addingReplicas.length + removingReplicas.length > 0) {
-      ask("the operator takes the reassignment back", null);
+      ask("the operator cancels the reassignment", null);
       return;
     }
     const spare = brokers.findIndex(({ id }) => !replicas.includes(id));
     for (const id of replicas) {
       const target = replicas.map((replica) => (replica === id ? spare : replica));
-      ask(`the operator gives the replica of b${id + 1} to b${spare + 1}`, target);
+      ask(`the operator moves the replica on b${id + 1} to b${spare + 1}`, target);
     }
   }
 
@@ -224,10 +228,10 @@ function stepsOf(
         const down = { ...state, runs: put(runs, id, false), restarts: restarts + 1 };
         take(`${name} dies`, down);
         if (complete[id]) {
-          take(`${name} loses power, and records`, { ...down, complete: put(complete, id, false) });
+          take(`${name} loses power and records`, { ...down, complete: put(complete, id, false) });
         }
       }
-      // Whoever was not fenced yet is refused [BRK-3].
+      // A broker that has not been fenced yet cannot re-register [BRK-3].
       if (!runs[id] && fenced) {
         const lossy = options.eligible;
         const left = lossy
@@ -240,7 +244,7 @@ function stepsOf(
       const copies = leader >= 0 && leader !== id && partition.replicas.includes(id);
       if (copies && runs[id] && runs[leader] && complete[id] !== complete[leader]) {
         const like = put(complete, id, complete[leader] as boolean);
-        take(`${name} becomes like b${leader + 1}, its leader`, { ...state, complete: like });
+        take(`${name} matches the log of its leader, b${leader + 1}`, { ...state, complete: like });
       }
     }
     if (proposal !== null) {
@@ -248,7 +252,7 @@ function stepsOf(
         answer(control, proposal, brokers);
         return null;
       });
-      take("the controller answers the leader", { ...answered, proposal: null });
+      take("the controller responds to the leader", { ...answered, proposal: null });
     }
     if (state.moves < (options.moves ?? 0)) move(state, take);
     if (leader < 0 || !runs[leader]) return;
@@ -262,7 +266,7 @@ function stepsOf(
   };
 }
 
-/** One proposal at a time, of one member more or less. */
+/** Allows one proposal at a time, which adds or removes one member. */
 function propose(state: PartitionState, take: Take): void {
   const { partition, brokers, runs, complete, proposal } = state;
   const { leader, isr, leaderEpoch, partitionEpoch } = partition;
@@ -275,7 +279,10 @@ function propose(state: PartitionState, take: Take): void {
     const epochs = proposed.map((member) => brokers[member]?.epoch ?? -1);
     const next = { leader, isr: proposed, epochs, leaderEpoch, partitionEpoch };
     const words = isMember ? "out of" : "into";
-    take(`b${leader + 1} wants b${id + 1} ${words} the ISR`, { ...state, proposal: next });
+    take(`b${leader + 1} proposes moving b${id + 1} ${words} the ISR`, {
+      ...state,
+      proposal: next,
+    });
   }
 }
 
@@ -297,7 +304,7 @@ function answer(
   control.alterPartition({ brokerId: leader, brokerEpoch, topics });
 }
 
-/** Each change counts, and a leader epoch has one leader [J-7]. */
+/** Every change increments the partition epoch, and each leader epoch has one leader [J-7]. */
 export function areInOrder(before: PartitionImage, after: PartitionImage): boolean {
   if (after.partitionEpoch === before.partitionEpoch) return after === before;
   const sameEpoch = after.leaderEpoch === before.leaderEpoch;
@@ -308,7 +315,7 @@ export function areInOrder(before: PartitionImage, after: PartitionImage): boole
   );
 }
 
-/** One that is taken back waits for nobody. */
+/** A canceled reassignment does not wait for any replica. */
 function endsInSync(
   before: PartitionImage,
   { addingReplicas, replicas, isr }: PartitionImage,
@@ -347,23 +354,23 @@ const committedKept: PartitionProperty = ({ partition: { leader }, runs, complet
 export const PARTITION_PROPERTIES = {
   epochsInOrder: {
     description:
-      "the partition epoch rises by one, the leader epoch never falls, and has one leader",
+      "the partition epoch increases by one; a leader epoch never decreases and has one leader",
     holds: epochsInOrder,
   },
-  leaderInIsr: { description: "who leads is in the ISR", holds: leaderInIsr },
+  leaderInIsr: { description: "the leader is in the ISR", holds: leaderInIsr },
   fencedLeadNothing: {
-    description: "who is fenced leads nothing, and is in no ISR with others",
+    description: "a fenced broker is never a leader and never shares an ISR",
     holds: fencedLeadNothing,
   },
   eligibleApart: {
-    description: "nobody is eligible beside an ISR that is large enough, and no member of it is",
+    description: "the ELR is disjoint from the ISR, and empty when the ISR is large enough",
     holds: eligibleApart,
   },
   movesEndInSync: {
-    description: "a reassignment ends when all that are to stay are in sync",
+    description: "a reassignment completes only when all target replicas are in sync",
     holds: movesEndInSync,
   },
-  committedKept: { description: "who leads has all that was committed", holds: committedKept },
+  committedKept: { description: "the leader has every committed record", holds: committedKept },
 } as const satisfies {
   readonly [name: string]: { readonly description: string; readonly holds: PartitionProperty };
 };

@@ -1,10 +1,10 @@
 /**
- * The quorum of controllers without time: who stands for election when, who hears of what, which answer is
- * lost, and when a process restarts is all left open.
+ * An untimed model of the controller quorum. Elections, message delivery, lost responses and
+ * restarts are all nondeterministic.
  *
- * The decisions are those of the model's controllers: votes and majorities (voting.ts), roles at the start and
- * after news (transitions.ts), where logs part and what is committed (positions.ts). Requests are answered at
- * once, but whoever has led an epoch can be heard of at any later time.
+ * Decisions come from the model's own code: votes and majorities (voting.ts), role transitions
+ * (transitions.ts), and log divergence and commits (positions.ts). Requests get immediate
+ * responses, but a node can learn of any past leader at any later time.
  */
 
 import { brokerConfig } from "../../../model/kafka/config.ts";
@@ -20,42 +20,42 @@ import type { Machine } from "../machine.ts";
 
 export interface QuorumSizes {
   readonly voters: number;
-  /** Records that a log can hold, those included that begin an epoch. */
+  /** Maximum records per log, including the one that starts each epoch. */
   readonly logSize: number;
   readonly maxEpoch: number;
 }
 
 export interface QuorumOptions extends QuorumSizes {
   readonly variant?: VariantId;
-  /** Lists of voters that differ: whom each node takes for one. Absent: all take all. */
+  /** Each node's list of voters, if they differ. By default every node knows all voters. */
   readonly lists?: readonly (readonly number[])[];
 }
 
-/** One controller; -1 is nobody, or unknown. */
+/** One controller. -1 means none or unknown. */
 export interface Voter {
   readonly role: QuorumRole;
   readonly epoch: number;
   readonly votedFor: number;
   readonly leader: number;
-  /** The epoch of each record, a digit each: in one epoch there is one who writes. */
+  /** One digit per record, giving its epoch. That identifies it, because each epoch has one writer. */
   readonly log: string;
-  /** What this process has known to be committed. */
+  /** The highest offset that this process has known to be committed. */
   readonly known: number;
-  /** Of a candidate: who has voted for it. */
+  /** For a candidate, the voters that granted their vote. */
   readonly granted: readonly number[];
-  /** Of a leader: what it counts for each voter, and what that makes. */
+  /** For a leader, each voter's end offset and the resulting high watermark. */
   readonly ends: readonly number[];
   readonly highWatermark: number;
 }
 
 export interface QuorumState {
   readonly voters: readonly Voter[];
-  /** By epoch: who has led it, as often as somebody began to. */
+  /** For each epoch, every node that became its leader, including repeats. */
   readonly leaders: readonly (readonly number[])[];
-  /** All that was ever committed, and the highest epoch in which a leader knew so. */
+  /** Everything ever committed, and the highest epoch in which a leader knew that. */
   readonly committed: string;
   readonly committedIn: number;
-  /** Why a process had to end, which no correct one has to; null: none had to. */
+  /** Why a process had to halt, or null. A correct one never does. */
   readonly halted: string | null;
 }
 
@@ -70,7 +70,7 @@ const NEW: Voter = {
   ends: [],
   highWatermark: -1,
 };
-/** What a change of role takes away. */
+/** Resets the fields that a role change discards. */
 const NOTHING = { granted: NEW.granted, ends: NEW.ends, highWatermark: -1 } as const;
 
 export function quorumMachine(options: QuorumOptions): Machine<QuorumState> {
@@ -92,7 +92,7 @@ export function quorumMachine(options: QuorumOptions): Machine<QuorumState> {
   };
 }
 
-// --- what tells states apart --------------------------------------------------------------------------
+// --- state identity -----------------------------------------------------------------------------------
 
 function ordersOf(count: number): number[][] {
   if (count === 0) return [[]];
@@ -101,7 +101,7 @@ function ordersOf(count: number): number[][] {
   );
 }
 
-/** States that differ by the names of the controllers only are the same. `order[i]` is the place of voter i. */
+/** Computes a key that ignores controller names. `order[i]` is the position of voter i. */
 function smallestKey(
   { voters, leaders, committed, committedIn, halted }: QuorumState,
   orders: number[][],
@@ -129,7 +129,7 @@ function smallestKey(
 
 const CACHES = new Map<string, readonly EpochEntry[]>();
 
-/** A log as the model's decisions want it: there are no snapshots. */
+/** Adapts a log for the model's decision functions. There are no snapshots. */
 function endsOf(log: string) {
   let epochs = CACHES.get(log);
   if (epochs === undefined) {
@@ -174,7 +174,7 @@ class Steps {
     return { ...state, voters };
   }
 
-  /** Whom a node takes for a voter. */
+  /** Returns a node's list of voters. */
   #listOf(id: number): readonly number[] {
     return this.#options.lists?.[id] ?? [...Array(this.#options.voters).keys()];
   }
@@ -183,10 +183,10 @@ class Steps {
     if (role === "leader" || epoch === this.#options.maxEpoch) return;
     const candidate = { role: "candidate", epoch: epoch + 1, votedFor: id, leader: -1 } as const;
     const next = this.#with(state, id, { ...candidate, ...NOTHING });
-    take(`${name(id)} stands for election in epoch ${epoch + 1}`, next);
+    take(`${name(id)} becomes a candidate in epoch ${epoch + 1}`, next);
   }
 
-  /** [KRA-12] Its epoch counts, whatever becomes of the vote. */
+  /** A voter adopts the candidate's epoch whether or not it grants the vote [KRA-12]. */
   #ask(state: QuorumState, id: number, candidate: Voter, take: Take): void {
     const { epoch, log, granted } = candidate;
     const list = this.#listOf(id);
@@ -204,7 +204,7 @@ class Steps {
       if (!grants && !isNews) continue;
       const heard = isNews ? { role, epoch, leader: -1, ...NOTHING } : {};
       const asked = this.#with(state, other, { ...heard, votedFor: grants ? id : votedFor });
-      if (!grants) take(`${name(other)} hears of epoch ${epoch}, and refuses ${name(id)}`, asked);
+      if (!grants) take(`${name(other)} learns of epoch ${epoch} and rejects ${name(id)}`, asked);
       else {
         const next = this.#with(asked, id, { granted: [...granted, other] });
         take(`${name(other)} votes for ${name(id)} in epoch ${epoch}`, next);
@@ -217,7 +217,7 @@ class Steps {
     }
   }
 
-  /** The first record of the epoch is there at once [KRA-14]. */
+  /** The epoch's first record is written immediately [KRA-14]. */
   #win(state: QuorumState, id: number, { epoch, log }: Voter): QuorumState {
     const ends = state.voters.map((_, voter) => (voter === id ? log.length + 1 : -1));
     const leaders = state.leaders.map((ids, of) => (of === epoch ? [...ids, id] : ids));
@@ -230,7 +230,10 @@ class Steps {
     });
   }
 
-  /** It flushes before it does anything else; who loses power before that has told others already [KRA-3]. */
+  /**
+   * A leader flushes before anything else, but may lose power after others have fetched the record
+   * [KRA-3].
+   */
   #lead(state: QuorumState, id: number, leader: Voter, take: Take): void {
     const { epoch, log, ends } = leader;
     take(`${name(id)} resigns`, this.#with(state, id, { role: "resigned", ...NOTHING }));
@@ -267,30 +270,34 @@ class Steps {
     const diverging = divergence(log.length, lastEpochOf(log), endsOf(leader.log));
     if (diverging !== null) {
       const to = cutAt(diverging, endsOf(log));
-      const words = `${name(id)} cuts its log to ${to}, as ${name(followed)} has it`;
-      if (to < known) take(words, { ...state, halted: `${name(id)} would cut what is committed` });
+      const words = `${name(id)} truncates its log to ${to} to match ${name(followed)}`;
+      if (to < known)
+        take(words, { ...state, halted: `${name(id)} would truncate committed records` });
       else take(words, this.#with(state, id, { log: log.slice(0, to) }));
       return;
     }
     if (leader.ends[id] !== log.length) {
       const ends = leader.ends.map((end, voter) => (voter === id ? log.length : end));
       const counted = this.#with(state, followed, { ends });
-      take(`${name(followed)} hears how far ${name(id)} is`, this.#commit(counted, followed));
+      take(
+        `${name(followed)} learns the end offset of ${name(id)}`,
+        this.#commit(counted, followed),
+      );
       return;
     }
     const copy = leader.log.slice(0, log.length + 1);
     const committed = Math.min(leader.highWatermark, copy.length);
     if (copy === log && committed <= known) return;
     const next = this.#with(state, id, { log: copy, known: Math.max(known, committed) });
-    take(`${name(id)} copies from ${name(followed)}`, next);
+    take(`${name(id)} fetches from ${name(followed)}`, next);
   }
 
-  /** Of whoever has led an epoch, by any message from anybody. */
+  /** A node can learn of any epoch's leader from any message. */
   #hear(state: QuorumState, id: number, { epoch, leader }: Voter, take: Take): void {
     for (const [of, leaders] of state.leaders.entries()) {
       for (const named of leaders) {
         const heard = hear({ id, epoch, leaderId: leader }, of, named);
-        const words = `${name(id)} hears that ${name(named)} leads epoch ${of}`;
+        const words = `${name(id)} learns that ${name(named)} leads epoch ${of}`;
         if (heard === "follow") {
           const follower = { role: "follower", epoch: of, leader: named, votedFor: -1 } as const;
           take(words, this.#with(state, id, { ...follower, ...NOTHING }));
@@ -304,7 +311,7 @@ class Steps {
     take(`${name(id)} restarts`, next);
   }
 
-  /** With what is on the disk [KRA-6]. */
+  /** Restarts a node from its on-disk state [KRA-6]. */
   #started(state: QuorumState, id: number, { epoch, leader, votedFor, log }: Voter): QuorumState {
     const stored = this.#decisions.voteAtStart({ epoch, leaderId: leader, votedFor }) ?? NO_VOTE;
     const voters = this.#listOf(id).length;
@@ -340,17 +347,17 @@ const committedAgreed: QuorumProperty = ({ voters, committed }) =>
 const nobodyHalts: QuorumProperty = ({ halted }) => halted === null;
 
 export const QUORUM_PROPERTIES = {
-  oneLeaderPerEpoch: { description: "an epoch has one leader, once", holds: oneLeaderPerEpoch },
+  oneLeaderPerEpoch: { description: "one winner per epoch", holds: oneLeaderPerEpoch },
   leadersHaveCommitted: {
-    description: "who leads has all that was committed until then",
+    description: "a leader has every previously committed record",
     holds: leadersHaveCommitted,
   },
   committedAgreed: {
-    description: "what a controller knows to be committed is the same on all",
+    description: "all controllers agree on the committed records",
     holds: committedAgreed,
   },
   nobodyHalts: {
-    description: "nobody has to cut off what is committed, or hears of two leaders",
+    description: "no node truncates committed records or sees two leaders in one epoch",
     holds: nobodyHalts,
   },
 } as const satisfies {

@@ -8,13 +8,13 @@ import java.util.Random;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Random numbers of the seed: all generators of Java get theirs from it. */
+/** Seeds all of Java's random number generators from the trial's seed. */
 final class Chance {
   private Chance() {}
 
-  /** The agent has opened both packages. */
+  /** The agent has opened both packages for reflection. */
   static void seed(long seed) throws Exception {
-    // Drawn from the real clock while the JVM started.
+    // These were seeded from the real clock during JVM startup.
     set(ThreadLocalRandom.class, "seeder", seed * 0x9E3779B97F4A7C15L);
     set(Random.class, "seedUniquifier", seed ^ 8682522807148012L);
     SeededRandom.source = new Random(seed);

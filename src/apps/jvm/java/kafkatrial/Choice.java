@@ -15,9 +15,9 @@ import java.util.LinkedHashSet;
 import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
 
-/** A selector: all its keys are looked at, in the order in which they were registered. */
+/** A selector that polls its keys in registration order. */
 final class Choice extends AbstractSelector {
-  /** What a look takes; who looks again and again must not stop time. */
+  /** The cost of one select, so that a busy loop still advances time. */
   private static final long LOOK_NANOS = 20_000;
   private static int count;
 
@@ -89,7 +89,7 @@ final class Choice extends AbstractSelector {
     return changed;
   }
 
-  /** 0: only a look; negative: however long it takes. */
+  /** A timeout of 0 does not block, and a negative one blocks indefinitely. */
   private int choose(long millis) {
     if (!isOpen()) throw new ClosedSelectorException();
     long until = millis <= 0 ? 0 : System.nanoTime() + millis * 1_000_000;

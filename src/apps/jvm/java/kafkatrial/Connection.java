@@ -25,13 +25,13 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
 
-/** A connection of the simulated network. */
+/** A connection on the simulated network. */
 final class Connection extends SocketChannel implements Network.Watched {
   private static final int FIRST_PORT = 30000;
   private static final int OVER = Machine.ENDED | Machine.FAILED;
   private static final int SILENT = Machine.ENDED | Machine.SILENT;
 
-  /** It stands behind a `java.net.Socket`. */
+  /** True if this backs a `java.net.Socket`. */
   boolean isPlain;
   private int id;
   private boolean connected, inputOver, outputOver;
@@ -41,7 +41,7 @@ final class Connection extends SocketChannel implements Network.Watched {
 
   Connection(SelectorProvider provider) { super(provider); }
 
-  /** One that was accepted. */
+  /** Creates an accepted connection. */
   Connection(SelectorProvider provider, int id, InetSocketAddress local) throws IOException {
     super(provider);
     this.id = id;
@@ -62,7 +62,7 @@ final class Connection extends SocketChannel implements Network.Watched {
     return connect((InetSocketAddress) to, 0);
   }
 
-  /** 0: however long it takes. */
+  /** A timeout of 0 means no limit. */
   boolean connect(InetSocketAddress to, int millis) throws IOException {
     if (!isOpen()) throw new ClosedChannelException();
     if (to.isUnresolved()) throw new UnresolvedAddressException();
@@ -92,8 +92,8 @@ final class Connection extends SocketChannel implements Network.Watched {
   static long untilOf(int millis) { return millis == 0 ? -1 : System.nanoTime() + millis * 1_000_000L; }
 
   /**
-   * Until something happens on the network; -1: however long it takes. An interrupt closes a channel, but a plain
-   * socket only in a virtual thread.
+   * Blocks until a network event or the deadline (-1 for none). An interrupt closes a channel, but
+   * closes a plain socket only in a virtual thread.
    */
   static void await(Channel channel, boolean isPlain, long until, String late) throws IOException {
     long left = until < 0 ? -1 : until - System.nanoTime();
@@ -109,7 +109,7 @@ final class Connection extends SocketChannel implements Network.Watched {
     if (isPlain && !channel.isOpen()) throw new SocketException("Socket closed");
   }
 
-  /** Java 17 has no method for it. */
+  /** Java 17 has no Thread.isVirtual. */
   private static boolean isVirtual(Thread thread) {
     return thread.getClass().getName().equals("java.lang.ThreadBuilders$BoundVirtualThread");
   }
@@ -162,7 +162,7 @@ final class Connection extends SocketChannel implements Network.Watched {
     return sum;
   }
 
-  /** One write for all, as the operating system would send them. */
+  /** Gathers the buffers into one write, as the operating system would. */
   @Override public long write(ByteBuffer[] from, int at, int count) throws IOException {
     int sum = 0;
     for (int i = at; i < at + count; i++) sum += from[i].remaining();
@@ -202,7 +202,7 @@ final class Connection extends SocketChannel implements Network.Watched {
     return local != null ? local : new InetSocketAddress(InetAddress.getLoopbackAddress(), FIRST_PORT + id);
   }
 
-  /** What `socket()` gives: settings and addresses. */
+  /** The result of `socket()`, which provides only options and addresses. */
   private static final class Adaptor extends Socket {
     private final Connection channel;
     private int send = 65536, receive = 65536, timeout;

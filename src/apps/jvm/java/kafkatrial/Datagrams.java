@@ -19,7 +19,7 @@ import java.util.Queue;
 import java.util.Set;
 import sun.misc.Unsafe;
 
-/** UDP as far as a trial has it: a query to any name server is answered at once, within this process. */
+/** Minimal UDP support: DNS queries to any server are resolved immediately within this process. */
 final class Datagrams extends DatagramChannel implements Network.Watched {
   private static final int OWN_PORT = 50000;
 
@@ -78,13 +78,13 @@ final class Datagrams extends DatagramChannel implements Network.Watched {
   @Override protected void implCloseSelectableChannel() {}
   @Override protected void implConfigureBlocking(boolean block) {}
 
-  /** What `socket()` gives: settings and addresses. */
+  /** The result of `socket()`, which provides only options and addresses. */
   private static final class Adaptor extends DatagramSocket {
     private Datagrams channel;
 
     private Adaptor() throws SocketException {}
 
-    /** Without the constructor, which would ask the operating system for a socket. */
+    /** Bypasses the constructor, which would open a real socket. */
     static Adaptor of(Datagrams channel) {
       try {
         Field unsafe = Unsafe.class.getDeclaredField("theUnsafe");

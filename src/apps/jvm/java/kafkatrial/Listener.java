@@ -18,14 +18,14 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 
-/** A port that others on the simulated network can connect to. */
+/** A listening socket on the simulated network. */
 final class Listener extends ServerSocketChannel implements Network.Watched {
-  /** Of those that the operating system chooses. */
+  /** The next ephemeral port. */
   private static int nextPort = 40000;
-  /** Those in use. */
+  /** The ports in use. */
   private static final Set<Integer> PORTS = new HashSet<>();
 
-  /** It stands behind a `java.net.ServerSocket`. */
+  /** True if this backs a `java.net.ServerSocket`. */
   boolean isPlain;
   private int id;
   private InetSocketAddress local;
@@ -51,7 +51,7 @@ final class Listener extends ServerSocketChannel implements Network.Watched {
 
   @Override public SocketChannel accept() throws IOException { return accept(0); }
 
-  /** 0: however long it takes. */
+  /** A timeout of 0 means no limit. */
   Connection accept(int millis) throws IOException {
     if (id == 0) throw new NotYetBoundException();
     long until = Connection.untilOf(millis);
@@ -79,7 +79,7 @@ final class Listener extends ServerSocketChannel implements Network.Watched {
   }
   @Override protected void implConfigureBlocking(boolean block) {}
 
-  /** What `socket()` gives: settings, addresses, and another way to accept. */
+  /** The result of `socket()`, which provides options, addresses and a blocking accept. */
   private static final class Adaptor extends ServerSocket {
     private final Listener listener;
     private int receive = 65536, timeout;

@@ -8,7 +8,10 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.concurrent.locks.LockSupport;
 
-/** Puts this JVM into the simulation, before the first line of the application; and the agent's functions. */
+/**
+ * Connects this JVM to the simulation before the application runs, and declares the agent's native
+ * methods.
+ */
 public final class Machine {
   /** Bits of {@link #state}. */
   static final int CONNECTED = 1, ENDED = 2, FAILED = 4, READABLE = 8, SILENT = 16;
@@ -18,23 +21,23 @@ public final class Machine {
   static native void begin();
   static native long seed();
   static native void awaitTermination();
-  /** Until something happens to a socket of this selector; 0: to any. */
+  /** Blocks until one of the selector's sockets has an event. Selector 0 matches any socket. */
   static native void await(long nanos, int selector);
-  /** What a call into the operating system takes. */
+  /** Charges the time of a system call. */
   static native void spend(long nanos);
   static native void print(int stream, byte[] text);
 
-  /** "host port"; returns the number of the socket. */
+  /** Connects to "host port" and returns the socket's number. */
   static native int connect(byte[] address);
   static native int listen(byte[] address);
   static native int state(int socket);
   static native int read(int socket, byte[] into, int at, int most);
   static native int available(int socket);
   static native void write(int socket, byte[] from, int length);
-  /** Sends no more, and still listens. */
+  /** Half-closes the socket. */
   static native void finish(int socket);
   static native void close(int socket);
-  /** 0: nobody is there. */
+  /** Returns 0 if no connection is pending. */
   static native int accept(int listener);
   static native boolean isAcceptable(int listener);
   /** "address port" */
@@ -59,7 +62,7 @@ public final class Machine {
     signals.start();
   }
 
-  /** A terminal at which nobody types. */
+  /** A standard input that never has any data. */
   private static final class Silent extends InputStream {
     @Override public int read() {
       while (!Thread.currentThread().isInterrupted()) LockSupport.park(this);

@@ -9,14 +9,17 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.StringJoiner;
 
-/** Answers DNS queries (RFC 1035) as {@link Names} would, for libraries with a resolver of their own, such as Netty. */
+/**
+ * Resolves DNS queries (RFC 1035) through {@link Names}, for libraries such as Netty that have a
+ * custom resolver.
+ */
 final class NameServer {
   static final int PORT = 53;
   private static final short HEADER = 12, ADDRESS = 1, INTERNET = 1;
   private static final short FOUND = (short) 0x8180, NO_SUCH_NAME = (short) 0x8183;
   private static final short NAME_OF_THE_QUESTION = (short) (0xC000 | HEADER);
   private static final int SECONDS_VALID = 3600;
-  /** Resolvers try a name with the real machine's search domains behind it: those must find nobody. */
+  /** Resolvers append the real machine's search domains to a name. Those queries must fail. */
   private static final List<String> SEARCHED = searchDomains();
 
   private NameServer() {}

@@ -8,7 +8,7 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
 
-/** Addresses of other machines. Each name has one: whether somebody is there shows when one connects. */
+/** Resolves host names. Every name gets an address, and an unknown host fails only when connecting. */
 final class Names {
   private static final Map<String, byte[]> ADDRESSES = new HashMap<>();
   private static final Map<Integer, String> NAMES = new HashMap<>();
@@ -16,7 +16,7 @@ final class Names {
 
   private Names() {}
 
-  /** `address name` in each line. */
+  /** Reads a file with one `address name` pair per line. */
   static void read(Path file) throws IOException {
     for (String line : Files.readAllLines(file)) {
       String[] words = line.split(" ");
@@ -50,7 +50,7 @@ final class Names {
     return name;
   }
 
-  /** As the simulator knows it: by its name, if it has one. */
+  /** Returns the host as the simulator identifies it: by name, if it has one. */
   static synchronized String hostOf(InetAddress address) {
     byte[] bytes = address.getAddress();
     String name = bytes.length == 4 ? NAMES.get(keyOf(bytes)) : null;

@@ -24,11 +24,11 @@ public final class Network extends SelectorProvider {
 
   private final SelectorProvider real = sun.nio.ch.DefaultSelectorProvider.get();
 
-  /** What a selector can look at. */
+  /** A channel that a selector can poll. */
   interface Watched {
     /** Operations as in {@link java.nio.channels.SelectionKey}. */
     int ready();
-    /** Number of the socket; 0: none yet. */
+    /** The socket's number, or 0 if it has none yet. */
     int id();
     boolean isOpen();
   }

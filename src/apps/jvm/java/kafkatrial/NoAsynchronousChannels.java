@@ -8,7 +8,7 @@ import java.nio.channels.spi.AsynchronousChannelProvider;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.ThreadFactory;
 
-/** Says what a trial does not have. */
+/** Rejects asynchronous channels, which trials do not support. */
 public final class NoAsynchronousChannels extends AsynchronousChannelProvider {
   private static IOException none() { return new IOException("a trial has no asynchronous channels (NIO.2): use NIO"); }
 

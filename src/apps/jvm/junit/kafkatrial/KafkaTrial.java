@@ -13,13 +13,15 @@ import org.w3c.dom.NodeList;
 import org.xml.sax.SAXException;
 
 /**
- * Trials as tests, for JUnit or any other runner: {@code KafkaTrial.run("orders.yaml").seeds(100).toHold()}.
+ * Runs trials from JUnit or any other test runner: {@code
+ * KafkaTrial.run("orders.yaml").seeds(100).toHold()}.
  *
- * <p>An expectation that is not met throws an {@link AssertionError} with the seed and the command that repeats it.
- * A trial that cannot be run throws an {@link IllegalStateException}.
+ * <p>An unmet expectation throws an {@link AssertionError} with the seed and the command that
+ * reproduces it. A trial that cannot run throws an {@link IllegalStateException}.
  *
- * <p>It starts {@code trial campaign}: the program that the system property {@code kafkatrial.command} names, or that of
- * the nearest {@code node_modules}, or that on the {@code PATH}.
+ * <p>This class runs {@code trial campaign}. It uses the program in the system property {@code
+ * kafkatrial.command}, or else the one in the nearest {@code node_modules}, or else the one on the
+ * {@code PATH}.
  */
 public final class KafkaTrial {
   /** Exit codes up to this one are verdicts. */
@@ -33,12 +35,15 @@ public final class KafkaTrial {
     this.words = words;
   }
 
-  /** A scenario by its name or path; or an application, of which two instances are killed, paused and cut off. */
+  /**
+   * Selects a scenario by name or path. Given an application instead, it runs two instances under
+   * kills, pauses and partitions.
+   */
   public static KafkaTrial run(String scenario) {
     return new KafkaTrial("1..1", List.of(scenario));
   }
 
-  /** So many seeds, from 1 on. The default is one. */
+  /** Runs seeds 1 to {@code count}. The default is one seed. */
   public KafkaTrial seeds(int count) {
     return seeds(1, count);
   }
@@ -48,24 +53,27 @@ public final class KafkaTrial {
     return new KafkaTrial(first + ".." + last, words);
   }
 
-  /** Changes a field of the scenario or a setting of Kafka, as {@code --set} does. */
+  /** Overrides a scenario field or Kafka setting, like {@code --set}. */
   public KafkaTrial set(String key, Object value) {
     return with("--set", key + "=" + value);
   }
 
-  /** Any options of {@code trial campaign}, such as {@code with("--kafka", "4.4")}. */
+  /** Adds options for {@code trial campaign}, such as {@code with("--kafka", "4.4")}. */
   public KafkaTrial with(String... options) {
     List<String> all = new ArrayList<>(words);
     all.addAll(List.of(options));
     return new KafkaTrial(seeds, all);
   }
 
-  /** Every seed holds; one that ends as unknown does not. */
+  /** Expects every seed to pass. An inconclusive trial does not count as a pass. */
   public void toHold() {
     expect("every seed to hold");
   }
 
-  /** Every seed holds, and none loses an acknowledged record, whatever Kafka promises. */
+  /**
+   * Expects every seed to pass without losing an acknowledged record, even where Kafka allows the
+   * loss.
+   */
   public void toLoseNothing() {
     with("--fail-on", "loss").expect("no record to be lost");
   }
@@ -87,7 +95,7 @@ public final class KafkaTrial {
     with("--fail-on", "unavailable>" + limit).expect("no outage of more than " + limit);
   }
 
-  /** The first seed that fails violates this check. Returns what was observed. */
+  /** Expects the first failing seed to violate this check. Returns the description of the violation. */
   public String toViolate(String check) {
     Result result = campaign();
     String prefix = check + ": ";
@@ -130,7 +138,7 @@ public final class KafkaTrial {
   }
 
   private static int await(ProcessBuilder builder) {
-    // The application runs on the Java of its tests.
+    // Run the application on the same Java as the tests.
     builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
     builder.environment().put("NO_COLOR", "1");
     Process process;
@@ -166,7 +174,7 @@ public final class KafkaTrial {
       for (int i = 0; i < found.getLength(); i++) failures.add(found.item(i).getTextContent());
       return failures;
     } catch (ParserConfigurationException | SAXException e) {
-      throw new IOException("the report of the trial cannot be read", e);
+      throw new IOException("cannot read the trial's report", e);
     }
   }
 }

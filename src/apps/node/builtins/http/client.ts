@@ -1,4 +1,4 @@
-/** Requests of `node:http` and `node:https`, and the agents that keep connections for the next ones. */
+/** Client requests and keep-alive agents for `node:http` and `node:https`. */
 import { EventEmitter } from "node:events";
 import { type HttpHead, HttpReader, HttpSyntaxError } from "../../../host/neighbors/http-reader.ts";
 import { type Socket, type Surroundings, socketsOf } from "../net.ts";
@@ -46,7 +46,10 @@ interface Waiting {
   readonly options: RequestOptions;
 }
 
-/** A server says for how many seconds it keeps a connection; whoever is later would lose a request. */
+/**
+ * Close an idle connection this long before the server's keep-alive timeout, so that no request is
+ * lost.
+ */
 const BEFORE_THE_SERVER = 1_000;
 const KEPT_FOR = 5_000;
 
@@ -159,7 +162,7 @@ function makeAgent(of: Surroundings, secure: boolean) {
       }
       this.freeSockets[name] = free;
       free.push(socket);
-      // An idle connection keeps no process alive.
+      // An idle connection must not keep the process alive.
       socket.unref();
       const kept = timers.setTimeout(() => {
         if (this.freeSockets[name]?.includes(socket) === true) socket.destroy();
@@ -322,7 +325,7 @@ function makeRequest(of: Surroundings) {
       };
     }
 
-    /** An error is told once, and none after the answer. */
+    /** Emits at most one error, and none after the response has arrived. */
     _failed(error: unknown): void {
       if (this.errored !== null || this.res !== null) return;
       this.errored = error;
@@ -379,7 +382,7 @@ function makeRequest(of: Surroundings) {
       this.res = response;
       Object.assign(response, { req: this });
       this.shouldKeepAlive &&= head.keepAlive;
-      // Without anybody who listens nothing of it is read.
+      // Discard the response if there is no listener.
       if (!this.emit("response", response)) response.resume();
       return this.method === "HEAD" ? "nothing" : "body";
     }

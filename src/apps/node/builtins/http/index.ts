@@ -7,10 +7,10 @@ import { HttpServer, responseOf } from "./server.ts";
 
 type Listener = (response: unknown) => void;
 
-/** `(url, options, done)`, each of which may be left out. */
-function optionsOf(words: readonly unknown[]): { options: RequestOptions; done?: Listener } {
-  const done = words.find((word) => typeof word === "function") as Listener | undefined;
-  const [first, second] = words;
+/** Parses `(url, options, done)`, all of which are optional. */
+function optionsOf(args: readonly unknown[]): { options: RequestOptions; done?: Listener } {
+  const done = args.find((word) => typeof word === "function") as Listener | undefined;
+  const [first, second] = args;
   const isUrl = typeof first === "string" || (first as URL | null)?.searchParams !== undefined;
   const url = isUrl ? new URL(String(first)) : null;
   const more = (url === null ? first : second) as RequestOptions | undefined;
@@ -24,11 +24,11 @@ function optionsOf(words: readonly unknown[]): { options: RequestOptions; done?:
 
 export function webOf(of: Surroundings, secure: boolean): object {
   const ClientRequest = requestOf(of);
-  const request = (...words: unknown[]) => {
-    const { options, done } = optionsOf(words);
+  const request = (...args: unknown[]) => {
+    const { options, done } = optionsOf(args);
     return new ClientRequest(options, secure, done);
   };
-  const get = (...words: unknown[]) => request(...words).end();
+  const get = (...args: unknown[]) => request(...args).end();
   class Server extends HttpServer {
     constructor(options?: unknown, listener?: unknown) {
       super(of, secure, options, listener);

@@ -1,7 +1,8 @@
 /**
- * Messages of `node:http`: what came in, as a stream, and what goes out, with its head before its body.
+ * Incoming and outgoing messages for `node:http`.
  *
- * As in Node an outgoing message is no `Writable`, and others may derive from these classes by calling them.
+ * As in Node, an outgoing message is not a `Writable`, and other code can inherit from these
+ * classes by calling them.
  */
 import type { EventEmitter } from "node:events";
 import type { HttpHead } from "../../../host/neighbors/http-reader.ts";
@@ -13,7 +14,7 @@ type Callback = (error?: unknown) => void;
 export type HeaderValue = string | number | readonly string[];
 export type Headers = { readonly [name: string]: HeaderValue | undefined };
 
-/** Of these the first one counts; of the others all do, in one line. */
+/** For these headers, the first value wins. Other repeated headers are joined. */
 const SINGLE = new Set(
   (
     "age authorization content-length content-type etag expires from host if-modified-since " +
@@ -59,7 +60,7 @@ function makeIncoming(of: Surroundings) {
         this.emit("aborted");
         this.socket?.destroy(error ?? undefined);
       }
-      // Nobody has to listen for what befell a request.
+      // Emit the error only if there is a listener.
       done(this.listenerCount("error") === 0 ? null : error);
     }
 
@@ -124,12 +125,12 @@ function makeOutgoing(of: Surroundings) {
     shouldKeepAlive = true;
     useChunkedEncodingByDefault = true;
     socket: Socket | null = null;
-    /** The head as it was sent; null: it was not. */
+    /** The serialized head, or null if it has not been written yet. */
     _header: string | null = null;
     _hasBody = true;
     _headers = new Map<string, readonly [name: string, value: HeaderValue]>();
     _unsent: Buffer[] = [];
-    /** By these streams know what is an answer of a server. */
+    /** The stream library uses these fields to recognize a server response. */
     _closed = false;
     _defaultKeepAlive = true;
     _removedConnection = false;
@@ -198,10 +199,10 @@ function makeOutgoing(of: Surroundings) {
         this._trailers += `${name}: ${value}\r\n`;
     }
 
-    /** Of whoever derives from this. */
+    /** Overridden by subclasses. */
     _implicitHeader(): void {}
 
-    /** Writes the head down; `first` is its first line. */
+    /** Serializes the head. `first` is the request or status line. */
     _storeHeader(first: string): void {
       const has = (name: string) => this._headers.has(name);
       const lines = [first];
@@ -286,12 +287,12 @@ function makeOutgoing(of: Surroundings) {
       return this;
     }
 
-    /** The whole body is known. */
+    /** Sets Content-Length when the whole body is known. */
     _length(bytes: number): void {
       if (this._hasBody) this._headers.set("content-length", ["Content-Length", bytes]);
     }
 
-    /** Once there is a connection. */
+    /** Flushes the buffered data if there is a connection. */
     _send(): void {
       const { socket } = this;
       if (socket === null || this.destroyed) return;

@@ -1,4 +1,4 @@
-/** Servers of `node:http` and `node:https`: requests of one connection are answered one after the other. */
+/** Servers for `node:http` and `node:https`. Requests on one connection are handled sequentially. */
 import * as http from "node:http";
 import { HttpReader, HttpSyntaxError } from "../../../host/neighbors/http-reader.ts";
 import { Server, type Socket, type Surroundings, withoutEffect } from "../net.ts";
@@ -185,7 +185,7 @@ class Exchange {
     }
   }
 
-  /** False: nobody wants that, and it is a request like others. */
+  /** Returns false if there is no upgrade listener, in which case it is an ordinary request. */
   #upgrades(request: IncomingMessage): boolean {
     const event = request.method === "CONNECT" ? "connect" : "upgrade";
     if (this.#server.listenerCount(event) === 0) return false;
@@ -216,7 +216,7 @@ class Exchange {
     this.#response = null;
     response.detachSocket();
     response._close();
-    // What nobody has read of the request is of no use any more.
+    // Discard any unread part of the request.
     if (!request.readableEnded) request.resume();
     if (!response.shouldKeepAlive || !this.#server.listening) {
       this.#socket.end();

@@ -1,4 +1,5 @@
-// What widespread packages do: loggers write to descriptors, and ES modules say what `require` gives.
+// Uses features of common packages: writing to descriptors, and ES modules that set their `require`
+// result.
 import buffer from "node:buffer";
 import fs from "node:fs";
 import { createRequire } from "node:module";

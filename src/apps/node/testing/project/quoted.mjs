@@ -1,4 +1,4 @@
-// Says by itself what `require` gives.
+// Sets its own `require` result.
 function whole() {
   return "whole";
 }

@@ -8,7 +8,7 @@ import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.apache.kafka.common.utils.AppInfoParser;
 
-/** A session with Kafka's own clients: arguments are bootstrap servers, topic, and how many records. */
+/** A test session using Kafka's Java clients. Arguments: bootstrap servers, topic, record count. */
 public final class Session {
   public static void main(String[] args) throws Exception {
     String topic = args[1];

@@ -1,5 +1,6 @@
-# A session with kcat: arguments are bootstrap servers, topic, and how many records.
-# -E: a dead first bootstrap server may fail before the others are added, and count as "all brokers down".
+# A test session using kcat. Arguments: bootstrap servers, topic, record count. -E is needed because
+# a dead first bootstrap server can fail before the others are added, which counts as "all brokers
+# down".
 set -eu
 echo "version $(kcat -V | sed -n 's/.*Version \([0-9.]*\).*/\1/p')"
 number=0

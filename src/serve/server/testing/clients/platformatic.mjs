@@ -1,4 +1,4 @@
-// A session with @platformatic/kafka: arguments are bootstrap servers, topic, and how many records.
+// A test session using @platformatic/kafka. Arguments: bootstrap servers, topic, record count.
 import { readFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import {

@@ -1,2 +1,2 @@
-// Found by an alias of tsconfig.json.
+// Imported through a tsconfig.json alias.
 export const GREETING: string = "hello";

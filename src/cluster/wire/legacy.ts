@@ -1,4 +1,4 @@
-/** Requests of older clients, by way of those that took their place. */
+/** Implements legacy requests on top of the requests that replaced them. */
 import { ALL_BROKERS, BROKER_SETTINGS } from "../../model/kafka/broker-settings.ts";
 import { TOPIC_SETTINGS } from "../../model/kafka/topic-settings.ts";
 import type { RequestOf } from "../../protocol/api.ts";
@@ -7,14 +7,14 @@ import type { AlterConfigs as Message } from "../../protocol/messages/older.ts";
 import type { Bridge } from "./bridge.ts";
 import { IncrementalAlterConfigs } from "./configs.ts";
 
-/** What is not named goes. */
+/** Deletes every config that the request does not mention. */
 export const AlterConfigs: Bridge = (request, _version, cluster) => {
   const { resources, validateOnly } = request as RequestOf<typeof Message>;
   const changes = resources.map(({ configs, ...resource }) => {
     const kept = new Set(configs.map(({ name }) => name));
     const isBroker = resource.resourceType === BROKER_RESOURCE;
     if (isBroker && resource.resourceName !== ALL_BROKERS && cluster.hasEligibleLeaders) {
-      // A single broker cannot have it then, and even deleting it is refused [ELR-9].
+      // With ELR enabled this cannot be set per broker, and even deleting it is rejected [ELR-9].
       kept.add("min.insync.replicas");
     }
     const all = isBroker ? BROKER_SETTINGS : TOPIC_SETTINGS;

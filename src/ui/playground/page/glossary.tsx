@@ -1,6 +1,6 @@
-/** Kafka's words, each in a line. */
+/** The glossary dialog, with one line per term. */
 import type { RefObject } from "preact";
-import { SEEN_IN } from "../lessons/words.ts";
+import { SEEN_IN } from "../lessons/glossary.ts";
 import { useShared } from "./context.ts";
 
 export function Words({ dialog }: { readonly dialog: RefObject<HTMLDialogElement | null> }) {

@@ -1,4 +1,4 @@
-/** Where each of Kafka's words can be seen at work: the question that it belongs to. */
+/** Maps each glossary term to the lesson that demonstrates it. */
 export const SEEN_IN: { readonly [word: string]: string } = {
   broker: "first-record",
   cluster: "first-record",

@@ -1,15 +1,15 @@
 /**
- * Servers that do what they are told keep web pages away: a request from a page has an Origin, and one by way
- * of a name that was bent to this machine has a foreign Host.
+ * Protects the control servers from web pages. A request from a page carries an Origin header, and
+ * a DNS rebinding request carries a foreign Host header.
  */
-export const REFUSED = "requests of web pages and foreign hosts are refused";
+export const REFUSED = "requests from web pages and foreign hosts are refused";
 
 interface Headers {
   readonly host?: string | undefined;
   readonly origin?: string | undefined;
 }
 
-/** `names`: by which the server is reached, besides those of this machine itself. */
+/** `names` are the server's host names in addition to the loopback ones. */
 export function isForeign({ host = "", origin }: Headers, names: readonly string[]): boolean {
   const known = [...names, "localhost", "127.0.0.1", "[::1]"];
   return origin !== undefined || !known.includes(host.replace(/:\d+$/, ""));
