@@ -1,8 +1,8 @@
 /**
- * The hunt for one variant: seed after seed of a scenario until a check finds it.
+ * Hunts for one variant by running seed after seed of a scenario until a check fails.
  *
- * The same hunt without a variant is the counter-test: it runs to its end and tells which seeds were
- * not silent. Seeds are whole numbers from `base` on; how a trial of a seed is made is the search's.
+ * A hunt without a variant is the control: it runs to the end and reports the seeds that failed.
+ * Seeds are consecutive integers from `base`.
  */
 import { performance } from "node:perf_hooks";
 import { resolveScenario } from "../scenario/scenario.ts";
@@ -13,26 +13,26 @@ import { type SearchName, searchedScenario } from "./searches.ts";
 
 export interface HuntTask {
   readonly source: ScenarioSource;
-  /** null: the unmodified model. */
+  /** null means the unmodified model. */
   readonly variant: string | null;
   readonly base: number;
-  /** Trials at most. */
+  /** The maximum number of trials. */
   readonly trials: number;
   readonly search: SearchName;
-  /** Of one trial; a variant may keep a cluster busy for ever. */
+  /** The event limit per trial, because a variant may keep a cluster busy forever. */
   readonly maxEvents: number;
-  /** Milliseconds of wall time at most; null is without limit. */
+  /** The wall time limit in milliseconds, or null for none. */
   readonly budgetMs: number | null;
 }
 
-/** A trial in which something was found. */
+/** A trial with a violation. */
 export interface Catch {
   readonly seed: string;
-  /** Trials up to this one, it included. */
+  /** The number of trials up to and including this one. */
   readonly trials: number;
-  /** Checks with violations, in order of the first one. */
+  /** The violated checks, in order of their first violation. */
   readonly by: readonly string[];
-  /** Kinds of faults that had begun before the first violation, in order. */
+  /** The kinds of faults that had started before the first violation, in order. */
   readonly faults: readonly string[];
 }
 
@@ -40,16 +40,16 @@ export interface HuntResult {
   readonly variant: string | null;
   readonly base: number;
   readonly search: SearchName;
-  /** Trials that were run. */
+  /** The number of trials that ran. */
   readonly trials: number;
   readonly caught: Catch | null;
-  /** Trials in which the unmodified model is violated too; they do not count as a catch. */
+  /** Trials in which the unmodified model fails too. They do not count as a catch. */
   readonly loud: readonly Catch[];
-  /** Exceptions of the model, by their message; a variant may break an assertion. */
+  /** The messages of exceptions that the model threw. A variant may break an assertion. */
   readonly crashes: readonly string[];
   readonly events: number;
   readonly wallMs: number;
-  /** The time was up before the trials were. */
+  /** Whether the time ran out before the trials did. */
   readonly cut: boolean;
 }
 
@@ -85,7 +85,7 @@ export function hunt(task: HuntTask): HuntResult {
     const found = describe(result, trials);
     if (variant === null) loud.push(found);
     else {
-      // What the unmodified model does in the same trial is no merit of the checks.
+      // A violation counts only if the unmodified model passes the same trial.
       const control = runTrial({ scenario, seed, limits });
       if (control.verdict === "violated") loud.push(describe(control, trials));
       else caught = found;

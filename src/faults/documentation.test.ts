@@ -6,7 +6,7 @@ import { FAULT_KINDS } from "./plan.ts";
 const document = readFileSync(new URL("../../docs/faults.md", import.meta.url), "utf8");
 
 describe("docs/faults.md", () => {
-  it("shows only faults that can be read", () => {
+  it("shows only valid faults", () => {
     expect(documentedFaults(document).problems).toEqual([]);
   });
 

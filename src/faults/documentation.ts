@@ -1,4 +1,4 @@
-/** Reads the examples of a document, so that a test can hold the document to what it shows. */
+/** Extracts the examples from a Markdown document, so that a test can validate them. */
 import { parse } from "yaml";
 import type { Fault } from "./plan.ts";
 import { readFault } from "./schema.ts";
@@ -18,14 +18,14 @@ export function yamlBlocks(markdown: string): { readonly line: number; readonly 
   return blocks;
 }
 
-/** The faults of a document's YAML blocks, and what is wrong with those that are none. */
+/** The faults in a document's YAML blocks, and the problems with those that are invalid. */
 export function documentedFaults(markdown: string): { faults: Fault[]; problems: string[] } {
   const faults: Fault[] = [];
   const problems: string[] = [];
   for (const { line, text } of yamlBlocks(markdown)) {
     const content: unknown = parse(text);
     const { name, faults: given } = (content ?? {}) as { name?: unknown; faults?: unknown };
-    // A whole scenario need not have any.
+    // A whole scenario may have no faults.
     const inner = given ?? (name === undefined ? content : []);
     for (const item of Array.isArray(inner) ? inner : [inner]) {
       const read = readFault(item);

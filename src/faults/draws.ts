@@ -1,41 +1,41 @@
 /**
- * What kinds of fault draw for the nemesis: whom they strike, and for how long.
+ * Random choices that the kinds of fault share: their targets and durations.
  *
- * Biased towards what is dangerous for Kafka: leaders, the controller, all of an ISR; durations short
- * of, around and beyond the session time-out, because what matters is which of two time-outs is first.
+ * Targets are biased toward leaders, the controller and whole ISRs. Durations fall below, around
+ * and above the session timeout, because what matters is which of two timeouts fires first.
  */
 import { MILLISECOND, type Micros, type RandomStream } from "../sim/index.ts";
 import type { Direction } from "./kinds/fields.ts";
 
-/** Names that a nemesis may aim at. */
+/** The nodes and topics that a nemesis may target. */
 export interface NemesisTopology {
   readonly brokers: readonly string[];
   readonly zookeeper: readonly string[];
   readonly clients: readonly string[];
   readonly topics: readonly { readonly name: string; readonly partitions: number }[];
-  /** Some of the clients write in transactions, each with its name as its `transactional.id`. */
+  /** Some clients use transactions, each with its name as its `transactional.id`. */
   readonly hasTransactions?: boolean;
   /** Some of the clients are applications. */
   readonly hasApplications?: boolean;
-  /** Databases and the like are among the clients. */
+  /** The clients include services such as databases. */
   readonly hasServices?: boolean;
-  /** `zookeeper` names the controllers of KRaft. */
+  /** If set, `zookeeper` lists the KRaft controllers. */
   readonly isKRaft?: boolean;
 }
 
-/** What the draws of one nemesis have in common. */
+/** The settings that all faults of one nemesis share. */
 export interface StrikeContext {
   readonly random: RandomStream;
   readonly topology: NemesisTopology;
-  /** `zookeeper.session.timeout.ms` of the brokers, in microseconds. */
+  /** The brokers' session timeout, in microseconds. */
   readonly sessionTimeout: Micros;
-  /** Whether ZooKeeper servers may be struck. */
+  /** True if ZooKeeper servers may be targeted. */
   readonly zooKeeper: boolean;
-  /** Whether the processes of clients may be struck; `only`: nobody else is. */
+  /** True if client processes may be targeted. `only` excludes the servers. */
   readonly clients: boolean | "only";
 }
 
-/** How often a word is drawn, relative to the others. */
+/** Choices with their relative weights. */
 export type Weighted = readonly (readonly [number, string])[];
 
 function pickWeighted(random: RandomStream, choices: Weighted): string {
@@ -49,7 +49,10 @@ function pickWeighted(random: RandomStream, choices: Weighted): string {
   throw new Error("weights do not add up");
 }
 
-/** Milliseconds to half a second; half to one and a half session time-outs; up to three. */
+/**
+ * A class of durations. `blink` is up to 500 ms, `short` up to half a session timeout, `around` up
+ * to one and a half, and `long` up to three.
+ */
 export type Span = "blink" | "short" | "around" | "long";
 
 export function drawSpan(span: Span, { random, sessionTimeout }: StrikeContext): Micros {
@@ -71,14 +74,14 @@ export function drawSpan(span: Span, { random, sessionTimeout }: StrikeContext):
 
 const OUTAGE: readonly Span[] = ["blink", "short", "short", "around", "around", "long"];
 
-/** A partition of the user's topics, `orders-0`; null without topics. */
+/** A random partition of the user's topics, such as `orders-0`, or null if there are none. */
 function drawPartition({ random, topology }: StrikeContext): string | null {
   if (topology.topics.length === 0) return null;
   const topic = random.pick(topology.topics);
   return `${topic.name}-${random.below(topic.partitions)}`;
 }
 
-/** Whom a process fault strikes: one node mostly, seldom all of an ISR or all brokers at once. */
+/** The target of a process fault: usually one node, and rarely a whole ISR or all brokers. */
 function drawProcess(context: StrikeContext): string {
   const { random, topology } = context;
   if (context.clients === "only") return random.pick(topology.clients);
@@ -97,7 +100,7 @@ function drawProcess(context: StrikeContext): string {
   return pickWeighted(random, choices);
 }
 
-/** One node whose clock or disk is to be wrong. */
+/** The target of a clock or disk fault. */
 function drawMachine(context: StrikeContext): string {
   if (context.clients === "only") return context.random.pick(context.topology.clients);
   const partition = drawPartition(context);
@@ -107,7 +110,7 @@ function drawMachine(context: StrikeContext): string {
   return pickWeighted(context.random, choices);
 }
 
-/** Target and peers of a fault of links. */
+/** The target and peers of a network fault. */
 function drawSides(context: StrikeContext): { target: string; peers: string | null } {
   const { random } = context;
   const target = drawMachine(context);
@@ -125,7 +128,7 @@ function drawSides(context: StrikeContext): { target: string; peers: string | nu
   return { target, peers: drawn === "" ? null : drawn };
 }
 
-/** Whom and how long a fault that is drawn shall strike, where that is known. */
+/** Fixes the target or the duration of a generated fault. */
 export interface Aim {
   readonly target?: string;
   readonly span?: Span;
@@ -133,11 +136,14 @@ export interface Aim {
 
 type Outage = { readonly duration: Micros; readonly target: string };
 
-/** The draws of one fault. Each call draws, so their order belongs to the kind. */
+/**
+ * The random choices for one fault. Each call consumes randomness, so a kind must keep its calls in
+ * order.
+ */
 export class Draw {
   readonly context: StrikeContext;
   readonly random: RandomStream;
-  /** Whom it shall strike; undefined: as drawn. */
+  /** The fixed target, or undefined to choose one at random. */
   readonly target: string | undefined;
   readonly #span: Span;
 
@@ -152,7 +158,7 @@ export class Draw {
     return drawSpan(span, this.context);
   }
 
-  /** A partition of the user's topics, `orders-0`; null without topics. */
+  /** A random partition of the user's topics, such as `orders-0`, or null if there are none. */
   partition(): string | null {
     return drawPartition(this.context);
   }
@@ -165,19 +171,19 @@ export class Draw {
     return pickWeighted(this.random, choices);
   }
 
-  /** A process that is gone for a while. */
+  /** A process that is down for a while. */
   outage(span = this.#span): Outage {
     const target = this.target ?? drawProcess(this.context);
     return { duration: this.duration(span), target };
   }
 
-  /** A machine of which a part is wrong for a while, in one direction or the other. */
+  /** A machine with a faulty clock or disk for a while. `sign` is the direction of the error. */
   defect(): Outage & { readonly sign: number } {
     const target = this.machine();
     return { duration: this.duration(), target, sign: this.random.pick([-1, 1]) };
   }
 
-  /** Target and peers of a fault of links. */
+  /** The target and peers of a network fault. */
   sides(): { readonly target: string; readonly peers: string | null } {
     const sides = drawSides(this.context);
     return { ...sides, target: this.target ?? sides.target };

@@ -1,15 +1,15 @@
-/** What comes of a fault, and how it is taken back. */
+/** The result of injecting a fault. */
 
-/** Takes a fault back. Called once. */
+/** Reverts a fault. It is called once. */
 export type Undo = () => void;
 
-/** What came of a fault: how to take it back, and a remark when it met nothing to break. */
+/** How to revert a fault, and a note if it had nothing to act on. */
 export interface Effect {
   readonly undo: Undo;
   readonly note: string | null;
 }
 
-/** An effect that met what it was meant for. */
+/** The result of a fault that worked as intended. */
 export function effect(undo: Undo = () => {}): Effect {
   return { undo, note: null };
 }

@@ -4,7 +4,7 @@ import type { Fault } from "./plan.ts";
 import { readFault } from "./schema.ts";
 import { type EchoWorld, echoWorld, stateRoles } from "./testing/echo-world.ts";
 
-/** A fault as people write it. */
+/** Parses a fault in the notation of scenario files. */
 function fault(written: { [key: string]: unknown }): Fault {
   const read = readFault(written);
   if ("problems" in read) throw new Error(JSON.stringify(read.problems));
@@ -21,7 +21,7 @@ function ready(seed?: string): EchoWorld {
   return echo;
 }
 
-/** Strikes at 1 s for 1 s, looks in between and after. */
+/** Injects a fault at 1 s for 1 s, and runs to the middle of it. */
 function strike(written: { [key: string]: unknown }): EchoWorld {
   const echo = ready();
   echo.injector.schedule(plan(written), 0);
@@ -30,7 +30,7 @@ function strike(written: { [key: string]: unknown }): EchoWorld {
 }
 
 const TIMES = { at: "1s", for: "1s" };
-/** The tiny world is quiet about what was in flight after this time. */
+/** By this time, messages that were already in flight have arrived. */
 const during: [number, number] = [1_010 * MILLISECOND, 1_500 * MILLISECOND];
 
 describe("faults of processes", () => {
@@ -57,7 +57,7 @@ describe("faults of processes", () => {
     expect([b2.running, b2.powered]).toEqual([true, true]);
   });
 
-  it("tears the write at the cut for certain, if told so", () => {
+  it("always tears the last write if asked to", () => {
     for (let seed = 0; seed < 20; seed++) {
       const echo = ready(`tear/${seed}`);
       const { disk } = echo.node("b1");
@@ -80,7 +80,7 @@ describe("faults of processes", () => {
     expect(echo.node("b2").incarnation).toBe(2);
   });
 
-  it("stops in good order and starts again", () => {
+  it("shuts down gracefully and restarts", () => {
     const echo = strike({ stop: "zk-leader", ...TIMES });
     expect(echo.node("zk2").running).toBe(false);
     echo.world.runUntil(2 * SECOND);
@@ -96,7 +96,7 @@ describe("faults of processes", () => {
     expect([...echo.pairs(2 * SECOND, 3 * SECOND)]).toContain("b3>b1");
   });
 
-  it("slows the turns of a process", () => {
+  it("slows a process down", () => {
     const echo = strike({ slow: "b1", ...TIMES, by: "50ms" });
     expect(echo.node("b1").turnCost).toBe(50 * MILLISECOND);
     echo.world.runUntil(2 * SECOND);
@@ -161,7 +161,7 @@ describe("faults of the network", () => {
     expect(world.network.link(0, 1)).toBeDefined();
   });
 
-  it("makes a ring in which each hears a majority, no two the same", () => {
+  it("makes a ring in which each node reaches a different majority", () => {
     const echo = strike({ partition: "servers", shape: "ring", ...TIMES });
     expect(echo.injector.applied).toHaveLength(6);
     const servers = echo.world.nodes.slice(0, 6);
@@ -177,7 +177,7 @@ describe("faults of the network", () => {
     }
   });
 
-  it("clogs: nothing arrives, then all of it does", () => {
+  it("holds messages back during a clog, and then delivers them all", () => {
     const echo = strike({ clog: "b1", peers: "b2", direction: "out", ...TIMES });
     const before = echo.pairs(...during);
     expect([before.has("b1>b2"), before.has("b2>b1")]).toEqual([false, true]);
@@ -188,7 +188,7 @@ describe("faults of the network", () => {
     expect(late.length).toBeGreaterThan(95);
   });
 
-  it("adds latencies, combines losses, takes the narrowest bandwidth, and restores what was", () => {
+  it("adds latencies, combines losses, takes the lowest bandwidth, and restores the link afterward", () => {
     const echo = ready();
     const { world, injector } = echo;
     const link = () => world.network.link(echo.node("b1").id, echo.node("b2").id);
@@ -238,7 +238,7 @@ describe("faults of the network", () => {
     expect([pairs.has("b2>b1"), pairs.has("b1>b2")]).toEqual([false, true]);
     dropped.world.runUntil(3 * SECOND);
     expect(dropped.world.network.rules).toEqual([]);
-    // The connection waits for what was dropped until its user gives it up.
+    // The connection is stuck behind the dropped message until it is closed.
     expect(dropped.pairs(2_100 * MILLISECOND, 3 * SECOND).has("b2>b1")).toBe(false);
 
     const once = ready();
@@ -253,7 +253,8 @@ describe("faults of the network", () => {
       echo.heard.filter(({ from, to, at }) => from === "b2" && to === "b1" && at >= SECOND).length;
     const resets = ({ closed }: EchoWorld) =>
       closed.filter(({ node, reason }) => node === "b2" && reason === "reset").length;
-    // Nobody sends again in this world: each connection ends with the message that would come twice.
+    // Nodes in this world do not retry, so each connection ends with the message that would be
+    // duplicated.
     const twice = strike({ "duplicate-messages": "b1", ...rule, ...TIMES });
     expect([count(twice), resets(twice)].map((one) => one > 20)).toEqual([true, true]);
     const late = strike({ "delay-messages": "b1", ...rule, by: "400ms", ...TIMES });
@@ -287,7 +288,7 @@ describe("session expiry", () => {
 });
 
 describe("faults of clocks and disks", () => {
-  it("sets wall clocks off, makes them drift and jump [MOD-6]", () => {
+  it("offsets wall clocks, and makes them drift and jump [MOD-6]", () => {
     const echo = ready();
     const { clock } = echo.node("b1");
     echo.injector.schedule(

@@ -1,8 +1,9 @@
 /**
- * Turns a fault as planned into explicit ones: targets and peers by name, random choices made.
+ * Makes a planned fault explicit, by resolving its targets and peers to node names and making its
+ * random choices.
  *
- * An explicit fault becomes itself again and draws nothing, which is what lets a recorded plan act
- * exactly as the trial it was recorded from.
+ * An explicit fault resolves to itself and consumes no randomness, so a recorded plan replays
+ * exactly.
  */
 
 import type { Roles } from "../observe/state/roles.ts";
@@ -10,11 +11,11 @@ import type { RandomStream, SimNode, World } from "../sim/index.ts";
 import { type Fault, KINDS } from "./plan.ts";
 import { namesOf, parseTarget, resolveTarget } from "./targets.ts";
 
-/** An explicit fault with its nodes; `note` says why it has none. */
+/** An explicit fault with its nodes. If there are none, `note` says why. */
 export interface ExplicitFault {
   readonly fault: Fault;
   readonly targets: readonly SimNode[];
-  /** null: every other node. */
+  /** null means every other node. */
   readonly peers: readonly SimNode[] | null;
   readonly note: string | null;
 }
@@ -25,10 +26,13 @@ export interface Finder {
   readonly random: RandomStream;
 }
 
-/** What `fault` means now. At least one entry; without targets when nobody is meant by them. */
+/**
+ * Resolves `fault` against the current cluster. Returns at least one entry, without targets if no
+ * node matches.
+ */
 export function makeExplicit(fault: Fault, finder: Finder): ExplicitFault[] {
   const targets = find(fault.target, finder);
-  if (targets.length === 0) return [missing(fault, `nobody is ${fault.target} now`)];
+  if (targets.length === 0) return [missing(fault, `no node matches ${fault.target} now`)];
   const kind = KINDS[fault.kind];
   if (kind.strike !== undefined) {
     return targets.map((node) => ({
@@ -45,12 +49,12 @@ export function makeExplicit(fault: Fault, finder: Finder): ExplicitFault[] {
   const text = (fault as { readonly peers?: string | null }).peers ?? null;
   const peers = text === null ? null : find(text, finder);
   if (peers !== null && !peers.some((peer) => targets.length > 1 || peer !== targets[0])) {
-    return [missing(fault, `nobody else is ${text} now`)];
+    return [missing(fault, `no other node matches ${text} now`)];
   }
   return [withSides(fault, targets, peers)];
 }
 
-/** The single faults of a series, at times from its own on, targets by name; null: it is no series. */
+/** The individual faults of a series, with targets by name, or null if the fault is not a series. */
 export function expandSeries(fault: Fault, finder: Finder): readonly Fault[] | null {
   const kind = KINDS[fault.kind];
   if (kind.expand === undefined) return null;

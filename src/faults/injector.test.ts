@@ -4,7 +4,7 @@ import { FAULT_KINDS, type Fault, type FaultKind } from "./plan.ts";
 import { readFault } from "./schema.ts";
 import { type EchoWorld, echoWorld, stateRoles } from "./testing/echo-world.ts";
 
-/** A fault as people write it. */
+/** Parses a fault in the notation of scenario files. */
 function fault(written: { [key: string]: unknown }): Fault {
   const read = readFault(written);
   if ("problems" in read) throw new Error(JSON.stringify(read.problems));
@@ -50,7 +50,7 @@ describe("overlaps", () => {
     ]);
   });
 
-  it("apply a fault to nobody when nobody plays the role, and say so", () => {
+  it("skip a fault when no node has the role, and say so", () => {
     const echo = ready();
     echo.injector.schedule(plan({ kill: "leader(other-0)", at: "1s", for: "1s" }), 0);
     echo.world.runUntil(2 * SECOND);
@@ -58,7 +58,7 @@ describe("overlaps", () => {
       {
         targets: [],
         end: SECOND,
-        note: "nobody is leader(other-0) now",
+        note: "no node matches leader(other-0) now",
         fault: { target: "none" },
       },
     ]);
@@ -82,10 +82,10 @@ describe("healing", () => {
     "disk-stall": { for: "10s" },
   };
 
-  /** Those that become several of another kind. */
+  /** Kinds that expand to several faults of another kind. */
   const SERIES: readonly FaultKind[] = ["swizzle", "rolling-restart"];
 
-  it.each(FAULT_KINDS.filter((kind) => !SERIES.includes(kind)))("takes back %s", (kind) => {
+  it.each(FAULT_KINDS.filter((kind) => !SERIES.includes(kind)))("reverts %s", (kind) => {
     const echo = ready();
     const { world, injector } = echo;
     const machine = () =>

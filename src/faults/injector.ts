@@ -1,9 +1,9 @@
 /**
- * Applies faults to a world, takes them back, and records what it did as an explicit plan.
+ * Injects faults into a world, reverts them, and records what it did as an explicit plan.
  *
- * Every fault is made explicit when it strikes (names instead of roles), so that the record replayed
- * under the same seed acts identically. For that, all that falls due at one time is done in one
- * control action: ends first, then begins, each in the order of the plan.
+ * Each fault is recorded with node names instead of roles, so a replay with the same seed behaves
+ * identically. For the same reason, everything that is due at one time happens in one action: first
+ * the ends and then the starts, each in plan order.
  */
 
 import type { BrokerFenced, BrokerUnfenced } from "../model/kafka/quorum/observations.ts";
@@ -20,18 +20,18 @@ import type { FaultObservation } from "./observations.ts";
 import { type Fault, type FaultKind, type FaultPlan, KINDS } from "./plan.ts";
 import { SERVERS } from "./targets.ts";
 
-/** A fault that struck. */
+/** A fault that was injected. */
 export interface AppliedFault {
-  /** Explicit: node names, absolute time. */
+  /** The explicit form, with node names and an absolute time. */
   readonly fault: Fault;
-  /** As it was planned. */
+  /** The fault as it was planned. */
   readonly origin: Fault;
   readonly kind: FaultKind;
   readonly at: Micros;
-  /** When it was taken back; `at` for faults of an instant; null while in force. */
+  /** When it was reverted. It equals `at` for instant faults, and is null while the fault is active. */
   readonly end: Micros | null;
   readonly targets: readonly string[];
-  /** Why it met nothing, or only half of what it was meant for. */
+  /** Why the fault had no effect, or only a partial one. */
   readonly note: string | null;
 }
 
@@ -40,7 +40,6 @@ interface Applied extends AppliedFault {
   end: Micros | null;
 }
 
-/** A fault in force. */
 interface Active {
   readonly order: number;
   readonly applied: Applied;
@@ -50,7 +49,7 @@ interface Active {
   readonly untilExpired: boolean;
 }
 
-/** A begin (`fault`) or an end (`active`) to come. */
+/** A pending start (`fault`) or end (`active`). */
 interface Due {
   readonly time: Micros;
   readonly order: number;
@@ -61,7 +60,7 @@ interface Due {
 type ZkOf<K extends ZooKeeperObservation["kind"]> = Extract<ZooKeeperObservation, { kind: K }>;
 
 export class FaultInjector {
-  /** All that struck, in order. */
+  /** Every fault injected so far, in order. */
   readonly applied: AppliedFault[] = [];
   readonly #world: World;
   readonly #roles: Roles;
@@ -69,14 +68,14 @@ export class FaultInjector {
   readonly #links: LinkEffects;
   #due: Due[] = [];
   #active: Active[] = [];
-  /** Faults whose time had not come when everything was healed. */
+  /** Faults that were still pending when the cluster was healed. */
   readonly #dropped: Fault[] = [];
-  /** Times for which a control action was asked of the world: one for each. */
+  /** The times for which an action is already scheduled in the world. */
   readonly #asked = new Set<Micros>();
   #order = 0;
-  /** Times that everything was healed: what waits for a moment waits no longer. */
+  /** How often the cluster has been healed. Healing cancels faults that wait for a trigger. */
   #heals = 0;
-  /** ZooKeeper session by node id, in KRaft the broker epoch of those that are not fenced. */
+  /** By node ID: its ZooKeeper session or, in KRaft, its broker epoch when it was last unfenced. */
   readonly #sessions = new Map<number, number>();
 
   constructor(world: World, roles: Roles) {
@@ -99,7 +98,7 @@ export class FaultInjector {
     });
   }
 
-  /** Plans faults; `offset` is added to their times. Times that are past mean: now. */
+  /** Schedules a plan's faults, adding `offset` to their times. Faults in the past are injected now. */
   schedule(plan: FaultPlan, offset: Micros): void {
     for (const planned of plan.faults) {
       const at = Math.max(planned.at + offset, this.#world.now);
@@ -112,15 +111,18 @@ export class FaultInjector {
     }
   }
 
-  /** Strikes now, whatever `fault.at` says. Not from within a listener: listeners change nothing. */
+  /**
+   * Injects a fault now, ignoring `fault.at`. Do not call this from a listener, which must not
+   * change the world.
+   */
   apply(fault: Fault): void {
     const at = this.#world.now;
     this.#begin({ ...fault, at }, fault);
   }
 
   /**
-   * Takes back all faults, drops those to come, sets clocks right, and starts every server that is down for
-   * whatever reason. Dead connections stay dead.
+   * Reverts all faults, drops the pending ones, corrects the clocks, and starts every server that
+   * is down. Dead connections stay dead.
    */
   healAll(): void {
     const world = this.#world;
@@ -136,14 +138,14 @@ export class FaultInjector {
     }
   }
 
-  /** The faults in force. */
+  /** The active faults. */
   get inForce(): readonly AppliedFault[] {
     return this.#active.map(({ applied }) => applied);
   }
 
   /**
-   * The explicit plan at absolute times: under the same seed `schedule(recorded(), 0)`, called when
-   * the plan was, acts identically. Faults that were never applied are part of it.
+   * The explicit plan, with absolute times, including faults that were never injected. With the
+   * same seed, `schedule(recorded(), 0)` behaves like the original call.
    */
   recorded(): FaultPlan {
     const faults = this.applied.map(({ fault }) => fault);
@@ -153,7 +155,7 @@ export class FaultInjector {
     return { faults };
   }
 
-  /** Strikes at moments from `fault.at` on, each time as an explicit fault of its own. */
+  /** Injects the fault each time its trigger fires after `fault.at`, as a separate explicit fault. */
   #watch(fault: Fault, { moment, after, repeat }: Trigger): void {
     let left = repeat;
     const healed = this.#heals;
@@ -162,7 +164,7 @@ export class FaultInjector {
       const { now } = this.#world;
       if (left === 0 || now < fault.at || this.#heals !== healed) return;
       left--;
-      // A listener never changes the world: a microsecond later at the earliest.
+      // A listener must not change the world, so the fault starts at least a microsecond later.
       const at = now + Math.max(1, after);
       const order = this.#order++;
       this.#enter({ time: at, order, fault: { ...single, at } as Fault, active: null });
@@ -177,7 +179,7 @@ export class FaultInjector {
     this.#world.at(due.time, () => this.#run());
   }
 
-  /** Does all that is due: ends first, then begins. */
+  /** Runs everything that is due: first the ends, then the starts. */
   #run(): void {
     const { now } = this.#world;
     this.#asked.delete(now);
@@ -239,7 +241,7 @@ export class FaultInjector {
     return { ...effect, note: `${node.name} had no session` };
   }
 
-  /** The first server applied the end of a session: cuts that were waiting for it end. */
+  /** Ends the faults that were waiting for this session to expire. */
   #expired(session: number): void {
     for (const active of this.#active) {
       const node = active.nodes[0] as SimNode;
@@ -249,7 +251,7 @@ export class FaultInjector {
     }
   }
 
-  /** `explicitly`: the record shall name the end, which was not known at the begin. */
+  /** With `explicitly`, the recorded fault gets a duration, which was not known when it started. */
   #end(active: Active, explicitly: boolean): void {
     const index = this.#active.indexOf(active);
     if (index < 0) return;
@@ -272,7 +274,7 @@ export class FaultInjector {
   }
 }
 
-/** Ends before begins, each in their order. */
+/** Orders ends before starts, each in plan order. */
 function endsFirst(a: Due, b: Due): number {
   if (a.time !== b.time) return a.time - b.time;
   if ((a.active === null) !== (b.active === null)) return a.active === null ? 1 : -1;

@@ -1,7 +1,7 @@
-/** What is said of a cluster with ZooKeeper, as it is said of one with controllers of KRaft. */
+/** Translates targets, triggers and descriptions from ZooKeeper's terms to KRaft's. */
 import type { Fault } from "./plan.ts";
 
-/** The longest first. */
+/** Longer patterns come first. */
 const WORDS: readonly (readonly [RegExp, string])[] = [
   [/\bzk-leader changes\b/g, "controller changes"],
   [/\bzk-followers\b/g, "except(controllers, controller-leader)"],
@@ -9,12 +9,12 @@ const WORDS: readonly (readonly [RegExp, string])[] = [
   [/\bzookeeper\b/g, "controllers"],
 ];
 
-/** A target or a moment. */
+/** Translates a target or a trigger. */
 export function inKRaftWords(text: string): string {
   return WORDS.reduce((words, [from, to]) => words.replace(from, to), text);
 }
 
-/** The longest first. */
+/** Longer patterns come first. */
 const PROSE: readonly (readonly [RegExp, string])[] = [
   [/\bZooKeeper leader\b|(?<=\bthe )leader of ZooKeeper\b/g, "active controller"],
   [/\bZooKeeper servers\b/g, "controllers"],
@@ -23,25 +23,25 @@ const PROSE: readonly (readonly [RegExp, string])[] = [
   [/\bZooKeeper\b/g, "the controllers"],
 ];
 
-/** A sentence about a scenario. */
+/** Translates a scenario's description. */
 export function saidOfKRaft(text: string): string {
   return PROSE.reduce((words, [from, to]) => words.replace(from, to), text);
 }
 
-/** Requests of controllers to brokers, and what takes their place. */
+/** The ZooKeeper-based controller's requests, and their closest equivalents in KRaft. */
 const MESSAGES: { readonly [type: string]: string } = {
   LeaderAndIsr: "FetchMetadata",
   UpdateMetadata: "FetchMetadata",
   StopReplica: "BrokerHeartbeat",
 };
 
-/** A kind of message, such as `LeaderAndIsr.request`. */
+/** Translates a message type such as `LeaderAndIsr.request`. */
 export function messageInKRaft(type: string): string {
   const [api = "", side] = type.split(".");
   return `${MESSAGES[api] ?? api}.${side}`;
 }
 
-/** A fault that was drawn, for a cluster without ZooKeeper. */
+/** Translates a generated fault. */
 export function inKRaft(fault: Fault): Fault {
   const target = inKRaftWords(fault.target);
   if (!("peers" in fault)) return { ...fault, target };

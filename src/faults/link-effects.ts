@@ -1,8 +1,8 @@
 /**
- * What a fault finds between the nodes that it strikes and their peers: paths and connections.
+ * Applies network faults to the links and connections between targets and their peers.
  *
- * Partitions and clogs are counted by the links. What faults change of a link's setting is kept in a list
- * per link, from which the setting is computed anew at each change.
+ * Links count their own partitions and clogs. Other changes are kept in a list per link, from which
+ * its settings are recomputed whenever a fault starts or ends.
  */
 import { ActiveRule, type MessageRule, type SimNode, type World } from "../sim/index.ts";
 import { type Effect, effect } from "./effect.ts";
@@ -12,24 +12,24 @@ type Link = ReturnType<World["network"]["link"]>;
 
 /** How a link treats messages. */
 export interface LinkSetting {
-  /** Added to each message, and the mean of a tail on top. */
+  /** The latency added to each message, and the mean of a further random delay. */
   minimum: number;
   tail: number;
   lossPerMille: number;
-  /** 0 is without limit. */
+  /** 0 means unlimited. */
   bytesPerSecond: number;
 }
 
-/** What a fault makes of a setting. */
+/** A fault's change to a link's settings. */
 export type Change = (setting: LinkSetting) => void;
 
-/** A direction of a path: node ids. */
+/** One direction between two nodes, by node ID. */
 interface Path {
   readonly from: number;
   readonly to: number;
 }
 
-/** What a link was before the first fault, and what the faults in force make of it. */
+/** A link's original settings, and the changes that active faults make to them. */
 interface Overlay {
   readonly link: Link;
   readonly extraLatency: Link["extraLatency"];
@@ -46,7 +46,7 @@ export class LinkEffects {
     this.world = world;
   }
 
-  /** `peers` null is every other node. */
+  /** If `peers` is null, the peers are all other nodes. */
   between(targets: readonly SimNode[], peers: readonly SimNode[] | null): StruckLinks {
     return new StruckLinks(this, targets, peers);
   }
@@ -70,7 +70,7 @@ export class LinkEffects {
   }
 }
 
-/** Computes a link's setting from what it was and the faults in force. */
+/** Recomputes a link's settings from the original ones and the active faults. */
 function settle({ link, extraLatency, lossPerMille, bytesPerSecond, changes }: Overlay): void {
   const { minimum, tail } = extraLatency ?? { minimum: 0, tail: 0 };
   const setting: LinkSetting = { minimum, tail, lossPerMille, bytesPerSecond };
@@ -92,7 +92,7 @@ export class StruckLinks {
     this.#peers = peers;
   }
 
-  /** Messages between the two groups vanish. Without peers the targets hear each other. */
+  /** Drops messages between the two groups. Without peers, the targets can still reach each other. */
   cut(direction: Direction): Effect {
     const { network, nodes } = this.#links.world;
     const peers = this.#peers ?? nodes.filter((node) => !this.#targets.includes(node));
@@ -103,7 +103,7 @@ export class StruckLinks {
     });
   }
 
-  /** Messages are held back. */
+  /** Holds messages back. */
   clog(direction: Direction): Effect {
     const { network } = this.#links.world;
     const paths = this.#paths(direction);
@@ -120,7 +120,7 @@ export class StruckLinks {
     });
   }
 
-  /** Does something to each pair of nodes, once. */
+  /** Calls `act` once for each pair of nodes. */
   eachPair(act: (world: World, one: SimNode, other: SimNode) => void): Effect {
     const { world } = this.#links;
     const done = new Set<number>();
@@ -135,7 +135,7 @@ export class StruckLinks {
     return effect();
   }
 
-  /** A rule for messages from the peers to the targets. */
+  /** Adds a rule for messages from the peers to the targets. */
   rule(rule: Omit<MessageRule, "from" | "to">): Effect {
     const { network, nodes } = this.#links.world;
     const added: ActiveRule[] = [];

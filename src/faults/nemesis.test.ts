@@ -28,7 +28,7 @@ function draw(seed: number | string, options: Partial<NemesisOptions> = {}) {
   });
 }
 
-describe("the drawn plan", () => {
+describe("the generated plan", () => {
   it("is a function of the seed", () => {
     for (let seed = 0; seed < 20; seed++) {
       const first = draw(seed);
@@ -57,7 +57,7 @@ describe("the drawn plan", () => {
     expect(faults / 1000).toBeLessThan(50);
   });
 
-  it("strikes only within its window and with faults that can be written and read", () => {
+  it("stays within its window, and has only faults that round-trip through YAML", () => {
     for (let seed = 0; seed < 100; seed++) {
       const { plan } = draw(seed, { kinds: FAULT_KINDS, allow: { clients: true } });
       for (const fault of plan.faults) {
@@ -68,7 +68,7 @@ describe("the drawn plan", () => {
     }
   });
 
-  it("draws every kind when asked to", () => {
+  it("generates every kind when asked to", () => {
     const kinds = new Set<string>();
     for (let seed = 0; seed < 100; seed++) {
       for (const { kind } of draw(seed, { kinds: FAULT_KINDS }).plan.faults) kinds.add(kind);
@@ -93,7 +93,7 @@ describe("the drawn plan", () => {
     }
   });
 
-  it("keeps to the kinds it is given, and refuses unknown ones", () => {
+  it("uses only the given kinds, and rejects unknown ones", () => {
     const { drawn, plan } = draw(1, { kinds: ["pause"], reactive: false });
     expect(drawn.map(({ kind, enabled }) => [kind, enabled])).toEqual([["pause", true]]);
     expect(new Set(plan.faults.map(({ kind }) => kind))).toEqual(new Set(["pause"]));
@@ -102,7 +102,7 @@ describe("the drawn plan", () => {
     );
   });
 
-  it("is harder with more intensity", () => {
+  it("has more faults at a higher intensity", () => {
     const count = (intensity: "low" | "medium" | "high") => {
       let faults = 0;
       for (let seed = 0; seed < 50; seed++) faults += draw(seed, { intensity }).plan.faults.length;
@@ -112,7 +112,7 @@ describe("the drawn plan", () => {
     expect(count("medium")).toBeLessThan(count("high"));
   });
 
-  it("prints what was drawn", () => {
+  it("prints its choices", () => {
     const { drawn, plan } = draw("print", { kinds: ["kill", "pause", "power-off"] });
     expect(formatDrawn(drawn)).toMatchInlineSnapshot(`
       "- kill                      off in this seed
@@ -120,17 +120,17 @@ describe("the drawn plan", () => {
       - power-off                 off in this seed
       - when isr-of-one           off in this seed
       - when isr-shrinks          off in this seed
-      + when isr-grows            a follower joins the ISR: strike the leader, the controller, or the one that joins [C-33]: 50% of the moments, at most 3, 6s apart
+      + when isr-grows            a follower joins the ISR: target the leader, the controller or the follower [C-33]: 50% of the moments, at most 3, 6s apart
       - when unreplicated-append  off in this seed
       - when new-leader           off in this seed
-      + when truncation           a follower truncated: strike it before it has fetched again [C-16]: 50% of the moments, at most 4, 3s apart
-      + when new-controller       a controller was elected and is still failing over: strike it: 20% of the moments, at most 2, 2s apart
+      + when truncation           a follower truncated: target it before it fetches again [C-16]: 50% of the moments, at most 4, 3s apart
+      + when new-controller       a new controller is still failing over: target it: 20% of the moments, at most 2, 2s apart
       - when no-controller        off: its kinds are off
-      + when zk-leader-serving    a ZooKeeper leader begins to serve: strike it: 50% of the moments, at most 2, 12s apart
+      + when zk-leader-serving    a ZooKeeper leader starts serving: target it: 50% of the moments, at most 2, 12s apart
       - when zk-epoch             off: its kinds are off
-      + when zk-proposal          a ZooKeeper leader logged what no follower has yet: strike it [ZAB-31]: 1% of the moments, at most 2, 8s apart
+      + when zk-proposal          a ZooKeeper leader logged a proposal that no follower has yet: target it [ZAB-31]: 1% of the moments, at most 2, 8s apart
       - when zk-commit            off: its kinds are off
-      + when session-expiring     ZooKeeper ends a session: strike those who are going to act on it [SES-3]: 50% of the moments, at most 6, 3s apart
+      + when session-expiring     a ZooKeeper session expires: target a broker that may react to it [SES-3]: 50% of the moments, at most 6, 3s apart
       - when broker-starts        off in this seed"
     `);
     expect(plan.faults.map(formatFault).join("\n")).toMatchInlineSnapshot(`
@@ -145,7 +145,7 @@ describe("an eager nemesis", () => {
   const isTrigger = ({ kind, enabled }: { kind: string; enabled: boolean }) =>
     enabled && kind.startsWith("when ");
 
-  it("has more triggers on, some of its own among them", () => {
+  it("enables more triggers, including some that only it uses", () => {
     let usual = 0;
     let eager = 0;
     const own = new Set<string>();
@@ -171,7 +171,7 @@ describe("an eager nemesis", () => {
     ]);
   });
 
-  it("has links that are slow in turns, unless there may be no latency", () => {
+  it("slows links down in turns, unless latency faults are excluded", () => {
     const isSlow = ({ kind }: { kind: string }) => kind === "latency";
     for (let seed = 0; seed < 20; seed++) {
       expect(draw(seed, { reactive: "eager" }).plan.faults.filter(isSlow).length).toBeGreaterThan(
@@ -195,7 +195,7 @@ describe("the reactive nemesis", () => {
     { kind: "ControllerElected", broker: 3, controllerEpoch: 2 } as Fact,
   ];
 
-  /** States the script again and again from 1 s to 20 s, with the nemesis or with a plan. */
+  /** Emits the script repeatedly from 1 s to 20 s, under the nemesis or under a plan. */
   function run(seed: number, plan: ReturnType<typeof draw>["plan"] | null) {
     const echo = echoWorld(`reactive/${seed}`);
     stateRoles(echo);
@@ -216,7 +216,7 @@ describe("the reactive nemesis", () => {
     return { echo, drawn, fingerprint: echo.world.fingerprint.toString() };
   }
 
-  it("strikes at dangerous moments, within limits, and its record replays exactly", () => {
+  it("injects faults at triggers, within its limits, and its record replays exactly", () => {
     let strikes = 0;
     for (let seed = 0; seed < 10; seed++) {
       const { echo, fingerprint } = run(seed, null);
@@ -233,7 +233,7 @@ describe("the reactive nemesis", () => {
     expect(strikes).toBeGreaterThan(20);
   });
 
-  it("strikes a new leader at its first append, and not at the next", () => {
+  it("targets a new leader at its first append only", () => {
     const echo = echoWorld("first");
     stateRoles(echo);
     const kinds = ["kill"] as const;
@@ -256,7 +256,7 @@ describe("the reactive nemesis", () => {
     expect(echo.injector.applied[0]?.at).toBeGreaterThan(2 * SECOND);
   });
 
-  it("strikes the last member of an ISR [C-9]", () => {
+  it("targets the last member of an ISR [C-9]", () => {
     let struck = 0;
     for (let seed = 0; seed < 40; seed++) {
       const { reactive, drawn } = draw(seed, { kinds: ["kill"] });

@@ -1,10 +1,10 @@
 /**
- * The nemesis: draws a fault plan from a seed, swarm style.
+ * The nemesis generates a fault plan from a seed, in the style of swarm testing.
  *
- * Each kind is off in about half of the seeds, because what one fault hides another shows only in its
- * absence; the others get wildly different rates. Every kind has a probability and a stability: a
- * least healthy time between two of its faults, so that the cluster gets somewhere. What was drawn is
- * a list to be printed. The reactive part, which strikes at dangerous moments, is in `reactive.ts`.
+ * Each kind is off in about half of the seeds, because one fault can hide a bug that another would
+ * expose. The remaining kinds get very different rates. Faults of one kind are separated by a
+ * minimum healthy period, so that the cluster makes progress. The part that reacts to triggers is
+ * in `reactive.ts`.
  */
 import { drawLatency, MILLISECOND, type Micros, type RandomStream, SECOND } from "../sim/index.ts";
 import { suggestion } from "../util/nearest.ts";
@@ -29,44 +29,44 @@ export { ReactiveNemesis } from "./reactive.ts";
 
 export type NemesisIntensity = "low" | "medium" | "high";
 
-/** `eager` also has links that are slow in turns (PCT), which is what makes such moments last. */
+/** `eager` also slows links down in turns (PCT), which widens the windows that triggers aim at. */
 export type Reactive = boolean | "eager";
 
 export interface NemesisOptions {
-  /** Of the first and last possible strike, in the plan's time. */
+  /** The window for faults, in the plan's time. */
   readonly start: Micros;
   readonly end: Micros;
-  /** Restrict to these kinds; absent: the usual ones. An unknown word throws a RangeError. */
+  /** The kinds to use instead of the default ones. An unknown name throws a RangeError. */
   readonly kinds?: readonly string[];
   readonly intensity?: NemesisIntensity;
-  /** Strike at dangerous moments too, `eager` at most of them; true by default. */
+  /** Set to inject faults at triggers too. `eager` uses more of them. True by default. */
   readonly reactive?: Reactive;
   readonly topology: NemesisTopology;
   readonly allow?: {
-    /** Faults that can take back what a disk promised [MOD-2]; true by default. */
+    /** Set to allow faults that destroy data on disk [MOD-2]. True by default. */
     readonly dataLoss?: boolean;
-    /** Faults of ZooKeeper's servers; true by default. */
+    /** Set to target ZooKeeper servers. True by default. */
     readonly zooKeeper?: boolean;
-    /** Faults of the clients' processes, or `only` of them; false by default. */
+    /** Set to target client processes, or `only` them. False by default. */
     readonly clients?: boolean | "only";
   };
   /**
-   * `zookeeper.session.timeout.ms` in microseconds: durations are chosen around it. By default
-   * Kafka's 18 s, or less where the window is too short for faults of that length.
+   * The brokers' session timeout in microseconds, around which durations are chosen. The default is
+   * Kafka's 18 s, or less if the window is too short for that.
    */
   readonly sessionTimeout?: Micros;
 }
 
-/** What was drawn for one kind of fault, or for one trigger of the reactive part. */
+/** The nemesis's choices for one kind of fault or one trigger. */
 export interface NemesisDrawn {
   /** A kind of fault, or `when <trigger>`. */
   readonly kind: string;
   readonly enabled: boolean;
-  /** In words: the drawn rates, or why it is off. */
+  /** The chosen rates, or why the kind is off. */
   readonly description: string;
-  /** Faults of this kind in the plan. */
+  /** The number of faults of this kind in the plan. */
   readonly count: number;
-  /** Mean healthy time between two faults of this kind; only of kinds that strike at drawn times. */
+  /** The mean healthy time between two faults of this kind. Absent for triggers. */
   readonly every?: Micros;
 }
 
@@ -78,14 +78,17 @@ export interface NemesisDraw {
 
 /** Mean healthy time between two faults of a kind, before weights. */
 const MEAN_GAP: Micros = 12 * SECOND;
-/** With more kinds than this enabled, each gets rarer. */
+/** If more kinds than this are enabled, each becomes rarer. */
 const USUAL_KINDS = 5;
-/** Multiplies gaps, in tenths. */
+/** Scales the gaps between faults, in tenths. */
 const INTENSITY: { readonly [K in NemesisIntensity]: number } = { low: 30, medium: 10, high: 4 };
-/** Swarm: rates differ this much between kinds. */
+/** The factors by which rates differ between kinds. */
 const WEIGHTS = [1, 1, 2, 4] as const;
 
-/** Draws plan, record of the draws, and the reactive part. Same stream state, same result. */
+/**
+ * Generates the plan, a record of the choices, and the reactive part. The result depends only on
+ * the stream's state.
+ */
 export function drawNemesis(random: RandomStream, options: NemesisOptions): NemesisDraw {
   const { topology, allow = {} } = options;
   const context: StrikeContext = {
@@ -93,7 +96,7 @@ export function drawNemesis(random: RandomStream, options: NemesisOptions): Neme
     topology,
     sessionTimeout: options.sessionTimeout ?? defaultSessionTimeout(options),
     zooKeeper: (allow.zooKeeper ?? true) && topology.zookeeper.length > 0,
-    // With nobody there the servers must do.
+    // Without clients, target the servers instead.
     clients: topology.clients.length === 0 ? false : (allow.clients ?? false),
   };
   const requested = requestedKinds(options.kinds);
@@ -127,7 +130,7 @@ export function drawNemesis(random: RandomStream, options: NemesisOptions): Neme
   }
   const lasting = eager ? drawLasting(options, context, enabled) : null;
   if (lasting !== null) {
-    // Alone with it: whoever is disturbed may stand still.
+    // Remove overlapping faults, because liveness is checked only on undisturbed nodes.
     const during = faults.filter((fault) => fault.kind !== "latency" && overlap(fault, lasting));
     for (const fault of during) faults.splice(faults.indexOf(fault), 1);
     faults.push(lasting);
@@ -135,7 +138,7 @@ export function drawNemesis(random: RandomStream, options: NemesisOptions): Neme
     drawn.push({ kind: "lasting", enabled: true, description, count: 1 });
   }
   faults.sort((a, b) => a.at - b.at);
-  // Clients of the model have no dangerous moments of their own.
+  // Only applications have triggers; the model's clients do not.
   const hasMoments = context.clients !== "only" || topology.hasApplications === true;
   const reacts = (options.reactive ?? true) && lasting === null && hasMoments;
   const reactive = reacts ? drawReactive(options, context, { possible, enabled, drawn }) : null;
@@ -150,7 +153,7 @@ function drawSlowLinks({ start, end, topology }: NemesisOptions, context: Strike
   return topology.isKRaft ? slow.map(inKRaft) : slow;
 }
 
-/** null: no moment is on in this seed. What was drawn is added to `drawn`. */
+/** Returns null if no trigger is on for this seed. Appends its choices to `drawn`. */
 function drawReactive(
   { intensity = "medium", reactive, topology }: NemesisOptions,
   context: StrikeContext,
@@ -192,7 +195,7 @@ function requestedKinds(words: readonly string[] | undefined): readonly FaultKin
   return kinds;
 }
 
-/** Each kind with probability one half, or three quarters; at least one where there is one. */
+/** Enables each kind with probability 1/2, or 3/4 if eager. At least one kind is enabled. */
 function drawEnabled(
   random: RandomStream,
   possible: readonly FaultKind[],
@@ -209,8 +212,8 @@ function drawEnabled(
 const LASTING: readonly FaultKind[] = ["partition", "partition", "kill", "pause", "stop"];
 
 /**
- * In some seeds one fault lasts for a good part of the trial: what stands still meanwhile, although it could
- * go on, shows only then. null in the others.
+ * In some seeds one fault lasts for much of the trial, which exposes stalls that should have
+ * resolved during it. Returns null in the other seeds.
  */
 function drawLasting(
   { start, end }: NemesisOptions,
@@ -231,7 +234,7 @@ function drawLasting(
   if (kind !== "partition") {
     return { ...drawFault(kind, at, context, { target }), duration } as Fault;
   }
-  // It keeps its session, so that nobody but its peers notices.
+  // The broker keeps its session, so only its peers notice.
   return { kind, at, duration, target, peers: "brokers", direction: "both", shape: "cut" };
 }
 
@@ -277,7 +280,7 @@ function drawKind(
   return { faults, description, every: mean };
 }
 
-/** One fault, or the several of a swizzle. */
+/** One fault, or several for a swizzle. */
 function drawStrike(kind: FaultKind, at: Micros, end: Micros, context: StrikeContext): Fault[] {
   const { random } = context;
   if (kind !== "clog" || !random.chance(1, 3)) return [drawFault(kind, at, context)];
@@ -294,7 +297,7 @@ function drawStrike(kind: FaultKind, at: Micros, end: Micros, context: StrikeCon
   return faults;
 }
 
-/** The draws as aligned lines, one per kind. */
+/** Formats the choices as aligned lines, one per kind. */
 export function formatDrawn(drawn: readonly NemesisDrawn[]): string {
   let width = 0;
   for (const { kind } of drawn) width = Math.max(width, kind.length);

@@ -1,39 +1,39 @@
 /**
- * What a fault finds at a node that it strikes: the machine, and what other faults have done to it.
+ * Applies faults to a node and tracks how they overlap.
  *
- * Faults overlap. Each node has sums, so a node is up again when the last fault that took it down has
- * ended, whatever the order. Only the world's control verbs and the switches of disk and clock are
- * used; nothing reaches into a process.
+ * Each node keeps counters, so it restarts when the last fault that took it down ends, in any
+ * order. Faults use only the world's controls and the settings of disks and clocks. They never
+ * reach into a process.
  */
 import type { SimNode, World } from "../sim/index.ts";
 import type { Effect } from "./effect.ts";
 import type { LinkEffects } from "./link-effects.ts";
 
-/** What faults have in force at a node, summed up. Invariant: counts are never negative. */
+/** The totals of the faults that are active at a node. Counts are never negative. */
 type Sum =
-  /** Faults that keep the process down, or still. */
+  /** Faults that keep the process down or paused. */
   | "down"
   | "paused"
-  /** Faults that keep the disk from taking writes. */
+  /** Faults that make the disk reject or ignore writes. */
   | "full"
   | "failing"
   | "lying"
-  /** CPU time of each turn. */
+  /** CPU time per event. */
   | "turnCost"
   | "driftPpm"
-  /** Clock jumps, taken back when everything is healed. */
+  /** Clock jumps, which are reverted when the cluster is healed. */
   | "jumped";
 
 export class StruckNode {
   readonly world: World;
   readonly node: SimNode;
-  /** Drift of the clock without faults. */
+  /** The clock's drift without faults. */
   readonly ownDriftPpm: number;
-  /** Ends of disk stalls in force. */
+  /** When each active disk stall ends. */
   readonly stalls: number[] = [];
   readonly #links: LinkEffects;
   readonly #sums = new Map<Sum, number>();
-  /** Incarnation that was asked to stop in good order; 0 is none. */
+  /** The incarnation that was asked to shut down gracefully, or 0. */
   #stopping = 0;
 
   constructor(world: World, node: SimNode, links: LinkEffects) {
@@ -47,19 +47,19 @@ export class StruckNode {
     return this.#sums.get(of) ?? 0;
   }
 
-  /** Adds to a sum, and says what it is then. */
+  /** Adds to a total and returns the new value. */
   add(of: Sum, by: number): number {
     const sum = this.sum(of) + by;
     this.#sums.set(of, sum);
     return sum;
   }
 
-  /** Why a fault of processes may have met nothing. */
+  /** A note for a process fault that has no process to act on. */
   get #idle(): string | null {
     return this.node.running ? null : `${this.node.name} was not running`;
   }
 
-  /** The process ends by `act`, and starts again when nothing keeps it down any more. */
+  /** Ends the process with `act`. It restarts once no fault keeps it down. */
   down(act: () => void): Effect {
     const note = this.#idle;
     this.add("down", 1);
@@ -67,16 +67,16 @@ export class StruckNode {
     return { note, undo: () => this.up() };
   }
 
-  /** One fault less keeps the process down. */
+  /** Ends one of the faults that keep the process down. */
   up(): void {
     const { node, world } = this;
     if (this.add("down", -1) > 0) return;
-    // An orderly stop that is still going on is cut short, as an impatient supervisor does.
+    // A graceful shutdown that is still in progress is cut short, as a supervisor would do.
     if (node.running && this.#stopping === node.incarnation) world.kill(node);
     world.start(node);
   }
 
-  /** Asks the process to stop in good order. */
+  /** Asks the process to shut down gracefully. */
   stop(): void {
     this.#stopping = this.node.incarnation;
     this.world.stop(this.node);
@@ -95,14 +95,14 @@ export class StruckNode {
     };
   }
 
-  /** The disk works again: a process that had ended for it is started by its supervisor. */
+  /** Once the disk works again, restarts a process that had exited because of it. */
   repaired(): void {
     const { node, world } = this;
     if (node.running || node.incarnation === 0) return;
     if (this.sum("down") + this.sum("full") + this.sum("failing") === 0) world.start(node);
   }
 
-  /** Nothing passes between the node and those of some groups. */
+  /** Partitions the node from all nodes in the given groups. */
   cutFrom(groups: readonly string[]): Effect {
     const peers = groups.flatMap((group) => this.world.nodesOf(group));
     return this.#links.between([this.node], peers).cut("both");
@@ -124,7 +124,7 @@ export class NodeEffects {
     return this.#struck[node.id] as StruckNode;
   }
 
-  /** Sets right the clocks that jumped. */
+  /** Reverts clock jumps. */
   restoreClocks(): void {
     for (const struck of this.#struck) {
       const jumped = struck?.sum("jumped") ?? 0;

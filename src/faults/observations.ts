@@ -1,8 +1,8 @@
-/** Facts that the fault injector states: for logs, reports and the fingerprint. Types only. */
+/** The fault injector's observations, which feed logs, reports and the fingerprint. */
 import type { Fault } from "./plan.ts";
 
 export type FaultObservation =
-  /** Stated before the effect; the fault is explicit (names only). */
+  /** Emitted before the fault takes effect. The fault is explicit, with node names only. */
   | { readonly kind: "FaultStarted"; readonly fault: Fault; readonly targets: readonly string[] }
-  /** Stated before what was broken is repaired. Not for faults that act in an instant. */
+  /** Emitted before the fault is reverted. Instant faults do not emit it. */
   | { readonly kind: "FaultEnded"; readonly fault: Fault; readonly targets: readonly string[] };

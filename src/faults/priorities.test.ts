@@ -3,7 +3,7 @@ import { RandomStreams, SECOND } from "../sim/index.ts";
 import { drawPriorities } from "./priorities.ts";
 
 describe("priorities of links (PCT)", () => {
-  it("are latencies that hold from one point of change to the next", () => {
+  it("are latencies that last from one change point to the next", () => {
     const faults = drawPriorities({
       random: new RandomStreams("1").stream("priorities"),
       start: 0,

@@ -1,11 +1,10 @@
 /**
- * Schedules of message delays by priority, in the manner of PCT (Burckhardt et al. 2010): every pair
- * of servers gets a rank, few ranks change at points in time, and low ranks are slow. The result is a
- * list of latency faults: explicit, replayable, open to shrinking.
+ * Delays messages by priority, in the manner of PCT (Burckhardt et al. 2010). Links get a rank,
+ * ranks change at a few points in time, and low ranks are slow. The result is a list of latency
+ * faults, which can be replayed and shrunk.
  *
- * PCT's point carries over: an order that d messages must have is met with a probability that falls
- * with d only, not with the length of the run, because a rank holds for long instead of being drawn
- * per message.
+ * Because a rank lasts for a long time, the chance of hitting a given order of d messages depends
+ * on d and not on the length of the run.
  */
 import { MILLISECOND, type Micros, type RandomStream } from "../sim/index.ts";
 import type { Fault } from "./plan.ts";
@@ -15,11 +14,11 @@ export interface PriorityContext {
   readonly start: Micros;
   readonly end: Micros;
   readonly servers: readonly string[];
-  /** `zookeeper.session.timeout.ms` of the brokers, in microseconds: no delay comes near it. */
+  /** The brokers' session timeout, in microseconds. Delays stay well below it. */
   readonly sessionTimeout: Micros;
 }
 
-/** Latency faults from `start` to `end`: ranks for a part of the links, changed a few times. */
+/** Generates latency faults for some of the links from `start` to `end`, changing them a few times. */
 export function drawPriorities(context: PriorityContext): Fault[] {
   const { random, start, end, servers, sessionTimeout } = context;
   const changes = random.between(2, 6);
@@ -32,7 +31,7 @@ export function drawPriorities(context: PriorityContext): Fault[] {
   for (const [index, at] of points.entries()) {
     const until = points[index + 1] ?? end;
     if (until - at < MILLISECOND) continue;
-    // A third of the servers is behind the others, each on its way in, out, or both.
+    // A third of the servers is slow, each for incoming messages, outgoing ones or both.
     for (const target of random.sample(servers, Math.max(1, Math.floor(servers.length / 3)))) {
       const by = random.pick(usable.length === 0 ? [MILLISECOND] : usable);
       const peers = random.pick([null, null, "brokers", "zookeeper"]);

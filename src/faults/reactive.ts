@@ -1,10 +1,9 @@
 /**
- * The reactive nemesis: watches observations and strikes at dangerous moments.
+ * The reactive nemesis watches observations and injects faults when a trigger fires.
  *
- * What a moment means is in the sentence of its trigger. Each trigger has a probability, a stability
- * (least time between two of its strikes) and a budget. A listener never changes the world: a strike
- * is scheduled with the injector for a microsecond later at the earliest, on a node by name, and is
- * so part of the recorded plan; a replay needs no nemesis.
+ * Each trigger has a probability, a minimum time between its faults, and a budget. Its faults are
+ * scheduled with the injector at least a microsecond later, because a listener must not change the
+ * world. They become part of the recorded plan, so a replay needs no nemesis.
  */
 
 import type { Roles } from "../observe/state/roles.ts";
@@ -16,14 +15,17 @@ import type { Fault } from "./plan.ts";
 import { drawFault } from "./strikes.ts";
 import { dangerous, type TriggerSetting } from "./triggers.ts";
 
-/** A trigger at work. */
+/** An enabled trigger. */
 interface Armed {
   readonly setting: TriggerSetting;
   readonly danger: Danger<unknown>;
   strikes: number;
-  /** No strike before. */
+  /** No fault is injected before this time. */
   calmUntil: Micros;
-  /** Moments to let pass; drawn anew after each, so that a frequent moment costs no draw. */
+  /**
+   * The number of events to skip before the next fault, so that frequent events consume no
+   * randomness.
+   */
   skip: number;
 }
 
@@ -44,7 +46,7 @@ export class ReactiveNemesis {
     this.#strikes = context;
   }
 
-  /** Begins to watch; strikes fall in [start, end), absolute times. */
+  /** Starts watching. Faults are injected in [start, end), in absolute time. */
   attach(
     world: World,
     roles: Roles,
@@ -60,7 +62,7 @@ export class ReactiveNemesis {
     }
   }
 
-  /** Strikes no more. */
+  /** Stops injecting faults. */
   detach(): void {
     this.#attached = null;
   }
@@ -73,7 +75,7 @@ export class ReactiveNemesis {
     const come = (event: unknown) => {
       if (danger.rate?.counted) {
         if (armed.skip-- > 0) return;
-        // Looked at again after a few more if it is too early for a strike.
+        // If it is too early for another fault, try again after a few more events.
         armed.skip = 20;
       }
       this.#strike(armed, (at, context) => {
@@ -86,7 +88,7 @@ export class ReactiveNemesis {
     watch(scene, come, []);
   }
 
-  /** Perhaps the faults that `draw` gives, soon. */
+  /** Schedules the faults from `draw`, if the trigger's probability and limits allow it. */
   #strike(armed: Armed, draw: (at: Micros, context: StrikeContext) => Fault[]): void {
     const attached = this.#attached;
     if (attached === null) return;
@@ -107,7 +109,7 @@ export class ReactiveNemesis {
   }
 }
 
-/** Moments until the next one that is used: uniform around 1000 / perMille. */
+/** The number of events until the next one that is used, uniform around 1000 / perMille. */
 function drawSkip(perMille: number, random: RandomStream): number {
   return random.below(Math.floor(2000 / perMille));
 }

@@ -53,7 +53,7 @@ const problemsOf = (value: unknown): string[] => {
 };
 
 describe("faults in files", () => {
-  it("reads what people write", () => {
+  it("reads the notation of scenario files", () => {
     expect(faultFileSchema.parse({ kill: "leader(orders-0)", at: "10s", for: "5s" })).toEqual({
       kind: "kill",
       at: 10_000_000,
@@ -102,12 +102,12 @@ describe("faults in files", () => {
     `);
     expect(problemsOf({ partition: "b1", at: "1s", direction: "inn" })).toMatchInlineSnapshot(`
       [
-        "direction: expected one of both, in, out, not "inn". Did you mean "in"? (Which messages, seen from the target)",
+        "direction: expected one of both, in, out, not "inn". Did you mean "in"? (Which messages are affected, as seen from the target)",
       ]
     `);
     expect(problemsOf({ loss: "b1", at: "1s", rate: "95%" })).toMatchInlineSnapshot(`
       [
-        "rate: expected a rate such as 20% or 0.5% from 0.1% to 90%, not "95%" (How many of the messages, in percent)",
+        "rate: expected a rate such as 20% or 0.5% from 0.1% to 90%, not "95%" (The percentage of messages affected)",
       ]
     `);
     expect(problemsOf({ latency: "b1", at: "1s" })).toMatchInlineSnapshot(`
@@ -122,7 +122,7 @@ describe("faults in files", () => {
     `);
     expect(problemsOf({ "disk-stall": "b1", at: "1s" })).toMatchInlineSnapshot(`
       [
-        "for: missing: a sync that waits for the disk must know when it goes on",
+        "for: missing: a stalled fsync needs to know when it will complete",
       ]
     `);
     expect(problemsOf("kill b1")).toMatchInlineSnapshot(`

@@ -1,12 +1,12 @@
 /**
- * Faults in files: the form that people write in YAML, and the JSON form of failure files.
+ * Parses faults in the YAML notation of scenarios and in the JSON form of failure files.
  *
  *     - kill: leader(orders-0)        {"kind": "kill", "at": 10000000, "duration": 5000000,
  *       at: 10s                        "target": "leader(orders-0)"}
  *       for: 5s
  *
- * People write the kind as the key of the target, durations with units and rates in percent; JSON
- * holds the `Fault` itself and round trips exactly. Both are read here, told apart by `kind`.
+ * In YAML the kind is the key of the target, durations have units, and rates are percentages. JSON
+ * holds the `Fault` itself and round-trips exactly. The `kind` field tells the two apart.
  */
 import { z } from "zod";
 import { type Micros, parseDuration } from "../sim/index.ts";
@@ -27,23 +27,23 @@ import { writeNumber } from "./written.ts";
 
 export { formatFault, toWritten } from "./written.ts";
 
-/** Something wrong with a field; `field` is empty when it is about the whole fault. */
+/** A problem with one field. `field` is empty if the problem is with the whole fault. */
 export interface FaultProblem {
   readonly field: string;
   readonly message: string;
 }
 
-/** Of a fault that waits for a moment. */
+/** The `repeat` field of a fault that waits for a trigger. */
 const REPEAT: Field = {
   name: "repeat",
   written: "repeat",
-  ...integer("At how many moments, at most", { least: 1, most: 1_000_000 }),
+  ...integer("The maximum number of times that the trigger fires", { least: 1, most: 1_000_000 }),
 };
 
 type Raw = { readonly [key: string]: unknown };
 type Value = string | number | Trigger | null;
 
-/** Reads one fault in either form: the fault, or what is wrong with it. */
+/** Parses one fault in either form, or returns its problems. */
 export function readFault(value: unknown): { fault: Fault } | { problems: FaultProblem[] } {
   if (typeof value !== "object" || value === null || Array.isArray(value)) {
     return problem("", `expected a fault such as { kill: b1, at: 10s, for: 5s }`);
@@ -55,7 +55,8 @@ export function readFault(value: unknown): { fault: Fault } | { problems: FaultP
 export const faultFileSchema = z
   .unknown()
   .meta({
-    description: "One fault: its kind with the target, when, for how long, and the kind's fields",
+    description:
+      "One fault: its kind and target, its start and duration, and the fields of its kind",
     anyOf: FAULT_KINDS.map(jsonSchemaOf),
   })
   .transform((value, context): Fault => {
@@ -84,7 +85,7 @@ export function planFromJson(value: unknown): FaultPlan {
   return faultPlanSchema.parse(value);
 }
 
-/** Plain data for `JSON.stringify`; `planFromJson` gives back an equal plan. */
+/** Plain data for `JSON.stringify`, from which `planFromJson` restores an equal plan. */
 export function planToJson(plan: FaultPlan): { faults: readonly Fault[] } {
   return { faults: plan.faults };
 }
@@ -141,7 +142,7 @@ function readWritten(raw: Raw): { fault: Fault } | { problems: FaultProblem[] } 
   return problems.length > 0 ? { problems } : { fault: fault as unknown as Fault };
 }
 
-/** `when`, `after` and `repeat` as people write them. */
+/** Parses `when`, `after` and `repeat`. */
 function readTrigger(raw: Raw, problems: FaultProblem[]): Trigger {
   const moment = raw["when"];
   const wrong = wrongMoment(moment);
@@ -153,7 +154,7 @@ function readTrigger(raw: Raw, problems: FaultProblem[]): Trigger {
   return { moment: String(moment), after: Number(after), repeat: Number(raw["repeat"] ?? 1) };
 }
 
-/** null when the moment is one. */
+/** Why the value is not a valid trigger, or null if it is. */
 function wrongMoment(moment: unknown): string | null {
   if (typeof moment !== "string")
     return `expected a moment such as isr(orders-0) is 1${butGot(moment)}`;
@@ -166,7 +167,7 @@ function wrongMoment(moment: unknown): string | null {
   }
 }
 
-/** The microseconds, or what was expected. */
+/** Returns microseconds, or an error message. */
 function readDuration(given: unknown): Micros | string {
   const duration = typeof given === "string" ? parseDuration(given) : null;
   return duration ?? `expected a duration such as 500ms, 10s or 2m${butGot(given)}`;
@@ -236,7 +237,7 @@ function within(field: Field, value: unknown, what: string, given: unknown): Fie
   return { message: `expected ${what === "" ? "a duration" : what} ${bounds}${butGot(given)}` };
 }
 
-/** null when the target can be parsed, else the message. */
+/** Why the value is not a valid target, or null if it is. */
 function checkTarget(given: unknown): string | null {
   if (typeof given !== "string")
     return `expected a target such as b1 or controller${butGot(given)}`;
@@ -286,7 +287,7 @@ function readJson(raw: Raw): { fault: Fault } | { problems: FaultProblem[] } {
       problems.push({ field: "when", message: trigger.error.issues[0]?.message ?? "no trigger" });
   }
   for (const field of fields) {
-    // What a file of an older version does not name is as it was then: the default.
+    // Files from older versions may lack a field, which then has its default.
     const value = raw[field.name] === undefined ? field.fallback : raw[field.name];
     const wrong = checkJsonField(field, value);
     if (wrong === null) fault[field.name] = value;
@@ -316,17 +317,21 @@ function checkJsonField(field: Field, value: unknown): string | null {
 
 // --- for editors ----------------------------------------------------------------------------------
 
-/** JSON Schema of one kind as people write it. */
+/** The JSON Schema of one kind, in the notation of scenario files. */
 function jsonSchemaOf(kind: FaultKind): unknown {
   const { description, duration, fields } = KINDS[kind];
   const time = { type: "string", pattern: "^\\d+(\\.\\d+)?\\s*(us|ms|s|m|h|d)$" };
   const properties: { [key: string]: unknown } = {
     [kind]: { type: "string", description: description },
-    at: { ...time, description: "When, from the begin of the load" },
+    at: { ...time, description: "When the fault starts, measured from the start of the load" },
   };
-  if (duration.rule !== "instant") properties["for"] = { ...time, description: "For how long" };
-  properties["when"] = { type: "string", description: "A moment to wait for, instead of a time" };
-  properties["after"] = { ...time, description: "From the moment to the strike" };
+  if (duration.rule !== "instant")
+    properties["for"] = { ...time, description: "How long the fault lasts" };
+  properties["when"] = {
+    type: "string",
+    description: "A trigger to wait for, instead of a fixed time",
+  };
+  properties["after"] = { ...time, description: "The delay from the trigger to the fault" };
   properties["repeat"] = { type: "integer", minimum: 1, description: REPEAT.description };
   const required: string[] = [kind];
   if (duration.rule === "required") required.push("for");

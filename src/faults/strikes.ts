@@ -1,10 +1,10 @@
-/** Draws single faults for the nemesis, each as its kind says. */
+/** Generates individual faults for the nemesis. */
 import type { Micros } from "../sim/index.ts";
 import { type Aim, Draw, type StrikeContext } from "./draws.ts";
 import { inKRaft } from "./kraft-words.ts";
 import { type Fault, type FaultKind, KINDS } from "./plan.ts";
 
-/** One fault of `kind` at `at`; `aim` overrides whom it strikes, and how long. */
+/** Generates one fault of `kind` at `at`. `aim` can fix its target and duration. */
 export function drawFault(
   kind: FaultKind,
   at: Micros,

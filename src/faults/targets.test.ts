@@ -63,7 +63,7 @@ describe("resolving targets", () => {
     });
   });
 
-  it("draws only where there is a choice", () => {
+  it("consumes randomness only if there is a choice", () => {
     const resolve = resolver();
     expect(resolve("any")).toHaveLength(1);
     expect(resolve("any(isr(orders-0))")).toHaveLength(1);
@@ -83,7 +83,7 @@ describe("parsing targets", () => {
     }
   };
 
-  it("says what is impossible and what was meant", () => {
+  it("explains what is wrong and suggests a correction", () => {
     expect(messageOf("")).toMatchInlineSnapshot(
       `"an empty target: name a node, a role or a group"`,
     );
@@ -106,7 +106,7 @@ describe("parsing targets", () => {
       `"some(0, brokers): expected a number from 1 and a group, as in some(2, brokers)"`,
     );
     expect(messageOf("except(brokers)")).toMatchInlineSnapshot(
-      `"except(brokers) needs whom to leave out, as in except(brokers, controller)"`,
+      `"except(brokers) needs the nodes to leave out, as in except(brokers, controller)"`,
     );
     expect(messageOf("any(brokers")).toMatchInlineSnapshot(`"a "(" without ")" in "any(brokers""`);
     expect(messageOf("b1,, b2")).toMatchInlineSnapshot(`"an empty entry in "b1,, b2""`);

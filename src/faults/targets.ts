@@ -1,14 +1,15 @@
 /**
- * Target expressions: whom a fault strikes, by name or by role, found when the fault strikes.
+ * Target expressions name the nodes of a fault, directly or by role. They are resolved when the
+ * fault starts.
  *
  *     b1        b1, zk2        brokers        rack(a)        any
  *     leader(orders-0)   isr(orders-0)   followers(orders-0)   controller   zk-leader
- *     controllers   controller-leader        of KRaft
+ *     controllers   controller-leader        (KRaft)
  *     coordinator(billing)
  *     any(isr(orders-0))   some(2, brokers)   majority(zookeeper)   except(brokers, controller)
  *
- * Only expressions that say so (`any`, `some`, `half`, `majority`) draw from the random stream; a
- * plain list of names never does, which is what makes a recorded plan replay exactly.
+ * Only `any`, `some`, `half` and `majority` consume randomness. A list of names never does, so a
+ * recorded plan replays exactly.
  */
 
 import type { Roles } from "../observe/state/roles.ts";
@@ -19,7 +20,7 @@ import { suggestion } from "../util/nearest.ts";
 const PARTITION_ROLES = ["leader", "followers", "isr", "in-sync-followers", "replicas"] as const;
 type PartitionRole = (typeof PARTITION_ROLES)[number];
 
-/** Words that stand alone. */
+/** Targets without an argument. */
 const WORDS = [
   "controller",
   "controllers",
@@ -36,7 +37,7 @@ const WORDS = [
 ] as const;
 type Word = Exclude<(typeof WORDS)[number], "any">;
 
-/** Words that take an expression. */
+/** Targets that take an argument. */
 const FUNCTIONS = ["any", "some", "half", "majority", "except", "rack", "coordinator"] as const;
 
 export type Target =
@@ -49,14 +50,14 @@ export type Target =
       readonly partition: number;
     }
   | { readonly type: "rack"; readonly rack: string }
-  /** Of a consumer group. */
+  /** The coordinator of a consumer group. */
   | { readonly type: "coordinator"; readonly group: string }
   | { readonly type: "some"; readonly count: number; readonly of: Target }
   | { readonly type: "half" | "majority"; readonly of: Target }
   | { readonly type: "except"; readonly of: Target; readonly but: Target }
   | { readonly type: "union"; readonly of: readonly Target[] };
 
-/** The expression makes no sense; the message says what was expected instead. */
+/** A target could not be parsed. The message says what was expected. */
 export class TargetError extends Error {
   constructor(message: string) {
     super(message);
@@ -64,11 +65,11 @@ export class TargetError extends Error {
   }
 }
 
-/** A word with a number, as servers, clients and applications have; one from outside, and a trial's own. */
+/** A numbered server, client or application, one of the trial's own clients, or the external client. */
 const NODE_NAME = /^([a-z]([a-z0-9-]*[a-z])?\d+|admin|final|outside)$/;
-/** Who creates the topics, and who reads everything at the end: no part of what is on trial. */
+/** The clients that create the topics and do the final reads. They are not under test. */
 const OF_THE_TRIAL: readonly string[] = ["admin", "final"];
-/** Those who use the cluster. */
+/** The clients of the workload. */
 const CLIENT_NAME = /^([pcts]\d+|outside)$/;
 
 /** Parses a target expression. Throws TargetError. */
@@ -155,7 +156,9 @@ function parseCall(name: string, inner: string): Target {
     case "except": {
       const [of, ...but] = splitTopLevel(inner);
       if (of === undefined || but.length === 0) {
-        throw new TargetError(`except(${inner}) needs whom to leave out, as in ${exampleOf(name)}`);
+        throw new TargetError(
+          `except(${inner}) needs the nodes to leave out, as in ${exampleOf(name)}`,
+        );
       }
       return { type: "except", of: parseTarget(of), but: parseTarget(but.join(",")) };
     }
@@ -189,7 +192,7 @@ function parsePartition(role: string, text: string): { topic: string; partition:
   return { topic: match[1] as string, partition: Number(match[2]) };
 }
 
-/** Names of machines in a target. */
+/** The node names that a target mentions. */
 export function namesIn(target: Target): readonly string[] {
   switch (target.type) {
     case "node":
@@ -207,10 +210,10 @@ export function namesIn(target: Target): readonly string[] {
   }
 }
 
-/** Groups of machines that a cluster consists of. */
+/** The groups of machines that make up a cluster. */
 export const SERVERS: readonly string[] = ["broker", "zookeeper", "controller"];
 
-/** The nodes of a target now, without repetition. Empty when nobody plays the role. */
+/** The nodes that a target currently matches, without duplicates. Empty if no node has the role. */
 export function resolveTarget(
   target: Target,
   world: World,
@@ -252,7 +255,7 @@ export function resolveTarget(
   }
 }
 
-/** `count` of the nodes in the order of their ids; no draw where there is no choice. */
+/** Picks `count` nodes and sorts them by ID. Consumes no randomness if there is no choice. */
 function pick(nodes: SimNode[], count: number, random: RandomStream): SimNode[] {
   if (count >= nodes.length) return nodes;
   return random.sample(nodes, count).sort((a, b) => a.id - b.id);

@@ -1,6 +1,6 @@
 /**
- * Draws at which dangerous moments the reactive nemesis strikes in a trial, with what, and how often;
- * `reactive.ts` acts on it.
+ * Chooses which triggers the reactive nemesis uses in a trial, with which faults and how often.
+ * `reactive.ts` acts on these choices.
  */
 import { type Micros, type RandomStream, SECOND } from "../sim/index.ts";
 import { MOMENTS } from "./moments/index.ts";
@@ -8,50 +8,50 @@ import type { Danger, Moment } from "./moments/moment.ts";
 import type { FaultKind } from "./plan.ts";
 import { roughDuration } from "./written.ts";
 
-/** A moment at which a nemesis strikes. */
+/** A trigger that the nemesis can use. */
 export type Dangerous = Moment & { readonly danger: Danger<unknown> };
 
 const DANGEROUS = MOMENTS.filter((moment): moment is Dangerous => moment.danger !== undefined);
 
-/** By the name of its danger. Throws RangeError. */
+/** Looks a trigger up by name. Throws a RangeError if there is none. */
 export function dangerous(name: string): Dangerous {
   const moment = DANGEROUS.find(({ danger }) => danger.name === name);
   if (moment === undefined) throw new RangeError(`no dangerous moment "${name}"`);
   return moment;
 }
 
-/** What was drawn for one trigger. */
+/** The settings chosen for one trigger. */
 export interface TriggerSetting {
   readonly name: string;
   readonly enabled: boolean;
-  /** In words, for printing. */
+  /** A summary for printing. */
   readonly description: string;
-  /** The kinds it strikes with in this trial. */
+  /** The kinds of fault that it injects in this trial. */
   readonly kinds: readonly FaultKind[];
-  /** Of a thousand moments, so many are used. */
+  /** How many of every thousand events it acts on. */
   readonly perMille: number;
   readonly stability: Micros;
   readonly budget: number;
 }
 
-/** How often an eager nemesis strikes, compared with another. */
+/** How much more often an eager nemesis injects faults. */
 const EAGER_PACE = 3;
 
 interface TriggerOptions {
-  /** Kinds that may be on in some seed. */
+  /** The kinds that the scenario allows, whether or not they are on for this seed. */
   readonly possible: readonly FaultKind[];
-  /** Stretches as the plan's gaps are. */
+  /** Scales the gaps between faults, in tenths. */
   readonly tenths: number;
   readonly eager: boolean;
   readonly transactions: boolean;
   readonly kraft: boolean;
-  /** Whether applications may be struck; `only`: nobody else is. */
+  /** True if applications may be targeted. `only` excludes the servers. */
   readonly applications: boolean | "only";
 }
 
 /**
- * Draws which triggers are on and how they behave. An eager nemesis has more of them on, and strikes more
- * often; no intensity slows it down.
+ * Chooses which triggers are on and how they behave. An eager nemesis enables more of them and
+ * injects faults more often, even at low intensity.
  */
 export function drawTriggers(
   random: RandomStream,
@@ -69,7 +69,7 @@ export function drawTriggers(
   const usual = eager ? [300, 700] : [200, 500];
   return watched.map((danger) => {
     const { name, kinds: all, needs = [], rate } = danger;
-    // An application has few moments, and a gap that a fault by the clock never meets.
+    // An application has few triggers, and their windows are too short for scheduled faults to hit.
     const isEager = eager || danger.applications === true;
     const pace = isEager ? EAGER_PACE : 1;
     const isPossible = needs.every((kind) => possible.includes(kind));

@@ -1,13 +1,13 @@
 /**
- * Faults as people write them: the printing half of `schema.ts`, which reads them back.
+ * Prints faults in the notation of scenario files, which `schema.ts` parses.
  *
- * Without the schema library, so that reports and pages can print faults without carrying it.
+ * It does not import the schema library, so reports can print faults without bundling it.
  */
 import { formatDuration, MILLISECOND, type Micros, SECOND } from "../sim/index.ts";
 import type { Field } from "./kinds/kind.ts";
 import { type Fault, KINDS } from "./plan.ts";
 
-/** The fault as people write it, fields that have their default left out. */
+/** The fault in the notation of scenario files, without the fields that have their default. */
 export function toWritten(fault: Fault): { [key: string]: string | number } {
   const written: { [key: string]: string | number } = {
     [fault.kind]: fault.target,
@@ -48,7 +48,7 @@ export function writeNumber(field: Field, value: number): string | number {
   }
 }
 
-/** A duration that was computed, for people: `3.6s`, not `3666666us`. */
+/** Rounds a duration for display: `3.6s` instead of `3666666us`. */
 export function roughDuration(duration: Micros): string {
   const coarse = duration >= SECOND ? SECOND / 10 : MILLISECOND;
   return formatDuration(Math.floor(duration / coarse) * coarse);
@@ -64,7 +64,7 @@ export function formatFault(fault: Fault): string {
   return `{ ${parts.join(", ")} }`;
 }
 
-/** True if YAML reads the text, unquoted within `{ }`, as that text. */
+/** True if YAML parses the text as itself when it is unquoted within `{ }`. */
 function isPlainScalar(text: string): boolean {
   if (!/^[+-]?[A-Za-z0-9][A-Za-z0-9._()%-]*( [A-Za-z0-9._()%-]+)*$/.test(text)) return false;
   return !/^([+-]?[\d.]+(e[+-]?\d+)?|0[xo].*|[+-]?\.?(inf|nan)|true|false|null|yes|no|on|off)$/i.test(

@@ -1,8 +1,8 @@
 /**
- * Maintenance drawn from the seed: what operators of a cluster do while it is broken. What is drawn
- * becomes explicit entries of `admin:` (and faults, for bounced brokers) in the resolved scenario.
+ * Generates maintenance operations from the seed. They become explicit `admin:` entries in the
+ * resolved scenario, and faults for the brokers that are restarted.
  *
- * All draws come from streams named `configure/maintenance...`: they shift nothing else.
+ * All randomness comes from streams named `configure/maintenance...`, so it shifts no other choice.
  */
 
 import type { Fault } from "../faults/plan.ts";
@@ -26,7 +26,7 @@ type Kind =
   | "configure"
   | "bounce";
 
-/** Those drawn unless `kinds` says otherwise; twice what is the commonest. */
+/** The default operations. Reassignment is listed twice because it is the most common. */
 const KINDS: readonly Kind[] = [
   "reassign",
   "reassign",
@@ -59,14 +59,14 @@ export function drawMaintenance(scenario: Scenario, streams: RandomStreams): Dra
     const kind = random.pick(kinds);
     if (kind === "bounce") faults.push(draw.bounce());
     else admin.push(...draw.operation(kind));
-    // Whoever rebuilds followers does so before a broker is restarted, and may not wait for them.
+    // Operators rebuild followers before a restart, and do not always wait for them to catch up.
     if (kind === "rebuild") faults.push(...draw.restart(admin.at(-1) as AdminEntry));
   }
   admin.push(...drawVoters(scenario, streams));
   return { admin: admin.map((entry) => notSmaller(entry, admin)), faults };
 }
 
-/** Where voters of KRaft may change, some lose their vote and get it again, one after the other. */
+/** In a dynamic KRaft quorum, removes some voters and adds them back, one after another. */
 function drawVoters(scenario: Scenario, streams: RandomStreams): AdminEntry[] {
   const { controllers = 0, config } = scenario.cluster;
   const isDrawn = scenario.maintenance?.kinds === undefined && controllers >= 3;
@@ -86,7 +86,7 @@ function drawVoters(scenario: Scenario, streams: RandomStreams): AdminEntry[] {
   return entries;
 }
 
-/** A topic that is made again has as many partitions as it ever got: clients go on with those. */
+/** A recreated topic gets the most partitions that it ever had, because clients keep using them. */
 function notSmaller(entry: AdminEntry, all: readonly AdminEntry[]): AdminEntry {
   const topic = entry["create-topic"];
   if (topic === undefined) return entry;
@@ -130,7 +130,7 @@ class Draw {
         return [{ at, reassign: name, to: this.#replicas(topic.replicationFactor) }];
       }
       case "rebuild": {
-        // Its followers begin anew: it is reduced to one replica, and grown again.
+        // Rebuilds the followers by reducing the partition to one replica and growing it again.
         const { topic, name } = this.#partition();
         const replicas = this.#replicas(topic.replicationFactor);
         return [
@@ -157,7 +157,8 @@ class Draw {
       }
       case "recreate": {
         const topic = this.#topic();
-        // Nothing begins when the load is over, and without its topic every send blocks for a minute.
+        // No operation starts after the load ends, and every send blocks for a minute while the
+        // topic is missing.
         const left = Math.max(1, this.#millis - this.#at - 1);
         return [
           { at, "delete-topic": topic.name },
@@ -178,14 +179,14 @@ class Draw {
     }
   }
 
-  /** A factor of replicas as before, more or less by one now and then. */
+  /** Random replicas for a partition, occasionally one more than its replication factor. */
   #replicas(factor: number): number[] {
     const ids = brokerIds(this.#scenario.cluster);
     const wanted = factor + this.#random.pick([0, 0, 0, 0, 1]);
     return [...this.#random.shuffle(ids)].slice(0, Math.min(wanted, ids.length));
   }
 
-  /** In every other case, of the broker with the records: it is the preferred leader. */
+  /** Half of the time, restarts the broker that has the records, which is the preferred leader. */
   restart({ at, to }: AdminEntry): Fault[] {
     const random = this.#random;
     const isDone = random.pick([true, false]);
@@ -197,7 +198,7 @@ class Draw {
       : [];
   }
 
-  /** SIGTERM with controlled shutdown, and a start some time later. */
+  /** A graceful shutdown, followed by a restart some time later. */
   bounce(): Fault {
     const ids = brokerIds(this.#scenario.cluster);
     return {

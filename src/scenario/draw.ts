@@ -1,16 +1,16 @@
 /**
- * Values of a scenario that the seed decides: `{ pick: [...] }`, `{ between: [low, high] }`.
+ * Resolves the scenario values that the seed decides: `{ pick: [...] }` and `{ between: [low, high]
+ * }`.
  *
- * Each draw has its own stream, named after the path of the value, so that adding a choice in one
- * place of a scenario shifts no other. Values picked `with` the same word are drawn together: they
- * take the same place of their lists. These streams configure a trial; the draws made while it runs
- * come from others.
+ * Each value has its own random stream, named after its path, so adding a choice in one place
+ * shifts no other. Values picked `with` the same name take the same position in their lists. These
+ * streams are separate from those used while the trial runs.
  */
 import { NO_LIMIT } from "../model/kafka/config.ts";
 import { RandomStream, type RandomStreams } from "../sim/index.ts";
 import { isFields } from "./fields.ts";
 
-/** 2^63 - 1, Kafka's "no limit", as a file has it and the nearest number holds it. */
+/** Kafka's "no limit", 2^63 - 1, as the nearest JavaScript number. */
 const LONGEST = (NO_LIMIT + 1) * 1024;
 
 export interface Drawn {
@@ -21,11 +21,11 @@ export interface Drawn {
 
 interface Pick {
   readonly pick: readonly unknown[];
-  /** Those with the same word are drawn together. */
+  /** Picks with the same name are correlated. */
   readonly with?: string;
 }
 
-/** The `{ pick: [...] }` form, perhaps `with` a word, and a list that is not empty. */
+/** Whether a value is `{ pick: [...] }` with a nonempty list and an optional `with`. */
 export function isPick(value: unknown): value is Pick {
   if (!isFields(value) || !Array.isArray(value["pick"]) || value["pick"].length === 0) return false;
   const others = Object.keys(value).filter((key) => key !== "pick");
@@ -48,13 +48,13 @@ export function isBetween(
   );
 }
 
-/** Those that are drawn together begin the same stream, each for itself. */
+/** Correlated picks each get their own copy of the same stream. */
 function streamOf({ with: word }: Pick, path: string, streams: RandomStreams): RandomStream {
   if (word === undefined) return streams.stream(`configure/${path}`);
   return new RandomStream(`configure/with/${word}`, streams.seed);
 }
 
-/** A copy of `value` in which every drawn form is replaced; `drawn` collects what was chosen. */
+/** Returns a copy of `value` with every random choice resolved, and appends the choices to `drawn`. */
 export function drawValues(
   value: unknown,
   streams: RandomStreams,

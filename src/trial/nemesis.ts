@@ -1,11 +1,11 @@
-/** The faults that a scenario's `nemesis:` draws from the seed, for the cluster as it was built. */
+/** Generates the faults of a scenario's `nemesis:` for the cluster that was built. */
 
 import type { Cluster } from "../cluster/cluster.ts";
 import { drawNemesis, type NemesisDraw } from "../faults/nemesis.ts";
 import type { Scenario } from "../scenario/scenario.ts";
 import { type Micros, SECOND, type SimNode, type World } from "../sim/index.ts";
 
-/** null: the scenario has none. */
+/** Returns null if the scenario has no nemesis. */
 export function nemesisOf(
   scenario: Scenario,
   world: World,
@@ -15,7 +15,7 @@ export function nemesisOf(
 ): NemesisDraw | null {
   const { nemesis } = scenario;
   if (nemesis === undefined) return null;
-  // What makes the load is struck where the scenario says so.
+  // Load generators get only the faults that the scenario lists explicitly.
   const struck = clients.filter(({ group }) => group !== "load").map(({ name }) => name);
   if (nemesis.clients === "only" && struck.length === 0) return null;
   const isKRaft = cluster.controllers.length > 0;

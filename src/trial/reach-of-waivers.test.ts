@@ -1,6 +1,6 @@
 /**
- * A fact excuses as much as it can reach, and no more: where a wrong decision of the model does more harm than
- * the fact, it is a violation under the same faults.
+ * A waiver covers only what its cause can reach. If a variant does more harm under the same faults,
+ * the trial is violated.
  */
 import { expect, test } from "vitest";
 import type { VariantId } from "../model/variants/registry.ts";
@@ -15,7 +15,10 @@ function judged(text: string, variant: VariantId | null) {
   return { verdict, clauses: [...clauses], violated: violations.map(({ check }) => check) };
 }
 
-/** Followers cut to their high watermark when they start, which lags by a fetch; each node restarts once. */
+/**
+ * A restarted follower truncates to its high watermark, which lags by one fetch. Each broker
+ * restarts once.
+ */
 const OLD_TRUNCATION = `name: old-truncation
 description: Brokers of a generation before KIP-101 restart in turns.
 timeouts: fast
@@ -36,7 +39,7 @@ test("truncation to the high watermark loses no more than was above it [C-16]", 
   expect(wrong.violated).toContain("NoCommittedRecordLost");
 });
 
-/** The log is replaced once, early; much later the leadership moves, which moves no reader back. */
+/** Part of the log is replaced early on. A much later leader change must not move any consumer back. */
 const REPLACED = `name: replaced
 description: An unclean election replaces a part of the log, and later another broker leads.
 timeouts: fast
@@ -53,7 +56,7 @@ admin:
   - { at: 50s, elect: preferred }
 `;
 
-test("a log that was replaced excuses no reader who goes back further [C-46]", () => {
+test("a replaced log does not waive a consumer that goes back further [C-46]", () => {
   const { verdict, clauses } = judged(REPLACED, null);
   expect(verdict).toBe("held");
   expect(clauses).toContain("C-46");

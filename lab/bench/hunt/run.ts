@@ -1,15 +1,15 @@
 /**
- * What counts: CPU seconds until a bug is found. For each behaviour that is known to be wrong, a campaign runs
- * seeds of the swarm until one is caught, start of the program included; the figure is the geometric mean over
- * the behaviours.
+ * Measures the CPU time that it takes to catch a bug. For each variant, a campaign runs swarm seeds
+ * until one fails, starting with an empty store. The figure is the geometric mean over the
+ * variants, and includes program startup.
  *
- * `npm run bench -- hunt` measures this build, `npm run bench -- hunt ../older` another one in turns with it, each with
- * its own swarm: the ratio is that of one run, on whatever machine. All need `npm run build`. A build runs under
- * another engine than this one when that is named behind it: `../same-built-there@/opt/node-26/bin/node`. The
- * last one is what the others are compared with.
+ * `npm run bench -- hunt` measures this build. `npm run bench -- hunt ../older` alternates with
+ * another build, each using its own swarm, and compares against the last one named. Every build
+ * needs `npm run build` first. To use another Node.js for a build, append it:
+ * `../older@/opt/node-26/bin/node`.
  *
- * VARIANTS: `short` (every sixth, some minutes), `all` (those that all builds know), or names. BASES: from how
- * many first seeds, for a steadier figure.
+ * VARIANTS is `short` (every sixth, which takes a few minutes), `all`, or a list of names. BASES is
+ * the number of starting seeds to average over.
  */
 import { spawnSync } from "node:child_process";
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
@@ -19,10 +19,13 @@ import { join, resolve } from "node:path";
 const { VARIANTS = "short", BASES = "1" } = process.env;
 const SHARE = 6;
 const SEEDS_APART = 10_000;
-/** Who has not found it by then counts with what it has spent. */
+/** A variant that survives this many seeds counts with the time spent so far. */
 const MOST_SEEDS = 300;
 
-/** Written by the measured process at its end: all threads, the compiler's and the collector's included. */
+/**
+ * Makes the measured process report its CPU time on exit, including compiler and garbage collector
+ * threads.
+ */
 const REPORT = `import { isMainThread } from "node:worker_threads";
 import { writeFileSync } from "node:fs";
 if (isMainThread) process.on("exit", () => {
@@ -33,7 +36,7 @@ if (isMainThread) process.on("exit", () => {
 interface Build {
   readonly root: string;
   readonly node: string;
-  /** It can end a trial at its first violation. */
+  /** Whether the build can stop a trial at its first violation. */
   readonly endsEarly: boolean;
 }
 

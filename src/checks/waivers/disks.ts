@@ -4,7 +4,6 @@
  */
 import type { KafkaObservation } from "../../model/kafka/observations.ts";
 import { formatTime, type Micros, type NodeObservation, type Observers } from "../../sim/index.ts";
-import type { ClusterFacts } from "../invariants/facts.ts";
 import type { Shortening } from "../invariants/partition-ghost.ts";
 
 type BrokerStarting = Extract<KafkaObservation, { kind: "BrokerStarting" }>;
@@ -27,7 +26,6 @@ interface Lie {
 }
 
 export class Disks {
-  readonly #facts: ClusterFacts;
   /** The latest of each, by node ID or by a name such as `b1` or `zk2`. */
   readonly #powerOffs = new Map<number, { readonly at: Micros; readonly before: Micros }>();
   readonly #wipes = new Map<string, Micros>();
@@ -38,8 +36,7 @@ export class Disks {
   readonly #directories = new Map<number, readonly string[]>();
   readonly #removed = new Map<number, { readonly at: Micros; readonly names: string }>();
 
-  constructor(observers: Observers, facts: ClusterFacts) {
-    this.#facts = facts;
+  constructor(observers: Observers) {
     observers.on<FaultFact>("FaultStarted", ({ fault, targets }, _node, at) => {
       for (const target of targets) {
         if (fault.kind === "wipe-disk") this.#wipes.set(target, at);
@@ -72,7 +69,7 @@ export class Disks {
    * Why a broker has fewer records than before its restart, or null if no failure explains it. If
    * every record is flushed, power loss explains it only on a disk that ignored fsync [C-11].
    */
-  ofBroker(broker: number, node: number, loss: Shortening, topic: string): string | null {
+  ofBroker(broker: number, node: number, loss: Shortening, wasFlushed: boolean): string | null {
     const wipe = this.#wiped(`b${broker}`, loss.since);
     if (wipe !== null) return `the disk of broker ${broker} was wiped at ${formatTime(wipe)}`;
     const removal = this.removalOf(broker, loss.since);
@@ -80,9 +77,8 @@ export class Disks {
     const at = this.#powerOff(node, loss.since);
     if (at !== null) {
       const cause = `broker ${broker} lost power and unflushed records at ${formatTime(at)}`;
-      const flushes = this.#facts.topics.find(({ name }) => name === topic)?.flushMessages === 1;
       const lie = this.#lie(`b${broker}`, node);
-      if (!flushes) return cause;
+      if (!wasFlushed) return cause;
       if (lie !== null) {
         return `${cause}, and its disk had lied about fsync since ${formatTime(lie)}`;
       }

@@ -1,7 +1,7 @@
 /** Compares the logs of a partition's replicas, to tell whether the cause of a waiver is still in effect. */
 import type { PartitionGhost } from "../invariants/partition-ghost.ts";
 
-/** Whether all replicas are in the ISR, have the committed records, and hold a prefix of the leader's log. */
+/** True if all replicas are in the ISR, have the committed records, and hold a prefix of the leader's log. */
 export function isInSync(partition: PartitionGhost): boolean {
   const { state, assigned, newestLeader, replicas, committed } = partition;
   const isr = state?.isr ?? [];
@@ -13,7 +13,7 @@ export function isInSync(partition: PartitionGhost): boolean {
   });
 }
 
-/** Whether some replica has records that its leader does not have, which can keep it from fetching. */
+/** True if some replica has records that its leader does not have, which can keep it from fetching. */
 export function hasDivergedReplica(partition: PartitionGhost): boolean {
   return (partition.assigned ?? []).some((id) => divergesFromLeader(partition, id));
 }

@@ -17,7 +17,7 @@ export interface KnownBug {
 }
 
 interface BugEntry extends Omit<KnownBug, "name"> {
-  /** Whether a cluster has the bug. If absent, every cluster does. */
+  /** True if a cluster has the bug. If absent, every cluster does. */
   readonly affects?: (facts: ClusterFacts) => boolean;
 }
 
@@ -326,7 +326,7 @@ export function knownBug(name: BugName): KnownBug {
 
 export const KNOWN_BUGS: readonly KnownBug[] = (Object.keys(BUGS) as BugName[]).map(knownBug);
 
-/** Whether a cluster's release and settings have the bug. */
+/** True if a cluster's release and settings have the bug. */
 export function hasBug(facts: ClusterFacts, name: BugName): boolean {
   const { affects }: BugEntry = BUGS[name];
   return affects?.(facts) ?? true;

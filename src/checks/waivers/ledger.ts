@@ -75,7 +75,7 @@ interface Span {
   readonly until?: Micros;
   /** Closes the waiver as soon as all replicas are in sync again. */
   readonly untilInSync?: boolean;
-  /** Whether the cause is in effect right now, for a finding in the given partition. */
+  /** True if the cause is in effect right now, for a finding in the given partition. */
   readonly isReached?: (partition: PartitionGhost | null) => boolean;
 }
 
@@ -118,20 +118,20 @@ export class Waiver {
     return this.#checks.has(check) || (excusedAs !== undefined && this.#checks.has(excusedAs));
   }
 
-  /** Whether the waiver's range includes an offset. */
+  /** True if the waiver's range includes an offset. */
   reaches(offset: number): boolean {
     const { from = 0, to = Number.POSITIVE_INFINITY, offsets } = this.extent;
     return from <= offset && offset < to && (offsets === undefined || offsets.has(offset));
   }
 
-  /** Whether the waiver lists one of the finding's records by value. */
+  /** True if the waiver lists one of the finding's records by value. */
   names({ record, others = [] }: Finding): boolean {
     const { records } = this.extent;
     if (records === undefined) return false;
     return (record !== undefined && records.has(record)) || others.some((one) => records.has(one));
   }
 
-  /** Whether the waiver applies to findings of this check that predate it. */
+  /** True if the waiver applies to findings of this check that predate it. */
   isLateFor(check: string): boolean {
     const { late = [] }: WaiverRow = WAIVERS[this.id];
     return late.includes(check);

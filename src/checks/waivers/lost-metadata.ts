@@ -16,8 +16,14 @@ import { isInSync } from "./divergence.ts";
 import { QUORUM, UNFOUNDED } from "./groups-of-checks.ts";
 import type { Ledger, Waiver } from "./ledger.ts";
 
-/** The cluster recovers from losing these. It does not from losing a registration, a topic or a setting. */
-const RECOVERABLE = ["NoOp", "LeaderChange", "PartitionChange", "BrokerRegistrationChange"];
+/** The cluster recovers from losing these records. It does not from losing a topic or a setting. */
+const RECOVERABLE = [
+  "NoOp",
+  "LeaderChange",
+  "PartitionChange",
+  "RegisterBroker",
+  "BrokerRegistrationChange",
+];
 
 interface Parts {
   readonly ghost: KafkaGhost;
@@ -33,6 +39,8 @@ export class LostMetadata {
   readonly #applied = new Map<number, number>();
   /** Brokers that may have applied lost records. */
   readonly #misled = new Set<number>();
+  /** Brokers whose registration was lost, until they register again. */
+  readonly #unregistered = new Set<number>();
   #clusterWide: Waiver[] = [];
   #forgottenAt: Micros = -1;
   #isRecoverable = true;
@@ -42,6 +50,13 @@ export class LostMetadata {
     const { ghost, ledger } = parts;
     const { quorum } = ghost.view;
     observers.on<MetadataLoaded>("MetadataLoaded", (o, node, at) => this.#loaded(o, node, at));
+    quorum.onCommitted(({ records }, at) => {
+      if (this.#unregistered.size === 0) return;
+      for (const record of records) {
+        if (record.type === "RegisterBroker") this.#unregistered.delete(record.brokerId);
+      }
+      this.#closeIfRecovered(at);
+    });
     quorum.onForgotten((forgotten) => this.#forgotten(forgotten));
     observers.on<MetadataApplied>(
       "MetadataApplied",
@@ -88,6 +103,9 @@ export class LostMetadata {
     this.#forgottenAt = at;
     const types = lost.flatMap(({ records }) => records.map(({ type }) => type));
     if (!types.every((type) => RECOVERABLE.includes(type))) this.#isRecoverable = false;
+    for (const record of lost.flatMap(({ records }) => records)) {
+      if (record.type === "RegisterBroker") this.#unregistered.add(record.brokerId);
+    }
     const keptEnd = lost[0]?.baseOffset ?? 0;
     for (const broker of this.#parts.ghost.nodes.keys()) {
       const applied = this.#applied.get(broker) ?? Number.POSITIVE_INFINITY;
@@ -99,7 +117,8 @@ export class LostMetadata {
   #closeIfRecovered(at: Micros): void {
     const { ghost, ledger } = this.#parts;
     const cause = this.#clusterWide.findLast(isInEffect);
-    if (this.#misled.size > 0 || !this.#isRecoverable || cause === undefined) return;
+    if (this.#misled.size + this.#unregistered.size > 0) return;
+    if (!this.#isRecoverable || cause === undefined) return;
     for (const waiver of this.#clusterWide.filter(isInEffect)) waiver.close(at);
     this.#clusterWide = this.#clusterWide.filter(({ until }) => until > at);
     const extent = { at, because: cause.extent.because, checks: UNFOUNDED, untilInSync: true };

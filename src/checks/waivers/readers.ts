@@ -175,7 +175,7 @@ class Moves {
   }
 }
 
-/** Whether a leader, possibly a stale one, lacks what a consumer had read. */
+/** True if a leader, possibly a stale one, lacks what a consumer had read. */
 function hasOther(
   { newestLeader }: PartitionGhost,
   replica: ReplicaGhost,

@@ -16,6 +16,7 @@ import type { KafkaGhost } from "../invariants/kafka-ghost.ts";
 import type { PartitionGhost, Shortening, StateWrite } from "../invariants/partition-ghost.ts";
 import type { Disks } from "./disks.ts";
 import { hasDivergedReplica, isInSync } from "./divergence.ts";
+import { Flushes } from "./flushes.ts";
 import { GONE, LACKS, LOGS_DIFFER, MISSED, SKIPS, STALLED } from "./groups-of-checks.ts";
 import { usesZooKeeper } from "./known-bugs.ts";
 import type { Ledger, OffsetsReached, Waiver } from "./ledger.ts";
@@ -70,6 +71,7 @@ export class ReplicaFacts {
   readonly #facts: ClusterFacts;
   readonly #ledger: Ledger;
   readonly #disks: Disks;
+  readonly #flushes: Flushes;
   readonly #restarts: Restarts;
   readonly #troubles = new Map<PartitionGhost, ReplicaTrouble>();
 
@@ -81,6 +83,7 @@ export class ReplicaFacts {
     this.#facts = facts;
     this.#ledger = ledger;
     this.#disks = disks;
+    this.#flushes = new Flushes(observers, facts);
     this.#restarts = new Restarts(observers, ghost, (broker, at) => {
       for (const [partition, { lost }] of this.#troubles) {
         if (lost.some((one) => one.broker === broker)) this.#openForLosses(partition, at);
@@ -97,6 +100,7 @@ export class ReplicaFacts {
     });
     observers.on<LogLoaded>("LogLoaded", (o, node, at) => {
       this.#loaded(ghost.partition(o.topic, o.partition), { broker: o.broker, node, at });
+      this.#flushes.restart(o, o.logEndOffset);
     });
     observers.on<LogTruncated>("LogTruncated", (o, _node, at) => {
       this.#truncated(ghost.partition(o.topic, o.partition), o, at);
@@ -153,7 +157,13 @@ export class ReplicaFacts {
         const extent = { at, because: failure, partition, brokers: [broker] };
         this.#ledger.open("hole-in-log", { ...extent, checks: ["TornBatchesCut"] });
       }
-      const cause = this.#disks.ofBroker(broker, node, loss, partition.topic);
+      const replica = { broker, topic: partition.topic, partition: partition.partition };
+      const cause = this.#disks.ofBroker(
+        broker,
+        node,
+        loss,
+        this.#flushes.hasFlushed(replica, loss.from),
+      );
       if (cause === null) continue;
       // An eligible replica whose disk was removed has its own waiver [ELR-3].
       const isEligible = partition.state?.eligible?.includes(broker) === true;
@@ -271,7 +281,7 @@ export class ReplicaFacts {
     trouble.joinedDead.clear();
   }
 
-  /** Whether the broker joined the ISR because of fetches from its previous incarnation [C-1c]. */
+  /** True if the broker joined the ISR because of fetches from its previous incarnation [C-1c]. */
   #joined(partition: PartitionGhost, { state, at, byController }: StateWrite, id: number): boolean {
     const { asked, joinedDead, lost } = this.#trouble(partition);
     const registered = this.#restarts.registered.get(id);
@@ -286,11 +296,18 @@ export class ReplicaFacts {
     const askedAt = asked.get(id);
     asked.delete(id);
     // A broker that enters the ISR by being elected was not proposed by anyone.
-    if (loss === undefined || askedAt === undefined || state.leader === id) return false;
+    if (loss === undefined || state.leader === id) return false;
     // Until the broker registers again, the leader may still be acting on fetches from before the
     // restart.
     const isBack = registered !== undefined && registered > loss.at;
-    if (isBack && askedAt > registered) return false;
+    if (!isBack && !usesZooKeeper(this.#facts)) {
+      // To the controller its previous incarnation is still current. It is now a member that has
+      // lost records, and is removed from the ISR when it registers.
+      loss.left = false;
+      loss.reported.delete("disk-lost-records");
+      return true;
+    }
+    if (askedAt === undefined || (isBack && askedAt > registered)) return false;
     const because =
       `${loss.cause}; it was proposed for the ISR of ${partition.name} at ${time(askedAt)}, before it had ` +
       `registered again, and was added at ${time(at)}`;

@@ -297,6 +297,8 @@ class LostResponses {
     this.#ledger = ledger;
     observers.on<IsrProposed>("IsrProposed", (proposal, _node, at) => {
       const partition = ghost.partition(proposal.topic, proposal.partition);
+      // A stale leader's proposal cannot succeed, and must not hide that of the current leader.
+      if (proposal.leaderEpoch < (partition.state?.leaderEpoch ?? 0)) return;
       const unanswered = this.#proposed.get(partition)?.unanswered ?? null;
       this.#proposed.set(partition, { pending: { proposal, at }, unanswered });
     });

@@ -42,7 +42,7 @@ export function waiversOf(code: string): readonly ({ readonly id: WaiverId } & W
     .map(([id, row]) => ({ id, ...row }));
 }
 
-/** Whether a waived finding matches a waiver name or a clause. */
+/** True if a waived finding matches a waiver name or a clause. */
 export function isUnder(
   finding: { readonly clause: string; readonly waiver: string },
   code: string,

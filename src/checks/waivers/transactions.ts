@@ -128,7 +128,13 @@ class HiddenOffsets {
       const because =
         `broker ${o.broker} reloaded ${partition.name} at ${time(at)} and treated the transaction that starts ` +
         `at offset ${from} as complete, although its marker at ${marker.baseOffset} was above the high watermark`;
-      ledger.open("end-forgotten", { at, because, partition, from, to: marker.baseOffset });
+      const extent = { at, because, partition, from, to: marker.baseOffset };
+      // A marker that an earlier leader has committed is final, so no consumer can get aborted records.
+      const isFinal = marker.baseOffset < partition.committed.end;
+      ledger.open(
+        "end-forgotten",
+        isFinal ? { ...extent, checks: ["OpenTransactionsHidden"] } : extent,
+      );
     }
   }
 }

@@ -46,7 +46,7 @@ export class Waivers {
     const ledger = new Ledger(ghost, facts);
     this.#ledger = ledger;
     this.#meter = new ExposureMeter(observers, ghost, ledger);
-    const disks = new Disks(observers, facts);
+    const disks = new Disks(observers);
     const replicas = new ReplicaFacts(observers, facts, { ghost, ledger, disks });
     watchElections(observers, facts, { ghost, ledger });
     watchMembers(observers, ghost, ledger);

@@ -16,7 +16,7 @@ export function watchZooKeeper(
   observers: Observers,
   { ghost, ledger, disks }: { ghost: KafkaGhost; ledger: Ledger; disks: Disks },
 ): void {
-  /** Whether some server's disk has lost committed transactions. */
+  /** True if some server's disk has lost committed transactions. */
   let isLost = false;
   observers.on<Of<"ZkLogLoaded">>("ZkLogLoaded", ({ server }, node, at) => {
     const drop = ghost.zooKeeper.drops.at(-1);

@@ -1,16 +1,16 @@
-/** Faults of clocks. */
+/** Clock faults. */
 import { MILLISECOND, SECOND } from "../../sim/index.ts";
 import { effect } from "../effect.ts";
 import type { StruckNode } from "../node-effects.ts";
 import { integer, SHIFT } from "./fields.ts";
 import { INSTANT, nodeFault, UNTIL_HEAL } from "./kind.ts";
 
-/** However many drifts add up, clocks go forward. */
+/** Clocks keep moving forward, however many drifts add up. */
 const SLOWEST_PPM = -900_000;
 
 export const CLOCK_OFFSET = nodeFault({
   kind: "clock-offset",
-  description: "The wall clock is wrong by a fixed amount, until the end",
+  description: "The wall clock is off by a fixed amount until the fault ends",
   duration: UNTIL_HEAL,
   fields: { by: SHIFT },
   usual: true,
@@ -26,13 +26,16 @@ export const CLOCK_OFFSET = nodeFault({
 
 export const CLOCK_DRIFT = nodeFault({
   kind: "clock-drift",
-  description: "Both clocks run fast or slow",
+  description: "The wall clock and the monotonic clock run fast or slow",
   duration: UNTIL_HEAL,
   fields: {
-    ppm: integer("Parts per million; 200 gains 0.2 ms per second, negative is slow", {
-      least: -500_000,
-      most: 10_000_000,
-    }),
+    ppm: integer(
+      "Parts per million: 200 gains 0.2 ms per second, and a negative value loses time",
+      {
+        least: -500_000,
+        most: 10_000_000,
+      },
+    ),
   },
   usual: true,
   draw(draw) {
@@ -52,7 +55,7 @@ function drift(struck: StruckNode, ppm: number): void {
 
 export const CLOCK_JUMP = nodeFault({
   kind: "clock-jump",
-  description: "The wall clock jumps, and stays there until the heal phase",
+  description: "The wall clock jumps and stays off until the heal phase",
   duration: INSTANT,
   fields: { by: SHIFT },
   usual: true,

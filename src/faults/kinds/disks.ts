@@ -1,4 +1,4 @@
-/** Faults of disks that leave the process running. */
+/** Disk faults that leave the process running. */
 import { MILLISECOND } from "../../sim/index.ts";
 import type { Draw } from "../draws.ts";
 import { effect } from "../effect.ts";
@@ -12,7 +12,7 @@ function drawDefect(draw: Draw) {
 
 export const LYING_FSYNC = nodeFault({
   kind: "lying-fsync",
-  description: "fsync answers without making anything durable; a power failure shows it",
+  description: "fsync returns without making anything durable, which a later power loss exposes",
   duration: UNTIL_HEAL,
   fields: {},
   losesData: true,
@@ -47,13 +47,13 @@ export const SLOW_DISK = nodeFault({
 
 export const DISK_STALL = nodeFault({
   kind: "disk-stall",
-  description: "No fsync completes before the end",
+  description: "No fsync completes until the fault ends",
   duration: {
     rule: "required",
-    why: "a sync that waits for the disk must know when it goes on",
+    why: "a stalled fsync needs to know when it will complete",
   },
   fields: {},
-  inTheWay: "the disk stood still at",
+  inTheWay: "the disk was stalled at",
   draw: drawDefect,
   strike({ duration: lasts }, { world, node: { disk }, stalls }) {
     const until = world.now + (lasts ?? 0);
@@ -87,7 +87,9 @@ export const IO_ERROR = nodeFault({
   description: "Writes fail: I/O error",
   duration: UNTIL_HEAL,
   fields: {
-    directory: text("Only below this log directory, as in log.dirs; absent: everywhere"),
+    directory: text(
+      "Limits the fault to one directory of log.dirs; by default the whole disk fails",
+    ),
   },
   draw: (draw) => ({ ...drawDefect(draw), directory: null }),
   strike({ directory }, struck) {
@@ -109,15 +111,18 @@ export const IO_ERROR = nodeFault({
 
 export const BIT_ROT = nodeFault({
   kind: "bit-rot",
-  description: "What the disk holds is damaged; a checksum finds it when it is read",
+  description: "Stored data is corrupted, which a checksum detects when it is read",
   duration: INSTANT,
   fields: {
-    entries: integer("How many record batches or transactions, drawn from the disk", {
-      fallback: 1,
-      least: 1,
-      most: 1_000_000,
-    }),
-    directory: text("Only of files whose path begins so; absent: any"),
+    entries: integer(
+      "How many record batches or ZooKeeper transactions to corrupt, chosen at random",
+      {
+        fallback: 1,
+        least: 1,
+        most: 1_000_000,
+      },
+    ),
+    directory: text("Limits the fault to files whose path starts with this"),
   },
   losesData: true,
   draw(draw) {

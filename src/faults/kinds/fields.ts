@@ -1,6 +1,6 @@
 /**
- * The fields that a kind of fault may have: how people write them, their bounds and defaults, and what
- * they are in a plan. The type of a fault follows from its fields.
+ * The fields that a kind of fault can have: their notation, bounds, defaults and types. A fault's
+ * TypeScript type is derived from its fields.
  */
 import type { Micros } from "../../sim/index.ts";
 
@@ -9,7 +9,7 @@ export type FieldType =
   | "duration"
   /** `+5s`, `-200ms`. */
   | "shift"
-  /** `20%`; kept per mille. */
+  /** `20%`, stored in thousandths. */
   | "rate"
   | "integer"
   | "target"
@@ -18,25 +18,25 @@ export type FieldType =
 
 export interface FieldOf<V extends string | number | null> {
   readonly type: FieldType;
-  /** As people write it; absent: by its name in `Fault`. */
+  /** The field's name in scenario files, if it differs from its name in `Fault`. */
   readonly written?: string;
-  /** Used when absent; undefined: must be given. */
+  /** The default value. Without one, the field is required. */
   readonly fallback?: V;
-  /** Bounds of numbers (microseconds, per mille, plain), both included. */
+  /** Inclusive bounds, in the stored unit. */
   readonly least?: number;
   readonly most?: number;
-  /** The words that a `word` may be. */
+  /** The allowed values of a `word`. */
   readonly words?: readonly string[];
   /** One sentence for editors and messages. */
   readonly description: string;
 }
 
-/** By their names in `Fault`. */
+/** Fields by their names in `Fault`. */
 export interface Fields {
   readonly [name: string]: FieldOf<string | number | null>;
 }
 
-/** What a plan holds of the fields. */
+/** The values of the fields, as a plan stores them. */
 export type ValuesOf<F> = {
   readonly [N in keyof F]: F[N] extends FieldOf<infer V> ? V : never;
 };
@@ -60,7 +60,7 @@ export function integer(description: string, bounds: Bounds): FieldOf<number> {
   return { type: "integer", ...bounds, description };
 }
 
-/** The first of the words is used when none is given. */
+/** A field with a fixed set of values. The first is the default. */
 export function word<const W extends string>(
   words: readonly [W, ...W[]],
   description: string,
@@ -68,13 +68,13 @@ export function word<const W extends string>(
   return { type: "word", words, fallback: words[0], description };
 }
 
-/** null where it is not given. */
+/** An optional string, null by default. */
 export function text(description: string): FieldOf<string | null> {
   return { type: "text", fallback: null, description };
 }
 
 export function rate(most: number, fallback?: number): FieldOf<number> {
-  const description = "How many of the messages, in percent";
+  const description = "The percentage of messages affected";
   const field = { type: "rate", written: "rate", least: 1, most, description } as const;
   return fallback === undefined ? field : { ...field, fallback };
 }
@@ -83,16 +83,16 @@ export const SHIFT: FieldOf<Micros> = {
   type: "shift",
   least: -MOST_TIME,
   most: MOST_TIME,
-  description: "How far the wall clock moves; negative is backwards",
+  description: "How far the wall clock moves; a negative value sets it back",
 };
 
 export const PEERS: FieldOf<string | null> = {
   type: "target",
   fallback: null,
-  description: "The other side; absent: every other node",
+  description: "The other side; by default every other node",
 };
 
 export const DIRECTION: FieldOf<Direction> = word(
   ["both", "in", "out"],
-  "Which messages, seen from the target",
+  "Which messages are affected, as seen from the target",
 );

@@ -1,4 +1,4 @@
-/** Every kind of fault. The type of plans, files, messages and pages follow from this list. */
+/** Every kind of fault. Types, schemas, messages and documentation are derived from this list. */
 import { CLOCK_DRIFT, CLOCK_JUMP, CLOCK_OFFSET } from "./clocks.ts";
 import { BIT_ROT, DISK_FULL, DISK_STALL, IO_ERROR, LYING_FSYNC, SLOW_DISK } from "./disks.ts";
 import type { Kind } from "./kind.ts";
@@ -16,7 +16,7 @@ import {
   STOP,
 } from "./processes.ts";
 
-/** In the order in which they are explained, and in which a nemesis draws them: its plans depend on it. */
+/** The order matters: the nemesis generates faults in this order, so changing it changes every plan. */
 const ALL = [
   KILL,
   STOP,
@@ -61,7 +61,6 @@ export const KINDS = Object.fromEntries(ALL.map((one) => [one.kind, one])) as {
   readonly [K in FaultKind]: Kind;
 };
 
-/** True for the words that name a kind of fault. */
 export function isFaultKind(word: string): word is FaultKind {
   return Object.hasOwn(KINDS, word);
 }

@@ -1,8 +1,9 @@
 /**
- * What a kind of fault is: one value that says how it is written, what it does, and how it is drawn.
+ * A kind of fault is one value that defines its notation, its effect, and how the nemesis generates
+ * it.
  *
- * `nodeFault` strikes nodes one at a time, `linkFault` what is between them, and `seriesFault` becomes
- * several faults of other kinds. `index.ts` lists them all; the type of plans follows from the list.
+ * A `nodeFault` acts on one node at a time, a `linkFault` on the network between nodes, and a
+ * `seriesFault` expands to several faults of other kinds. `index.ts` lists them all.
  */
 import type { Micros, RandomStream, SimNode } from "../../sim/index.ts";
 import type { Draw } from "../draws.ts";
@@ -11,37 +12,37 @@ import type { StruckLinks } from "../link-effects.ts";
 import type { StruckNode } from "../node-effects.ts";
 import type { FieldOf, Fields, ValuesOf } from "./fields.ts";
 
-/** What a fault waits for; at its moments it strikes, `after` later. */
+/** The event that a fault waits for. */
 export interface Trigger {
   /** As written, such as `isr(orders-0) is 1`. */
   readonly moment: string;
-  /** From the moment to the strike, in microseconds; 0 is as soon as may be. */
+  /** The delay from the event to the fault, in microseconds. */
   readonly after: number;
-  /** At how many moments, at most. */
+  /** The maximum number of times that it fires. */
   readonly repeat: number;
 }
 
-/** What every fault has. */
+/** The fields that every fault has. */
 export interface FaultBase {
-  /** From the begin of the plan; in a recorded plan from the begin of the trial. */
+  /** Relative to the start of the plan. In a recorded plan, relative to the start of the trial. */
   readonly at: Micros;
-  /** null: until the heal phase (or as the kind says). 0 for kinds that act in an instant. */
+  /** null means until the heal phase, unless the kind says otherwise. It is 0 for instant faults. */
   readonly duration: Micros | null;
-  /** Which nodes: a target expression. */
+  /** A target expression. */
   readonly target: string;
-  /** Waits for a moment from `at` on, and strikes then; absent in what has struck. */
+  /** The event to wait for, from `at` on. Absent once the fault has been injected. */
   readonly when?: Trigger;
 }
 
 export type FaultOf<K extends string, F> = FaultBase & { readonly kind: K } & ValuesOf<F>;
 
-/** What `for` means to a kind. */
+/** How a kind interprets `for`. */
 export type DurationRule =
-  /** Absent: until the heal phase. */
+  /** Without `for`, the fault lasts until the heal phase. */
   | { readonly rule: "until-heal" }
   | { readonly rule: "required"; readonly why: string }
   | { readonly rule: "default"; readonly duration: Micros }
-  /** Acts in an instant: `for` is not allowed. */
+  /** The fault is instant, and `for` is not allowed. */
   | { readonly rule: "instant" };
 
 export const UNTIL_HEAL: DurationRule = { rule: "until-heal" };
@@ -49,35 +50,35 @@ export const INSTANT: DurationRule = { rule: "instant" };
 
 /** A field with its name. */
 export interface Field extends FieldOf<string | number | null> {
-  /** As in `Fault`. */
+  /** Its name in `Fault`. */
   readonly name: string;
   readonly written: string;
 }
 
 interface Common<K extends string, F> {
   readonly kind: K;
-  /** In one sentence. */
+  /** One sentence. */
   readonly description: string;
   readonly duration: DurationRule;
   readonly fields: F;
-  /** It can take back what a disk promised to keep: outside of Kafka's guarantee [MOD-2]. */
+  /** The fault can destroy data that was written to disk [MOD-2]. */
   readonly losesData?: true;
-  /** A nemesis draws it unless told otherwise. */
+  /** A nemesis uses this kind by default. */
   readonly usual?: true;
-  /** How it is told where it keeps messages from their way, before the names of its targets. */
+  /** The phrase that explains an outage caused by this fault. The names of its targets follow. */
   readonly inTheWay?: string;
   /** Without `for` it lasts until the ensemble has expired the session of its target. */
   readonly untilExpired?: true;
-  /** Whom it strikes, how long and how hard. */
+  /** Chooses a random target, duration and severity. */
   draw(draw: Draw): { readonly duration: Micros | null; readonly target: string } & ValuesOf<F>;
 }
 
 export interface OnNode<T> {
-  /** Strikes one node. */
+  /** Applies the fault to one node. */
   strike(fault: T, node: StruckNode): Effect;
 }
 
-/** Who is struck, and from whom it is parted; null: from every other node. */
+/** The targets of a network fault and their peers. null means every other node. */
 export interface Sides<T> {
   readonly fault: T;
   readonly targets: readonly SimNode[];
@@ -85,9 +86,12 @@ export interface Sides<T> {
 }
 
 export interface OnLinks<T> {
-  /** Strikes what is between its targets and their peers. */
+  /** Applies the fault to the links between its targets and their peers. */
   between(fault: T, links: StruckLinks): Effect;
-  /** Makes several of one whose targets are the sides; null: it is none of those. Or why there are none. */
+  /**
+   * Splits a fault with a shape into several with plain sides. Returns null if it has no shape, or
+   * a message if there are too few nodes.
+   */
   split?(
     fault: T,
     nodes: readonly SimNode[],
@@ -96,13 +100,13 @@ export interface OnLinks<T> {
 }
 
 export interface InSeries<T> {
-  /** The single faults that it consists of, at times from `fault.at` on, targets by name. */
+  /** The individual faults, starting at `fault.at`, with targets by name. */
   expand(fault: T, nodes: readonly SimNode[], random: RandomStream): readonly FaultBase[];
 }
 
 type Any = FaultBase & { readonly kind: string };
 
-/** `T` is what a plan holds of the kind. */
+/** `T` is the type of this kind's faults in a plan. */
 export interface Kind<T extends Any = Any>
   extends Omit<Common<string, unknown>, "fields" | "draw">,
     Partial<OnNode<Any>>,
@@ -111,7 +115,7 @@ export interface Kind<T extends Any = Any>
   readonly kind: T["kind"];
   readonly fields: readonly Field[];
   draw(draw: Draw): Pick<FaultBase, "duration" | "target">;
-  /** For the compiler only. */
+  /** Carries the type only, and is never set. */
   readonly fault?: T;
 }
 

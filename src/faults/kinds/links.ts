@@ -1,4 +1,4 @@
-/** Faults of the paths between nodes, and of connections. */
+/** Faults of network links and connections. */
 import { MILLISECOND, SECOND } from "../../sim/index.ts";
 import { DIRECTION, duration, integer, PEERS, rate } from "./fields.ts";
 import { type FaultOf, INSTANT, linkFault, seriesFault, UNTIL_HEAL } from "./kind.ts";
@@ -7,11 +7,11 @@ const LINK = { peers: PEERS, direction: DIRECTION };
 
 export const CLOG = linkFault({
   kind: "clog",
-  description: "Messages are held back and delivered at the end",
+  description: "Messages are held back, and delivered when the fault ends",
   duration: UNTIL_HEAL,
   fields: LINK,
   usual: true,
-  inTheWay: "the network held back what went through",
+  inTheWay: "the network held back messages at",
   draw: (draw) => draw.link(),
   between: ({ direction }, links) => links.clog(direction),
 });
@@ -20,7 +20,7 @@ export const SWIZZLE = seriesFault({
   kind: "swizzle",
   description: "The targets are clogged one after another, and unclogged in another order",
   duration: { rule: "default", duration: 5 * SECOND },
-  fields: { by: duration("Begins and ends are spread over this time", 1, 2 * SECOND) },
+  fields: { by: duration("The time over which the starts and ends are spread", 1, 2 * SECOND) },
   draw(draw) {
     const half = draw.context.zooKeeper ? "half(servers)" : "half(brokers)";
     const by = draw.random.between(1, 2000) * MILLISECOND;
@@ -42,8 +42,8 @@ export const LATENCY = linkFault({
   fields: {
     ...LINK,
     by: duration("Added to each message", 0),
-    /** The largest draw is 4.85 times this. */
-    jitter: duration("Mean of a random tail added on top", 0, 0),
+    /** The longest delay is 4.85 times the mean. */
+    jitter: duration("The mean of an additional random delay", 0, 0),
   },
   usual: true,
   inTheWay: "the network was slow at",
@@ -61,13 +61,13 @@ export const LATENCY = linkFault({
 
 export const LOSS = linkFault({
   kind: "loss",
-  description: "Packets are lost: messages wait for retransmissions",
+  description: "Packets are lost, so messages wait for retransmission",
   duration: UNTIL_HEAL,
   fields: { ...LINK, perMille: rate(900) },
   usual: true,
   inTheWay: "the network lost packets at",
   draw: (draw) => ({ ...draw.link(), perMille: draw.random.between(10, 500) }),
-  /** Losses combine as independent ones. */
+  /** Loss rates combine as independent probabilities. */
   between: ({ direction, perMille }, links) =>
     links.change(direction, (setting) => {
       setting.lossPerMille += perMille - Math.floor((setting.lossPerMille * perMille) / 1000);
@@ -76,21 +76,21 @@ export const LOSS = linkFault({
 
 export const BANDWIDTH = linkFault({
   kind: "bandwidth",
-  description: "Messages queue for a narrow link",
+  description: "Messages queue for a link with limited bandwidth",
   duration: UNTIL_HEAL,
   fields: {
     ...LINK,
-    bytesPerSecond: integer("Of each direction of each pair of nodes", {
+    bytesPerSecond: integer("The limit for each direction between each pair of nodes", {
       least: 1,
       most: 1_000_000_000_000,
     }),
   },
-  inTheWay: "the network was narrow at",
+  inTheWay: "bandwidth was limited at",
   draw(draw) {
     const bytesPerSecond = draw.random.pick([10_000, 100_000, 1_000_000]);
     return { ...draw.link(), bytesPerSecond };
   },
-  /** The narrowest counts. */
+  /** The lowest limit applies. */
   between: ({ direction, bytesPerSecond }, links) =>
     links.change(direction, (setting) => {
       const before = setting.bytesPerSecond;
@@ -100,7 +100,7 @@ export const BANDWIDTH = linkFault({
 
 export const RESET = linkFault({
   kind: "reset",
-  description: "Open connections see a reset",
+  description: "Open connections are reset",
   duration: INSTANT,
   fields: { peers: PEERS },
   draw: (draw) => ({ duration: 0, ...draw.sides() }),
@@ -109,7 +109,7 @@ export const RESET = linkFault({
 
 export const HALF_OPEN = linkFault({
   kind: "half-open",
-  description: "Open connections go dead without a word: neither side hears anything any more",
+  description: "Open connections go dead silently, and neither side receives anything more",
   duration: INSTANT,
   fields: { peers: PEERS },
   inTheWay: "connections were half open at",

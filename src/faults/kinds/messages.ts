@@ -1,17 +1,20 @@
-/** Faults of messages of one type. */
+/** Faults that affect one type of message. */
 import { MILLISECOND } from "../../sim/index.ts";
 import type { Draw } from "../draws.ts";
 import { duration, type FieldOf, integer, PEERS, rate } from "./fields.ts";
 import { linkFault, UNTIL_HEAL } from "./kind.ts";
 
-const TYPE: FieldOf<string> = { type: "text", description: "As in LeaderAndIsr.request" };
+const TYPE: FieldOf<string> = {
+  type: "text",
+  description: "A message type such as LeaderAndIsr.request",
+};
 
 const RULE = {
-  peers: { ...PEERS, description: "The senders; absent: any node. The target receives" },
+  peers: { ...PEERS, description: "The senders, by default any node. The target is the receiver" },
   type: TYPE,
   perMille: rate(1000, 1000),
   times: {
-    ...integer("At most so often for each pair of nodes; absent: without limit", {
+    ...integer("The maximum number of messages per pair of nodes; unlimited by default", {
       least: 1,
       most: 1_000_000_000,
     }),
@@ -19,7 +22,7 @@ const RULE = {
   } as FieldOf<number | null>,
 };
 
-/** Requests whose late, doubled or lost copies have a history of bugs. */
+/** Requests whose delay, duplication or loss has caused Kafka bugs in the past. */
 const TYPES = [
   "LeaderAndIsr",
   "LeaderAndIsr",
@@ -46,7 +49,8 @@ const drawShift = (draw: Draw) => ({
 
 export const DROP_MESSAGES = linkFault({
   kind: "drop-messages",
-  description: "Messages of one type vanish, with all that comes behind them on their connections",
+  description:
+    "Messages of one type are dropped, along with everything after them on their connections",
   duration: UNTIL_HEAL,
   fields: RULE,
   draw: drawRule,
@@ -57,9 +61,9 @@ export const DROP_MESSAGES = linkFault({
 export const DELAY_MESSAGES = linkFault({
   kind: "delay-messages",
   description:
-    "Messages of one type come late, and what comes behind them on their connections waits",
+    "Messages of one type are delayed, along with everything after them on their connections",
   duration: UNTIL_HEAL,
-  fields: { ...RULE, by: duration("How late", 1) },
+  fields: { ...RULE, by: duration("The delay", 1) },
   draw: drawShift,
   between: ({ type, perMille, times, by }, links) =>
     links.rule({ type, perMille, times, action: { kind: "delay", by } }),
@@ -68,11 +72,11 @@ export const DELAY_MESSAGES = linkFault({
 export const DUPLICATE_MESSAGES = linkFault({
   kind: "duplicate-messages",
   description:
-    "Messages of one type come twice: their connections break, and they are sent again over others",
+    "Messages of one type arrive twice, because their connections break and the sender retries",
   duration: UNTIL_HEAL,
   fields: {
     ...RULE,
-    by: duration("How late the first copy comes, over the old connection", 0, 0),
+    by: duration("The delay of the first copy, which arrives over the old connection", 0, 0),
   },
   draw: drawShift,
   between: ({ type, perMille, times, by }, links) =>
@@ -82,9 +86,9 @@ export const DUPLICATE_MESSAGES = linkFault({
 export const REORDER_MESSAGES = linkFault({
   kind: "reorder-messages",
   description:
-    "Messages of one type come over connections that broke, behind what is sent over new ones",
+    "Messages of one type arrive over broken connections, after later ones sent over new connections",
   duration: UNTIL_HEAL,
-  fields: { ...RULE, by: duration("Within which time", 1) },
+  fields: { ...RULE, by: duration("The longest delay", 1) },
   draw: drawShift,
   between: ({ type, perMille, times, by }, links) =>
     links.rule({ type, perMille, times, action: { kind: "reorder", within: by } }),

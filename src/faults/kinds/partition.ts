@@ -1,4 +1,4 @@
-/** Partitions of the network, in the forms that are known to be dangerous. */
+/** Network partitions, in the shapes that are known to be dangerous. */
 import type { RandomStream, SimNode } from "../../sim/index.ts";
 import type { Draw } from "../draws.ts";
 import { DIRECTION, PEERS, word } from "./fields.ts";
@@ -7,7 +7,7 @@ import { type FaultOf, linkFault, type Sides, UNTIL_HEAL } from "./kind.ts";
 const FIELDS = {
   shape: word(
     ["cut", "halves", "bridge", "ring"],
-    "Target from peers; the targets in halves; halves with a bridge; each hears a majority",
+    "cut separates the target from its peers; halves splits the targets; bridge leaves one node connected to both halves; ring gives each node a different majority",
   ),
   peers: PEERS,
   direction: DIRECTION,
@@ -18,7 +18,7 @@ type Split = readonly Sides<Partition>[] | string;
 
 export const PARTITION = linkFault({
   kind: "partition",
-  description: "Messages between two groups vanish",
+  description: "Messages between two groups of nodes are dropped",
   duration: UNTIL_HEAL,
   fields: FIELDS,
   usual: true,
@@ -48,7 +48,7 @@ function drawShape(draw: Draw): Pick<Partition, "target" | "peers" | "direction"
     return { direction, target, peers: null, shape: random.pick(["halves", "bridge"] as const) };
   }
   if (form === 6) return { direction, target: "brokers", peers: null, shape: "ring" };
-  // The controller or a leader keeps its session and its clients, but not the other brokers.
+  // The controller keeps its session and its clients, but cannot reach the other brokers.
   if (form === 7) return { direction, target: "controller", peers: "brokers", shape: "cut" };
   const shape = random.pick(["halves", "ring"] as const);
   return { direction, target: "zookeeper", peers: null, shape };
@@ -59,7 +59,7 @@ function halves(fault: Partition, nodes: readonly SimNode[], random: RandomStrea
   return inTwo(fault, random.shuffle(nodes));
 }
 
-/** Two halves that hear each other through one node only (Jepsen's bridge). */
+/** Two halves that are both connected to one remaining node (Jepsen's bridge). */
 function bridge(fault: Partition, nodes: readonly SimNode[], random: RandomStream): Split {
   if (nodes.length < 3) return "a bridge needs three nodes";
   const [, ...others] = random.shuffle(nodes);
@@ -73,8 +73,8 @@ function inTwo(fault: Partition, nodes: readonly SimNode[]): Split {
 }
 
 /**
- * Each node hears a majority, no two nodes the same one (Jepsen's majorities-ring): nodes stand in a
- * ring, and each is deaf to all outside of the window of a majority around it.
+ * Each node receives from a different majority (Jepsen's majorities-ring). The nodes form a ring,
+ * and each receives only from a window around itself.
  */
 function ring(fault: Partition, nodes: readonly SimNode[], random: RandomStream): Split {
   if (nodes.length < 3) return "a ring needs three nodes";

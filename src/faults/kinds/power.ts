@@ -1,17 +1,17 @@
-/** Faults that end a process where its disk may lose something by it. */
+/** Faults that end a process and may lose data on its disk. */
 import type { Tripwire } from "../../sim/index.ts";
 import { integer, word } from "./fields.ts";
 import { nodeFault, UNTIL_HEAL } from "./kind.ts";
 
 export const POWER_OFF = nodeFault({
   kind: "power-off",
-  description: "The machine loses power: what was not synced is lost, and nobody tells the peers",
+  description: "The machine loses power: unsynced data is lost, and its peers are not notified",
   duration: UNTIL_HEAL,
   fields: {
-    torn: word(["maybe", "always", "never"], "Whether the write at which the power went is torn"),
+    torn: word(["maybe", "always", "never"], "Whether the write in progress is torn"),
     unsynced: word(
       ["maybe", "lost", "kept"],
-      "Whether what was not synced is lost: a random part of it, all, or nothing",
+      "Whether a random part of the unsynced data is lost, all of it, or none",
     ),
   },
   losesData: true,
@@ -35,19 +35,19 @@ export const POWER_OFF = nodeFault({
 
 export const CRASH_POINT = nodeFault({
   kind: "crash-point",
-  description: "The process ends at its n-th write or sync, between two steps of what it does",
+  description: "The process dies at its n-th write or sync, in the middle of an operation",
   duration: UNTIL_HEAL,
   fields: {
     step: word(
       ["write", "sync"],
-      "Before the n-th write, or behind the n-th sync, of which nobody hears",
+      "Whether it dies before the n-th write, or after the n-th sync but before learning of it",
     ),
-    nth: integer("Which one, counted from the begin of the fault", {
+    nth: integer("Which write or sync, counted from the start of the fault", {
       fallback: 1,
       least: 1,
       most: 1_000_000_000,
     }),
-    by: word(["kill", "power-off"], "What ends it: a kill keeps the page cache"),
+    by: word(["kill", "power-off"], "How it dies; a kill keeps the page cache"),
   },
   losesData: true,
   draw(draw) {
@@ -57,7 +57,7 @@ export const CRASH_POINT = nodeFault({
     const by = draw.random.pick(["kill", "power-off"] as const);
     return { duration: draw.duration(), target, step, nth, by };
   },
-  /** Armed until it strikes; the process is started again at the end of the fault. */
+  /** The crash point stays armed until it fires. The process restarts when the fault ends. */
   strike({ step, nth, by }, struck) {
     const { node, world } = struck;
     const { disk } = node;
@@ -69,7 +69,7 @@ export const CRASH_POINT = nodeFault({
       else world.powerOff(node);
     };
     const tripwire: Tripwire = { step, left: nth, strike };
-    const note = disk.tripwire === null ? null : `${node.name} had another crash point to come`;
+    const note = disk.tripwire === null ? null : `${node.name} already had a crash point`;
     disk.tripwire = tripwire;
     return {
       note,
@@ -83,7 +83,7 @@ export const CRASH_POINT = nodeFault({
 
 export const WIPE_DISK = nodeFault({
   kind: "wipe-disk",
-  description: "The machine loses power and its disk; it starts again with an empty one",
+  description: "The machine loses power and restarts with an empty disk",
   duration: UNTIL_HEAL,
   fields: {},
   losesData: true,

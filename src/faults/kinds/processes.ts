@@ -1,4 +1,4 @@
-/** Faults of processes: they end, stand still, or are slow. */
+/** Faults that stop, pause or slow down a process. */
 import { MILLISECOND, SECOND } from "../../sim/index.ts";
 import type { Draw } from "../draws.ts";
 import { effect } from "../effect.ts";
@@ -8,7 +8,7 @@ import { type FaultOf, nodeFault, seriesFault, UNTIL_HEAL } from "./kind.ts";
 export const KILL = nodeFault({
   kind: "kill",
   description:
-    "SIGKILL: memory is lost, the page cache and the disk are kept; restarted at the end",
+    "SIGKILL: memory is lost but the page cache survives. The process restarts when the fault ends",
   duration: UNTIL_HEAL,
   fields: {},
   usual: true,
@@ -18,7 +18,7 @@ export const KILL = nodeFault({
 
 export const STOP = nodeFault({
   kind: "stop",
-  description: "SIGTERM: an orderly stop, which the process may take its time for",
+  description: "SIGTERM: a graceful shutdown, which may take a while",
   duration: UNTIL_HEAL,
   fields: {},
   draw: (draw) => draw.outage(),
@@ -27,9 +27,11 @@ export const STOP = nodeFault({
 
 export const ROLLING_RESTART = seriesFault({
   kind: "rolling-restart",
-  description: "The targets are stopped in good order and started again, one after the other",
+  description: "The targets are shut down gracefully and restarted, one after another",
   duration: { rule: "default", duration: 5 * SECOND },
-  fields: { by: duration("From the start of one to the stop of the next", 0, 5 * SECOND) },
+  fields: {
+    by: duration("The time from one node's restart to the next one's shutdown", 0, 5 * SECOND),
+  },
   draw(draw) {
     const by = draw.duration("short");
     return { duration: draw.duration("short"), target: draw.target ?? "brokers", by };
@@ -53,7 +55,7 @@ export const FAST_RESTART = nodeFault({
 
 export const PAUSE = nodeFault({
   kind: "pause",
-  description: "SIGSTOP: the process stands still (a long GC pause); its connections stay",
+  description: "SIGSTOP: the process freezes, as in a long GC pause, and its connections stay open",
   duration: UNTIL_HEAL,
   fields: {},
   usual: true,
@@ -63,9 +65,9 @@ export const PAUSE = nodeFault({
 
 export const SLOW = nodeFault({
   kind: "slow",
-  description: "Each turn of the process takes CPU time",
+  description: "Each event that the process handles takes CPU time",
   duration: UNTIL_HEAL,
-  fields: { by: duration("CPU time of each turn", 1) },
+  fields: { by: duration("CPU time per event", 1) },
   inTheWay: "slow machine:",
   draw(draw) {
     const { sign: _, ...defect } = draw.defect();
@@ -81,7 +83,7 @@ export const SLOW = nodeFault({
 export const SESSION_EXPIRY = nodeFault({
   kind: "session-expiry",
   description:
-    "The node is cut from ZooKeeper; without `for` until the ensemble has expired its session",
+    "The node is cut off from ZooKeeper. Without `for`, this lasts until its session has expired",
   duration: UNTIL_HEAL,
   fields: {},
   usual: true,
@@ -93,7 +95,7 @@ export const SESSION_EXPIRY = nodeFault({
   strike: (_, struck) => struck.cutFrom(["zookeeper", "controller"]),
 });
 
-/** Who has a session that matters. */
+/** A broker whose session matters. */
 function drawHolder(draw: Draw): string {
   const partition = draw.partition();
   const leader = partition === null ? [] : [[4, `leader(${partition})`] as const];

@@ -1,17 +1,18 @@
 /**
- * Dangerous moments of applications: something is done and cannot be taken back, and what belongs to it is
- * not done yet. Whoever dies there, stands still, or does not hear the answer, shows what it does next time.
+ * Triggers for applications. Each fires when one irreversible step is done and the step that
+ * belongs with it is not. A crash, a pause or a lost response at that point tests how the
+ * application recovers.
  */
 import { MILLISECOND, type Micros } from "../../sim/index.ts";
 import type { FaultKind } from "../plan.ts";
 import { type Moment, moment, ms, nameOf, type Scene } from "./moment.ts";
 
-/** The machine that it is about. */
+/** The application's machine. */
 interface Done {
   readonly node: number;
 }
 
-/** Of `service1` and `service`: this machine, or any of its kind. */
+/** Matches one machine (`service1`) or every instance of an application (`service`). */
 const isOf =
   ([name]: readonly string[], scene: Scene) =>
   ({ node }: Done) => {
@@ -19,13 +20,13 @@ const isOf =
     return own === name || own.replace(/\d+$/, "") === name;
   };
 
-/** Facts that an application's machine states of itself, or a service of its client. */
+/** Watches observations from an application's machine, or from a service about its client. */
 function watchFacts(kind: string): Moment<Done>["watch"] {
   return ({ world }, come) =>
     world.observers.on(kind, (fact, at) => {
       const { client } = fact as { readonly client?: string };
       const node = client === undefined ? world.node(at) : world.nodeNamed(client);
-      // What makes the load has nothing to lose.
+      // Load generators have no state to lose.
       if (node?.group === "application") come({ node: node.id });
     });
 }
@@ -61,7 +62,7 @@ function afterIt(
   });
 }
 
-/** Between an acknowledgement and the commit that follows there is less than a millisecond. */
+/** Less than a millisecond passes between an acknowledgment and the commit that follows it. */
 const AT_ONCE = MILLISECOND / 5;
 
 export const APP_ANSWERED = afterIt(
@@ -69,12 +70,12 @@ export const APP_ANSWERED = afterIt(
     fact: "ApplicationAcknowledged",
     does: "is answered",
     description:
-      "A record that it sent is acknowledged, and the offset or row that belongs to it is not committed",
+      "A record that it sent is acknowledged, and the corresponding offset or row is not committed yet",
   },
   {
     name: "app-answered",
     description:
-      "an application's record is written, and it has committed nothing since: strike it",
+      "an application's record is acknowledged before its next commit: target the application",
     within: AT_ONCE,
   },
 );
@@ -84,11 +85,11 @@ export const APP_COMMITS = afterIt(
     fact: "ApplicationCommitted",
     does: "commits",
     description:
-      "Its group has committed offsets: it gets these records no more, whatever it has done with them",
+      "Its group has committed offsets, so it will not get those records again, processed or not",
   },
   {
     name: "app-commits",
-    description: "an application has committed offsets, and may have work left: strike it",
+    description: "an application committed offsets and may have work left: target the application",
     within: AT_ONCE,
   },
 );
@@ -98,11 +99,12 @@ export const APP_WRITES = afterIt(
     fact: "ServiceWritten",
     does: "writes a row",
     description:
-      "A database has committed what it wrote, and it has not heard of that: no event is sent yet",
+      "A database has committed its write, and it has neither seen the response nor sent an event",
   },
   {
     name: "app-writes",
-    description: "an application's rows are committed, and no event is sent: strike it",
+    description:
+      "an application's rows are committed before its event is sent: target the application",
     within: ms(3),
   },
 );
@@ -111,12 +113,12 @@ export const APP_CALLS = afterIt(
   {
     fact: "OutsideAsked",
     does: "calls out",
-    description: "Somebody outside has done what it asked for, and it has no answer yet",
+    description:
+      "An external service has carried out its request, and it has not received the response",
   },
   {
     name: "app-calls",
-    description:
-      "somebody outside has done what an application asked for, and the answer is on its way: strike it",
+    description: "an external service's response is in flight: target the application",
     within: ms(20),
   },
 );

@@ -14,8 +14,8 @@ import {
   watchUnheardDepositions,
 } from "./delayed-metadata.ts";
 
-describe("a broker of KRaft that hears of two elections at once [C-1h]", () => {
-  it("is noticed when it is deposed, and when it leads again", () => {
+describe("a KRaft broker that learns of two elections at once [C-1h]", () => {
+  it("fires a trigger when it is replaced, and another when it leads again", () => {
     const path = "scenarios/claims/C-1h-kraft.yaml";
     const scenario = resolveScenario(parseScenarioFile(readFileSync(path, "utf8"), path), "1");
     const depositions: Deposition[] = [];
@@ -33,7 +33,7 @@ describe("a broker of KRaft that hears of two elections at once [C-1h]", () => {
     expect(again[0]).toBe("b1");
   });
 
-  it("keeps its session meanwhile, and a follower hears before the new leader stops", () => {
+  it("keeps its session, and a follower learns of the change before the new leader stops", () => {
     const topology = { brokers: ["b1", "b2", "b3"], zookeeper: ["ctl1"], clients: [], topics: [] };
     for (let seed = 0; seed < 50; seed++) {
       const faults = keepNews({ deposed: "b1", leader: "b3", others: ["b2"] }, SECOND, {

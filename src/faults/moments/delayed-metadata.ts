@@ -1,7 +1,7 @@
 /**
- * News that come late: a broker of KRaft applies what it missed in one go, and sees only the last of several
- * changes. Here are the moment at which that begins to matter, and the faults that make it happen: leadership
- * leaves a broker that lives, and comes back before it hears of either [C-1h].
+ * Delayed metadata in KRaft. A broker applies everything that it missed at once, and so sees only
+ * the last of several changes. These triggers and faults move leadership away from a live broker
+ * and back before it learns of either change [C-1h].
  */
 import type { KafkaObservation } from "../../model/kafka/observations.ts";
 import { isInternal } from "../../model/protocol/internal-topics.ts";
@@ -12,15 +12,15 @@ import type { Fault } from "../plan.ts";
 
 type Kafka<K extends KafkaObservation["kind"]> = Extract<KafkaObservation, { kind: K }>;
 
-/** Leadership moves between two brokers that live; the third follows. By name. */
+/** Leadership moves between two live brokers, given by name. */
 export interface Deposition {
   readonly deposed: string;
   readonly leader: string;
-  /** Other members of the ISR; they may keep the old leader for a while. */
+  /** The other members of the ISR, which may keep following the old leader for a while. */
   readonly others: readonly string[];
 }
 
-/** The controllers have written another leader, and no broker knows of it. */
+/** Fires when the controller has written a new leader, before any broker knows. */
 export function watchDepositions(
   world: World,
   roles: Roles,
@@ -32,13 +32,13 @@ export function watchDepositions(
       for (const record of records) {
         if (record.type !== "PartitionChange" || (record.leader ?? -1) < 0) continue;
         const of = roles.partitionById(record.topicId, record.partitionId);
-        // Of an internal topic few records are on their way.
+        // Internal topics have few records in flight.
         if (of === null || isInternal(of.topic)) continue;
         const deposed = roles.leader(of.topic, of.partition);
         const leader = brokerName(record.leader as number);
         const before = roles.isr(of.topic, of.partition).map(({ name }) => name);
         const members = record.isr?.map(brokerName) ?? before;
-        // Out of the ISR, it can't lead again.
+        // A broker that leaves the ISR cannot be reelected.
         if (deposed === null || deposed.name === leader || !members.includes(deposed.name))
           continue;
         const others = members.filter((name) => name !== leader && name !== deposed.name);
@@ -48,7 +48,7 @@ export function watchDepositions(
   });
 }
 
-/** A broker leads again, and has missed that it did not: it counts on copies that may be gone. */
+/** Fires when a broker is reelected without having noticed that it was replaced. */
 export function watchUnheardDepositions(world: World, come: (broker: string) => void): void {
   const led = new Map<string, number>();
   const keyOf = ({ broker, topic, partition }: Kafka<"BecameLeader" | "BecameFollower">) =>
@@ -56,7 +56,7 @@ export function watchUnheardDepositions(world: World, come: (broker: string) => 
   world.observers.on<Kafka<"BecameLeader">>("BecameLeader", (fact) => {
     const before = led.get(keyOf(fact)) ?? fact.leaderEpoch;
     led.set(keyOf(fact), fact.leaderEpoch);
-    // The next epoch leaves no room for another leader.
+    // No other broker can have led between two consecutive epochs.
     if (fact.leaderEpoch > before + 1) come(brokerName(fact.broker));
   });
   world.observers.on<Kafka<"BecameFollower">>("BecameFollower", (fact) => led.delete(keyOf(fact)));
@@ -66,9 +66,9 @@ export function watchUnheardDepositions(world: World, come: (broker: string) => 
 }
 
 /**
- * Keeps the news from the deposed leader, and for less long from a follower, which goes on copying from it;
- * meanwhile the new leader stops in good order. What was on its way to the deposed is lost with its
- * connection: it hears of all changes at once.
+ * Cuts the old leader off from the controllers, and briefly also a follower, which keeps fetching
+ * from it. Meanwhile the new leader shuts down. The old leader's connection is then reset, so it
+ * learns of all the changes at once.
  */
 export function keepNews(
   { deposed, leader, others }: Deposition,
@@ -76,11 +76,11 @@ export function keepNews(
   context: StrikeContext,
 ): Fault[] {
   const { random, sessionTimeout } = context;
-  // Silent for longer than its session, it would be fenced.
+  // The broker would be fenced if it were silent for a whole session.
   const longest = Math.floor((sessionTimeout * 3) / 4);
   const silence = random.between(Math.floor(longest / 2), longest);
   const copies = random.below(Math.floor(silence / 3));
-  // Time for the follower to hear of it, and to cut off what the new leader lacks.
+  // The follower needs time to learn of the new leader and truncate its log.
   const rest = silence - copies;
   const stops = at + copies + random.between(Math.floor(rest / 3), Math.floor((rest * 3) / 4));
   const faults = [cut(deposed, at, silence)];

@@ -1,4 +1,4 @@
-/** Dangerous moments of leaders, controllers and brokers that come and go. */
+/** Triggers for leader elections, controller elections and broker registrations. */
 import { brokerName } from "../../observe/state/roles.ts";
 import {
   type Deposition,
@@ -38,7 +38,7 @@ export const NEW_LEADER = moment<Kafka<"BecameLeader">>({
   },
   danger: {
     name: "new-leader",
-    description: "a replica became leader and its high watermark may lag: strike it [C-16]",
+    description: "a new leader's high watermark may lag: target the leader [C-16]",
     kinds: [...CRASHES, "session-expiry"],
     within: ms(50),
     spans: DOWN,
@@ -55,7 +55,7 @@ export const LEADER_ELECTED = moment<{ readonly controller: number; readonly lea
   danger: {
     name: "leader-elected",
     description:
-      "a controller wrote another leader and is about to tell: strike one of the two [CTL-41]",
+      "the controller wrote a new leader and has not announced it: target either [CTL-41]",
     kinds: [...CRASHES, "session-expiry", "clog", "reset", "latency", "delay-messages"],
     within: ms(5),
     spans: DOWN,
@@ -69,8 +69,7 @@ export const LEADER_DEPOSED = moment<Deposition>({
   watch: ({ world, roles }, come) => watchDepositions(world, roles, come),
   danger: {
     name: "leader-deposed",
-    description:
-      "leadership leaves a broker that lives: keep the news from it until it leads again [C-1h]",
+    description: "a live broker loses leadership: delay its metadata until it leads again [C-1h]",
     kinds: ["partition"],
     needs: ["stop", "reset"],
     within: 1,
@@ -87,7 +86,7 @@ export const LEADER_AGAIN = moment<string>({
   watch: ({ world }, come) => watchUnheardDepositions(world, come),
   danger: {
     name: "leader-again",
-    description: "a broker leads again, and has missed that it did not: strike it [C-1h]",
+    description: "a broker is reelected without having noticed its replacement: target it [C-1h]",
     kinds: ["kill", "power-off", "pause", "partition"],
     within: ms(100),
     spans: ["around", "long"],
@@ -107,7 +106,7 @@ export const NEW_CONTROLLER = moment<number>({
   },
   danger: {
     name: "new-controller",
-    description: "a controller was elected and is still failing over: strike it",
+    description: "a new controller is still failing over: target it",
     kinds: [...CRASHES, "session-expiry"],
     within: ms(200),
     spans: DOWN,
@@ -120,7 +119,7 @@ export const CONTROLLER_CHOSEN = moment<number>({
   when: {
     form: "controller is chosen",
     description:
-      "The election of a controller is committed, and the answer is on its way to the winner",
+      "A controller's election is committed, and the response is in flight to the winner",
     pattern: /^controller is chosen$/,
   },
 });
@@ -135,7 +134,7 @@ export const NO_CONTROLLER = moment<void>({
   },
   danger: {
     name: "no-controller",
-    description: "the controller died: a broker restarts while nobody notices [C-1 (d)]",
+    description: "the controller died: restart a broker before the next one takes over [C-1 (d)]",
     kinds: ["kill", "power-off", "fast-restart"],
     within: ms(500),
     spans: ["blink", "short", "around"],
@@ -147,7 +146,7 @@ export const BROKER_STARTS = moment<Kafka<"BrokerStarting">>({
   watch: ({ world }, come) => world.observers.on<Kafka<"BrokerStarting">>("BrokerStarting", come),
   danger: {
     name: "broker-starts",
-    description: "a broker starts and is about to register: strike it [ZK-10]",
+    description: "a broker starts and is about to register: target it [ZK-10]",
     kinds: ["kill", "fast-restart", "pause", "partition", "clog", "latency"],
     within: ms(100),
     spans: DOWN,
@@ -169,8 +168,7 @@ export const BROKER_REGISTERED = moment<Kafka<"BrokerRegistered">>({
   },
   danger: {
     name: "broker-registered",
-    description:
-      "a broker registered, which the controller does not know yet: strike one of them [ZK-10]",
+    description: "a broker registered and the controller does not know yet: target either [ZK-10]",
     kinds: ["kill", "fast-restart", "pause", "partition", "clog", "latency", "reset"],
     within: ms(20),
     spans: DOWN,

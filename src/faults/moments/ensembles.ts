@@ -1,4 +1,4 @@
-/** Dangerous moments of those who keep the metadata: ZooKeeper's servers, and the controllers of KRaft. */
+/** Triggers for ZooKeeper servers and KRaft controllers. */
 import type { FaultKind } from "../plan.ts";
 import { type Kafka, moment, ms, nameOf, OFTEN, type When, type ZooKeeper } from "./moment.ts";
 
@@ -9,12 +9,12 @@ export const ZK_LEADER_SERVING = moment<number>({
   watch: ({ world }, come) => world.observers.on("ZkLeaderServing", (_, node) => come(node)),
   when: {
     form: "zk-leader changes",
-    description: "A ZooKeeper leader begins to serve",
+    description: "A ZooKeeper leader starts serving",
     pattern: /^zk-leader changes$/,
   },
   danger: {
     name: "zk-leader-serving",
-    description: "a ZooKeeper leader begins to serve: strike it",
+    description: "a ZooKeeper leader starts serving: target it",
     kinds: BREAKS,
     within: ms(100),
     spans: ["blink", "short"],
@@ -27,7 +27,7 @@ export const ZK_EPOCH = moment<number>({
   watch: ({ world }, come) => world.observers.on("ZkEpochEstablished", (_, node) => come(node)),
   danger: {
     name: "zk-epoch",
-    description: "a ZooKeeper leader hands on its history: strike the ensemble [ZAB-22]",
+    description: "a ZooKeeper leader is syncing its followers: target the ensemble [ZAB-22]",
     kinds: ENDS,
     within: ms(5),
     spans: ["blink", "short"],
@@ -43,7 +43,8 @@ export const ZK_PROPOSAL = moment<number>({
     }),
   danger: {
     name: "zk-proposal",
-    description: "a ZooKeeper leader logged what no follower has yet: strike it [ZAB-31]",
+    description:
+      "a ZooKeeper leader logged a proposal that no follower has yet: target it [ZAB-31]",
     kinds: BREAKS,
     within: ms(2),
     spans: ["blink", "short", "around"],
@@ -57,7 +58,7 @@ export const ZK_COMMIT = moment<void>({
   watch: ({ world }, come) => world.observers.on("ZkApplied", () => come()),
   danger: {
     name: "zk-commit",
-    description: "a transaction was committed: strike the ensemble before it is old [ZAB-31]",
+    description: "a ZooKeeper transaction was just committed: target the ensemble [ZAB-31]",
     kinds: ENDS,
     within: ms(2),
     spans: ["blink", "short"],
@@ -74,12 +75,12 @@ export const ZK_JOINING = moment<number>({
     }),
   when: {
     form: "zk-server joins",
-    description: "A ZooKeeper server has found its leader, which is about to hand on its history",
+    description: "A ZooKeeper server has found its leader and is about to sync with it",
     pattern: /^zk-server joins$/,
   },
   danger: {
     name: "zk-joining",
-    description: "a ZooKeeper server gets the history of its leader: strike one of them [ZAB-22]",
+    description: "a ZooKeeper server is syncing with its leader: target either [ZAB-22]",
     kinds: ["kill", "power-off", "partition", "pause"],
     within: ms(20),
     spans: ["blink", "short"],
@@ -91,7 +92,7 @@ export const ZK_JOINING = moment<number>({
 
 const SESSION_EXPIRES: When<void> = {
   form: "session expires",
-  description: "The session of a client of ZooKeeper, or of a broker in KRaft, is about to end",
+  description: "A ZooKeeper session, or a broker's session in KRaft, is about to expire",
   pattern: /^session expires$/,
 };
 
@@ -100,7 +101,7 @@ export const SESSION_EXPIRING = moment<void>({
   when: SESSION_EXPIRES,
   danger: {
     name: "session-expiring",
-    description: "ZooKeeper ends a session: strike those who are going to act on it [SES-3]",
+    description: "a ZooKeeper session expires: target a broker that may react to it [SES-3]",
     kinds: ["pause", "partition", "clog", "latency", "kill"],
     within: ms(5),
     spans: ["short", "around", "long"],
@@ -118,7 +119,7 @@ export const BROKER_FENCED = moment<void>({
   danger: {
     name: "broker-fenced",
     description:
-      "a broker is fenced for its silence: strike those who are going to act on it [BRK-9]",
+      "a broker is fenced for missing heartbeats: target a broker that may react to it [BRK-9]",
     kinds: ["pause", "partition", "clog", "latency", "kill"],
     within: ms(5),
     spans: ["short", "around", "long"],
@@ -135,7 +136,7 @@ export const QUORUM_LEADER = moment<number>({
   danger: {
     name: "quorum-leader",
     description:
-      "a controller leads the quorum, and nobody has its first record: strike the controllers [KRA-14]",
+      "a new quorum leader has not replicated its first record: target the controllers [KRA-14]",
     kinds: BREAKS,
     within: ms(20),
     spans: ["blink", "short"],
@@ -151,7 +152,7 @@ export const QUORUM_APPEND = moment<number>({
     }),
   danger: {
     name: "quorum-append",
-    description: "the quorum's leader wrote metadata that no other has yet: strike it [KRA-3]",
+    description: "the quorum leader appended metadata that no follower has yet: target it [KRA-3]",
     kinds: BREAKS,
     within: ms(2),
     spans: ["blink", "short", "around"],
@@ -165,7 +166,7 @@ export const QUORUM_COMMIT = moment<void>({
   watch: ({ world }, come) => world.observers.on("MetadataCommitted", () => come()),
   danger: {
     name: "quorum-commit",
-    description: "metadata were committed: strike the controllers before that is old [KRA-19]",
+    description: "metadata was just committed: target the controllers [KRA-19]",
     kinds: ENDS,
     within: ms(2),
     spans: ["blink", "short"],

@@ -1,10 +1,10 @@
-/** Moments inside of an exchange between replicas. */
+/** Detects points in the middle of an exchange between replicas. */
 import type { KafkaObservation } from "../../model/kafka/observations.ts";
 import type { Observers } from "../../sim/index.ts";
 
 type Kafka<K extends KafkaObservation["kind"]> = Extract<KafkaObservation, { kind: K }>;
 
-/** A replica and whom it follows, by broker id. */
+/** A follower and its leader, by broker ID. */
 export interface Following {
   readonly topic: string;
   readonly partition: number;
@@ -14,15 +14,15 @@ export interface Following {
 
 interface Epoch {
   readonly number: number;
-  /** Log end of the leader when it took over; -1 while it has not heard of it. */
+  /** The leader's log end offset when it took over, or -1 until it has. */
   start: number;
-  /** Those that heard first, with their log ends. */
+  /** Followers that learned of the epoch before the leader did, with their log end offsets. */
   readonly waiting: { readonly following: Following; readonly end: number }[];
 }
 
 /**
- * A follower has records from where its leader's epoch begins on, which are not the leader's: the next fetch
- * tells it so. Either of the two may hear of its role first.
+ * Fires when a follower's log extends past the start of its leader's epoch, so that its next fetch
+ * will find a divergence. Either broker may learn of its role first.
  */
 export function watchDivergences(observers: Observers, come: (following: Following) => void): void {
   const epochs = new Map<string, Epoch>();
@@ -53,12 +53,12 @@ export function watchDivergences(observers: Observers, come: (following: Followi
   });
 }
 
-/** A follower appends for the first time since it has cut its log. */
+/** Fires at a follower's first append after a truncation. */
 export function watchRefetches(
   observers: Observers,
   come: (replica: Kafka<"LogAppended">) => void,
 ): void {
-  // Appends come by the thousand: they are looked at only while somebody has cut its log.
+  // Appends are frequent, so they are inspected only while some replica has truncated.
   const cut = new Set<string>();
   observers.on<Kafka<"LogTruncated">>("LogTruncated", ({ topic, partition, broker, from, to }) => {
     if (to < from) cut.add(`${broker} ${topic} ${partition}`);

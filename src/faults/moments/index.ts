@@ -1,6 +1,6 @@
 /**
- * The catalogue of dangerous moments. A fault may wait for one, as in `when: isr(orders-0) is 1`, and the
- * reactive nemesis strikes at them.
+ * The catalog of triggers. A fault can wait for one, as in `when: isr(orders-0) is 1`, and the
+ * reactive nemesis injects faults when they fire.
  */
 import { suggestion } from "../../util/nearest.ts";
 import { APP_ANSWERED, APP_CALLS, APP_COMMITS, APP_WRITES } from "./applications.ts";
@@ -48,7 +48,10 @@ import {
 } from "./replicas.ts";
 import { TRANSACTION_DECIDED, TRANSACTION_GROWS } from "./transactions.ts";
 
-/** In the order in which they are explained, and in which the nemesis draws them: its plans depend on it. */
+/**
+ * The order matters: the nemesis configures triggers in this order, so changing it changes every
+ * plan.
+ */
 export const MOMENTS: readonly Moment[] = [
   ISR_IS,
   ISR_SHRINKS,
@@ -91,10 +94,10 @@ export const MOMENTS: readonly Moment[] = [
   APP_CALLS,
 ];
 
-/** What a fault can wait for; some moments share a form. */
+/** The triggers that a fault can wait for. Some share a notation. */
 export const FORMS: ReadonlySet<When<unknown>> = new Set(MOMENTS.flatMap(({ when }) => when ?? []));
 
-/** The text makes no sense; the message says what was expected instead. */
+/** A trigger could not be parsed. The message says what was expected. */
 export class MomentError extends Error {
   constructor(message: string) {
     super(message);
@@ -102,17 +105,17 @@ export class MomentError extends Error {
   }
 }
 
-/** The partition that a moment is about, to see whether it exists; null: about none. */
+/** The partition that a trigger names, or null if it names none. */
 export function partitionOfMoment(text: string): string | null {
   return /^(transaction|app)\(/.test(text) ? null : (/\((.+)\)/.exec(text)?.[1] ?? null);
 }
 
-/** Throws MomentError unless the text is one of the forms. */
+/** Throws MomentError unless the text is a valid trigger. */
 export function checkMoment(text: string): void {
   find(text);
 }
 
-/** Calls `come` each time the moment comes, from now on. */
+/** Calls `come` each time the trigger fires, from now on. */
 export function watchMoment(text: string, scene: Scene, come: () => void): void {
   const { form, words } = find(text);
   for (const { when, watch } of MOMENTS) {

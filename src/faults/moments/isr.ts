@@ -1,4 +1,4 @@
-/** Dangerous moments of in-sync replicas: as leaders ask for a change, and as it is committed. */
+/** Triggers for ISR changes, when they are proposed and when they are committed. */
 
 import { brokerName } from "../../observe/state/roles.ts";
 import type { Observation } from "../../sim/index.ts";
@@ -11,7 +11,7 @@ export const ISR_OF_ONE = moment<Kafka<"IsrCommitted">>({
     }),
   danger: {
     name: "isr-of-one",
-    description: "an ISR shrank to one: strike this last member [C-9]",
+    description: "an ISR shrank to one: target its last member [C-9]",
     kinds: [...CRASHES, "lying-fsync"],
     within: ms(200),
     spans: DOWN,
@@ -26,11 +26,11 @@ export const SMALLER_ISR_ASKED = moment<Kafka<"IsrProposed">>({
     }),
   danger: {
     name: "isr-shrinks",
-    description: "a leader asks for a smaller ISR: strike it, or the controller that decides on it",
+    description: "a leader proposes a smaller ISR: target it or the controller",
     kinds: [...CRASHES, "reset", "clog"],
     within: ms(20),
     spans: DOWN,
-    // Whoever writes it: the controller, or before AlterPartition the leader itself.
+    // The controller writes the ISR, but before AlterPartition the leader did so itself.
     whom: ({ broker }) => `any(controller, ${brokerName(broker)})`,
   },
 });
@@ -43,7 +43,7 @@ export const LARGER_ISR_ASKED = moment<Kafka<"IsrProposed">>({
   danger: {
     name: "isr-grows",
     description:
-      "a follower joins the ISR: strike the leader, the controller, or the one that joins [C-33]",
+      "a follower joins the ISR: target the leader, the controller or the follower [C-33]",
     kinds: [...CRASHES, "reset"],
     within: ms(20),
     spans: DOWN,
@@ -54,7 +54,7 @@ export const LARGER_ISR_ASKED = moment<Kafka<"IsrProposed">>({
   },
 });
 
-/** The number of in-sync replicas has changed, and is as `is` says. */
+/** A trigger that fires when the size of the ISR changes and `is` accepts the change. */
 function isrMoment(
   form: string,
   description: string,
@@ -82,7 +82,7 @@ function isrMoment(
 
 export const ISR_IS = isrMoment(
   "isr(orders-0) is 1",
-  "The in-sync replicas have become so many",
+  "The ISR has changed to this size",
   "is (\\d+)",
   (size, _before, asked) => size === asked,
 );

@@ -1,9 +1,9 @@
 /**
- * What a dangerous moment is: one value that says how it is watched, how a fault waits for it, and how the
- * nemesis strikes there. `index.ts` lists them all.
+ * A trigger is one value that defines how it is detected, how a fault waits for it, and how the
+ * nemesis uses it. `index.ts` lists them all.
  *
- * A moment is a change, not a state: it comes when the observation says so, again each time that it is true
- * anew. What is read of roles is what the cluster has committed.
+ * A trigger is a change, not a state, so it fires again each time its condition becomes true. Roles
+ * are read from the cluster's committed state.
  */
 import type { KafkaObservation } from "../../model/kafka/observations.ts";
 import type { ZooKeeperObservation } from "../../model/zookeeper/observations.ts";
@@ -18,7 +18,7 @@ export type ZooKeeper<K extends ZooKeeperObservation["kind"]> = Extract<
   { kind: K }
 >;
 
-/** Where a moment is watched. */
+/** What a trigger can observe. */
 export interface Scene {
   readonly world: World;
   readonly roles: Roles;
@@ -26,67 +26,73 @@ export interface Scene {
 
 /** How a fault waits for it: `when: isr(orders-0) is 1`. */
 export interface When<E> {
-  /** An example, which tells how it is written. */
+  /** An example of the notation. */
   readonly form: string;
   readonly description: string;
   readonly pattern: RegExp;
-  /** Whether it is this one that is meant. `words` is what the pattern has found; absent: any. */
+  /** Builds a filter from the pattern's captures. Without it, every event matches. */
   is?(words: readonly string[], scene: Scene): (event: E) => boolean;
 }
 
-/** How often a moment is used. Some come by the thousand, elections are few. */
+/**
+ * How often the nemesis acts on a trigger. Appends happen by the thousand, while elections are
+ * rare.
+ */
 export interface Rate {
-  /** So many of a thousand: one of the two is drawn. */
+  /** Two rates, in thousandths. Each trial uses one of them. */
   readonly perMille: readonly [number, number];
-  /** They are counted off, so that a moment that is let pass costs no draw. */
+  /** Counts events down to the next fault, so that a skipped event consumes no randomness. */
   readonly counted?: true;
 }
 
 export const BY_THE_THOUSAND: Rate = { perMille: [2, 10], counted: true };
 export const OFTEN: Rate = { perMille: [10, 50], counted: true };
-/** Many trials have none. */
+/** For triggers that many trials never reach. */
 export const SELDOM: Rate = { perMille: [700, 1000] };
 
-/** Why the nemesis strikes there, and how. */
+/** How the nemesis uses a trigger. */
 export interface Danger<E> {
   readonly name: string;
-  /** What is going on, and whom it strikes. */
+  /** What is happening, and which nodes are targeted. */
   readonly description: string;
-  /** Kinds it may strike with. */
+  /** The kinds of fault that it may inject. */
   readonly kinds: readonly FaultKind[];
-  /** It strikes with these as well, whether they are on or off in this seed. */
+  /** Kinds that it injects as well, even if they are off for this seed. */
   readonly needs?: readonly FaultKind[];
-  /** Longest time from the moment to the strike. */
+  /** The longest delay from the trigger to the fault. */
   readonly within: Micros;
   readonly spans: readonly Span[];
   readonly rate?: Rate;
-  /** Only an eager nemesis waits for it. */
+  /** Only an eager nemesis uses it. */
   readonly eager?: true;
-  /** Only where there are transactions. */
+  /** Used only in scenarios with transactions. */
   readonly transactions?: true;
-  /** Of applications: only where they may be struck. */
+  /** Used only if applications may be targeted. */
   readonly applications?: true;
-  /** There is none behind the other control plane. */
+  /** Used only with this control plane. */
   readonly only?: "zookeeper" | "kraft";
-  /** Whom it strikes: a target expression. */
+  /** Returns a target expression. */
   whom(event: E, scene: Scene, context: StrikeContext): string;
-  /** All faults of the strike, where it is more than one. */
+  /** Generates the faults, if the trigger injects more than one. */
   faults?(event: E, at: Micros, context: StrikeContext): Fault[];
 }
 
 export interface Moment<E = unknown> {
-  /** Calls `come` each time. That is within an observation: it must change nothing. */
+  /**
+   * Calls `come` each time the trigger fires. The call happens inside a listener, so it must not
+   * change the world.
+   */
   watch(scene: Scene, come: (event: E) => void, words: readonly string[]): void;
   readonly when?: When<E>;
   readonly danger?: Danger<E>;
 }
 
-/** Lets the compiler see that all parts of a moment speak of the same event. */
+/** Makes the compiler check that all parts of a trigger use the same event type. */
 export function moment<E>(definition: Moment<E>): Moment {
   return definition as Moment;
 }
 
-/** A node by its id, as a target. */
+/** The name of a node, for use as a target. */
 export function nameOf(node: number, { world }: Scene): string {
   return world.node(node).name;
 }
@@ -100,12 +106,11 @@ export const CRASHES: readonly FaultKind[] = [
 ];
 export const DOWN: readonly Span[] = ["blink", "short", "around"];
 
-/** So many milliseconds. */
 export const ms = (count: number): Micros => count * MILLISECOND;
 
 const PARTITION = "([A-Za-z0-9._-]+)-(\\d+)";
 
-/** `isr(orders-0) shrinks`: the name of a role, and what becomes of it. */
+/** The pattern for a trigger such as `isr(orders-0) shrinks`. */
 export function ofPartition(role: string, becomes: string): RegExp {
   return new RegExp(`^${role}\\(${PARTITION}\\) ${becomes}$`);
 }
@@ -115,7 +120,7 @@ interface OfPartition {
   readonly partition: number;
 }
 
-/** Whether a fact is about the partition that the words name. */
+/** Matches observations about the captured topic and partition. */
 export function isOf([topic, partition]: readonly string[]): (fact: OfPartition) => boolean {
   return (fact) => fact.topic === topic && fact.partition === Number(partition);
 }

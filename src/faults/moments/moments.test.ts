@@ -1,4 +1,7 @@
-/** Faults that wait for a moment, and the faults that become several. Drives whole clusters. */
+/**
+ * Faults that wait for a trigger, and faults that expand to several. These tests run whole
+ * clusters.
+ */
 import { describe, expect, it } from "vitest";
 import type { Roles } from "../../observe/state/roles.ts";
 import { resolveScenario } from "../../scenario/scenario.ts";
@@ -31,8 +34,8 @@ function run(faults: string, seed = "1") {
 
 const isKind = (kind: string) => (fault: Fault) => fault.kind === kind;
 
-describe("a fault that waits for a moment", () => {
-  it("strikes when it comes, and is recorded as an explicit fault", () => {
+describe("a fault that waits for a trigger", () => {
+  it("is injected when the trigger fires, and is recorded as an explicit fault", () => {
     const { struck, result } = run(
       `  - { partition: followers(orders-0), peers: leader(orders-0), at: 2s, for: 8s }
   - { power-off: leader(orders-0), when: isr(orders-0) is 1, after: 50ms, for: 3s }`,
@@ -44,11 +47,11 @@ describe("a fault that waits for a moment", () => {
     expect(result.goals).toContain("ISR shrank to one");
   });
 
-  it("does nothing when it never comes", () => {
+  it("does nothing if the trigger never fires", () => {
     expect(run(`  - { kill: controller, when: isr(orders-0) is 1, for: 3s }`).struck).toEqual([]);
   });
 
-  it("counts moments from `at` on, and at most `repeat` of them", () => {
+  it("fires only from `at` on, and at most `repeat` times", () => {
     const { struck, from } = run(
       `  - { kill: leader(orders-0), at: 1s, for: 2s }
   - { kill: leader(orders-0), at: 6s, for: 2s }
@@ -78,7 +81,7 @@ describe("a fault that waits for a moment", () => {
     expect(formatFault(fault)).toContain(`after: 20ms, repeat: 2, for: 1s`);
   });
 
-  it("knows what is no moment", () => {
+  it("rejects an unknown trigger", () => {
     expect(() => checkMoment("isr(orders-0) shrink")).toThrow(MomentError);
     expect(readFault({ kill: "b1", when: "controller change" })).toEqual({
       problems: [
@@ -88,10 +91,10 @@ describe("a fault that waits for a moment", () => {
   });
 });
 
-describe("moments inside of an exchange", () => {
+describe("triggers in the middle of an exchange", () => {
   const REPLICA = { topic: "orders", partition: 0 };
 
-  /** How often the moment has come after each observation. */
+  /** How often the trigger has fired after each observation. */
   function counts(moment: string, facts: readonly Observation[]): number[] {
     const observers = new Observers();
     let times = 0;
@@ -107,14 +110,14 @@ describe("moments inside of an exchange", () => {
   const follows = (broker: number, leaderEpoch: number, logEndOffset: number) =>
     ({ kind: "BecameFollower", ...REPLICA, broker, leaderEpoch, logEndOffset }) as Observation;
 
-  it("a replica diverges, whoever hears of its role first", () => {
+  it("a replica diverges, whichever broker learns of its role first", () => {
     const facts = [leads(2, 1, 10), follows(3, 1, 10), follows(1, 1, 12)];
     expect(counts("replica(orders-0) diverges", facts)).toEqual([0, 0, 1]);
     const others = [follows(1, 2, 12), follows(3, 2, 9), leads(2, 2, 10), follows(1, 1, 99)];
     expect(counts("replica(orders-0) diverges", others)).toEqual([0, 0, 1, 1]);
   });
 
-  it("a replica refetches: its first append after a cut", () => {
+  it("a replica refetches at its first append after a truncation", () => {
     const cut = { kind: "LogTruncated", ...REPLICA, broker: 1, from: 12, to: 10 } as Observation;
     const append = (broker: number) =>
       ({ kind: "LogAppended", ...REPLICA, broker, asLeader: false }) as Observation;
@@ -134,7 +137,7 @@ describe("moments inside of an exchange", () => {
   });
 });
 
-describe("faults that become several", () => {
+describe("faults that expand to several", () => {
   it("swizzle: clogs one after another, ended in another order", () => {
     const { struck } = run("  - { swizzle: brokers, at: 2s, for: 2s, by: 1s }");
     const clogs = struck.filter(isKind("clog"));
@@ -142,7 +145,7 @@ describe("faults that become several", () => {
     expect(new Set(clogs.map(({ at }) => at)).size).toBe(3);
   });
 
-  it("rolling-restart: one broker at a time, each in good order", () => {
+  it("rolling-restart: one graceful restart at a time", () => {
     const { struck, result } = run("  - { rolling-restart: brokers, at: 1s, for: 1s, by: 3s }");
     expect(struck.map(({ kind, target }) => `${kind} ${target}`)).toEqual([
       "stop b1",
@@ -153,7 +156,7 @@ describe("faults that become several", () => {
     expect(result.goals).toContain("broker restarted in good order");
   });
 
-  it("bridge: two halves that one node hears", () => {
+  it("bridge: two halves that are both connected to one node", () => {
     const { struck } = run("  - { partition: brokers, shape: bridge, at: 2s, for: 3s }");
     const [cut] = struck as [Fault & { peers: string }];
     expect(struck.length).toBe(1);

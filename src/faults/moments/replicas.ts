@@ -1,4 +1,4 @@
-/** Dangerous moments of replicas: what they append, flush, cut off, and serve. */
+/** Triggers for replicas that append, flush, truncate or serve records. */
 
 import { brokerName } from "../../observe/state/roles.ts";
 import { type Observation, SECOND } from "../../sim/index.ts";
@@ -15,7 +15,7 @@ import {
   ofPartition,
 } from "./moment.ts";
 
-/** True for the first of the facts that reaches an offset, and for no other. */
+/** Matches only the first observation that reaches the given offset. */
 function firstTo(words: readonly string[], endOf: (fact: Observation) => number) {
   const isOurs = isOf(words);
   let reached = false;
@@ -33,7 +33,7 @@ export const APPEND = moment<Kafka<"LogAppended">>({
     }),
   when: {
     form: "log(orders-0) reaches 100",
-    description: "The leader has appended the record before this offset",
+    description: "The leader's log end offset has reached this offset",
     pattern: ofPartition("log", "reaches (\\d+)"),
     is: (words) => {
       const endOf = (fact: Observation) => {
@@ -45,7 +45,8 @@ export const APPEND = moment<Kafka<"LogAppended">>({
   },
   danger: {
     name: "unreplicated-append",
-    description: "a leader appended what no follower has, unsynced: strike it [C-4]",
+    description:
+      "a leader appended records that are neither replicated nor synced: target it [C-4]",
     kinds: [...CRASHES, "session-expiry", "clog"],
     within: ms(2),
     spans: ["blink", "short", "around", "around"],
@@ -69,7 +70,7 @@ export const HIGH_WATERMARK = moment<Kafka<"HighWatermarkMoved">>({
 
 export const FIRST_APPEND = moment<Kafka<"LogAppended">>({
   watch({ world: { observers } }, come) {
-    // Appends come by the thousand: they are looked at only while a new leader has none.
+    // Appends are frequent, so they are inspected only while some new leader has not appended yet.
     const silent = new Set<string>();
     observers.on<Kafka<"BecameLeader">>("BecameLeader", ({ broker, topic, partition }) => {
       silent.add(`${broker} ${topic} ${partition}`);
@@ -83,7 +84,7 @@ export const FIRST_APPEND = moment<Kafka<"LogAppended">>({
   danger: {
     name: "first-append",
     description:
-      "a leader appended the first batch of its epoch: strike it before a follower has it [C-16]",
+      "a leader appended the first batch of its epoch: target it before a follower has it [C-16]",
     kinds: [...CRASHES, "session-expiry"],
     within: ms(5),
     spans: DOWN,
@@ -96,7 +97,7 @@ export const TRUNCATION = moment<Kafka<"LogTruncated">>({
   watch: ({ world }, come) => world.observers.on<Kafka<"LogTruncated">>("LogTruncated", come),
   when: {
     form: "replica(orders-0) truncates",
-    description: "A replica has cut records from its log",
+    description: "A replica has truncated its log",
     pattern: ofPartition("replica", "truncates"),
     is: (words) => {
       const isOurs = isOf(words);
@@ -105,7 +106,7 @@ export const TRUNCATION = moment<Kafka<"LogTruncated">>({
   },
   danger: {
     name: "truncation",
-    description: "a follower truncated: strike it before it has fetched again [C-16]",
+    description: "a follower truncated: target it before it fetches again [C-16]",
     kinds: CRASHES,
     within: ms(5),
     spans: DOWN,
@@ -117,15 +118,13 @@ export const DIVERGENCE = moment<Following>({
   watch: ({ world }, come) => watchDivergences(world.observers, come),
   when: {
     form: "replica(orders-0) diverges",
-    description:
-      "A replica follows a leader that lacks some of its records: what tells it so is on its way",
+    description: "A follower has records that its new leader lacks, and has not found out yet",
     pattern: ofPartition("replica", "diverges"),
     is: isOf,
   },
   danger: {
     name: "divergence",
-    description:
-      "a follower has records that its leader lacks, and is about to hear of it: strike one of them",
+    description: "a follower is about to find that its log has diverged: target it or its leader",
     kinds: [...CRASHES, "session-expiry", "clog"],
     within: ms(5),
     spans: DOWN,
@@ -139,14 +138,13 @@ export const REFETCH = moment<Kafka<"LogAppended">>({
   when: {
     form: "replica(orders-0) refetches",
     description:
-      "A replica appends for the first time since it has cut its log: nothing of it is flushed",
+      "A replica appends for the first time after a truncation, and has flushed none of it",
     pattern: ofPartition("replica", "refetches"),
     is: isOf,
   },
   danger: {
     name: "refetch",
-    description:
-      "a follower has cut its log and appends anew, all of it unflushed: strike it [LOG-25]",
+    description: "a follower appends after a truncation and has not flushed: target it [LOG-25]",
     kinds: ["power-off", "kill", "pause", "partition"],
     within: ms(100),
     spans: DOWN,
@@ -159,13 +157,13 @@ export const CONSUMER_SERVED = moment<Kafka<"FetchServed">>({
   watch: ({ world }, come) => world.observers.on<Kafka<"FetchServed">>("FetchServed", come),
   when: {
     form: "consumer(orders-0) is served",
-    description: "Records of the partition are on their way to a consumer",
+    description: "Records of the partition are in flight to a consumer",
     pattern: ofPartition("consumer", "is served"),
     is: isOf,
   },
   danger: {
     name: "consumer-served",
-    description: "records are on their way to a consumer: take the partition from their leader",
+    description: "records are in flight to a consumer: target the leader",
     kinds: ["kill", "session-expiry", "pause", "partition"],
     within: ms(1),
     spans: ["short", "around"],
@@ -182,8 +180,7 @@ export const SLOW_FLUSH = moment<readonly string[]>({
     }),
   danger: {
     name: "slow-flush",
-    description:
-      "a disk is slow, and whatever is flushed stays unsafe for as long: cut its power [LOG-25]",
+    description: "a disk is slow, so flushes stay incomplete for longer: cut its power [LOG-25]",
     kinds: ["power-off"],
     within: 1 * SECOND,
     spans: ["blink", "short"],

@@ -1,9 +1,9 @@
-/** Dangerous moments of transactions. */
+/** Triggers for transactions. */
 import type { TransactionChanged } from "../../model/kafka/coordinator/transaction/observations.ts";
 import { brokerName } from "../../observe/state/roles.ts";
 import { CRASHES, DOWN, type Moment, moment, ms, OFTEN } from "./moment.ts";
 
-/** A transaction has come into one of the states. */
+/** Fires when a transaction enters one of the states. */
 function watchStates(states: readonly string[]): Moment<TransactionChanged>["watch"] {
   return ({ world }, come) =>
     world.observers.on<TransactionChanged>("TransactionChanged", (change) => {
@@ -21,14 +21,14 @@ export const TRANSACTION_GROWS = moment<TransactionChanged>({
   when: {
     form: "transaction(t1) grows",
     description:
-      "A partition has joined the transaction of this transactional.id, or the offsets of a group have",
+      "A partition or a group's offsets have been added to this transactional.id's transaction",
     pattern: /^transaction\((.+)\) grows$/,
     is: isOf,
   },
   danger: {
     name: "transaction-grows",
     description:
-      "a transaction got a partition or offsets: strike its producer or its coordinator [TXN-15]",
+      "a transaction added a partition or offsets: target its producer or its coordinator [TXN-15]",
     kinds: [...CRASHES, "clog"],
     within: ms(10),
     spans: DOWN,
@@ -45,14 +45,13 @@ export const TRANSACTION_DECIDED = moment<TransactionChanged>({
   watch: watchStates(["PrepareCommit", "PrepareAbort"]),
   when: {
     form: "transaction(t1) is decided",
-    description: "Its commit or abort is replicated, and the markers are on their way",
+    description: "Its commit or abort is replicated, and the markers are in flight",
     pattern: /^transaction\((.+)\) is decided$/,
     is: isOf,
   },
   danger: {
     name: "transaction-decided",
-    description:
-      "a transaction is decided, and its markers are on their way: strike who sends or gets them [TXN-21]",
+    description: "a transaction's markers are in flight: target a sender or a receiver [TXN-21]",
     kinds: [...CRASHES, "clog"],
     within: ms(5),
     spans: DOWN,

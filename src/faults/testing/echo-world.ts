@@ -1,7 +1,8 @@
 /**
- * A tiny world for the tests of faults: every node pings every other one and writes to its disk.
+ * A tiny world for testing faults, in which every node pings every other one and writes to its
+ * disk.
  *
- * Roles are stated by hand, as if brokers and ZooKeeper had stated them.
+ * The tests emit the observations that define roles, as brokers and ZooKeeper would.
  */
 
 import { Roles } from "../../observe/state/roles.ts";
@@ -25,7 +26,7 @@ export const ECHO: Service<{ text: string }> = {
   digest: (message) => hashString(message.text),
 };
 
-/** What arrived where, as a test sees it. */
+/** A message that a node received. */
 export interface Heard {
   readonly from: string;
   readonly to: string;

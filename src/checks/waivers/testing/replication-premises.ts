@@ -99,6 +99,14 @@ export const REPLICATION_PREMISES: PremiseCases<typeof REPLICATION_WAIVERS> = {
   },
   "last-replica-lost-records": {
     "the broker lost power": (premise) => loss(crash(alone(), 1, premise).restart(1, 1), 1, 1),
+    "the record was still being flushed": (premise) => {
+      const stream = cluster({ topic: { flushMessages: 1 } })
+        .write(1, "c")
+        .fetch(2, 1)
+        .commit(1, 3);
+      if (!premise) stream.answer(1, 2);
+      return loss(stream.isr(1, 1, [1]).powerOff(1).restart(1, 2), 1, 2);
+    },
     "the record is one that it lost": (premise) =>
       loss(alone().powerOff(1).restart(1, 1), 1, premise ? 1 : 2),
   },
@@ -120,6 +128,15 @@ export const REPLICATION_PREMISES: PremiseCases<typeof REPLICATION_WAIVERS> = {
     "the finding is about the replica that lost records": (premise) => {
       const about = { offset: 1, brokers: [premise ? 3 : 2] };
       return waiverOf(cluster().powerOff(3).restart(3, 1), "HighWatermarkBelowIsr", about);
+    },
+    "the replica joined before it registered again": (premise) => {
+      const story = new KRaftStory(new Stream({ features: { kraft: true } })).change({
+        isr: [1, 2],
+      });
+      story.stream.powerOff(3).restart(3, 1);
+      if (!premise) story.register(3, 1);
+      const { stream } = story.change({ isr: [1, 2, 3] });
+      return waiverOf(stream, "HighWatermarkBelowIsr", { offset: 1, brokers: [3] });
     },
   },
   "hole-in-log": {
@@ -252,6 +269,12 @@ export const REPLICATION_PREMISES: PremiseCases<typeof REPLICATION_WAIVERS> = {
       ),
   },
   "isr-write-unanswered": {
+    "the written ISR is the current leader's proposal": (premise) => {
+      const stream = cluster().isr(2, 1, [1, 2, 3]);
+      const proposal = { broker: 2, isr: [1, 2, 3], leaderEpoch: 1, partitionEpoch: 1 };
+      emit(stream, "IsrProposed", { ...proposal, proposed: premise ? [2] : [2, 3] });
+      return stall(disconnected(proposed(stream, [1, 2, 3], [1]).isr(2, 1, [2]), 13));
+    },
     "the controller's connection broke": (premise) =>
       stall(
         disconnected(proposed(cluster(), [1, 2, 3], [1, 2]), premise ? 13 : 12).isr(1, 0, [1, 2]),
