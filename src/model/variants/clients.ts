@@ -1,4 +1,4 @@
-/** Variants of clients: sequences of producers, outcomes, positions of consumers. */
+/** Variants for producer sequences, send outcomes and consumer positions. */
 
 import { ErrorCode } from "../../protocol/errors.ts";
 import { duplicateOf } from "../kafka/log/append-outcome.ts";
@@ -17,7 +17,7 @@ function withoutGap(found: SequenceDecision): SequenceDecision {
 
 export const CLIENTS_VARIANTS = {
   "no-duplicate-detection": {
-    description: "The leader forgets the sequences of a producer",
+    description: "The leader does not check a producer's sequence numbers",
     source: "KIP-98 [PID-2]",
     caughtBy: ["duplicate", "SequenceContinuity"],
     tier: 1,
@@ -25,7 +25,7 @@ export const CLIENTS_VARIANTS = {
     replaces: { log: { checksSequence: () => false } },
   },
   "producer-state-not-rebuilt": {
-    description: "A follower does not rebuild the producers' sequences from its log",
+    description: "A follower does not build producer state from its log",
     source: "KIP-98, KAFKA-6003",
     caughtBy: ["ProducerStateMatchesLog", "duplicate", "SequenceContinuity"],
     tier: 1,
@@ -33,7 +33,7 @@ export const CLIENTS_VARIANTS = {
     replaces: { log: { notesProducer: (asLeader) => asLeader } },
   },
   "producer-state-before-append": {
-    description: "A batch that is refused for want of replicas is remembered as appended",
+    description: "A batch that is rejected for too few replicas still updates the producer state",
     source: "KAFKA-6683",
     caughtBy: ["NoAcknowledgedWriteLost", "SequenceContinuity"],
     tier: 1,
@@ -55,7 +55,7 @@ export const CLIENTS_VARIANTS = {
   },
   "duplicate-answered-with-log-end": {
     description:
-      "A batch that is known already is acknowledged with the offset that it would have got",
+      "A duplicate batch is acknowledged with the log end offset instead of its original offset",
     source: "KAFKA-13794",
     caughtBy: ["inconsistent-offsets"],
     tier: 1,
@@ -72,7 +72,7 @@ export const CLIENTS_VARIANTS = {
     },
   },
   "retry-reorders": {
-    description: "The idempotent producer re-sends at the front with fresh sequences",
+    description: "The idempotent producer retries a batch with new sequence numbers",
     source: "KAFKA-8483",
     caughtBy: ["OrderPerKey"],
     tier: 1,
@@ -80,7 +80,7 @@ export const CLIENTS_VARIANTS = {
     replaces: { producer: { keepsSequence: () => false } },
   },
   "unknown-outcome-reported-as-failure": {
-    description: "The producer reports a send whose outcome is open as certainly failed",
+    description: "The producer reports a send with an unknown outcome as a definite failure",
     source: "KAFKA-13574 [C-14]",
     caughtBy: ["G1a"],
     tier: 1,
@@ -88,7 +88,7 @@ export const CLIENTS_VARIANTS = {
     replaces: { producer: { takesForAbsent: () => true } },
   },
   "consumer-skips": {
-    description: "The consumer moves its position one past the end of what it returned",
+    description: "The consumer advances its position one offset too far after a poll",
     source: "KAFKA-2978",
     caughtBy: ["poll-skip"],
     tier: 1,
@@ -101,7 +101,7 @@ export const CLIENTS_VARIANTS = {
     },
   },
   "consumer-rewinds": {
-    description: "The consumer forgets its last record's offset when it learns of a new leader",
+    description: "The consumer moves back one offset when it learns of a new leader",
     source: "KAFKA-7703",
     caughtBy: ["nonmonotonic-poll"],
     tier: 1,
@@ -109,7 +109,7 @@ export const CLIENTS_VARIANTS = {
     replaces: { consumer: { positionForLeader: (position) => Math.max(0, position - 1) } },
   },
   "consumer-resets-on-leader-change": {
-    description: "A consumer whose fetch was refused starts again at the end of the log",
+    description: "A consumer whose fetch was rejected resets to the end of the log",
     source: "[CON-4]",
     caughtBy: ["poll-skip"],
     tier: 1,
@@ -117,7 +117,7 @@ export const CLIENTS_VARIANTS = {
     replaces: { consumer: { resetWhenRefused: () => "latest" } },
   },
   "consumer-starts-over": {
-    description: "A consumer whose fetch was refused starts again at the beginning of the log",
+    description: "A consumer whose fetch was rejected resets to the start of the log",
     source: "[CON-4]",
     caughtBy: ["nonmonotonic-poll"],
     tier: 1,
@@ -125,8 +125,7 @@ export const CLIENTS_VARIANTS = {
     replaces: { consumer: { resetWhenRefused: () => "earliest" } },
   },
   "producer-state-survives-truncation": {
-    description:
-      "A truncation leaves the sequences of what was cut off in the memory of the replica",
+    description: "A truncation leaves the producer state of the removed batches in memory",
     source: "KAFKA-6683, [PID-11]",
     caughtBy: ["SequenceContinuity"],
     tier: 3,
@@ -134,7 +133,7 @@ export const CLIENTS_VARIANTS = {
     replaces: { log: { truncatesProducers: () => false } },
   },
   "consumer-takes-outdated-answer": {
-    description: "A consumer takes the answer to a fetch whose position it has left meanwhile",
+    description: "A consumer applies a fetch response for a position that it has since left",
     source: "[CON-2]",
     caughtBy: [],
     tier: 3,
@@ -142,8 +141,7 @@ export const CLIENTS_VARIANTS = {
     replaces: { consumer: { answersPosition: () => true } },
   },
   "producer-keeps-known-leader": {
-    description:
-      "A producer that is refused asks for the new leader only when its metadata are too old",
+    description: "A rejected producer does not refresh its metadata until the metadata expires",
     source: "[CLI-4]",
     caughtBy: ["ProducersMoveOn"],
     tier: 1,
@@ -151,7 +149,7 @@ export const CLIENTS_VARIANTS = {
     replaces: { producer: { looksForLeader: () => false } },
   },
   "end-of-epoch-taken-for-truncation": {
-    description: "A consumer that has read a leader epoch to its end takes the log for truncated",
+    description: "A consumer at the end of a leader epoch concludes that the log was truncated",
     source: "KIP-320 [CON-5]",
     caughtBy: ["TruncationIsReal"],
     tier: 1,
@@ -159,8 +157,7 @@ export const CLIENTS_VARIANTS = {
     replaces: { consumer: { isWithinEpoch: (position, endOffset) => position < endOffset } },
   },
   "reset-skips-a-record": {
-    description:
-      "A consumer whose position was deleted takes the offset of its reset for the last one read",
+    description: "A consumer whose position was deleted skips the first record after its reset",
     source: "[CON-1]",
     caughtBy: ["ReadsFromReset"],
     tier: 2,

@@ -1,4 +1,4 @@
-/** Variants of the control plane: elections, fences, and who is told. */
+/** Variants for the ZooKeeper-based control plane: elections, fencing and control requests. */
 
 import { ErrorCode } from "../../protocol/errors.ts";
 import { refuseControl } from "../kafka/controller/decisions.ts";
@@ -16,7 +16,7 @@ export const CONTROL_PLANE_VARIANTS = {
   },
   "unclean-election-keeps-isr": {
     description:
-      "An election leaves the dead in the ISR, and an unclean one the new leader out of it",
+      "An election keeps the old ISR, with dead brokers and without an uncleanly elected leader",
     source: "KAFKA-1028, [CTL-41]",
     caughtBy: ["LeaderInIsr", "Convergence"],
     tier: 1,
@@ -50,8 +50,7 @@ export const CONTROL_PLANE_VARIANTS = {
     replaces: { controller: { versionForWrite: () => -1, isOutdatedProposal: () => false } },
   },
   "isr-version-not-updated": {
-    description:
-      "A leader that wrote its ISR to ZooKeeper goes on with the version from before the write",
+    description: "A leader that wrote its ISR to ZooKeeper keeps the old znode version",
     source: "KAFKA-2729, [ISR-13]",
     caughtBy: ["BrokersUseCommittedState", "Convergence"],
     tier: 2,
@@ -68,7 +67,7 @@ export const CONTROL_PLANE_VARIANTS = {
   },
   "unfenced-controller": {
     description:
-      "A controller repeats what an expired session left undone on its next one, and checks no epoch",
+      "A controller retries an expired session's writes in its next session, without checking its epoch",
     source: "KAFKA-6082",
     caughtBy: ["StateWritesConditional", "ControllerFencing"],
     tier: 2,
@@ -96,7 +95,7 @@ export const CONTROL_PLANE_VARIANTS = {
   },
   "bounce-not-detected": {
     description:
-      "The controller does not notice a broker that went and came back between two looks",
+      "The controller misses a broker that restarts between two reads of the registrations",
     source: "KAFKA-7235, KIP-380",
     caughtBy: ["ControllerTracksLiveBrokers", "Convergence"],
     tier: 2,
@@ -104,7 +103,7 @@ export const CONTROL_PLANE_VARIANTS = {
     replaces: { controller: { hasBounced: () => false } },
   },
   "registration-of-old-session-trusted": {
-    description: "A restarted broker takes the registration of its former session for its own",
+    description: "A restarted broker treats its previous session's registration as its own",
     source: "KAFKA-7165, KAFKA-992, ZOOKEEPER-2985",
     caughtBy: ["RegistrationOwnedBySession", "Convergence"],
     tier: 1,
@@ -112,7 +111,7 @@ export const CONTROL_PLANE_VARIANTS = {
     replaces: { controller: { isOwnRegistration: () => true } },
   },
   "unanswered-control-request-dropped": {
-    description: "The controller does not repeat a request to a broker that was not answered",
+    description: "The controller does not retry a request that got no response",
     source: "mailing list msg53514",
     caughtBy: ["Convergence"],
     tier: 2,
@@ -120,7 +119,7 @@ export const CONTROL_PLANE_VARIANTS = {
     replaces: { controller: { repeatsRequests: () => false } },
   },
   "newer-broker-epoch-refused": {
-    description: "A broker refuses requests with a newer broker epoch than it knows of itself",
+    description: "A broker rejects requests with a newer broker epoch than it knows",
     source: "KAFKA-9839",
     caughtBy: ["ControlRequestsFenced", "Convergence"],
     tier: 3,
@@ -135,7 +134,7 @@ export const CONTROL_PLANE_VARIANTS = {
     },
   },
   "isr-may-become-empty": {
-    description: "A broker that goes leaves the ISR even as its last member",
+    description: "A failed broker is removed from the ISR even if it is the last member",
     source: "[CTL-51]",
     caughtBy: ["IsrWithinReplicas"],
     tier: 1,
@@ -165,7 +164,7 @@ export const CONTROL_PLANE_VARIANTS = {
   },
   "election-waits-for-lost-leader": {
     description:
-      "When a leader dies its partitions wait until a broker comes, although others are in sync",
+      "A dead leader is not replaced until some broker starts, although other replicas are in sync",
     source: "[CTL-63]",
     caughtBy: ["WritesProceed"],
     tier: 1,
@@ -174,7 +173,7 @@ export const CONTROL_PLANE_VARIANTS = {
   },
   "takeover-tells-no-roles": {
     description:
-      "A new controller tells only of what it changes, not of what its predecessor left unsaid",
+      "A new controller sends only its own changes, not those that its predecessor failed to send",
     source: "[CTL-10]",
     caughtBy: ["ControllerSendsCurrentState", "Convergence"],
     tier: 2,
@@ -182,8 +181,7 @@ export const CONTROL_PLANE_VARIANTS = {
     replaces: { controller: { tellsAllRoles: () => false } },
   },
   "stop-of-same-epoch-refused": {
-    description:
-      "A broker refuses to stop a replica when the request has the leader epoch that it knows",
+    description: "A broker rejects StopReplica if the request has its current leader epoch",
     source: "KAFKA-13972, KIP-570",
     caughtBy: ["RemovedReplicasGo"],
     tier: 1,
@@ -192,7 +190,7 @@ export const CONTROL_PLANE_VARIANTS = {
   },
   "outdated-controller-fences-leader": {
     description:
-      "A controller that does not know a leader's newer epoch refuses it for good, instead of sending it on",
+      "A stale controller fences a leader with a newer epoch instead of returning NOT_CONTROLLER",
     source: "KAFKA-14154",
     caughtBy: ["Convergence"],
     tier: 3,
@@ -203,8 +201,7 @@ export const CONTROL_PLANE_VARIANTS = {
     },
   },
   "own-election-unnoticed": {
-    description:
-      "A broker that was elected controller, and did not hear of it, waits for the controller",
+    description: "A broker that won the controller election but lost the response never takes over",
     source: "KAFKA-13407 [CTL-4]",
     caughtBy: ["Convergence"],
     tier: 2,
@@ -212,7 +209,7 @@ export const CONTROL_PLANE_VARIANTS = {
     replaces: { controller: { noticesElection: () => false } },
   },
   "deletion-stuck-with-dead-broker": {
-    description: "A topic is never deleted when a broker dies that was asked to delete its replica",
+    description: "A topic is never deleted if a broker dies while deleting its replica",
     source: "KAFKA-10548 [CTL-62]",
     caughtBy: ["Convergence"],
     tier: 3,

@@ -1,11 +1,11 @@
-/** What a variant is. */
+/** The definition of a variant. */
 import type { ConsumerDecisions } from "../clients/consumer/decisions.ts";
 import type { ProducerDecisions } from "../clients/producer/decisions.ts";
 import type { Replaced } from "../decisions.ts";
 import type { KafkaDecisions } from "../kafka/decisions.ts";
 import type { ZooKeeperDecisions } from "../zookeeper/decisions.ts";
 
-/** All that a variant can replace, by room of the model. */
+/** Everything that a variant can replace, by module of the model. */
 export interface Decisions extends KafkaDecisions {
   readonly consumer: ConsumerDecisions;
   readonly producer: ProducerDecisions;
@@ -13,26 +13,29 @@ export interface Decisions extends KafkaDecisions {
 }
 
 /**
- * How long the story must be that shows the wrong behaviour, in steps: 1 is up to six,
- * 2 is seven to twelve, 3 is longer.
+ * The length of the shortest story that shows the bug: 1 is up to six steps, 2 is seven to twelve,
+ * 3 is longer.
  */
 export type VariantTier = 1 | 2 | 3;
 
-/** Users of a cluster that only some seeds have. */
+/** Kinds of client that only some seeds have. */
 export type Users = "group" | "transactions" | "streams";
 
 export interface VariantEntry {
-  /** The wrong behaviour, in one sentence. */
+  /** The bug, in one sentence. */
   readonly description: string;
   /** KIP, JIRA, specification or TLA+ module. */
   readonly source: string;
-  /** Checks that catch it, invariants and anomalies of a history; empty: none is known to. */
+  /** The invariants and history anomalies that catch it; empty if none is known to. */
   readonly caughtBy: readonly string[];
   readonly tier: VariantTier;
-  /** Kinds of fault without which it does no harm; others may do as well. Empty: none is needed. */
+  /** The kinds of fault that trigger it, although others may too. Empty if it needs none. */
   readonly needs: readonly string[];
-  /** Whom it concerns: a seed that may choose whether there are any does so. Absent: everybody. */
+  /**
+   * The kind of client that it affects, which seeds then include if they can. Absent if it affects
+   * all.
+   */
   readonly concerns?: Users;
-  /** The decisions that it takes otherwise. */
+  /** The decisions that it replaces. */
   readonly replaces: Replaced<Decisions>;
 }

@@ -1,4 +1,4 @@
-/** Variants of consumer groups: coordinator, assignors, members. */
+/** Variants for consumer groups: the coordinator, assignors and members. */
 
 import { lastOffset } from "../../protocol/records.ts";
 import { type Assign, dealRanges } from "../clients/consumer/group/assignors.ts";
@@ -6,7 +6,7 @@ import { assignSticky, ownedBy } from "../clients/consumer/group/sticky-assignor
 import { STRATEGIES } from "../clients/consumer/group/strategies.ts";
 import type { VariantEntry } from "./entry.ts";
 
-/** Where a range begins does not count what members before it got more. */
+/** Computes each range's start without the extra partitions of earlier members. */
 const assignOverlapping: Assign = (counts, members) =>
   dealRanges(counts, members, (share, _extra, place) => share * place);
 
@@ -15,7 +15,7 @@ const assignAtOnce: Assign = (counts, members) => assignSticky(counts, members, 
 
 export const GROUPS_VARIANTS = {
   "offset-commit-before-replication": {
-    description: "The coordinator acknowledges a commit that only it has written",
+    description: "The coordinator acknowledges a commit before it is replicated",
     source: "[GRP-4]",
     caughtBy: ["CommittedOffsetsKept"],
     tier: 1,
@@ -32,7 +32,7 @@ export const GROUPS_VARIANTS = {
     replaces: { groups: { endToLoad: ({ highWatermark }) => highWatermark } },
   },
   "offsets-of-active-groups-expire": {
-    description: "Offsets expire by their age also while the group reads",
+    description: "Offsets expire by age even while the group is active",
     source: "KAFKA-4682, KAFKA-8069, KAFKA-13636 [GRP-54]",
     caughtBy: ["CommittedOffsetsKept"],
     tier: 1,
@@ -40,7 +40,7 @@ export const GROUPS_VARIANTS = {
     replaces: { groups: { keepsOffsetsInUse: () => false } },
   },
   "offset-commit-unfenced": {
-    description: "The coordinator takes commits of members whose generation is over",
+    description: "The coordinator accepts commits from members of an old generation",
     source: "[GRP-50]",
     caughtBy: ["CommitsFenced"],
     tier: 2,
@@ -48,7 +48,8 @@ export const GROUPS_VARIANTS = {
     replaces: { groups: { fencesCommits: () => false } },
   },
   "coordinator-not-unloaded": {
-    description: "A broker that lost a partition of the offsets topic goes on as its coordinator",
+    description:
+      "A broker keeps coordinating groups after it stops leading their offsets partition",
     source: "KAFKA-9235 [GRP-61]",
     caughtBy: ["OneCoordinatorPerEpoch"],
     tier: 2,
@@ -56,7 +57,7 @@ export const GROUPS_VARIANTS = {
     replaces: { groups: { unloadsLost: () => false } },
   },
   "expired-members-stay": {
-    description: "A member whose session has ended keeps its place, and its partitions",
+    description: "A member whose session has expired stays in the group and keeps its partitions",
     source: "KAFKA-7610 [GRP-47]",
     caughtBy: ["Convergence"],
     tier: 1,
@@ -64,7 +65,7 @@ export const GROUPS_VARIANTS = {
     replaces: { groups: { removesSilentMembers: () => false } },
   },
   "eager-member-keeps-partitions": {
-    description: "A member joins the next generation without having given up its partitions",
+    description: "An eager member joins the next generation without revoking its partitions",
     source: "KAFKA-14196 [GRP-80]",
     caughtBy: ["OneOwnerPerPartition"],
     tier: 1,
@@ -73,7 +74,7 @@ export const GROUPS_VARIANTS = {
   },
   "cooperative-hands-over-at-once": {
     description:
-      "A partition goes to its new owner in the round in which the old one has to give it up",
+      "A partition is assigned to its new owner in the same rebalance that revokes it from the old one",
     source: "KAFKA-13406, KAFKA-14639 [GRP-73]",
     caughtBy: ["OneOwnerPerPartition"],
     tier: 1,
@@ -86,7 +87,7 @@ export const GROUPS_VARIANTS = {
     },
   },
   "ranges-overlap": {
-    description: "The range assignor forgets that the members before had one partition more",
+    description: "The range assignor ignores the extra partitions of earlier members",
     source: "[GRP-70]",
     caughtBy: ["OneOwnerPerPartition"],
     tier: 1,
@@ -98,7 +99,7 @@ export const GROUPS_VARIANTS = {
     },
   },
   "auto-commit-ahead": {
-    description: "The consumer commits records that it has fetched and not handed out",
+    description: "The consumer commits records that it has fetched but not returned",
     source: "KAFKA-2942 [CON-6]",
     caughtBy: ["CommitsFollowReading"],
     tier: 1,
@@ -113,7 +114,8 @@ export const GROUPS_VARIANTS = {
     },
   },
   "committed-offset-ignored": {
-    description: "A new owner begins by its reset policy although its group has committed",
+    description:
+      "A partition's new owner uses its reset policy although the group has a committed offset",
     source: "[CON-1, CON-9]",
     caughtBy: ["CommitsFollowReading"],
     tier: 1,
@@ -121,7 +123,7 @@ export const GROUPS_VARIANTS = {
     replaces: { consumer: { beginsAtCommitted: () => false } },
   },
   "added-partitions-unnoticed": {
-    description: "The leader of a group does not look out for partitions that are added",
+    description: "The group leader does not notice added partitions",
     source: "[GRP-85]",
     caughtBy: ["Convergence"],
     tier: 1,
@@ -129,7 +131,7 @@ export const GROUPS_VARIANTS = {
     replaces: { consumer: { noticesAddedPartitions: () => false } },
   },
   "generation-not-loaded": {
-    description: "A coordinator that takes a group over counts its generations from the start",
+    description: "A new coordinator restarts a group's generations from 0",
     source: "[GRP-60]",
     caughtBy: ["GroupSteps"],
     tier: 1,

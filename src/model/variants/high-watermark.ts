@@ -1,4 +1,4 @@
-/** Variants of the high watermark, the ISR that it waits for, and what is answered by it. */
+/** Variants for the high watermark, the ISR that it waits for, and the responses that depend on it. */
 
 import { ErrorCode } from "../../protocol/errors.ts";
 import { lastOffset } from "../../protocol/records.ts";
@@ -6,7 +6,7 @@ import type { HighWatermarkQuestion } from "../kafka/replica/high-watermark.ts";
 import { mayJoin, type ReplicaProgress } from "../kafka/replica/isr.ts";
 import type { VariantEntry } from "./entry.ts";
 
-/** The smallest log end of the leader and of those replicas that count. */
+/** The smallest log end among the leader and the replicas that match `counts`. */
 function smallestLogEnd(
   { leaderLogEndOffset, replicas }: HighWatermarkQuestion,
   counts: (replica: Readonly<ReplicaProgress>) => boolean,
@@ -17,7 +17,7 @@ function smallestLogEnd(
 
 export const HIGH_WATERMARK_VARIANTS = {
   "acknowledge-before-commit": {
-    description: "acks=all is answered after the leader's own append",
+    description: "acks=all is acknowledged right after the leader's append",
     source: "KAFKA-1555",
     caughtBy: ["WritesNeedLeaderAndIsr", "NoAcknowledgedWriteLost"],
     tier: 1,
@@ -25,7 +25,8 @@ export const HIGH_WATERMARK_VARIANTS = {
     replaces: { replica: { awaitsCommit: () => false } },
   },
   "timeout-answered-as-success": {
-    description: "A produce request that waits for the ISR too long is answered with success",
+    description:
+      "A produce request that times out waiting for the ISR is acknowledged as successful",
     source: "KAFKA-13574",
     caughtBy: ["NoAcknowledgedWriteLost"],
     tier: 1,
@@ -33,7 +34,8 @@ export const HIGH_WATERMARK_VARIANTS = {
     replaces: { replica: { errorOfTimeout: () => ErrorCode.NONE } },
   },
   "leader-change-answered-as-success": {
-    description: "A produce request that waits when the leader is deposed is answered with success",
+    description:
+      "A produce request that is waiting when its leader is deposed is acknowledged as successful",
     source: "KAFKA-13574, [REP-34]",
     caughtBy: ["NoAcknowledgedWriteLost"],
     tier: 2,
@@ -49,7 +51,8 @@ export const HIGH_WATERMARK_VARIANTS = {
     replaces: { replica: { visibleEnd: ({ logEndOffset }) => logEndOffset } },
   },
   "high-watermark-ignores-isr": {
-    description: "The high watermark follows the leader's log end offset and waits for nobody",
+    description:
+      "The high watermark follows the leader's log end offset without waiting for followers",
     source: "[REP-41]",
     caughtBy: ["HighWatermarkFromFetches", "HighWatermarkBelowIsr", "NoCommittedRecordLost"],
     tier: 1,
@@ -95,8 +98,7 @@ export const HIGH_WATERMARK_VARIANTS = {
     replaces: { replica: { movesHighWatermark: (candidate) => candidate >= 0 } },
   },
   "high-watermark-beyond-log-end": {
-    description:
-      "A follower takes over the leader's high watermark although its own log is shorter",
+    description: "A follower adopts the leader's high watermark even if its own log is shorter",
     source: "KAFKA-3978, [REP-41]",
     caughtBy: ["HighWatermarkInLog"],
     tier: 1,
@@ -104,7 +106,7 @@ export const HIGH_WATERMARK_VARIANTS = {
     replaces: { log: { boundHighWatermark: (offset) => offset } },
   },
   "leader-counts-sent-records": {
-    description: "The leader counts what it sent to a follower as appended there",
+    description: "The leader counts the records that it sent to a follower as replicated",
     source: "[REP-41]",
     caughtBy: ["HighWatermarkBelowIsr"],
     tier: 1,
@@ -119,7 +121,7 @@ export const HIGH_WATERMARK_VARIANTS = {
     },
   },
   "expand-isr-without-catching-up": {
-    description: "A follower joins the ISR on its first fetch, wherever it is",
+    description: "A follower joins the ISR on its first fetch, however far behind it is",
     source: "TLA+ OLD_EXPAND, KAFKA-7128",
     caughtBy: [
       "IsrProposalsJustified",
@@ -144,7 +146,7 @@ export const HIGH_WATERMARK_VARIANTS = {
   },
   "shrink-before-commit": {
     description:
-      "A leader stops waiting for those whom it asks to remove before the removal is committed",
+      "A leader stops waiting for a lagging replica before its removal from the ISR is committed",
     source: "KIP-497, [REP-2]",
     caughtBy: ["HighWatermarkBelowIsr"],
     tier: 1,
@@ -153,7 +155,7 @@ export const HIGH_WATERMARK_VARIANTS = {
   },
   "high-watermark-forgotten-at-start": {
     description:
-      "A broker that starts takes 0 for its high watermark, and cuts to it as brokers did before 0.11",
+      "A starting broker resets its high watermark to 0, and truncates to it on versions before 0.11",
     source: "KIP-101, [REP-100]",
     caughtBy: ["NoCommittedRecordLost", "HighWatermarkRemembered"],
     tier: 2,
@@ -161,7 +163,7 @@ export const HIGH_WATERMARK_VARIANTS = {
     replaces: { log: { highWatermarkAtStart: () => 0 } },
   },
   "follower-high-watermark-is-log-end": {
-    description: "A follower takes the end of its own log for its high watermark",
+    description: "A follower uses its log end offset as its high watermark",
     source: "[REP-41]",
     caughtBy: ["FollowerObeysCurrentLeader", "FollowerHighWatermark"],
     tier: 1,
@@ -169,7 +171,7 @@ export const HIGH_WATERMARK_VARIANTS = {
     replaces: { replica: { highWatermarkOfFollower: (_ofLeader, logEndOffset) => logEndOffset } },
   },
   "high-watermark-checkpointed-at-stop-only": {
-    description: "Only an orderly stop writes the high watermarks to the disk",
+    description: "High watermarks are checkpointed only on a graceful shutdown",
     source: "[REP-100]",
     caughtBy: ["HighWatermarkRemembered"],
     tier: 1,
@@ -177,7 +179,7 @@ export const HIGH_WATERMARK_VARIANTS = {
     replaces: { replica: { checkpointsHighWatermarks: () => false } },
   },
   "high-watermark-rests-after-shrink": {
-    description: "A leader whose ISR has shrunk does not look at its high watermark anew",
+    description: "A leader does not recompute its high watermark after the ISR shrinks",
     source: "KAFKA-13091",
     caughtBy: ["WritesProceed", "Convergence"],
     tier: 2,
@@ -185,7 +187,7 @@ export const HIGH_WATERMARK_VARIANTS = {
     replaces: { replica: { advancesAfterIsrChange: () => false } },
   },
   "lagging-replica-stays-in-isr": {
-    description: "A leader waits for a replica that lags for as long as its broker lives",
+    description: "A leader keeps a lagging replica in the ISR as long as its broker is alive",
     source: "[REP-52]",
     caughtBy: ["WritesProceed"],
     tier: 1,
@@ -193,7 +195,7 @@ export const HIGH_WATERMARK_VARIANTS = {
     replaces: { replica: { membersToRemove: () => [] } },
   },
   "isr-answer-of-old-epoch-applied": {
-    description: "A leader takes over the ISR that was answered to a proposal of its former epoch",
+    description: "A leader applies the response to an ISR proposal from its previous epoch",
     source: "KAFKA-12686",
     caughtBy: ["BrokerEpochsMonotonic"],
     tier: 3,
@@ -201,7 +203,7 @@ export const HIGH_WATERMARK_VARIANTS = {
     replaces: { replica: { appliesIsr: (_isAwaited, _answer, { isLeader }) => isLeader } },
   },
   "isr-proposal-not-repeated": {
-    description: "A proposal for the ISR whose answer was lost is not sent again",
+    description: "An ISR proposal whose response was lost is not retried",
     source: "[ISR-6]",
     caughtBy: ["Convergence"],
     tier: 2,
@@ -209,7 +211,7 @@ export const HIGH_WATERMARK_VARIANTS = {
     replaces: { replica: { repeatsProposals: () => false } },
   },
   "minimum-isr-ignored": {
-    description: "acks=all is content with any ISR, whatever min.insync.replicas asks for",
+    description: "acks=all ignores min.insync.replicas",
     source: "KAFKA-1555, [REP-32]",
     caughtBy: ["EnoughCopies"],
     tier: 1,

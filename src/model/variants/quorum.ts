@@ -1,4 +1,4 @@
-/** Variants of KRaft: the quorum of controllers, what it decides, and what brokers make of it. */
+/** Variants for KRaft: the controller quorum, its decisions, and how brokers apply them. */
 import { grantsPreVote, grantsVote, type LogEnd } from "../kafka/quorum/voting.ts";
 import type { VariantEntry } from "./entry.ts";
 
@@ -7,7 +7,7 @@ const NOTHING: LogEnd = { epoch: 0, offset: 0 };
 
 export const QUORUM_VARIANTS = {
   "voter-votes-twice": {
-    description: "A voter of the quorum gives its vote of one epoch to whoever asks",
+    description: "A voter grants its vote to every candidate in an epoch",
     source: "[KRA-12]",
     caughtBy: ["QuorumVotesOnce", "QuorumLeaderPerEpoch"],
     tier: 1,
@@ -19,7 +19,7 @@ export const QUORUM_VARIANTS = {
     },
   },
   "quorum-ignores-logs": {
-    description: "A voter of the quorum votes for a log that lacks what it has",
+    description: "A voter votes for a candidate whose log is behind its own",
     source: "[KRA-12], Vanlightly pull-raft",
     caughtBy: ["QuorumElectionsValid", "QuorumKeepsCommitted"],
     tier: 1,
@@ -32,7 +32,7 @@ export const QUORUM_VARIANTS = {
     },
   },
   "metadata-fetched-is-not-flushed": {
-    description: "A controller acknowledges metadata that are not on its disk yet",
+    description: "A controller acknowledges metadata that is not on its disk yet",
     source: "KAFKA-10533",
     caughtBy: ["ControllersFlushFirst", "MetadataOnMajority", "QuorumKeepsCommitted"],
     tier: 1,
@@ -40,7 +40,7 @@ export const QUORUM_VARIANTS = {
     replaces: { quorum: { flushesFetched: () => false } },
   },
   "restarted-leader-goes-on": {
-    description: "A quorum leader that comes back leads its old epoch again",
+    description: "A restarted quorum leader resumes leading its old epoch",
     source: "KAFKA-10527",
     caughtBy: ["QuorumElectionsValid", "QuorumKeepsCommitted"],
     tier: 2,
@@ -48,7 +48,7 @@ export const QUORUM_VARIANTS = {
     replaces: { quorum: { resignsAtStart: () => false } },
   },
   "cut-off-leader-stays": {
-    description: "A quorum leader that hears of no majority goes on leading",
+    description: "A quorum leader without contact to a majority does not resign",
     source: "KAFKA-15489",
     caughtBy: ["QuorumLeadersAreHeard"],
     tier: 2,
@@ -56,7 +56,7 @@ export const QUORUM_VARIANTS = {
     replaces: { quorum: { needsMajority: () => false } },
   },
   "brokers-apply-uncommitted": {
-    description: "Brokers go by the metadata that they have, committed or not",
+    description: "Brokers apply uncommitted metadata",
     source: "[QCT-14]",
     caughtBy: ["MetadataFollowsLeader", "BrokersApplyCommitted"],
     tier: 1,
@@ -68,7 +68,7 @@ export const QUORUM_VARIANTS = {
     },
   },
   "registration-keeps-broker-epoch": {
-    description: "A restarted broker keeps the broker epoch of its former life",
+    description: "A restarted broker keeps the broker epoch of its previous incarnation",
     source: "KIP-380, [BRK-4]",
     caughtBy: ["BrokerEpochsRise"],
     tier: 1,
@@ -76,7 +76,7 @@ export const QUORUM_VARIANTS = {
     replaces: { quorumController: { keepsBrokerEpoch: () => true } },
   },
   "fenced-broker-stays-in-isr": {
-    description: "A broker that is fenced stays in its ISRs",
+    description: "A fenced broker stays in its ISRs",
     source: "[BRK-9]",
     caughtBy: ["FencedBrokersLeadNothing"],
     tier: 1,
@@ -85,7 +85,7 @@ export const QUORUM_VARIANTS = {
   },
   "fenced-leader-not-replaced": {
     description:
-      "When a leader is fenced its partitions wait until a broker comes, although others are in sync",
+      "A fenced leader is not replaced until some broker is unfenced, although other replicas are in sync",
     source: "[BRK-9], [QCT-33]",
     caughtBy: ["WritesProceed"],
     tier: 1,
@@ -106,7 +106,7 @@ export const QUORUM_VARIANTS = {
   },
   "isr-joins-in-any-life": {
     description:
-      "Members of an ISR are not asked in which life they fetched: a rebooted, shorter replica gets in",
+      "Broker epochs in ISR proposals are not checked, so a restarted replica with a shorter log can join",
     source: "KAFKA-14617, KIP-903",
     caughtBy: ["JoinsInPresentLife"],
     tier: 3,
@@ -114,8 +114,7 @@ export const QUORUM_VARIANTS = {
     replaces: { quorumController: { mayJoinIsr: (isActive) => isActive } },
   },
   "unfencing-waits-for-the-end": {
-    description:
-      "A broker is unfenced only when it has applied all metadata there are, which never stand still",
+    description: "A broker is unfenced only when it has applied all metadata, which keeps growing",
     source: "KAFKA-13959",
     caughtBy: ["BrokersComeAndGo"],
     tier: 1,
@@ -124,7 +123,7 @@ export const QUORUM_VARIANTS = {
   },
   "shutdown-never-granted": {
     description:
-      "The offset that other brokers must reach before one may stop moves with each of its heartbeats",
+      "The offset that other brokers must reach before a shutdown advances with each heartbeat",
     source: "KAFKA-14292",
     caughtBy: ["BrokersComeAndGo"],
     tier: 1,
@@ -132,7 +131,7 @@ export const QUORUM_VARIANTS = {
     replaces: { quorumController: { offsetToStop: (_decidedAt, newest) => newest } },
   },
   "quorum-state-is-not-stored": {
-    description: "A controller that starts knows neither its epoch nor its vote",
+    description: "A restarted controller forgets its epoch and its vote",
     source: "[KRA-2]",
     caughtBy: ["QuorumEpochsRise", "QuorumVotesOnce"],
     tier: 1,
@@ -141,7 +140,7 @@ export const QUORUM_VARIANTS = {
   },
   "former-epochs-are-counted": {
     description:
-      "A new quorum leader takes for committed what a majority has of former epochs, without anything of its own",
+      "A new quorum leader commits records of earlier epochs before any of its own epoch",
     source: "KAFKA-12619",
     caughtBy: ["MetadataOnMajority"],
     tier: 1,
@@ -150,7 +149,7 @@ export const QUORUM_VARIANTS = {
   },
   "committed-metadata-are-cut": {
     description:
-      "A controller cuts off metadata that it knows to be committed, if its leader lacks them",
+      "A controller truncates metadata that it knows is committed if its leader lacks it",
     source: "KAFKA-12460",
     caughtBy: ["CommittedMetadataStay"],
     tier: 2,
@@ -158,7 +157,7 @@ export const QUORUM_VARIANTS = {
     replaces: { quorum: { mayCut: () => true } },
   },
   "observer-stands-for-election": {
-    description: "A controller without a vote stands for election",
+    description: "A controller that is not a voter stands for election",
     source: "KAFKA-17067",
     caughtBy: ["OnlyVotersStand"],
     tier: 2,
@@ -166,7 +165,8 @@ export const QUORUM_VARIANTS = {
     replaces: { quorum: { mayStand: (isVoter, isController) => isVoter || isController } },
   },
   "removed-leader-counts-itself": {
-    description: "A quorum leader that has no vote any more counts itself for majorities",
+    description:
+      "A quorum leader that was removed from the voters still counts itself toward a majority",
     source: "KAFKA-16530",
     caughtBy: ["MetadataOnMajority"],
     tier: 2,
@@ -175,7 +175,7 @@ export const QUORUM_VARIANTS = {
   },
   "joining-controller-does-not-flush": {
     description:
-      "A controller that is about to get a vote acknowledges metadata that are not on its disk yet",
+      "A controller that is about to become a voter acknowledges metadata that is not on its disk yet",
     source: "KAFKA-17332",
     caughtBy: ["ControllersFlushFirst"],
     tier: 1,
@@ -183,7 +183,7 @@ export const QUORUM_VARIANTS = {
     replaces: { quorum: { flushesFetched: (isVoter) => isVoter } },
   },
   "lone-controller-resigns": {
-    description: "The only controller gives up because it hears of no others",
+    description: "A single controller resigns because it hears from no others",
     source: "KAFKA-16144",
     caughtBy: ["LoneControllerLeads"],
     tier: 1,
@@ -191,8 +191,7 @@ export const QUORUM_VARIANTS = {
     replaces: { quorum: { needsMajority: () => true } },
   },
   "resigned-controller-takes-office": {
-    description:
-      "A restarted quorum leader tells its controller to take over, though it leads no more",
+    description: "A restarted quorum leader activates its controller although it has resigned",
     source: "KAFKA-17333",
     caughtBy: ["ControllersLeadTheQuorum"],
     tier: 1,
@@ -202,7 +201,8 @@ export const QUORUM_VARIANTS = {
     },
   },
   "controller-begins-uninformed": {
-    description: "A controller takes over before it has read what was committed until its election",
+    description:
+      "A controller becomes active before it has replayed the metadata committed before its election",
     source: "KAFKA-15345",
     caughtBy: ["ControllersLeadTheQuorum"],
     tier: 1,
@@ -210,7 +210,7 @@ export const QUORUM_VARIANTS = {
     replaces: { quorum: { mayBecomeActive: (role) => role === "leader" } },
   },
   "answers-before-commit": {
-    description: "The controller answers what it has decided before that is committed",
+    description: "The controller responds before its decision is committed",
     source: "[QCT-2]",
     caughtBy: ["ControllersAnswerCommitted"],
     tier: 1,
@@ -218,7 +218,7 @@ export const QUORUM_VARIANTS = {
     replaces: { quorumController: { awaitsCommit: () => false } },
   },
   "repeated-registration-changes-epoch": {
-    description: "A broker whose registration comes twice gets another broker epoch",
+    description: "A repeated registration gives the same incarnation a new broker epoch",
     source: "KAFKA-16952",
     caughtBy: ["BrokerEpochsRise"],
     tier: 1,
@@ -227,7 +227,7 @@ export const QUORUM_VARIANTS = {
   },
   "expired-heartbeats-do-not-count": {
     description:
-      "Heartbeats that waited for too long in the controller's queue are no sign of life: it fences who is well",
+      "Heartbeats that expire in the controller's queue are ignored, so healthy brokers are fenced",
     source: "KAFKA-15019",
     caughtBy: ["BrokersComeAndGo"],
     tier: 2,
@@ -236,7 +236,7 @@ export const QUORUM_VARIANTS = {
   },
   "expired-brokers-fenced-together": {
     description:
-      "Brokers that expire together are fenced by decisions on the same old state, and one undoes the other",
+      "Brokers that expire together are fenced based on the same old state, so one decision undoes another",
     source: "KAFKA-13173",
     caughtBy: ["FencedBrokersLeadNothing"],
     tier: 1,
@@ -244,7 +244,8 @@ export const QUORUM_VARIANTS = {
     replaces: { quorumController: { fencedAtOnce: (expired) => expired } },
   },
   "reassignment-awaits-added-only": {
-    description: "A reassignment ends when the new replicas are in sync, whatever the others are",
+    description:
+      "A reassignment completes once the added replicas are in sync, regardless of the others",
     source: "KAFKA-15665",
     caughtBy: ["ReassignmentInSync"],
     tier: 2,
@@ -252,7 +253,7 @@ export const QUORUM_VARIANTS = {
     replaces: { quorumController: { awaitedByReassignment: (_replicas, adding) => adding } },
   },
   "reassigned-replica-kept": {
-    description: "A broker of KRaft goes on with a replica that a reassignment took off it",
+    description: "A KRaft broker keeps a replica that a reassignment removed from it",
     source: "KAFKA-13198 [MET-5]",
     caughtBy: ["ReplicasAsAssigned", "RemovedReplicasGo"],
     tier: 2,
@@ -261,7 +262,7 @@ export const QUORUM_VARIANTS = {
   },
   "strays-removed-late": {
     description:
-      "Logs of topics that were deleted meanwhile are removed after the replicas have started",
+      "Logs of topics that were deleted during downtime are removed only after the replicas have started",
     source: "KAFKA-14616",
     caughtBy: ["BrokersTakeTheirRoles"],
     tier: 2,
@@ -269,8 +270,7 @@ export const QUORUM_VARIANTS = {
     replaces: { quorumController: { removesStraysFirst: () => false } },
   },
   "offline-replica-made-anew": {
-    description:
-      "A replica whose log directory has failed is made anew in another one, with nothing in it",
+    description: "A replica in a failed log directory is re-created empty in another one",
     source: "KAFKA-16234",
     caughtBy: ["NoCommittedRecordLost"],
     tier: 2,
@@ -286,8 +286,7 @@ export const QUORUM_VARIANTS = {
     replaces: { quorumController: { mayLeadAgain: () => true } },
   },
   "last-isr-member-leaves": {
-    description:
-      "The last member leaves the ISR, too, when it is fenced: nobody may be elected any more",
+    description: "The last ISR member is removed when it is fenced, so no replica can be elected",
     source: "[QCT-32]",
     caughtBy: ["IsrWithinReplicas"],
     tier: 1,
@@ -295,8 +294,7 @@ export const QUORUM_VARIANTS = {
     replaces: { quorumController: { isrMayBeEmpty: () => true } },
   },
   "new-life-stays-in-isr": {
-    description:
-      "A broker that comes back stays where it was in sync or eligible, whatever it has lost",
+    description: "A restarted broker stays in sync or eligible regardless of what it has lost",
     source: "KAFKA-18106",
     caughtBy: ["EligibleReplicasComplete"],
     tier: 2,
@@ -312,7 +310,7 @@ export const QUORUM_VARIANTS = {
     replaces: { quorumController: { needsNoEligible: () => false } },
   },
   "lossy-replica-stays-eligible": {
-    description: "A replica that came back and may have lost records stays eligible as leader",
+    description: "A restarted replica that may have lost records stays an eligible leader replica",
     source: "KIP-966, [ELR-6]",
     caughtBy: ["EligibleReplicasComplete"],
     tier: 2,

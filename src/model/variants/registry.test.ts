@@ -1,4 +1,7 @@
-/** The registry is complete and consistent in itself; who catches whom is the catalogue's test. */
+/**
+ * Tests that the registry is complete and consistent. The catalog's test covers which checks catch
+ * which variants.
+ */
 
 import { describe, expect, it } from "vitest";
 import { CONSUMER } from "../clients/consumer/decisions.ts";
@@ -48,7 +51,7 @@ describe("the registry of variants", () => {
     }
   });
 
-  it("replaces decisions that there are with each", () => {
+  it("replaces only existing decisions, and at least one per variant", () => {
     const tables: object = {
       ...KAFKA,
       consumer: CONSUMER,

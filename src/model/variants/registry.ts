@@ -1,8 +1,9 @@
 /**
- * Variants: named, known-wrong behaviours that the checks must catch.
+ * Variants: named bugs that the checks must catch.
  *
- * The model holds Kafka only. What it decides stands in tables of pure functions (`decisions.ts` in its rooms);
- * a variant says which of them it replaces, and each process gets them so when it starts.
+ * The model itself has only Kafka's behavior. Its decisions are tables of pure functions
+ * (`decisions.ts` in each module). A variant replaces some of them, and each process gets the
+ * resulting tables when it starts.
  */
 import type { Replaced } from "../decisions.ts";
 import { CLIENTS_VARIANTS } from "./clients.ts";
@@ -32,15 +33,15 @@ export const VARIANTS = {
 
 export type VariantId = keyof typeof VARIANTS;
 
-/** All variants by id; ids are in the order in which they are listed. */
+/** All variant ids, in listing order. */
 export const VARIANT_IDS = Object.keys(VARIANTS) as readonly VariantId[];
 
-/** What the processes of a cluster decide otherwise. */
+/** The decisions that are replaced in a cluster's processes. */
 export type ReplacedByVariant = Replaced<Decisions>;
 
 const NOTHING: ReplacedByVariant = Object.freeze({});
 
-/** The decisions that a variant replaces; null: none. Throws RangeError on an unknown id. */
+/** The decisions that a variant replaces; none for null. Throws RangeError on an unknown id. */
 export function replacedBy(variant: string | null): ReplacedByVariant {
   if (variant === null) return NOTHING;
   const entry = (VARIANTS as { readonly [id: string]: VariantEntry | undefined })[variant];
@@ -51,13 +52,13 @@ export function replacedBy(variant: string | null): ReplacedByVariant {
 export const CONTROL_PLANES = ["zookeeper", "kraft"] as const;
 export type ControlPlane = (typeof CONTROL_PLANES)[number];
 
-/** Behind which control plane a variant can strike; null: behind either. */
+/** The control plane on which a variant has an effect; null for both. */
 export function controlPlaneOf(variant: string): ControlPlane | null {
   if (variant in ZOOKEEPER_VARIANTS || variant in CONTROL_PLANE_VARIANTS) return "zookeeper";
   return variant in QUORUM_VARIANTS ? "kraft" : null;
 }
 
-/** Whom a variant concerns; null: everybody, or there is no such variant. */
+/** The kind of client that a variant affects; null if it affects all or does not exist. */
 export function concernedBy(variant: string): Users | null {
   return (
     (VARIANTS as { readonly [id: string]: VariantEntry | undefined })[variant]?.concerns ?? null

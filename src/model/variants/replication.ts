@@ -1,17 +1,17 @@
-/** Variants of replication: what a replica appends and cuts off. */
+/** Variants for replication: what a replica appends and truncates. */
 
 import { ErrorCode } from "../../protocol/errors.ts";
 import { refuseFetch, refuseOffsetQuery } from "../kafka/replica/fencing.ts";
 import { findDivergence, truncationPoint } from "../kafka/replica/truncation.ts";
 import type { VariantEntry } from "./entry.ts";
 
-/** The leader epoch of a request that is not checked. */
+/** A leader epoch that is not checked. */
 const ANY_EPOCH = -1;
 
 export const REPLICATION_VARIANTS = {
   "truncate-to-high-watermark": {
     description:
-      "A new follower cuts its log to its own high watermark instead of asking for the epoch's end",
+      "A new follower truncates to its own high watermark instead of querying where its last epoch ends",
     source: "KIP-101, KAFKA-1211, TLA+ KafkaTruncateToHighWatermark and TRUNC_TO_HW [C-16]",
     caughtBy: [
       "TruncationAsInstructed",
@@ -25,7 +25,7 @@ export const REPLICATION_VARIANTS = {
   },
   "cleaner-passes-high-watermark": {
     description:
-      "Compaction lets a record that is not committed yet supersede the committed ones of its key",
+      "Compaction lets an uncommitted record supersede committed records with the same key",
     source: "KAFKA-13194, [LOG-50]",
     caughtBy: ["CompactionKeepsLatest"],
     tier: 1,
@@ -33,7 +33,7 @@ export const REPLICATION_VARIANTS = {
     replaces: { log: { compactionBound: ({ logEndOffset }) => logEndOffset } },
   },
   "no-truncation": {
-    description: "A follower never truncates: what a deposed leader appended stays",
+    description: "A follower never truncates, so a deposed leader's appends survive",
     source: "TLA+ NO_TRUNCATION",
     caughtBy: ["FollowerReconcilesFirst", "LogMatching", "OffsetImmutability", "Convergence"],
     tier: 2,
@@ -42,7 +42,7 @@ export const REPLICATION_VARIANTS = {
   },
   "truncation-answer-without-epoch": {
     description:
-      "A follower takes the leader's end of an epoch although it is of another epoch than asked for",
+      "A follower uses the leader's end offset even if it belongs to a different epoch than requested",
     source: "KAFKA-6361, KIP-279, TLA+ Kip101",
     caughtBy: ["FollowerReconcilesFirst", "LogMatching", "HighWatermarkBelowIsr"],
     tier: 3,
@@ -57,7 +57,7 @@ export const REPLICATION_VARIANTS = {
   },
   "epoch-lookup-falls-back-to-high-watermark": {
     description:
-      "A follower whose last epoch the leader does not know cuts to its own high watermark",
+      "A follower truncates to its own high watermark if the leader does not know its last epoch",
     source: "KIP-279, TLA+ KIP101_LOOKUP",
     caughtBy: [
       "TruncationAsInstructed",
@@ -78,7 +78,7 @@ export const REPLICATION_VARIANTS = {
     },
   },
   "unfenced-truncation": {
-    description: "OffsetForLeaderEpoch is answered by any replica under any leader epoch",
+    description: "Any replica responds to OffsetForLeaderEpoch, in any leader epoch",
     source: "KAFKA-7395, TLA+ UNFENCED_TRUNC",
     caughtBy: ["TruncationByLeader", "NoAcknowledgedWriteLost"],
     tier: 3,
@@ -102,8 +102,7 @@ export const REPLICATION_VARIANTS = {
     },
   },
   "unfenced-high-watermark": {
-    description:
-      "A leader counts the offsets of fetches that it refuses towards its high watermark",
+    description: "A leader counts the offsets of rejected fetches toward its high watermark",
     source: "KAFKA-7395, TLA+ UNFENCED_HW_INC",
     caughtBy: ["HighWatermarkBelowIsr"],
     tier: 2,
@@ -111,7 +110,7 @@ export const REPLICATION_VARIANTS = {
     replaces: { replica: { countsFetch: () => true } },
   },
   "epoch-cache-survives-truncation": {
-    description: "A truncation leaves the leader epochs of what was cut off in the epoch cache",
+    description: "A truncation leaves the epochs of the removed records in the leader epoch cache",
     source: "KAFKA-10706",
     caughtBy: ["EpochCacheMatchesLog", "Convergence"],
     tier: 2,
@@ -119,7 +118,7 @@ export const REPLICATION_VARIANTS = {
     replaces: { log: { epochsEndAt: () => Number.POSITIVE_INFINITY } },
   },
   "follower-does-not-record-epochs": {
-    description: "A follower does not note the leader epochs of what it appends",
+    description: "A follower does not record the leader epochs of the batches that it appends",
     source: "KAFKA-7897, KAFKA-6857",
     caughtBy: ["NoAcknowledgedWriteLost", "HighWatermarkBelowIsr", "Convergence"],
     tier: 1,
@@ -127,8 +126,7 @@ export const REPLICATION_VARIANTS = {
     replaces: { log: { notesEpoch: (asLeader) => asLeader } },
   },
   "out-of-range-empties-follower": {
-    description:
-      "A broker that does not lead answers OFFSET_OUT_OF_RANGE, and the follower starts its log anew",
+    description: "A non-leader returns OFFSET_OUT_OF_RANGE, and the follower discards its log",
     source: "KAFKA-2143",
     caughtBy: ["NoAcknowledgedWriteLost", "HighWatermarkBelowIsr"],
     tier: 2,
@@ -144,7 +142,7 @@ export const REPLICATION_VARIANTS = {
     },
   },
   "leader-truncates-to-high-watermark": {
-    description: "A new leader drops what lies above its high watermark",
+    description: "A new leader truncates to its high watermark",
     source: "KIP-101, KAFKA-1211",
     caughtBy: ["NoAcknowledgedWriteLost", "NoCommittedRecordLost", "HighWatermarkBelowIsr"],
     tier: 1,
@@ -152,7 +150,7 @@ export const REPLICATION_VARIANTS = {
     replaces: { replica: { endOfNewLeader: ({ highWatermark }) => highWatermark } },
   },
   "startup-truncates-to-high-watermark": {
-    description: "A broker that starts cuts its logs to the checkpointed high watermark",
+    description: "A starting broker truncates its logs to the checkpointed high watermark",
     source: "KAFKA-1211",
     caughtBy: ["NoAcknowledgedWriteLost", "HighWatermarkBelowIsr"],
     tier: 1,
@@ -160,7 +158,7 @@ export const REPLICATION_VARIANTS = {
     replaces: { log: { endAtStart: ({ highWatermark }) => highWatermark } },
   },
   "demoted-leader-appends": {
-    description: "A replica that does not lead any more takes writes of clients",
+    description: "A replica accepts client writes after it stops being leader",
     source: "KAFKA-9004, KAFKA-7395",
     caughtBy: ["OffsetImmutability", "LogMatching", "EpochCache"],
     tier: 1,
@@ -185,8 +183,7 @@ export const REPLICATION_VARIANTS = {
     replaces: { log: { deletionBound: ({ logEndOffset }) => logEndOffset } },
   },
   "fetch-answer-outlives-following": {
-    description:
-      "An answer to a fetch is applied although the replica does not follow that leader any more",
+    description: "A fetch response is applied although the replica no longer follows that leader",
     source: "KAFKA-7786, [REP-81]",
     caughtBy: ["Convergence"],
     tier: 3,
@@ -195,7 +192,7 @@ export const REPLICATION_VARIANTS = {
   },
   "fetch-answer-of-older-epoch": {
     description:
-      "An answer to a fetch of an older leader epoch is applied, as long as the offset is the same",
+      "A fetch response from an older leader epoch is applied if the offset still matches",
     source: "KAFKA-18991, Kafka up to 3.9.0 [REP-91]",
     caughtBy: ["FollowerObeysCurrentLeader", "HighWatermarkBelowIsr"],
     tier: 3,
@@ -211,7 +208,7 @@ export const REPLICATION_VARIANTS = {
     replaces: { log: { recoveryPointAfterTruncation: (recoveryPoint) => recoveryPoint } },
   },
   "recovery-point-before-flush": {
-    description: "The recovery point rises when a flush begins, not when it has ended",
+    description: "The recovery point advances when a flush starts instead of when it completes",
     source: "[LOG-25]",
     caughtBy: ["RecoveryPointSynced", "TornBatchesCut"],
     tier: 2,

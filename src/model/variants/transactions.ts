@@ -1,4 +1,4 @@
-/** Variants of transactions: coordinator, partitions, readers of committed records. */
+/** Variants for transactions: the coordinator, partitions and read_committed consumers. */
 
 import { ErrorCode } from "../../protocol/errors.ts";
 import { abortedAmong } from "../kafka/log/aborted-transactions.ts";
@@ -7,7 +7,7 @@ import type { VariantEntry } from "./entry.ts";
 
 export const TRANSACTIONS_VARIANTS = {
   "last-stable-offset-ignored": {
-    description: "Readers of committed records are served up to the high watermark",
+    description: "read_committed consumers are served up to the high watermark",
     source: "KIP-98 [TXN-40]",
     caughtBy: ["OpenTransactionsHidden", "G1a"],
     tier: 1,
@@ -15,7 +15,7 @@ export const TRANSACTIONS_VARIANTS = {
     replaces: { replica: { visibleEnd: ({ highWatermark }) => highWatermark } },
   },
   "aborted-transactions-not-listed": {
-    description: "The leader does not tell readers which transactions were aborted",
+    description: "The leader does not list aborted transactions in fetch responses",
     source: "KAFKA-13727 [TXN-41]",
     caughtBy: ["AbortedNotRead", "G1a"],
     tier: 1,
@@ -23,7 +23,8 @@ export const TRANSACTIONS_VARIANTS = {
     replaces: { replica: { abortedAmong: () => [] } },
   },
   "aborted-transactions-not-rebuilt": {
-    description: "A follower keeps no index of aborted transactions, and has none when it leads",
+    description:
+      "A follower does not index aborted transactions, so it has none when it becomes leader",
     source: "KIP-98 [TXN-41]",
     caughtBy: ["AbortedNotRead", "G1a"],
     tier: 1,
@@ -31,7 +32,7 @@ export const TRANSACTIONS_VARIANTS = {
     replaces: { log: { notesAbortedTransaction: (asLeader) => asLeader } },
   },
   "complete-without-markers": {
-    description: "The coordinator takes a marker that failed for written",
+    description: "The coordinator treats a failed marker write as successful",
     source: "[TXN-22, TXN-23]",
     caughtBy: ["DecisionsCarriedOut"],
     tier: 2,
@@ -39,7 +40,7 @@ export const TRANSACTIONS_VARIANTS = {
     replaces: { transactions: { isMarked: () => true } },
   },
   "decisions-not-resumed": {
-    description: "A new coordinator leaves the markers of decided transactions to the old one",
+    description: "A new coordinator does not write the markers of already decided transactions",
     source: "[TXN-32]",
     caughtBy: ["DecisionsCarriedOut"],
     tier: 2,
@@ -47,7 +48,7 @@ export const TRANSACTIONS_VARIANTS = {
     replaces: { transactions: { resumesDecisions: () => false } },
   },
   "transactional-offsets-forgotten": {
-    description: "The group's coordinator forgets offsets whose transaction is committed",
+    description: "The group coordinator discards the offsets of a committed transaction",
     source: "KAFKA-15784, KAFKA-16371 [TXN-25]",
     caughtBy: ["StreamedOnce"],
     tier: 1,
@@ -63,7 +64,7 @@ export const TRANSACTIONS_VARIANTS = {
     replaces: { producer: { failsWithBatch: () => false } },
   },
   "markers-count-before-replication": {
-    description: "A transaction has ended for readers as soon as its marker is in the leader's log",
+    description: "A transaction becomes readable before its marker is replicated",
     source: "KAFKA-9807 [TXN-40]",
     caughtBy: ["OpenTransactionsHidden"],
     tier: 1,
@@ -79,7 +80,7 @@ export const TRANSACTIONS_VARIANTS = {
   },
   "open-transactions-not-rebuilt": {
     description:
-      "A follower does not note which transactions are open, and knows none when it leads",
+      "A follower does not track open transactions, so it knows none when it becomes leader",
     source: "KIP-98 [TXN-40, PID-4]",
     caughtBy: ["OpenTransactionsHidden"],
     tier: 1,
@@ -87,7 +88,8 @@ export const TRANSACTIONS_VARIANTS = {
     replaces: { log: { notesOpenTransaction: (asLeader) => asLeader } },
   },
   "aborted-transactions-listed-by-begin": {
-    description: "The leader lists an aborted transaction only to who reads its first record",
+    description:
+      "The leader lists an aborted transaction only in a response that contains its first record",
     source: "KAFKA-13727 [TXN-41]",
     caughtBy: ["AbortedNotRead"],
     tier: 1,
@@ -103,7 +105,7 @@ export const TRANSACTIONS_VARIANTS = {
   },
   "aborted-producer-stays-skipped": {
     description:
-      "A reader of committed records goes on skipping a producer after the aborted transaction",
+      "A read_committed consumer keeps skipping a producer's records after the abort marker",
     source: "[TXN-42]",
     caughtBy: ["lost-write", "poll-skip"],
     tier: 1,
@@ -119,7 +121,7 @@ export const TRANSACTIONS_VARIANTS = {
     replaces: { log: { discardsMarker: () => true } },
   },
   "partitions-not-verified": {
-    description: "A leader opens transactions in its log without asking their coordinator",
+    description: "A leader opens transactions without verifying them with the coordinator",
     source: "KIP-890, KAFKA-14402 [TXN-50]",
     caughtBy: ["NoHangingTransactions"],
     tier: 2,
@@ -127,7 +129,7 @@ export const TRANSACTIONS_VARIANTS = {
     replaces: { replica: { verifiesTransactions: () => false } },
   },
   "markers-acknowledged-before-replication": {
-    description: "A leader acknowledges a marker that nobody else has",
+    description: "A leader acknowledges a marker before it is replicated",
     source: "[TXN-24]",
     caughtBy: ["NoHangingTransactions"],
     tier: 2,
@@ -135,7 +137,7 @@ export const TRANSACTIONS_VARIANTS = {
     replaces: { transactions: { acksOfMarker: () => 1 } },
   },
   "decisions-answered-before-replication": {
-    description: "The coordinator answers for a decision that is in no log but its own",
+    description: "The transaction coordinator responds before its decision is replicated",
     source: "[TXN-4, TXN-21]",
     caughtBy: ["CoordinatorWritesReplicated", "lost-write"],
     tier: 2,
@@ -157,7 +159,7 @@ export const TRANSACTIONS_VARIANTS = {
   },
   "open-transaction-inherited": {
     description:
-      "A producer that begins anew finds the transaction open that its former life left behind",
+      "A restarted producer continues the transaction that its previous incarnation left open",
     source: "KIP-98 [TXN-12]",
     caughtBy: ["TransactionsFenced", "StreamedOnce"],
     tier: 1,
@@ -165,7 +167,7 @@ export const TRANSACTIONS_VARIANTS = {
     replaces: { transactions: { abortsFormerLife: () => false } },
   },
   "fenced-end-answered-as-success": {
-    description: "A producer that was fenced is told that its transaction is committed",
+    description: "A fenced producer's EndTxn returns success",
     source: "KAFKA-6119 [TXN-20]",
     caughtBy: ["lost-write"],
     tier: 1,
@@ -173,7 +175,7 @@ export const TRANSACTIONS_VARIANTS = {
     replaces: { transactions: { errorOfFencedEnd: () => ErrorCode.NONE } },
   },
   "transactional-offsets-count-at-once": {
-    description: "Offsets count before the transaction that commits them has ended",
+    description: "Transactional offsets take effect before their transaction ends",
     source: "KAFKA-15784 [TXN-62]",
     caughtBy: ["OffsetsWaitForCommitMarker", "StreamedOnce"],
     tier: 1,
@@ -181,8 +183,7 @@ export const TRANSACTIONS_VARIANTS = {
     replaces: { groups: { countsBeforeMarker: () => true } },
   },
   "offsets-of-aborted-transactions-count": {
-    description:
-      "The group's coordinator takes the offsets of an aborted transaction for committed",
+    description: "The group coordinator applies the offsets of an aborted transaction",
     source: "[TXN-25]",
     caughtBy: ["StreamedOnce"],
     tier: 1,
@@ -190,7 +191,8 @@ export const TRANSACTIONS_VARIANTS = {
     replaces: { groups: { countsAfterMarker: () => true } },
   },
   "transactional-commits-unfenced": {
-    description: "Offsets are committed in transactions whatever the member and its generation",
+    description:
+      "Transactional offset commits are not checked against the member id and generation",
     source: "KIP-447 [TXN-62]",
     caughtBy: ["GroupRequestsFenced", "StreamedOnce"],
     tier: 2,

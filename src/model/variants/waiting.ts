@@ -1,4 +1,4 @@
-/** Variants after which somebody waits for ever: members of groups, owners of transactional ids, clients. */
+/** Variants that make a group member, a transactional id or a client wait forever. */
 import { ErrorCode } from "../../protocol/errors.ts";
 import type { VariantEntry } from "./entry.ts";
 
@@ -13,7 +13,7 @@ export const WAITING_VARIANTS = {
     replaces: { consumer: { joinsAgain: () => false } },
   },
   "expelled-member-does-not-return": {
-    description: "A member that hears from a heartbeat that it is out does not join again",
+    description: "A member that learns of its expulsion from a heartbeat does not rejoin",
     source: "KAFKA-8104, KAFKA-9140, KAFKA-10134 [GRP-86]",
     caughtBy: ["Convergence"],
     tier: 1,
@@ -22,7 +22,7 @@ export const WAITING_VARIANTS = {
     replaces: { consumer: { joinsWhenExpelled: () => false } },
   },
   "coordinator-looked-for-once": {
-    description: "A member does not look for another coordinator when its own is none any more",
+    description: "A member does not look for a new coordinator after its coordinator moves",
     source: "KAFKA-10793, KAFKA-13563 [GRP-2]",
     caughtBy: ["Convergence"],
     tier: 1,
@@ -32,7 +32,7 @@ export const WAITING_VARIANTS = {
   },
   "expelled-member-keeps-partitions": {
     description:
-      "A member that was expelled while it joined keeps what it had until it has joined anew",
+      "A member that is expelled while rejoining keeps its partitions until it has joined again",
     source: "KAFKA-12983 [GRP-81]",
     caughtBy: ["OneOwnerPerPartition"],
     tier: 2,
@@ -42,7 +42,7 @@ export const WAITING_VARIANTS = {
   },
   "static-member-between-generations": {
     description:
-      "A static member that comes back before the assignment gets none, and nobody joins anew",
+      "A static member that restarts before the assignment gets no partitions, and no rebalance follows",
     source: "KAFKA-9801 [GRP-33]",
     caughtBy: ["Convergence"],
     tier: 2,
@@ -51,8 +51,7 @@ export const WAITING_VARIANTS = {
     replaces: { groups: { callsForReplaced: () => false } },
   },
   "static-member-not-stored": {
-    description:
-      "The new id of a static member that came back is known to the present coordinator only",
+    description: "A restarted static member's new id is not written to the log",
     source: "KAFKA-10284 [GRP-33]",
     caughtBy: ["FencedByReplacement"],
     tier: 2,
@@ -61,7 +60,7 @@ export const WAITING_VARIANTS = {
     replaces: { groups: { storesReplaced: () => false } },
   },
   "silent-leader-waited-for": {
-    description: "The group waits for ever for members that never ask for their assignment",
+    description: "The group waits forever for members that never send SyncGroup",
     source: "KAFKA-12890 [GRP-42]",
     caughtBy: ["Convergence"],
     tier: 2,
@@ -70,7 +69,7 @@ export const WAITING_VARIANTS = {
     replaces: { groups: { expectsSyncs: () => false } },
   },
   "failed-commit-stays-under-way": {
-    description: "An offset whose commit could not be written counts as unstable for ever",
+    description: "An offset whose commit failed stays unstable forever",
     source: "KAFKA-16371 [GRP-51]",
     caughtBy: ["Convergence"],
     tier: 1,
@@ -79,8 +78,7 @@ export const WAITING_VARIANTS = {
     replaces: { groups: { endsFailedCommits: () => false } },
   },
   "failed-transition-stays-pending": {
-    description:
-      "A transactional id is blocked for ever after a transition that could not be written",
+    description: "A transactional id stays blocked forever after a failed state transition",
     source: "KAFKA-7519 [TXN-4]",
     caughtBy: ["EverybodyGoesOn"],
     tier: 1,
@@ -90,7 +88,7 @@ export const WAITING_VARIANTS = {
   },
   "transactions-loaded-once": {
     description:
-      "A coordinator that takes a partition over for the second time never gets to read it",
+      "A transaction coordinator that takes over a partition a second time never loads it",
     source: "KAFKA-9307 [TXN-32]",
     caughtBy: ["EverybodyGoesOn"],
     tier: 1,
@@ -99,7 +97,7 @@ export const WAITING_VARIANTS = {
     replaces: { transactions: { loadsAgain: () => false } },
   },
   "refused-marker-forgotten": {
-    description: "A marker is not sent again to a partition that could not be written at the time",
+    description: "A marker is not retried after a partition temporarily rejects it",
     source: "KAFKA-9749, KAFKA-16352 [TXN-22]",
     caughtBy: ["EverybodyGoesOn", "DecisionsCarriedOut"],
     tier: 1,
@@ -110,7 +108,7 @@ export const WAITING_VARIANTS = {
     },
   },
   "retry-sleeps-too-long": {
-    description: "A producer whose batch is in its back-off sleeps until something else wakes it",
+    description: "A producer does not wake up when a batch's retry backoff ends",
     source: "KAFKA-17455 [PRD-6]",
     caughtBy: ["Convergence"],
     tier: 1,
@@ -118,7 +116,7 @@ export const WAITING_VARIANTS = {
     replaces: { producer: { wakesForRetries: () => false } },
   },
   "lost-fetch-awaited": {
-    description: "A consumer takes a fetch that was lost with its connection for one under way",
+    description: "A consumer keeps waiting for a fetch that was lost with its connection",
     source: "KAFKA-8950 [CON-4]",
     caughtBy: ["EverybodyGoesOn"],
     tier: 1,
@@ -128,7 +126,7 @@ export const WAITING_VARIANTS = {
   },
   "position-checked-once": {
     description:
-      "A consumer whose leader changes while it checks its position waits for an answer that counts no more",
+      "A consumer whose leader changes during position validation waits for an obsolete response",
     source: "KAFKA-8429 [CON-5]",
     caughtBy: ["EverybodyGoesOn"],
     tier: 2,
@@ -137,7 +135,7 @@ export const WAITING_VARIANTS = {
     replaces: { consumer: { checksAgain: () => false } },
   },
   "reset-asks-former-leader": {
-    description: "A consumer that looks for an offset goes on asking a broker that does not lead",
+    description: "A consumer that resets its offset keeps querying a broker that is not the leader",
     source: "KAFKA-9535 [CON-4]",
     caughtBy: [],
     tier: 2,
@@ -146,7 +144,7 @@ export const WAITING_VARIANTS = {
     replaces: { consumer: { resetsAtPresentLeader: () => false } },
   },
   "former-answer-expels": {
-    description: "A refusal that was meant for a member's former generation ends its present one",
+    description: "An error response for a member's previous generation resets its current one",
     source: "KAFKA-9823 [GRP-86]",
     caughtBy: [],
     tier: 3,
@@ -155,8 +153,7 @@ export const WAITING_VARIANTS = {
     replaces: { consumer: { knowsFormerAnswers: () => false } },
   },
   "last-commit-awaited": {
-    description:
-      "A member does not join before its last commit has succeeded, however long that takes",
+    description: "A member does not rejoin until its last commit succeeds, however long that takes",
     source: "KAFKA-13310 [GRP-80]",
     caughtBy: [],
     tier: 3,
@@ -165,7 +162,7 @@ export const WAITING_VARIANTS = {
     replaces: { consumer: { endsLastCommit: () => false } },
   },
   "recreated-topic-unnoticed": {
-    description: "A client takes the leader epochs of a recreated topic for outdated ones",
+    description: "A client treats the leader epochs of a re-created topic as stale",
     source: "KAFKA-12257 [CLI-4]",
     caughtBy: ["EverybodyGoesOn"],
     tier: 2,
@@ -176,7 +173,7 @@ export const WAITING_VARIANTS = {
     },
   },
   "metadata-asked-for-once": {
-    description: "A producer whose request for metadata was lost waits for its answer for ever",
+    description: "A producer waits forever for the response to a lost metadata request",
     source: "KAFKA-1843 [CLI-4]",
     caughtBy: ["ProducersMoveOn", "EverybodyGoesOn"],
     tier: 1,
@@ -184,7 +181,7 @@ export const WAITING_VARIANTS = {
     replaces: { producer: { asksAgainForMetadata: () => false } },
   },
   "producer-id-asked-for-once": {
-    description: "A producer that gets no producer id at first never gets one",
+    description: "A producer does not retry a failed InitProducerId",
     source: "KAFKA-14417 [PRD-11]",
     caughtBy: ["Convergence"],
     tier: 2,
@@ -193,7 +190,7 @@ export const WAITING_VARIANTS = {
   },
   "idle-partition-keeps-sequence": {
     description:
-      "In another epoch a producer goes on counting where a partition had no batch under way",
+      "After an epoch bump, a producer does not reset the sequence of partitions with no batch in flight",
     source: "KAFKA-12152 [PRD-12]",
     caughtBy: ["SequencesBeginAtZero"],
     tier: 2,
@@ -210,7 +207,7 @@ export const WAITING_VARIANTS = {
     replaces: { producer: { looksForCoordinator: () => false } },
   },
   "overdue-transactions-stay-open": {
-    description: "Transactions whose producer is gone are not aborted",
+    description: "Transactions that time out are not aborted",
     source: "KAFKA-5132 [TXN-30]",
     caughtBy: ["unseen"],
     tier: 1,
@@ -228,7 +225,7 @@ export const WAITING_VARIANTS = {
     replaces: { transactions: { dropsDeleted: () => false } },
   },
   "aborted-offsets-stay-pending": {
-    description: "Offsets of an aborted transaction count as unstable for ever",
+    description: "Offsets of an aborted transaction stay unstable forever",
     source: "KAFKA-19164 [TXN-25]",
     caughtBy: ["EverybodyGoesOn"],
     tier: 1,
@@ -238,7 +235,7 @@ export const WAITING_VARIANTS = {
   },
   "failed-partition-ends-fetcher": {
     description:
-      "A follower that cannot go on with one partition gives up all that it has from that leader",
+      "When one partition fails, a follower stops fetching all partitions from that leader",
     source: "KAFKA-8346 [REP-83]",
     caughtBy: ["Convergence"],
     tier: 2,

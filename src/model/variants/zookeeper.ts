@@ -1,9 +1,9 @@
-/** Variants of ZooKeeper: the atomic broadcast, epochs, sessions, watches. */
+/** Variants for ZooKeeper: atomic broadcast, epochs, sessions and watches. */
 import { type Commit, type CommittingPeer, commitInOrder } from "../zookeeper/committing.ts";
 import { epochOf, makeZxid } from "../zookeeper/txn.ts";
 import type { VariantEntry } from "./entry.ts";
 
-/** A commit that has a successor in the log waits for it, and is applied after it. */
+/** Delays a commit that has a successor in the log, and applies the two in reverse order. */
 function commitSwapped(peer: CommittingPeer): Commit {
   const { clients, database } = peer;
   const commit = commitInOrder(peer);
@@ -25,7 +25,7 @@ function commitSwapped(peer: CommittingPeer): Commit {
 
 export const ZOOKEEPER_VARIANTS = {
   "zookeeper-commit-without-quorum": {
-    description: "The ZooKeeper leader commits on its own acknowledgement",
+    description: "The ZooKeeper leader commits on its own acknowledgment alone",
     source: "[ZAB-31]",
     caughtBy: [
       "ZabQuorumAtEachPhase",
@@ -70,7 +70,7 @@ export const ZOOKEEPER_VARIANTS = {
     replaces: { zookeeper: { isOfHistory: (zxid, committed) => zxid <= committed } },
   },
   "zookeeper-no-truncation": {
-    description: "A follower keeps what the leader asked it to truncate",
+    description: "A follower ignores the leader's TRUNC",
     source: "ZOOKEEPER-2845",
     caughtBy: ["ZabPrefixConsistency", "ZabCommittedLogDurability"],
     tier: 2,
@@ -78,7 +78,7 @@ export const ZOOKEEPER_VARIANTS = {
     replaces: { zookeeper: { truncates: () => false, isRepeatedCommit: () => false } },
   },
   "zookeeper-snapshot-keeps-log": {
-    description: "A follower keeps its log when it takes over a snapshot of the leader",
+    description: "A follower keeps its log when it installs the leader's snapshot",
     source: "ZOOKEEPER-3104, ZOOKEEPER-1549",
     caughtBy: ["ZabPrefixConsistency"],
     tier: 3,
@@ -94,8 +94,7 @@ export const ZOOKEEPER_VARIANTS = {
     replaces: { zookeeper: { appliesProposals: () => true } },
   },
   "zookeeper-reordered-commit": {
-    description:
-      "Of two transactions that wait to be committed, a follower applies the second one first",
+    description: "A follower applies two pending transactions in reverse order",
     source: "[ZAB-31]",
     caughtBy: ["ZabTotalOrder"],
     tier: 1,
@@ -103,7 +102,7 @@ export const ZOOKEEPER_VARIANTS = {
     replaces: { zookeeper: { committing: commitSwapped } },
   },
   "zookeeper-serves-before-quorum": {
-    description: "A leader serves before a quorum has taken over its history",
+    description: "A leader starts serving before a quorum has synchronized with it",
     source: "[ZAB-23]",
     caughtBy: ["ZabCommittedLogDurability"],
     tier: 1,
@@ -134,7 +133,7 @@ export const ZOOKEEPER_VARIANTS = {
   },
   "zookeeper-watch-missed-on-reconnect": {
     description:
-      "A child watch that is set again on another server does not tell of what happened meanwhile",
+      "A child watch that is restored on another server does not fire for changes made in the meantime",
     source: "ZOOKEEPER-3145, ZOOKEEPER-3125",
     caughtBy: ["WatchesFireBeforeReads", "Convergence"],
     tier: 2,
@@ -143,7 +142,7 @@ export const ZOOKEEPER_VARIANTS = {
   },
   "zookeeper-session-goes-back": {
     description:
-      "A server takes over a known session at once, even if the client has seen more than it",
+      "A server accepts a known session immediately, even if the client has seen a later zxid",
     source: "Hunt et al. 2010 §4.4, [SES-5]",
     caughtBy: ["ZabMonotonicReads"],
     tier: 2,
@@ -151,7 +150,7 @@ export const ZOOKEEPER_VARIANTS = {
     replaces: { zookeeper: { isBehindClient: () => false, asksForKnownSession: () => false } },
   },
   "zookeeper-sessions-forgotten": {
-    description: "A new leader does not know the sessions that its history contains",
+    description: "A new leader does not track the sessions in its history",
     source: "ZOOKEEPER-1367, [SES-4]",
     caughtBy: ["Convergence"],
     tier: 1,
@@ -175,7 +174,8 @@ export const ZOOKEEPER_VARIANTS = {
     replaces: { zookeeper: { sessionTimeout: (negotiatedMs) => Math.floor(negotiatedMs / 4) } },
   },
   "zookeeper-commits-missed-while-joining": {
-    description: "A server that is joining does not hear of what is committed in the meantime",
+    description:
+      "A follower that is synchronizing does not receive the commits made in the meantime",
     source: "[ZAB-21]",
     caughtBy: ["Convergence"],
     tier: 2,
@@ -183,7 +183,7 @@ export const ZOOKEEPER_VARIANTS = {
     replaces: { zookeeper: { hearsCommits: ({ synced }) => synced } },
   },
   "zookeeper-early-commits-forgotten": {
-    description: "A server that has joined leaves out what was committed before it was up to date",
+    description: "A follower does not apply the commits that it received before UPTODATE",
     source: "[ZAB-22]",
     caughtBy: ["Convergence"],
     tier: 1,
@@ -191,7 +191,7 @@ export const ZOOKEEPER_VARIANTS = {
     replaces: { zookeeper: { appliesEarlyCommits: () => false } },
   },
   "zookeeper-history-ends-early": {
-    description: "The leader leaves out the last transaction when it brings a server up to date",
+    description: "The leader omits the last transaction when it synchronizes a follower",
     source: "[ZAB-21]",
     caughtBy: [
       "ZabFollowerKeepsUp",
@@ -204,7 +204,7 @@ export const ZOOKEEPER_VARIANTS = {
     replaces: { zookeeper: { endOfHistory: (applied) => applied - 1 } },
   },
   "zookeeper-epoch-before-history": {
-    description: "A server takes over the epoch of the leader before its history is on the disk",
+    description: "A follower stores the leader's epoch before the leader's history is on disk",
     source: "ZOOKEEPER-4643",
     caughtBy: [],
     tier: 3,
@@ -212,7 +212,7 @@ export const ZOOKEEPER_VARIANTS = {
     replaces: { zookeeper: { adoptsEpochFirst: () => true } },
   },
   "zookeeper-tree-survives-truncation": {
-    description: "A server cuts its log and goes on with the znodes that it had",
+    description: "A server truncates its log but keeps its in-memory znodes",
     source: "ZOOKEEPER-1549",
     caughtBy: ["ZabServersAgree"],
     tier: 2,
@@ -220,7 +220,7 @@ export const ZOOKEEPER_VARIANTS = {
     replaces: { zookeeper: { truncationRebuildsTree: () => false } },
   },
   "zookeeper-silent-leader-followed": {
-    description: "A server follows a leader that it does not hear any more",
+    description: "A follower does not time out on a silent leader",
     source: "[ZAB-33]",
     caughtBy: ["ZabServersAgree"],
     tier: 1,
@@ -228,7 +228,7 @@ export const ZOOKEEPER_VARIANTS = {
     replaces: { zookeeper: { leavesSilentLeader: () => false } },
   },
   "zookeeper-leader-stays-without-quorum": {
-    description: "A leader that has lost its quorum goes on leading",
+    description: "A leader that has lost its quorum keeps leading",
     source: "[ZAB-33]",
     caughtBy: ["Convergence", "ZabServersAgree"],
     tier: 1,

@@ -6,7 +6,7 @@ const SIZES = [3, 3, 5, 3, 7];
 
 function options(seed: number): EnsembleOptions {
   const servers = SIZES[seed % SIZES.length] as number;
-  // Every second run has snapshots, SNAPs and short memories.
+  // Every second run uses small limits, which trigger snapshots and SNAP syncs.
   const config = seed % 2 === 0 ? {} : { snapCount: 40, commitLogCount: 20 };
   return { seed: `chaos-${seed}`, servers, config, checked: seed % 10 === 0 };
 }
@@ -16,7 +16,7 @@ function lostWrites({ ensemble, acknowledged }: ChaosResult): string[] {
   return acknowledged.filter((path) => tree.get(path) === undefined);
 }
 
-describe("random kills, power failures, partitions, pauses and resets [I-15] [ZFS-3]", () => {
+describe("random kills, power losses, partitions, pauses and resets [I-15] [ZFS-3]", () => {
   for (let first = 0; first < 200; first += 20) {
     it(`seeds ${first} to ${first + 19}: one history, nothing lost, progress after healing`, () => {
       for (let seed = first; seed < first + 20; seed++) {
@@ -33,7 +33,7 @@ describe("random kills, power failures, partitions, pauses and resets [I-15] [ZF
     }, 60_000);
   }
 
-  it("is a function of the seed", () => {
+  it("is deterministic for a seed", () => {
     const once = () => chaos(options(4)).ensemble.world.fingerprint.toString();
     expect(once()).toBe(once());
   });
@@ -47,7 +47,7 @@ describe("random kills, power failures, partitions, pauses and resets [I-15] [ZF
     "zookeeper-epoch-not-raised",
     "zookeeper-expires-early",
   ]) {
-    it(`shows the variant ${variant}`, () => {
+    it(`catches the variant ${variant}`, () => {
       let caught = false;
       for (let seed = 0; seed < 100 && !caught; seed++) {
         caught = chaos({ ...options(seed), variant }).ghost.violations.length > 0;

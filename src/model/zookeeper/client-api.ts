@@ -1,12 +1,12 @@
 /**
- * What a user of ZooKeeper holds: operations as flows, watches, session state.
+ * The ZooKeeper client API: operations as flows, watches and session state.
  *
- * Implemented by `client.ts`; Kafka's brokers know this file, never the servers.
+ * `client.ts` implements it. Kafka's brokers depend on this file and never on the servers.
  */
 import type { Flow } from "../../sim/index.ts";
 import type { ZkCode, Zxid } from "./txn.ts";
 
-/** [ZOP-1]; times in milliseconds of the leader's wall clock. */
+/** Times are milliseconds on the leader's wall clock [ZOP-1]. */
 export interface Stat {
   readonly czxid: Zxid;
   readonly mzxid: Zxid;
@@ -44,7 +44,10 @@ export type MultiOp =
     }
   | { readonly op: "check"; readonly path: string; readonly version: number };
 
-/** One per operation; `path` of creates, `stat` of creates and setData when OK. */
+/**
+ * The result of one operation. On success, creates have a `path`, and creates and setData have a
+ * `stat`.
+ */
 export interface MultiResult {
   readonly code: ZkCode;
   readonly path: string | null;
@@ -56,7 +59,7 @@ export interface WatchEvent {
   readonly path: string;
 }
 
-/** One-shot [WAT-1]; called in the client's turn, before any answer that reflects the change. */
+/** Fires once, before any response that reflects the change [WAT-1]. */
 export type Watcher = (event: WatchEvent) => void;
 
 export type SessionState = "connecting" | "connected" | "disconnected" | "expired" | "closed";
@@ -64,9 +67,9 @@ export type SessionState = "connecting" | "connected" | "disconnected" | "expire
 export type ZkAnswer<T> = { readonly code: ZkCode; readonly zxid: Zxid } & T;
 
 /**
- * Every operation ends with a code, never an exception: CONNECTIONLOSS (outcome unknown, not retried
- * here) and SESSIONEXPIRED among them. Operations of one client are executed in the order of their
- * calls [ZOP-5]; several may be outstanding. Issued while disconnected they wait [SES-7].
+ * Every operation returns a code and never throws. CONNECTIONLOSS means that the outcome is
+ * unknown, and is not retried here. A client's operations execute in call order, and several may be
+ * outstanding [ZOP-5]. Operations issued while disconnected wait [SES-7].
  */
 export interface ZooKeeperClient {
   readonly state: SessionState;
@@ -89,9 +92,9 @@ export interface ZooKeeperClient {
   getChildren(path: string, watcher?: Watcher): Flow<ZkAnswer<{ children: readonly string[] }>>;
   multi(ops: readonly MultiOp[]): Flow<ZkAnswer<{ results: readonly MultiResult[] }>>;
   sync(path: string): Flow<ZkAnswer<object>>;
-  /** Waits until connected or the session has ended; the state then. */
+  /** Waits until the client is connected or the session has ended, and returns the state. */
   whenConnected(): Flow<SessionState>;
-  /** Closes the session in good order: its ephemerals vanish at once. */
+  /** Closes the session gracefully, which deletes its ephemerals immediately. */
   close(): Flow<void>;
 }
 
@@ -99,9 +102,6 @@ export interface ZooKeeperClientOptions {
   /** Node ids of the ensemble's servers. */
   readonly servers: readonly number[];
   readonly sessionTimeoutMs: number;
-  /**
-   * Session events [WAT-6]. After `expired` this client is dead: its user makes a new one. Called in
-   * a turn of the process.
-   */
+  /** Receives session events [WAT-6]. After `expired` the client is unusable and must be replaced. */
   readonly onStateChange: (state: SessionState) => void;
 }

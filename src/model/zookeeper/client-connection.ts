@@ -1,8 +1,8 @@
 /**
- * The server's side of one client's connection: the handshake, the order of its requests, its watches.
+ * The server's side of one client connection: handshake, request ordering and watches.
  *
- * Writes and syncs go to the leader at once; everything behind them waits until they are applied here
- * [ZOP-6]. Invariant: the head of `#pending` is a write or a sync in flight.
+ * Writes and syncs go to the leader immediately, and later requests wait until those are applied
+ * here [ZOP-6]. Invariant: the head of `#pending` is a write or a sync in flight.
  */
 import type { Connection, ConnectionHandler, ProcessContext } from "../../sim/index.ts";
 import type { MultiResult, Stat, WatchEvent } from "./client-api.ts";
@@ -22,7 +22,7 @@ import type { ZkClientAccepted } from "./steps.ts";
 import { ZkCode, type Zxid } from "./txn.ts";
 import type { Watches, WatchHolder } from "./watches.ts";
 
-/** The server's clients, as one connection sees them. */
+/** What a connection needs from its server. */
 export interface ClientRegistry {
   readonly id: number;
   readonly context: ProcessContext;
@@ -31,9 +31,9 @@ export interface ClientRegistry {
   readonly role: Role | null;
   readonly decisions: ZooKeeperDecisions;
   newSessionId(): number;
-  /** Requested time-out clamped to the configured bounds [SES-1]. */
+  /** Clamps the requested timeout to the configured bounds [SES-1]. */
   negotiate(timeoutMs: number): number;
-  /** This connection speaks for the session from now on; an older one of the session is closed. */
+  /** Makes this the session's connection, and closes any older one. */
   bind(session: number, connection: ClientConnection): void;
   /** The connection is gone. */
   forget(connection: ClientConnection): void;
@@ -58,12 +58,12 @@ function isRead(operation: ClientOperation): operation is ReadOperation {
 export class ClientConnection implements ConnectionHandler<ClientMessage>, WatchHolder {
   readonly #registry: ClientRegistry;
   readonly #connection: Connection<ClientMessage>;
-  /** 0 until the client has asked for a session. */
+  /** 0 until the client has requested a session. */
   session = 0;
   #timeoutMs = 0;
-  /** The handshake is done: requests are taken. */
+  /** True once the handshake is done and requests are accepted. */
   #established = false;
-  /** The request that creates the session has number 0. */
+  /** The request that creates the session has cxid 0. */
   #pending: ClientRequest[] = [];
 
   constructor(registry: ClientRegistry, connection: Connection<ClientMessage>) {
@@ -117,7 +117,7 @@ export class ClientConnection implements ConnectionHandler<ClientMessage>, Watch
       registry.bind(request.session, this);
       this.session = request.session;
       role.revalidate(request.session);
-      // What the leader answers comes behind all that it had committed.
+      // The leader's response arrives after everything that it had already committed.
       const isKnown = database.tree.sessions.has(request.session);
       if (isKnown && !decisions.asksForKnownSession()) this.#establish();
       return;
@@ -129,7 +129,7 @@ export class ClientConnection implements ConnectionHandler<ClientMessage>, Watch
     role.submit({ session: this.session, cxid: 0, operation });
   }
 
-  /** The leader's word on a session that was opened at another connection. */
+  /** Handles the leader's validation of a session that was opened on another connection. */
   revalidated(valid: boolean): void {
     if (this.#established) return;
     if (!valid) {
@@ -173,12 +173,15 @@ export class ClientConnection implements ConnectionHandler<ClientMessage>, Watch
     else role.submit({ session: this.session, cxid, operation });
   }
 
-  /** The write `cxid` of this session was applied here; nothing if this connection did not ask. */
+  /**
+   * Called when the session's write `cxid` was applied here. Ignored unless this connection sent
+   * it.
+   */
   applied(cxid: number, zxid: Zxid, result: TxnResult): void {
     const head = this.#pending[0];
     if (head === undefined || head.cxid !== cxid) return;
     if (result.code === ZkCode.SESSIONMOVED) {
-      // The client has gone to another server; this connection is a leftover [SES-6].
+      // The client has moved to another server, so this connection is stale [SES-6].
       this.close();
       return;
     }
@@ -199,7 +202,7 @@ export class ClientConnection implements ConnectionHandler<ClientMessage>, Watch
     this.#readOn();
   }
 
-  /** Answers the reads that waited for the write before them, up to the next write. */
+  /** Serves the reads that were waiting for a write, up to the next write. */
   #readOn(): void {
     while (this.#pending.length > 0) {
       const { cxid, operation } = this.#pending[0] as ClientRequest;
@@ -253,7 +256,10 @@ export class ClientConnection implements ConnectionHandler<ClientMessage>, Watch
     }
   }
 
-  /** Compares what the client last saw with what is here: an event or a new watch [WAT-5]. */
+  /**
+   * For each watch, fires an event if the znode changed after `lastZxid`, and otherwise restores
+   * the watch [WAT-5].
+   */
   #setWatches({ lastZxid, data, exist, child }: ReadOperation & { op: "setWatches" }): void {
     const { database, watches, decisions } = this.#registry;
     for (const path of data) {

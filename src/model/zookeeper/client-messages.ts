@@ -1,6 +1,6 @@
 /**
- * What a client and its server say to each other: the session handshake, requests, replies and watch
- * events. Requests of one connection are answered in their order [ZOP-5].
+ * The messages between a client and its server: handshake, requests, replies and watch events.
+ * Replies on a connection are in request order [ZOP-5].
  */
 import { hashString, mix, mixLong, type Service } from "../../sim/index.ts";
 import type { CreateMode, MultiOp, MultiResult, Stat, WatchEvent } from "./client-api.ts";
@@ -23,7 +23,7 @@ export type WriteOperation =
     }
   | { readonly op: "multi"; readonly ops: readonly MultiOp[] }
   | { readonly op: "closeSession" }
-  /** Made by the server when a client without a session connects. */
+  /** Created by the server when a client without a session connects. */
   | { readonly op: "createSession"; readonly timeoutMs: number };
 
 export type ReadOperation =
@@ -56,7 +56,10 @@ export interface ConnectRequest {
   readonly lastZxid: Zxid;
 }
 
-/** `session` 0: the session is unknown or the password wrong: expired [SES-4]. */
+/**
+ * `session` is 0 if the session is unknown or the password is wrong, which means it has expired
+ * [SES-4].
+ */
 export interface ConnectResponse {
   readonly type: "connected";
   readonly session: number;
@@ -70,7 +73,7 @@ export interface ClientRequest {
   readonly operation: ClientOperation;
 }
 
-/** One shape for all operations; null where a field has no meaning. */
+/** One reply type for all operations. Unused fields are null. */
 export interface ClientReply {
   readonly type: "reply";
   readonly cxid: number;

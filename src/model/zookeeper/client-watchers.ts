@@ -1,8 +1,8 @@
 /**
- * The client's own table of watchers: who wanted to hear of which path.
+ * The client's table of watchers by path.
  *
- * A watcher is registered when the answer to its read arrives, and removed when its event does [WAT-1].
- * The table outlives connections: after a reconnection the server is told of it [WAT-5].
+ * A watcher is added when the response to its read arrives, and removed when its event fires
+ * [WAT-1]. The table outlives connections and is sent to the server after a reconnection [WAT-5].
  */
 import type { WatchEvent, Watcher } from "./client-api.ts";
 
@@ -33,7 +33,7 @@ export class ClientWatchers {
     return data.size === 0 && exist.size === 0 && child.size === 0;
   }
 
-  /** Removes the watchers that `event` is for and calls each of them once. */
+  /** Removes the watchers that match `event` and calls each once. */
   deliver(event: WatchEvent): void {
     const { data, exist, child } = this.#tables;
     const called = new Set<Watcher>();

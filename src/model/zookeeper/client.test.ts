@@ -65,7 +65,7 @@ describe("operations", () => {
         ZkCode.RUNTIMEINCONSISTENCY,
       ]);
       expect((yield* zk.exists("/c")).code).toBe(ZkCode.NONODE);
-      // What the failed multi had prepared is forgotten: the next create of the same path works.
+      // The failed multi's pending changes are discarded, so the same path can be created.
       expect((yield* zk.create("/c", "", "persistent")).code).toBe(ZkCode.OK);
     });
   });
@@ -90,7 +90,7 @@ describe("operations", () => {
 });
 
 describe("reads", () => {
-  it("of a cut-off follower are stale, and those after sync are not [ZOP-5] [ZOP-7]", () => {
+  it("from a partitioned follower are stale, except after sync [ZOP-5] [ZOP-7]", () => {
     const { ensemble, leader, followers } = serving();
     const [behind, current] = followers as [number, number];
     const reader = connected(ensemble, [behind]);
@@ -99,7 +99,7 @@ describe("reads", () => {
       yield* zk.create("/x", "old", "persistent");
     });
     ensemble.run(0.1);
-    // Commits to one follower are held; its reads go on.
+    // Commits to one follower are delayed while it keeps serving reads.
     ensemble.world.network.clog(leader - 1, behind - 1);
     writer.run(function* (zk) {
       expect((yield* zk.setData("/x", "new", -1)).code).toBe(ZkCode.OK);
@@ -118,20 +118,20 @@ describe("reads", () => {
     expect(synced.value).toBe("new");
   });
 
-  it("of a deposed leader are stale until it steps down [ZAB-34]", () => {
+  it("from a deposed leader are stale until it steps down [ZAB-34]", () => {
     const { ensemble, leader, followers } = serving();
     const reader = connected(ensemble, [leader], 18_000);
     const writer = connected(ensemble, followers, 18_000);
     writer.run(function* (zk) {
       yield* zk.create("/x", "old", "persistent");
     });
-    // The followers stop hearing of it, but it does not know yet.
+    // The leader is cut off from its followers but does not know yet.
     const others = followers.map((id) => id - 1);
     ensemble.partition([leader - 1], [...others, writer.node.id]);
     ensemble.run(1);
     reader.run(function* (zk) {
       expect((yield* zk.getData("/x")).data).toBe("old");
-      // Too weak: nobody confirms the leadership (known weakness) [ZOP-7].
+      // sync does not confirm leadership with a quorum (known weakness) [ZOP-7].
       expect((yield* zk.sync("/x")).code).toBe(ZkCode.OK);
     });
     const write = reader.spawn((zk) => zk.setData("/x", "lost?", -1));
@@ -143,7 +143,7 @@ describe("reads", () => {
 });
 
 describe("sessions", () => {
-  it("have their time-out clamped to 2 and 20 ticks [SES-1]", () => {
+  it("have their timeout clamped to between 2 and 20 ticks [SES-1]", () => {
     const { ensemble } = serving();
     connected(ensemble, undefined, 1_000);
     connected(ensemble, undefined, 1_000_000);
@@ -155,7 +155,7 @@ describe("sessions", () => {
     expect(created).toEqual([4_000, 40_000]);
   });
 
-  it("of a dead client expire within a tick and take their ephemerals along [SES-3] [SES-8]", () => {
+  it("of a dead client expire within a tick of the timeout, with their ephemerals [SES-3] [SES-8]", () => {
     const { ensemble } = serving();
     const owner = connected(ensemble);
     const other = connected(ensemble);
@@ -173,7 +173,8 @@ describe("sessions", () => {
       gone = ensemble.world.now;
       expect((yield* zk.exists("/e2")).code).toBe(ZkCode.NONODE);
     });
-    // Touched at most once more by the last report; then time-out plus at most one tick.
+    // The last report may touch it once more. It then expires after the timeout plus at most one
+    // tick.
     expect(gone - died).toBeGreaterThan(5 * SECOND);
     expect(gone - died).toBeLessThan(9.2 * SECOND);
     const [expiring] = ensemble.of("ZkSessionExpiring");
@@ -211,7 +212,7 @@ describe("sessions", () => {
   it.each([
     [undefined, false],
     ["zookeeper-session-goes-back", true],
-  ])("see nothing older at a server that is behind [SES-5], but with %s", (variant, goesBack) => {
+  ])("see no older state on a lagging server [SES-5], except with %s", (variant, goesBack) => {
     const { ensemble, leader, followers } = serving(variant === undefined ? {} : { variant });
     const client = connected(ensemble, followers, 10_000);
     const [first, second] = followers as [number, number];
@@ -228,13 +229,13 @@ describe("sessions", () => {
     expect(read.value?.code === ZkCode.NONODE).toBe(goesBack);
   });
 
-  it("are refused through their former server after a move [SES-6]", () => {
+  it("are rejected on their previous server after a move [SES-6]", () => {
     const { ensemble, followers } = serving();
     const client = connected(ensemble, followers, 10_000);
     const [first, second] = followers as [number, number];
     const former = ensemble.server(first).sessionCount > 0 ? first : second;
     const node = client.node.id;
-    // A write that is caught on the way leaves by the old connection when the client is elsewhere.
+    // A delayed write arrives on the old connection after the client has moved.
     ensemble.world.network.clog(node, former - 1);
     const write = client.spawn((zk) => zk.create("/late", "", "persistent"));
     ensemble.run(12);
@@ -251,7 +252,7 @@ describe("sessions", () => {
     });
   });
 
-  it("expire unknown to a client that is cut off; it learns it on reconnection [SES-4] [C-63]", () => {
+  it("expire while their client is partitioned, which learns of it on reconnection [SES-4] [C-63]", () => {
     const { ensemble } = serving();
     const client = connected(ensemble);
     const heal = ensemble.partition(
@@ -267,7 +268,7 @@ describe("sessions", () => {
     expect(waiting.value?.code).toBe(ZkCode.SESSIONEXPIRED);
   });
 
-  it("are not expired while there is no quorum, and start anew with a leader [SES-3] [ZKA-2]", () => {
+  it("do not expire without a quorum, and restart their timeout under a new leader [SES-3] [ZKA-2]", () => {
     const { ensemble } = serving();
     const client = connected(ensemble, undefined, 18_000);
     client.run(function* (zk) {
@@ -284,7 +285,7 @@ describe("sessions", () => {
     expect(client.states).toEqual(["connected", "disconnected", "connected"]);
   });
 
-  it("end at once when closed in good order", () => {
+  it("end immediately when closed gracefully", () => {
     const { ensemble } = serving();
     const client = connected(ensemble);
     const other = connected(ensemble);
@@ -312,7 +313,7 @@ describe("sessions", () => {
     });
   });
 
-  it("name the zxid of their last answer when they move; pings do not count [SES-5]", () => {
+  it("send the zxid of their last response when they move, ignoring pings [SES-5]", () => {
     const { ensemble } = serving();
     const client = connected(ensemble);
     const asked = client.run((zk) => zk.create("/mine", "", "persistent"));
@@ -332,7 +333,7 @@ describe("sessions", () => {
     expect(client.states).toEqual(["connected", "disconnected", "connected"]);
   });
 
-  it("fail what is asked for while disconnected with the attempt to connect [SES-7]", () => {
+  it("fail requests issued while disconnected if the connection attempt fails [SES-7]", () => {
     const { ensemble } = serving();
     const client = connected(ensemble, undefined, 18_000);
     ensemble.partition(
@@ -347,7 +348,7 @@ describe("sessions", () => {
     expect(create.value?.code).toBe(ZkCode.CONNECTIONLOSS);
   });
 
-  it("with a queued request while disconnected: sent after the reconnection [SES-7]", () => {
+  it("send requests issued while disconnected after reconnecting [SES-7]", () => {
     const { ensemble } = serving();
     const client = connected(ensemble, undefined, 18_000);
     for (const node of ensemble.servers) ensemble.world.kill(node);

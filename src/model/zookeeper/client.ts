@@ -1,8 +1,8 @@
 /**
- * ZooKeeper's client: one session over one connection at a time [SES-4] to [SES-7].
+ * The ZooKeeper client: one session, over one connection at a time [SES-4] to [SES-7].
  *
- * It pings when idle, gives a silent server up, tries the others in a shuffled order, and takes its
- * session and its watches along. It never decides that its session has expired: only a server tells it.
+ * It pings when idle, abandons a silent server, tries the others in shuffled order, and restores
+ * its session and watches there. Only a server can tell it that its session has expired.
  */
 
 import {
@@ -52,7 +52,7 @@ interface Call {
 }
 
 const MAX_PING_INTERVAL = 10 * SECOND;
-/** A client pauses up to this long before each attempt but the first. */
+/** The maximum random delay before each reconnection attempt. */
 const RECONNECT_PAUSE = SECOND;
 
 export class ZooKeeperSession implements ZooKeeperClient, ConnectionHandler<ClientMessage> {
@@ -66,18 +66,18 @@ export class ZooKeeperSession implements ZooKeeperClient, ConnectionHandler<Clie
   #password = 0;
   /** Negotiated once connected. */
   #timeout: Micros;
-  /** Of the last answer to a request, pings aside: no server behind it will accept the client [SES-5]. */
+  /** The zxid of the last response, ignoring pings. A server behind it rejects the client [SES-5]. */
   #lastZxid: Zxid = 0;
   #connection: Connection<ClientMessage> | null = null;
   #lastSent: Micros = 0;
   #lastHeard: Micros = 0;
-  /** Pings and time-outs; looked at lazily. */
+  /** Drives pings and timeouts, which are evaluated lazily. */
   readonly #timer: Timer;
   readonly #reconnectTimer: Timer;
   #lastCxid = 0;
   /** Sent, in order; replies come in the same order. */
   #sent: Call[] = [];
-  /** Issued while there was no session to send on; they wait for the present attempt to connect. */
+  /** Calls issued while disconnected. They wait for the current connection attempt. */
   #waiting: Call[] = [];
   readonly #watchers = new ClientWatchers();
   #stateChange = new Completion<void>();
@@ -169,7 +169,7 @@ export class ZooKeeperSession implements ZooKeeperClient, ConnectionHandler<Clie
     if (this.#state !== "expired" && this.#state !== "closed") this.#end("closed");
   }
 
-  /** Issues an operation at once, in the order of the calls [ZOP-5]. */
+  /** Issues an operation immediately, in call order [ZOP-5]. */
   #call(operation: ClientOperation, watcher: Watcher | null): Completion<ClientReply> {
     const completion = new Completion<ClientReply>();
     const call: Call = { cxid: ++this.#lastCxid, operation, watcher, completion };
@@ -211,7 +211,7 @@ export class ZooKeeperSession implements ZooKeeperClient, ConnectionHandler<Clie
   }
 
   onOpen(connection: Connection<ClientMessage>): void {
-    // The time for the session begins with the connection [SES-4].
+    // The handshake timeout starts when the connection opens [SES-4].
     this.#lastHeard = this.#context.now();
     const timeoutMs = this.#options.sessionTimeoutMs;
     const session = this.#sessionId;
@@ -224,7 +224,7 @@ export class ZooKeeperSession implements ZooKeeperClient, ConnectionHandler<Clie
     this.#lost();
   }
 
-  /** Pings an idle connection, gives up a silent one. */
+  /** Pings an idle connection and abandons a silent one. */
   #checkTime(): void {
     const now = this.#context.now();
     const connected = this.#state === "connected";
@@ -256,7 +256,7 @@ export class ZooKeeperSession implements ZooKeeperClient, ConnectionHandler<Clie
     this.#lost();
   }
 
-  /** The connection is gone, or was not made: all that was asked for it fails [SES-7]. */
+  /** The connection was lost or never opened, so all pending calls fail [SES-7]. */
   #lost(): void {
     this.#timer.cancel();
     const calls = [...this.#sent, ...this.#waiting];
@@ -264,7 +264,7 @@ export class ZooKeeperSession implements ZooKeeperClient, ConnectionHandler<Clie
     this.#waiting = [];
     const closing = calls.some(({ operation }) => operation.op === "closeSession");
     const connected = this.#state === "connected";
-    // What is asked for from now on waits for the next attempt.
+    // New calls wait for the next attempt.
     if (connected) this.#state = "disconnected";
     for (const call of calls) call.completion.resolve(failure(call.cxid, ZkCode.CONNECTIONLOSS));
     if (closing) {
@@ -303,7 +303,7 @@ export class ZooKeeperSession implements ZooKeeperClient, ConnectionHandler<Clie
     this.#timeout = timeoutMs * MILLISECOND;
     const now = this.#context.now();
     this.#lastSent = now;
-    // Watches come first, so that their events precede the answers to what has waited.
+    // Restore watches first, so that their events precede the responses to waiting calls.
     this.#restoreWatches();
     const waiting = this.#waiting;
     this.#waiting = [];
@@ -333,7 +333,7 @@ export class ZooKeeperSession implements ZooKeeperClient, ConnectionHandler<Clie
     if (cxid === SET_WATCHES_CXID) return;
     const call = this.#sent[0];
     if (call === undefined || call.cxid !== cxid) {
-      // Answers out of order: the real client gives the connection up.
+      // The real client also drops the connection on an out-of-order response.
       this.#abandon();
       return;
     }
@@ -383,7 +383,7 @@ export class ZooKeeperSession implements ZooKeeperClient, ConnectionHandler<Clie
     stateFact(this.#context, { kind: "ZkClientState", session, state: this.#state });
   }
 
-  /** The session is over: expired by the word of a server, or closed. */
+  /** Ends the session after a server reported its expiry or the client closed it. */
   #end(state: "expired" | "closed"): void {
     this.#timer.cancel();
     this.#reconnectTimer.cancel();

@@ -1,11 +1,11 @@
-/** How a follower applies what its leader says is committed [ZAB-31]. */
+/** How a follower applies its leader's commits [ZAB-31]. */
 import type { TxnResult } from "./data-tree.ts";
 import type { Database } from "./database.ts";
 import type { Zxid } from "./txn.ts";
 import type { TxnRecord } from "./txn-record.ts";
 import type { Watches } from "./watches.ts";
 
-/** The server, as far as its commits are concerned. */
+/** What committing needs from the server. */
 export interface CommittingPeer {
   readonly database: Database;
   readonly clients: {
@@ -16,10 +16,10 @@ export interface CommittingPeer {
   halt(): void;
 }
 
-/** Takes the commits of one leader. */
+/** Applies the commits of one leader. */
 export type Commit = (zxid: Zxid) => void;
 
-/** In the order of the log: the real server exits when told to commit what is not the next one pending. */
+/** Commits in log order. The real server exits if a commit is not for the next pending transaction. */
 export function commitInOrder(peer: CommittingPeer): Commit {
   const { database, clients, decisions } = peer;
   return (zxid) => {

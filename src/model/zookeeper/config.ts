@@ -1,4 +1,4 @@
-/** Configuration of a ZooKeeper server under its own keys. Times in milliseconds. */
+/** A ZooKeeper server's configuration, with ZooKeeper's own keys. Times are in milliseconds. */
 
 export const ZOOKEEPER_DEFAULTS = {
   /** 3000 is the code's default; every sample configuration says 2000. */

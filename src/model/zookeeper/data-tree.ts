@@ -1,9 +1,9 @@
 /**
- * The tree of znodes and the table of sessions: the state machine that transactions drive.
+ * The state machine that transactions drive: the tree of znodes and the session table.
  *
- * Deterministic: the same transactions give the same tree on every server. Transactions were validated
- * by the leader; one that does not fit (possible only when histories diverged) gives a code, as the
- * real server does, and changes nothing. Stats are immutable and replaced, so replies may hold them.
+ * The same transactions produce the same tree on every server. The leader has validated them, so
+ * one fails only if histories have diverged. It then returns a code and changes nothing, as on the
+ * real server. Stats are immutable, so replies may share them.
  */
 import { finish, hashString, mixLong } from "../../sim/index.ts";
 import type { MultiResult, Stat, WatchEvent } from "./client-api.ts";
@@ -15,17 +15,17 @@ export interface ZNode {
   readonly path: string;
   data: string;
   stat: Stat;
-  /** Children created so far: suffix of the next sequential child [ZOP-2]. */
+  /** The number of children ever created, which is the next sequential suffix [ZOP-2]. */
   created: number;
   readonly children: Set<string>;
 }
 
-/** Hears of changes in the order in which they are applied [WAT-2]. */
+/** Receives changes in the order in which they are applied [WAT-2]. */
 export interface ChangeListener {
   changed(type: WatchEvent["type"], path: string): void;
 }
 
-/** What a transaction did, for the answer to the client. */
+/** The result of a transaction, for the response to the client. */
 export interface TxnResult {
   readonly code: ZkCode;
   readonly path: string | null;
@@ -53,11 +53,11 @@ export class DataTree {
   readonly #nodes = new Map<string, ZNode>();
   /** Paths of the ephemerals of each session [SES-3]. Invariant: exactly those in the tree. */
   readonly #ephemerals = new Map<number, Set<string>>();
-  /** Sessions that exist by committed transactions, with their time-outs in milliseconds. */
+  /** The committed sessions, with their timeouts in milliseconds. */
   readonly sessions = new Map<number, number>();
   /** Approximate size of a snapshot. */
   #bytes = 0;
-  /** Sum over the znodes, of path and last writes: equal trees have equal ones, whatever came before. */
+  /** A sum of per-znode hashes, so equal trees have equal digests regardless of history. */
   #digest = 0;
 
   constructor(snapshot: Snapshot | null) {
@@ -233,7 +233,10 @@ export class DataTree {
     return { code: ZkCode.OK, path: null, stat: node.stat, results: null };
   }
 
-  /** cversion counts creations and deletions: twice the creations less the survivors [ZOP-1]. */
+  /**
+   * cversion counts creations and deletions: twice the creations minus the current children
+   * [ZOP-1].
+   */
   #childrenChanged(parent: ZNode, zxid: Zxid): void {
     const numChildren = parent.children.size;
     const cversion = 2 * parent.created - numChildren;
@@ -245,7 +248,7 @@ function nodeBytes(path: string, data: string): number {
   return 80 + path.length + data.length;
 }
 
-/** One transaction writes a znode once, or twice with the same end: its zxid stands for the content. */
+/** The zxid of the last write identifies a znode's content. */
 function digestOf(path: string, { czxid, mzxid }: Stat): number {
   return finish(mixLong(mixLong(hashString(path), czxid), mzxid));
 }
@@ -266,7 +269,7 @@ function freshStat(zxid: Zxid, time: number, ephemeralOwner: number, dataLength:
   };
 }
 
-// Field by field: spreading an object of this size costs more than all the rest of a write.
+// Copies field by field, because spreading an object this size costs more than the rest of a write.
 
 function withData(
   stat: Stat,

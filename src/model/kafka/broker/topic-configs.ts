@@ -1,6 +1,4 @@
-/**
- * Topic configuration as a broker knows it, and the notifications that keep it fresh [ZK-42].
- */
+/** A broker's cached topic configs, and the change notifications that keep them current [ZK-42]. */
 import { type Flow, MILLISECOND, type ProcessContext, SECOND } from "../../../sim/index.ts";
 import { ALL_BROKERS, type BrokerSettings } from "../broker-settings.ts";
 import {
@@ -28,12 +26,12 @@ export class KnownTopicConfigs implements TopicConfigs {
   readonly #broker: BrokerConfig;
   #defaults: TopicConfig;
   readonly #topics = new Map<string, TopicConfig>();
-  /** What each has of its own. */
+  /** Each topic's overrides. */
   readonly #own = new Map<string, TopicOverrides>();
-  /** The answer before: every append asks, nearly always for the same topic. */
+  /** Caches the last lookup, because every append needs one and it is usually for the same topic. */
   #lastTopic: string | null = null;
   #last: TopicConfig;
-  /** Topics without a log here: the next log reads the configuration again. */
+  /** Topics without a local log. Their config is reread when the next log is created. */
   readonly #stale = new Set<string>();
   areRead = false;
 
@@ -51,12 +49,15 @@ export class KnownTopicConfigs implements TopicConfigs {
     return this.#last;
   }
 
-  /** False if the topic's configuration is to be read before a log is made. */
+  /** False if the topic's config must be read before a log is created. */
   known(topic: string): boolean {
     return this.#topics.has(topic) && !this.#stale.has(topic);
   }
 
-  /** A log of the topic was deleted; a topic of the same name may have another configuration. */
+  /**
+   * Called when a log is deleted, because a new topic with the same name may have a different
+   * config.
+   */
   expire(topic: string): void {
     this.#stale.add(topic);
   }
@@ -68,7 +69,7 @@ export class KnownTopicConfigs implements TopicConfigs {
     this.#topics.set(topic, topicConfig(this.#broker, overrides));
   }
 
-  /** The broker's settings have changed; gives the topics that have others by that. */
+  /** Recomputes the configs after a broker config change, and returns the topics that changed. */
   brokerChanged(): readonly string[] {
     this.#lastTopic = null;
     this.#defaults = topicConfig(this.#broker, {});
@@ -91,7 +92,7 @@ export class ConfigChangeListener {
   readonly #store: ClusterStore;
   readonly #configs: KnownTopicConfigs;
   readonly #settings: BrokerSettings;
-  /** Told of each topic that has another configuration because of a notification. */
+  /** Called for each topic whose config a notification changed. */
   readonly #changed: (topic: string) => void;
   /** Highest notification processed. */
   #processed = -1;
@@ -113,9 +114,9 @@ export class ConfigChangeListener {
   }
 
   /**
-   * The initial full read; then the notifications that exist, which arms the watch. What it reads is for the
-   * logs that were loaded: a log made later reads its own (Kafka's `LogManager.fetchLogConfig`), since the
-   * topic may have been deleted and made again by then.
+   * Reads all configs, then the existing notifications, which sets the watch. The result applies
+   * only to the loaded logs. A later log reads its own config, as in Kafka's
+   * `LogManager.fetchLogConfig`, because the topic may have been re-created by then.
    */
   *start(loaded: ReadonlySet<string>): Flow<void> {
     const topics = yield* this.#store.children(TOPIC_CONFIGS);
@@ -126,7 +127,7 @@ export class ConfigChangeListener {
     yield* this.#process();
   }
 
-  /** Reads the configuration of topics from ZooKeeper; gives those of which nothing is written there. */
+  /** Reads topic configs from ZooKeeper, and returns the topics that have no config znode. */
   *read(topics: readonly string[]): Flow<readonly string[]> {
     const overrides = yield* this.#store.topicOverrides(topics);
     for (const [index, topic] of topics.entries()) {
@@ -135,7 +136,7 @@ export class ConfigChangeListener {
     return topics.filter((_, index) => overrides[index] === UNSET);
   }
 
-  /** Looks for new notifications: after a watch, and after a new session [ZK-6]. */
+  /** Checks for new notifications, after a watch fires or a new session starts [ZK-6]. */
   refresh(): void {
     this.#again = true;
     if (this.#running) return;
@@ -149,7 +150,7 @@ export class ConfigChangeListener {
       try {
         yield* this.#process();
       } catch (error) {
-        // The session ended; the next one brings us here again.
+        // The session ended. The next session triggers another refresh.
         if (!(error instanceof ZooKeeperFailure)) throw error;
       }
     }
@@ -166,7 +167,7 @@ export class ConfigChangeListener {
       if (type !== "topics" || topic === undefined) continue;
       const known = this.#configs.known(topic);
       yield* this.read([topic]);
-      // Perhaps of a topic that is gone: one of that name, made later, has its own configuration.
+      // The topic may be deleted, and a later one with its name has its own config.
       if (!known) this.#configs.expire(topic);
       this.#changed(topic);
     }
@@ -180,8 +181,8 @@ export class ConfigChangeListener {
   }
 
   /**
-   * Removes old notifications among those processed before. Those about brokers stay: one that starts hears
-   * by them that there is something to read, where Kafka looks in any case.
+   * Deletes old, already processed notifications. Broker notifications stay, because a starting
+   * broker in the model reads broker configs only if it finds one. Kafka always reads them.
    */
   *#purge(names: readonly string[]): Flow<void> {
     const oldest = this.#context.wallMillis() - NOTIFICATION_LIFETIME_MS;

@@ -1,6 +1,7 @@
 /**
- * CreateTopics and CreatePartitions on the broker that is controller [CTL-70], [CTL-72]: validation,
- * placement, the writes, and the wait until the metadata cache shows a leader for every partition.
+ * Handles CreateTopics and CreatePartitions on the controller broker [CTL-70], [CTL-72]. It
+ * validates, places replicas, writes to ZooKeeper, and waits until the metadata cache shows a
+ * leader for every partition.
  */
 
 import { ErrorCode } from "../../../protocol/errors.ts";
@@ -45,7 +46,7 @@ export interface TopicCreatorParts {
   readonly config: BrokerConfig;
   readonly metadata: MetadataCache;
   readonly waiters: MetadataWaiters;
-  /** Asked of the controller on this broker. */
+  /** Queries the controller on this broker. */
   readonly isQueuedForDeletion: (topic: string) => boolean;
 }
 
@@ -74,7 +75,7 @@ export class TopicCreator {
     return { topics: answers.map((answer) => this.#settled(answer, counts, request.timeoutMs)) };
   }
 
-  /** Config node first, then the topic node: not atomic. */
+  /** Writes the config znode and then the topic znode, not atomically. */
   *#createOne(
     topic: CreatableTopic,
     validateOnly: boolean,
@@ -106,7 +107,7 @@ export class TopicCreator {
     }
   }
 
-  /** Replica lists by partition, or why there are none. */
+  /** Returns the replica lists by partition, or an error. */
   #assign(topic: CreatableTopic): number[][] | Refusal {
     const { metadata, config } = this.#parts;
     const { name, assignments } = topic;
@@ -157,7 +158,7 @@ export class TopicCreator {
     return { results: answers.map((answer) => this.#settled(answer, counts, request.timeoutMs)) };
   }
 
-  /** Reads the topic node and writes it, neither fenced nor conditional on what was read (known weakness). */
+  /** Reads and rewrites the topic znode, without fencing or a version check (known weakness). */
   *#growOne(topic: CreatePartitionsTopic, validateOnly: boolean): Flow<Refusal | null> {
     const { store, isQueuedForDeletion } = this.#parts;
     const { name } = topic;
@@ -229,7 +230,7 @@ export class TopicCreator {
     }, timeoutMs);
   }
 
-  /** The work is done nevertheless. */
+  /** Reports a timeout if leaders are still missing. The change itself is not undone. */
   #settled<A extends { readonly name: string; readonly errorCode: number }>(
     answer: A,
     counts: ReadonlyMap<string, number>,
@@ -242,7 +243,7 @@ export class TopicCreator {
   }
 }
 
-/** Messages as Kafka has them: its command lines print what brokers say. */
+/** Uses Kafka's messages, because its command-line tools print them. */
 function alreadyExists(name: string): Refusal {
   return {
     errorCode: ErrorCode.TOPIC_ALREADY_EXISTS,

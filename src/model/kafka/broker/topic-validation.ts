@@ -1,7 +1,4 @@
-/**
- * What is checked of topics before anything is written, whatever the control plane: names, settings, manual
- * assignments.
- */
+/** Validates topic names, settings and manual assignments, for both control planes. */
 
 import {
   BROKER_RESOURCE,
@@ -16,7 +13,7 @@ import { brokerList, wrongBrokerSetting } from "../broker-settings.ts";
 import type { TopicOverrides } from "../config.ts";
 import { defaultList, listOf, wrongTopicSetting } from "../topic-settings.ts";
 
-/** A refusal with its code, as a value. */
+/** An error code with a message. */
 export interface Refusal {
   readonly errorCode: number;
   readonly message: string;
@@ -31,7 +28,7 @@ export const NAMED_TWICE: Refusal = {
   message: "named twice",
 };
 
-/** Groups and metrics of clients are not there, nor loggers. */
+/** Group, client metrics and logger configs are not modeled. */
 export const NOT_CONFIGURED: Refusal = {
   errorCode: ErrorCode.INVALID_REQUEST,
   message: "only topics and brokers are configured",
@@ -56,7 +53,7 @@ export function illegalName(name: string): Refusal | null {
   return { errorCode: ErrorCode.INVALID_TOPIC_EXCEPTION, message: "illegal name" };
 }
 
-/** A setting with an unknown key, or with a value that the key does not take. */
+/** Rejects an unknown key or an invalid value. */
 export function badSetting(name: string, value: string): Refusal | null {
   const message = wrongTopicSetting(name, value);
   return message === null ? null : { errorCode: ErrorCode.INVALID_CONFIG, message };
@@ -64,23 +61,26 @@ export function badSetting(name: string, value: string): Refusal | null {
 
 type Change = AlterableResource["configs"][number];
 
-/** What can be configured, and how its values are looked at. */
+/** A configurable resource type and its validation. */
 interface Configurable {
   readonly refusal: (name: string, value: string) => Refusal | null;
-  /** The items of a list while nobody has changed it; null: it is no list. */
+  /** The default items of a list setting; null if the setting is not a list. */
   readonly list: (name: string) => readonly string[] | null;
 }
 
 const A_TOPIC: Configurable = { refusal: badSetting, list: defaultList };
 const A_BROKER: Configurable = { refusal: badBrokerSetting, list: brokerList };
 
-/** A setting that a running broker does not take. */
+/** Rejects a setting that cannot be changed on a running broker. */
 function badBrokerSetting(name: string, value: string | null): Refusal | null {
   const message = wrongBrokerSetting(name, value);
   return message === null ? null : { errorCode: ErrorCode.INVALID_REQUEST, message };
 }
 
-/** What a row of changes leaves of each setting, null for nothing of its own; else why they are refused. */
+/**
+ * Applies a list of changes. Returns each setting's new value (null if the override is removed), or
+ * an error.
+ */
 export function changedSettings(
   { resourceType, configs }: AlterableResource,
   present: TopicOverrides,
@@ -96,7 +96,7 @@ export function changedSettings(
   return settings;
 }
 
-/** What is there of a setting after a change, null for nothing of its own; else why it is refused. */
+/** Applies one change. Returns the new value (null if the override is removed), or an error. */
 function changedSetting(
   { name, configOperation, value }: Change,
   present: string | undefined,
@@ -120,7 +120,7 @@ function changedSetting(
   return refusal(name, changed.join(",")) ?? { value: changed.join(",") };
 }
 
-/** Lists of `length` distinct brokers. */
+/** Each list must have `length` distinct brokers. */
 export function badAssignment(
   lists: readonly (readonly number[])[],
   length: number,
@@ -133,7 +133,7 @@ export function badAssignment(
   return { errorCode: ErrorCode.INVALID_REPLICA_ASSIGNMENT, message };
 }
 
-/** Partitions contiguous from 0, lists of one length without duplicates. */
+/** Partitions must be contiguous from 0, with equally long lists and no duplicates. */
 export function manualAssignment(topic: CreatableTopic): number[][] | Refusal {
   const { assignments } = topic;
   if (topic.numPartitions !== -1 || topic.replicationFactor !== -1) {

@@ -1,6 +1,6 @@
 /**
- * The broker's side of requests about transactions: who coordinates, the way to the coordinators of
- * this broker, and the markers that those of others send [TXN-24, TXN-25].
+ * Handles transaction requests: finds the coordinator, forwards to the local coordinators, and
+ * writes markers [TXN-24, TXN-25].
  */
 
 import type { TransactionApi } from "../../../protocol/apis.ts";
@@ -99,7 +99,7 @@ export class TransactionApis {
     }
   }
 
-  /** One answer, when all markers of all transactions are settled [TXN-24]. */
+  /** Responds once, when all markers have settled [TXN-24]. */
   #writeMarkers(
     { markers }: WriteTxnMarkersRequest,
     answer: (response: WriteTxnMarkersResponse) => void,
@@ -150,8 +150,8 @@ export class TransactionApis {
   }
 
   /**
-   * Offsets that were committed in the transaction count from now on, or never. The marker is answered when
-   * that is so, since 3.9.1 (KAFKA-17507).
+   * Commits or discards the transaction's offsets. Since 3.9.1 the marker is acknowledged only
+   * afterwards (KAFKA-17507).
    */
   #endOffsets(
     { producerId, transactionResult }: WritableTxnMarker,
@@ -187,7 +187,7 @@ export class TransactionApis {
         name,
         partitions: partitionIndexes.map((partitionIndex) => {
           const partition = replicas.partition(name, partitionIndex);
-          // Whoever has a replica tells of it.
+          // Any replica responds, not only the leader.
           if (partition?.offline === false) {
             const { active: activeProducers } = partition.log.producers;
             return { partitionIndex, errorCode: ErrorCode.NONE, activeProducers };
@@ -209,7 +209,7 @@ export class TransactionApis {
   }
 }
 
-/** What is not hosted here has no answer. */
+/** Partitions that are not hosted here are missing from the produce response. */
 function errorsOf(
   { topics }: WritableTxnMarker,
   { responses }: ProduceResponse,
@@ -228,7 +228,7 @@ function errorsOf(
   });
 }
 
-/** All coordinators of a broker hear of its roles. */
+/** Forwards role changes to all of a broker's coordinators. */
 export function coordinatorRoles(listeners: readonly RoleListener[]): RoleListener {
   return {
     elected: (...role) => {

@@ -1,10 +1,13 @@
-/** Control requests that come late, as a broker takes them. */
+/** Tests how a broker handles control requests that arrive late. */
 import { expect, it } from "vitest";
 import { ActiveRule, SECOND } from "../../../sim/index.ts";
 import { comeBack, die } from "../controller/testing/tapped-cluster.ts";
 import { TestCluster } from "../testing/test-cluster.ts";
 
-/** Broker 2 dies and comes back; then it is to lead "t" again, which 3 has led meanwhile. */
+/**
+ * Broker 2 dies and returns. It is then reelected leader of "t", which broker 3 led in the
+ * meantime.
+ */
 function leaderOfThree(isLate: boolean) {
   const cluster = new TestCluster({ config: { "auto.leader.rebalance.enable": false } });
   cluster.boot();
@@ -26,7 +29,7 @@ function leaderOfThree(isLate: boolean) {
   return { follows: leaders.at(-1)?.leader, ignored: cluster.of("LeaderTakenForDead") };
 }
 
-it("nothing refuses metadata that a newer UpdateMetadata overtook; who is missing there is not followed [CTL-37]", () => {
+it("a stale UpdateMetadata is accepted, and a leader missing from it is not followed [CTL-37]", () => {
   const place = { broker: 3, topic: "t", partition: 0 };
   const late = leaderOfThree(true);
   expect(late.ignored).toEqual([{ kind: "LeaderTakenForDead", ...place, leader: 2 }]);
@@ -45,11 +48,11 @@ it("a broker whose ZooKeeper server lags leads a new topic with defaults", () =>
   cluster.createTopic({ name: "t", assignments, configs });
   cluster.run(2);
   const read = cluster.of("TopicConfigUnseen").map((o) => [o.broker, o.minInsyncReplicas]);
-  // It is connected to that server.
+  // Only broker 2 is connected to that server.
   expect(read).toEqual([[2, 1]]);
 });
 
-it("metadata of a deleted topic that come late take away the next one of its name [CTL-37]", () => {
+it("a late UpdateMetadata for a deleted topic removes the new topic with its name [CTL-37]", () => {
   const setBack = (isLate: boolean) => {
     const cluster = new TestCluster();
     cluster.boot();

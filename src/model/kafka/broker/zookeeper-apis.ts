@@ -1,9 +1,9 @@
 /**
- * Requests of the control plane with ZooKeeper: what controllers order, and what is asked of the
+ * Handles control plane requests in ZooKeeper mode: those from controllers, and those for the
  * controller on this broker.
  *
- * The fences against requests of former controllers and for former lives of this broker stand here
- * [CTL-36.1, CTL-36.2]; those per partition are the data plane's.
+ * Stale controller epochs and broker epochs are fenced here [CTL-36.1, CTL-36.2]. The data plane
+ * does the per-partition fencing.
  */
 
 import { NO_LEADER } from "../../../protocol/constants.ts";
@@ -50,7 +50,7 @@ export class ZooKeeperApis {
   #controllerEpoch = -1;
   #newestUpdate = { controllerEpoch: -1, brokerEpoch: -1, correlationId: -1 };
   /**
-   * The metadata are those of an UpdateMetadata that a newer one had overtaken: nothing refuses it
+   * The cache holds an UpdateMetadata that arrived after a newer one. Kafka does not reject these
    * (known weakness).
    */
   #metadataSetBack = false;
@@ -87,7 +87,7 @@ export class ZooKeeperApis {
     }
   }
 
-  /** By itself, because its closures would cost every request an allocation. */
+  /** A separate method, because its closures would cost every request an allocation. */
   #askController(
     frame: RequestFrame<"AlterPartition" | "ControlledShutdown" | "AllocateProducerIds">,
     connection: ClientConnection,
@@ -99,7 +99,7 @@ export class ZooKeeperApis {
     else controller.allocateProducerIds(frame.body, reply);
   }
 
-  /** The code that refuses the whole request, or NONE after taking note of the epoch. */
+  /** Returns the error that rejects the whole request, or records the epoch and returns NONE. */
   #fence(header: ControlHeader): number {
     const { brokerEpoch, decisions } = this.#parts;
     const known = { brokerEpoch: brokerEpoch(), controllerEpoch: this.#controllerEpoch };
@@ -124,7 +124,7 @@ export class ZooKeeperApis {
     else context.spawn("topic configuration", this.#readThenApply(unread, request, connection));
   }
 
-  /** Nothing is checked before the read: other requests are processed while it lasts. */
+  /** Fencing happens after the read, because other requests are processed in the meantime. */
   *#readThenApply(
     topics: readonly string[],
     request: LeaderAndIsrRequest,
@@ -135,14 +135,14 @@ export class ZooKeeperApis {
       for (const topic of unset) this.#observeUnset(topic);
     } catch (error) {
       if (!(error instanceof ZooKeeperFailure)) throw error;
-      // The session ended: the controller sends everything anew to the next registration.
+      // The session ended. The controller resends everything after the next registration.
       connection.reply({ errorCode: ErrorCode.UNKNOWN_SERVER_ERROR, topics: [] });
       return;
     }
     this.#applyLeaderAndIsr(request, connection);
   }
 
-  /** The server that was asked lags, and has nothing for a new topic yet: defaults hold then. */
+  /** The ZooKeeper server lags and has no config for the new topic yet, so the defaults apply. */
   #observeUnset(topic: string): void {
     const { topicConfigs, context, brokerId } = this.#parts;
     const unseen: TopicConfigUnseen = {
@@ -165,7 +165,7 @@ export class ZooKeeperApis {
     connection.reply(response);
   }
 
-  /** What is answered without an error, and changes nothing, is never sent again. */
+  /** A request that succeeds without effect is never resent. */
   #observeIgnored({ topicStates }: LeaderAndIsrRequest, { topics }: LeaderAndIsrResponse): void {
     const { context, metadata, brokerId } = this.#parts;
     for (const [t, { topicName, partitionStates }] of topicStates.entries()) {
@@ -208,7 +208,7 @@ export class ZooKeeperApis {
     connection.reply({ errorCode });
   }
 
-  /** What came late tells of a deleted topic, and takes away what is known of the next one of its name. */
+  /** A late update about a deleted topic erases the new topic with the same name. */
   #observeSetBack({ topicStates }: UpdateMetadataRequest): void {
     const { context, metadata, brokerId: broker } = this.#parts;
     for (const { topicName: topic, topicId } of topicStates) {
@@ -220,7 +220,7 @@ export class ZooKeeperApis {
     }
   }
 
-  /** A controller numbers what it sends to one life of a broker. */
+  /** A controller's correlation ids increase for each incarnation of a broker. */
   #noteOrder({ controllerEpoch, brokerEpoch }: ControlHeader, correlationId: number): void {
     const newest = this.#newestUpdate;
     this.#metadataSetBack =

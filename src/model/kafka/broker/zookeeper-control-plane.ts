@@ -1,6 +1,6 @@
 /**
- * The control plane of a broker with ZooKeeper: its session and registration, the controller that every
- * broker has, and what notifications bring [MOD-1], [ZK-6], [ZK-7], [CTL-95..97].
+ * A broker's control plane in ZooKeeper mode: its session, its registration, its controller and
+ * change notifications [MOD-1], [ZK-6], [ZK-7], [CTL-95..97].
  */
 
 import { ErrorCode } from "../../../protocol/errors.ts";
@@ -38,7 +38,7 @@ import { ConfigChangeListener } from "./topic-configs.ts";
 import { TopicCreator } from "./topic-creation.ts";
 import { ZooKeeperApis } from "./zookeeper-apis.ts";
 
-/** Of a container whose process ends again and again. */
+/** The restart backoff of a crash-looping container. */
 const FIRST_RESTART_PAUSE = SECOND;
 const LONGEST_RESTART_PAUSE = 60 * SECOND;
 
@@ -56,11 +56,11 @@ export class ZooKeeperControlPlane implements ControlPlane {
   readonly isrChanger: IsrChanger;
   readonly topics: TopicCreator;
   #driven: DrivenParts | null = null;
-  /** As ZooKeeper has it; empty before the start got so far. */
+  /** Read from ZooKeeper during startup; empty until then. */
   #clusterId = "";
   #stopping = false;
 
-  /** `servers`: node ids of the ensemble. */
+  /** `servers` are the node ids of the ensemble. */
   constructor(parts: ControlPlaneParts, servers: readonly number[]) {
     const { context, brokerId: id, config, settings, metadata, topicConfigs, channelTo } = parts;
     const { controller: decisions, replica } = parts.decisions;
@@ -143,7 +143,7 @@ export class ZooKeeperControlPlane implements ControlPlane {
     });
   }
 
-  /** The settings of a topic have changed here: the controller may have to elect by them. */
+  /** A topic's config changed, which may allow the controller to hold an unclean election. */
   #topicConfigured(topic: string): void {
     const { brokerId: broker, topicConfigs } = this.#parts;
     const applied = topicConfigs.get(topic);
@@ -183,8 +183,8 @@ export class ZooKeeperControlPlane implements ControlPlane {
   // --- start ------------------------------------------------------------------------------------
 
   /**
-   * Logs are loaded by now; registration, then requests [REP-103]. A real broker that fails here ends, and
-   * its supervisor starts it again, after a pause that grows: so all of this is repeated.
+   * Registers and then serves requests. Logs are already loaded [REP-103]. A real broker that fails
+   * here exits and its supervisor restarts it with a growing backoff, so the model retries.
    */
   *start(serve: () => void): Flow<void> {
     let pause = FIRST_RESTART_PAUSE;
@@ -196,7 +196,7 @@ export class ZooKeeperControlPlane implements ControlPlane {
           return;
         }
         yield* this.#configChanges.start(new Set(this.#parts.logs.logs.map(({ topic }) => topic)));
-        // False while a registration of a former life waits for its session to end [ZK-11].
+        // False while a previous incarnation's registration has not expired [ZK-11].
         if (yield* this.#registration.register()) break;
       } catch (error) {
         if (!(error instanceof ZooKeeperFailure)) throw error;
@@ -230,7 +230,7 @@ export class ZooKeeperControlPlane implements ControlPlane {
     this.#context.spawn("log directory event", this.#reportLogDir());
   }
 
-  /** Tells the controller that a log directory has failed [ZK-41]. */
+  /** Notifies the controller that a log directory has failed [ZK-41]. */
   *#reportLogDir(): Flow<void> {
     yield* this.#access.request({
       op: "create",
@@ -252,7 +252,7 @@ export class ZooKeeperControlPlane implements ControlPlane {
     this.#configChanges.refresh();
   }
 
-  /** As an event of the controller's queue. A registration of somebody else ends the attempt. */
+  /** Runs as a controller event. Gives up if another session holds the registration. */
   *#registerAgain(): Flow<void> {
     if (!(yield* this.#registration.register())) {
       this.#observe({ kind: "BrokerNotRegistered", broker: this.#parts.brokerId });
@@ -266,7 +266,7 @@ export class ZooKeeperControlPlane implements ControlPlane {
     this.#stopping = true;
   }
 
-  /** Until nothing is led any more, or the attempts are used up [CTL-95]. */
+  /** Requests controlled shutdown until the broker leads nothing or runs out of retries [CTL-95]. */
   *leave(): Flow<void> {
     const { config, brokerId } = this.#parts;
     if (this.brokerEpoch === -1) return;
@@ -285,7 +285,7 @@ export class ZooKeeperControlPlane implements ControlPlane {
     }
   }
 
-  /** Without ZooKeeper the session is left to expire. */
+  /** If ZooKeeper is unreachable, the session is left to expire. */
   *close(ended: () => void): Flow<void> {
     const patience = this.#parts.config["zookeeper.session.timeout.ms"] * MILLISECOND;
     this.#context.after(patience, ended);

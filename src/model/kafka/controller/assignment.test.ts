@@ -54,7 +54,7 @@ describe("rack-unaware assignment [CTL-73]", () => {
     expect(lists).toEqual([[7], [7]]);
   });
 
-  test("every list has distinct replicas, heads go round", () => {
+  test("every list has distinct replicas, and first replicas rotate", () => {
     for (let start = 0; start < 4; start++) {
       for (let shift = 0; shift < 4; shift++) {
         const lists = assignReplicas({
@@ -110,7 +110,7 @@ describe("rack-aware assignment [CTL-74]", () => {
     ]);
   });
 
-  test("more replicas than racks, every rack first", () => {
+  test("uses every rack before reusing one", () => {
     const lists = assignReplicasToRacks({
       brokers,
       partitions: 24,

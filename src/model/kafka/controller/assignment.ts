@@ -1,4 +1,7 @@
-/** Assignment of replicas to brokers for new partitions, with and without racks [CTL-73], [CTL-74]. Pure. */
+/**
+ * Pure functions that assign the replicas of new partitions to brokers, with and without racks
+ * [CTL-73], [CTL-74].
+ */
 
 export interface AssignmentInput {
   /** Ascending ids; at least `replicationFactor` of them. */
@@ -8,7 +11,7 @@ export interface AssignmentInput {
   /** In [0, brokers.length). */
   readonly start: number;
   readonly shift: number;
-  /** 0 for a new topic, the present count for added partitions. */
+  /** 0 for a new topic, or the current count when adding partitions. */
   readonly firstPartition: number;
 }
 
@@ -41,7 +44,7 @@ export interface RackOf {
   readonly rack: string;
 }
 
-/** One broker of each rack in turn, racks by name, brokers by id [CTL-74]. */
+/** Takes one broker from each rack in turn. Racks are sorted by name and brokers by id [CTL-74]. */
 export function alternateRacks(brokers: readonly RackOf[]): number[] {
   const byRack = new Map<string, number[]>();
   for (const { id, rack } of brokers) {
@@ -65,9 +68,9 @@ export interface RackAssignmentInput extends Omit<AssignmentInput, "brokers"> {
 }
 
 /**
- * The same scheme over brokers that alternate between racks, the shift times the number of racks; a
- * candidate is passed over when its rack holds a replica while some rack has none, and when it holds
- * one itself while some broker has none [CTL-74].
+ * The same scheme over the rack-alternated list, with the shift multiplied by the number of racks.
+ * A candidate is skipped if its rack has a replica while another rack has none, or if it already
+ * has a replica [CTL-74].
  */
 export function assignReplicasToRacks(input: RackAssignmentInput): number[][] {
   const { start, replicationFactor } = input;

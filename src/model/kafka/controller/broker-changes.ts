@@ -1,4 +1,4 @@
-/** Brokers come, go and bounce: what the controller does about their replicas [CTL-60..65]. */
+/** The controller's handling of brokers that start, fail or bounce [CTL-60..65]. */
 
 import type { ResponseBody } from "../../../protocol/apis.ts";
 import { ErrorCode } from "../../../protocol/errors.ts";
@@ -60,7 +60,7 @@ export class BrokerChanges {
     });
   }
 
-  /** Brokers came: they are told everything, and partitions without a leader get one [CTL-62]. */
+  /** Sends new brokers the full state, and elects leaders for offline partitions [CTL-62]. */
   *startup(ids: readonly number[]): Flow<void> {
     const { context, partitions, replicas } = this.#runtime;
     for (const id of ids) context.forgetOfflineReplicas(id);
@@ -78,7 +78,7 @@ export class BrokerChanges {
     yield* this.watch(ids);
   }
 
-  /** Brokers went: others lead in their place, then they leave the ISRs [CTL-63]. */
+  /** Replaces failed brokers as leaders, then removes them from the ISRs [CTL-63]. */
   *#failure(ids: readonly number[]): Flow<void> {
     const { context, store } = this.#runtime;
     for (const id of ids) {
@@ -117,7 +117,7 @@ export class BrokerChanges {
 
   // --- id nodes ---------------------------------------------------------------------------------
 
-  /** Arms the data watches on id nodes. */
+  /** Sets data watches on the brokers' znodes. */
   *watch(ids: readonly number[]): Flow<void> {
     const { access } = this.#runtime.store;
     for (const id of ids) {
@@ -129,7 +129,7 @@ export class BrokerChanges {
     yield* access.batch(ids.map((id) => ({ op: "exists", path: brokerPath(id) }) as const));
   }
 
-  /** BrokerModifications: what a registration says changed, its czxid did not. */
+  /** BrokerModifications: a registration's content changed but its czxid did not. */
   *#modified(): Flow<void> {
     const { context, store } = this.#runtime;
     let changed = false;
@@ -148,7 +148,7 @@ export class BrokerChanges {
     this.#watched.clear();
   }
 
-  // --- answers to LeaderAndIsr ------------------------------------------------------------------
+  // --- LeaderAndIsr responses --------------------------------------------------------------------
 
   /** Replicas on failed log directories are treated like those of a failed broker [CTL-38]. */
   leaderAndIsrAnswered(broker: number, response: ResponseBody["LeaderAndIsr"]): void {
@@ -157,7 +157,7 @@ export class BrokerChanges {
     const failed = response.topics.some(({ partitionErrors }) =>
       partitionErrors.some(({ errorCode }) => errorCode === ErrorCode.KAFKA_STORAGE_ERROR),
     );
-    // Without old and new failures there is nothing to learn from the answer.
+    // The response matters only if it has failures or the broker had some before.
     if (!failed && !context.hasOfflineReplicas(broker)) return;
     this.#runtime.enqueue("LeaderAndIsrResponseReceived", () => this.#sortOut(broker, response));
   }

@@ -1,6 +1,6 @@
 /**
- * Channels from the controller to the brokers [CTL-30]: per broker one queue, one connection, one
- * request in flight, repeated until it is answered or the broker is taken out.
+ * The controller's channels to the brokers [CTL-30]. Each has a queue, a connection and one request
+ * in flight, which is retried until it gets a response or the broker is removed.
  */
 
 import type { RequestBody, ResponseBody } from "../../../protocol/apis.ts";
@@ -56,7 +56,7 @@ class ControlChannel {
     this.#busy = true;
     this.#channel.send(request.api, request.body, this.#timeoutMs, (response) => {
       if (this.#closed) return;
-      // Lost, refused or late: the same request again; it may then be executed twice.
+      // Resend after any failure or timeout. The request may then be executed twice.
       if (response === null && this.#decisions.repeatsRequests()) {
         this.#retry.set(RETRY_DELAY);
         return;
@@ -73,7 +73,7 @@ class ControlChannel {
     });
   }
 
-  /** What is queued is dropped; what is in flight may still be executed by its receiver. */
+  /** Drops queued requests. The one in flight may still be executed. */
   close(): void {
     this.#closed = true;
     this.#queue.length = 0;

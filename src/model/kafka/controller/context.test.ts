@@ -1,4 +1,4 @@
-/** What the controller remembers: lists in their order, and everything forgotten together [CTL-10]. */
+/** Tests the controller's in-memory state: ordering, and complete removal [CTL-10]. */
 import { describe, expect, it } from "vitest";
 import { ControllerContext, replicasOf } from "./context.ts";
 
@@ -21,7 +21,7 @@ const names = (refs: readonly { record: { topic: string; partition: number }; br
   refs.map(({ record, broker }) => `${record.topic}-${record.partition}@${broker}`);
 
 describe("brokers", () => {
-  it("are listed by id; those that shut down are registered, and not live [CTL-31] [CTL-96]", () => {
+  it("are listed by id, and count as registered but not live while shutting down [CTL-31] [CTL-96]", () => {
     const context = filled();
     expect(context.registeredBrokers().map(({ id }) => id)).toEqual([1, 2, 3]);
     expect(context.registeredIds()).toEqual([1, 2, 3]);
@@ -42,7 +42,7 @@ describe("brokers", () => {
 });
 
 describe("replicas on failed log directories [CTL-38]", () => {
-  it("are offline each by itself, until they are cleared or their broker starts", () => {
+  it("are offline individually, until they are cleared or their broker restarts", () => {
     const context = filled();
     const first = context.partition("b", 0)!;
     const second = context.partition("b", 1)!;
@@ -70,7 +70,7 @@ describe("replicas on failed log directories [CTL-38]", () => {
 });
 
 describe("topics", () => {
-  it("are walked by name, partitions by number", () => {
+  it("are iterated by name, and partitions by number", () => {
     const context = filled();
     expect(context.topics().map(({ name }) => name)).toEqual(["a", "b"]);
     expect(names(replicasOf(context.allPartitions()))).toEqual([
@@ -119,7 +119,7 @@ describe("topics", () => {
     expect(context.allReplicasIn("unknown", "OnlineReplica")).toBe(true);
   });
 
-  it("are forgotten with everything that is known of them [CTL-75]", () => {
+  it("are removed with all their state [CTL-75]", () => {
     const context = filled();
     const record = context.partition("b", 0)!;
     for (const topic of ["a", "b"]) {
@@ -143,7 +143,7 @@ describe("topics", () => {
   });
 });
 
-it("a resignation empties all but the epoch [CTL-6]", () => {
+it("a resignation clears everything but the epoch [CTL-6]", () => {
   const context = filled();
   context.epoch = 7;
   const record = context.partition("a", 0)!;

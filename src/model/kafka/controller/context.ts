@@ -1,9 +1,10 @@
 /**
- * What the active controller holds in memory: brokers, assignments, leadership, states [CTL-10].
+ * The active controller's in-memory state: brokers, assignments, leadership and state machines
+ * [CTL-10].
  *
- * Rebuilt from ZooKeeper at each failover and emptied at resignation; only the flow of the
- * controller's event queue changes it. Topics are walked by name and partitions by number: the
- * canonical order where the real controller walks a hash map.
+ * It is rebuilt from ZooKeeper on each failover and cleared on resignation. Only the controller's
+ * event queue changes it. Topics are iterated by name and partitions by number, where real Kafka
+ * iterates a hash map.
  */
 import type { BrokerInfo } from "../zookeeper/store.ts";
 import type { Leadership, ReplicaAssignment, TopicNode } from "../zookeeper/znodes.ts";
@@ -57,22 +58,22 @@ export interface ReplicaRef {
 export class ControllerContext {
   /** 0 when this broker was never elected. */
   epoch = 0;
-  /** Znode version of `/controller_epoch` as of the own election: the fence of all writes [ZK-4]. */
+  /** The version of `/controller_epoch` at this controller's election. It fences all writes [ZK-4]. */
   epochVersion = -1;
-  /** Registered brokers by id, those that shut down included. */
+  /** Registered brokers by id, including those that are shutting down. */
   readonly #brokers = new Map<number, BrokerInfo>();
   readonly shuttingDown = new Set<number>();
   readonly #topics = new Map<string, TopicRecord>();
   readonly #topicsById = new Map<string, TopicRecord>();
-  /** Replicas whose broker answered KAFKA_STORAGE_ERROR [CTL-38]. */
+  /** Replicas whose broker returned KAFKA_STORAGE_ERROR [CTL-38]. */
   readonly #offlineReplicas = new Map<number, Set<PartitionRecord>>();
   /** Topics whose deletion was requested [CTL-75]. */
   readonly topicsQueuedForDeletion = new Set<string>();
-  /** Of these: not now, because a replica is offline or a reassignment runs. */
+  /** Queued topics that must wait for an offline replica or a reassignment. */
   readonly topicsIneligibleForDeletion = new Set<string>();
-  /** Of these: the partitions are NonExistent already. */
+  /** Queued topics whose partitions are already NonExistent. */
   readonly topicsWithDeletionStarted = new Set<string>();
-  /** Partitions with adding or removing replicas, or whose completion was begun [CTL-80]. */
+  /** Partitions with adding or removing replicas, or whose reassignment is completing [CTL-80]. */
   readonly partitionsBeingReassigned = new Set<PartitionRecord>();
 
   // --- brokers ----------------------------------------------------------------------------------
@@ -139,7 +140,7 @@ export class ControllerContext {
     return this.#offlineReplicas.get(broker)?.has(record) ?? false;
   }
 
-  /** "live" of the election strategies [CTL-41]. */
+  /** What the election strategies mean by "live" [CTL-41]. */
   isReplicaOnline(broker: number, record: PartitionRecord): boolean {
     return this.isLive(broker) && !this.#dirOffline(broker, record);
   }
@@ -207,14 +208,14 @@ export class ControllerContext {
     return this.topicsQueuedForDeletion.has(topic);
   }
 
-  /** False for a topic that has no partition in that state; also for an unknown one. */
+  /** False for an unknown topic. */
   anyReplicaIn(topic: string, status: ReplicaStatus): boolean {
     return replicasOf(this.topic(topic)?.partitions ?? []).some(
       ({ record, broker }) => record.replicaStatus(broker) === status,
     );
   }
 
-  /** True for an unknown topic: it has no replica that is not. */
+  /** True for an unknown topic. */
   allReplicasIn(topic: string, status: ReplicaStatus): boolean {
     return replicasOf(this.topic(topic)?.partitions ?? []).every(
       ({ record, broker }) => record.replicaStatus(broker) === status,
@@ -228,7 +229,7 @@ export class ControllerContext {
       .map((record) => ({ record, broker }));
   }
 
-  /** Everything but the epoch [CTL-6]. */
+  /** Clears everything but the epoch [CTL-6]. */
   clear(): void {
     this.#brokers.clear();
     this.shuttingDown.clear();

@@ -1,12 +1,12 @@
 /**
- * The requests that the controller sends to the brokers, whole and in their order, for each kind of
- * event: which broker hears of what, in which words [CTL-22, CTL-23, CTL-31..35].
+ * Tests the exact requests that the controller sends to each broker, in order, for each kind of
+ * event [CTL-22, CTL-23, CTL-31..35].
  */
 import { describe, expect, it } from "vitest";
 import { booted, comeBack, createU, die, epochOf, withTopics } from "./testing/tapped-cluster.ts";
 
 describe("brokers [CTL-61..64]", () => {
-  it("that come: to those before without partitions [CTL-62]", () => {
+  it("that start are announced to the others without partitions [CTL-62]", () => {
     const { tap } = booted();
     expect(tap.take()).toEqual({
       b1: [
@@ -25,7 +25,7 @@ describe("brokers [CTL-61..64]", () => {
     });
   });
 
-  it("that die: one election, then out of the ISR [CTL-63] [CTL-64] [CTL-50]", () => {
+  it("that die cause one election and then leave the ISR [CTL-63] [CTL-64] [CTL-50]", () => {
     const { cluster, tap } = withTopics();
     die(cluster, 4);
     expect(tap.take()).toEqual({
@@ -60,7 +60,7 @@ describe("brokers [CTL-61..64]", () => {
     });
   });
 
-  it("that die as the last of an ISR stay in it, and lead again [CTL-51] [CTL-64]", () => {
+  it("that die as the last ISR member stay in it and lead again [CTL-51] [CTL-64]", () => {
     const { cluster, tap } = booted();
     cluster.createAssigned("s", [4]);
     cluster.run(1);
@@ -87,7 +87,7 @@ describe("brokers [CTL-61..64]", () => {
     expect(cluster.history("s-0")).toEqual(["4/0/0 [4]", "-1/1/1 [4]", "4/2/2 [4]"]);
   });
 
-  it("that die without replicas: the others hear who is left [CTL-63.5]", () => {
+  it("that die without replicas cause only a metadata update [CTL-63.5]", () => {
     const { cluster, tap } = booted();
     cluster.createAssigned("s", [2]);
     cluster.run(1);
@@ -98,7 +98,7 @@ describe("brokers [CTL-61..64]", () => {
 });
 
 describe("topics", () => {
-  it("that are made: new replicas, then metadata for all [CTL-71] [CTL-43]", () => {
+  it("that are created get new replicas, then metadata is sent to all [CTL-71] [CTL-43]", () => {
     const { cluster, tap } = booted();
     tap.take();
     createU(cluster);
@@ -123,7 +123,7 @@ describe("topics", () => {
     }
   });
 
-  it("that are deleted: leader -2, stopped, deleted [CTL-75] [CTL-34] [CTL-35]", () => {
+  it("that are deleted get leader -2 and are stopped, then deleted [CTL-75] [CTL-34] [CTL-35]", () => {
     const { cluster, tap } = withTopics();
     cluster.ask(1, "DeleteTopics", { topics: [{ name: "u" }], timeoutMs: 10_000 });
     cluster.run(3);
@@ -148,7 +148,7 @@ describe("topics", () => {
   });
 });
 
-it("a new controller tells everything to everybody, once [CTL-10]", () => {
+it("a new controller sends the full state to every broker once [CTL-10]", () => {
   const { cluster, tap } = withTopics();
   cluster.world.kill(cluster.broker(1));
   cluster.until(() => (cluster.controller() ?? 1) !== 1, 60);

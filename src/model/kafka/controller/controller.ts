@@ -1,8 +1,8 @@
 /**
- * The controller of one broker: elections, failover, resignation, and the events between.
+ * A broker's controller: election, failover, resignation and event dispatch.
  *
- * Every broker has one; at most one in the cluster is active, as far as ZooKeeper knows. What the
- * events do stands beside this file.
+ * Every broker has one, and ZooKeeper recognizes at most one as active. The event handlers are in
+ * the neighboring files.
  */
 
 import type { RequestBody, ResponseBody } from "../../../protocol/apis.ts";
@@ -53,7 +53,7 @@ export interface ControllerOptions {
   readonly decisions: ControllerDecisions;
   readonly store: ClusterStore;
   readonly channelTo: (broker: number) => BrokerChannel;
-  /** Registers the broker anew after its session expired [ZK-6.3]. */
+  /** Registers the broker again after its session expired [ZK-6.3]. */
   readonly registerAgain: () => Flow<void>;
 }
 
@@ -112,9 +112,9 @@ export class Controller {
     return this.#activeId === this.#brokerId;
   }
 
-  // --- life of the broker -----------------------------------------------------------------------
+  // --- broker lifecycle --------------------------------------------------------------------------
 
-  /** Startup: watches `/controller` and runs for it. */
+  /** Watches `/controller` and tries to get elected. */
   start(): void {
     this.#started = true;
     this.#process.spawn("controller", this.#events.process());
@@ -126,7 +126,10 @@ export class Controller {
     this.#always("Startup", () => this.#startup());
   }
 
-  /** The session expired: gives up the role before anything else can run. Ends when that began. */
+  /**
+   * Resigns after a session expiry, ahead of all other events. Returns once the resignation has
+   * started.
+   */
   *expire(): Flow<void> {
     if (!this.#started) return;
     const began = new Completion<void>();
@@ -146,7 +149,7 @@ export class Controller {
     this.#always("RegisterBrokerAndReelect", () => this.#registerAndReelect(register));
   }
 
-  /** Orderly stop: resigns, and no event runs any more. */
+  /** Resigns and stops processing events, for a graceful shutdown. */
   *stop(): Flow<void> {
     if (!this.#started) return;
     const done = new Completion<void>();
@@ -215,7 +218,7 @@ export class Controller {
     });
   }
 
-  /** null as outcomes: not the active controller. */
+  /** The outcomes are null if this is not the active controller. */
   electLeaders(
     asked: readonly TopicPartition[] | null,
     electionType: number,
@@ -231,7 +234,7 @@ export class Controller {
     });
   }
 
-  /** Of the active controller; false elsewhere. */
+  /** Always false unless this is the active controller. */
   isQueuedForDeletion(topic: string): boolean {
     return this.#runtime.context.isQueuedForDeletion(topic);
   }
@@ -255,7 +258,10 @@ export class Controller {
     });
   }
 
-  /** Queues an event that runs whether active or not, guarded as [CTL-23] says. */
+  /**
+   * Queues an event that runs even if the controller is inactive, with the error handling of
+   * [CTL-23].
+   */
   #always(name: string, run: () => Flow<void>): void {
     this.#events.put({ name, run: () => this.#guarded(run) });
   }
@@ -269,7 +275,10 @@ export class Controller {
     }
   }
 
-  /** A request: answered with `refused` when not active, or when the event is cut short. */
+  /**
+   * Queues a request. Responds with `refused` if the controller is inactive or the event is
+   * aborted.
+   */
   #serve<R extends { readonly errorCode: number }>(
     name: string,
     refused: R,
@@ -292,14 +301,14 @@ export class Controller {
 
   // --- election ---------------------------------------------------------------------------------
 
-  /** Looks who is the controller, and resigns if it is another broker [CTL-4]. */
+  /** Reads the controller id, and resigns if it is another broker [CTL-4]. */
   *#maybeResign(): Flow<void> {
     yield* this.#store.access.request({ op: "exists", path: paths.CONTROLLER });
     this.#activate((yield* this.#store.controllerId()) ?? -1);
   }
 
   *#startup(): Flow<void> {
-    // Arms the watch whether the node exists or not.
+    // Sets the watch whether or not the znode exists.
     yield* this.#store.access.request({ op: "exists", path: paths.CONTROLLER });
     yield* this.#elect();
   }
@@ -314,14 +323,14 @@ export class Controller {
     yield* this.#reelect();
   }
 
-  /** Takes note of who is controller; gives up the role if it was this broker. */
+  /** Records the active controller, and resigns if this broker was it. */
   #activate(id: number): void {
     const wasActive = this.isActive;
     this.#activeId = id;
     if (wasActive && !this.isActive) this.#resign();
   }
 
-  /** Runs for controller if there is none, and takes over if it wins [CTL-3]. */
+  /** Tries to get elected if there is no controller, and takes over on success [CTL-3]. */
   *#elect(): Flow<void> {
     const present = yield* this.#store.controllerId();
     if (present !== null) {
@@ -352,7 +361,7 @@ export class Controller {
     }
   }
 
-  /** Trouble during the failover: resigns and lets others run [CTL-3.6]. */
+  /** Resigns after an error during failover, so that another broker can take over [CTL-3.6]. */
   *#triggerMove(): Flow<void> {
     this.#activeId = (yield* this.#store.controllerId()) ?? -1;
     if (!this.isActive) return;
@@ -361,7 +370,7 @@ export class Controller {
     yield* this.#store.deleteController(epochVersion);
   }
 
-  /** Nothing is written [CTL-6]. */
+  /** Writes nothing to ZooKeeper [CTL-6]. */
   #resign(): void {
     const { access } = this.#store;
     const { context, channels, batch } = this.#runtime;

@@ -1,6 +1,6 @@
 /**
- * The election of the controller among the brokers: the protocol over `/controller` and
- * `/controller_epoch` [CTL-3], and nothing of what the winner then does.
+ * The controller election protocol over `/controller` and `/controller_epoch` [CTL-3]. What the
+ * winner does next is in failover.ts.
  */
 import type { Flow } from "../../../sim/index.ts";
 
@@ -19,8 +19,8 @@ export interface ControllerEpoch {
 }
 
 /**
- * Tries to become the controller. Throws ControllerMoved if another broker was faster, and
- * ZooKeeperFailure on any other trouble.
+ * Tries to become the controller. Throws ControllerMoved if another broker won, and
+ * ZooKeeperFailure on any other error.
  */
 export function* runForController(
   store: ClusterStore,
@@ -50,7 +50,7 @@ export function* runForController(
   if (code !== ZkCode.NODEEXISTS && code !== ZkCode.BADVERSION) {
     throw new ZooKeeperFailure(code, "controller election");
   }
-  // Perhaps the own success, whose answer was lost.
+  // This broker may have won with a write whose response was lost.
   if (decisions.noticesElection() && (yield* store.controllerId()) === brokerId) {
     const stored = yield* store.controllerEpoch();
     if (stored !== null && stored.epoch === raised) {
@@ -60,7 +60,7 @@ export function* runForController(
   throw new ControllerMoved();
 }
 
-/** Value and version of `/controller_epoch`, made with value 0 if absent. */
+/** Reads the value and version of `/controller_epoch`, creating it with value 0 if absent. */
 function* epochNode(store: ClusterStore): Flow<{ epoch: number; version: number }> {
   for (;;) {
     const node = yield* store.controllerEpoch();

@@ -56,25 +56,25 @@ describe("election strategies [CTL-41]", () => {
     expect(electOffline(candidates([1], []), true)).toBeNull();
   });
 
-  test("offline, unclean allowed but an ISR member lives: a clean election", () => {
+  test("offline: elects cleanly while an ISR member is alive, even if unclean is allowed", () => {
     const elected = electOffline(candidates([3], [2, 3]), true);
     expect(elected?.leader).toBe(3);
     expect(elected?.leaderRecoveryState).toBe(RECOVERED);
   });
 
-  test("reassignment: the target's order, ISR unchanged, told to the target", () => {
+  test("reassignment: follows the target's order, keeps the ISR, and notifies the target", () => {
     const elected = electReassigned(candidates([1, 2, 3], [1, 2, 3]), [3, 2]);
     expect(outcome(elected)).toEqual([3, [1, 2, 3], [3, 2]]);
     expect(electReassigned(candidates([1, 2], [1, 2, 3]), [3])).toBeNull();
   });
 
-  test("preferred: only the head, ISR unchanged, told to all", () => {
+  test("preferred: elects only the first replica, keeps the ISR, and notifies all", () => {
     expect(outcome(electPreferred(candidates([3, 1], [1, 3])))).toEqual([1, [3, 1], [1, 2, 3]]);
     expect(electPreferred(candidates([2, 3], [1, 2, 3]))).toBeNull();
     expect(electPreferred(candidates([1, 2, 3], [2, 3]))).toBeNull();
   });
 
-  test("controlled shutdown: neither leader nor in the ISR who stops", () => {
+  test("controlled shutdown: a stopping broker neither leads nor stays in the ISR", () => {
     const registered = (broker: number) => broker !== 3;
     const stopping = (broker: number) => broker === 1;
     const elected = electForShutdown(candidates([1, 2, 3], [2]), registered, stopping);

@@ -1,8 +1,8 @@
 /**
- * The choice of a leader: one pure function per strategy of [CTL-41].
+ * Leader election: one pure function per strategy of [CTL-41].
  *
- * The controller never compares log lengths [CTL-45]: only ISR membership, liveness and the order of
- * the assignment decide. null means that no replica may lead; nothing is then written.
+ * The controller never compares log lengths [CTL-45]. Only ISR membership, liveness and assignment
+ * order count. null means that no replica may lead, and nothing is written.
  */
 import { RECOVERED, RECOVERING } from "../../../protocol/constants.ts";
 
@@ -18,13 +18,16 @@ export interface Elected {
   readonly leader: number;
   readonly isr: readonly number[];
   readonly leaderRecoveryState: number;
-  /** Who gets the LeaderAndIsr request. */
+  /** The brokers that get the LeaderAndIsr request. */
   readonly recipients: readonly number[];
-  /** The leader comes from outside of the ISR. */
+  /** The leader comes from outside the ISR. */
   readonly unclean?: true;
 }
 
-/** A leader died. `unclean`: whether a replica outside the ISR may lead when none inside lives. */
+/**
+ * Replaces a dead leader. With `unclean`, a replica outside the ISR may lead if no ISR member is
+ * alive.
+ */
 export function electOffline(candidates: Candidates, unclean: boolean): Elected | null {
   const { assignment, isr, isLive } = candidates;
   const recipients = assignment.filter(isLive);
@@ -38,7 +41,7 @@ export function electOffline(candidates: Candidates, unclean: boolean): Elected 
   return { leader: any, isr: [any], leaderRecoveryState: RECOVERING, recipients, unclean: true };
 }
 
-/** The reassignment's target takes over; `target` in its own order. */
+/** Elects the first live, in-sync replica of a reassignment's target. */
 export function electReassigned(candidates: Candidates, target: readonly number[]): Elected | null {
   const { isr, isLive, leaderRecoveryState } = candidates;
   const leader = target.find((broker) => isLive(broker) && isr.includes(broker));
@@ -54,8 +57,8 @@ export function electPreferred(candidates: Candidates): Elected | null {
 }
 
 /**
- * A leader asked to stop. `isRegistered`: live or shutting down, log directory not offline;
- * `isShuttingDown` selects those that must neither lead nor stay in the ISR.
+ * Replaces a leader in controlled shutdown. `isRegistered` means live or shutting down, with an
+ * online log directory. Brokers that match `isShuttingDown` may neither lead nor stay in the ISR.
  */
 export function electForShutdown(
   candidates: Candidates,
@@ -70,7 +73,7 @@ export function electForShutdown(
   return { leader, isr: rest, leaderRecoveryState, recipients };
 }
 
-/** The first election of a partition: nobody has fetched yet, so all live replicas are in sync. */
+/** A partition's first election. The log is empty, so all live replicas are in sync. */
 export function electFirst(
   assignment: readonly number[],
   isLive: (broker: number) => boolean,

@@ -1,15 +1,15 @@
 /**
- * The controller's events: one flow takes them one after the other [CTL-1], [CTL-2].
+ * The controller's event queue, processed by a single flow [CTL-1], [CTL-2].
  *
- * An event may wait for ZooKeeper as long as it likes; the next one begins when it has ended.
+ * An event may wait for ZooKeeper indefinitely. The next one starts only when it has finished.
  */
 import { Completion, type Flow } from "../../../sim/index.ts";
 
 export interface ControllerEvent {
   readonly name: string;
-  /** The event's work; undefined when all of it was done in the call. */
+  /** Returns undefined if the event completed synchronously. */
   run(): Flow<void> | undefined;
-  /** The queue was emptied before the event's turn came. */
+  /** Called if the queue is cleared before the event runs. */
   preempt?(): void;
 }
 
@@ -23,7 +23,7 @@ export class ControllerEventQueue {
     this.#arrival = null;
   }
 
-  /** Drops what waits and puts `event` in front. */
+  /** Drops all waiting events and queues `event`. */
   clearAndPut(event: ControllerEvent): void {
     const dropped = this.#events;
     this.#events = [];
@@ -31,7 +31,7 @@ export class ControllerEventQueue {
     for (const old of dropped) old.preempt?.();
   }
 
-  /** Never ends by itself. */
+  /** Runs forever. */
   *process(): Flow<void> {
     for (;;) {
       const event = this.#events.shift();

@@ -1,6 +1,4 @@
-/**
- * What a broker does first when it has become controller [CTL-10]; numbers as there.
- */
+/** A new controller's failover. The step numbers are those of [CTL-10]. */
 import type { Flow } from "../../../sim/index.ts";
 import * as paths from "../zookeeper/paths.ts";
 import { decodeLogDirEvent } from "../zookeeper/znodes.ts";
@@ -28,7 +26,7 @@ export const NODE_WATCHES: readonly string[] = [
   paths.PREFERRED_ELECTION,
 ];
 
-/** The parts of a controller that a failover sets going. */
+/** The event handlers that a failover starts. */
 export interface ControllerEvents {
   readonly brokers: BrokerChanges;
   readonly topics: TopicChanges;
@@ -43,7 +41,7 @@ export function* takeOver(runtime: ControllerRuntime, events: ControllerEvents):
   context.clear();
   // 1
   yield* store.createFeatures();
-  // 2: the reads below arm the watches
+  // 2: the reads below set the watches
   const { access } = store;
   const on = (path: string, event: string, run: () => Flow<void>) =>
     access.registerChildHandler(path, () => runtime.enqueue(event, run));
@@ -107,7 +105,7 @@ function* readCluster(
   for (const { id } of live) channels.addBroker(id);
 }
 
-/** LogDirEventNotification: asks by LeaderAndIsr which replicas are offline [ZK-41]. */
+/** LogDirEventNotification: sends LeaderAndIsr to find out which replicas are offline [ZK-41]. */
 function* logDirEvents(runtime: ControllerRuntime): Flow<void> {
   const { context, replicas, store } = runtime;
   const parent = paths.LOG_DIR_EVENTS;

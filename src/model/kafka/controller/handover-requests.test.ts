@@ -1,10 +1,13 @@
-/** The requests of a controller that takes leadership and replicas off a broker [CTL-82..84, CTL-96]. */
+/**
+ * Tests the requests with which a controller moves leadership and replicas off a broker
+ * [CTL-82..84, CTL-96].
+ */
 import { describe, expect, it } from "vitest";
 import { ErrorCode } from "../../../protocol/errors.ts";
 import { booted, epochOf, reassign, withTopics } from "./testing/tapped-cluster.ts";
 
 describe("controlled shutdown [CTL-96]", () => {
-  it("is refused to the unknown and to former lives, and by those that are not active", () => {
+  it("is rejected for unknown brokers and stale epochs, and by inactive controllers", () => {
     const { cluster, tap } = withTopics();
     const epoch = epochOf(cluster, 4);
     const ask = (brokerId: number, brokerEpoch: number, to: number) =>
@@ -16,7 +19,7 @@ describe("controlled shutdown [CTL-96]", () => {
     expect(tap.take()).toEqual({});
   });
 
-  it("moves what has other replicas; asked again, says it again; names what is left", () => {
+  it("moves replicated partitions, repeats its requests on a retry, and lists what remains", () => {
     const { cluster, tap } = withTopics();
     cluster.createAssigned("s", [4]);
     cluster.run(1);
@@ -126,7 +129,7 @@ describe("reassignment", () => {
     });
   });
 
-  it("replaced and cancelled: what is not needed any more is taken down [CTL-82]", () => {
+  it("removes replicas that are no longer needed when replaced or canceled [CTL-82]", () => {
     const { cluster, tap } = booted({ brokers: 5 });
     cluster.createAssigned("t", [1, 2]);
     for (const id of [4, 5]) cluster.isolate(cluster.broker(id), [cluster.broker(1)]);

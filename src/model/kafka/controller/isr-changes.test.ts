@@ -1,4 +1,4 @@
-/** AlterPartition and notifications of ISR changes, asked of the controller of a whole cluster. */
+/** Tests AlterPartition and ISR change notifications against the controller of a full cluster. */
 import { describe, expect, it } from "vitest";
 import { RECOVERED, RECOVERING } from "../../../protocol/constants.ts";
 import { ErrorCode } from "../../../protocol/errors.ts";
@@ -38,7 +38,7 @@ const AGREED: Proposal = {
   partitionEpoch: 0,
 };
 
-/** Asks as broker 2; `change` makes the proposal different from one that is accepted. */
+/** Sends a proposal as broker 2. Without `change` it is accepted. */
 function alter(cluster: TestCluster, change: Partial<Proposal> = {}, topic = "t") {
   const response = cluster.ask(1, "AlterPartition", {
     brokerId: 2,
@@ -46,11 +46,11 @@ function alter(cluster: TestCluster, change: Partial<Proposal> = {}, topic = "t"
     topics: [{ topicId: topicId(cluster, topic), partitions: [{ ...AGREED, ...change }] }],
   });
   const [answer] = response.topics[0]?.partitions ?? [];
-  if (answer === undefined) throw new Error("no answer for the partition");
+  if (answer === undefined) throw new Error("no response for the partition");
   return answer;
 }
 
-/** Runs a flow with a session of its own, as a tool that writes to ZooKeeper. */
+/** Runs a flow in its own session, like a tool that writes to ZooKeeper. */
 function withZooKeeper(cluster: TestCluster, run: (session: ZooKeeperSession) => Flow<unknown>) {
   let done = false;
   const node = cluster.world.addNode({
@@ -76,7 +76,7 @@ function withZooKeeper(cluster: TestCluster, run: (session: ZooKeeperSession) =>
 }
 
 describe("AlterPartition as a whole [ISR-2]", () => {
-  it("is served by the active controller only, and for the sender's present life", () => {
+  it("is served only by the active controller, and only for the sender's current broker epoch", () => {
     const cluster = booted();
     const ask = (to: number, brokerId: number, brokerEpoch: number) =>
       cluster.ask(to, "AlterPartition", { brokerId, brokerEpoch, topics: [] });
@@ -100,7 +100,7 @@ describe("proposals for a partition [ISR-3]", () => {
     partitionEpoch: -1,
   };
 
-  it("1: of what is unknown", () => {
+  it("1: are rejected for an unknown topic or partition", () => {
     const cluster = booted();
     expect(alter(cluster, { partitionIndex: 1 })).toEqual({
       ...REFUSED,
@@ -120,7 +120,7 @@ describe("proposals for a partition [ISR-3]", () => {
     ]);
   });
 
-  it("2, 3, 5: of another epoch than the controller knows", () => {
+  it("2, 3, 5: are rejected for an epoch other than the controller's", () => {
     const cluster = booted();
     cluster.world.kill(cluster.broker(4));
     cluster.until(() => cluster.state("t-0") === "2/1/1 [2,3]", 60);
@@ -137,7 +137,7 @@ describe("proposals for a partition [ISR-3]", () => {
     expect(cluster.state("t-0")).toBe("2/1/2 [2]");
   });
 
-  it("4: a repetition is answered with what is known, however old it is", () => {
+  it("4: return the current state for a repeated proposal, however old", () => {
     const cluster = booted();
     const first = alter(cluster);
     expect(first).toEqual({
@@ -169,7 +169,7 @@ describe("proposals for a partition [ISR-3]", () => {
     expect(cluster.history("t-0")).toHaveLength(1);
   });
 
-  it("7: members live, since 3.3 [C-28]", () => {
+  it("7: need live members since 3.3 [C-28]", () => {
     const since = booted();
     const shutDown = (cluster: TestCluster, brokerId: number) =>
       cluster.ask(1, "ControlledShutdown", {
@@ -187,7 +187,7 @@ describe("proposals for a partition [ISR-3]", () => {
     expect(alter(before, { newIsr: [2, 3, 9] })).toMatchObject({ isr: [2, 3, 9] });
   });
 
-  it("8: writes what was proposed, with its own epoch, if nobody else has written", () => {
+  it("8: are written with the controller's epoch if the state is unchanged", () => {
     const cluster = booted();
     alter(cluster);
     const path = partitionStatePath("t", 0);
@@ -209,7 +209,7 @@ describe("proposals for a partition [ISR-3]", () => {
 });
 
 describe("a request for several partitions [ISR-4]", () => {
-  it("is answered in its order, refused and accepted side by side; all brokers hear of it", () => {
+  it("gets accepted and rejected results in request order, and all brokers are updated", () => {
     const cluster = booted();
     const response = cluster.ask(1, "AlterPartition", {
       brokerId: 2,
@@ -248,8 +248,8 @@ describe("a request for several partitions [ISR-4]", () => {
   });
 });
 
-describe("notifications of leaders that write themselves [ZK-40]", () => {
-  it("the controller reads the states anew, tells all brokers and takes the notes away", () => {
+describe("notifications from leaders that write the ISR themselves [ZK-40]", () => {
+  it("make the controller reread the states, update all brokers and delete the notifications", () => {
     const cluster = booted();
     const path = partitionStatePath("t", 0);
     const state = {
@@ -274,7 +274,7 @@ describe("notifications of leaders that write themselves [ZK-40]", () => {
     const request = { topics: null, allowAutoTopicCreation: false };
     const { topics } = cluster.ask(4, "Metadata", request);
     expect(topics[0]?.partitions[0]?.isrNodes).toEqual([2, 4]);
-    // What it has read is what it judges proposals by.
+    // Later proposals are checked against what it read.
     expect(alter(cluster, { newIsr: [2] }).errorCode).toBe(ErrorCode.INVALID_UPDATE_VERSION);
     expect(alter(cluster, { newIsr: [2], partitionEpoch: 1 })).toMatchObject({
       errorCode: ErrorCode.NONE,

@@ -1,6 +1,6 @@
 /**
- * ISR changes as the controller sees them: AlterPartition requests [ISR-2..4], and the notifications
- * of leaders that write the state nodes themselves [ZK-40].
+ * The controller's handling of ISR changes: AlterPartition requests [ISR-2..4], and notifications
+ * from leaders that write the state znodes themselves [ZK-40].
  */
 
 import { RECOVERED, RECOVERING } from "../../../protocol/constants.ts";
@@ -41,7 +41,7 @@ export class IsrChanges {
     if (sender === undefined || sender.epoch !== request.brokerEpoch) {
       return { errorCode: ErrorCode.STALE_BROKER_EPOCH, topics: [] };
     }
-    /** By topic and position in the request; null where the write below decides. */
+    /** By topic and position in the request; null if the write below decides. */
     const answers: (PartitionAnswer | null)[][] = [];
     const writes: { record: PartitionRecord; state: Leadership }[] = [];
     for (const { topicId, partitions } of request.topics) {
@@ -90,7 +90,7 @@ export class IsrChanges {
     return { errorCode: ErrorCode.NONE, topics };
   }
 
-  /** The tests of [ISR-3] against the cached state; null when the proposal is to be written. */
+  /** Validates a proposal against the cached state. Returns null if it should be written [ISR-3]. */
   #judge(
     record: PartitionRecord | undefined,
     proposal: PartitionProposal,
@@ -134,7 +134,7 @@ export class IsrChanges {
     };
   }
 
-  /** IsrChangeNotification: leaders wrote states themselves; the cache follows. */
+  /** IsrChangeNotification: refreshes the cache after leaders wrote states themselves. */
   *notified(): Flow<void> {
     const { context, store } = this.#runtime;
     const names = yield* store.children(ISR_CHANGES);
@@ -151,7 +151,7 @@ export class IsrChanges {
     }
     if (records.size > 0) {
       this.#brokers.sendUpdateMetadata(context.registeredIds(), [...records]);
-      // Leaders of an older generation than this controller's are heard of only here.
+      // This is the only way to learn of ISR changes by leaders on an older protocol version.
       yield* this.#reassignments.isrChanged([...records]);
     }
     yield* store.deleteChildren(ISR_CHANGES, names, context.epochVersion);

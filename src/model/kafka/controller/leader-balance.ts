@@ -1,4 +1,7 @@
-/** Leadership given back: automatic preferred elections [CTL-90] and controlled shutdown [CTL-96]. */
+/**
+ * Moves leadership away from brokers: automatic preferred elections [CTL-90] and controlled
+ * shutdown [CTL-96].
+ */
 
 import { ErrorCode } from "../../../protocol/errors.ts";
 import type {
@@ -9,7 +12,10 @@ import type { Flow } from "../../../sim/index.ts";
 import type { PartitionRecord } from "./context.ts";
 import type { ControllerRuntime } from "./runtime.ts";
 
-/** AutoPreferredReplicaLeaderElection: per broker, when too many of its partitions are elsewhere. */
+/**
+ * AutoPreferredReplicaLeaderElection: rebalances each broker that leads too few of its preferred
+ * partitions.
+ */
 export function* balanceLeaders(runtime: ControllerRuntime): Flow<void> {
   const { context, partitions, config } = runtime;
   const byHead = new Map<number, PartitionRecord[]>();
@@ -36,7 +42,7 @@ export function* balanceLeaders(runtime: ControllerRuntime): Flow<void> {
   }
 }
 
-/** ControlledShutdown of an active controller: moves leadership and ISR membership off a broker. */
+/** ControlledShutdown: moves leadership and ISR membership off a broker. */
 export function* shutDownBroker(
   runtime: ControllerRuntime,
   request: ControlledShutdownRequest,

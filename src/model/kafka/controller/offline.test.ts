@@ -1,11 +1,11 @@
-/** Replicas on failed log directories [CTL-38], and leadership given back by itself [CTL-90]. */
+/** Tests replicas on failed log directories [CTL-38] and automatic preferred elections [CTL-90]. */
 import { describe, expect, it } from "vitest";
 import { ErrorCode } from "../../../protocol/errors.ts";
 import { TestCluster } from "../testing/test-cluster.ts";
 import { booted, comeBack, createU } from "./testing/tapped-cluster.ts";
 
 describe("a failed log directory [CTL-38]", () => {
-  it("counts as a dead broker for its replicas, until the broker starts anew", () => {
+  it("counts as a dead broker for its replicas until the broker restarts", () => {
     const config = { "auto.leader.rebalance.enable": false };
     const brokerConfig = { 4: { "log.dirs": "first,second" } };
     const { cluster, tap } = booted({ config, brokerConfig });
@@ -34,7 +34,7 @@ describe("a failed log directory [CTL-38]", () => {
         "LeaderAndIsr t-0 2/1/1 [2,3] of 2,3,4; leaders 2",
         `UpdateMetadata ${lost}; ${live}`,
       ],
-      // The question what is offline, and the replicas that are stopped there for it.
+      // The query for offline replicas, and the StopReplica that follows.
       b4: [
         `LeaderAndIsr ${all}; leaders 2,3,4`,
         `UpdateMetadata ${all}; ${live}`,
@@ -55,12 +55,12 @@ describe("a failed log directory [CTL-38]", () => {
 });
 
 describe("automatic preferred elections [CTL-90]", () => {
-  /** Leader of the one of ten partitions that is not led by its head, after the check. */
+  /** One of ten partitions is not led by its preferred replica. Returns its leader after the check. */
   function leaderOfTenth(percentage: number): string {
     const config = { "leader.imbalance.per.broker.percentage": percentage };
     const cluster = new TestCluster({ config });
     cluster.boot();
-    // Beyond the first check; the next one is five minutes later.
+    // Run past the first check. The next one is five minutes later.
     cluster.run(10);
     const assignments = Array.from({ length: 10 }, (_, partitionIndex) => ({
       partitionIndex,
@@ -85,7 +85,7 @@ describe("automatic preferred elections [CTL-90]", () => {
     return cluster.state("t-9")[0] as string;
   }
 
-  it("begin above the share that is allowed, not at it", () => {
+  it("start above the allowed imbalance, not at it", () => {
     expect(leaderOfTenth(10)).toBe("3");
     expect(leaderOfTenth(9)).toBe("2");
   });

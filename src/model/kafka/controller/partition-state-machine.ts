@@ -19,14 +19,14 @@ import {
 import type { ControllerParts } from "./parts.ts";
 import { PARTITION_PREDECESSORS, type PartitionStatus } from "./states.ts";
 
-/** How a leader is sought for partitions that have a state already [CTL-41]. */
+/** The election strategy for partitions that already have a state [CTL-41]. */
 export type ElectionStrategy =
   | { readonly type: "offline"; readonly allowUnclean: boolean }
   | { readonly type: "reassigned" }
   | { readonly type: "preferred" }
   | { readonly type: "controlledShutdown" };
 
-/** A partition with its state as ZooKeeper has it now. */
+/** A partition with its current state in ZooKeeper. */
 interface Read {
   readonly record: PartitionRecord;
   readonly state: Leadership;
@@ -39,7 +39,7 @@ export class PartitionStateMachine {
     this.#parts = parts;
   }
 
-  /** States from what was read [CTL-10.8], then elections where a leader is missing. */
+  /** Initializes the states from what was read, then elects missing leaders [CTL-10.8]. */
   *startup(): Flow<void> {
     const { context } = this.#parts;
     for (const record of context.allPartitions()) {
@@ -51,7 +51,7 @@ export class PartitionStateMachine {
     yield* this.electForLeaderless();
   }
 
-  /** Elections for all Offline and New partitions; those that came Online. */
+  /** Runs elections for all Offline and New partitions, and returns those that came Online. */
   *electForLeaderless(topic: string | null = null): Flow<PartitionRecord[]> {
     const { context } = this.#parts;
     const leaderless = context
@@ -66,8 +66,8 @@ export class PartitionStateMachine {
   }
 
   /**
-   * Illegal transitions are skipped. Returns the partitions that reached `target`. If ZooKeeper
-   * fails in between, the partial batch is dropped and nothing was reached [CTL-23].
+   * Skips illegal transitions and returns the partitions that reached `target`. If ZooKeeper fails
+   * partway, drops the partial batch and returns none [CTL-23].
    */
   *handleStateChanges(
     records: readonly PartitionRecord[],
@@ -108,7 +108,7 @@ export class PartitionStateMachine {
     return reached;
   }
 
-  /** [CTL-43]: those without a live replica stay New. */
+  /** Partitions without a live replica stay New [CTL-43]. */
   *#electFirst(records: readonly PartitionRecord[]): Flow<PartitionRecord[]> {
     const { context, store, batch } = this.#parts;
     const candidates: PartitionRecord[] = [];
@@ -145,7 +145,7 @@ export class PartitionStateMachine {
     return online;
   }
 
-  /** [CTL-40]: repeated for those whose state was written by somebody else in between. */
+  /** Retries partitions whose state was changed concurrently [CTL-40]. */
   *#elect(
     records: readonly PartitionRecord[],
     strategy: ElectionStrategy,
@@ -158,7 +158,7 @@ export class PartitionStateMachine {
     return online;
   }
 
-  /** One round; adds to `online` and returns those to try again. */
+  /** Runs one round. Adds to `online` and returns the partitions to retry. */
   *#electOnce(
     records: readonly PartitionRecord[],
     strategy: ElectionStrategy,
@@ -240,7 +240,7 @@ export class PartitionStateMachine {
     }
   }
 
-  /** [CTL-42]: configuration is read only for partitions without a live ISR member. */
+  /** The config is read only for partitions without a live ISR member [CTL-42]. */
   *#uncleanAllowed(reads: readonly Read[], strategy: ElectionStrategy): Flow<boolean[]> {
     const { context, store, config, decisions } = this.#parts;
     if (strategy.type !== "offline") return reads.map(() => false);
@@ -260,8 +260,8 @@ export class PartitionStateMachine {
 }
 
 /**
- * Present states in ZooKeeper. Left out: partitions without a state node, and those whose node was
- * written by a controller with a greater epoch (another controller is at work) [CTL-40].
+ * Reads the current states from ZooKeeper. Omits partitions without a state znode, and those last
+ * written by a newer controller [CTL-40].
  */
 export function* readStates(
   parts: ControllerParts,

@@ -1,4 +1,4 @@
-/** What the state machines of one controller share. Types only. */
+/** The dependencies that a controller's state machines share. Types only. */
 
 import type { BrokerConfig } from "../config.ts";
 import type { KafkaObservation } from "../observations.ts";
@@ -8,7 +8,6 @@ import type { ControllerContext } from "./context.ts";
 import type { ControllerDecisions } from "./decisions.ts";
 import type { RequestBatch } from "./request-batch.ts";
 
-/** For the state machines. */
 export interface ControllerParts {
   readonly brokerId: number;
   readonly config: BrokerConfig;

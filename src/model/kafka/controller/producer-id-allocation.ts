@@ -1,4 +1,4 @@
-/** AllocateProducerIds of an active controller: a block of producer ids for one broker [PID-20]. */
+/** Handles AllocateProducerIds: gives a broker a block of producer ids [PID-20]. */
 
 import type { RequestBody, ResponseBody } from "../../../protocol/apis.ts";
 import { ErrorCode } from "../../../protocol/errors.ts";

@@ -9,7 +9,7 @@ import {
 const settled = { replicas: [1, 2, 3], addingReplicas: [], removingReplicas: [] };
 
 describe("replica lists of a reassignment [CTL-80]", () => {
-  test("towards a target: its order first, then the origin's", () => {
+  test("list the target first, then the original replicas", () => {
     const moving = reassignTo(settled, [4, 2]);
     expect(moving).toEqual({
       replicas: [4, 2, 1, 3],
@@ -21,20 +21,20 @@ describe("replica lists of a reassignment [CTL-80]", () => {
     expect(isBeingReassigned(moving)).toBe(true);
   });
 
-  test("another target computes from the same origin; the first one's replicas are unneeded", () => {
+  test("compute a second target from the same origin and drop the first target's replicas", () => {
     const other = reassignTo(reassignTo(settled, [4, 2]), [5, 2]);
     expect(other.replicas).toEqual([5, 2, 1, 3]);
     expect(other.addingReplicas).toEqual([5]);
   });
 
-  test("cancelling goes to the origin, which nothing joins and nothing leaves", () => {
+  test("return to the origin on cancellation, with nothing added or removed", () => {
     const moving = reassignTo(settled, [4, 5, 6]);
     const back = reassignTo(moving, originReplicas(moving));
     expect(back).toEqual(settled);
     expect(isBeingReassigned(back)).toBe(false);
   });
 
-  test("an order alone is no reassignment that waits", () => {
+  test("have nothing pending for a pure reordering", () => {
     expect(reassignTo(settled, [3, 1, 2])).toEqual({
       replicas: [3, 1, 2],
       addingReplicas: [],

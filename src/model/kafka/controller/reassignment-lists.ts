@@ -1,6 +1,6 @@
 /**
- * The replica lists of a reassignment [CTL-80]: origin, target, and what stands in the topic node in
- * between. Pure.
+ * Pure functions for a reassignment's replica lists: origin, target, and the intermediate
+ * assignment in the topic znode [CTL-80].
  */
 import type { ReplicaAssignment } from "../zookeeper/znodes.ts";
 
@@ -19,7 +19,7 @@ export function isBeingReassigned({
   return addingReplicas.length > 0 || removingReplicas.length > 0;
 }
 
-/** Towards `target`, from the origin of whatever runs now. */
+/** Reassigns to `target`, starting from the origin of any current reassignment. */
 export function reassignTo(
   current: ReplicaAssignment,
   target: readonly number[],

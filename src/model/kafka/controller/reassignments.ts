@@ -1,8 +1,9 @@
 /**
- * Reassignment of partitions [CTL-80..86], KIP-455: its phases, and what resumes it. Left out: throttling.
+ * Partition reassignment: its phases and how it resumes [CTL-80..86], KIP-455. Throttling is not
+ * modeled.
  *
- * Everything that a successor needs stands in the topic node; in memory there is only the set of
- * partitions that are looked at again when their ISR changes.
+ * The topic znode has everything that a successor needs. Memory holds only the set of partitions to
+ * recheck when their ISR changes.
  */
 
 import type { RequestBody, ResponseBody } from "../../../protocol/apis.ts";
@@ -28,7 +29,7 @@ import type { TopicDeletion } from "./topic-deletion.ts";
 export class Reassignments {
   readonly #runtime: ControllerRuntime;
   readonly #deletion: TopicDeletion;
-  /** State nodes watched for ISR changes of leaders that write them themselves [CTL-83]. */
+  /** State znodes watched for ISR changes that leaders write themselves [CTL-83]. */
   readonly #watched = new Map<PartitionRecord, string>();
 
   constructor(runtime: ControllerRuntime, deletion: TopicDeletion) {
@@ -57,12 +58,12 @@ export class Reassignments {
     if (record === undefined) return ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
     const errorCode = this.#validate(record, target);
     if (errorCode !== ErrorCode.NONE) return errorCode;
-    // The latest request counts: what the old tools asked for this partition is void.
+    // The latest request wins, so drop any request from the legacy tools for this partition.
     yield* this.#removeFromZooKeeper([record], null);
     return yield* this.#trigger(record, target ?? originReplicas(record.assignment));
   }
 
-  /** NONE, or why a reassignment is refused: no replicas, or brokers that are unknown or dead [CTL-81]. */
+  /** Returns NONE or the error for an empty list, or for unknown or dead brokers [CTL-81]. */
   #validate(record: PartitionRecord, target: readonly number[] | null): number {
     const { context } = this.#runtime;
     if (target === null) {
@@ -71,7 +72,7 @@ export class Reassignments {
         : ErrorCode.NO_REASSIGNMENT_IN_PROGRESS;
     }
     const distinct = new Set(target).size === target.length && target.every((id) => id >= 0);
-    // One that a running reassignment is still adding is new as well.
+    // A replica that a current reassignment is still adding also counts as new.
     const origin = originReplicas(record.assignment);
     const fresh = target.filter((id) => !origin.includes(id));
     return target.length > 0 && distinct && fresh.every((id) => context.isLive(id))
@@ -79,7 +80,7 @@ export class Reassignments {
       : ErrorCode.INVALID_REPLICA_ASSIGNMENT;
   }
 
-  /** Failures of ZooKeeper but for the loss of the role are the answer. */
+  /** Returns an error code for any ZooKeeper failure other than losing the controller role. */
   *#trigger(record: PartitionRecord, target: readonly number[]): Flow<number> {
     if (this.#runtime.context.isQueuedForDeletion(record.topic)) {
       return ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
@@ -117,15 +118,18 @@ export class Reassignments {
     };
   }
 
-  // --- what starts again ----------------------------------------------------------------------------
+  // --- resuming ----------------------------------------------------------------------------------
 
-  /** After a failover: the node of the old tools, then what runs [CTL-10.9], [CTL-86]. */
+  /**
+   * After a failover, handles the legacy znode and then resumes ongoing reassignments [CTL-10.9],
+   * [CTL-86].
+   */
   *initialize(): Flow<void> {
     const begun = yield* this.fromZooKeeper();
     yield* this.resume((record) => !begun.includes(record));
   }
 
-  /** ZkPartitionReassignment: what stands in `/admin/reassign_partitions` [ZK-43]. */
+  /** ZkPartitionReassignment: starts the reassignments in `/admin/reassign_partitions` [ZK-43]. */
   *fromZooKeeper(): Flow<PartitionRecord[]> {
     const { context, adminStore } = this.#runtime;
     const begun: PartitionRecord[] = [];
@@ -157,14 +161,14 @@ export class Reassignments {
     }
   }
 
-  /** Brokers came: those whose target has one of them go on [CTL-62]. */
+  /** Resumes the reassignments whose target includes a broker that just started [CTL-62]. */
   *brokersStarted(ids: readonly number[]): Flow<void> {
     yield* this.resume(({ assignment }) =>
       targetReplicas(assignment).some((id) => ids.includes(id)),
     );
   }
 
-  /** The ISR of these changed [CTL-83]. */
+  /** Completes any of these reassignments that an ISR change has finished [CTL-83]. */
   *isrChanged(records: readonly PartitionRecord[]): Flow<void> {
     const { context } = this.#runtime;
     for (const record of records) {
@@ -190,7 +194,10 @@ export class Reassignments {
     }
   }
 
-  /** Writes the assignment to the topic node, and takes down replicas that it has no use for [CTL-82]. */
+  /**
+   * Writes the assignment to the topic znode, and removes replicas that it no longer includes
+   * [CTL-82].
+   */
   *#update(record: PartitionRecord, assignment: ReplicaAssignment): Flow<void> {
     const { context, brokerId, decisions } = this.#runtime;
     const current = record.assignment;
@@ -213,7 +220,7 @@ export class Reassignments {
   }
 
   *#isComplete(record: PartitionRecord, assignment: ReplicaAssignment): Flow<boolean> {
-    // A cancelled one moves nothing any more: it waits for nobody, in sync or not [CTL-82].
+    // A canceled reassignment moves nothing, so it waits for no replica [CTL-82].
     if (!isBeingReassigned(assignment)) return true;
     if (!this.#runtime.decisions.awaitsTarget()) return true;
     const [result] = yield* this.#runtime.store.partitionStates([record]);
@@ -221,7 +228,7 @@ export class Reassignments {
     return targetReplicas(assignment).every((id) => isr.includes(id));
   }
 
-  /** Phase B [CTL-84]; its numbers. */
+  /** Phase B, with the step numbers of [CTL-84]. */
   *#finish(record: PartitionRecord, assignment: ReplicaAssignment): Flow<void> {
     const { context, replicas, batch, brokerId } = this.#runtime;
     // 1
@@ -262,7 +269,7 @@ export class Reassignments {
     } else yield* partitions.handleStateChanges([record], "Online", { type: "reassigned" });
   }
 
-  /** Out of the ISR, stopped, deleted; nobody waits for the answers. */
+  /** Removes replicas from the ISR, then stops and deletes them, without waiting for responses. */
   *#takeDown(record: PartitionRecord, brokers: readonly number[]): Flow<void> {
     const { replicas } = this.#runtime;
     const gone = brokers.map((broker) => ({ record, broker }));
@@ -272,7 +279,7 @@ export class Reassignments {
     yield* replicas.handleStateChanges(gone, "NonExistentReplica");
   }
 
-  /** Same leader, same ISR, next epoch; the new lists to everybody concerned. */
+  /** Bumps the leader epoch with the same leader and ISR, and sends the new lists to the replicas. */
   *#raiseEpoch(record: PartitionRecord, assignment: ReplicaAssignment): Flow<void> {
     const { context, store, batch, decisions } = this.#runtime;
     for (;;) {
@@ -305,7 +312,10 @@ export class Reassignments {
     }
   }
 
-  /** Entries of these partitions leave the node of the old tools; with `target`, only equal ones. */
+  /**
+   * Removes these partitions from the legacy znode. With `target`, removes only entries equal to
+   * it.
+   */
   *#removeFromZooKeeper(
     records: readonly PartitionRecord[],
     target: readonly number[] | null,
@@ -323,9 +333,9 @@ export class Reassignments {
     }
   }
 
-  // --- watches of the old path ------------------------------------------------------------------------
+  // --- watches for direct ISR writes -------------------------------------------------------------
 
-  /** PartitionReassignmentIsrChange; the reading of the state that follows arms the watch. */
+  /** PartitionReassignmentIsrChange. The next read of the state sets the watch. */
   #watch(record: PartitionRecord): void {
     const path = partitionStatePath(record.topic, record.partition);
     this.#watched.set(record, path);
@@ -342,7 +352,7 @@ export class Reassignments {
     this.#watched.delete(record);
   }
 
-  /** Resignation. */
+  /** Called on resignation. */
   unwatchAll(): void {
     for (const record of [...this.#watched.keys()]) this.#unwatch(record);
     this.#runtime.store.access.unregisterNodeHandler(REASSIGN_PARTITIONS);

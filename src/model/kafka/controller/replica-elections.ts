@@ -8,13 +8,13 @@ import type { PartitionRecord } from "./context.ts";
 import type { ElectionStrategy } from "./partition-state-machine.ts";
 import type { ControllerRuntime } from "./runtime.ts";
 
-/** What became of one partition; `leader` is -1 unless it was elected. */
+/** The result for one partition. `leader` is -1 unless one was elected. */
 export interface ElectionOutcome extends TopicPartition {
   readonly errorCode: number;
   readonly leader: number;
 }
 
-/** ReplicaLeaderElection. null asks for all partitions. */
+/** ReplicaLeaderElection. null means all partitions. */
 export function* electReplicas(
   runtime: ControllerRuntime,
   asked: readonly TopicPartition[] | null,
@@ -62,7 +62,10 @@ function refusal(
   return needed ? ErrorCode.NONE : ErrorCode.ELECTION_NOT_NEEDED;
 }
 
-/** `/admin/preferred_replica_election`, if it is there; it is removed whatever became of it [ZK-43]. */
+/**
+ * Runs the elections in `/admin/preferred_replica_election`, then deletes it whatever the outcome
+ * [ZK-43].
+ */
 export function* electFromZooKeeper(runtime: ControllerRuntime): Flow<void> {
   const { adminStore, context } = runtime;
   const asked = yield* adminStore.preferredElection();

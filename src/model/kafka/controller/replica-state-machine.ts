@@ -21,7 +21,10 @@ export class ReplicaStateMachine {
     this.#parts = parts;
   }
 
-  /** [CTL-10.7]: every partition to every live replica, then ISR removal of the offline ones. */
+  /**
+   * Sends every partition to its live replicas, then removes the offline ones from the ISRs
+   * [CTL-10.7].
+   */
   *startup(): Flow<void> {
     const { context } = this.#parts;
     const online: ReplicaRef[] = [];
@@ -122,7 +125,7 @@ export class ReplicaStateMachine {
     }
   }
 
-  /** [CTL-50]: those whose state is now known, with or without a write. */
+  /** Returns the partitions whose state is now known, whether or not it was written [CTL-50]. */
   *#removeFromIsr(broker: number, records: readonly PartitionRecord[]): Flow<PartitionRecord[]> {
     const { context, store, decisions } = this.#parts;
     const updated: PartitionRecord[] = [];

@@ -1,6 +1,6 @@
 /**
- * The requests of one "handle state changes" call, collected per kind and broker and sent at its
- * end: for each broker first LeaderAndIsr, then UpdateMetadata, then StopReplica [CTL-23].
+ * Collects the requests of one state change by kind and broker. Each broker then gets LeaderAndIsr,
+ * UpdateMetadata and StopReplica, in that order [CTL-23].
  */
 import type { RequestBody, ResponseBody } from "../../../protocol/apis.ts";
 import {
@@ -15,9 +15,9 @@ import type {
 import type { ControllerChannelManager } from "./channel-manager.ts";
 import type { ControllerContext, PartitionRecord } from "./context.ts";
 
-/** Receives the per-partition errors of LeaderAndIsr answers [CTL-38]. */
+/** Receives the per-partition errors of LeaderAndIsr responses [CTL-38]. */
 export type LeaderAndIsrAnswered = (broker: number, response: ResponseBody["LeaderAndIsr"]) => void;
-/** Receives answers to StopReplica requests that delete; `records` are those to be deleted. */
+/** Receives the responses to StopReplica requests that delete `records`. */
 export type DeletionAnswered = (
   broker: number,
   response: ResponseBody["StopReplica"],
@@ -32,7 +32,7 @@ interface StopState {
   deletePartition: boolean;
 }
 
-/** The list of a broker in `map`, made if absent. */
+/** Returns a broker's entry in `map`, creating it if absent. */
 function statesFor<S>(map: Map<number, PartitionStates<S>>, broker: number): PartitionStates<S> {
   let states = map.get(broker);
   if (states === undefined) {
@@ -84,7 +84,10 @@ export class RequestBatch {
     this.#onDeletion = onDeletion;
   }
 
-  /** LeaderAndIsr to `brokers`, and UpdateMetadata to all, with the record's present leadership. */
+  /**
+   * Queues LeaderAndIsr for `brokers` and UpdateMetadata for all, with the record's current
+   * leadership.
+   */
   addLeaderAndIsr(brokers: readonly number[], record: PartitionRecord, isNew: boolean): void {
     const { leadership, assignment } = record;
     if (leadership === null) return;
@@ -107,7 +110,7 @@ export class RequestBatch {
     this.addUpdateMetadata(this.#context.registeredIds(), [record]);
   }
 
-  /** UpdateMetadata to `brokers`; partitions without leadership carry nothing [CTL-34]. */
+  /** Queues UpdateMetadata for `brokers`. Partitions without a state are omitted [CTL-34]. */
   addUpdateMetadata(brokers: readonly number[], records: readonly PartitionRecord[]): void {
     for (const broker of brokers) this.#metadataBrokers.add(broker);
     const context = this.#context;
@@ -128,7 +131,7 @@ export class RequestBatch {
     }
   }
 
-  /** A broker stops a replica, and perhaps deletes it [CTL-35]. */
+  /** Queues StopReplica, optionally with deletion [CTL-35]. */
   addStopReplica(broker: number, record: PartitionRecord, deletePartition: boolean): void {
     const states = statesFor(this.#stopReplica, broker);
     const deleting = this.#context.isQueuedForDeletion(record.topic);
@@ -139,7 +142,7 @@ export class RequestBatch {
     });
   }
 
-  /** Sends what was collected to those who are registered [CTL-31]. */
+  /** Sends the collected requests to the registered brokers [CTL-31]. */
   send(): void {
     const { epoch: controllerEpoch } = this.#context;
     const controllerId = this.#controllerId;
@@ -184,7 +187,7 @@ export class RequestBatch {
     this.clear();
   }
 
-  /** A request of its own, outside of any state change. */
+  /** Sends UpdateMetadata outside of any state change. */
   sendUpdateMetadata(brokers: readonly number[], records: readonly PartitionRecord[]): void {
     this.clear();
     this.addUpdateMetadata(brokers, records);

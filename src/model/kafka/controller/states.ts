@@ -1,8 +1,8 @@
-/** States of partitions and replicas in the controller's memory, and who may follow whom. */
+/** The controller's partition and replica states, and their legal transitions. */
 
 export type PartitionStatus = "NonExistent" | "New" | "Online" | "Offline";
 
-/** [CTL-20]: target, then permitted predecessors. */
+/** The permitted predecessors of each state [CTL-20]. */
 export const PARTITION_PREDECESSORS: {
   readonly [target in PartitionStatus]: readonly PartitionStatus[];
 } = {
@@ -21,7 +21,7 @@ export type ReplicaStatus =
   | "DeletionSuccessful"
   | "DeletionIneligible";
 
-/** From which states a replica may come into each [CTL-21]. */
+/** The permitted predecessors of each state [CTL-21]. */
 export const REPLICA_PREDECESSORS: {
   readonly [target in ReplicaStatus]: readonly ReplicaStatus[];
 } = {

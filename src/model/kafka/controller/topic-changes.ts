@@ -1,4 +1,7 @@
-/** Topics and partitions appear or vanish in ZooKeeper [CTL-71], [CTL-72]. */
+/**
+ * The controller's handling of topics and partitions that are added or removed in ZooKeeper
+ * [CTL-71], [CTL-72].
+ */
 import type { Flow } from "../../../sim/index.ts";
 import { TOPICS, topicPath } from "../zookeeper/paths.ts";
 import { type PartitionRecord, replicasOf, type TopicRecord } from "./context.ts";
@@ -32,7 +35,7 @@ export class TopicChanges {
     yield* this.#create(added);
   }
 
-  /** The reading of the topic nodes that follows arms the watches. */
+  /** The next read of each topic znode sets its watch. */
   watch(topics: readonly string[]): void {
     for (const name of topics) {
       this.#watched.add(name);
@@ -49,7 +52,7 @@ export class TopicChanges {
     this.#watched.clear();
   }
 
-  /** PartitionModifications: partitions not known before are created. */
+  /** PartitionModifications: creates the added partitions. */
   *#modified(name: string): Flow<void> {
     const { context, store } = this.#runtime;
     const node = (yield* store.topicNodes([name])).get(name);
@@ -62,7 +65,7 @@ export class TopicChanges {
     yield* this.#create(context.addTopic(name, node));
   }
 
-  /** A topic that is being deleted does not grow. */
+  /** Reverts added partitions, because a topic that is being deleted must not grow. */
   *#restore({ name, id, partitions }: TopicRecord): Flow<void> {
     const { context, adminStore } = this.#runtime;
     const node = { topicId: id, partitions: partitions.map(({ assignment }) => assignment) };

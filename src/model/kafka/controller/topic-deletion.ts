@@ -1,9 +1,10 @@
 /**
- * Deletion of topics [CTL-75]: which are queued, which may go now, and how their replicas go.
+ * Topic deletion: which topics are queued, which are eligible, and how their replicas are removed
+ * [CTL-75].
  *
- * A topic is gone when every replica was confirmed deleted; until then the marker in ZooKeeper stays,
- * and every controller resumes from it. A replica on a dead broker makes its topic ineligible until
- * that broker is back.
+ * A topic is gone once every replica's deletion is confirmed. Until then its marker stays in
+ * ZooKeeper, and each new controller resumes from it. A replica on a dead broker makes the topic
+ * ineligible until that broker returns.
  */
 
 import type { ResponseBody } from "../../../protocol/apis.ts";
@@ -26,9 +27,12 @@ export class TopicDeletion {
     return this.#runtime.config["delete.topic.enable"];
   }
 
-  // --- what is to be deleted --------------------------------------------------------------------
+  // --- queued topics -----------------------------------------------------------------------------
 
-  /** What a former controller left undone [CTL-10.5]; nothing is done about it yet. */
+  /**
+   * Queues the deletions that a previous controller left unfinished, without starting them
+   * [CTL-10.5].
+   */
   *initialize(): Flow<void> {
     const { context, store, adminStore } = this.#runtime;
     const marked = yield* store.children(DELETE_TOPICS);
@@ -47,7 +51,7 @@ export class TopicDeletion {
     }
   }
 
-  /** TopicDeletion: markers came or went. */
+  /** TopicDeletion: the deletion markers changed. */
   *changed(): Flow<void> {
     const { context, store, adminStore } = this.#runtime;
     const marked = [...(yield* store.children(DELETE_TOPICS))].sort();
@@ -67,7 +71,7 @@ export class TopicDeletion {
     return [...records].some((record) => record.topic === topic);
   }
 
-  /** Not now. Nothing for topics that are not queued. */
+  /** Postpones a queued topic's deletion. Ignores other topics. */
   markIneligible(topic: string, reason: IneligibilityReason): void {
     const { context, brokerId } = this.#runtime;
     if (!context.isQueuedForDeletion(topic) || context.topicsIneligibleForDeletion.has(topic))
@@ -77,7 +81,7 @@ export class TopicDeletion {
     this.#runtime.observe({ kind, broker: brokerId, topic, reason });
   }
 
-  /** What stood in the way may be gone: a broker is back, a reassignment is complete. */
+  /** Retries these topics after a broker returned or a reassignment completed. */
   *resumeFor(topics: readonly string[]): Flow<void> {
     const { context } = this.#runtime;
     const queued = topics.filter((topic) => context.isQueuedForDeletion(topic));
@@ -88,7 +92,7 @@ export class TopicDeletion {
 
   // --- progress -----------------------------------------------------------------------------------
 
-  /** Goes on with everything that is queued, as far as it can. */
+  /** Advances all queued deletions as far as possible. */
   *resume(): Flow<void> {
     const { context, replicas } = this.#runtime;
     if (!this.#enabled) return;
@@ -165,13 +169,13 @@ export class TopicDeletion {
     yield* replicas.handleStateChanges(this.#replicas([topic]), "NonExistentReplica");
     yield* adminStore.deleteTopic(topic, context.epochVersion);
     context.removeTopic(topic);
-    // Of a topic that was gone when this controller came, nothing else is left.
+    // A topic that was already gone at failover is only in these sets.
     context.topicsQueuedForDeletion.delete(topic);
     context.topicsIneligibleForDeletion.delete(topic);
     this.#runtime.observe({ kind: "TopicDeleted", broker: brokerId, topic });
   }
 
-  // --- answers --------------------------------------------------------------------------------------
+  // --- responses ---------------------------------------------------------------------------------
 
   /** TopicDeletionStopReplicaResponseReceived. */
   stopReplicaAnswered(
@@ -203,7 +207,7 @@ export class TopicDeletion {
     if (deleted.length > 0) yield* this.resume();
   }
 
-  /** They cannot be deleted now: their topics wait until the next broker start. */
+  /** These replicas cannot be deleted now, so their topics wait for the next broker start. */
   *failReplicas(failed: readonly ReplicaRef[]): Flow<void> {
     const queued = this.#queued(failed);
     if (!this.#enabled || queued.length === 0) return;
@@ -213,7 +217,7 @@ export class TopicDeletion {
     yield* this.resume();
   }
 
-  /** Those whose topic is queued, and is still the one that they belong to. */
+  /** The replicas whose topic is queued for deletion and has not been re-created. */
   #queued(replicas: readonly ReplicaRef[]): ReplicaRef[] {
     const { context } = this.#runtime;
     return replicas.filter(

@@ -1,8 +1,8 @@
 /**
- * A broker's access to ZooKeeper: pipelined requests repeated over connection losses [ZK-2], watch
- * handlers [ZK-5], and one session after another [ZK-6].
+ * A broker's ZooKeeper client: pipelined requests with retries on connection loss [ZK-2], watch
+ * handlers [ZK-5], and session renewal [ZK-6].
  *
- * Knows nothing of what the znodes mean. SESSIONEXPIRED is an answer like any other [ZK-3].
+ * It does not interpret znodes. SESSIONEXPIRED is returned like any other code [ZK-3].
  */
 
 import { Completion, type Flow, type ProcessContext, SECOND } from "../../../sim/index.ts";
@@ -28,7 +28,7 @@ export interface ZkRequestSent {
   readonly request: ZkRequest;
 }
 
-/** One shape for all requests; what the operation does not give is null or empty. */
+/** One response type for all requests. Fields that an operation does not return are null or empty. */
 export interface ZkResponse {
   readonly code: ZkCode;
   readonly data: string | null;
@@ -46,7 +46,7 @@ const BLANK: Omit<ZkResponse, "code"> = {
   results: [],
 };
 
-/** Written out, for speed: each request of the controllers comes by here. */
+/** Spelled out for speed, because every controller request passes through here. */
 function filled(answer: Pick<ZkResponse, "code"> & Partial<ZkResponse>): ZkResponse {
   return {
     code: answer.code,
@@ -58,16 +58,16 @@ function filled(answer: Pick<ZkResponse, "code"> & Partial<ZkResponse>): ZkRespo
   };
 }
 
-/** Notified of a znode's creation, deletion or new content; it reads the present state itself. */
+/** Notified when a znode is created, deleted or changed. The handler reads the current state itself. */
 export interface NodeHandler {
   onCreated?(): void;
   onDeleted?(): void;
   onDataChanged?(): void;
 }
 
-/** What a broker does around the change from one session to the next [ZK-6]. */
+/** A broker's hooks for session renewal [ZK-6]. */
 export interface SessionListener {
-  /** The session expired. The new one is opened when this flow has ended. */
+  /** Called when the session expires. The new session opens once this flow ends. */
   beforeNewSession(): Flow<void>;
   /** Requests may be issued; they wait for the connection. */
   afterNewSession(): void;
@@ -85,7 +85,7 @@ export class ZooKeeperAccess {
   readonly #context: ProcessContext;
   readonly #options: ZooKeeperAccessOptions;
   #session: ZooKeeperClient;
-  /** Whether what a session left undone is repeated on the next one. */
+  /** Whether unfinished requests are retried in the next session. */
   carriesOver = false;
   #inFlight = 0;
   readonly #waiting: Completion<void>[] = [];
@@ -129,12 +129,12 @@ export class ZooKeeperAccess {
     this.#options.listener.afterNewSession();
   }
 
-  /** Waits until the present session is connected; false if it ended instead. */
+  /** Waits until the current session is connected. Returns false if it ends first. */
   *whenConnected(): Flow<boolean> {
     return (yield* this.#session.whenConnected()) === "connected";
   }
 
-  /** Closes the session in good order; its ephemeral znodes vanish. No new one is opened. */
+  /** Closes the session gracefully, which deletes its ephemeral znodes. No new session is opened. */
   *close(): Flow<void> {
     this.#closed = true;
     yield* this.#session.close();
@@ -142,7 +142,7 @@ export class ZooKeeperAccess {
 
   // --- requests ---------------------------------------------------------------------------------
 
-  /** One request, repeated after each CONNECTIONLOSS until it has another outcome [ZK-2]. */
+  /** Sends a request and retries it after each CONNECTIONLOSS [ZK-2]. */
   *request(request: ZkRequest): Flow<ZkResponse> {
     for (;;) {
       const response = yield* this.#once(request);
@@ -153,7 +153,7 @@ export class ZooKeeperAccess {
     }
   }
 
-  /** Several at once; the answers stand in the order of the requests. */
+  /** Sends several requests at once. The responses are in request order. */
   *batch(requests: readonly ZkRequest[]): Flow<ZkResponse[]> {
     if (requests.length === 0) return [];
     if (requests.length === 1) return [yield* this.request(requests[0] as ZkRequest)];
@@ -188,7 +188,7 @@ export class ZooKeeperAccess {
     return (yield* this.#session.whenConnected()) === "connected";
   }
 
-  /** Takes one of the places in flight, in order of arrival. */
+  /** Waits for an in-flight slot, first come first served. */
   *#once(request: ZkRequest): Flow<ZkResponse> {
     if (this.#inFlight >= this.#options.maxInFlight) {
       const turn = new Completion<void>();
@@ -227,13 +227,13 @@ export class ZooKeeperAccess {
       case "multi":
         return filled(yield* session.multi(request.ops));
       case "check":
-        throw new Error("a check stands in a multi only");
+        throw new Error("a check is valid only inside a multi");
     }
   }
 
   // --- watches ----------------------------------------------------------------------------------
 
-  /** From now on reads of `path` leave a data watch [ZK-5]. Registering does not read. */
+  /** Makes later reads of `path` set a data watch. Registering does not read [ZK-5]. */
   registerNodeHandler(path: string, handler: NodeHandler): void {
     this.#nodeHandlers.set(path, handler);
   }
@@ -263,7 +263,7 @@ export class ZooKeeperAccess {
   }
 }
 
-/** The code that decided about a multi: of its first failed operation, or of the whole [ZOP-4]. */
+/** The code of a multi's first failed operation, or else its overall code [ZOP-4]. */
 export function multiCode(response: ZkResponse): ZkCode {
   for (const { code } of response.results) {
     if (code !== ZkCode.OK && code !== ZkCode.RUNTIMEINCONSISTENCY) return code;

@@ -1,8 +1,9 @@
 /**
- * What administration writes to ZooKeeper: topic nodes, deletion markers, reassignments,
- * configuration with its notification [ZK-42, ZK-43].
+ * Admin writes to ZooKeeper: topic znodes, deletion markers, reassignments, and configs with their
+ * notifications [ZK-42, ZK-43].
  *
- * Epoch version -1: a broker that serves an administrator, no check [ZK-4]. Errors as in store.ts.
+ * Epoch version -1 skips the controller epoch check, for a broker that serves an admin request
+ * [ZK-4]. Errors are thrown as in store.ts.
  */
 import type { Flow } from "../../../sim/index.ts";
 import type { MultiOp } from "../../zookeeper/client-api.ts";
@@ -29,7 +30,7 @@ export class AdminStore {
     this.#store = store;
   }
 
-  /** Whatever the version; false if the topic is gone. */
+  /** Writes regardless of the znode's version. Returns false if the topic is gone. */
   *writeTopic(topic: string, node: TopicNode, epochVersion: number): Flow<boolean> {
     const path = paths.topicPath(topic);
     const data = encodeTopic(node);
@@ -44,7 +45,7 @@ export class AdminStore {
 
   // --- deletion [CTL-75] ------------------------------------------------------------------------
 
-  /** Marks a topic; that it is marked already is as good. */
+  /** Marks a topic for deletion. Succeeds if it is already marked. */
   *markForDeletion(topic: string): Flow<void> {
     const { code } = yield* this.#store.access.request(
       createPersistent(paths.deleteTopicPath(topic), ""),
@@ -56,7 +57,7 @@ export class AdminStore {
     yield* this.#store.deleteChildren(paths.DELETE_TOPICS, topics, epochVersion);
   }
 
-  /** Topic node with all below it, then its configuration, then the marker. */
+  /** Deletes the topic's znode tree, then its config, then the marker. */
   *deleteTopic(topic: string, epochVersion: number): Flow<void> {
     yield* this.#deleteTree(paths.topicPath(topic), epochVersion);
     yield* this.#delete([paths.topicConfigPath(topic)], epochVersion);
@@ -89,9 +90,9 @@ export class AdminStore {
     }
   }
 
-  // --- the nodes of the old tools [ZK-43] ---------------------------------------------------------
+  // --- znodes of the legacy tools [ZK-43] --------------------------------------------------------
 
-  /** null if the node does not exist; leaves a watch either way if a handler is registered. */
+  /** Returns null if the znode does not exist. Sets a watch either way if a handler is registered. */
   *reassignments(): Flow<readonly ReassignmentTarget[] | null> {
     const data = yield* this.#watched(paths.REASSIGN_PARTITIONS);
     return data === null ? null : decodeReassignments(data);
@@ -127,12 +128,12 @@ export class AdminStore {
 
   // --- configuration [ZK-42] ----------------------------------------------------------------------
 
-  /** The config node, then the notification: not atomic. */
+  /** Writes the config znode and then the notification, not atomically. */
   *changeTopicConfig(topic: string, overrides: TopicOverrides): Flow<void> {
     yield* this.#change(`topics/${topic}`, overrides);
   }
 
-  /** `entity`: a broker's id, or what stands for all. */
+  /** `entity` is a broker id, or the name that means all brokers. */
   *changeBrokerConfig(entity: string, overrides: TopicOverrides): Flow<void> {
     yield* this.#change(`brokers/${entity}`, overrides);
   }

@@ -1,12 +1,12 @@
 /**
- * The two ways in which a flow over ZooKeeper can be cut short.
+ * The two errors that can abort a flow that uses ZooKeeper.
  *
- * They are operating errors that end a whole controller event or start-up attempt wherever it is, as
- * Kafka's own exceptions do; every flow that can meet them is run by somebody who catches them.
+ * Like Kafka's exceptions, they end a whole controller event or startup attempt. The caller of
+ * every such flow catches them.
  */
 import type { ZkCode } from "../../zookeeper/txn.ts";
 
-/** A request ended with a code that its caller cannot go on with, SESSIONEXPIRED above all [ZK-3]. */
+/** A request returned a code that its caller cannot handle, usually SESSIONEXPIRED [ZK-3]. */
 export class ZooKeeperFailure extends Error {
   readonly code: ZkCode;
   constructor(code: ZkCode, what: string) {

@@ -1,4 +1,7 @@
-/** Paths of the znodes that Kafka uses, and the persistent ones made at broker start [ZK-7]. */
+/**
+ * The paths of Kafka's znodes, including the persistent ones that a broker creates on startup
+ * [ZK-7].
+ */
 
 export const CONTROLLER = "/controller";
 export const CONTROLLER_EPOCH = "/controller_epoch";
@@ -7,7 +10,7 @@ export const BROKER_IDS = "/brokers/ids";
 export const TOPICS = "/brokers/topics";
 export const TOPIC_CONFIGS = "/config/topics";
 export const BROKER_CONFIGS = "/config/brokers";
-/** Stands there for all brokers. */
+/** The entity name that means all brokers. */
 export const ALL_BROKERS_NODE = "<default>";
 export const CONFIG_CHANGES = "/config/changes";
 export const CONFIG_CHANGE_PREFIX = "config_change_";

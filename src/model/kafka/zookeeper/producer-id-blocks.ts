@@ -12,7 +12,10 @@ function same(a: ProducerIdBlock | null, b: ProducerIdBlock): boolean {
   return a !== null && a.broker === b.broker && a.start === b.start && a.end === b.end;
 }
 
-/** Takes the next block for `broker`. A write whose answer was lost is recognised by its content. */
+/**
+ * Allocates the next block for `broker`. A write whose response was lost is recognized by its
+ * content.
+ */
 export function* allocateProducerIdBlock(
   store: ClusterStore,
   broker: number,

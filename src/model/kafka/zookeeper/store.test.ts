@@ -1,4 +1,4 @@
-/** Fenced writes and sessions, over a real ensemble. */
+/** Tests fenced writes and sessions against a full ensemble. */
 
 import { describe, expect, test } from "vitest";
 import { type Flow, SECOND, World } from "../../../sim/index.ts";
@@ -34,7 +34,7 @@ function withStore<T>(flow: (store: ClusterStore) => Flow<T>, variant: VariantId
         maxInFlight: 2,
         listener: { beforeNewSession: nothing, afterNewSession: () => {} },
       });
-      // A broker does nothing either before its first session is there.
+      // Like a broker, wait for the first session.
       const whole = function* (): Flow<T> {
         yield* access.whenConnected();
         return yield* flow(new ClusterStore(access, controller));
@@ -54,7 +54,7 @@ function* nothing(): Flow<void> {
   yield* [];
 }
 
-/** A write under an epoch version that is no longer the present one. */
+/** A write with a stale controller epoch version. */
 function* staleWrite(store: ClusterStore): Flow<ZkCode | "moved"> {
   yield* store.access.request(createPersistent(CONTROLLER_EPOCH, "1"));
   const raised = { op: "setData", path: CONTROLLER_EPOCH, data: "2", version: 0 } as const;
@@ -91,7 +91,7 @@ describe("fenced writes [ZK-4]", () => {
 });
 
 describe("requests", () => {
-  test("a batch wider than the limit in flight is answered in order [ZK-2]", () => {
+  test("a batch larger than the in-flight limit gets its responses in order [ZK-2]", () => {
     const paths = withStore(function* (store) {
       const ops = Array.from({ length: 9 }, (_, index) => createPersistent(`/n${index}`, ""));
       return (yield* store.access.batch(ops)).map(({ path }) => path);
@@ -99,7 +99,7 @@ describe("requests", () => {
     expect(paths).toEqual(Array.from({ length: 9 }, (_, index) => `/n${index}`));
   });
 
-  test("blocks of producer ids follow each other [ZK-44]", () => {
+  test("blocks of producer ids are consecutive [ZK-44]", () => {
     const blocks = withStore(function* (store) {
       yield* store.createPersistentPaths();
       const first = yield* allocateProducerIdBlock(store, 1);

@@ -1,8 +1,9 @@
 /**
- * Kafka's state in ZooKeeper as typed reads and writes; the fenced writes of the controller [ZK-4].
+ * Typed reads and writes of Kafka's state in ZooKeeper, including the controller's fenced writes
+ * [ZK-4].
  *
- * Every flow here throws ZooKeeperFailure on a code that it does not speak of, and fenced writes
- * throw ControllerMoved. Version -1 as epoch version means: not a controller's write, no check.
+ * Every flow throws ZooKeeperFailure on an unexpected code, and fenced writes throw
+ * ControllerMoved. Epoch version -1 skips the check, for writes that are not a controller's.
  */
 
 import type { Flow } from "../../../sim/index.ts";
@@ -27,14 +28,14 @@ import {
   type TopicPartition,
 } from "./znodes.ts";
 
-/** A live broker as its registration says; `epoch` is the node's czxid [ZK-10]. */
+/** A live broker's registration. `epoch` is the znode's czxid [ZK-10]. */
 export interface BrokerInfo {
   readonly id: number;
   readonly epoch: number;
   readonly rack: string | null;
 }
 
-/** Outcome per partition of a read or write of its state [ZK-32]; `state` only when OK. */
+/** The result of reading or writing one partition's state. `state` is set only on success [ZK-32]. */
 export interface PartitionStateResult {
   readonly code: ZkCode;
   readonly state: Leadership | null;
@@ -45,7 +46,7 @@ export function expectCode(code: ZkCode, what: string, ...others: readonly ZkCod
   if (code !== ZkCode.OK && !others.includes(code)) throw new ZooKeeperFailure(code, what);
 }
 
-/** Of a topic that is being created, or that the asked server does not know yet. */
+/** The config of a topic that is still being created, or that the queried server does not know yet. */
 export const UNSET: TopicOverrides = Object.freeze({});
 
 export class ClusterStore {
@@ -85,7 +86,7 @@ export class ClusterStore {
 
   // --- start ------------------------------------------------------------------------------------
 
-  /** Creates what every broker expects to be there, where it is missing [ZK-7]. */
+  /** Creates any missing persistent paths that brokers expect [ZK-7]. */
   *createPersistentPaths(): Flow<void> {
     const responses = yield* this.access.batch(
       paths.PERSISTENT_PATHS.map((path): ZkRequest => createPersistent(path, "")),
@@ -95,7 +96,10 @@ export class ClusterStore {
 
   // --- controller -------------------------------------------------------------------------------
 
-  /** Leaves a watch on `/controller` if a handler is registered; null when there is none. */
+  /**
+   * Returns null if there is no controller. Sets a watch on `/controller` if a handler is
+   * registered.
+   */
   *controllerId(): Flow<number | null> {
     const node = yield* this.read(paths.CONTROLLER);
     return node === null ? null : decodeController(node.data);
@@ -107,7 +111,7 @@ export class ClusterStore {
     return node === null ? null : { epoch: Number(node.data), version: node.version };
   }
 
-  /** The versions of features: enabled, and none [CTL-10.1]. */
+  /** Creates the feature znode, with versioning enabled and no features [CTL-10.1]. */
   *createFeatures(): Flow<void> {
     if ((yield* this.read(paths.FEATURE)) !== null) return;
     const features = '{"features":{},"version":2,"status":1}';
@@ -125,8 +129,8 @@ export class ClusterStore {
   /** Registered brokers, ascending by id. */
   *brokers(): Flow<BrokerInfo[]> {
     const names = yield* this.children(paths.BROKER_IDS);
-    // "| 0" keeps them integers for V8: what an optimised map(Number) gives is floating-point, and
-    // all that ever holds a broker id would be optimised anew for that (a third of a short trial).
+    // "| 0" keeps the ids as small integers in V8. An optimized map(Number) returns doubles, which
+    // would deoptimize all code that holds a broker id and cost a third of a short trial.
     const ids = names.map((name) => Number(name) | 0).sort((a, b) => a - b);
     const responses = yield* this.access.batch(
       ids.map((id): ZkRequest => ({ op: "getData", path: paths.brokerPath(id) })),
@@ -141,7 +145,7 @@ export class ClusterStore {
     return brokers;
   }
 
-  /** Contents of the topic nodes that exist, in the order asked for. */
+  /** The contents of the topic znodes that exist, in the requested order. */
   *topicNodes(topics: readonly string[]): Flow<Map<string, TopicNode>> {
     const responses = yield* this.access.batch(
       topics.map((topic): ZkRequest => ({ op: "getData", path: paths.topicPath(topic) })),
@@ -155,7 +159,7 @@ export class ClusterStore {
     return nodes;
   }
 
-  /** Create-if-absent, by the broker that handles CreateTopics: false if the topic exists. */
+  /** Creates the topic znode. Returns false if it already exists. */
   *createTopic(topic: string, node: TopicNode): Flow<boolean> {
     const response = yield* this.access.request(
       createPersistent(paths.topicPath(topic), encodeTopic(node)),
@@ -182,7 +186,7 @@ export class ClusterStore {
     });
   }
 
-  /** First states: fenced create-if-absent of the three nodes [CTL-43]. */
+  /** Creates the three znodes of each new partition with fenced writes [CTL-43]. */
   *createPartitionStates(
     partitions: readonly TopicPartition[],
     states: readonly Leadership[],
@@ -199,7 +203,7 @@ export class ClusterStore {
     );
     for (const ops of [parents, nodes]) {
       for (const { code } of yield* this.fenced(ops, epochVersion)) {
-        // NONODE: the topic is gone again; the state's own creation will say so.
+        // NONODE means that the topic was deleted. Creating the state will report that.
         expectCode(code, "create partitions", ZkCode.NODEEXISTS, ZkCode.NONODE);
       }
     }
@@ -243,7 +247,7 @@ export class ClusterStore {
 
   // --- topic configuration ----------------------------------------------------------------------
 
-  /** Empty when the topic has no settings of its own; `UNSET` where nothing was written. */
+  /** Empty if the topic has no overrides, and `UNSET` if it has no config znode. */
   *topicOverrides(topics: readonly string[]): Flow<TopicOverrides[]> {
     const responses = yield* this.access.batch(
       topics.map((topic): ZkRequest => ({ op: "getData", path: paths.topicConfigPath(topic) })),
@@ -254,7 +258,7 @@ export class ClusterStore {
     });
   }
 
-  /** What was changed of a broker, or of all of them. */
+  /** The dynamic config of one broker, or of all brokers. */
   *brokerOverrides(entity: string): Flow<TopicOverrides> {
     const node = yield* this.read(`${paths.BROKER_CONFIGS}/${entity}`);
     return node === null ? {} : decodeConfig(node.data);
@@ -264,7 +268,7 @@ export class ClusterStore {
     yield* this.writeOverrides(paths.topicConfigPath(topic), overrides);
   }
 
-  /** Set or create, unconditional. `path`: of a topic's configuration, or a broker's. */
+  /** Sets or creates a topic's or broker's config znode unconditionally. */
   *writeOverrides(path: string, overrides: TopicOverrides): Flow<void> {
     const data = encodeConfig(overrides);
     const set = yield* this.access.request({ op: "setData", path, data, version: -1 });
@@ -277,7 +281,7 @@ export class ClusterStore {
 
   // --- notifications ----------------------------------------------------------------------------
 
-  /** Contents of notification nodes, with their names; those that vanished are left out. */
+  /** Reads notification znodes, skipping any that no longer exist. */
   *notifications(
     parent: string,
     names: readonly string[],
@@ -294,7 +298,7 @@ export class ClusterStore {
     return found;
   }
 
-  /** Nodes that are gone already do not matter. */
+  /** Ignores znodes that are already gone. */
   *deleteChildren(parent: string, names: readonly string[], epochVersion: number): Flow<void> {
     const ops = names.map(
       (name): MultiOp => ({ op: "delete", path: `${parent}/${name}`, version: -1 }),
@@ -316,7 +320,7 @@ function withCheck(op: MultiOp, epochVersion: number): ZkRequest {
   };
 }
 
-/** The outcome of the write behind the epoch check. Throws ControllerMoved if the check failed. */
+/** The result of the write that follows the epoch check. Throws ControllerMoved if the check failed. */
 function secondResult(response: ZkResponse): ZkResponse {
   const [check, write] = response.results;
   if (check === undefined || write === undefined) return response;

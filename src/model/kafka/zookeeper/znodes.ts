@@ -1,7 +1,7 @@
 /**
- * Contents of Kafka's znodes: JSON text [ZK-1] exactly as Kafka writes it, and back.
+ * Encodes and decodes the JSON in Kafka's znodes, exactly as Kafka writes it [ZK-1].
  *
- * Decoders take what another Kafka wrote; text that is not such JSON is a bug and throws.
+ * Decoders accept what real Kafka writes. Any other text is a bug and throws.
  */
 
 import { RECOVERED } from "../../../protocol/constants.ts";
@@ -120,11 +120,14 @@ export interface Leadership {
   /** Epoch of the controller that wrote the node. */
   readonly controllerEpoch: number;
   readonly partitionEpoch: number;
-  /** In KRaft, while there may be some: who may lead without being in the ISR [ELR-2]. */
+  /**
+   * KRaft with eligible leader replicas: the replicas that may lead without being in the ISR
+   * [ELR-2].
+   */
   readonly eligible?: readonly number[];
 }
 
-/** [ZK-30]; the recovery state is left out when recovered. */
+/** The recovery state is omitted when recovered [ZK-30]. */
 export function encodePartitionState(state: Leadership): string {
   const recovery =
     state.leaderRecoveryState === RECOVERED
@@ -177,7 +180,7 @@ export interface TopicPartition {
   readonly topic: string;
   readonly partition: number;
 }
-/** The note by which a leader says whose ISR it has written [ZK-40]. */
+/** A leader's notification of the partitions whose ISR it has written [ZK-40]. */
 export function encodeIsrChange(partitions: readonly TopicPartition[]): string {
   return JSON.stringify({ version: 1, partitions });
 }
@@ -185,7 +188,7 @@ export function decodeIsrChange(text: string): readonly TopicPartition[] {
   return (JSON.parse(text) as { partitions: TopicPartition[] }).partitions;
 }
 
-/** The note by which a broker says that a log directory has failed [ZK-41]. */
+/** A broker's notification that a log directory has failed [ZK-41]. */
 export function encodeLogDirEvent(broker: number): string {
   return JSON.stringify({ version: 1, broker, event: 1 });
 }
@@ -219,10 +222,10 @@ export function decodePreferredElection(text: string): readonly TopicPartition[]
 export interface ProducerIdBlock {
   readonly broker: number;
   readonly start: number;
-  /** Included. */
+  /** Inclusive. */
   readonly end: number;
 }
-/** The newest block of producer ids that was handed out [ZK-44]. */
+/** The most recently allocated block of producer ids [ZK-44]. */
 export function encodeProducerIdBlock(block: ProducerIdBlock): string {
   return JSON.stringify({
     version: 1,
@@ -231,7 +234,7 @@ export function encodeProducerIdBlock(block: ProducerIdBlock): string {
     block_end: String(block.end),
   });
 }
-/** null while no block was ever given: the znode is created empty. */
+/** Returns null if no block was ever allocated, because the znode is created empty. */
 export function decodeProducerIdBlock(text: string): ProducerIdBlock | null {
   if (text === "") return null;
   const json = JSON.parse(text) as { broker: number; block_start: string; block_end: string };

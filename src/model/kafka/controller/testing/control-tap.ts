@@ -29,7 +29,7 @@ export class ControlTap {
     cluster.world.network.tap = {
       sent: (_from, to, service, message) => {
         if ((service as object) !== KAFKA_SERVICE) return;
-        // The handshake of a connection passes here, too.
+        // Connection handshakes also pass through here.
         const { api, response, body } = message as Partial<Frame>;
         if (response === false) this.#sent(to, api as Frame["api"], body as Frame["body"]);
       },
@@ -37,7 +37,10 @@ export class ControlTap {
     };
   }
 
-  /** What each broker was sent since the last call; brokers that were sent the same stand together. */
+  /**
+   * The requests sent to each broker since the last call. Brokers with identical requests are
+   * grouped.
+   */
   take(): { readonly [brokers: string]: readonly string[] } {
     const groups = new Map<string, { readonly to: string[]; readonly lines: readonly string[] }>();
     for (let broker = 1; broker <= this.#cluster.brokers.length; broker++) {

@@ -1,4 +1,4 @@
-/** Whole clusters whose controller's requests are tapped, and what tests do to them. */
+/** Test clusters that record their controller's requests, and common actions on them. */
 import { TestCluster } from "../../testing/test-cluster.ts";
 import { ControlTap } from "./control-tap.ts";
 
