@@ -1,32 +1,68 @@
+/**
+ * The test projects, by cost. `npm test` runs the first three, which need only Node. `npm run test:slow` runs
+ * the other two. Every test file belongs to exactly one project: the first whose patterns match it, with
+ * `unit` taking the rest.
+ */
+import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { defineConfig } from "vitest/config";
 
-const source = (name: string) => join(import.meta.dirname, "src", name);
+const PROJECTS = {
+  properties: ["properties/**/*.test.ts"],
+  // One end-to-end test of each command.
+  commands: ["src/cli/commands.test.ts"],
+  // Many trials each: the shipped scenarios, claims, mutation and differential tests, the model checker.
+  validation: [
+    "lab/claims/**/*.test.ts",
+    "scenarios/!(stories).test.ts",
+    "src/validate/**/*.test.ts",
+    "src/**/*{chaos,variants,-scenarios}.test.ts",
+    "src/trial/shrink/shrink.test.ts",
+  ],
+  // Subprocesses, sockets, the built package, and external tools such as a browser, Java or Redis.
+  integration: [
+    "{examples,lab}/**/*.test.ts",
+    "src/{cli,serve}/**/*.test.ts",
+    "src/apps/{jvm,node,services}/**/*.test.ts",
+    "src/campaign/{expect-trial,queue,runners,worker}.test.ts",
+    "src/real-kafka/keeper.test.ts",
+    "src/**/*.browser.test.ts",
+    "tidy/{docs,package,serving}.test.ts",
+  ],
+  unit: ["{src,scenarios,tidy}/**/*.test.ts"],
+};
+
+/** These share one module graph per worker, because importing it again for each file took longer than the tests. */
+const SHARED_MODULES = ["unit", "properties"];
+
+// Examples import the package by its name, as its users do.
+const { exports } = JSON.parse(readFileSync(join(import.meta.dirname, "package.json"), "utf8"));
+const alias = Object.keys(exports)
+  .filter((key) => key !== "./package.json")
+  .map((key) => ({
+    find: new RegExp(`^kafka-trial${key.slice(1)}$`),
+    replacement: join(import.meta.dirname, "src", `${key.slice(2) || "index"}.ts`),
+  }));
 
 export default defineConfig({
-  resolve: {
-    // Examples import the package by its name, as its users do.
-    alias: [
-      { find: /^kafka-trial\/testing$/, replacement: source("testing.ts") },
-      { find: /^kafka-trial$/, replacement: source("index.ts") },
-    ],
-  },
+  resolve: { alias },
   test: {
-    // Half of the time of a short run is spent on turning the same TypeScript into JavaScript.
+    projects: Object.entries(PROJECTS).map(([name, include], index) => ({
+      extends: true,
+      test: {
+        name,
+        include,
+        exclude: ["**/node_modules/**", ...Object.values(PROJECTS).slice(0, index).flat()],
+        isolate: !SHARED_MODULES.includes(name),
+      },
+    })),
+    // Cache the compiled TypeScript between runs.
     experimental: { fsModuleCache: true },
-    include: [
-      "examples/**/*.test.ts",
-      "src/**/*.test.ts",
-      "properties/**/*.property.test.ts",
-      "scenarios/**/*.test.ts",
-      "tidy/**/*.test.ts",
-      "lab/**/*.test.ts",
-    ],
     testTimeout: 120_000,
-    // On a busy machine a hook that bundles the program takes as long as a test.
+    // On a busy machine, a hook that bundles the program takes as long as a test.
     hookTimeout: 120_000,
     pool: "threads",
-    // One core less, the default, is half of a small machine.
+    // The default leaves one core idle, which is half of a small machine.
     maxWorkers: "100%",
   },
 });

@@ -1,16 +1,19 @@
 /**
- * What the scenarios and stories are about: the claims C-1 to C-36 of the fidelity specification, which
- * speak of durability, leadership and the control plane. Each is named by at least one.
+ * The shipped scenarios end as they expect, and each of the claims C-1 to C-36 about durability, leadership
+ * and the control plane is demonstrated by something that runs.
  */
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
+import { parseSource } from "../src/campaign/library.ts";
 import { documentedFaults } from "../src/faults/documentation.ts";
 import { FAULT_KINDS } from "../src/faults/plan.ts";
 import { NEWEST_KAFKA } from "../src/scenario/kafka-release.ts";
 import { resolveScenario } from "../src/scenario/scenario.ts";
 import { parseScenarioFile } from "../src/scenario/scenario-file.ts";
 import { runTrial } from "../src/trial/trial.ts";
+import { CLAIMS as CATALOG } from "../src/validate/claims/catalogue.ts";
+import { claimSource, overridesOf } from "../src/validate/claims/exhibit.ts";
 
 const CLAIMS = Array.from({ length: 36 }, (_, i) => `C-${i + 1}`);
 
@@ -24,10 +27,26 @@ const scenarios = texts(import.meta.dirname, ".yaml");
 const stories = texts(join(import.meta.dirname, "stories"), ".txt");
 
 describe("claims", () => {
-  it.each(CLAIMS)("%s has a scenario or story", (claim) => {
-    const named = new RegExp(`\\b${claim}(?![0-9])`);
-    const about = [...scenarios, ...stories].filter(({ text }) => named.test(text));
-    expect(about.map(({ name }) => name)).not.toEqual([]);
+  /** The title states what a story demonstrates, and stories.test.ts checks every line of its output. */
+  const titles = stories.map(({ text }) => text.split("\n\n")[0] as string);
+  /** "ends as its file expects", below, checks that these clauses occur. */
+  const expectedClauses = scenarios.flatMap(({ name, text }) => {
+    return resolveScenario(parseScenarioFile(text, name), "1").scenario.expect.outside;
+  });
+
+  it.each(CLAIMS)("%s is demonstrated by a story, a scenario, an exhibit or a search", (id) => {
+    const cites = (text: string) => new RegExp(`\\b${id}(?![0-9])`).test(text);
+    const claim = CATALOG.find((one) => one.id === id);
+    // lab/claims/claims.test.ts runs every exhibit.
+    if (titles.some(cites) || expectedClauses.some(cites) || claim?.exhibits.length) return;
+
+    const [search] = claim?.searches ?? [];
+    if (search === undefined) expect.fail(`nothing that runs demonstrates ${id}`);
+    const file = parseSource(claimSource(search.scenario));
+    const scenario = resolveScenario(file, "1", overridesOf(search.set));
+    const { verdict, coverage } = runTrial({ scenario, seed: "1" });
+    expect(verdict).toBe("held");
+    expect(search.checks.filter((check) => coverage.evaluated.includes(check))).not.toEqual([]);
   });
 });
 

@@ -10,6 +10,7 @@ import { TestFolder } from "../src/cli/testing/captured.ts";
 import { resolveScenario } from "../src/scenario/scenario.ts";
 import { parseScenarioFile } from "../src/scenario/scenario-file.ts";
 import { CLAIMS } from "../src/validate/claims/catalogue.ts";
+import { checkDocumentedCommand } from "./documented-commands.ts";
 import { missingLine, rewritten, shownIn } from "./shown-output.ts";
 
 const ROOT = resolve(import.meta.dirname, "..");
@@ -70,9 +71,7 @@ describe("commands in the documents", () => {
   );
 
   it.each(commands)("npx trial $line ($file)", async ({ line }) => {
-    const { code, text } = await trial(line.split(/\s+/));
-    expect(code, text.slice(-2000)).toBe(0);
-    expect(text.length).toBeGreaterThan(100);
+    await checkDocumentedCommand(folder, line);
   });
 
   const hunts = FILES.flatMap((file) =>

@@ -6,18 +6,12 @@ import { execFile, spawn } from "node:child_process";
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
-import { pathToFileURL } from "node:url";
 import { promisify } from "node:util";
 import { afterAll, expect, test } from "vitest";
 
 const ROOT = resolve(import.meta.dirname, "..");
 const folder = mkdtempSync(join(tmpdir(), "serving-"));
-const TSX = pathToFileURL(join(ROOT, "node_modules/tsx/dist/loader.mjs")).href;
-const MAIN = pathToFileURL(join(ROOT, "src/cli/main.ts")).href;
-writeFileSync(
-  join(folder, "trial.mjs"),
-  `const { main } = await import(${JSON.stringify(MAIN)});\nprocess.exitCode = await main();\n`,
-);
+const BIN = join(ROOT, "bin/trial.js");
 writeFileSync(join(folder, "lines.txt"), "one\ntwo\n");
 const running = new Set<ReturnType<typeof serve>["child"]>();
 
@@ -28,7 +22,7 @@ afterAll(() => {
 
 /** Starts a command that runs until Ctrl-C. `reported` waits for a pattern in its output. */
 function serve(words: readonly string[]) {
-  const args = ["--import", TSX, "trial.mjs", ...words];
+  const args = [BIN, ...words];
   const child = spawn(process.execPath, args, {
     cwd: folder,
     stdio: ["ignore", "pipe", "inherit"],
@@ -59,7 +53,7 @@ function lines(file: string, begin: string): string[] {
 }
 
 async function shell(line: string): Promise<string> {
-  const npx = `npx() { shift; "${process.execPath}" --import "${TSX}" trial.mjs "$@"; }`;
+  const npx = `npx() { shift; "${process.execPath}" "${BIN}" "$@"; }`;
   const options = { cwd: folder, encoding: "utf8" } as const;
   return (await promisify(execFile)("bash", ["-c", `${npx}\n${line}`], options)).stdout;
 }
