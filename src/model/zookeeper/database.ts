@@ -1,10 +1,11 @@
 /**
- * What a server remembers: its log, its snapshots and epochs on disk, and the tree they add up to.
+ * A server's persistent state: the transaction log, snapshots and epochs on disk, and the data tree
+ * built from them.
  *
- * The tree may hold log entries that were never committed (a restart replays them all [ZAB-2], and so
- * does a server that falls out of a quorum); they become history or are truncated in the next
- * synchronisation. What is *known* to be committed is stated by `ZkApplied`, each position once per
- * incarnation and in order. Left out: purging of old logs.
+ * The tree may contain log entries that were never committed, because a restart replays the whole
+ * log [ZAB-2] and so does a server that drops out of a quorum. The next synchronization commits or
+ * truncates them. `ZkApplied` is emitted only for transactions known to be committed, in order and
+ * once per incarnation. Not modeled: purging old logs.
  */
 
 import type { Cell, ProcessContext } from "../../sim/index.ts";
@@ -36,21 +37,21 @@ export class Database {
   readonly #context: ProcessContext;
   readonly #server: number;
   readonly #config: ZooKeeperConfig;
-  /** Newest last. Written as a whole, hence always valid. */
+  /** Newest last. Written atomically, so always valid. */
   readonly #snapshots: Cell<readonly Snapshot[]>;
   readonly #acceptedEpoch: Cell<number>;
   readonly #currentEpoch: Cell<number>;
-  /** End of the log, or the snapshot that an empty log continues. */
+  /** The end of the log, or the last snapshot if the log is empty. */
   #logged: Position = ORIGIN;
   /** Last transaction in the tree. */
   #applied: Position = ORIGIN;
-  /** Where the tree counts as newer than its last transaction: see `processedZxid` of a snapshot. */
+  /** Can be ahead of the last transaction; see `Snapshot.processedZxid`. */
   #begun: Zxid = 0;
   /** Number of log entries in the tree. Invariant: <= log.length. */
   #appliedPosition = 0;
   /** First log entry that this incarnation has in memory [ZAB-20]. */
   #loadedFrom = 0;
-  /** Index up to which this incarnation has stated that transactions are committed. */
+  /** The last index for which this incarnation has emitted `ZkApplied`. */
   #statedIndex = 0;
   #transactionsToSnapshot: number;
 
@@ -102,12 +103,15 @@ export class Database {
     return this.#applied.zxid;
   }
 
-  /** What clients and other servers are told: the tree's last zxid. */
+  /** The zxid reported to clients and other servers. */
   get lastProcessedZxid(): Zxid {
     return Math.max(this.#applied.zxid, this.#begun);
   }
 
-  /** This server begins to serve as leader: followers keep their zxid until it writes [ZAB-13]. */
+  /**
+   * Called when this server starts serving as leader. Followers keep their zxid until the first
+   * write [ZAB-13].
+   */
   beginEpoch(start: Zxid): void {
     this.#begun = start;
   }
@@ -121,17 +125,19 @@ export class Database {
     return this.log.length - this.#appliedPosition;
   }
 
-  /** Loads snapshot and log [ZAB-2]. False when the log is damaged before its last entry. */
+  /** Loads the snapshot and log [ZAB-2]. Returns false if the log is corrupt before its last entry. */
   load(): boolean {
     if (!this.log.recover()) return false;
     const snapshot = this.#snapshots.read()?.at(-1) ?? null;
-    // A disk that lied about fsync may have lost the log up to the snapshot: it cannot be continued.
+    // A disk that lied about fsync may have lost log entries before the snapshot, which would leave
+    // a gap.
     const end = this.log.last;
     if (snapshot !== null && end !== null && end.index < snapshot.index) this.log.truncate(0);
     this.#rebuild(snapshot);
     const { zxid: lastZxid, prefixHash } = this.#logged;
     this.#observe({ kind: "ZkLogLoaded", server: this.#server, lastZxid, prefixHash });
-    // The last transactions may be uncommitted: they are stated when a leader has adopted them.
+    // The last transactions may be uncommitted, so they are reported only once a leader adopts
+    // them.
     const known = Math.max(this.#loadedFrom, this.#appliedPosition - this.#config.commitLogCount);
     const base = this.#positionBefore(known);
     this.#statedIndex = base.index;
@@ -150,7 +156,7 @@ export class Database {
     return snapshots.find((snapshot) => snapshot.index === first - 1) ?? ORIGIN;
   }
 
-  /** The tree of `snapshot` with everything in the log after it. */
+  /** Rebuilds the tree from `snapshot` and all later log entries. */
   #rebuild(snapshot: Snapshot | null): void {
     this.tree = new DataTree(snapshot);
     const { log } = this;
@@ -162,7 +168,7 @@ export class Database {
     this.#logged = this.#applied;
   }
 
-  /** Brings everything logged into the tree, committed or not, as a server does that leaves a quorum. */
+  /** Applies all logged entries, committed or not, as a server does when it leaves a quorum. */
   fastForward(): void {
     const { log, tree } = this;
     while (this.#appliedPosition < log.length) {
@@ -193,7 +199,7 @@ export class Database {
     return result;
   }
 
-  /** Applies the next two entries, the second one first: out of order, as no sound server does. */
+  /** Applies the next two entries in the wrong order. Only a variant calls this. */
   commitSwapped(listener: ChangeListener | null): readonly [TxnResult, TxnResult] {
     const first = this.log.get(this.#appliedPosition);
     const second = this.log.get(this.#appliedPosition + 1);
@@ -207,7 +213,10 @@ export class Database {
     return [firstResult, secondResult];
   }
 
-  /** States as applied what is in the tree and is now known to be committed. */
+  /**
+   * Emits `ZkApplied` for transactions that are already in the tree and are now known to be
+   * committed.
+   */
   stateAdopted(): void {
     let position = this.#appliedPosition;
     while (position > 0 && this.log.get(position - 1).index > this.#statedIndex) position--;
@@ -217,7 +226,7 @@ export class Database {
     }
   }
 
-  /** `isLast`: the tree holds this transaction and none after it. */
+  /** `isLast` is true if this is the latest transaction in the tree. */
   #stateApplied({ record, index, prefixHash }: LogEntry, isLast = true): void {
     const { zxid, txn } = record;
     const server = this.#server;
@@ -227,8 +236,9 @@ export class Database {
   }
 
   /**
-   * Keeps the tree as it is now; written when the log up to it is on disk, so that a power failure
-   * leaves no hole between the two. A change of role forgets it. One of the same zxid is replaced.
+   * Snapshots the current tree. The snapshot is written only once the log is durable up to it, so a
+   * power loss leaves no gap between them. A role change cancels the write. It replaces any
+   * snapshot with the same zxid.
    */
   takeSnapshot(): void {
     this.#transactionsToSnapshot = this.#drawSnapshotDistance();
@@ -241,13 +251,13 @@ export class Database {
     });
   }
 
-  /** The applied state, for a follower that needs all of it. */
+  /** The applied state, for a follower that needs a SNAP. */
   snapshot(): Snapshot {
     const { zxid, index, prefixHash } = this.#applied;
     return this.tree.snapshot(zxid, index, prefixHash, this.lastProcessedZxid);
   }
 
-  /** Replaces everything by the leader's state [ZAB-22]; durable at once. Throws DiskError. */
+  /** Replaces all state with the leader's snapshot, durably [ZAB-22]. Throws DiskError. */
   install(snapshot: Snapshot, replacesLog: boolean): void {
     this.#snapshots.write([snapshot], snapshot.bytes);
     if (replacesLog) this.log.truncate(0);
@@ -257,11 +267,12 @@ export class Database {
   }
 
   /**
-   * Cuts the log after `zxid` and builds the tree anew. False, and nothing changed, when `zxid` is not
-   * in this server's history or no snapshot is old enough: it needs the leader's whole state.
+   * Truncates the log after `zxid` and rebuilds the tree. Returns false and changes nothing if
+   * `zxid` is not in this server's history or no snapshot is old enough; the server then needs a
+   * SNAP.
    *
-   * Snapshots stay, and the newest is loaded even if it holds more than that (known weakness) [ZAB-24]:
-   * from here on it stands at the end of the cut log, with content that was perhaps never committed.
+   * Snapshots are kept, and the newest is loaded even if it goes beyond `zxid` (known weakness)
+   * [ZAB-24]. The tree may then contain changes that were never committed.
    */
   truncate(zxid: Zxid, rebuildsTree: boolean): boolean {
     const { log, tree } = this;
@@ -290,7 +301,7 @@ export class Database {
     return true;
   }
 
-  /** The leader's history for the synchronisation of a follower [ZAB-20]. */
+  /** The history that the leader uses to synchronize a follower [ZAB-20]. */
   committedHistory(): CommittedHistory {
     const window = this.#appliedPosition - this.#config.commitLogCount;
     return {

@@ -1,4 +1,4 @@
-/** What a server of ZooKeeper decides. */
+/** The decision points of a ZooKeeper server. Variants override them. */
 import type { Replaced } from "../decisions.ts";
 import { commitInOrder } from "./committing.ts";
 import { betterVote } from "./election-messages.ts";
@@ -8,7 +8,7 @@ export function isQuorum(count: number, ensembleSize: number): boolean {
   return 2 * count > ensembleSize;
 }
 
-/** How far the history of a server goes. */
+/** The end of a server's history. */
 interface History {
   readonly epoch: number;
   readonly zxid: Zxid;
@@ -19,7 +19,7 @@ export const ZOOKEEPER = {
 
   betterVote,
 
-  /** Whether a follower has more than the one that was elected, who must do without it then [ZAB-12]. */
+  /** Whether a follower is ahead of the elected leader, which then drops it [ZAB-12]. */
   isAhead: (follower: History, leader: History): boolean =>
     follower.epoch > leader.epoch ||
     (follower.epoch === leader.epoch && follower.zxid > leader.zxid),
@@ -27,24 +27,27 @@ export const ZOOKEEPER = {
   /** The epoch of a new leader, given the highest that a quorum has accepted [ZAB-10]. */
   newEpoch: (highestAccepted: number): number => highestAccepted + 1,
 
-  /** The zxid that the proposals of a new leader follow, whose history ends with `_last` [ZAB-30]. */
+  /**
+   * The zxid after which a new leader numbers its proposals. `_last` is the end of its history
+   * [ZAB-30].
+   */
   zxidBeforeEpoch: (epoch: number, _last: Zxid): Zxid => makeZxid(epoch, 0),
 
-  /** Whether a follower counts for the epoch that it is offered [ZAB-11]. */
+  /** Whether a follower's ACKEPOCH counts toward the offered epoch [ZAB-11]. */
   acknowledgesEpoch: (offered: number, accepted: number): boolean => offered > accepted,
 
-  /** Whether a follower writes down which epoch it has accepted. */
+  /** Whether a follower persists its accepted epoch. */
   storesAcceptedEpoch: (): boolean => true,
 
-  // --- synchronisation ----------------------------------------------------------------------------
+  // --- synchronization ---------------------------------------------------------------------------
 
-  /** Up to where a leader brings a follower, of the `applied` entries of its log [ZAB-21]. */
+  /** How many of its `applied` log entries the leader sends to a follower [ZAB-21]. */
   endOfHistory: (applied: number): number => applied,
 
-  /** Whether a follower takes over the leader's epoch before its history [ZAB-22]. */
+  /** Whether a follower adopts the leader's epoch before its history [ZAB-22]. */
   adoptsEpochFirst: (): boolean => false,
 
-  /** Whether a follower gives up what the leader does not have [ZAB-22]. */
+  /** Whether a follower truncates entries that the leader lacks [ZAB-22]. */
   truncates: (): boolean => true,
   snapshotReplacesLog: (): boolean => true,
   truncationRebuildsTree: (): boolean => true,
@@ -52,38 +55,41 @@ export const ZOOKEEPER = {
   /** Whether the leader's history is logged before it is acknowledged [ZAB-22]. */
   logsHistoryFirst: (): boolean => true,
 
-  /** Whether a proposal belongs to that history, which is known to be committed up to `_committed`. */
+  /** Whether a proposal is part of the leader's history, which is committed up to `_committed`. */
   isOfHistory: (_zxid: Zxid, _committed: Zxid): boolean => true,
 
-  /** Whether what was committed while a follower joined is applied when it has joined [ZAB-22]. */
+  /** Whether commits received during synchronization are applied afterwards [ZAB-22]. */
   appliesEarlyCommits: (): boolean => true,
 
-  /** Whether a leader may serve that so many servers follow, itself included [ZAB-23]. */
+  /** Whether a leader may serve with this many synchronized servers, itself included [ZAB-23]. */
   mayServe: isQuorum,
 
   // --- broadcast ----------------------------------------------------------------------------------
 
-  /** Whether a server acknowledges what its disk has not confirmed [ZAB-31]. */
+  /** Whether a server acknowledges a proposal before fsync [ZAB-31]. */
   acknowledgesUnsynced: (): boolean => false,
 
-  /** Whether a transaction is committed that `acks` servers have logged, the leader perhaps among them. */
+  /**
+   * Whether a transaction is committed once `acks` servers have logged it, possibly including the
+   * leader.
+   */
   isCommitted: (acks: number, ensembleSize: number, _hasLeader: boolean): boolean =>
     isQuorum(acks, ensembleSize),
 
-  /** Whom the leader tells what is committed: who gets the proposals [ZAB-21]. */
+  /** Whether a follower receives commits. All that receive proposals do [ZAB-21]. */
   hearsCommits: (follower: { readonly forwarding: boolean; readonly synced: boolean }): boolean =>
     follower.forwarding,
 
   /** Whether a follower applies a proposal when it logs it. */
   appliesProposals: (): boolean => false,
 
-  /** How a follower applies what is committed. */
+  /** How a follower applies commits. */
   committing: commitInOrder,
 
-  /** Only of a message that came twice. */
+  /** True only for a duplicated message. */
   isRepeatedCommit: (zxid: Zxid, lastApplied: Zxid): boolean => zxid <= lastApplied,
 
-  /** Whether a leader that has heard of `heard` servers goes on, itself included [ZAB-33]. */
+  /** Whether a leader continues when `heard` servers are responsive, itself included [ZAB-33]. */
   mayGoOn: isQuorum,
 
   /** Whether a follower leaves a leader that is silent for too long [ZAB-33]. */
@@ -91,13 +97,13 @@ export const ZOOKEEPER = {
 
   // --- clients ------------------------------------------------------------------------------------
 
-  /** Whether a client has seen more than this server, and must go elsewhere [SES-5]. */
+  /** Whether a client has seen a later zxid than this server and must connect elsewhere [SES-5]. */
   isBehindClient: (lastSeen: Zxid, lastProcessed: Zxid): boolean => lastSeen > lastProcessed,
 
-  /** Whether a server waits for the leader's word on a session that it knows [SES-5]. */
+  /** Whether a server revalidates a session with the leader even if it knows the session [SES-5]. */
   asksForKnownSession: (): boolean => true,
 
-  /** Whether a new leader knows the sessions of its history [SES-4]. */
+  /** Whether a new leader tracks the sessions in its history [SES-4]. */
   inheritsSessions: (): boolean => true,
 
   /** Whether the leader validates a write against the writes that are not committed yet [ZOP-4]. */
@@ -105,14 +111,14 @@ export const ZOOKEEPER = {
 
   sessionTimeout: (negotiatedMs: number): number => negotiatedMs,
 
-  /** Which of a session's ephemeral znodes go with it [SES-3]. */
+  /** Which ephemeral znodes are deleted when their session ends [SES-3]. */
   endingWithSession: (ephemerals: readonly string[]): readonly string[] => ephemerals,
 
-  /** Whether a client that sets its watch again is told that the children have changed since [WAT-5]. */
+  /** Whether a re-registered child watch fires for a change that the client missed [WAT-5]. */
   hasMissedChildren: (changedAt: Zxid, lastSeen: Zxid): boolean => changedAt > lastSeen,
 };
 
 export type ZooKeeperDecisions = typeof ZOOKEEPER;
 
-/** What a variant replaces of them. */
+/** A variant's overrides of these decisions. */
 export type ReplacedInZooKeeper = Replaced<{ readonly zookeeper: ZooKeeperDecisions }>;

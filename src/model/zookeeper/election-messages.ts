@@ -1,4 +1,4 @@
-/** Votes and the one message of fast leader election [FLE-1] [FLE-2]. */
+/** Votes and notifications of fast leader election [FLE-1] [FLE-2]. */
 import { mix, mixLong, type Service } from "../../sim/index.ts";
 import type { Zxid } from "./txn.ts";
 

@@ -1,9 +1,10 @@
 /**
- * The long-lived connections over which servers hold elections [FLE-7].
+ * The long-lived connections used for leader election [FLE-7].
  *
- * One connection per pair survives: the one that the larger server id opened; a smaller id that wants
- * to talk knocks and is called back. Per peer only the newest unsent notification waits. After a loss
- * nothing reconnects by itself: the next notification or time-out of the election does.
+ * Each pair keeps one connection, opened by the server with the larger id. If the smaller id
+ * connects, the larger one closes that connection and connects back. Only the newest unsent
+ * notification is queued per peer. A lost connection is reopened only by the next notification or
+ * election timeout.
  */
 import type { Connection, ConnectionHandler, ProcessContext, Timer } from "../../sim/index.ts";
 import { MILLISECOND } from "../../sim/index.ts";
@@ -13,7 +14,7 @@ import { ELECTION_SERVICE, type Notification } from "./election-messages.ts";
 export interface EnsembleMember {
   /** ZooKeeper's `myid`. */
   readonly id: number;
-  /** Node of the network. */
+  /** The simulated network node. */
   readonly node: number;
 }
 
@@ -48,7 +49,7 @@ export class ElectionPeers {
     this.#peers.find(({ member }) => member.id === to)?.send(notification);
   }
 
-  /** True when to at least one peer nothing waits to be sent. */
+  /** True if at least one peer has no queued notification. */
   haveDelivered(): boolean {
     if (this.#peers.length === 0) return true;
     return this.#peers.some((peer) => peer.delivered);
@@ -65,14 +66,14 @@ class ElectionPeer implements ConnectionHandler<Notification> {
   readonly #self: number;
   readonly #connectTimeoutMs: number;
   readonly #receive: Receive;
-  /** The connection in use; null while there is none. */
+  /** The current connection, or null. */
   #connection: Connection<Notification> | null = null;
-  /** The own attempt that is under way. */
+  /** The outgoing connection attempt in progress. */
   #attempt: Connection<Notification> | null = null;
   readonly #attemptTimer: Timer;
   /** Newest notification not yet handed to a connection. */
   #unsent: Notification | null = null;
-  /** Sent again when a new connection comes up, as the last one may have died with the old. */
+  /** Resent on a new connection, because it may have been lost with the old one. */
   #last: Notification | null = null;
 
   constructor(
@@ -117,7 +118,7 @@ class ElectionPeer implements ConnectionHandler<Notification> {
 
   accept(connection: Connection<Notification>): ConnectionHandler<Notification> | null {
     if (this.member.id < this.#self) {
-      // A smaller id may only knock: drop what it no longer knows of, and call back.
+      // A smaller id connected: close the stale connection and connect back.
       this.#connection?.close();
       this.#connection = null;
       this.connect();

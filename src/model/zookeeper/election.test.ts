@@ -71,7 +71,8 @@ describe("fast leader election", () => {
     expect(all?.epoch).toBe(7);
     const ensemble = start([1, 3]);
     expect(ensemble.of("ZkLeaderServing")[0]?.epoch).toBe(6);
-    // The second has accepted 6 already: it does not count, but it is synchronised [ZAB-11].
+    // Server 2 has already accepted epoch 6, so it does not count but is still synchronized
+    // [ZAB-11].
     ensemble.world.start(ensemble.node(2));
     ensemble.runUntilServing(2);
     expect(ensemble.server(2).epoch).toBe(6);

@@ -1,15 +1,15 @@
 /**
- * Fast leader election: the algorithm of one server [FLE-1] to [FLE-6].
+ * Fast leader election on one server [FLE-1] to [FLE-6].
  *
- * A state machine over notifications and one timer. It ends with a leader that a quorum voted for, as
- * far as this server can see; whether that leader really leads shows in discovery [FLE-8].
+ * A state machine driven by notifications and a timer. It ends when this server sees a quorum vote
+ * for one leader. Discovery then confirms whether that server really leads [FLE-8].
  */
 import { MILLISECOND, type ProcessContext, type Timer } from "../../sim/index.ts";
 import type { ZooKeeperConfig } from "./config.ts";
 import type { Notification, PeerState, Vote } from "./election-messages.ts";
 import { ElectionPeers, type EnsembleMember } from "./election-peers.ts";
 
-/** A vote as a member stated it. */
+/** A vote received from a server. */
 interface StatedVote extends Vote {
   readonly electionEpoch: number;
   readonly state: PeerState;
@@ -21,13 +21,13 @@ export interface ElectionOptions {
   readonly config: ZooKeeperConfig;
   /** True when `a` beats `b` [FLE-1]. */
   readonly betterVote: (a: Vote, b: Vote) => boolean;
-  /** The election has ended with this leader. */
+  /** Called with the winner when the election ends. */
   readonly elected: (leader: number) => void;
   /** Called each time this server sends its vote to the others. */
   readonly voted: (vote: Vote, round: number) => void;
 }
 
-/** Same candidate, as votes are counted: out of an election only leader and epoch are compared. */
+/** Whether two votes count as equal. Outside an election, only the leader and epoch are compared. */
 function agree(a: StatedVote, b: StatedVote): boolean {
   if (a.leader !== b.leader || a.peerEpoch !== b.peerEpoch) return false;
   if (a.state !== "LOOKING" && b.state !== "LOOKING") return true;
@@ -40,9 +40,9 @@ export class FastLeaderElection {
   readonly #timer: Timer;
   readonly #finalizeTimer: Timer;
   #state: PeerState = "LOOKING";
-  /** `logicalclock`: +1 at each entry to LOOKING [FLE-2]; volatile. */
+  /** `logicalclock`: incremented on each entry to LOOKING and not persisted [FLE-2]. */
   #round = 0;
-  /** While looking: what this server proposes; afterwards: the vote that it ended with. */
+  /** The current proposal while LOOKING, and the final vote afterwards. */
   #vote: Vote;
   #initial: Vote;
   /** Votes of this round. */
@@ -71,7 +71,7 @@ export class FastLeaderElection {
     return this.#vote;
   }
 
-  /** Enters LOOKING with the own history as the first proposal [FLE-3]. */
+  /** Enters LOOKING and proposes this server first [FLE-3]. */
   look(zxid: number, peerEpoch: number): void {
     this.#state = "LOOKING";
     this.#looking = true;
@@ -95,7 +95,7 @@ export class FastLeaderElection {
     return { vote: this.#vote, state: this.#state, electionEpoch: this.#round };
   }
 
-  /** Tells all voters, this server included. */
+  /** Notifies all voters, including this server. */
   #broadcast(): void {
     this.#options.voted(this.#vote, this.#round);
     this.#peers.broadcast(this.#notification());
@@ -120,7 +120,7 @@ export class FastLeaderElection {
 
   #receive(from: number, notification: Notification): void {
     if (!this.#looking) {
-      // A server that has a leader answers those who look for one [FLE-6].
+      // A server that has a leader replies to servers that are LOOKING [FLE-6].
       if (notification.state === "LOOKING") this.#peers.send(from, this.#notification());
       return;
     }
@@ -128,7 +128,7 @@ export class FastLeaderElection {
       this.#peers.send(from, this.#notification());
     }
     if (this.#finalizeTimer.armed) {
-      // Finalize wait: only a better vote is looked at; each one read prolongs the wait [FLE-4].
+      // During the finalize wait only a better vote matters; any other extends the wait [FLE-4].
       if (!this.#better(notification.vote, this.#vote)) {
         this.#armFinalize();
         return;
@@ -166,7 +166,7 @@ export class FastLeaderElection {
     this.#finalizeTimer.set(this.#options.config.electionFinalizeWaitMs * MILLISECOND);
   }
 
-  /** A notification of a server that follows or leads [FLE-5]. */
+  /** Handles a notification from a FOLLOWING or LEADING server [FLE-5]. */
   #receiveSettled(from: number, { vote, electionEpoch, state }: Notification): void {
     const stated: StatedVote = { ...vote, electionEpoch, state };
     if (electionEpoch === this.#round) {

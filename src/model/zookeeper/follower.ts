@@ -1,10 +1,10 @@
 /**
- * The following role: finds its leader, accepts its epoch and its history, then logs, acknowledges and
- * applies what it is told [ZAB-10] [ZAB-11] [ZAB-22] [ZAB-31].
+ * The follower role: connects to the leader, accepts its epoch and history, then logs, acknowledges
+ * and applies its proposals [ZAB-10] [ZAB-11] [ZAB-22] [ZAB-31].
  *
- * The synchronisation is staged and takes effect in one turn at NEWLEADER; the acknowledgement and the
- * current epoch follow when it is on disk, so that neither can outlive it (ZOOKEEPER-4643, 4646 and the
- * gap of 3.8.4 in [ZAB-22] are not reproduced).
+ * Synchronization is buffered and applied atomically at NEWLEADER. The follower writes currentEpoch
+ * and acknowledges only once the history is on disk. So ZOOKEEPER-4643, ZOOKEEPER-4646 and the
+ * 3.8.4 gap in [ZAB-22] are not reproduced.
  */
 import {
   type CloseReason,
@@ -30,7 +30,7 @@ const CONNECT_ATTEMPTS = 5;
 
 const RETRY_DELAY = 100 * MILLISECOND;
 
-/** Order matters: `syncing` before NEWLEADER, `logging` until its effects are durable. */
+/** `syncing` lasts until NEWLEADER, and `logging` until the received history is durable. */
 type Phase = "connecting" | "syncing" | "logging" | "synced" | "serving" | "over";
 
 export class Follower implements Role, ConnectionHandler<QuorumMessage> {
@@ -43,20 +43,20 @@ export class Follower implements Role, ConnectionHandler<QuorumMessage> {
   #epoch = 0;
   #lastHeard: Micros = 0;
   readonly #retryTimer: Timer;
-  /** Runs out when the leader is silent for too long; looked at lazily. */
+  /** Fires when the leader may have been silent for too long; rearmed lazily. */
   readonly #silenceTimer: Timer;
-  /** An earlier TRUNC could not be done: only a snapshot helps. Handed on by the server. */
+  /** An earlier TRUNC failed, so this follower needs a snapshot. The server carries it across roles. */
   #snapshotNeeded: boolean;
   readonly #onUnableToTruncate: () => void;
-  // Staged until NEWLEADER:
+  // Buffered until NEWLEADER:
   #snapshot: Snapshot | null = null;
   #truncateTo: Zxid | null = null;
   readonly #proposals: TxnRecord[] = [];
-  /** Commits that came before UPTODATE; applied then [ZAB-22]. */
+  /** Commits received before UPTODATE, which applies them [ZAB-22]. */
   readonly #earlyCommits: Zxid[] = [];
-  /** A proposal came after NEWLEADER. */
+  /** A proposal arrived after NEWLEADER. */
   #proposedSince = false;
-  /** Sessions heard of since the last ping, in order. */
+  /** Sessions touched since the last ping, in order. */
   #touched = new Set<number>();
   readonly #commit: Commit;
 
@@ -187,7 +187,7 @@ export class Follower implements Role, ConnectionHandler<QuorumMessage> {
     this.#connection?.send(message);
   }
 
-  // --- discovery and synchronisation ----------------------------------------------------------------
+  // --- discovery and synchronization -------------------------------------------------------------
 
   #leaderInfo(epoch: number): void {
     const { database, decisions } = this.#peer;
@@ -223,21 +223,21 @@ export class Follower implements Role, ConnectionHandler<QuorumMessage> {
 
   #log(record: TxnRecord): void {
     const { database, decisions } = this.#peer;
-    // A second copy of a proposal can only come of a message rule; the log has it already.
+    // Only a message fault can duplicate a proposal. The log already has it.
     const known = record.zxid <= database.lastLoggedZxid;
     if (!known || !decisions.truncates()) database.append(record);
   }
 
   /**
-   * After NEWLEADER all that came before is logged: a commit of it that finds no later proposal pending ends
-   * the attempt to join (known weakness, ZOOKEEPER-4394) [ZAB-22].
+   * NEWLEADER logs all earlier proposals. A commit for one of them, with no later proposal pending,
+   * aborts the synchronization (known weakness, ZOOKEEPER-4394) [ZAB-22].
    */
   #commitEarly(zxid: Zxid): void {
     if (this.#phase === "syncing" || this.#proposedSince) this.#earlyCommits.push(zxid);
     else this.#giveUp();
   }
 
-  /** The whole history of the leader has come: makes it the own one. */
+  /** The leader's whole history has arrived, so the follower adopts it. */
   #newLeader(epoch: number): void {
     const { database, decisions } = this.#peer;
     if (decisions.adoptsEpochFirst()) database.currentEpoch = epoch;
@@ -282,7 +282,7 @@ export class Follower implements Role, ConnectionHandler<QuorumMessage> {
     this.#acknowledge();
   }
 
-  /** What the disk has made durable is acknowledged: once for all of it [ZAB-31]. */
+  /** Sends one cumulative acknowledgment for everything that is durable [ZAB-31]. */
   #acknowledge(): void {
     if (this.#phase !== "synced" && this.#phase !== "serving") return;
     if (this.#peer.decisions.acknowledgesUnsynced()) return;
@@ -309,7 +309,7 @@ export class Follower implements Role, ConnectionHandler<QuorumMessage> {
     this.#send({ type: "pong", sessions });
   }
 
-  // --- the server's clients ---------------------------------------------------------------------
+  // --- local clients -----------------------------------------------------------------------------
 
   submit(request: WriteRequest): void {
     this.#send({ type: "request", request });

@@ -1,4 +1,4 @@
-/** Weaknesses of the real ensemble that the model has to have, and what follows from them. */
+/** Known weaknesses of real ZooKeeper that the model must reproduce. */
 import { describe, expect, it } from "vitest";
 import { SECOND } from "../../sim/index.ts";
 import { nodeOf, writeHistory } from "./testing/disk.ts";
@@ -7,7 +7,7 @@ import { makeZxid as z } from "./txn.ts";
 
 const LOG = [z(5, 1), z(5, 2), z(5, 3)];
 
-/** Servers with `LOG` in epoch 5, not started; server `ahead` has one entry more. */
+/** Stopped servers with `LOG` in epoch 5. Server `ahead` has one more entry. */
 function ensembleWith(ahead: number): Ensemble {
   const ensemble = new Ensemble({ start: false });
   for (const id of [1, 2, 3]) {
@@ -28,13 +28,13 @@ function looked(ensemble: Ensemble, id: number): number {
   return facts.filter(({ state }) => state === "LOOKING").length;
 }
 
-describe("gaps of ZooKeeper", () => {
-  it("a leader without quorum keeps what is cut off from it later, in its snapshot [ZAB-24]", () => {
+describe("known weaknesses of ZooKeeper", () => {
+  it("a leader without a quorum keeps later-truncated transactions in its snapshot [ZAB-24]", () => {
     const ensemble = ensembleWith(1);
     const { world } = ensemble;
     for (const id of [1, 2]) world.start(ensemble.node(id));
     untilState(ensemble, 1, "LEADING");
-    // Nobody has followed yet.
+    // No follower has connected yet.
     const heal = ensemble.partition([0], [1, 2]);
     world.start(ensemble.node(3));
     expect(ensemble.runUntilServing(1)).not.toBe(1);
@@ -46,7 +46,7 @@ describe("gaps of ZooKeeper", () => {
       ensemble.server(id).database.tree.get(nodeOf(z(5, 4))) !== undefined;
     expect([1, 2, 3].map(has)).toEqual([true, false, false]);
     expect(ensemble.server(1).database.lastLoggedZxid).toBe(z(5, 3));
-    // Also from its disk, and while it takes part in all that follows.
+    // The extra znode survives a restart and later writes.
     const client = ensemble.client([1, 2]);
     client.run((zookeeper) => zookeeper.create("/new", "", "persistent"));
     ensemble.run(1);
@@ -58,7 +58,7 @@ describe("gaps of ZooKeeper", () => {
     expect(new Set(hashes).size).toBe(1);
   });
 
-  it("a leader whose disk refuses its first snapshot ends [ZAB-24]", () => {
+  it("a leader exits if writing its first snapshot fails [ZAB-24]", () => {
     const ensemble = ensembleWith(0);
     for (const id of [1, 2]) ensemble.world.start(ensemble.node(id));
     ensemble.runUntilServing(1);
@@ -66,7 +66,7 @@ describe("gaps of ZooKeeper", () => {
     disk.syncLatency = 20_000_000;
     ensemble.client([0, 1]).spawn((zookeeper) => zookeeper.create("/a", "", "persistent"));
     ensemble.run(0.5);
-    // Not on disk yet when the next term begins; then nothing can be written any more.
+    // The snapshot is not on disk when the next epoch starts, and then all writes fail.
     ensemble.world.kill(ensemble.node(1));
     untilState(ensemble, 2, "LOOKING");
     ensemble.world.start(ensemble.node(1));
@@ -77,7 +77,7 @@ describe("gaps of ZooKeeper", () => {
     expect(ensemble.node(2).running).toBe(false);
   });
 
-  it("a follower that is ahead of the leader loses its connection, not the leader its quorum [ZAB-12]", () => {
+  it("a follower that is ahead of the leader is dropped, and the leader keeps its quorum [ZAB-12]", () => {
     const ensemble = ensembleWith(3);
     for (const id of [1, 2]) ensemble.world.start(ensemble.node(id));
     untilState(ensemble, 2, "LEADING");
@@ -91,11 +91,11 @@ describe("gaps of ZooKeeper", () => {
     expect(ensemble.of("ZkTruncated")).toMatchObject([{ server: 3, to: z(5, 3) }]);
   });
 
-  it("a commit between NEWLEADER and UPTODATE ends an attempt to join (ZOOKEEPER-4394) [ZAB-22]", () => {
+  it("a commit between NEWLEADER and UPTODATE aborts the synchronization (ZOOKEEPER-4394) [ZAB-22]", () => {
     const ensemble = ensembleWith(0);
     for (const id of [1, 2]) ensemble.world.start(ensemble.node(id));
     ensemble.runUntilServing(1);
-    // One write after the other, each under way for a while; the third server takes longer to log it.
+    // Sequential slow writes, which the third server logs more slowly than the others.
     ensemble.node(1).disk.syncLatency = 20_000;
     ensemble.node(3).disk.syncLatency = 30_000;
     ensemble.client([0, 1]).spawn(function* (zookeeper) {

@@ -1,10 +1,9 @@
 /**
- * The leading role: discovery [ZAB-10] to [ZAB-13], synchronisation of followers [ZAB-20] to [ZAB-23],
+ * The leader role: discovery [ZAB-10] to [ZAB-13], follower synchronization [ZAB-20] to [ZAB-23],
  * then broadcast [ZAB-30] to [ZAB-33] with sessions and pings.
  *
- * Invariants: proposals are appended to the own log in the order in which they are sent; transactions
- * are committed in that order, each when a quorum has it on disk; `#outstanding` are exactly the logged
- * and not committed ones.
+ * Proposals are logged in the order they are sent. They are committed in that order, each once a
+ * quorum has it on disk. `#outstanding` holds exactly the logged but uncommitted proposals.
  */
 
 import { type Connection, MILLISECOND, type Micros, type Timer } from "../../sim/index.ts";
@@ -19,7 +18,7 @@ import type { ZkCommitting, ZkTxnPrepared } from "./steps.ts";
 import { makeZxid, type Zxid } from "./txn.ts";
 import { makeRecord, type TxnRecord } from "./txn-record.ts";
 
-/** A sync that waits for the proposal in front of it [ZOP-7]; `handler` null: an own client's. */
+/** A sync request waiting for an earlier proposal [ZOP-7]. `handler` is null for a local client. */
 interface PendingSync {
   readonly handler: LearnerHandler | null;
   readonly session: number;
@@ -49,7 +48,7 @@ export class Leader implements Role, LearnerMaster {
   readonly #outstanding: Outstanding[] = [];
   readonly #sessions: SessionTracker;
   #preparation: RequestPreparation | null = null;
-  /** Ends discovery and synchronisation after initLimit ticks. */
+  /** Aborts discovery or synchronization after initLimit ticks. */
   readonly #initTimer: Timer;
   readonly #pingTimer: Timer;
   readonly #expiryTimer: Timer;
@@ -93,7 +92,7 @@ export class Leader implements Role, LearnerMaster {
       this.#handlers.push(handler);
       return handler;
     });
-    // With all that was logged, committed or not, and before anybody follows [ZAB-24].
+    // The snapshot includes uncommitted entries and is taken before any follower connects [ZAB-24].
     database.takeSnapshot();
     database.log.onSynced = () => this.#logSynced();
     this.#armInitLimit();
@@ -128,7 +127,7 @@ export class Leader implements Role, LearnerMaster {
 
   followerInfo(handler: LearnerHandler, acceptedEpoch: number): void {
     for (const other of [...this.#handlers]) {
-      // A new connection of the same server: the old one is of a former attempt.
+      // The same server has reconnected, so drop its old connection.
       if (other !== handler && other.server === handler.server) this.#drop(other);
     }
     if (this.#epoch > 0) handler.connection.send({ type: "leaderInfo", epoch: this.#epoch });
@@ -160,7 +159,7 @@ export class Leader implements Role, LearnerMaster {
     const { database, decisions } = this.#peer;
     const follower = { epoch: currentEpoch, zxid: handler.lastZxid };
     const own = { epoch: database.currentEpoch, zxid: database.lastProcessedZxid };
-    // The others may form the quorum.
+    // The other followers may still form a quorum.
     if (decisions.isAhead(follower, own)) this.#drop(handler);
     else this.#epochAcknowledged(handler.server);
   }
@@ -169,7 +168,8 @@ export class Leader implements Role, LearnerMaster {
     this.#epochAcks.add(server);
     const { database, ensemble } = this.#peer;
     if (this.#phase !== "discovery" || !isQuorum(this.#epochAcks.size, ensemble.length)) return;
-    // The epoch must not outlive a power failure that the history on which it rests does not.
+    // Make the history durable before the epoch, or a power loss could keep the epoch and lose the
+    // history.
     database.log.whenDurable(() => this.#establish());
   }
 
@@ -191,9 +191,9 @@ export class Leader implements Role, LearnerMaster {
     if (decisions.mayServe(1, ensemble.length)) this.#serve();
   }
 
-  // --- synchronisation ----------------------------------------------------------------------------
+  // --- synchronization ---------------------------------------------------------------------------
 
-  /** Brings the follower to this leader's history; from here on it hears of all that happens. */
+  /** Sends the follower this leader's history and starts forwarding proposals and commits to it. */
   #synchronize(handler: LearnerHandler): void {
     const { database, decisions } = this.#peer;
     handler.sendHistory(database, decisions);
@@ -214,14 +214,11 @@ export class Leader implements Role, LearnerMaster {
     if (decisions.mayServe(this.#newLeaderAcks.size, ensemble.length)) this.#serve();
   }
 
-  /** A quorum has this leader's history: it is committed [ZAB-23]. */
+  /** A quorum has this leader's history, so it is committed [ZAB-23]. */
   #serve(): void {
     const { context, config, database, id: server, decisions } = this.#peer;
     const epoch = this.#epoch;
-    context.assert(
-      this.#phase === "synchronization",
-      "a leader serves when its history is taken over",
-    );
+    context.assert(this.#phase === "synchronization", "a leader serves only after synchronization");
     this.#phase = "broadcast";
     this.#initTimer.cancel();
     const now = context.now();
@@ -264,7 +261,10 @@ export class Leader implements Role, LearnerMaster {
       txn,
     });
     const record = makeRecord(zxid, context.wallMillis(), request.session, request.cxid, txn);
-    context.assert(zxid > database.lastLoggedZxid, "a leader proposes behind its log");
+    context.assert(
+      zxid > database.lastLoggedZxid,
+      "a proposal's zxid is above the last logged zxid",
+    );
     this.#lastProposed = zxid;
     this.#outstanding.push({ record, syncs: null });
     database.append(record);
@@ -286,7 +286,7 @@ export class Leader implements Role, LearnerMaster {
     this.#tryToCommit();
   }
 
-  /** Commits in order all that a quorum has [ZAB-31]. */
+  /** Commits, in order, every proposal that a quorum has acknowledged [ZAB-31]. */
   #tryToCommit(): void {
     if (this.#phase !== "broadcast") return;
     while (this.#outstanding.length > 0) {
@@ -330,7 +330,10 @@ export class Leader implements Role, LearnerMaster {
     if (this.#phase === "broadcast") this.#sync({ handler, session, cxid });
   }
 
-  /** Not confirmed with a quorum: a deposed leader answers as well (known weakness) [ZOP-7]. */
+  /**
+   * A sync is not confirmed with a quorum, so a deposed leader also responds (known weakness)
+   * [ZOP-7].
+   */
   #sync(sync: PendingSync): void {
     const last = this.#outstanding.at(-1);
     if (last === undefined) this.#answerSync(sync);
@@ -385,9 +388,9 @@ export class Leader implements Role, LearnerMaster {
     }
   }
 
-  // --- followers' health --------------------------------------------------------------------------
+  // --- follower liveness -------------------------------------------------------------------------
 
-  /** Every half tick: pings; every tick: is there still a quorum? [ZAB-33] */
+  /** Pings every half tick, and checks every tick that a quorum is still responsive [ZAB-33]. */
   #halfTick(): void {
     const { config, ensemble, decisions } = this.#peer;
     this.#pingTimer.set(Math.floor((config.tickTime * MILLISECOND) / 2));

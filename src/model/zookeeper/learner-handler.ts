@@ -1,7 +1,8 @@
 /**
- * The leader's side of the connection to one follower: what it has said, and when it was last heard.
+ * The leader's end of the connection to one follower.
  *
- * Holds state, dispatches and sends; what counts as a quorum and what follows is the leader's matter.
+ * It tracks the follower's progress and dispatches its messages. Quorum decisions are made in
+ * leader.ts.
  */
 import type { CloseReason, Connection, ConnectionHandler, Micros } from "../../sim/index.ts";
 import type { Database } from "./database.ts";
@@ -10,7 +11,7 @@ import type { FollowerMessage, QuorumMessage, WriteRequest } from "./quorum-mess
 import { planSynchronization } from "./synchronization.ts";
 import type { Zxid } from "./txn.ts";
 
-/** The leader, as its connections see it. */
+/** The leader's interface to its handlers. */
 export interface LearnerMaster {
   now(): Micros;
   received(handler: LearnerHandler, message: QuorumMessage): void;
@@ -33,16 +34,16 @@ export class LearnerHandler implements ConnectionHandler<QuorumMessage> {
   server = 0;
   lastZxid: Zxid = 0;
   snapshotNeeded = false;
-  /** ACKEPOCH has come: it may be synchronised once the epoch is established. */
+  /** ACKEPOCH has arrived, so synchronization can start once the epoch is established. */
   acknowledgedEpoch = false;
-  /** Receives proposals and commits: the synchronisation was sent. */
+  /** The history has been sent, and the follower now receives proposals and commits. */
   forwarding = false;
   /** NEWLEADER was acknowledged. */
   synced = false;
   /** All transactions up to this one are on the follower's disk. */
   acked: Zxid = 0;
   lastHeard: Micros;
-  /** Oldest proposal sent whose acknowledgement is awaited; 0 when none is. */
+  /** The oldest unacknowledged proposal, or 0. */
   awaited: Zxid = 0;
   awaitedSince: Micros = 0;
   /** Last proposal sent. */
@@ -73,7 +74,7 @@ export class LearnerHandler implements ConnectionHandler<QuorumMessage> {
     }
   }
 
-  /** Sends a proposal and notes since when its acknowledgement is awaited. */
+  /** Sends a proposal and records when the wait for its acknowledgment started. */
   propose(message: QuorumMessage & { readonly type: "proposal" }): void {
     this.connection.send(message);
     this.proposed = message.record.zxid;

@@ -1,8 +1,9 @@
 /**
- * Facts that ZooKeeper servers and clients state. Types only.
+ * Observations emitted by ZooKeeper servers and clients. Types only.
  *
- * A zxid is one number here: epoch * 2^32 + counter, exact below 2^53; `formatZxid` prints it as
- * ZooKeeper does. `prefixHash` is the running hash of a server's transaction log up to that zxid.
+ * A zxid is a single number, epoch * 2^32 + counter, which is exact below 2^53. `formatZxid` prints
+ * it as ZooKeeper does. `prefixHash` is the running hash of a server's transaction log up to that
+ * zxid.
  */
 import type { Txn } from "./txn.ts";
 
@@ -12,7 +13,7 @@ export type ZooKeeperObservation =
       readonly server: number;
       readonly state: "LOOKING" | "FOLLOWING" | "LEADING";
     }
-  /** A leader finished discovery: it owns `epoch` from here on [ZAB-13]. */
+  /** A leader finished discovery and now owns `epoch` [ZAB-13]. */
   | {
       readonly kind: "ZkEpochEstablished";
       readonly server: number;
@@ -20,7 +21,7 @@ export type ZooKeeperObservation =
       readonly lastZxid: number;
       readonly prefixHash: number;
     }
-  /** A leader has a quorum of NEWLEADER acknowledgements and begins service [ZAB-23]. */
+  /** A leader has a quorum of NEWLEADER acknowledgments and starts serving [ZAB-23]. */
   | {
       readonly kind: "ZkLeaderServing";
       readonly server: number;
@@ -35,23 +36,23 @@ export type ZooKeeperObservation =
       readonly zxid: number;
       readonly prefixHash: number;
     }
-  /** A server found this log on its disk at start: what survived of it. */
+  /** A server loaded this log from disk at startup. */
   | {
       readonly kind: "ZkLogLoaded";
       readonly server: number;
       readonly lastZxid: number;
       readonly prefixHash: number;
     }
-  /** A server committed and applied a transaction, in its order. */
+  /** A server committed and applied a transaction. */
   | {
       readonly kind: "ZkApplied";
       readonly server: number;
       readonly zxid: number;
       readonly txn: Txn;
-      /** Position in the total order as this server counts it, from 1. */
+      /** The 1-based position in this server's history. */
       readonly index: number;
       readonly prefixHash: number;
-      /** Of all znodes as they are now; absent when later transactions are in the tree already. */
+      /** A digest of all znodes. Absent if the tree already contains later transactions. */
       readonly treeDigest?: number;
     }
   | {
@@ -61,8 +62,8 @@ export type ZooKeeperObservation =
       readonly prefixHash: number;
     }
   /**
-   * After a truncation the server loaded a snapshot that has more than what is left of the log: its tree
-   * holds the transactions after `from` up to `upTo`, committed or not (known weakness) [ZAB-24].
+   * After a truncation, the server loaded a snapshot that goes beyond its log. Its tree contains
+   * the transactions after `from` up to `upTo`, committed or not (known weakness) [ZAB-24].
    */
   | {
       readonly kind: "ZkUncommittedKept";
@@ -71,10 +72,10 @@ export type ZooKeeperObservation =
       readonly upTo: number;
     }
   /**
-   * The whole state was replaced by a snapshot of the leader, or loaded at start. A leader's snapshot
-   * may be taken before it serves: it is committed history only when `ZkLeaderServing` says so. From
-   * disk it is the part of the log that is known to be committed; `ZkApplied` states the rest once a
-   * leader has adopted it, so that indexes go on without a gap.
+   * The server installed a snapshot from the leader or loaded one at startup. A leader's snapshot
+   * counts as committed only after `ZkLeaderServing`. For a disk load, this covers the part of the
+   * log known to be committed; `ZkApplied` reports the rest once a leader adopts it, so indexes
+   * have no gaps.
    */
   | {
       readonly kind: "ZkSnapshotInstalled";
@@ -84,7 +85,7 @@ export type ZooKeeperObservation =
       readonly prefixHash: number;
       readonly source: "leader" | "disk";
     }
-  /** The leader decided to expire a session: `sinceTouch` is the time since the last touch it knows. */
+  /** The leader decided to expire a session. `sinceTouchMs` is the time since the last touch it saw. */
   | {
       readonly kind: "ZkSessionExpiring";
       readonly server: number;
@@ -98,5 +99,5 @@ export type ZooKeeperObservation =
       readonly session: number;
       readonly state: "connecting" | "connected" | "disconnected" | "expired" | "closed";
     }
-  /** A client received an answer: the zxid it reflects. For monotonic reads per session. */
+  /** A client received a response that reflects `zxid`. Used to check monotonic reads per session. */
   | { readonly kind: "ZkClientAnswer"; readonly session: number; readonly zxid: number };

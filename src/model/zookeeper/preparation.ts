@@ -1,8 +1,7 @@
 /**
- * The leader's preparation stage: turns requests into transactions, in order [ZAB-30].
+ * The leader's PrepRequestProcessor: turns requests into transactions, in order [ZAB-30].
  *
- * Validation sees the tree *plus* the changes that are proposed but not yet committed. Invariant: the
- * outstanding records are those of zxids above the last applied one. A request that fails becomes an
+ * Validation sees the tree plus all proposed but uncommitted changes. A failed request becomes an
  * error transaction and changes nothing.
  */
 import type { CreateMode, MultiOp } from "./client-api.ts";
@@ -12,7 +11,7 @@ import type { WriteRequest } from "./quorum-messages.ts";
 import type { SessionTracker } from "./sessions.ts";
 import { type Txn, ZkCode, type Zxid } from "./txn.ts";
 
-/** A znode as it will be when everything proposed is committed. Immutable: changes replace it. */
+/** A znode's state once all proposals commit. Immutable. */
 interface ChangeRecord {
   readonly exists: boolean;
   readonly version: number;
@@ -25,7 +24,7 @@ interface ChangeRecord {
 
 type Prepared = Txn | ZkCode;
 
-/** A failed multi forgets what its first operations changed. */
+/** Used to roll back the earlier operations of a failed multi. */
 interface Undo {
   readonly path: string;
   readonly record: ChangeRecord | undefined;
@@ -45,7 +44,7 @@ export class RequestPreparation {
     this.#decisions = decisions;
   }
 
-  /** The transaction for `request`, which came by way of server `owner`. */
+  /** Returns the transaction for `request`, which arrived through server `owner`. */
   prepare(request: WriteRequest, owner: number, now: number, zxid: Zxid): Txn {
     this.#zxid = zxid;
     const { session, operation } = request;
@@ -212,7 +211,7 @@ function matches(expected: number, version: number): boolean {
   return expected === -1 || expected === version;
 }
 
-/** Absolute, without empty components and without a slash at the end. */
+/** A valid path is absolute and has no empty components or trailing slash. */
 function isValidPath(path: string): boolean {
   if (path === "/") return true;
   return path.startsWith("/") && !path.endsWith("/") && !path.includes("//");

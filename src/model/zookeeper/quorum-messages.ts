@@ -1,6 +1,6 @@
 /**
- * What a leader and its followers say to each other: discovery, synchronisation, broadcast, pings and
- * the forwarded requests of clients. FIFO per connection; nothing else is assumed [ZAB-31].
+ * Messages between a leader and its followers: discovery, synchronization, broadcast, pings and
+ * forwarded client requests. The only assumption is FIFO delivery per connection [ZAB-31].
  */
 import { hashString, mix, mixLong, type Service } from "../../sim/index.ts";
 import type { WriteOperation } from "./client-messages.ts";
@@ -8,7 +8,7 @@ import type { Snapshot } from "./snapshot.ts";
 import type { Zxid } from "./txn.ts";
 import type { TxnRecord } from "./txn-record.ts";
 
-/** A client's write on its way to the leader. */
+/** A client write forwarded to the leader. */
 export interface WriteRequest {
   readonly session: number;
   readonly cxid: number;
@@ -17,18 +17,18 @@ export interface WriteRequest {
 
 export type FollowerMessage =
   | { readonly type: "followerInfo"; readonly server: number; readonly acceptedEpoch: number }
-  /** `currentEpoch` -1 does not count as an acknowledgement [ZAB-11]. */
+  /** A `currentEpoch` of -1 does not count as an acknowledgment [ZAB-11]. */
   | {
       readonly type: "ackEpoch";
       readonly currentEpoch: number;
       readonly lastZxid: Zxid;
-      /** The follower could not cut its log as it was told and needs the whole state. */
+      /** The follower failed to truncate its log and needs a snapshot. */
       readonly snapshotNeeded: boolean;
     }
   | { readonly type: "ackNewLeader"; readonly epoch: number }
   /** Everything up to `zxid` is on this follower's disk. */
   | { readonly type: "ack"; readonly zxid: Zxid }
-  /** Answer to the leader's ping, with the sessions touched since the last one [SES-2]. */
+  /** The response to a ping, with the sessions touched since the last one [SES-2]. */
   | { readonly type: "pong"; readonly sessions: readonly number[] }
   | { readonly type: "request"; readonly request: WriteRequest }
   | { readonly type: "syncRequest"; readonly session: number; readonly cxid: number }

@@ -1,7 +1,4 @@
-/**
- * What the parts of one server know of each other: the server as its roles and its clients'
- * connections see it, and a role as the clients' connections see it.
- */
+/** Interfaces between a server, its current role and its client connections. */
 import type { ProcessContext } from "../../sim/index.ts";
 import type { ZooKeeperConfig } from "./config.ts";
 import type { TxnResult } from "./data-tree.ts";
@@ -12,10 +9,10 @@ import type { WriteRequest } from "./quorum-messages.ts";
 import type { TxnRecord } from "./txn-record.ts";
 import type { Watches } from "./watches.ts";
 
-/** The clients that are connected to this server, as a role sees them. */
+/** A role's interface to the clients connected to this server. */
 export interface LocalClients {
   readonly watches: Watches;
-  /** A transaction was applied here: answers the client that asked for it [ZAB-32]. */
+  /** A transaction was applied locally; responds to the client that requested it [ZAB-32]. */
   applied(record: TxnRecord, result: TxnResult): void;
   synced(session: number, cxid: number): void;
   revalidated(session: number, valid: boolean): void;
@@ -29,13 +26,13 @@ export interface QuorumPeer {
   readonly decisions: ZooKeeperDecisions;
   readonly database: Database;
   readonly clients: LocalClients;
-  /** The role begins to serve clients in `epoch`. */
+  /** The role starts serving clients in `epoch`. */
   serving(epoch: number): void;
-  /** The role is over: back to LOOKING, after all connections of clients are dropped. */
+  /** Ends the role, drops all client connections and returns to LOOKING. */
   look(): void;
-  /** Something that the real server answers by ending its process. */
+  /** Exits the process, as real ZooKeeper does on a fatal error. */
   halt(): void;
-  /** Ends the process on a refused write; other errors are bugs and are thrown on. */
+  /** Exits the process on a disk error. Other errors are bugs and are rethrown. */
   failed(error: unknown): void;
 }
 
@@ -43,17 +40,20 @@ export interface Role {
   readonly state: "FOLLOWING" | "LEADING";
   /** True while clients are served. */
   readonly isServing: boolean;
-  /** Epoch of the leader; 0 before it is known. */
+  /** The leader's epoch, or 0 until it is known. */
   readonly epoch: number;
   start(): void;
-  /** Drops all connections and timers; the role does nothing any more. */
+  /** Closes all connections and cancels all timers. */
   stop(): void;
-  /** A write of a client of this server, in the order of its session. */
+  /** Submits a local client's write, in session order. */
   submit(request: WriteRequest): void;
-  /** A sync of a client of this server; `LocalClients.synced` answers. */
+  /** Submits a local client's sync. The result arrives through `LocalClients.synced`. */
   submitSync(session: number, cxid: number): void;
-  /** Asks the leader whether the session lives, and takes it over; `revalidated` answers [SES-5]. */
+  /**
+   * Asks the leader to validate the session and move it to this server. The result arrives through
+   * `revalidated` [SES-5].
+   */
   revalidate(session: number): void;
-  /** Something came from the client of this session [SES-2]. */
+  /** Records activity on this session [SES-2]. */
   touch(session: number): void;
 }

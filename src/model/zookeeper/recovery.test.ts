@@ -4,7 +4,7 @@ import { Ensemble } from "./testing/ensemble.ts";
 import { ZkCode } from "./txn.ts";
 
 describe("recovery", () => {
-  it("after a power failure of everybody: what was acknowledged is there [ZFS-1] [ZAB-2]", () => {
+  it("acknowledged writes survive a power loss on all servers [ZFS-1] [ZAB-2]", () => {
     const ensemble = new Ensemble({ servers: 3 });
     ensemble.runUntilServing(2);
     const client = ensemble.client();
@@ -43,7 +43,7 @@ describe("recovery", () => {
     expect(database.lastLoggedHash).toBe(before.lastLoggedHash);
   });
 
-  it("drops a torn last entry, and refuses to start over a damaged one before it", () => {
+  it("drops a torn last entry, and fails to start if an earlier entry is corrupt", () => {
     const ensemble = new Ensemble({ servers: 3 });
     ensemble.runUntilServing(2);
     const client = ensemble.client();
@@ -64,7 +64,7 @@ describe("recovery", () => {
     expect(ensemble.runUntilServing(1)).toBe(3);
   });
 
-  it("a full disk ends the process; the others go on [ZFS-3]", () => {
+  it("a server with a full disk exits and the others continue [ZFS-3]", () => {
     const ensemble = new Ensemble({ servers: 3 });
     const leader = ensemble.runUntilServing(2);
     ensemble.node(leader).disk.full = true;

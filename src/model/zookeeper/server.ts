@@ -1,8 +1,8 @@
 /**
- * One server of a ZooKeeper ensemble: loads its disk, looks for a leader, leads or follows, and serves
- * the clients that connect to it. It knows only what messages and its own disk tell it.
+ * One ZooKeeper server: loads its state from disk, runs leader election, leads or follows, and
+ * serves clients.
  *
- * A server out of a quorum drops its clients and serves nothing [ZAB-33]. Left out: observers,
+ * A server outside a quorum drops its clients and serves nothing [ZAB-33]. Not modeled: observers,
  * read-only mode, dynamic reconfiguration, ACLs and quotas.
  */
 
@@ -40,16 +40,19 @@ export interface ZooKeeperServerOptions {
   readonly replaced: ReplacedInZooKeeper;
 }
 
-/** Session ids: server, incarnation and a counter; unique without a clock, exact below 2^53. */
+/**
+ * A session id combines the server, incarnation and a counter, so it is unique without a clock and
+ * below 2^53.
+ */
 const SERVER_SHARE = 0x100000000000;
 const INCARNATION_SHARE = 0x400000;
 
-/** The process of one server. */
+/** Returns the process factory for one server. */
 export function zooKeeperServer(options: ZooKeeperServerOptions): ProcessFactory {
   return (context) => new ZooKeeperServer(context, options);
 }
 
-/** What runs; its getters are for questions from outside (targets of faults, reports). */
+/** The getters let fault injection and reports inspect the server. */
 export class ZooKeeperServer implements Process, QuorumPeer, LocalClients, ClientRegistry {
   readonly context: ProcessContext;
   readonly id: number;
@@ -61,7 +64,7 @@ export class ZooKeeperServer implements Process, QuorumPeer, LocalClients, Clien
   readonly #election: FastLeaderElection;
   #role: Role | null = null;
   #snapshotNeeded = false;
-  /** All connections of clients, and those that speak for a session. */
+  /** All client connections, and those bound to a session. */
   readonly #connections = new Set<ClientConnection>();
   readonly #bySession = new Map<number, ClientConnection>();
   #sessionsCreated = 0;
@@ -103,7 +106,7 @@ export class ZooKeeperServer implements Process, QuorumPeer, LocalClients, Clien
     return this.role !== null;
   }
 
-  /** Epoch of the leader that this server leads as or follows; 0 while there is none. */
+  /** The current leader's epoch, or 0 if there is no leader. */
   get epoch(): number {
     return this.#role?.epoch ?? 0;
   }
@@ -116,7 +119,7 @@ export class ZooKeeperServer implements Process, QuorumPeer, LocalClients, Clien
     return this.#bySession.size;
   }
 
-  /** SIGTERM: nothing to hand over; sessions and log outlive the process. */
+  /** SIGTERM needs no handover, because sessions and the log outlive the process. */
   shutdown(): void {
     this.context.exit();
   }
@@ -138,7 +141,7 @@ export class ZooKeeperServer implements Process, QuorumPeer, LocalClients, Clien
 
   #look(): void {
     this.#stateChanged();
-    // All that is logged is in the tree by now [FLE-1].
+    // The tree now contains every logged entry [FLE-1].
     this.#election.look(this.database.lastProcessedZxid, this.database.currentEpoch);
   }
 

@@ -1,8 +1,8 @@
 /**
- * The leader's view of sessions: who is alive, until when, and at which server [SES-2].
+ * The leader's session tracker: each session's deadline and owning server [SES-2].
  *
- * Exists only while a leader serves; a new leader starts all timers anew [SES-3]. Deadlines are
- * rounded up to the next multiple of a tick on the leader's monotonic clock.
+ * It exists only while a leader serves, and a new leader restarts all timeouts [SES-3]. Deadlines
+ * are rounded up to the next tick on the leader's monotonic clock.
  */
 import { MILLISECOND, type Micros } from "../../sim/index.ts";
 import type { ZooKeeperDecisions } from "./decisions.ts";
@@ -12,11 +12,11 @@ interface TrackedSession {
   readonly session: number;
   readonly timeoutMs: number;
   lastTouch: Micros;
-  /** A multiple of the tick; only moves forwards. */
+  /** A multiple of the tick. Never decreases. */
   expiresAt: Micros;
-  /** A closeSession is prepared: no request is accepted any more. */
+  /** A closeSession has been proposed, so further requests are rejected. */
   closing: boolean;
-  /** Server that the client is connected to; null while unknown after a change of leader [SES-5]. */
+  /** The server that the client is connected to, or null if unknown after a leader change [SES-5]. */
   owner: number | null;
 }
 
@@ -45,7 +45,7 @@ export class SessionTracker {
     return (Math.floor((now + timeout * MILLISECOND) / this.#tick) + 1) * this.#tick;
   }
 
-  /** Begins to track, or touches what is tracked already. */
+  /** Starts tracking a session, or touches it if already tracked. */
   track(session: number, timeoutMs: number, owner: number | null, now: Micros): void {
     const known = this.#sessions.get(session);
     if (known !== undefined) {
@@ -74,13 +74,16 @@ export class SessionTracker {
     return true;
   }
 
-  /** A client reconnected at `owner`: requests by way of its former server are refused [SES-6]. */
+  /**
+   * The client reconnected to `owner`. Requests through its previous server are now rejected
+   * [SES-6].
+   */
   setOwner(session: number, owner: number): void {
     const known = this.#sessions.get(session);
     if (known !== undefined) known.owner = owner;
   }
 
-  /** May `owner` forward a request of this session? OK, SESSIONEXPIRED or SESSIONMOVED. */
+  /** Checks a request that `owner` forwarded. Returns OK, SESSIONEXPIRED or SESSIONMOVED. */
   check(session: number, owner: number): ZkCode {
     const known = this.#sessions.get(session);
     if (known === undefined || known.closing) return ZkCode.SESSIONEXPIRED;
@@ -102,7 +105,7 @@ export class SessionTracker {
     return (Math.floor(now / this.#tick) + 1) * this.#tick - now;
   }
 
-  /** Sessions whose deadline has passed; each is returned once and is closing from then on. */
+  /** Returns the sessions whose deadline has passed and marks them as closing. */
   takeExpired(now: Micros): ExpiringSession[] {
     const expired: ExpiringSession[] = [];
     for (const tracked of this.#sessions.values()) {

@@ -1,8 +1,8 @@
 /**
- * The whole state of a server at one zxid, as data: what is written to disk and what a SNAP carries.
+ * A server's whole state at one zxid, as written to disk or sent in a SNAP.
  *
- * Real snapshots are fuzzy (taken while transactions are applied, and made exact by replaying the log
- * on top [ZFS-1]); here one turn takes them, so they are exact, which a client cannot tell apart.
+ * Real snapshots are fuzzy and become exact by replaying the log [ZFS-1]. Here they are taken
+ * atomically, which looks the same to a client.
  */
 import type { Stat } from "./client-api.ts";
 import type { Zxid } from "./txn.ts";
@@ -11,7 +11,7 @@ export interface SnapshotNode {
   readonly path: string;
   readonly data: string;
   readonly stat: Stat;
-  /** Children created so far: the counter of sequential names [ZOP-2]. */
+  /** The number of children ever created, used for sequential names [ZOP-2]. */
   readonly created: number;
 }
 
@@ -22,7 +22,7 @@ export interface Snapshot {
   readonly index: number;
   /** Running hash of all transactions up to it. */
   readonly prefixHash: number;
-  /** What the server had processed: `zxid`, or beyond it the start of the epoch that it led [ZAB-13]. */
+  /** `zxid`, or the start of the epoch that this server led if that is later [ZAB-13]. */
   readonly processedZxid: Zxid;
   /** Parents before children. */
   readonly nodes: readonly SnapshotNode[];

@@ -1,4 +1,4 @@
-/** The one way in which ZooKeeper's parts state facts: typed by the union of this floor. */
+/** A typed wrapper for emitting ZooKeeper observations. */
 import type { ProcessContext } from "../../sim/index.ts";
 import type { ZooKeeperObservation } from "./observations.ts";
 

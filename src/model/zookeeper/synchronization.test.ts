@@ -39,10 +39,10 @@ describe("the choice of DIFF, TRUNC or SNAP [ZAB-21]", () => {
     const plan = planSynchronization(history(LEADER), z(5, 21));
     expect(plan).toEqual({ kind: "TRUNC", to: z(5, 20), from: 5 });
   });
-  it("2: ahead by an epoch without transactions: nothing to cut off, so a snapshot", () => {
+  it("2: a follower that is ahead by an empty epoch gets a snapshot", () => {
     expect(planSynchronization(history(LEADER), z(6, 0))).toEqual({ kind: "SNAP" });
   });
-  it("2 and 4: with nothing in memory the leader's last zxid is the only measure", () => {
+  it("2 and 4: with no entries in memory, only the leader's last zxid is compared", () => {
     const nothing = history(LEADER, 5, 10_000);
     const plan = planSynchronization(nothing, z(5, 21));
     expect(plan).toEqual({ kind: "TRUNC", to: z(5, 20), from: 5 });
@@ -52,20 +52,20 @@ describe("the choice of DIFF, TRUNC or SNAP [ZAB-21]", () => {
     const plan = planSynchronization(history(LEADER, 2), z(5, 18));
     expect(plan).toEqual({ kind: "DIFF", from: 3 });
   });
-  it("4: from disk up to the limit and not a byte more", () => {
+  it("4: sends from disk only up to the size limit", () => {
     const { bytes } = makeRecord(z(5, 18), 0, 0, -1, { type: "error", code: 0 });
     const within = planSynchronization(history(LEADER, 3, 3 * bytes), z(5, 17));
     expect(within).toEqual({ kind: "DIFF", from: 2 });
     const beyond = planSynchronization(history(LEADER, 3, 3 * bytes - 1), z(5, 17));
     expect(beyond).toEqual({ kind: "SNAP" });
   });
-  it("4: before all that is on disk: no common history is proved", () => {
+  it("4: a follower older than the log on disk gets a snapshot", () => {
     expect(planSynchronization(history(LEADER, 3, 10_000), z(5, 0))).toEqual({ kind: "SNAP" });
   });
   it("3: a known follower gets what follows", () => {
     expect(planSynchronization(history(LEADER), z(5, 19))).toEqual({ kind: "DIFF", from: 4 });
   });
-  it("3: an unknown entry of the same epoch is cut off, then what follows", () => {
+  it("3: an unknown entry of the same epoch gets TRUNC and then the later entries", () => {
     const log = [z(5, 16), z(5, 17), z(5, 19), z(5, 20)];
     const plan = planSynchronization(history(log), z(5, 18));
     expect(plan).toEqual({ kind: "TRUNC", to: z(5, 17), from: 2 });
@@ -78,7 +78,7 @@ describe("the choice of DIFF, TRUNC or SNAP [ZAB-21]", () => {
     const log = [z(4, 90), z(5, 1), z(5, 2)];
     expect(planSynchronization(history(log), z(5, 0))).toEqual({ kind: "DIFF", from: 1 });
   });
-  it("4: behind the memory: from disk if it is not much, else a snapshot", () => {
+  it("4: a follower older than the in-memory log gets a small DIFF from disk, or else a snapshot", () => {
     expect(planSynchronization(history(LEADER, 3, 10_000), z(5, 17))).toEqual({
       kind: "DIFF",
       from: 2,
@@ -88,7 +88,7 @@ describe("the choice of DIFF, TRUNC or SNAP [ZAB-21]", () => {
   });
 });
 
-describe("synchronisation of a running follower", () => {
+describe("synchronization of a running follower", () => {
   const prefix = Array.from({ length: 17 }, (_, i) => z(5, i + 1));
   const leaderLog = [...prefix, z(5, 18), z(5, 19), z(5, 20)];
 
@@ -130,17 +130,17 @@ describe("synchronisation of a running follower", () => {
       .filter(({ source }) => source === "leader");
     expect(installed.map(({ server, zxid }) => [server, zxid])).toEqual([[3, z(5, 20)]]);
     expect(ensemble.server(3).database.tree.get(nodeOf(z(4, 99)))).toBeUndefined();
-    // And it has it on disk [ZAB-22].
+    // The snapshot is also on disk [ZAB-22].
     ensemble.world.powerOff(ensemble.node(3));
     ensemble.world.start(ensemble.node(3));
     expect(ensemble.server(3).database.lastLoggedZxid).toBe(z(5, 20));
   });
 
-  it("an empty follower gets the whole state [ZFS-2]", () => {
+  it("an empty follower gets a snapshot [ZFS-2]", () => {
     join([], 0);
   });
 
-  it("a follower that cannot cut its history asks for the whole state", () => {
+  it("a follower that cannot truncate its log asks for a snapshot", () => {
     const ensemble = new Ensemble({ start: false });
     for (const id of [1, 2]) writeHistory(ensemble.node(id), { currentEpoch: 5, zxids: leaderLog });
     writeHistory(ensemble.node(3), { currentEpoch: 5, zxids: [] });

@@ -1,16 +1,16 @@
 /**
- * How a leader brings a follower to its own history: DIFF, TRUNC or SNAP [ZAB-21].
+ * Chooses how the leader synchronizes a follower: DIFF, TRUNC or SNAP [ZAB-21].
  *
- * A pure decision over the leader's log and the follower's last zxid. Sending and the rest of the
- * synchronisation phase are the leader's matter.
+ * A pure function of the leader's log and the follower's last zxid. learner-handler.ts sends the
+ * result.
  */
 import { counterOf, epochOf, type Zxid } from "./txn.ts";
 import type { LogEntry, TxnLog } from "./txn-log.ts";
 
-/** The leader's committed history as the decision sees it. */
+/** The leader's committed history. */
 export interface CommittedHistory {
   readonly log: Pick<TxnLog, "get" | "positionAfter">;
-  /** Number of log entries that are applied: the committed ones come before this position. */
+  /** The number of applied log entries. All entries before this position are committed. */
   readonly appliedPosition: number;
   /** Position of the first committed proposal kept in memory [ZAB-20]. */
   readonly committedLogStart: number;
@@ -20,7 +20,7 @@ export interface CommittedHistory {
 }
 
 export type SynchronizationPlan =
-  /** The committed entries from position `from` on follow. */
+  /** Send the committed entries from position `from`. */
   | { readonly kind: "DIFF"; readonly from: number }
   | { readonly kind: "TRUNC"; readonly to: Zxid; readonly from: number }
   | { readonly kind: "SNAP" };
@@ -45,7 +45,7 @@ export function planSynchronization(
   return planFromDisk(history, peerZxid);
 }
 
-/** Cases 3 of [ZAB-21], over the log from position `start` on. */
+/** Case 3 of [ZAB-21], using the log from position `start`. */
 function planWithin(history: CommittedHistory, start: number, peerZxid: Zxid): SynchronizationPlan {
   const { log, appliedPosition } = history;
   const from = log.positionAfter(peerZxid);
@@ -53,8 +53,8 @@ function planWithin(history: CommittedHistory, start: number, peerZxid: Zxid): S
   if (before !== null && before.record.zxid === peerZxid) return { kind: "DIFF", from };
   if (counterOf(peerZxid) === 0) return { kind: "DIFF", from };
   if (before === null || from >= appliedPosition) return SNAP;
-  // The leader does not know the follower's last entry. It may be cut off only if the leader's next
-  // one is of the same epoch; otherwise more than that may differ.
+  // The leader lacks the follower's last entry. TRUNC is safe only if the leader's next entry has
+  // the same epoch; otherwise more entries may differ.
   if (epochOf(log.get(from).record.zxid) !== epochOf(peerZxid)) return SNAP;
   return { kind: "TRUNC", to: before.record.zxid, from };
 }
@@ -68,6 +68,6 @@ function planFromDisk(history: CommittedHistory, peerZxid: Zxid): Synchronizatio
     bytes += log.get(position).record.bytes;
     if (bytes > diskLogLimit) return SNAP;
   }
-  // Position 0 has no predecessor: only an entry that is found proves a common history.
+  // Position 0 has no predecessor, and only a matching entry proves a common history.
   return from === 0 ? SNAP : planWithin(history, 0, peerZxid);
 }

@@ -1,9 +1,9 @@
 /**
  * The transaction log on disk, with group commit [ZFS-1].
  *
- * One fsync is in flight at a time; what is appended meanwhile goes into the next one. Invariant: the
- * entries are contiguous in the total order (a SNAP empties the log). A torn last entry is dropped at
- * start, as ZooKeeper treats an incomplete transaction at the end of a log.
+ * One fsync is in flight at a time, and entries appended meanwhile go into the next. Entries are
+ * always contiguous, because a SNAP empties the log. As in ZooKeeper, a torn last entry is dropped
+ * at startup.
  */
 import { type AppendFile, DiskError, type ProcessContext } from "../../sim/index.ts";
 import type { Zxid } from "./txn.ts";
@@ -24,10 +24,10 @@ interface Waiter {
 export class TxnLog {
   readonly #context: ProcessContext;
   readonly #file: AppendFile<LogEntry>;
-  /** Called in the turn in which an fsync was answered. */
+  /** Called when an fsync completes. */
   onSynced: (() => void) | null = null;
   #syncing = false;
-  /** Raised by a truncation: an fsync begun before it says nothing about what came after. */
+  /** Incremented on truncation, so that an earlier fsync does not cover entries appended later. */
   #generation = 0;
   #waiters: Waiter[] = [];
 
@@ -36,7 +36,10 @@ export class TxnLog {
     this.#file = context.disk.appendFile<LogEntry>("zookeeper/log");
   }
 
-  /** Drops a torn tail. False: an entry before the last is damaged, the server must not start. */
+  /**
+   * Drops a torn tail. Returns false if an earlier entry is corrupt, in which case the server must
+   * not start.
+   */
   recover(): boolean {
     const file = this.#file;
     for (let i = 0; i < file.length; i++) {
@@ -59,7 +62,7 @@ export class TxnLog {
     return this.#file.length === 0 ? null : this.#file.get(this.#file.length - 1);
   }
 
-  /** Last zxid that an fsync has answered for; 0 when there is none. */
+  /** The last zxid covered by a completed fsync, or 0. */
   get syncedZxid(): Zxid {
     const length = this.#file.claimedLength;
     return length === 0 ? 0 : this.#file.get(length - 1).record.zxid;
@@ -86,14 +89,14 @@ export class TxnLog {
     return low;
   }
 
-  /** Drops the entries from `position` on; durable at once. */
+  /** Durably drops the entries from `position` on. */
   truncate(position: number): void {
     this.#file.truncate(position);
     this.#generation++;
     this.#syncing = false;
   }
 
-  /** Begins an fsync of what is not yet durable, unless one is under way. */
+  /** Starts an fsync unless one is in flight or everything is durable. */
   sync(): void {
     if (this.#syncing || this.durable) return;
     this.#syncing = true;
@@ -115,7 +118,7 @@ export class TxnLog {
     this.onSynced?.();
   }
 
-  /** What waited may write, too: a server whose disk refuses that ends. */
+  /** The callback may write to disk too, and the server exits if that fails. */
   #tell({ done }: Waiter): void {
     try {
       done();
@@ -125,7 +128,7 @@ export class TxnLog {
     }
   }
 
-  /** Calls `done` when all that is in the log now is durable; at once if it is. */
+  /** Calls `done` once all current entries are durable, or immediately if they already are. */
   whenDurable(done: () => void): void {
     if (this.durable) {
       done();
@@ -135,7 +138,7 @@ export class TxnLog {
     this.sync();
   }
 
-  /** The role that listened is over. */
+  /** Removes the callbacks of a role that has ended. */
   detach(): void {
     this.onSynced = null;
     this.#waiters = [];

@@ -1,20 +1,20 @@
 /**
- * A transaction as it is proposed, logged and applied: header and body, one immutable object that
- * all servers share.
+ * A transaction with its header, as it is proposed, logged and applied. All servers share one
+ * immutable object.
  *
- * The leader computes the digest and the size once, so that running prefix hashes and message
- * digests cost no walk over the contents. Left out: ACLs, TTLs, the error detail of a request.
+ * The leader computes the digest and size once, so hashing never walks the contents again. Not
+ * modeled: ACLs, TTLs and error details.
  */
 import { hashString, mix, mixLong } from "../../sim/index.ts";
 import type { Txn, Zxid } from "./txn.ts";
 
 export interface TxnRecord {
   readonly zxid: Zxid;
-  /** Wall clock of the leader in milliseconds: becomes ctime and mtime. */
+  /** The leader's wall clock in milliseconds, used for ctime and mtime. */
   readonly time: number;
-  /** The session that asked for it; its server answers the client [ZAB-32]. */
+  /** The requesting session. The server it is connected to sends the response [ZAB-32]. */
   readonly session: number;
-  /** The client's own number of the request; -1 for what no client asked for (an expiry). */
+  /** The client's request number, or -1 for a session expiration. */
   readonly cxid: number;
   readonly txn: Txn;
   /** int32 digest of all of the above. */

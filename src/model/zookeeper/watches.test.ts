@@ -3,7 +3,7 @@ import type { WatchEvent } from "./client-api.ts";
 import { connected, serving } from "./testing/ensemble.ts";
 
 describe("watches", () => {
-  it("fire once, and before any answer that reflects the change [WAT-1] [WAT-3]", () => {
+  it("fire once, and before any response that reflects the change [WAT-1] [WAT-3]", () => {
     const { ensemble } = serving();
     const watching = connected(ensemble);
     const writer = connected(ensemble);
@@ -69,7 +69,7 @@ describe("watches", () => {
     expect(notified).toBeGreaterThan(3);
   });
 
-  it("are registered again after a reconnection, with what was missed [WAT-5]", () => {
+  it("are re-registered after a reconnect and fire for missed changes [WAT-5]", () => {
     const { ensemble } = serving();
     const watching = connected(ensemble, undefined, 18_000);
     const writer = connected(ensemble, undefined, 18_000);

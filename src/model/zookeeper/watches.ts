@@ -1,13 +1,13 @@
 /**
- * The one-shot watches that the clients of one server have left [WAT-1].
+ * The one-shot watches registered by one server's clients [WAT-1].
  *
- * A table per kind: data watches (getData, exists) and child watches (getChildren). Triggering removes
- * the watch first, so a watcher hears of a path once per registration. Lost with the connection.
+ * There is one table for data watches (getData, exists) and one for child watches (getChildren). A
+ * watch is removed when it fires or when its connection closes.
  */
 import type { WatchEvent } from "./client-api.ts";
 import type { ChangeListener } from "./data-tree.ts";
 
-/** A connection of a client, as the watch tables see it. */
+/** A client connection that can hold watches. */
 export interface WatchHolder {
   notify(event: WatchEvent): void;
 }
@@ -58,7 +58,7 @@ export class Watches implements ChangeListener {
   readonly #data = new WatchTable();
   readonly #child = new WatchTable();
 
-  /** Paths that are watched; for tests. */
+  /** The number of watched paths, for tests. */
   get size(): number {
     return this.#data.size + this.#child.size;
   }
@@ -76,7 +76,7 @@ export class Watches implements ChangeListener {
     this.#child.drop(holder);
   }
 
-  /** Tells the holders in the turn of the change, hence before any later answer [WAT-3]. */
+  /** Notifies the watchers synchronously, so the event precedes any later response [WAT-3]. */
   changed(type: WatchEvent["type"], path: string): void {
     const children = type === "NodeChildrenChanged" || type === "NodeDeleted";
     const data = type === "NodeChildrenChanged" ? null : this.#data.take(path);
@@ -85,7 +85,7 @@ export class Watches implements ChangeListener {
     const event: WatchEvent = { type, path };
     if (data !== null) for (const holder of data) holder.notify(event);
     if (child !== null) {
-      // A deletion that meets both watches of one client is one event [WAT-2].
+      // A deletion that triggers both watches of one client sends a single event [WAT-2].
       for (const holder of child) if (data === null || !data.has(holder)) holder.notify(event);
     }
   }

@@ -1,6 +1,6 @@
 /**
- * A canary set: if one of these lives on, the checks are asleep. Few, quick, and met within the first
- * seeds: all of them are hunted by `trial variants`.
+ * A few variants that the first seeds catch quickly. If one survives, the checks are broken. `trial
+ * variants` runs the full set.
  */
 import { describe, expect, it } from "vitest";
 import { type HuntTask, hunt } from "../../campaign/hunt.ts";
@@ -34,14 +34,14 @@ describe("canaries", () => {
     expect(caught, `${trials} trials`).not.toBeNull();
   });
 
-  it("the unmodified model is silent on the same seeds", () => {
+  it("the unmodified model has no violations on the same seeds", () => {
     const { loud, crashes, trials } = hunt(task(null, 4));
     expect({ loud, crashes, trials }).toEqual({ loud: [], crashes: [], trials: 4 });
   });
 });
 
 describe("a hunt", () => {
-  it("is the same hunt every time, whatever the search", () => {
+  it("is deterministic with every search strategy", () => {
     for (const search of SEARCH_NAMES) {
       const once = hunt({ ...task(null, 1), search });
       const { wallMs: _, ...same } = hunt({ ...task(null, 1), search });
@@ -49,7 +49,7 @@ describe("a hunt", () => {
     }
   });
 
-  it("ends when its time is up, and says so", () => {
+  it("stops and reports it when its time budget runs out", () => {
     expect(hunt({ ...task(null, 20), budgetMs: 0 })).toMatchObject({ trials: 0, cut: true });
   });
 });

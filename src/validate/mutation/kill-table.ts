@@ -1,6 +1,6 @@
 /**
- * The kill table: every variant hunted from several bases by one or more searches, and the same seeds
- * on the unmodified model, which must stay silent.
+ * The kill table: searches for every variant from several base seeds with one or more strategies,
+ * then runs the same seeds on the unmodified model, which must have no violations.
  */
 
 import type { Catch, HuntResult, HuntTask } from "../../campaign/hunt.ts";
@@ -13,34 +13,34 @@ export interface KillTableOptions {
   readonly source: ScenarioSource;
   readonly variants: readonly VariantId[];
   readonly searches: readonly SearchName[];
-  /** How many seed bases: the median is over them. */
+  /** The number of base seeds. Results are medians over them. */
   readonly bases: number;
-  /** Trials per hunt at most; null takes the bar of the variant's tier. */
+  /** The maximum trials per hunt. If null, it is derived from the variant's tier. */
   readonly trials: number | null;
   readonly maxEvents: number;
-  /** Milliseconds in all; null is without limit. */
+  /** The total time budget in milliseconds, or null for no limit. */
   readonly budgetMs: number | null;
   readonly runner: HuntRunner;
   /** Monotonic milliseconds. */
   readonly now: () => number;
   readonly onHunt: (result: HuntResult, done: number, total: number) => void;
-  /** Asked before each hunt. */
+  /** Polled before each hunt. */
   readonly stopped: () => boolean;
 }
 
-/** Trials within which a variant of a tier must be found (the median one of its tier). */
+/** The target for each tier: the median number of trials needed to catch a variant. */
 export const TIER_BARS: { readonly [tier in 1 | 2 | 3]: number } = { 1: 20, 2: 300, 3: 5000 };
 
-/** First seeds of the bases, far apart. */
+/** The first seed of each base. Bases are far apart. */
 export function baseSeed(index: number): number {
   return 1 + index * 1_000_000;
 }
 
-/** One variant under one search. */
+/** The results for one variant and one search strategy. */
 export interface KillRow {
   readonly id: VariantId;
   readonly search: SearchName;
-  /** Per base that was hunted, in order; null where it got away. */
+  /** One entry per base that was run, or null if the variant survived. */
   readonly catches: readonly (Catch | null)[];
   /** Trials per base, caught or not. */
   readonly trials: readonly number[];
@@ -59,11 +59,11 @@ export interface KillTable {
   readonly rows: readonly KillRow[];
   readonly silence: readonly Silence[];
   readonly wallMs: number;
-  /** The budget or an interrupt ended it before all hunts were done. */
+  /** The time budget or an interrupt stopped the run early. */
   readonly cut: boolean;
 }
 
-/** A hunt gives up after so many times the bar of its tier: the bar is for the median one. */
+/** A hunt gives up at this multiple of its tier's target, since the target is only a median. */
 const PATIENCE: { readonly [tier in 1 | 2 | 3]: number } = { 1: 25, 2: 5, 3: 1 };
 
 function limitFor(id: VariantId, trials: number | null): number {
@@ -102,14 +102,14 @@ export async function runKillTable(options: KillTableOptions): Promise<KillTable
   };
   for (let index = 0; index < bases; index++) {
     const base = baseSeed(index);
-    // Variant by variant: what a budget cuts off is missing from all searches alike.
+    // Order by variant, so that running out of time affects all strategies equally.
     for (const variant of variants) {
       for (const search of searches) {
         tasks.push({ variant, base, trials: limitFor(variant, options.trials), search });
       }
     }
     await runAll();
-    // The same seeds on the unmodified model: as many as the longest successful hunt took.
+    // Run the same seeds on the unmodified model, as many as the longest successful hunt needed.
     for (const search of searches) {
       let longest = 1;
       for (const { search: by, base: first, caught } of results) {
@@ -153,20 +153,20 @@ function silenceOf(search: SearchName, results: readonly HuntResult[]): Silence 
   };
 }
 
-// --- what it says -------------------------------------------------------------------------------
+// --- statistics ----------------------------------------------------------------------------------
 
-/** The upper median: of two hunts the longer one. NaN of nothing. */
+/** The upper median, or NaN for an empty list. */
 export function median(values: readonly number[]): number {
   const sorted = [...values].sort((a, b) => a - b);
   return sorted[Math.floor(sorted.length / 2)] ?? Number.NaN;
 }
 
-/** Caught from every base that was hunted. */
+/** Whether the variant was caught from every base that was run. */
 export function isCaught({ catches }: KillRow): boolean {
   return catches.length > 0 && catches.every((found) => found !== null);
 }
 
-/** Trials until caught: one that got away counts as all its trials. */
+/** The trials needed per base. If the variant survived, all its trials count. */
 export function seedsToKill({ catches, trials }: KillRow): readonly number[] {
   return catches.map((found, i) => found?.trials ?? (trials[i] as number));
 }
@@ -180,7 +180,7 @@ export function caughtBy({ catches }: KillRow): readonly string[] {
   return [...counts].sort((a, b) => b[1] - a[1]).map(([check]) => check);
 }
 
-/** Kinds of fault that came before it in each catch. */
+/** The fault kinds that preceded every catch. */
 export function faultsBefore({ catches }: KillRow): readonly string[] {
   const found = catches.filter((one) => one !== null);
   const first = found[0];
@@ -188,7 +188,7 @@ export function faultsBefore({ catches }: KillRow): readonly string[] {
   return first.faults.filter((kind) => found.every(({ faults }) => faults.includes(kind)));
 }
 
-/** Geometric mean of the medians over the rows of a search that were hunted. */
+/** The geometric mean of the medians of the rows that were run. */
 export function geometricMean(rows: readonly KillRow[]): number {
   const hunted = rows.filter(({ catches }) => catches.length > 0);
   let sum = 0;
@@ -196,7 +196,7 @@ export function geometricMean(rows: readonly KillRow[]): number {
   return Math.exp(sum / hunted.length);
 }
 
-/** The medians of a tier's variants, and the median of those. */
+/** The median of the medians of a tier's variants. */
 export function tierMedian(rows: readonly KillRow[], tier: number): number {
   const own = rows.filter(
     ({ id, catches }) => (VARIANTS[id] as VariantEntry).tier === tier && catches.length > 0,

@@ -1,4 +1,4 @@
-/** Where hunts run: worker threads over the built worker, or this thread. */
+/** Runs hunts on worker threads or on the current thread. */
 import { setImmediate } from "node:timers/promises";
 import { type HuntResult, type HuntTask, hunt } from "../../campaign/hunt.ts";
 import { workerPool } from "../../campaign/runners.ts";
@@ -16,7 +16,7 @@ export async function createHuntRunner(workers: number): Promise<HuntRunner> {
     return {
       concurrency: 1,
       async run(task) {
-        // Lets signals in between two hunts.
+        // Yield to the event loop so that signals are handled between hunts.
         await setImmediate();
         return hunt(task);
       },

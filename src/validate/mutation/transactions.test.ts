@@ -1,6 +1,6 @@
 /**
- * Each variant of transactions under a scenario and a seed that show it, to one of the checks that are to
- * catch it. The unmodified model is silent there.
+ * Runs each transaction variant with a scenario and seed that expose it. One of its `caughtBy`
+ * checks must fail, and the unmodified model must pass.
  */
 import { expect, it } from "vitest";
 import { parseSource } from "../../campaign/library.ts";
@@ -11,7 +11,7 @@ import { claimSource } from "../claims/exhibit.ts";
 
 type OfTransactions = keyof typeof TRANSACTIONS_VARIANTS;
 
-/** Scenario of the claims, and seed. */
+/** The claim scenario and seed for each variant. */
 const SHOWN: { readonly [id in OfTransactions]: readonly [scenario: string, seed: number] } = {
   "last-stable-offset-ignored": ["transfers", 1],
   "aborted-transactions-not-listed": ["transfers", 1],

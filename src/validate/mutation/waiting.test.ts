@@ -1,7 +1,4 @@
-/**
- * Variants after which somebody waits for ever, with a seed of the swarm that shows it to one of its
- * checks.
- */
+/** Variants that make a client or broker wait forever, each with a swarm seed that exposes it. */
 import { expect, it } from "vitest";
 import { findScenario, parseSource } from "../../campaign/library.ts";
 import { VARIANTS, type VariantId } from "../../model/variants/registry.ts";
@@ -31,7 +28,7 @@ const SHOWN = {
   "end-of-epoch-taken-for-truncation": 1_000_002,
 } as const satisfies { readonly [id in VariantId]?: number };
 
-/** What else changes in the model moves them a little. */
+/** Unrelated model changes can shift the seed, so try a range. */
 const SEEDS = 60;
 
 it.each(Object.entries(SHOWN))("%s is caught, from seed %i on", (variant, first) => {
@@ -49,7 +46,7 @@ it.each(Object.entries(SHOWN))("%s is caught, from seed %i on", (variant, first)
   expect(seeds.some(isCaught)).toBe(true);
 });
 
-it("a stream application that waits for offsets of an aborted transaction is named", () => {
+it("reports a streams application that waits for the offsets of an aborted transaction", () => {
   const text = `name: a
 description: A.
 timeouts: fast

@@ -1,4 +1,4 @@
-/** A consumer's assignment as partitions; null of a group that is not of consumers. */
+/** Decodes a member's assignment. Returns null if the group is not a consumer group. */
 import {
   CONSUMER_PROTOCOL,
   decodeAssignment,

@@ -1,4 +1,4 @@
-/** The group coordinator on a real cluster, asked by raw frames; one test per rule. */
+/** Tests the group coordinator in a simulated cluster with raw requests, one test per rule. */
 import { describe, expect, test } from "vitest";
 import { ErrorCode } from "../../../protocol/errors.ts";
 import type { JoinGroupResponse } from "../../../protocol/messages/groups.ts";
@@ -13,7 +13,7 @@ test("[GRP-1] a group's partition is its name's Java hash", () => {
 });
 
 describe("membership", () => {
-  test("[GRP-32] [GRP-36] [GRP-37] [GRP-40] two members get an id, wait 3 s, and share", () => {
+  test("[GRP-32] [GRP-36] [GRP-37] [GRP-40] two members get an id, wait 3 s, and share the partitions", () => {
     const cluster = new GroupCluster();
     const [a, b] = [cluster.member("a"), cluster.member("b")];
     const began = cluster.world.now;
@@ -36,7 +36,7 @@ describe("membership", () => {
     expect(a.heartbeat(0)).toBe(ErrorCode.ILLEGAL_GENERATION);
   });
 
-  test("[GRP-32] an id that nobody comes back with holds everybody up for its session", () => {
+  test("[GRP-32] a pending member that never joins delays the rebalance for its session timeout", () => {
     const cluster = new GroupCluster();
     const a = cluster.member("a");
     formGroup(cluster, [a]);
@@ -48,7 +48,7 @@ describe("membership", () => {
     expect(cluster.world.now - began).toBeGreaterThan(8_000_000);
   });
 
-  test("[GRP-47] an expired member is removed, and the rest shares anew", () => {
+  test("[GRP-47] an expired member is removed, and the rest rebalance", () => {
     const cluster = new GroupCluster();
     const [a, b] = [cluster.member("a"), cluster.member("b")];
     formGroup(cluster, [a, b]);
@@ -66,7 +66,7 @@ describe("membership", () => {
     ]);
   });
 
-  test("[GRP-47] the last one leaves: the generation ends in the same step", () => {
+  test("[GRP-47] the generation ends immediately when the last member leaves", () => {
     const cluster = new GroupCluster();
     const a = cluster.member("a");
     formGroup(cluster, [a]);
@@ -77,7 +77,7 @@ describe("membership", () => {
     expect(cluster.of("GenerationBegan").map(({ generation }) => generation)).toEqual([1, 2]);
   });
 
-  test("[GRP-42] who joins and does not sync is removed after the rebalance time-out", () => {
+  test("[GRP-42] a member that joins but does not sync is removed after the rebalance timeout", () => {
     const cluster = new GroupCluster();
     const [a, b] = [cluster.member("a"), cluster.member("b")];
     const joins = [a.enter(), b.enter()] as const;
@@ -94,7 +94,7 @@ describe("membership", () => {
     expect(cluster.of("MemberRemoved").at(-1)?.reason).toBe("did not sync");
   });
 
-  test("[GRP-33, GRP-42] a static member that came back is awaited by its former id: all join again", () => {
+  test("[GRP-33, GRP-42] a rejoined static member is awaited under its old id, which causes a rebalance", () => {
     const cluster = new GroupCluster();
     const own = { rebalanceTimeoutMs: 6000, sessionTimeoutMs: 60_000 };
     const [leader, other] = ["a", "b"].map((groupInstanceId) =>
@@ -105,7 +105,7 @@ describe("membership", () => {
     other.joined(joins[1]);
     const synced = leader.sync(joined);
     cluster.until(() => synced.response !== undefined, 10);
-    // It starts anew before it has asked for its partitions.
+    // The member restarts before sending SyncGroup.
     other.memberId = "";
     other.joined(other.enter());
     expect(leader.heartbeat()).toBe(ErrorCode.NONE);
@@ -114,7 +114,7 @@ describe("membership", () => {
     expect(cluster.of("MemberRemoved").map(({ reason }) => reason)).toEqual(["replaced"]);
   });
 
-  test("[GRP-33] a static member returns without a rebalance, and its former self is fenced", () => {
+  test("[GRP-33] a static member rejoins without a rebalance, and its old member id is fenced", () => {
     const cluster = new GroupCluster();
     const [a, old] = [cluster.member("a"), cluster.member("s", { groupInstanceId: "s1" })];
     formGroup(cluster, [a, old]);
@@ -129,18 +129,18 @@ describe("membership", () => {
     expect(cluster.of("RebalanceBegan")).toHaveLength(1);
   });
 
-  test("[GRP-34] a repeated join: the leader's starts a rebalance, another's only a new one", () => {
+  test("[GRP-34] a repeated JoinGroup starts a rebalance if it is from the leader or has new metadata", () => {
     const cluster = new GroupCluster();
     const [a, b] = [cluster.member("a"), cluster.member("b")];
     formGroup(cluster, [a, b]);
     const same = b.join({ memberId: b.memberId });
     cluster.run(1);
-    // Its metadata carry the generation that it has taken over since.
+    // Its metadata now includes the new generation, so it differs.
     expect(same.response).toBeUndefined();
     expect(a.heartbeat()).toBe(ErrorCode.REBALANCE_IN_PROGRESS);
   });
 
-  test("[GRP-30] [GRP-31] what is refused", () => {
+  test("[GRP-30] [GRP-31] invalid JoinGroup requests are rejected", () => {
     const cluster = new GroupCluster({ config: { "group.max.size": 1 } });
     const [a, b] = [cluster.member("a"), cluster.member("b")];
     const codeOf = (join: ReturnType<typeof a.join>) => {
@@ -182,7 +182,7 @@ describe("offsets", () => {
     expect(a.committed(a.commit(8))).toBe(0);
   });
 
-  test("[GRP-51] a commit that timed out is taken back by OffsetFetch until the next load (known weakness)", () => {
+  test("[GRP-51] OffsetFetch does not see a timed-out commit until the next load (known weakness)", () => {
     const cluster = new GroupCluster({ config: { "replica.lag.time.max.ms": 60_000 } });
     const a = cluster.member("a", { sessionTimeoutMs: 60_000 });
     formGroup(cluster, [a]);
@@ -192,7 +192,7 @@ describe("offsets", () => {
     const late = a.commit(9);
     cluster.run(1);
     const reader = cluster.member("reader");
-    // [GRP-52] While it waits for its replicas, a new owner waits for its start.
+    // [GRP-52] A stable fetch has to wait while the commit is being replicated.
     expect(reader.fetch()).toBe(`error ${ErrorCode.UNSTABLE_OFFSET_COMMIT}`);
     expect(a.committed(late)).toBe(ErrorCode.REQUEST_TIMED_OUT);
     expect(reader.fetch()).toBe(7);
@@ -221,7 +221,7 @@ describe("offsets", () => {
     expect(cluster.member("tool-again").fetch(false)).toBe(9);
   });
 
-  test("[GRP-54] [GRP-55] offsets of an empty group expire; those of a reading group cannot be deleted", () => {
+  test("[GRP-54] [GRP-55] offsets of an empty group expire, and those of subscribed topics cannot be deleted", () => {
     const cluster = new GroupCluster({
       config: { "offsets.retention.minutes": 1, "offsets.retention.check.interval.ms": 10_000 },
     });
@@ -242,7 +242,7 @@ describe("offsets", () => {
     expect(deleted()).toBe(ErrorCode.GROUP_ID_NOT_FOUND);
   });
 
-  test("[LOG-40] a broker that starts without ZooKeeper deletes no offsets by its own defaults", () => {
+  test("[LOG-40] a broker that starts without ZooKeeper does not delete offsets using its default configuration", () => {
     const cluster = new GroupCluster({
       config: {
         "log.retention.ms": 1000,

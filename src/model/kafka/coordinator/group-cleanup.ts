@@ -1,6 +1,4 @@
-/**
- * What makes offsets and groups end: their age, administrators, deleted topics [GRP-54, GRP-55].
- */
+/** Removes offsets and groups on expiration, admin request or topic deletion [GRP-54, GRP-55]. */
 
 import { ErrorCode } from "../../../protocol/errors.ts";
 import type {
@@ -33,7 +31,7 @@ export class GroupCleanup {
     });
   }
 
-  /** Once the broker coordinates anything; a timer that runs already goes on. */
+  /** Starts the expiration timer unless it is already running. */
   start(): void {
     if (this.#timer.armed) return;
     const interval = this.#parts.config["offsets.retention.check.interval.ms"];
@@ -44,7 +42,7 @@ export class GroupCleanup {
     this.#timer.cancel();
   }
 
-  /** Which offsets of a group are too old to be kept [GRP-54]. */
+  /** Returns a predicate for the group's expired offsets [GRP-54]. */
   #expired(group: Group): (entry: OffsetEntry) => boolean {
     const { context, config, decisions } = this.#parts;
     const now = context.wallMillis();
@@ -63,7 +61,7 @@ export class GroupCleanup {
     return () => false;
   }
 
-  /** Takes offsets out, and the group with its last one; each gets a tombstone. */
+  /** Removes offsets, and the group if none remain, and writes their tombstones. */
   #clean(
     group: Group,
     which: (entry: OffsetEntry) => boolean,
@@ -99,7 +97,7 @@ export class GroupCleanup {
 
   // --- requests -------------------------------------------------------------------------------------
 
-  /** The group, or why an administrator cannot have it. */
+  /** Returns the group or an error code. */
   #find(groupId: string): Group | number {
     const refused = this.#table.admit(groupId, true);
     if (refused !== ErrorCode.NONE) return refused;
@@ -121,7 +119,7 @@ export class GroupCleanup {
     return ErrorCode.NONE;
   }
 
-  /** Deletes offsets of topics that nobody in the group reads [GRP-55]. */
+  /** Deletes offsets of topics that the group is not subscribed to [GRP-55]. */
   deleteOffsets({ groupId, topics }: OffsetDeleteRequest): OffsetDeleteResponse {
     const group = this.#find(groupId);
     if (typeof group === "number") return { errorCode: group, topics: [] };
@@ -129,7 +127,7 @@ export class GroupCleanup {
     if (!group.is("Empty") && !consumers) {
       return { errorCode: ErrorCode.NON_EMPTY_GROUP, topics: [] };
     }
-    // Asked now: an empty group may end with these offsets.
+    // Read this first, because deleting the offsets may remove an empty group.
     const hasMembers = !group.is("Empty");
     const read = (topic: string) => hasMembers && (group.subscribedTopics?.has(topic) ?? true);
     const wanted = new Set<string>();

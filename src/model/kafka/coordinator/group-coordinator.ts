@@ -1,6 +1,6 @@
 /**
- * The classic group coordinator of a broker: puts its parts together and answers the requests that
- * are about groups. What a group does lies in the files beside this one.
+ * A broker's classic group coordinator: wires up its components and dispatches group requests to
+ * them.
  */
 
 import type { GroupApi, ResponseBody } from "../../../protocol/apis.ts";
@@ -70,16 +70,16 @@ export class GroupCoordinator {
     this.#transactions = new TransactionalCommits(parts, this.#table, replicas);
   }
 
-  // --- what the broker tells it ---------------------------------------------------------------------
+  // --- notifications from the broker -------------------------------------------------------------
 
-  /** A replica here became leader, and was not before. */
+  /** A local replica became leader. */
   elected(topic: string, partition: number, leaderEpoch: number): void {
     if (topic !== OFFSETS_TOPIC) return;
     this.#cleanup.start();
     this.#loader.elected(partition, leaderEpoch);
   }
 
-  /** A replica here follows, at a new epoch, or is taken away. */
+  /** A local replica became a follower in a new epoch, or was removed. */
   resigned(topic: string, partition: number, leaderEpoch: number): void {
     if (topic === OFFSETS_TOPIC) this.#loader.resigned(partition, leaderEpoch);
   }
@@ -96,7 +96,7 @@ export class GroupCoordinator {
     for (const group of this.#table.all) this.#rebalances.silence(group);
   }
 
-  /** Offsets of a transaction; they count from its marker on. */
+  /** Handles TxnOffsetCommit. The offsets take effect at the commit marker. */
   commitInTransaction(
     request: TxnOffsetCommitRequest,
     answer: (response: TxnOffsetCommitResponse) => void,
@@ -104,7 +104,7 @@ export class GroupCoordinator {
     this.#transactions.commit(request, answer);
   }
 
-  /** A marker was written to a partition of the offsets. */
+  /** A transaction marker was written to a partition of `__consumer_offsets`. */
   transactionEnded(
     partition: number,
     producerId: number,
@@ -119,13 +119,13 @@ export class GroupCoordinator {
 
   // --- requests -------------------------------------------------------------------------------------
 
-  /** Answers now, or when others have come or replicas have followed. */
+  /** Responds immediately, or later if the request waits for other members or replication. */
   handle(frame: RequestFrame<GroupApi>, caller: Caller, answer: Answer): void {
     const response = this.#respond(frame, caller, answer);
     if (response !== null) answer(response);
   }
 
-  /** null: `answer` is called later. */
+  /** Returns null if the response is sent later through `answer`. */
   #respond(
     frame: RequestFrame<GroupApi>,
     caller: Caller,
@@ -153,7 +153,7 @@ export class GroupCoordinator {
       case "OffsetDelete":
         return this.#cleanup.deleteOffsets(frame.body);
       case "FindCoordinator":
-        throw new Error("FindCoordinator is answered by every broker, not by the coordinator");
+        throw new Error("FindCoordinator is handled by the broker, not by the coordinator");
       default:
         return frame satisfies never;
     }
@@ -173,7 +173,7 @@ export class GroupCoordinator {
     };
   }
 
-  /** A group that is not there is described as dead. */
+  /** An unknown group is described as Dead. */
   #describe(groupId: string): DescribedGroup {
     const errorCode = this.#table.admit(groupId, true);
     const group = errorCode === ErrorCode.NONE ? this.#table.get(groupId) : undefined;

@@ -1,4 +1,4 @@
-/** A member of a group as its coordinator sees it [GRP-11]. */
+/** The coordinator's state for one group member [GRP-11]. */
 
 import type {
   GroupProtocol,
@@ -12,14 +12,14 @@ import type { Timer } from "../../../sim/index.ts";
 export type AnswerJoin = (response: JoinGroupResponse) => void;
 export type AnswerSync = (response: SyncGroupResponse) => void;
 
-/** Who asks, beyond what the request says. */
+/** The client that sent a request. */
 export interface Caller {
   readonly clientId: string;
   readonly clientHost: string;
 }
 
 export class Member {
-  /** Changes when a static member comes back [GRP-33]. */
+  /** Changes when a static member rejoins [GRP-33]. */
   memberId: string;
   readonly groupInstanceId: string | null;
   readonly clientId: string;
@@ -28,13 +28,13 @@ export class Member {
   sessionTimeoutMs: number;
   protocols: readonly GroupProtocol[];
   assignment: Bytes = "";
-  /** A JoinGroup that waits for the others. */
+  /** The callback of a JoinGroup that is waiting for other members. */
   answerJoin: AnswerJoin | null = null;
-  /** A SyncGroup that waits for the leader's. */
+  /** The callback of a SyncGroup that is waiting for the leader's assignment. */
   answerSync: AnswerSync | null = null;
-  /** Has never been told its id: it cannot send heartbeats. */
+  /** The member has not received a JoinGroup response yet, so it cannot send heartbeats. */
   isNew = false;
-  /** Runs out when nothing is heard of it; set by `Sessions`. */
+  /** The session timeout, set by `Rebalances`. */
   session: Timer | null = null;
 
   constructor(
@@ -58,7 +58,7 @@ export class Member {
     return this.groupInstanceId !== null;
   }
 
-  /** The bytes for a protocol that it offers. */
+  /** The member's metadata for `protocol`. */
   metadata(protocol: string | null): Bytes {
     return this.protocols.find(({ name }) => name === protocol)?.metadata ?? "";
   }
@@ -72,7 +72,7 @@ export class Member {
     });
   }
 
-  /** Its first choice among protocols that all support. */
+  /** The member's preferred protocol among `candidates`. */
   vote(candidates: readonly string[]): string {
     const choice = this.protocols.find(({ name }) => candidates.includes(name));
     if (choice === undefined) throw new Error(`${this.memberId} supports no common protocol`);

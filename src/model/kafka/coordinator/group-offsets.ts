@@ -1,7 +1,4 @@
-/**
- * The committed offsets of one group as its coordinator holds them, and the commits under way
- * [GRP-51, GRP-52].
- */
+/** One group's committed and pending offsets in the coordinator's memory [GRP-51, GRP-52]. */
 import type { OffsetEntry } from "./offset-entry.ts";
 import type { CommittedOffset } from "./offset-records.ts";
 import { TransactionalOffsets } from "./transactional-offsets.ts";
@@ -23,7 +20,7 @@ function newestBelow(end: number, entry: OffsetEntry | undefined): OffsetEntry |
   return newest;
 }
 
-/** Without what is older than the newest one replicated. */
+/** Drops versions older than the newest replicated one. */
 function trimmed(replicatedEnd: number, entry: OffsetEntry | undefined): OffsetEntry | undefined {
   if (entry?.before === undefined) return entry;
   const isReplicated = entry.appendedAt < replicatedEnd;
@@ -33,7 +30,7 @@ function trimmed(replicatedEnd: number, entry: OffsetEntry | undefined): OffsetE
 export class GroupOffsets {
   /** By `topic-partition`, in the order of the first commit. */
   readonly #committed = new Map<string, OffsetEntry>();
-  /** The latest commit of a partition whose append is not done. */
+  /** Each partition's latest commit whose append is still in flight. */
   readonly #pending = new Map<string, CommittedOffset>();
   readonly transactional = new TransactionalOffsets();
 
@@ -46,7 +43,7 @@ export class GroupOffsets {
     return this.#committed.values();
   }
 
-  /** The newest whose record lies below `end`. */
+  /** Returns the newest commit whose record is below offset `end`. */
   get(topic: string, partition: number, end = Number.POSITIVE_INFINITY): OffsetEntry | null {
     return newestBelow(end, this.#committed.get(`${topic}-${partition}`)) ?? null;
   }
@@ -55,7 +52,7 @@ export class GroupOffsets {
     return this.#pending.has(`${topic}-${partition}`);
   }
 
-  /** What is committed may change any moment: a reader that wants to be sure has to wait [GRP-52]. */
+  /** Whether a commit is pending, in which case a stable read has to wait [GRP-52]. */
   isUnstable(topic: string, partition: number): boolean {
     return this.isPending(topic, partition) || this.transactional.has(topic, partition);
   }
@@ -65,23 +62,26 @@ export class GroupOffsets {
     this.#pending.set(`${topic}-${partition}`, committed);
   }
 
-  /** It is replicated; an older one than what is known changes nothing. */
+  /** The commit was replicated. It is ignored if a newer one is known. */
   complete(entry: OffsetEntry): void {
     const key = `${entry.topic}-${entry.partition}`;
-    // Nothing pending: the partition's offsets were deleted meanwhile.
+    // The partition's offsets were deleted in the meantime.
     if (!this.#pending.has(key)) return;
     this.apply(entry);
     this.#settle(key, entry.committed);
   }
 
-  /** Counts from now on, unless a later one is known. */
+  /** Applies the commit unless a later one is known. */
   apply(entry: OffsetEntry): void {
     const key = `${entry.topic}-${entry.partition}`;
     const known = this.#committed.get(key);
     if (known === undefined || known.appendedAt < entry.appendedAt) this.#committed.set(key, entry);
   }
 
-  /** Written and perhaps not replicated: up to `replicatedEnd` all is. */
+  /**
+   * Records a commit that was appended but may not be replicated. The log is replicated up to
+   * `replicatedEnd`.
+   */
   written(entry: OffsetEntry, replicatedEnd: number): void {
     const key = `${entry.topic}-${entry.partition}`;
     this.#committed.set(key, {
@@ -90,7 +90,10 @@ export class GroupOffsets {
     });
   }
 
-  /** The append failed, or its outcome is open: what is known stays (known weakness) [GRP-51]. */
+  /**
+   * The append failed or its outcome is unknown. The cached offset is kept either way (known
+   * weakness) [GRP-51].
+   */
   fail(topic: string, partition: number, committed: CommittedOffset): void {
     this.#settle(`${topic}-${partition}`, committed);
   }
@@ -100,12 +103,12 @@ export class GroupOffsets {
     if (pending !== undefined && same(pending, committed)) this.#pending.delete(key);
   }
 
-  /** As read from the log. */
+  /** Adds an offset read from the log. */
   load(entry: OffsetEntry): void {
     this.#committed.set(`${entry.topic}-${entry.partition}`, entry);
   }
 
-  /** Takes offsets out, commits under way included; returns those that were committed. */
+  /** Removes matching offsets and their pending commits. Returns the removed offsets. */
   remove(which: (entry: OffsetEntry) => boolean): OffsetEntry[] {
     const removed: OffsetEntry[] = [];
     for (const [key, entry] of this.#committed) {

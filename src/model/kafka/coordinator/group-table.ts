@@ -1,6 +1,6 @@
 /**
- * The groups that a broker coordinates: which partitions of `__consumer_offsets` are loaded, and whether
- * a request may come near a group [GRP-20].
+ * The groups that a broker coordinates and the `__consumer_offsets` partitions it has loaded
+ * [GRP-20].
  */
 
 import { ErrorCode } from "../../../protocol/errors.ts";
@@ -14,7 +14,7 @@ import type { GroupMemberFact, GroupObservation } from "./observations.ts";
 import type { OffsetsTopic } from "./offsets-topic.ts";
 import type { MemberRequestAccepted, OffsetInEffect } from "./steps.ts";
 
-/** What the parts of a coordinator share. */
+/** Dependencies shared by the coordinator's components. */
 export interface CoordinatorParts {
   readonly context: ProcessContext;
   readonly brokerId: number;
@@ -26,7 +26,7 @@ export interface CoordinatorParts {
 
 type OfGroup = { readonly group: string };
 type GroupFact = Extract<GroupObservation, OfGroup>;
-/** A fact without what is the same in all facts of a group. */
+/** An observation without the fields that all group observations share. */
 type Stated<F> = F extends GroupFact
   ? Omit<F, "broker" | "home" | "coordinatorEpoch" | "group" | "generation">
   : never;
@@ -34,7 +34,7 @@ type Stated<F> = F extends GroupFact
 export class GroupTable {
   readonly #parts: CoordinatorParts;
   readonly #groups = new Map<string, Group>();
-  /** Loaded partitions with the leader epoch at which they were. */
+  /** The leader epoch of each loaded partition. */
   readonly owned = new Map<number, number>();
   readonly loading = new Set<number>();
   #active = true;
@@ -43,7 +43,10 @@ export class GroupTable {
     this.#parts = parts;
   }
 
-  /** NONE, or why the request is refused; some may come without a name [GRP-20]. */
+  /**
+   * Returns NONE or the error that rejects the request. `nameless` allows an empty group id
+   * [GRP-20].
+   */
   admit(groupId: string, nameless = false): number {
     if (groupId === "" && !nameless) return ErrorCode.INVALID_GROUP_ID;
     if (!this.#active) return ErrorCode.COORDINATOR_NOT_AVAILABLE;
@@ -52,7 +55,7 @@ export class GroupTable {
     return this.owned.has(partition) ? ErrorCode.NONE : ErrorCode.NOT_COORDINATOR;
   }
 
-  /** The broker stops. */
+  /** Called when the broker shuts down. */
   deactivate(): void {
     this.#active = false;
   }
@@ -74,7 +77,7 @@ export class GroupTable {
     return group;
   }
 
-  /** False if it is not there any more. */
+  /** Returns false if the group was already removed. */
   remove(group: Group): boolean {
     if (this.#groups.get(group.id) !== group) return false;
     return this.#groups.delete(group.id);

@@ -1,6 +1,6 @@
 /**
- * One group at its coordinator: state, generation, members [GRP-10..13]. It changes only itself; who is
- * answered when, and what is written, is decided by the files beside this one.
+ * One group's state, generation and members [GRP-10..13]. This class only changes its own state;
+ * responses and log writes are handled in the neighboring files.
  */
 
 import type { GroupProtocol, JoinGroupMember } from "../../../protocol/messages/groups.ts";
@@ -25,9 +25,9 @@ export class Group {
   readonly id: string;
   readonly offsets = new GroupOffsets();
   readonly members = new Map<string, Member>();
-  /** Ids handed out that have not joined, with what ends their time [GRP-32]. */
+  /** Member ids that were issued but have not joined yet, with their timeouts [GRP-32]. */
   readonly pendingMembers = new Map<string, Timer>();
-  /** Who has not sent SyncGroup in this generation [GRP-37]. */
+  /** Members that have not sent SyncGroup in this generation [GRP-37]. */
   readonly pendingSync = new Set<string>();
   /** Member id by `group.instance.id`. */
   readonly staticMembers = new Map<string, string>();
@@ -35,14 +35,14 @@ export class Group {
   protocolType: string | null = null;
   protocolName: string | null = null;
   leaderId: string | null = null;
-  /** During the initial delay: somebody came since the last look [GRP-35]. */
+  /** A member joined since the initial delay was last checked [GRP-35]. */
   newMemberAdded = false;
-  /** null: not known, as of groups that are not of consumers. */
+  /** Null if unknown, for example if this is not a consumer group. */
   subscribedTopics: ReadonlySet<string> | null = null;
-  /** Wall clock of the last change of state; null of a group that has only ever had offsets. */
+  /** The wall-clock time of the last state change. Null if the group has only ever stored offsets. */
   stateSince: number | null = null;
   readonly #random: RandomStream;
-  /** By protocol, how far the count of members that offer it is off. */
+  /** The error in each protocol's supporter count; see `miscount`. */
   readonly #miscounts = new Map<string, number>();
   #state: GroupState = "Empty";
 
@@ -67,7 +67,7 @@ export class Group {
     this.stateSince = wallMillis;
   }
 
-  /** A member that is known to be in the group. */
+  /** Returns a member that must exist. */
   member(memberId: string): Member {
     const member = this.members.get(memberId);
     if (member === undefined) {
@@ -86,7 +86,7 @@ export class Group {
     return this.pendingMembers.size === 0 && this.waitingInJoin === this.members.size;
   }
 
-  /** The slowest member decides. */
+  /** The maximum over all members. */
   get rebalanceTimeoutMs(): number {
     let longest = 0;
     for (const { rebalanceTimeoutMs } of this.members.values()) {
@@ -122,12 +122,12 @@ export class Group {
     this.pendingMembers.delete(memberId);
   }
 
-  /** In Kafka the order of a hash map decides [GRP-13]. */
+  /** Kafka picks by hash map order, so pick at random [GRP-13]. */
   #any(memberIds: readonly string[]): string | null {
     return memberIds.length === 0 ? null : this.#random.pick(memberIds);
   }
 
-  /** The member object goes on under another id [GRP-33]. */
+  /** Gives the member a new id [GRP-33]. */
   rename(member: Member, memberId: string): void {
     const { memberId: old, groupInstanceId } = member;
     this.members.delete(old);
@@ -137,7 +137,7 @@ export class Group {
     if (this.leaderId === old) this.leaderId = memberId;
   }
 
-  /** False when nobody is there who could lead the next generation [GRP-37]. */
+  /** Returns false if no joined member can lead the next generation [GRP-37]. */
   electJoinedLeader(): boolean {
     if (this.leaderId === null) return false;
     if (this.members.get(this.leaderId)?.answerJoin) return true;
@@ -162,8 +162,8 @@ export class Group {
   }
 
   /**
-   * Kafka 4 takes back the protocols of a static member that has been replaced again. Until the group is
-   * loaded anew, those that had changed do not count as common (known weakness) [GRP-33].
+   * Kafka 4 rolls back the protocols of a static member that was replaced a second time. Until the
+   * group is reloaded, the changed protocols do not count as common (known weakness) [GRP-33].
    */
   miscount(protocols: readonly GroupProtocol[], by: number): void {
     for (const { name } of protocols)
@@ -178,11 +178,11 @@ export class Group {
     );
   }
 
-  /** Most votes among those that all support; ties are Kafka's hash map's [GRP-37]. */
+  /** Picks the common protocol with the most votes. Kafka breaks ties by hash map order [GRP-37]. */
   selectProtocol(): string {
     const common = this.#commonProtocols();
     const counted = common.filter((name) => !this.#miscounts.get(name));
-    // Left out: Kafka throws when none is counted right.
+    // Not modeled: Kafka throws if every count is wrong.
     const candidates = counted.length > 0 ? counted : common;
     const votes = new Map<string, number>();
     for (const member of this.members.values()) {
@@ -211,14 +211,14 @@ export class Group {
         for (const topic of subscription.topics) topics.add(topic);
       }
     } catch (error) {
-      // Some client's own bytes: the group goes on, its subscriptions are unknown.
+      // The metadata is in a custom format, so the subscriptions stay unknown.
       if (!(error instanceof RangeError)) throw error;
       return;
     }
     this.subscribedTopics = topics;
   }
 
-  /** For the leader's assignor. */
+  /** The members as sent to the group leader's assignor. */
   get currentMembers(): readonly JoinGroupMember[] {
     return [...this.members.values()].map((member) => ({
       memberId: member.memberId,
@@ -227,7 +227,7 @@ export class Group {
     }));
   }
 
-  // --- as stored [GRP-3] --------------------------------------------------------------------------
+  // --- persistence [GRP-3] -----------------------------------------------------------------------
 
   stored(assignments: ReadonlyMap<string, Bytes>): StoredGroup {
     return {
@@ -249,7 +249,7 @@ export class Group {
     };
   }
 
-  /** Takes a stored group over: Stable with members, else Empty [GRP-60]. */
+  /** Restores a stored group as Stable if it has members, otherwise as Empty [GRP-60]. */
   restore(stored: StoredGroup, members: readonly Member[]): void {
     this.generation = stored.generation;
     this.protocolType = stored.protocolType === "" ? null : stored.protocolType;

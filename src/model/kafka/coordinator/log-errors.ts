@@ -1,7 +1,7 @@
-/** Errors of the log as clients of the coordinator see them. */
+/** Maps log append errors to the errors that the coordinator returns. */
 import { ErrorCode } from "../../../protocol/errors.ts";
 
-/** Who commits offsets [GRP-51]. */
+/** For OffsetCommit [GRP-51]. */
 export function commitError(code: number): number {
   switch (code) {
     case ErrorCode.UNKNOWN_TOPIC_OR_PARTITION:
@@ -20,7 +20,7 @@ export function commitError(code: number): number {
   }
 }
 
-/** Members that wait for their assignment [GRP-41]. */
+/** For SyncGroup [GRP-41]. */
 export function groupError(code: number): number {
   switch (code) {
     case ErrorCode.REQUEST_TIMED_OUT:
@@ -34,10 +34,10 @@ export function groupError(code: number): number {
   }
 }
 
-/** Everybody, since 4.0 [CRT-5]. */
+/** For all requests since Kafka 4.0 [CRT-5]. */
 export function runtimeError(code: number): number {
   switch (code) {
-    // Whoever waits for replicas waits for nothing else.
+    // The runtime waits only for the high watermark.
     case ErrorCode.NOT_ENOUGH_REPLICAS_AFTER_APPEND:
       return ErrorCode.NONE;
     case ErrorCode.REQUEST_TIMED_OUT:

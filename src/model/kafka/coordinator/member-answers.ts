@@ -1,8 +1,9 @@
 /**
- * When members are answered. Since 4.0 each of their requests counts as a write: it waits until all that the
- * group's partition holds by then is replicated, and fails if that takes too long [CRT-1, CRT-4].
+ * Delays responses to group members. Since Kafka 4.0, each member request counts as a write: it
+ * waits until all earlier records of the group's partition are replicated, and fails on timeout
+ * [CRT-1, CRT-4].
  *
- * Each method gives the answer, or null if it comes by `answer`.
+ * Each method returns the response, or null if it is sent later through `answer`.
  */
 import type { ResponseBody } from "../../../protocol/apis.ts";
 import { ErrorCode } from "../../../protocol/errors.ts";
@@ -34,7 +35,10 @@ export class MemberAnswers {
     this.#membership = membership;
   }
 
-  /** Is not held back, but may fail while it waits for the others. The member still counts as joined then. */
+  /**
+   * The response is not delayed, but a waiting join can fail on a replication timeout. The member
+   * still counts as joined.
+   */
   join(request: JoinGroupRequest, caller: Caller, answer: AnswerJoin): JoinGroupResponse | null {
     const first = once(answer);
     const response = this.#membership.join(request, caller, first);
@@ -44,7 +48,7 @@ export class MemberAnswers {
     });
   }
 
-  /** As `join`. */
+  /** Works like `join`. */
   sync(request: SyncGroupRequest, answer: AnswerSync): SyncGroupResponse | null {
     const first = once(answer);
     const response = this.#membership.sync(request, first);

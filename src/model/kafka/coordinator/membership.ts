@@ -32,7 +32,7 @@ export class Membership {
 
   // --- join -----------------------------------------------------------------------------------------
 
-  /** The answer; null if it comes later, by `answer`. */
+  /** Returns the response, or null if it is sent later through `answer`. */
   join(request: JoinGroupRequest, caller: Caller, answer: AnswerJoin): JoinGroupResponse | null {
     const { groupId, memberId, sessionTimeoutMs } = request;
     const refuse = (errorCode: number) => refusedJoin(memberId, errorCode);
@@ -74,7 +74,7 @@ export class Membership {
       : this.#joinKnown(group, request, caller, answer);
   }
 
-  /** Whether a member may come in: a full group refuses newcomers [GRP-30]. */
+  /** Whether the member fits within `group.max.size` [GRP-30]. */
   #hasRoom(group: Group, memberId: string): boolean {
     const most = this.#parts.config["group.max.size"];
     if (group.is("Empty", "Dead")) return true;
@@ -111,7 +111,7 @@ export class Membership {
     return id;
   }
 
-  /** Takes a new member in, which has longer for its first join [GRP-35]. */
+  /** Adds a new member, which gets a longer timeout for its first join [GRP-35]. */
   #add(
     group: Group,
     memberId: string,
@@ -127,7 +127,7 @@ export class Membership {
     this.#rebalances.prepare(group, "member joined", member.clientId);
   }
 
-  /** A static member came back without its id [GRP-33]. */
+  /** Handles a static member that rejoins without a member id [GRP-33]. */
   #replace(
     group: Group,
     member: Member,
@@ -143,7 +143,7 @@ export class Membership {
       sessionTimeoutMs: member.sessionTimeoutMs,
     };
     this.#table.state(group, { kind: "MemberRemoved", member: factOf(member), reason: "replaced" });
-    // Its session starts this once with the timeout of its former life.
+    // This first session timeout still uses the previous instance's value.
     this.#rename(group, member, memberId);
     this.#update(member, request, answer);
     if (group.is("PreparingRebalance")) return;
@@ -179,7 +179,7 @@ export class Membership {
     else stored(ErrorCode.NONE);
   }
 
-  /** Whoever waits under the present id is fenced. */
+  /** Requests waiting under the old id are fenced. */
   #rename(group: Group, member: Member, memberId: string): void {
     answerJoin(member, refusedJoin(member.memberId, ErrorCode.FENCED_INSTANCE_ID));
     const { answerSync } = member;
@@ -197,7 +197,10 @@ export class Membership {
     member.answerJoin = answer;
   }
 
-  /** A member joins again: a rebalance begins if it leads the group or brings other metadata [GRP-34]. */
+  /**
+   * Handles a known member. A rebalance starts if it is the leader or its metadata changed
+   * [GRP-34].
+   */
   #joinKnown(
     group: Group,
     request: JoinGroupRequest,
@@ -224,7 +227,7 @@ export class Membership {
 
   // --- sync -----------------------------------------------------------------------------------------
 
-  /** The answer; null if it comes later, by `answer` [GRP-40]. */
+  /** Returns the response, or null if it is sent later through `answer` [GRP-40]. */
   sync(request: SyncGroupRequest, answer: AnswerSync): SyncGroupResponse | null {
     const { groupId, memberId, generationId } = request;
     const refused = this.#table.admit(groupId);
@@ -249,7 +252,7 @@ export class Membership {
     if (group.leaderId !== memberId) return null;
     const assignments = new Map(request.assignments.map((one) => [one.memberId, one.assignment]));
     this.#rebalances.store(group, assignments, (errorCode) => {
-      // Another member may have joined while the record was on its way to the replicas.
+      // Another member may have joined while the record was being replicated.
       if (!group.is("CompletingRebalance") || group.generation !== generationId) return;
       if (errorCode === ErrorCode.NONE) this.#assign(group, assignments);
       else {
@@ -289,10 +292,10 @@ export class Membership {
 
   // --- heartbeat, leave -------------------------------------------------------------------------------
 
-  /** NONE, or why the member has to join again [GRP-45]. */
+  /** Returns NONE or the error that makes the member rejoin [GRP-45]. */
   heartbeat({ groupId, generationId, memberId, groupInstanceId }: HeartbeatRequest): number {
     const refused = this.#table.admit(groupId);
-    // Still loading: nothing is known against the member.
+    // Heartbeats succeed while the partition is loading.
     if (refused === ErrorCode.COORDINATOR_LOAD_IN_PROGRESS) return ErrorCode.NONE;
     if (refused !== ErrorCode.NONE) return refused;
     const group = this.#table.get(groupId);
@@ -329,7 +332,7 @@ export class Membership {
       this.#rebalances.pendingLeft(group, memberId);
       return ErrorCode.NONE;
     }
-    // An administrator may name the instance alone.
+    // An admin client may specify only the instance id.
     const id = memberId === "" ? group.staticMembers.get(groupInstanceId ?? "") : memberId;
     if (id === undefined) return ErrorCode.UNKNOWN_MEMBER_ID;
     const invalid = memberError(group, id, groupInstanceId);
@@ -340,8 +343,8 @@ export class Membership {
 }
 
 /**
- * It is written down that a static member has this id. A leader is not told while a rebalance has begun
- * [GRP-33].
+ * Responds to a static member once its new id is persisted. A leader gets no response during a
+ * rebalance [GRP-33].
  */
 function welcomeBack(group: Group, member: Member, memberId: string): void {
   const leads = group.leaderId === memberId;
@@ -349,7 +352,7 @@ function welcomeBack(group: Group, member: Member, memberId: string): void {
   answerJoin(member, { ...joined(group, member, leads), memberId, skipAssignment: leads });
 }
 
-/** Is this id in the group, and does the instance belong to it [GRP-34]? */
+/** Checks that the member id is in the group and matches the instance id [GRP-34]. */
 export function memberError(group: Group, memberId: string, instanceId: string | null): number {
   if (instanceId !== null) {
     const current = group.staticMembers.get(instanceId);

@@ -1,4 +1,4 @@
-/** Facts that group coordinators state when something changes. Types only, as those of the brokers. */
+/** Observations emitted by group coordinators. Types only. */
 
 export type GroupObservation =
   | CoordinatorLoaded
@@ -13,17 +13,17 @@ export type GroupObservation =
   | OffsetsWithheld
   | OffsetsRemoved;
 
-/** The broker coordinates the groups of one partition of `__consumer_offsets` from now on [GRP-60]. */
+/** The broker loaded a partition of `__consumer_offsets` and now coordinates its groups [GRP-60]. */
 export interface CoordinatorLoaded {
   readonly kind: "CoordinatorLoaded";
   readonly broker: number;
   readonly partition: number;
   readonly leaderEpoch: number;
   readonly groups: readonly string[];
-  /** Of each of `groups`, in its order: client ids of the members that the log states. */
+  /** The client ids of the loaded members, for each of `groups`. */
   readonly members: readonly (readonly string[])[];
 }
-/** It does not any more [GRP-61]. */
+/** The broker unloaded the partition [GRP-61]. */
 export interface CoordinatorUnloaded {
   readonly kind: "CoordinatorUnloaded";
   readonly broker: number;
@@ -37,13 +37,13 @@ interface OfGroup {
   readonly broker: number;
   /** The partition of `__consumer_offsets` that the group belongs to. */
   readonly home: number;
-  /** Leader epoch of the partition of `__consumer_offsets` at which the coordinator was loaded. */
+  /** The leader epoch at which the coordinator loaded that partition. */
   readonly coordinatorEpoch: number;
   readonly group: string;
   readonly generation: number;
 }
 
-/** Why members have to join anew. */
+/** What triggered a rebalance. */
 export type RebalanceReason =
   | "member joined"
   | "member left"
@@ -58,7 +58,7 @@ export type RebalanceReason =
 export interface RebalanceBegan extends OfGroup {
   readonly kind: "RebalanceBegan";
   readonly reason: RebalanceReason;
-  /** Client id of the member that it is about; null: none. */
+  /** The client id of the member that triggered it, or null. */
   readonly client: string | null;
 }
 export interface GroupMemberFact {
@@ -66,18 +66,18 @@ export interface GroupMemberFact {
   readonly groupInstanceId: string | null;
   readonly clientId: string;
 }
-/** All have joined, or their time was over [GRP-37]; without members the group is empty. */
+/** The join phase completed or timed out [GRP-37]. With no members, the group is Empty. */
 export interface GenerationBegan extends OfGroup {
   readonly kind: "GenerationBegan";
   readonly protocol: string | null;
   readonly leader: string | null;
   readonly members: readonly GroupMemberFact[];
 }
-/** The leader's assignment is stored and in force [GRP-40]. */
+/** The leader's assignment is persisted and in effect [GRP-40]. */
 export interface GroupAssigned extends OfGroup {
   readonly kind: "GroupAssigned";
   readonly members: readonly (GroupMemberFact & {
-    /** null: bytes of a protocol that is not the consumers'. */
+    /** Null if the group does not use the consumer protocol. */
     readonly partitions: readonly { readonly topic: string; readonly partition: number }[] | null;
   })[];
 }
@@ -87,52 +87,52 @@ export interface MemberRemoved extends OfGroup {
   readonly reason: "left" | "session expired" | "did not join" | "did not sync" | "replaced";
 }
 
-/** The outcome of a commit for one partition leaves the coordinator. */
+/** The coordinator responded to an offset commit for one partition. */
 export interface OffsetCommitAnswered extends OfGroup {
   readonly kind: "OffsetCommitAnswered";
   readonly memberId: string;
-  /** As the member said; -1: it named none. */
+  /** The generation in the request, or -1. */
   readonly memberGeneration: number;
-  /** The group's generation when the commit came. */
+  /** The group's generation when the request arrived. */
   readonly admittedIn: number;
   readonly client: string;
   readonly topic: string;
   readonly partition: number;
   readonly offset: number;
-  /** Where the commit lies in `__consumer_offsets`; -1 if it was refused. */
+  /** The commit's offset in `__consumer_offsets`, or -1 if it was rejected. */
   readonly appendedAt: number;
   readonly errorCode: number;
 }
-/** The marker of a transaction made an offset valid that was committed in it [TXN-25]. */
+/** A commit marker made a transactional offset commit take effect [TXN-25]. */
 export interface OffsetsCommittedByTransaction extends OfGroup {
   readonly kind: "OffsetsCommittedByTransaction";
   readonly producerId: number;
   readonly topic: string;
   readonly partition: number;
   readonly offset: number;
-  /** Where the commit lies in `__consumer_offsets`. */
+  /** The commit's offset in `__consumer_offsets`. */
   readonly appendedAt: number;
 }
-/** A committed offset leaves the coordinator; -1: there is none. */
+/** The coordinator returned a committed offset, or -1 if there is none. */
 export interface OffsetsServed extends OfGroup {
   readonly kind: "OffsetsServed";
   readonly client: string;
   readonly topic: string;
   readonly partition: number;
   readonly offset: number;
-  /** Where it lies in `__consumer_offsets`; -1: there is none. */
+  /** The commit's offset in `__consumer_offsets`, or -1. */
   readonly appendedAt: number;
 }
-/** UNSTABLE_OFFSET_COMMIT: a commit is under way, and who asks has to wait for its end [GRP-52]. */
+/** The coordinator returned UNSTABLE_OFFSET_COMMIT because a commit is pending [GRP-52]. */
 export interface OffsetsWithheld extends OfGroup {
   readonly kind: "OffsetsWithheld";
   readonly client: string;
   readonly topic: string;
   readonly partition: number;
-  /** Whose transaction the commit is part of; -1: of none. */
+  /** The producer of the pending transactional commit, or -1. */
   readonly producerId: number;
 }
-/** Committed offsets are no more. */
+/** A committed offset was removed. */
 export interface OffsetsRemoved extends OfGroup {
   readonly kind: "OffsetsRemoved";
   readonly topic: string;

@@ -1,12 +1,12 @@
-/** One committed offset, and where its record lies. */
+/** A committed offset and the position of its record. */
 import type { CommittedOffset } from "./offset-records.ts";
 
 export interface OffsetEntry {
   readonly topic: string;
   readonly partition: number;
   readonly committed: CommittedOffset;
-  /** Where the commit lies in `__consumer_offsets`. */
+  /** The commit's offset in `__consumer_offsets`. */
   readonly appendedAt: number;
-  /** What it has taken the place of, while that was the newest one replicated. */
+  /** The previous commit, kept while this one may be unreplicated. */
   readonly before?: OffsetEntry | undefined;
 }

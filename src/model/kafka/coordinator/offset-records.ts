@@ -12,7 +12,7 @@ const VALUE_VERSION = 3;
 
 export interface CommittedOffset {
   readonly offset: number;
-  /** Of the last record before the offset; -1 unknown. */
+  /** The leader epoch of the last consumed record, or -1 if unknown. */
   readonly leaderEpoch: number;
   readonly metadata: string;
   /** By the coordinator's wall clock. */
@@ -40,7 +40,7 @@ export interface StoredGroup {
   readonly members: readonly StoredMember[];
 }
 
-/** What one record says; null where it removes. */
+/** A decoded record. `value` is null for a tombstone. */
 export type StoredRecord =
   | {
       readonly kind: "offset";
@@ -77,7 +77,7 @@ export function groupValue(group: StoredGroup): Bytes {
   }).bytes;
 }
 
-/** Throws RangeError when the bytes are not what Kafka writes; null for keys of other versions. */
+/** Throws RangeError on malformed bytes. Returns null for unknown key versions. */
 export function readStored({ key, value }: Record): StoredRecord | null {
   const reader = new ByteReader(key ?? "");
   const version = reader.int16();

@@ -16,17 +16,17 @@ import { memberError } from "./membership.ts";
 import { type CommittedOffset, offsetKey, offsetValue } from "./offset-records.ts";
 import type { Rebalances } from "./rebalances.ts";
 
-/** One partition of a commit that may be written. */
+/** One validated partition of a commit. */
 export interface Accepted {
   readonly topic: string;
   readonly partition: number;
   readonly committed: CommittedOffset;
 }
 
-/** What is stated of a commit. */
+/** The data reported in `OffsetCommitAnswered`. */
 interface CommitOutcome {
   readonly client: string;
-  /** The group's generation when the request came; it may be over when the answer leaves. */
+  /** The group's generation when the request arrived. It may change before the response. */
   readonly admittedIn: number;
   readonly errorOf: (partition: OffsetCommitPartition) => number;
   readonly appendedAt: (partition: OffsetCommitPartition) => number;
@@ -35,7 +35,7 @@ interface CommitOutcome {
 interface Reading {
   readonly requireStable: boolean;
   readonly client: string;
-  /** Of the offsets' partition: later records are not looked at. */
+  /** Records at or after this offset of `__consumer_offsets` are ignored. */
   readonly end: number | undefined;
 }
 
@@ -52,7 +52,7 @@ export class OffsetRequests {
 
   // --- commit ---------------------------------------------------------------------------------------
 
-  /** The answer; null if it comes later, by `answer`. */
+  /** Returns the response, or null if it is sent later through `answer`. */
   commit(
     request: OffsetCommitRequest,
     client: string,
@@ -69,7 +69,7 @@ export class OffsetRequests {
     const invalid = this.#invalid(group, request);
     const accepted: Accepted[] = [];
     const errors = new Map<OffsetCommitPartition, number>();
-    /** Of each accepted partition: its record in the batch. */
+    /** The index in the batch of each accepted partition's record. */
     const places = new Map<OffsetCommitPartition, number>();
     for (const { name, partitions } of topics) {
       for (const partition of partitions) {
@@ -99,7 +99,7 @@ export class OffsetRequests {
     return null;
   }
 
-  /** NONE, or why a commit is refused; the order of the checks counts [GRP-50]. */
+  /** Returns NONE or the error that rejects the commit. The order of the checks matters [GRP-50]. */
   #invalid(group: Group, request: OffsetCommitRequest): number {
     const { generationIdOrMemberEpoch: generation, memberId, groupInstanceId } = request;
     if (group.is("Dead")) return ErrorCode.COORDINATOR_NOT_AVAILABLE;
@@ -185,9 +185,9 @@ export class OffsetRequests {
   // --- fetch ----------------------------------------------------------------------------------------
 
   /**
-   * What a group has committed, but for offsets whose commit is under way [GRP-52]. The answer; null if it
-   * comes later, by `answer`: where commits count when they are written, who wants to be sure gets the newest
-   * one as soon as it is replicated [CRT-2].
+   * Returns a group's committed offsets, except those with a pending commit [GRP-52]. Returns null
+   * if the response is sent later through `answer`: since Kafka 4.0, a stable read waits until the
+   * newest commit is replicated [CRT-2].
    */
   fetch(
     request: OffsetFetchRequest,
@@ -205,7 +205,7 @@ export class OffsetRequests {
     log.whenReplicated(home, (code) => {
       const errorCode = decisions.errorOfCommit(code);
       if (errorCode === ErrorCode.NONE) answer(this.#read(request, client, end));
-      // Older clients know no other error to look for the coordinator after.
+      // Older clients rediscover the coordinator only after this error.
       else answer({ errorCode: ErrorCode.NOT_COORDINATOR, topics: [] });
     });
     return null;
@@ -269,7 +269,7 @@ function allOf(group: Group) {
   return [...topics].map(([name, partitionIndexes]) => ({ name, partitionIndexes }));
 }
 
-/** To a commit, in a transaction or not: an error for each partition. */
+/** Builds the per-partition response to OffsetCommit or TxnOffsetCommit. */
 export function answerOf<P extends { readonly partitionIndex: number }>(
   { topics }: { readonly topics: readonly { name: string; partitions: readonly P[] }[] },
   errorOf: (partition: P) => number,
@@ -285,7 +285,7 @@ export function answerOf<P extends { readonly partitionIndex: number }>(
   };
 }
 
-/** Why one partition of a commit is not taken, or NONE [GRP-50]. */
+/** Returns NONE or the error that rejects one partition of a commit [GRP-50]. */
 export function unfit(
   { metadata, config }: CoordinatorParts,
   topic: string,

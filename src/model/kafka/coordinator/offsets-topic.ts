@@ -1,6 +1,6 @@
 /**
- * The coordinator's way to `__consumer_offsets`: which partition a group lives in, appends through the
- * replica manager like everybody's, and the reading of a whole partition.
+ * The coordinator's access to `__consumer_offsets`: maps groups to partitions, appends through the
+ * replica manager, and reads whole partitions.
  */
 
 import { ErrorCode } from "../../../protocol/errors.ts";
@@ -28,22 +28,22 @@ const READ_BYTES = 5_242_880;
 export interface StoredAt {
   readonly record: Record;
   readonly offset: number;
-  /** Tells transactions and their markers. */
+  /** Identifies transactional records and markers. */
   readonly batch: RecordBatch;
 }
 
-/** Whose transaction a commit belongs to. */
+/** The transaction that a commit belongs to. */
 export interface TransactionalAppend {
   readonly producerId: number;
   readonly producerEpoch: number;
   readonly appender: Appender;
 }
 
-/** What becomes of an append. */
+/** The callbacks of an append. */
 export interface Appending {
-  /** It is in the log; not called when it was refused. */
+  /** Called when the batch is in the local log. Not called if it was rejected. */
   readonly written?: (baseOffset: number) => void;
-  /** It is replicated, or there is an error; `baseOffset` is -1 when it is not in the log. */
+  /** Called when the batch is replicated or has failed. `baseOffset` is -1 if it is not in the log. */
   readonly appended: (errorCode: number, baseOffset: number) => void;
 }
 
@@ -78,7 +78,7 @@ export class OffsetsTopic {
     this.#write(partition, entries, this.#decisions.acksOfCommit(), appending);
   }
 
-  /** Up to here all is replicated. */
+  /** The high watermark. */
   replicatedEnd(partition: number): number {
     return this.#logOf(partition)?.highWatermark ?? 0;
   }
@@ -87,7 +87,7 @@ export class OffsetsTopic {
     return this.#logOf(partition)?.logEndOffset ?? 0;
   }
 
-  /** Calls back when all that is written by now is replicated, or with an error [CRT-2]. */
+  /** Calls `done` once all current records are replicated, or with an error [CRT-2]. */
   whenReplicated(partition: number, done: (errorCode: number) => void): void {
     const timeoutMs = this.#config["offsets.commit.timeout.ms"];
     this.#replicas.whenReplicated(OFFSETS_TOPIC, partition, timeoutMs, done);
@@ -97,7 +97,7 @@ export class OffsetsTopic {
     return this.#replicas.partition(OFFSETS_TOPIC, partition)?.log;
   }
 
-  /** The same for a transaction: as good as not there before its marker [TXN-62]. */
+  /** Appends transactional records, which have no effect until their marker [TXN-62]. */
   appendInTransaction(
     partition: number,
     entries: readonly { readonly key: Bytes; readonly value: Bytes }[],
@@ -125,7 +125,7 @@ export class OffsetsTopic {
     );
   }
 
-  /** Tombstones: unwaited, errors are only logged, also below the minimum of replicas [GRP-4]. */
+  /** Writes tombstones without waiting, even below min.insync.replicas. Errors are ignored [GRP-4]. */
   remove(partition: number, keys: readonly Bytes[]): void {
     if (keys.length === 0) return;
     const entries = keys.map((key) => ({ key, value: null }));
@@ -154,7 +154,7 @@ export class OffsetsTopic {
     );
   }
 
-  /** An append is done at once, and answered then or later. */
+  /** The local append is synchronous; the response may come later. */
   #followed(
     partition: number,
     acks: number,
@@ -186,8 +186,8 @@ export class OffsetsTopic {
   }
 
   /**
-   * Everything from the log start to the log end, also what is not replicated yet [GRP-60]. What lies
-   * behind a damaged batch is not read (known weakness) [GRP-63].
+   * Reads the whole log, including unreplicated records [GRP-60]. Stops at a corrupt batch (known
+   * weakness) [GRP-63].
    */
   *read(partition: number): Generator<StoredAt> {
     const log = this.#replicas.partition(OFFSETS_TOPIC, partition)?.log;

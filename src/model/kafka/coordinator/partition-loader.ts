@@ -1,7 +1,8 @@
 /**
- * Taking over and giving up the groups of a partition of `__consumer_offsets` [GRP-60..64].
+ * Loads and unloads the groups of a partition of `__consumer_offsets` [GRP-60..64].
  *
- * One thread for all partitions: tasks run one after the other, each as long as its log takes to read.
+ * One thread serves all partitions, so tasks run in sequence. A load takes time proportional to its
+ * log.
  */
 
 import { Member } from "./group-member.ts";
@@ -15,11 +16,11 @@ interface Task {
   readonly partition: number;
   readonly leaderEpoch: number;
   readonly loads: boolean;
-  /** Something else that waits for its turn; null: none. */
+  /** Another action queued on the same thread, or null. */
   readonly action: (() => void) | null;
 }
 
-/** Of one task, in microseconds: opening the log, then what each record takes. */
+/** A task's duration in microseconds: a fixed cost plus a cost per record. */
 const TASK_COST = { least: 200, most: 5_000, perRecord: 5 };
 
 export class PartitionLoader {
@@ -27,7 +28,7 @@ export class PartitionLoader {
   readonly #table: GroupTable;
   readonly #rebalances: Rebalances;
   readonly #tasks: Task[] = [];
-  /** The newest leader epoch for which something was done, by partition. */
+  /** The newest leader epoch handled for each partition. */
   readonly #epochs = new Map<number, number>();
   #running = false;
 
@@ -42,13 +43,13 @@ export class PartitionLoader {
     this.#push({ partition, leaderEpoch, loads: true, action: null });
   }
 
-  /** It does not lead it any more [REP-26]. */
+  /** The broker no longer leads the partition [REP-26]. */
   resigned(partition: number, leaderEpoch: number): void {
     if (!this.#parts.decisions.unloadsLost()) return;
     this.#push({ partition, leaderEpoch, loads: false, action: null });
   }
 
-  /** Runs `action` behind all that was to be loaded or unloaded before [TXN-25]. */
+  /** Runs `action` after all queued loads and unloads [TXN-25]. */
   afterwards(partition: number, action: () => void): void {
     this.#push({ partition, leaderEpoch: -1, loads: false, action });
   }
@@ -81,7 +82,7 @@ export class PartitionLoader {
     });
   }
 
-  /** Not if it is of an older epoch than what was done last: news overtook it [GRP-63]. */
+  /** Skips a task whose epoch is not newer than the last one handled [GRP-63]. */
   #isDue({ partition, leaderEpoch, loads }: Task): boolean {
     if (!loads && leaderEpoch < 0) return true;
     if ((this.#epochs.get(partition) ?? -1) >= leaderEpoch) {
@@ -90,7 +91,8 @@ export class PartitionLoader {
     }
     this.#epochs.set(partition, leaderEpoch);
     if (!loads || !this.#table.owned.has(partition)) return true;
-    // What it has in memory stays, even if another one had the partition meanwhile (known weakness) [MET-8].
+    // The cached state is kept even if another broker led the partition in between (known weakness)
+    // [MET-8].
     this.#table.owned.set(partition, leaderEpoch);
     return false;
   }
@@ -151,7 +153,7 @@ export class PartitionLoader {
         else offsets.set(key, entry);
       }
     } catch (error) {
-      // What was read so far counts (known weakness) [GRP-63].
+      // Keep what has been read so far (known weakness) [GRP-63].
       if (!(error instanceof RangeError)) throw error;
     }
     this.#table.loading.delete(partition);
@@ -189,7 +191,10 @@ export class PartitionLoader {
     context.observe(fact);
   }
 
-  /** Sessions start again for all members [GRP-60]; each is known with the chosen protocol only [GRP-64]. */
+  /**
+   * Restarts all members' sessions [GRP-60]. Only the selected protocol is stored for each member
+   * [GRP-64].
+   */
   #restore(id: string, stored: StoredGroup): void {
     const group = this.#table.getOrCreate(id);
     const members = stored.members.map((of) => {

@@ -1,6 +1,6 @@
 /**
- * How a group gets from one generation to the next: who is waited for and how long, who is given up, and
- * who counts as alive [GRP-35..38], [GRP-42], [GRP-47].
+ * Moves a group from one generation to the next: the join and sync phases, their timeouts, and
+ * member liveness [GRP-35..38], [GRP-42], [GRP-47].
  */
 
 import { ErrorCode } from "../../../protocol/errors.ts";
@@ -12,10 +12,10 @@ import { type CoordinatorParts, factOf, type GroupTable } from "./group-table.ts
 import type { MemberRemoved, RebalanceReason } from "./observations.ts";
 import { groupKey, groupValue } from "./offset-records.ts";
 
-/** How long a member that was never told its id may wait in a join. */
+/** How long a new member may wait for its first JoinGroup response. */
 const NEW_MEMBER_JOIN_TIMEOUT_MS = 300_000;
 
-/** What ends the joining of one group. */
+/** The timeout of a group's join phase. */
 interface Joining {
   readonly timer: Timer;
   /** False during the initial delay, which never ends early. */
@@ -51,15 +51,18 @@ export class Rebalances {
     this.#table = table;
   }
 
-  // --- signs of life ------------------------------------------------------------------------------
+  // --- liveness ----------------------------------------------------------------------------------
 
-  /** The member was heard of: its session starts again [GRP-46]. */
+  /** Restarts the member's session timeout [GRP-46]. */
   heard(group: Group, member: Member, timeoutMs = member.sessionTimeoutMs): void {
     member.session ??= this.#parts.context.timer(() => this.#expired(group, member));
     member.session.set(timeoutMs * MILLISECOND);
   }
 
-  /** A new member has longer for its first join [GRP-35], and may make the others wait for more [GRP-36]. */
+  /**
+   * A new member gets a longer timeout for its first join [GRP-35] and may extend the initial delay
+   * [GRP-36].
+   */
   welcome(group: Group, member: Member): void {
     const isDelayed = this.#joining.get(group)?.early === false;
     const prolongs = this.#parts.decisions.prolongsDelay(group.generation, isDelayed);
@@ -69,14 +72,14 @@ export class Rebalances {
 
   #expired(group: Group, member: Member): void {
     if (group.is("Dead") || group.members.get(member.memberId) !== member) return;
-    // Who waits for an answer cannot send heartbeats and counts as alive [GRP-38].
+    // A member waiting for a response cannot send heartbeats, so it counts as alive [GRP-38].
     const waits = member.answerJoin !== null || member.answerSync !== null;
     if (waits && !member.isNew) return;
     if (!this.#parts.decisions.removesSilentMembers()) return;
     this.removeMember(group, member, "session expired");
   }
 
-  /** An id was handed out; the client has to come back with it [GRP-32]. */
+  /** Registers a pending member, which must rejoin with the issued id [GRP-32]. */
   expectMember(group: Group, memberId: string, sessionTimeoutMs: number): void {
     const timer = this.#parts.context.after(sessionTimeoutMs * MILLISECOND, () => {
       group.forgetPending(memberId);
@@ -85,7 +88,7 @@ export class Rebalances {
     group.pendingMembers.set(memberId, timer);
   }
 
-  /** A client leaves with the id that it has not joined with. */
+  /** Handles LeaveGroup from a pending member. */
   pendingLeft(group: Group, memberId: string): void {
     group.forgetPending(memberId);
     if (
@@ -96,7 +99,7 @@ export class Rebalances {
     } else this.tryComplete(group);
   }
 
-  /** A member is out, and the others rebalance [GRP-47]. */
+  /** Removes a member and rebalances the rest [GRP-47]. */
   removeMember(group: Group, member: Member, reason: "left" | "session expired"): void {
     answerJoin(member, refusedJoin("", ErrorCode.UNKNOWN_MEMBER_ID));
     this.#remove(group, member, reason);
@@ -111,13 +114,14 @@ export class Rebalances {
 
   // --- joining ------------------------------------------------------------------------------------
 
-  /** Everybody has to join again [GRP-36]; nothing if they are called for already. */
+  /** Starts a rebalance unless one is already being prepared [GRP-36]. */
   prepare(group: Group, reason: RebalanceReason, client: string | null): void {
     if (group.is("PreparingRebalance", "Dead")) return;
     this.#table.state(group, { kind: "RebalanceBegan", reason, client });
     if (group.is("CompletingRebalance")) {
       this.refuseSyncs(group, ErrorCode.REBALANCE_IN_PROGRESS);
-      // A request that waited behind one of them, such as LeaveGroup, has begun the rebalance already.
+      // A request queued behind a rejected SyncGroup, such as LeaveGroup, has already started the
+      // rebalance.
       if (!group.is("CompletingRebalance")) return;
     }
     this.#syncTimers.get(group)?.cancel();
@@ -130,7 +134,7 @@ export class Rebalances {
     } else this.#awaitJoins(group);
   }
 
-  /** A group that was empty waits on while new members come, as long as the budget lasts. */
+  /** The initial delay is extended while new members keep joining, up to the rebalance timeout. */
   #delay(group: Group, delayMs: number, remainingMs: number): void {
     const timer = this.#parts.context.after(delayMs * MILLISECOND, () => {
       if (!group.newMemberAdded || remainingMs === 0) {
@@ -152,14 +156,14 @@ export class Rebalances {
     this.tryComplete(group);
   }
 
-  /** The joining ends early when nobody is missing. */
+  /** Completes the join phase early if all members have joined. */
   tryComplete(group: Group, afterExpiry = false): void {
     if (!group.is("PreparingRebalance") || !group.allJoined) return;
     const endsDelay = afterExpiry && this.#parts.decisions.expiryEndsDelay();
     if (endsDelay || this.#joining.get(group)?.early === true) this.#complete(group);
   }
 
-  /** The joining is over: who did not come is out, and the next generation begins [GRP-37]. */
+  /** Ends the join phase: removes members that did not join and starts the next generation [GRP-37]. */
   #complete(group: Group): void {
     this.#joining.get(group)?.timer.cancel();
     this.#joining.delete(group);
@@ -171,7 +175,7 @@ export class Rebalances {
     }
     if (group.is("Dead")) return;
     if (!group.electJoinedLeader() && group.members.size > 0) {
-      // Static members alone, none of them back: their sessions will end, or they come.
+      // Only static members remain and none has rejoined. Wait until they rejoin or expire.
       this.#awaitJoins(group);
       return;
     }
@@ -194,7 +198,7 @@ export class Rebalances {
 
   // --- syncing ------------------------------------------------------------------------------------
 
-  /** Members that do not ask for their assignment in time are out [GRP-42]. */
+  /** Removes members that do not send SyncGroup in time [GRP-42]. */
   #awaitSyncs(group: Group): void {
     const { removesSilentMembers, expectsSyncs } = this.#parts.decisions;
     if (!removesSilentMembers() || !expectsSyncs()) return;
@@ -205,8 +209,8 @@ export class Rebalances {
       if (!group.is("CompletingRebalance", "Stable")) return;
       for (const memberId of [...group.pendingSync]) {
         const member = group.members.get(memberId);
-        // A static member that came back is awaited by its former id: nobody goes, and yet all join
-        // again (known weakness) [GRP-33].
+        // A rejoined static member is awaited under its old id. No member is removed, but the group
+        // still rebalances (known weakness) [GRP-33].
         if (member !== undefined) this.#remove(group, member, "did not sync");
       }
       this.prepare(group, "member did not sync", null);
@@ -214,7 +218,7 @@ export class Rebalances {
     this.#syncTimers.set(group, timer);
   }
 
-  /** Takes assignments back and answers who waits for one. */
+  /** Clears the assignments and fails all waiting SyncGroup requests. */
   refuseSyncs(group: Group, errorCode: number): void {
     for (const member of group.members.values()) member.assignment = "";
     this.answerSyncs(group, errorCode);
@@ -231,9 +235,9 @@ export class Rebalances {
     }
   }
 
-  // --- storing and letting go ---------------------------------------------------------------------
+  // --- persistence and unloading -----------------------------------------------------------------
 
-  /** Writes the group's record; `stored` gets the error as members are told it [GRP-41]. */
+  /** Writes the group's record. `stored` receives the error code to return to members [GRP-41]. */
   store(
     group: Group,
     assignments: ReadonlyMap<string, string>,
@@ -246,7 +250,7 @@ export class Rebalances {
     });
   }
 
-  /** Writes a group down as empty, whoever is joining it. */
+  /** Persists the group as empty, ignoring members that are joining. */
   storeNew(group: Group): void {
     const { topic } = this.#parts;
     const value = groupValue({
@@ -260,7 +264,7 @@ export class Rebalances {
     });
   }
 
-  /** No timer moves the group any more. */
+  /** Cancels all of the group's timers. */
   silence(group: Group): void {
     this.#joining.get(group)?.timer.cancel();
     this.#joining.delete(group);
@@ -270,7 +274,7 @@ export class Rebalances {
     for (const member of group.members.values()) member.session?.cancel();
   }
 
-  /** Leadership of its partition is gone: the group ends here, and its members look elsewhere [GRP-61]. */
+  /** The broker lost the group's partition. Waiting members get NOT_COORDINATOR [GRP-61]. */
   abandon(group: Group): void {
     this.silence(group);
     group.transitionTo("Dead", this.#parts.context.wallMillis());
@@ -288,14 +292,14 @@ export class Rebalances {
   }
 }
 
-/** Answers a JoinGroup that waits, if there is one. */
+/** Responds to the member's waiting JoinGroup, if any. */
 export function answerJoin(member: Member, response: JoinGroupResponse): void {
   const answer = member.answerJoin;
   member.answerJoin = null;
   answer?.(response);
 }
 
-/** The present generation, as a member is told it; the leader gets the list of members. */
+/** The JoinGroup response for the current generation. Only the leader gets the member list. */
 export function joined(group: Group, member: Member, withMembers = true): JoinGroupResponse {
   const leads = withMembers && group.leaderId === member.memberId;
   return {

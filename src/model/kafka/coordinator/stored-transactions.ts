@@ -1,6 +1,6 @@
 /**
- * Offsets of transactions while a partition of `__consumer_offsets` is read: they count from their
- * marker on.
+ * Buffers transactional offsets until their marker while a partition of `__consumer_offsets` is
+ * loaded.
  */
 import type { RecordBatch } from "../../../protocol/records.ts";
 import { readMarker } from "../../protocol/transaction-marker.ts";
@@ -8,7 +8,7 @@ import type { OffsetEntry } from "./offset-entry.ts";
 
 export interface StoredOffset extends OffsetEntry {
   readonly group: string;
-  /** Of its record. */
+  /** The record's key. */
   readonly key: string;
 }
 
@@ -22,7 +22,7 @@ export class StoredTransactions {
     offsets.set(offset.key, offset);
   }
 
-  /** What the marker makes valid. */
+  /** Returns the offsets that the marker commits. */
   end(marker: RecordBatch): readonly StoredOffset[] {
     const offsets = this.#open.get(marker.producerId);
     this.#open.delete(marker.producerId);
@@ -30,7 +30,7 @@ export class StoredTransactions {
     return committed && offsets !== undefined ? [...offsets.values()] : [];
   }
 
-  /** Those without a marker, with their producers. */
+  /** The offsets that have no marker yet, with their producer ids. */
   *open(): Generator<readonly [number, StoredOffset]> {
     for (const [producerId, offsets] of this.#open) {
       for (const offset of offsets.values()) yield [producerId, offset];

@@ -1,4 +1,4 @@
-/** A random run for the tests: clients that write, faults that come and go, then healing. */
+/** A randomized test run: clients write while faults are injected, then all faults are healed. */
 import { MILLISECOND, SECOND } from "../../../sim/index.ts";
 import { ZkCode } from "../txn.ts";
 import { Ensemble, type EnsembleOptions, type TestClient } from "./ensemble.ts";
@@ -8,9 +8,9 @@ export interface ChaosResult {
   readonly ensemble: Ensemble;
   readonly ghost: Ghost;
   readonly clients: readonly TestClient[];
-  /** Writes that were acknowledged: the znode's name. */
+  /** The paths of acknowledged writes. */
   readonly acknowledged: readonly string[];
-  /** A write went through after all faults were healed. */
+  /** A write succeeded after all faults were healed. */
   readonly progressed: boolean;
 }
 
@@ -104,7 +104,7 @@ function oneFault(ensemble: Ensemble, ghost: Ghost, undo: (() => void)[]): void 
       world.at(world.now + length, () => world.resume(node));
       return;
     case 4:
-      // Everybody loses power at once.
+      // All servers lose power at once.
       for (const other of servers) world.powerOff(other);
       for (const other of servers) {
         const at = world.now + random.between(1, 3_000) * MILLISECOND;

@@ -6,7 +6,7 @@ import { extendPrefixHash, makeRecord } from "../txn-record.ts";
 export interface DiskHistory {
   readonly acceptedEpoch?: number;
   readonly currentEpoch?: number;
-  /** Each becomes the creation of a znode named after it, the same wherever the zxid is the same. */
+  /** Each zxid becomes a create of a znode named after it, so equal zxids give equal transactions. */
   readonly zxids: readonly number[];
 }
 

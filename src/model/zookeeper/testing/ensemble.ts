@@ -1,4 +1,4 @@
-/** A world with a ZooKeeper ensemble and clients, for the tests of this folder. */
+/** Test fixture: a simulated ZooKeeper ensemble with clients. */
 import { type Flow, type ProcessContext, SECOND, type SimNode, World } from "../../../sim/index.ts";
 import { replacedBy } from "../../variants/registry.ts";
 import { ZooKeeperSession } from "../client.ts";
@@ -14,9 +14,9 @@ export interface EnsembleOptions {
   readonly config?: Partial<ZooKeeperConfig>;
   readonly variant?: string;
   readonly checked?: boolean;
-  /** Keeps all facts for `of`; true unless told otherwise. */
+  /** Whether to record observations for `of`. Defaults to true. */
   readonly record?: boolean;
-  /** Starts all servers; true unless told otherwise. */
+  /** Whether to start all servers. Defaults to true. */
   readonly start?: boolean;
 }
 
@@ -68,12 +68,13 @@ export class TestClient {
     return done;
   }
 
-  /** Runs the world until the flow has ended; throws if that takes more than `limit` seconds. */
+  /** Runs the simulation until the flow ends. Throws after `limit` seconds. */
   run<T>(flow: (zookeeper: ZooKeeperSession, context: ProcessContext) => Flow<T>, limit = 60): T {
     const done = this.spawn(flow);
     const until = this.#world.now + limit * SECOND;
     this.#world.runUntilCondition(() => done.settled, until);
-    if (!done.settled) throw new Error(`flow of ${this.node.name} not ended after ${limit} s`);
+    if (!done.settled)
+      throw new Error(`the flow of ${this.node.name} did not finish within ${limit} s`);
     return done.value as T;
   }
 }
@@ -169,7 +170,7 @@ export class Ensemble {
     return found;
   }
 
-  /** Cuts the two groups of node ids off from each other; undo by the returned function. */
+  /** Partitions the two groups of nodes. Returns a function that heals the partition. */
   partition(left: readonly number[], right: readonly number[]): () => void {
     const { network } = this.world;
     for (const a of left) {
@@ -201,7 +202,7 @@ export function serving(options: EnsembleOptions = {}): {
   return { ensemble, leader, followers };
 }
 
-/** A client of the servers with these ids (all, unless given) that has its session. */
+/** Returns a client with an established session, connected to one of `servers` (default: all). */
 export function connected(ensemble: Ensemble, servers?: number[], timeoutMs?: number): TestClient {
   const client = ensemble.client(
     servers?.map((id) => id - 1),

@@ -1,8 +1,7 @@
 /**
- * The omniscient view of the tests: what was committed anywhere, and whether every server agrees.
+ * A test checker that tracks the committed history and whether every server agrees with it.
  *
- * Knows only observations. Violations are collected as text, so that a test can ask for none, or,
- * with a variant, for some.
+ * It uses only observations and collects violations as strings.
  */
 import type { World } from "../../../sim/index.ts";
 import type { ZooKeeperObservation } from "../observations.ts";
@@ -15,9 +14,9 @@ interface Committed {
 
 export class Ghost {
   readonly violations: string[] = [];
-  /** By index - 1: the one committed history. */
+  /** The committed history, by index - 1. */
   readonly committed: Committed[] = [];
-  /** Index that each server has reached, by its statements. */
+  /** The last index that each server reported. */
   readonly #reached = new Map<number, number>();
   readonly #leaderOfEpoch = new Map<number, number>();
   readonly #zxidOfSession = new Map<number, number>();
@@ -46,7 +45,7 @@ export class Ghost {
       case "ZkSnapshotInstalled": {
         this.#reached.set(fact.server, fact.index);
         const known = this.committed[fact.index - 1];
-        // May run ahead of what is committed: the history of a leader that does not serve yet.
+        // The snapshot can be ahead of the committed history if its leader is not serving yet.
         if (known !== undefined && known.prefixHash !== fact.prefixHash) {
           this.#violated(`snapshot of ${fact.server} from ${fact.source} is another history`);
         }
@@ -87,7 +86,7 @@ export class Ghost {
     }
   }
 
-  /** The process of a server has started anew without anything on its disk. */
+  /** Forgets a server's progress when it restarts. */
   restarted(server: number): void {
     this.#reached.delete(server);
   }

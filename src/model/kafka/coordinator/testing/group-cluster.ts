@@ -1,6 +1,6 @@
 /**
- * A cluster with groups for tests: members that speak raw frames, each on a connection of its own, so
- * that a JoinGroup that waits blocks nobody else.
+ * Test fixture: a cluster with group members that send raw requests. Each member has its own
+ * connection, so a waiting JoinGroup blocks no other member.
  */
 
 import type { GroupApi, RequestBody, ResponseBody } from "../../../../protocol/apis.ts";
@@ -16,12 +16,12 @@ import { InterBrokerChannel } from "../../network/broker-channel.ts";
 import { TestCluster, type TestClusterOptions } from "../../testing/test-cluster.ts";
 
 export interface Outcome<A extends GroupApi> {
-  /** undefined until answered; null: the connection was lost. */
+  /** Undefined until the response arrives, or null if the connection was lost. */
   response: ResponseBody[A] | null | undefined;
 }
 
 export class GroupCluster extends TestCluster {
-  /** Who coordinates the groups: there is one partition of offsets. */
+  /** The coordinator of all groups, since the offsets topic has one partition. */
   coordinator = 0;
 
   constructor(options: TestClusterOptions = {}) {
@@ -32,7 +32,7 @@ export class GroupCluster extends TestCluster {
     this.findCoordinator();
   }
 
-  /** Asks until somebody is named who has loaded the groups. */
+  /** Retries FindCoordinator until a coordinator has loaded the groups. */
   findCoordinator(group = "g"): void {
     const found = () => {
       const answer = this.ask(1, "FindCoordinator", { key: group, keyType: 0 });
@@ -44,7 +44,7 @@ export class GroupCluster extends TestCluster {
     this.until(() => this.of("CoordinatorLoaded").at(-1)?.broker === this.coordinator, 30);
   }
 
-  /** The leader of the offsets dies; another broker takes over. */
+  /** Kills the coordinator and waits for another broker to take over. */
   failOver(): void {
     const old = this.coordinator;
     this.world.kill(this.broker(old));
@@ -103,11 +103,11 @@ export class TestMember {
   ask<A extends GroupApi>(api: A, body: RequestBody[A]): ResponseBody[A] {
     const outcome = this.send(api, body);
     this.#cluster.until(() => outcome.response !== undefined, 400);
-    if (outcome.response === null || outcome.response === undefined) throw new Error("no answer");
+    if (outcome.response === null || outcome.response === undefined) throw new Error("no response");
     return outcome.response;
   }
 
-  /** One JoinGroup, with the id that the member has. */
+  /** Sends one JoinGroup with the member's current id. */
   join(options: Partial<JoinGroupRequest> = {}): Outcome<"JoinGroup"> {
     const metadata = encodeSubscription({
       topics: ["t"],
@@ -129,7 +129,7 @@ export class TestMember {
     });
   }
 
-  /** Gets an id first, as clients do; the JoinGroup that counts is out when this returns. */
+  /** Obtains a member id first, as clients do, then sends the real JoinGroup. */
   enter(): Outcome<"JoinGroup"> {
     const first = this.join();
     if (this.#options.groupInstanceId != null) return first;
@@ -195,7 +195,7 @@ export class TestMember {
     return outcome.response?.topics[0]?.partitions[0]?.errorCode ?? -2;
   }
 
-  /** Offset, or the error code as text. */
+  /** Returns the offset, or the error code as text. */
   fetch(requireStable = true, partition = 0): number | string {
     const topics = [{ name: "t", partitionIndexes: [partition] }];
     const answer = this.ask("OffsetFetch", { groupId: "g", topics, requireStable });
@@ -205,7 +205,7 @@ export class TestMember {
   }
 }
 
-/** All join at once, the first leads, all sync. */
+/** Joins and syncs all members. The first one becomes the leader. */
 export function formGroup(cluster: GroupCluster, members: readonly TestMember[]): void {
   const joins = members.map((member) => member.enter());
   const joined = members.map((member, i) => member.joined(joins[i] as Outcome<"JoinGroup">));

@@ -1,10 +1,13 @@
-/** What an EndTxn comes to, before anything is written [TXN-20, TV2-12]: pure decisions. */
+/** Pure validation of EndTxn, before anything is written [TXN-20, TV2-12]. */
 import { ErrorCode } from "../../../../protocol/errors.ts";
 import type { EndTxnRequest } from "../../../../protocol/messages/transactions.ts";
 import { raisesEpochs } from "../../../../protocol/transaction-version.ts";
 import { EXHAUSTED_EPOCH, type Transaction } from "./transaction-state.ts";
 
-/** `end`: it is to be decided now. An error, or NONE: it has ended that way already. */
+/**
+ * `end` means end the transaction now. Otherwise an error code, or NONE if it already ended that
+ * way.
+ */
 export type EndOutcome = "end" | number;
 
 export function outcomeOfEnd(
@@ -20,7 +23,7 @@ export function outcomeOfEnd(
   return transaction.is("Ongoing") ? "end" : ofRepetition(transaction, committed);
 }
 
-/** An EndTxn that meets no open transaction. */
+/** Handles an EndTxn when no transaction is open. */
 function ofRepetition(transaction: Transaction, committed: boolean): EndOutcome {
   if (transaction.is(committed ? "CompleteCommit" : "CompleteAbort")) return ErrorCode.NONE;
   if (transaction.is(committed ? "PrepareCommit" : "PrepareAbort")) {
@@ -30,15 +33,15 @@ function ofRepetition(transaction: Transaction, committed: boolean): EndOutcome 
 }
 
 /**
- * By the rules of version 2. An end raises the epoch: who comes with the one before repeats itself, and who
- * comes with the present one ends the next transaction. An abort is taken even if nothing is open, since a
- * producer may not know whether its first record had begun one.
+ * Transaction version 2, where every EndTxn bumps the epoch. A request with the previous epoch is a
+ * retry, and one with the current epoch ends the next transaction. An abort is accepted even if no
+ * transaction is open, because the producer may not know whether its first record started one.
  */
 function outcomeByEpoch(
   { pending, current }: Transaction,
   { producerId, producerEpoch, committed }: EndTxnRequest,
 ): EndOutcome {
-  // The producer may have an id that is pending still.
+  // The producer may already have the pending producer id.
   if (pending !== null) return ErrorCode.CONCURRENT_TRANSACTIONS;
   const gotAnotherId =
     current.lastProducerId === producerId &&

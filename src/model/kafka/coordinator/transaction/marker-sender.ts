@@ -1,9 +1,9 @@
 /**
- * Brings the decision of transactions to their partitions [TXN-22, TXN-23]: one request at a time to each
- * broker, with the markers of all transactions that have gathered; then the end is written down.
+ * Writes transaction markers to the partitions, then logs the completion [TXN-22, TXN-23]. Each
+ * broker has one request in flight, which batches all queued markers.
  *
- * Where Kafka asks again without a pause, until its metadata are new or the replicas suffice, this sender
- * pauses: the outcome is the same with fewer messages.
+ * Kafka retries without backoff until its metadata is updated or enough replicas are in sync. This
+ * sender backs off, which has the same outcome with fewer messages.
  */
 
 import type { ResponseBody } from "../../../../protocol/apis.ts";
@@ -19,7 +19,7 @@ import type { OwnedPartition, TransactionParts, TransactionTable } from "./trans
 
 const PAUSE = 20 * MILLISECOND;
 
-/** A transaction whose decision is written, and what follows when all markers are. */
+/** A prepared transaction and the state to log once all its markers are written. */
 interface Ending {
   readonly home: OwnedPartition;
   readonly transaction: Transaction;
@@ -45,9 +45,9 @@ export class MarkerSender {
   readonly #table: TransactionTable;
   readonly #log: TransactionLog;
   readonly #destinations = new Map<number, Destination>();
-  /** Their partitions have no leader that lives: looked at again when the metadata change. */
+  /** Markers whose partitions have no live leader. Retried when the metadata changes. */
   #leaderless: Marker[] = [];
-  /** By transactional id: what is under way. */
+  /** The transactions whose markers are being written, by transactional id. */
   readonly #endings = new Map<string, Ending>();
 
   constructor(parts: TransactionParts, table: TransactionTable, log: TransactionLog) {
@@ -65,7 +65,7 @@ export class MarkerSender {
     this.#enqueue({ ending, topics });
   }
 
-  /** What was under way for a partition that is not coordinated here any more, or anew. */
+  /** Drops the pending markers of a `__transaction_state` partition that is unloaded or reloaded. */
   forget(partition: number): void {
     for (const [id, { home }] of this.#endings) {
       if (home.partition === partition) this.#endings.delete(id);
@@ -87,7 +87,7 @@ export class MarkerSender {
     return this.#endings.get(ending.transaction.id) === ending;
   }
 
-  /** Sorts the partitions by their leaders. */
+  /** Groups the partitions by leader and queues their markers. */
   #enqueue({ ending, topics }: Marker): void {
     if (!this.#isLive(ending)) return;
     const { metadata, decisions } = this.#parts;
@@ -121,7 +121,7 @@ export class MarkerSender {
     this.#maybeComplete(ending);
   }
 
-  /** Also when these metadata merely lag (known weakness). */
+  /** This also happens if the metadata is merely stale (known weakness). */
   #takeForDeleted({ transaction, producerId }: Ending, topic: string, partition: number): void {
     const { context, brokerId: broker } = this.#parts;
     const fact: PartitionTakenForDeleted = {
@@ -177,8 +177,8 @@ export class MarkerSender {
       for (const { partitionIndex, errorCode } of partitions) {
         if (decisions.isMarked(errorCode)) ending.transaction.remove(name, partitionIndex);
         else if (isFenced(errorCode)) {
-          // Someone newer owns it. The id stays pending until its partition has another coordinator
-          // (known weakness).
+          // Fenced by a newer epoch. The id stays pending until its partition gets another
+          // coordinator (known weakness).
           this.#endings.delete(ending.transaction.id);
           return;
         } else if (decisions.repeatsMarker(errorCode))
@@ -196,7 +196,10 @@ export class MarkerSender {
     this.#parts.context.after(PAUSE, () => this.#enqueue(marker));
   }
 
-  /** All markers are written: the next transaction of the id may begin once this is, too [TXN-23]. */
+  /**
+   * Logs the completion once all markers are written. The id's next transaction can start after
+   * that [TXN-23].
+   */
   #maybeComplete(ending: Ending): void {
     const { transaction } = ending;
     if (!this.#isLive(ending) || transaction.current.topics.length > 0) return;
@@ -235,7 +238,7 @@ function isFenced(errorCode: number): boolean {
   );
 }
 
-/** No answer: whether the markers are there is open, and they are sent again. */
+/** Without a response the markers may or may not be written, so they are resent. */
 function unanswered(topics: Marker["topics"]) {
   const errorCode = ErrorCode.NETWORK_EXCEPTION;
   return topics.map(({ name, partitions }) => ({

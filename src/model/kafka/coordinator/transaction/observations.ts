@@ -1,4 +1,4 @@
-/** Facts that transaction coordinators state; `broker` is the one that coordinates. Types only. */
+/** Observations emitted by transaction coordinators. `broker` is the coordinator. Types only. */
 import type { TopicPartitions } from "../../../../protocol/messages/transactions.ts";
 import type { TransactionState } from "./transaction-state.ts";
 
@@ -8,7 +8,7 @@ export type TransactionObservation =
   | TransactionsLoaded
   | TransactionsUnloaded;
 
-/** A new state of a transactional id is in the coordinator's log, and replicated. */
+/** A transactional id's new state was written to the transaction log and replicated. */
 export interface TransactionChanged {
   readonly kind: "TransactionChanged";
   readonly broker: number;
@@ -21,12 +21,18 @@ export interface TransactionChanged {
   readonly to: TransactionState;
   readonly producerId: number;
   readonly producerEpoch: number;
-  /** Of the transaction; empty once it is complete. */
+  /** The transaction's partitions. Empty once it is complete. */
   readonly topics: readonly TopicPartitions[];
-  /** Milliseconds of the coordinator's wall clock when it began; -1: it is over, or has not. */
+  /**
+   * The start time on the coordinator's wall clock in milliseconds, or -1 if no transaction is
+   * open.
+   */
   readonly startTimestamp: number;
 }
-/** The coordinator's metadata do not name a partition of a decided transaction: it gets no marker. */
+/**
+ * A partition of a prepared transaction is missing from the coordinator's metadata, so it gets no
+ * marker.
+ */
 export interface PartitionTakenForDeleted {
   readonly kind: "PartitionTakenForDeleted";
   readonly broker: number;
@@ -35,7 +41,7 @@ export interface PartitionTakenForDeleted {
   readonly topic: string;
   readonly partition: number;
 }
-/** The broker has read a partition of `__transaction_state` and coordinates its ids from now on. */
+/** The broker loaded a partition of `__transaction_state` and now coordinates its ids. */
 export interface TransactionsLoaded {
   readonly kind: "TransactionsLoaded";
   readonly broker: number;

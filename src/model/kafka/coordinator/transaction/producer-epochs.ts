@@ -1,4 +1,7 @@
-/** InitProducerId with a transactional id [TXN-10..12]: who the producer is, and who is not any more. */
+/**
+ * InitProducerId with a transactional id: assigns the producer id and epoch and fences the previous
+ * producer [TXN-10..12].
+ */
 
 import { ErrorCode } from "../../../../protocol/errors.ts";
 import type {
@@ -18,7 +21,7 @@ import { reportRequest } from "./transaction-steps.ts";
 import type { OwnedPartition, TransactionParts, TransactionTable } from "./transaction-table.ts";
 
 type Answer = (response: InitProducerIdResponse) => void;
-/** Producer id and epoch, with what they were before. */
+/** The current and previous producer id and epoch. */
 type Identity = Pick<
   TransactionRecord,
   "producerId" | "producerEpoch" | "lastProducerId" | "lastProducerEpoch"
@@ -65,7 +68,7 @@ export class ProducerEpochs {
     const refused = admission(transaction, expected);
     if (refused !== ErrorCode.NONE) answer(refusal(refused));
     else if (transaction.is("Ongoing") && this.#parts.decisions.abortsFormerLife()) {
-      // The client asks again, and gets the epoch above the fence's.
+      // The client retries and then gets an epoch above the fencing epoch.
       this.#ending.fence(home, transaction, (errorCode) => {
         const none = errorCode === ErrorCode.NONE;
         answer(refusal(none ? ErrorCode.CONCURRENT_TRANSACTIONS : errorCode));
@@ -73,7 +76,7 @@ export class ProducerEpochs {
     } else this.#raise(home, transaction, expected, transactionTimeoutMs, answer);
   }
 
-  /** An unknown id is known from here on, although nothing is logged yet. */
+  /** An unknown id is added to the cache before anything is logged. */
   #find(home: OwnedPartition, request: InitProducerIdRequest): Transaction | number {
     const id = request.transactionalId ?? "";
     const known = home.transactions.get(id);
@@ -112,7 +115,7 @@ export class ProducerEpochs {
     const empty = { state: "Empty", topics: [], startTimestamp: -1 } as const;
     const next = transaction.prepare({
       ...identity,
-      // One that was not aborted before stays open.
+      // A transaction that was not aborted stays open.
       ...(transaction.is("Ongoing") ? { state: "Ongoing" } : empty),
       timeoutMs,
       lastUpdateTimestamp: this.#parts.context.wallMillis(),
@@ -156,7 +159,7 @@ export class ProducerEpochs {
         lastProducerEpoch: expected === null ? NO_PRODUCER_EPOCH : producerEpoch,
       };
     }
-    // The answer to a successful call was lost: the same again.
+    // This is a retry after a lost response, so return the same result.
     if (expected.producerEpoch === lastProducerEpoch) {
       return { producerId, producerEpoch, lastProducerId, lastProducerEpoch };
     }
@@ -169,7 +172,7 @@ interface Expected {
   readonly producerEpoch: number;
 }
 
-/** NONE, or why the id can be nobody's now [TXN-11]. */
+/** Returns NONE or the error that rejects InitProducerId [TXN-11]. */
 function admission(transaction: Transaction, expected: Expected | null): number {
   if (transaction.pending !== null) return ErrorCode.CONCURRENT_TRANSACTIONS;
   const { producerId, producerEpoch, lastProducerId } = transaction.current;

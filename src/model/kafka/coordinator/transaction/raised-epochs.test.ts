@@ -1,4 +1,4 @@
-/** Version 2 of the rules (KIP-890, part 2): each end of a transaction raises its producer's epoch. */
+/** Transaction version 2 (KIP-890, part 2), where ending a transaction bumps the producer epoch. */
 import { describe, expect, test } from "vitest";
 import { ErrorCode } from "../../../../protocol/errors.ts";
 import { outcomeOfEnd } from "./end-request.ts";
@@ -16,11 +16,11 @@ const started = (): [TransactionCluster, TestProducer] => {
   return [cluster, producer];
 };
 
-test("[TV2-20] partitions join by their first record, and [TV2-10] the next transaction has another epoch", () => {
+test("[TV2-20] the first record adds its partition, and [TV2-10] the next transaction has a new epoch", () => {
   const [cluster, producer] = started();
   expect([producer.send("a"), producer.send("b", 1), producer.end(true)]).toEqual([0, 0, 0]);
   expect(producer.producerEpoch).toBe(1);
-  // The former one is not over yet: the leader asks until it is [TV2-21].
+  // The previous transaction is still completing, so the leader retries [TV2-21].
   expect(producer.send("c")).toBe(0);
   expect(producer.end(false)).toBe(0);
   producer.settle();
@@ -29,7 +29,7 @@ test("[TV2-20] partitions join by their first record, and [TV2-10] the next tran
   expect(cluster.committed(1)).toEqual(["b"]);
 });
 
-test("[TV2-40] what comes late cannot touch the next transaction", () => {
+test("[TV2-40] late requests cannot affect the next transaction", () => {
   const [cluster, producer] = started();
   producer.send("a");
   const late = cluster.producer();
@@ -45,7 +45,7 @@ test("[TV2-40] what comes late cannot touch the next transaction", () => {
   expect(cluster.committed()).toEqual(["a"]);
 });
 
-test("[TV2-13] a second instance gets the epoch above the fence's", () => {
+test("[TV2-13] a second instance gets an epoch above the fencing epoch", () => {
   const [cluster, old] = started();
   old.send("a");
   const young = cluster.producer();
@@ -55,7 +55,7 @@ test("[TV2-13] a second instance gets the epoch above the fence's", () => {
   expect([old.send("b"), old.end(true)]).toEqual([INVALID_PRODUCER_EPOCH, PRODUCER_FENCED]);
 });
 
-test("a producer of version 0 goes on as before beside the others [TV2-1]", () => {
+test("a version 0 producer still works alongside version 2 producers [TV2-1]", () => {
   const [cluster, producer] = started();
   producer.transactionVersion = 0;
   expect(producer.send("x")).toBe(ErrorCode.TRANSACTION_ABORTABLE);
@@ -86,7 +86,7 @@ describe("[TV2-12] an EndTxn", () => {
   };
 
   test.each([
-    // With the present epoch: commit, abort; with the one before: commit, abort.
+    // Columns: commit and abort with the current epoch, then with the previous epoch.
     ["Ongoing", "end", "end", PRODUCER_FENCED, PRODUCER_FENCED],
     ["Empty", INVALID_TXN_STATE, "end", PRODUCER_FENCED, PRODUCER_FENCED],
     ["PrepareCommit", PRODUCER_FENCED, PRODUCER_FENCED, CONCURRENT_TRANSACTIONS, INVALID_TXN_STATE],
@@ -100,7 +100,7 @@ describe("[TV2-12] an EndTxn", () => {
     expect(asked.map(([epoch, commit]) => outcome(state, epoch, commit))).toEqual(expected);
   });
 
-  test("whose producer got another id with its answer, which was lost, is a repetition [TV2-11]", () => {
+  test("is treated as a retry if the lost response carried a new producer id [TV2-11]", () => {
     const after = { state: "CompleteCommit", producerId: 8, producerEpoch: 0 } as const;
     const transaction = new Transaction("x", { ...RECORD, ...after, lastProducerId: 7 });
     const request = { transactionalId: "x", producerId: 7, producerEpoch: 32_766 };
@@ -112,7 +112,7 @@ describe("[TV2-12] an EndTxn", () => {
   });
 });
 
-test("a record of __transaction_state is read as it was written, in both versions", () => {
+test("a __transaction_state record round-trips in both versions", () => {
   expect(readTransactionValue(transactionValue(RECORD, 1))).toEqual({
     ...RECORD,
     lastProducerEpoch: -1,

@@ -1,6 +1,4 @@
-/**
- * The transaction coordinator on a real cluster, asked by raw frames; one test per rule.
- */
+/** Tests the transaction coordinator in a simulated cluster with raw requests, one test per rule. */
 import { describe, expect, test } from "vitest";
 import { ErrorCode } from "../../../../protocol/errors.ts";
 import { TransactionCluster } from "./testing/transaction-cluster.ts";
@@ -8,8 +6,8 @@ import { TransactionCluster } from "./testing/transaction-cluster.ts";
 const { CONCURRENT_TRANSACTIONS, INVALID_PRODUCER_EPOCH, INVALID_TXN_STATE } = ErrorCode;
 const { PRODUCER_FENCED, TRANSACTION_ABORTABLE } = ErrorCode;
 
-describe("one transaction after the other", () => {
-  test("[TXN-15] [TXN-21] [TXN-41] committed and aborted records, as both kinds of reader see them", () => {
+describe("sequential transactions", () => {
+  test("[TXN-15] [TXN-21] [TXN-41] committed and aborted records at both isolation levels", () => {
     const cluster = new TransactionCluster();
     const producer = cluster.producer();
     expect([producer.init(), producer.producerEpoch]).toEqual([0, 0]);
@@ -27,7 +25,7 @@ describe("one transaction after the other", () => {
     expect([producer.end(false), producer.end(true)]).toEqual([0, INVALID_TXN_STATE]);
   });
 
-  test("[TXN-50] [TXN-51] a partition that is not in the transaction refuses its records", () => {
+  test("[TXN-50] [TXN-51] a partition that is not in the transaction rejects its records", () => {
     const cluster = new TransactionCluster();
     const producer = cluster.producer();
     producer.init();
@@ -38,7 +36,7 @@ describe("one transaction after the other", () => {
 });
 
 describe("fencing", () => {
-  test("[TXN-12] a second instance aborts what the first has open, and the first is refused", () => {
+  test("[TXN-12] a second instance aborts the open transaction and fences the first", () => {
     const cluster = new TransactionCluster();
     const [old, young] = [cluster.producer(), cluster.producer()];
     old.init();
@@ -63,7 +61,7 @@ describe("fencing", () => {
     expect(cluster.read()).toMatchObject({ values: "a|", lastStableOffset: 2 });
   });
 
-  test("[TXN-12] an answer that was lost is given again, and a stranger is fenced", () => {
+  test("[TXN-12] a retry after a lost response gets the same result, and an unknown producer is fenced", () => {
     const cluster = new TransactionCluster();
     const producer = cluster.producer();
     producer.init();
@@ -80,7 +78,7 @@ describe("fencing", () => {
 });
 
 describe("failures", () => {
-  test("[TXN-32] the next coordinator goes on where the last one was", () => {
+  test("[TXN-32] a new coordinator continues an open transaction", () => {
     const cluster = new TransactionCluster();
     const producer = cluster.producer();
     producer.init();
@@ -97,7 +95,7 @@ describe("failures", () => {
     expect(cluster.read().values).toBe("ab|");
   });
 
-  test("[TXN-32] a decision without markers is carried out by the next coordinator", () => {
+  test("[TXN-32] a new coordinator writes the markers of a prepared transaction", () => {
     const cluster = new TransactionCluster();
     const producer = cluster.producer();
     producer.init();
@@ -113,7 +111,7 @@ describe("failures", () => {
     cluster.world.start(cluster.broker(first));
     cluster.run(10);
     producer.settle();
-    // Where the first coordinator's marker had arrived there are two.
+    // A partition that already got the first coordinator's marker has two.
     expect(cluster.read(0).values).toMatch(/^a[|]+$/);
     expect(cluster.read(1).values).toMatch(/^b[|]+$/);
   });

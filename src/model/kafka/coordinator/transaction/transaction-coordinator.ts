@@ -1,6 +1,6 @@
 /**
- * The transaction coordinator of a broker: puts its parts together and answers the requests
- * that are about transactions. What happens to a transaction lies in the files beside this one.
+ * A broker's transaction coordinator: wires up its components and dispatches transaction requests
+ * to them.
  */
 import type { ResponseBody } from "../../../../protocol/apis.ts";
 import { ErrorCode } from "../../../../protocol/errors.ts";
@@ -23,7 +23,7 @@ import { TransactionPartitions } from "./transaction-partitions.ts";
 import { STATES, type TransactionState } from "./transaction-state.ts";
 import { type TransactionParts, TransactionTable } from "./transaction-table.ts";
 
-/** Requests that the coordinator of a transaction answers. */
+/** The requests that the transaction coordinator handles. */
 export type CoordinatedApi =
   | "AddPartitionsToTxn"
   | "AddOffsetsToTxn"
@@ -53,9 +53,9 @@ export class TransactionCoordinator {
     this.#loader = new TransactionLoader(parts, this.#table, log, this.#ending);
   }
 
-  // --- what the broker tells it ---------------------------------------------------------------------
+  // --- notifications from the broker -------------------------------------------------------------
 
-  /** A replica here became leader, and was not before. */
+  /** A local replica became leader. */
   elected(topic: string, partition: number, leaderEpoch: number): void {
     if (topic !== TRANSACTIONS_TOPIC) return;
     this.#expiry.start();
@@ -63,7 +63,7 @@ export class TransactionCoordinator {
     this.#loader.load(partition, leaderEpoch);
   }
 
-  /** A replica here follows, at a new epoch, or is taken away. */
+  /** A local replica became a follower in a new epoch, or was removed. */
   resigned(topic: string, partition: number, leaderEpoch: number): void {
     if (topic !== TRANSACTIONS_TOPIC) return;
     this.#markers.forget(partition);
@@ -81,7 +81,7 @@ export class TransactionCoordinator {
 
   // --- requests -------------------------------------------------------------------------------------
 
-  /** The partition of `__transaction_state` that keeps the id; its leader coordinates it [TXN-1]. */
+  /** The id's partition of `__transaction_state`, whose leader is its coordinator [TXN-1]. */
   partitionOf(transactionalId: string): number {
     return this.#table.partitionOf(transactionalId);
   }
@@ -116,7 +116,7 @@ export class TransactionCoordinator {
     }
   }
 
-  /** Those of this broker; a filter that names no state of a transaction is told. */
+  /** Lists this broker's transactions and reports unknown state filters. */
   #list(request: ListTransactionsRequest): ListTransactionsResponse {
     const { stateFilters, producerIdFilters, durationFilter } = request;
     const unknownStateFilters = stateFilters.filter(

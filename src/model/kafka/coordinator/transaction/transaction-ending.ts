@@ -1,6 +1,6 @@
 /**
- * How transactions end [TXN-20, TXN-21]: the decision is written and answered, then the markers go
- * out. Those that nobody ends are fenced off and aborted [TXN-12, TXN-30].
+ * Ends transactions [TXN-20, TXN-21]: logs the outcome, responds, then sends the markers. Abandoned
+ * transactions are fenced and aborted [TXN-12, TXN-30].
  */
 
 import { ErrorCode } from "../../../../protocol/errors.ts";
@@ -23,12 +23,12 @@ export type Answered = (errorCode: number) => void;
 
 interface Decision {
   readonly committed: boolean;
-  /** By which rules it ends. */
+  /** The protocol version that ends the transaction. */
   readonly transactionVersion: number;
 }
 
 const NOBODY = { producerId: NO_PRODUCER_ID, producerEpoch: NO_PRODUCER_EPOCH };
-/** For markers alone: a producer gets another id before it. */
+/** Used only in markers. A producer gets a new id before reaching this epoch. */
 const LAST_EPOCH = 32_767;
 
 export class TransactionEnding {
@@ -49,14 +49,14 @@ export class TransactionEnding {
     this.#markers = markers;
   }
 
-  /** A client's EndTxn. */
+  /** Handles EndTxn. */
   end(request: EndTxnRequest, answer: (response: EndTxnResponse) => void): void {
     const { transactionalId, committed, transactionVersion } = request;
     reportRequest(this.#parts, request, { step: "end requested", committed });
     const home = this.#table.home(transactionalId);
     const transaction =
       typeof home === "number" ? undefined : home.transactions.get(transactionalId);
-    /** The producer's epoch for what follows; by the rules of version 0 it stays. */
+    /** Returns the producer's next epoch. With version 0 the epoch does not change. */
     const reported = (errorCode: number, next?: TransactionRecord) => {
       const raised = errorCode === ErrorCode.NONE && raisesEpochs(transactionVersion);
       const { producerId, producerEpoch } = (raised ? next : undefined) ?? NOBODY;
@@ -76,18 +76,18 @@ export class TransactionEnding {
   }
 
   /**
-   * Raises the epoch of an open transaction and aborts it: its producer is refused from now on, whatever
-   * becomes of the write. `done` gets NONE when the abort is decided.
+   * Bumps the epoch of an open transaction and aborts it. The producer is fenced even if the write
+   * fails. `done` receives NONE once the abort is logged.
    */
   fence(home: OwnedPartition, transaction: Transaction, done: Answered): void {
     const transactionVersion = this.#parts.config["transaction.version"];
     if (raisesEpochs(transactionVersion)) {
-      // The end raises it, and only if it is written [TV2-13].
+      // The abort bumps the epoch, and only if it is written [TV2-13].
       this.#decide(home, transaction, { committed: false, transactionVersion }, done);
       return;
     }
     const { producerEpoch } = transaction.current;
-    // A former fence whose abort was not written has raised it already.
+    // An earlier fencing attempt whose write failed has already bumped the epoch.
     const epoch = transaction.fenceFailed ? producerEpoch : producerEpoch + 1;
     const lastProducerEpoch = NO_PRODUCER_EPOCH;
     transaction.current = { ...transaction.current, producerEpoch: epoch, lastProducerEpoch };
@@ -120,14 +120,17 @@ export class TransactionEnding {
         answer(errorCode);
         return;
       }
-      // The decision is final, and answered before a single marker is written [TXN-21].
+      // The outcome is final, and the response is sent before any marker is written [TXN-21].
       const complete = prepareComplete(transaction, this.#parts.context.wallMillis());
       answer(ErrorCode.NONE, complete);
       this.#markers.begin(home, transaction, complete);
     });
   }
 
-  /** What an end by the rules of version 2 makes of the epoch; null: no producer id is to be had. */
+  /**
+   * The epoch bump of transaction version 2. Returns null if a new producer id is needed but
+   * unavailable.
+   */
   #raised(transaction: Transaction): Partial<TransactionRecord> | null {
     const { producerEpoch, startTimestamp } = transaction.current;
     const exhausted = isExhausted(producerEpoch);
@@ -137,12 +140,12 @@ export class TransactionEnding {
       producerEpoch: Math.min(producerEpoch + 1, LAST_EPOCH),
       lastProducerEpoch: producerEpoch,
       nextProducerId,
-      // One that aborts nothing begins and ends at once.
+      // An abort without an open transaction starts and ends at the same time.
       startTimestamp: transaction.is("Ongoing") ? startTimestamp : this.#parts.context.wallMillis(),
     };
   }
 
-  /** After a change of coordinator: the decision stands in the log, its markers may not [TXN-32]. */
+  /** Resends the markers of a prepared transaction after a coordinator change [TXN-32]. */
   resume(home: OwnedPartition, transaction: Transaction): void {
     const complete = prepareComplete(transaction, this.#parts.context.wallMillis());
     this.#markers.begin(home, transaction, complete);

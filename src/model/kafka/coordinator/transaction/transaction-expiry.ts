@@ -1,4 +1,4 @@
-/** Transactions that take too long, and ids that nobody uses [TXN-30, TXN-31]. */
+/** Aborts timed-out transactions and expires unused transactional ids [TXN-30, TXN-31]. */
 
 import { ErrorCode } from "../../../../protocol/errors.ts";
 import type { Timer } from "../../../../sim/index.ts";
@@ -29,7 +29,7 @@ export class TransactionExpiry {
     this.#expiry = parts.context.timer(() => this.#removeExpired());
   }
 
-  /** Runs from the first partition on that this broker coordinates. */
+  /** Starts the timers when the broker first becomes a coordinator. */
   start(): void {
     if (this.#timeouts.armed) return;
     this.#armTimeouts();
@@ -51,13 +51,13 @@ export class TransactionExpiry {
     this.#expiry.set(this.#parts.config[key] * 1000);
   }
 
-  /** By this broker's clock: another coordinator's may have begun the transaction. */
+  /** Uses this broker's clock, although another coordinator may have set the start time. */
   #abortTimedOut(): void {
     const now = this.#parts.context.wallMillis();
     for (const { home, transaction } of this.#table.all) {
       const { startTimestamp, timeoutMs } = transaction.current;
       const isOverdue = transaction.is("Ongoing") && startTimestamp + timeoutMs < now;
-      // One in transition waits for the next round.
+      // A transaction with a pending transition waits for the next check.
       if (isOverdue && transaction.pending === null && this.#parts.decisions.abortsOverdue()) {
         this.#ending.fence(home, transaction, () => {});
       }

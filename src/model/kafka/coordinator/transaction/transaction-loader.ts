@@ -1,6 +1,6 @@
 /**
- * Taking over and giving up the transactions of a partition of `__transaction_state` [TXN-32]. What
- * is given up goes at once; what is taken over is read by one thread, partition after partition.
+ * Loads and unloads partitions of `__transaction_state` [TXN-32]. Unloading is immediate. Loads run
+ * in sequence on one thread.
  */
 import type { TransactionsLoaded, TransactionsUnloaded } from "./observations.ts";
 import type { TransactionEnding } from "./transaction-ending.ts";
@@ -9,7 +9,7 @@ import { readTransactionKey, readTransactionValue } from "./transaction-records.
 import { Transaction } from "./transaction-state.ts";
 import type { TransactionParts, TransactionTable } from "./transaction-table.ts";
 
-/** In microseconds: opening the log, then what each record takes. */
+/** A load's duration in microseconds: a fixed cost plus a cost per record. */
 const COST = { least: 200, most: 5_000, perRecord: 5 };
 
 interface Task {
@@ -23,7 +23,7 @@ export class TransactionLoader {
   readonly #log: TransactionLog;
   readonly #ending: TransactionEnding;
   #tasks: Task[] = [];
-  /** Partitions that were taken over in this life. */
+  /** The partitions that this incarnation has coordinated. */
   readonly #coordinated = new Set<number>();
   #running = false;
 
@@ -67,7 +67,7 @@ export class TransactionLoader {
     let cost = context.random.between(COST.least, COST.most);
     for (const _ of this.#log.read(task.partition)) cost += COST.perRecord;
     context.after(cost, () => {
-      // Given up or restarted in the meantime: this reading counts no more.
+      // Discard the load if it was canceled or restarted in the meantime.
       if (this.#tasks[0] === task) {
         this.#tasks.shift();
         this.#load(task);

@@ -1,6 +1,6 @@
 /**
- * The coordinator's way to `__transaction_state`: transitions in two phases [TXN-4], and the reading of a
- * whole partition.
+ * The coordinator's access to `__transaction_state`: two-phase state transitions [TXN-4] and
+ * reading whole partitions.
  */
 
 import { ErrorCode } from "../../../../protocol/errors.ts";
@@ -28,9 +28,9 @@ export class TransactionLog {
   }
 
   /**
-   * Writes a transition that was prepared, and completes it once it is replicated. A failure frees the id
-   * again, unless the caller repeats the write (`repeats`); the record may be committed even so, and is then
-   * seen by the next coordinator (known weakness).
+   * Writes a prepared transition and completes it once replicated. A failure clears the pending
+   * state unless the caller retries (`repeats`). The record may still be committed, and the next
+   * coordinator then sees it (known weakness).
    */
   append(
     home: OwnedPartition,
@@ -48,7 +48,7 @@ export class TransactionLog {
       value: transactionValue(next, this.#format),
     };
     const acks = this.#parts.decisions.acksOfDecision();
-    // A record waits for its replicas as long as its transaction may take [TXN-1].
+    // The append timeout is the transaction timeout [TXN-1].
     this.#write(home.partition, entry, acks, next.timeoutMs, (appended) => {
       const errorCode = coordinatorError(appended);
       if (!this.#table.still(transaction, home.epoch)) {
@@ -82,7 +82,7 @@ export class TransactionLog {
     this.#parts.context.observe(fact);
   }
 
-  /** The tombstone of an id that nobody uses any more [TXN-31]. */
+  /** Writes the tombstone of an expired transactional id [TXN-31]. */
   remove(home: OwnedPartition, transactionalId: string, done: (errorCode: number) => void): void {
     const entry = { key: transactionKey(transactionalId), value: null };
     const timeoutMs = this.#parts.config["request.timeout.ms"];
@@ -114,7 +114,7 @@ export class TransactionLog {
     );
   }
 
-  /** From the log start to the log end, also what is not replicated yet [TXN-32]. */
+  /** Reads the whole log, including unreplicated records [TXN-32]. */
   *read(partition: number): Generator<Record> {
     const log = this.#parts.replicas.partition(TRANSACTIONS_TOPIC, partition)?.log;
     if (log === undefined) return;
@@ -134,7 +134,7 @@ export class TransactionLog {
   }
 }
 
-/** An error of the log as a client of the coordinator sees it [TXN-4]. */
+/** Maps a log append error to the error that the coordinator returns [TXN-4]. */
 function coordinatorError(errorCode: number): number {
   switch (errorCode) {
     case ErrorCode.UNKNOWN_TOPIC_OR_PARTITION:

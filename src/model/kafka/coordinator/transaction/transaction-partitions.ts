@@ -30,7 +30,7 @@ export class TransactionPartitions {
     this.#log = log;
   }
 
-  /** Answers when all transactions of the request have their results. */
+  /** Responds once every transaction in the request has a result. */
   add(
     { transactions }: AddPartitionsToTxnRequest,
     answer: (response: AddPartitionsToTxnResponse) => void,
@@ -53,7 +53,7 @@ export class TransactionPartitions {
     if (transactions.length === 0) answer({ resultsByTransaction });
   }
 
-  /** The group's offsets are one more partition. */
+  /** Adds the group's partition of `__consumer_offsets` to the transaction. */
   addOffsets(request: AddOffsetsToTxnRequest, answer: (errorCode: number) => void): void {
     const { groupId } = request;
     if (groupId === "") {
@@ -79,7 +79,7 @@ export class TransactionPartitions {
       reportRequest(this.#parts, request, { step: "added", topics });
   }
 
-  /** One partition that the metadata do not know, and nothing is added. */
+  /** If any partition is missing from the metadata, none is added. */
   #addChecked(asked: AddedPartitions, settled: (errorOf: ErrorOf) => void): void {
     const { metadata } = this.#parts;
     const isKnown = (topic: string, partition: number) => metadata.contains(topic, partition);
@@ -101,7 +101,7 @@ export class TransactionPartitions {
     answer: (errorCode: number) => void,
   ): void {
     const { transactionVersion } = producer;
-    // Looked at first, since a producer may have an id that is pending still [TV2-14].
+    // Checked first, because the producer may already have the pending producer id [TV2-14].
     if (raisesEpochs(transactionVersion) && this.#isPending(producer.transactionalId)) {
       answer(ErrorCode.CONCURRENT_TRANSACTIONS);
       return;
@@ -141,7 +141,7 @@ export class TransactionPartitions {
     return (home.transactions.get(transactionalId)?.pending ?? null) !== null;
   }
 
-  /** The leader of a partition asks before it lets a transaction begin there. */
+  /** Verification: a partition leader asks before it accepts a transaction's first record. */
   #verify(asked: AddedPartitions): ErrorOf {
     const found = this.#admit(asked);
     if (typeof found === "number") return () => found;

@@ -1,10 +1,10 @@
 /**
- * Keys and values of `__transaction_state`, byte for byte as Kafka writes them. Version 0 of the values is
- * that of 3.9, version 1 that of clusters with `transaction.version` 1 or 2.
+ * Keys and values of `__transaction_state`, byte for byte as Kafka writes them. Kafka 3.9 uses
+ * value version 0, and clusters with `transaction.version` 1 or 2 use version 1.
  *
- * The former epoch is not among them, and the former producer id only since version 1: a producer whose
- * answer to a raised epoch was lost together with the coordinator is fenced when it asks again (known
- * weakness) [TXN-2].
+ * The previous epoch is never stored, and the previous producer id only in version 1. So if the
+ * response to an epoch bump is lost and the coordinator fails, the producer's retry is fenced
+ * (known weakness) [TXN-2].
  */
 import { bytesToText, textToBytes } from "../../../../protocol/bytes.ts";
 import { Reader } from "../../../../protocol/reader.ts";
@@ -40,7 +40,7 @@ const VALUE = struct({
   producerEpoch: int16,
   transactionTimeoutMs: int32,
   transactionStatus: int8,
-  /** null in an empty transaction; a completed one has an empty list. */
+  /** Null in the Empty state. A completed transaction has an empty list. */
   transactionPartitions: array(partitions).nullable(),
   transactionLastUpdateTimestampMs: int64,
   transactionStartTimestampMs: int64,
@@ -51,7 +51,7 @@ export function transactionKey(transactionalId: string): Bytes {
   return new ByteWriter().int16(KEY_VERSION).string(transactionalId).bytes;
 }
 
-/** `version`: of the format. */
+/** `version` is the record format version. */
 export function transactionValue(record: TransactionRecord, version: number): Bytes {
   const value: ValueOf<typeof VALUE> = {
     producerId: record.producerId,
@@ -76,7 +76,7 @@ export function transactionValue(record: TransactionRecord, version: number): By
   return bytesToText(writer.written());
 }
 
-/** Throws RangeError when the bytes are not what Kafka writes. */
+/** Throws RangeError on malformed bytes. */
 export function readTransactionKey(key: Bytes): string {
   const reader = new ByteReader(key);
   reader.int16();
@@ -91,7 +91,7 @@ export function readTransactionValue(bytes: Bytes): TransactionRecord {
     flexible: version >= FIRST_FLEXIBLE,
   });
   const state = STATES[value.transactionStatus];
-  if (state === undefined) throw new RangeError("no such state of a transaction");
+  if (state === undefined) throw new RangeError("unknown transaction state");
   return {
     state,
     producerId: value.producerId,

@@ -1,4 +1,4 @@
-/** A cluster with transactions for tests: producers that speak raw frames and do as they are told. */
+/** Test fixture: a cluster with transactional producers that send raw requests. */
 
 import { ErrorCode } from "../../../../../protocol/errors.ts";
 import type { InitProducerIdRequest } from "../../../../../protocol/messages/transactions.ts";
@@ -41,7 +41,7 @@ export class TransactionCluster extends TestCluster {
     return new TestProducer(this, transactionalId);
   }
 
-  /** Values of a partition as a consumer gets them, and what the leader says of aborted ones. */
+  /** Fetches a partition's values and its aborted transactions. */
   read(partition = 0, isolationLevel = 1) {
     const answer = this.#fetch(partition, isolationLevel);
     const batches = answer?.records ?? [];
@@ -56,7 +56,7 @@ export class TransactionCluster extends TestCluster {
     };
   }
 
-  /** What a reader of committed records hands out. */
+  /** The values that a read_committed consumer returns. */
   committed(partition = 0): (string | null)[] {
     const answer = this.#fetch(partition, 1);
     const reads = new CommittedReads(answer?.abortedTransactions ?? []);
@@ -87,7 +87,7 @@ export class TestProducer {
   readonly id: string;
   producerId = -1;
   producerEpoch = -1;
-  /** As the coordinator tells it; a test may make it an older producer. */
+  /** Set by the coordinator. A test can lower it to simulate an older producer. */
   transactionVersion = 0;
   readonly #sequences = new Map<number, number>();
 
@@ -101,7 +101,7 @@ export class TestProducer {
     return { transactionalId, producerId, producerEpoch, transactionVersion };
   }
 
-  /** Takes the id over if it can; its error. Waits until the broker has producer ids. */
+  /** Sends InitProducerId and returns the error code. Retries until the broker has producer ids. */
   init(options: Partial<InitProducerIdRequest> = {}): number {
     const answer = this.#cluster.ask(this.#cluster.coordinator, "InitProducerId", {
       transactionalId: this.id,
@@ -130,7 +130,7 @@ export class TestProducer {
     this.producerEpoch = producerEpoch;
   }
 
-  /** As producers of version 0 do. */
+  /** Sends AddPartitionsToTxn, as version 0 producers do. */
   add(...partitions: number[]): number {
     const topics = [{ name: "t", partitions }];
     const answer = this.#cluster.ask(this.#cluster.coordinator, "AddPartitionsToTxn", {
@@ -140,7 +140,7 @@ export class TestProducer {
     return of?.resultsByPartition[0]?.partitionErrorCode ?? -2;
   }
 
-  /** One record; its error. */
+  /** Produces one record and returns the error code. */
   send(value: string, partition = 0): number {
     const baseSequence = this.#sequences.get(partition) ?? 0;
     const { producerId, producerEpoch, transactionVersion } = this;
@@ -164,7 +164,7 @@ export class TestProducer {
     return errorCode;
   }
 
-  /** Its error. With another epoch in the answer the producer goes on, unless that is `lost`. */
+  /** Sends EndTxn and returns the error code. Adopts the new epoch unless the response is `lost`. */
   end(committed: boolean, lost = false): number {
     const { coordinator } = this.#cluster;
     const answer = this.#cluster.ask(coordinator, "EndTxn", { ...this.#identity, committed });
@@ -179,7 +179,7 @@ export class TestProducer {
     return answer.transactionStates[0]?.transactionState ?? "";
   }
 
-  /** Until the markers are written, and that is. */
+  /** Waits until the transaction is complete. */
   settle(): void {
     while (!this.state.startsWith("Complete")) this.#cluster.run(0.01);
   }
