@@ -19,6 +19,7 @@ const REWORDED: readonly (readonly [former: RegExp, current: string])[] = [
   [/ reads (the groups of )?(__\w+-\d+ in epoch)/, " loads $2"],
   [/ cuts its log to (\S+ \(TRUNC\))$/, " truncates its log to $1"],
   [/ takes a snapshot at (\S+ \(SNAP\))$/, " installs a snapshot at $1"],
+  [/: offsets ([\d, ]*) are gone$/, ": removed offsets $1"],
   [/: refused with /, ": rejected with "],
   [/ stands for election in /, " starts an election in "],
   [/ asks whether it would be elected$/, " starts a pre-vote"],

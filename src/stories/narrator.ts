@@ -101,7 +101,7 @@ function describeEvent(fact: Fact): string | null {
       const gone = fact.removed.flatMap(({ batch, positions }) =>
         positions.map((position) => batch.baseOffset + position),
       );
-      return `compacts ${nameOf(fact)}: offsets ${gone.join(", ")} are gone`;
+      return `compacts ${nameOf(fact)}: removed offsets ${gone.join(", ")}`;
     }
     case "ControllerElected":
       return `becomes controller in epoch ${fact.controllerEpoch}`;

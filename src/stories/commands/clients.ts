@@ -102,8 +102,8 @@ export const CLIENT_COMMANDS: { readonly [name: string]: Command } = {
     return [];
   },
 
-  // Prints a member's events since the last `news`.
-  news(session, args) {
+  // Prints a member's events since the last call.
+  events(session, args) {
     const { driver, modelOutput } = session;
     const name = args.peek();
     const member = session.client<DrivenMember>(args, "member");

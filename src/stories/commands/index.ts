@@ -26,7 +26,14 @@ export const COMMANDS: { readonly [name: string]: Command } = {
   findings,
 };
 
-export function commandNamed(name: string): Command {
+/** The names that commands had in earlier releases. */
+const ALIASES = new Map([
+  ["answers", "responses"],
+  ["news", "events"],
+]);
+
+export function commandNamed(written: string): Command {
+  const name = ALIASES.get(written) ?? written;
   if (Object.hasOwn(COMMANDS, name)) return COMMANDS[name] as Command;
   throw noSuch("command", name, ["cluster", ...Object.keys(COMMANDS)]);
 }

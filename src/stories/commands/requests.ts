@@ -44,7 +44,7 @@ export const REQUEST_COMMANDS: { readonly [name: string]: Command } = {
   },
 
   // Prints the responses to earlier `produce` commands that were still in flight.
-  answers(session, args) {
+  responses(session, args) {
     const { driver, produces, modelOutput } = session;
     driver.cluster.advanceUntil(() => produces.every(isDone), args.duration("within", 0));
     if (modelOutput !== null) {

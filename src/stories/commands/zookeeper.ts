@@ -31,11 +31,11 @@ export const ZOOKEEPER_COMMANDS: { readonly [name: string]: Command } = {
     return zk.takeEvents();
   },
 
-  // `zk s1 create /a text`, `zk s1 get /a`, `zk s1 news`
+  // `zk s1 create /a text`, `zk s1 get /a`, `zk s1 events`
   zk(session, args) {
     session.model("zk");
     const zk = session.client<ZkClient>(args, "session");
-    if (args.flag("news")) return zk.takeEvents();
+    if (args.flag("events") || args.flag("news")) return zk.takeEvents();
     const limit = args.duration("within", 2 * SECOND);
     const name = args.word("an operation");
     const operation = readOperation(name, args, zk.client);
