@@ -27,7 +27,7 @@ export interface ApplicationHost {
    * only loaded.
    */
   readonly input?: string;
-  /** Where brokers can be reached, as in `bootstrap.servers`. */
+  /** The broker addresses, as in `bootstrap.servers`. */
   readonly brokers: readonly string[];
   /**
    * Connects to a broker, application, service or the local machine. Returns null if the address is

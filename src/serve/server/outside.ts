@@ -2,7 +2,7 @@
  * Connects external clients to the simulation. Their wire-protocol bytes reach the brokers at
  * virtual times.
  *
- * Inputs are recorded, and replaying them at the same times reproduces the same universe, so a
+ * Inputs are recorded, and replaying them at the same times reproduces the same run, so a
  * failure can be replayed without the service that hit it. All external clients share one machine,
  * `outside`, which faults can target like any other.
  */

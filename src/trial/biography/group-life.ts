@@ -1,5 +1,5 @@
 /**
- * The history of a consumer group: its generations, why each began, its members and their
+ * The history of a consumer group: its generations, why each started, its members and their
  * assignments, and how long partitions went unread. The trial is rerun with observers, so no prior
  * recording is needed.
  */
@@ -34,7 +34,7 @@ export interface DoneRange extends TopicPartition {
 export interface GroupGeneration {
   readonly generation: number;
   readonly coordinator: string;
-  /** When the rebalance began, why, and which client triggered it. */
+  /** When the rebalance started, why, and which client triggered it. */
   readonly calledAt: Micros;
   readonly reason: RebalanceReason;
   readonly client: string | null;
@@ -44,7 +44,7 @@ export interface GroupGeneration {
   readonly beganAt: Micros;
   /** When partitions were assigned, or null if they never were. */
   readonly assignedAt: Micros | null;
-  /** When the next rebalance began, or null if none did. */
+  /** When the next rebalance started, or null if none did. */
   readonly endedAt: Micros | null;
   readonly assignor: string | null;
   readonly members: readonly {

@@ -42,7 +42,7 @@ const INTRINSICS = new Script(
   Error.prepareStackTrace = (error, frames) =>
     [Error.prototype.toString.call(error), ...frames.filter((frame) => isCompiled(frame.getFileName()))]
       .join("\\n    at ");
-  // When garbage is collected is nobody's choice, so nothing here may hear of it.
+  // Garbage collection is nondeterministic, so applications must not observe it.
   globalThis.FinalizationRegistry = class FinalizationRegistry {
     register() {}
     unregister() { return false; }

@@ -1,6 +1,6 @@
 /**
  * The learner's session: playing, acting, forking, comparing and stepping through a lesson. It owns
- * the simulated universes and notifies components when they need to redraw.
+ * the simulated runs and notifies components when they need to redraw.
  */
 import { readEmbedded } from "../../shared/embedded.ts";
 import type { Action, Answer, Scene } from "../engine/tape.ts";
@@ -22,7 +22,7 @@ const PATIENCE = 130_000_000;
 /** How long to simulate to capture an action's immediate effects. */
 const AT_ONCE = 10_000;
 
-/** A universe on the board. */
+/** One simulated cluster on the board. */
 export interface Side {
   /** The name of a story's cluster, or empty if there is only one. */
   readonly name: string;
@@ -104,9 +104,9 @@ export class Session {
     for (const listener of this.#listeners) listener();
   }
 
-  // --- universes ----------------------------------------------------------------------------------
+  // --- runs ---------------------------------------------------------------------------------------
 
-  /** Opens a link's universe at its saved moment. */
+  /** Opens a link's run at its saved moment. */
   async open(place: LinkState): Promise<void> {
     this.#life++;
     this.#ends = null;

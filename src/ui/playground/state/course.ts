@@ -1,4 +1,4 @@
-/** The simulated history of a universe so far, which can be queried at any moment. */
+/** The simulated history of a run so far, which can be queried at any moment. */
 import type { Answer, Flight, Frame, News, NewsKind, Partition, Replica } from "../engine/tape.ts";
 
 export type Outcome =

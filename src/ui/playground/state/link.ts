@@ -1,4 +1,4 @@
-/** Encodes a whole universe in a link: the lesson, the changed settings and the timed actions. */
+/** Encodes a whole run in a link: the lesson, the changed settings and the timed actions. */
 import type { Action } from "../engine/tape.ts";
 import type { Lesson } from "../lessons/lesson.ts";
 import { LESSONS, lessonNamed } from "../lessons/lessons.ts";
