@@ -1,6 +1,6 @@
 /**
- * TxnOffsetCommit at the group's coordinator [TXN-62, TXN-67], and what the transaction's marker
- * does [TXN-25].
+ * Handles TxnOffsetCommit [TXN-62, TXN-67] and transaction markers [TXN-25] in the group
+ * coordinator.
  */
 import { ErrorCode } from "../../../protocol/errors.ts";
 import type {
@@ -39,7 +39,7 @@ export class TransactionalCommits {
     }
     const group = this.#table.getOrCreate(groupId);
     const home = this.#parts.topic.partitionOf(groupId);
-    // Asked before the group is looked at.
+    // The transaction is verified before the group is checked.
     this.#replicas.transactions.admitOne(request, OFFSETS_TOPIC, home, (appender) => {
       if (typeof appender === "number") {
         const errorCode = this.#parts.decisions.errorOfCommit(appender);
@@ -76,7 +76,7 @@ export class TransactionalCommits {
     else this.#append(group, request, accepted, appender, finish);
   }
 
-  /** Without member and generation a zombie is not told from a living producer. */
+  /** Without a member id and generation, a zombie cannot be told apart from a live producer. */
   #invalid(group: Group, request: TxnOffsetCommitRequest): number {
     const { generationId, memberId, groupInstanceId } = request;
     if (!this.#parts.decisions.fencesTransactionalCommits()) return ErrorCode.NONE;
@@ -120,7 +120,7 @@ export class TransactionalCommits {
     });
   }
 
-  /** The marker is in the partition's log: what the transaction had committed counts, or never was. */
+  /** Applies or discards the transaction's offsets once its marker is in the log. */
   ended(partition: number, producerId: number, committed: boolean): void {
     if (!committed && !this.#parts.decisions.forgetsAborted()) return;
     for (const group of this.#table.inPartition(partition)) {

@@ -1,7 +1,4 @@
-/**
- * Offsets that were committed in transactions which are not over: by producer, latest per partition
- * [TXN-62].
- */
+/** The pending offsets of open transactions: the latest per producer and partition [TXN-62]. */
 import type { OffsetEntry } from "./offset-entry.ts";
 
 export class TransactionalOffsets {
@@ -15,7 +12,7 @@ export class TransactionalOffsets {
     return this.producerOf(topic, partition) >= 0;
   }
 
-  /** The first whose open transaction commits an offset of the partition; -1: none. */
+  /** The first producer with a pending offset for the partition, or -1. */
   producerOf(topic: string, partition: number): number {
     for (const [producerId, offsets] of this.#byProducer) {
       if (offsets.has(`${topic}-${partition}`)) return producerId;
@@ -23,7 +20,7 @@ export class TransactionalOffsets {
     return -1;
   }
 
-  /** Its append has begun (`appendedAt` is -1), is done, or was read from the log. */
+  /** Stores a pending offset. `appendedAt` is -1 while the append is in flight. */
   set(producerId: number, entry: OffsetEntry): void {
     let offsets = this.#byProducer.get(producerId);
     if (offsets === undefined) {
@@ -33,7 +30,7 @@ export class TransactionalOffsets {
     offsets.set(`${entry.topic}-${entry.partition}`, entry);
   }
 
-  /** The append is done, unless the transaction has ended in the meantime. */
+  /** Records the completed append, unless the transaction has already ended. */
   complete(producerId: number, entry: OffsetEntry): void {
     const isOpen = this.#byProducer.get(producerId)?.has(`${entry.topic}-${entry.partition}`);
     if (isOpen === true) this.set(producerId, entry);
@@ -45,7 +42,7 @@ export class TransactionalOffsets {
     if (offsets?.size === 0) this.#byProducer.delete(producerId);
   }
 
-  /** The transaction is over: what it had committed. */
+  /** Removes and returns the offsets of a transaction that has ended. */
   take(producerId: number): readonly OffsetEntry[] {
     const offsets = this.#byProducer.get(producerId);
     this.#byProducer.delete(producerId);

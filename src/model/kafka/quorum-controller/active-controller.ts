@@ -1,8 +1,9 @@
 /**
- * The active controller, for one epoch of the quorum [QCT-1..3, QCT-11..18].
+ * The active controller for one quorum epoch [QCT-1..3, QCT-11..18].
  *
- * It decides on its newest state, applies what it decides at once, and answers when that is committed. When
- * it gives up, all of this is forgotten; what was on its way may be committed nevertheless [QCT-12].
+ * It decides on its latest state, applies each record immediately, and responds once the record is
+ * committed. When it resigns it discards that state, but records in flight may still commit
+ * [QCT-12].
  */
 
 import type { RequestBody } from "../../../protocol/apis.ts";
@@ -31,11 +32,11 @@ const PRODUCER_ID_BLOCK = 1000;
 /** `metadata.version` of 3.9 [QCT-19]. */
 const METADATA_VERSION = 21;
 
-/** The body, or null: this is not the controller, or not any more. */
+/** A null body means NOT_CONTROLLER. */
 export type Respond = (body: ControllerResponseBody[ControllerApi] | null) => void;
 
 interface Waiting {
-  /** Committed up to here, it is done. */
+  /** The operation completes when the log is committed up to this offset. */
   readonly offset: number;
   readonly done: () => void;
   readonly failed: () => void;
@@ -44,11 +45,11 @@ interface Waiting {
 export interface ControllerTerm extends Omit<QuorumControllerRuntime, "write" | "image"> {
   readonly epoch: number;
   readonly raft: RaftNode;
-  /** Called when it cannot go on. */
+  /** Makes the controller resign. */
   readonly giveUp: () => void;
 }
 
-/** What a broker hears whose request the controller could not serve. */
+/** The response to a request that hit a controller fault. */
 function faultAnswer(api: ControllerApi): ControllerResponseBody[ControllerApi] | null {
   const errorCode = ErrorCode.UNKNOWN_SERVER_ERROR;
   return api === "BrokerRegistration" ? { errorCode, brokerEpoch: -1 } : null;
@@ -66,7 +67,7 @@ export class ActiveController {
   readonly #unclean: Timer;
   #waiting: Waiting[] = [];
   #over = false;
-  /** It gave up by a mistake of its own. */
+  /** The controller resigned because of its own fault. */
   #isFaulty = false;
 
   constructor(term: ControllerTerm) {
@@ -90,7 +91,7 @@ export class ActiveController {
     );
   }
 
-  /** The version of the metadata comes first, also where a predecessor could not commit it [QCT-11]. */
+  /** Writes the metadata version first, unless a previous controller committed it [QCT-11]. */
   start(): void {
     this.#event(() => {
       if (!this.#image.features.has("metadata.version")) this.#write(this.#firstRecords());
@@ -99,8 +100,8 @@ export class ActiveController {
   }
 
   /**
-   * With eligible leader replicas `min.insync.replicas` is the cluster's from the beginning, as this
-   * controller has it: what brokers have in their files counts for nothing any more (known weakness) [ELR-9].
+   * With ELR, the controller's own `min.insync.replicas` becomes the cluster default from the
+   * start, overriding the brokers' static configuration (known weakness) [ELR-9].
    */
   #firstRecords(): MetadataRecord[] {
     const { config } = this.#term;
@@ -114,7 +115,7 @@ export class ActiveController {
     ];
   }
 
-  /** Whoever waits is told that this is no controller; the outcome is open [QCT-12]. */
+  /** Fails all waiting operations with NOT_CONTROLLER. Their outcome is unknown [QCT-12]. */
   stop(): void {
     this.#over = true;
     this.#brokers.stop();
@@ -124,12 +125,12 @@ export class ActiveController {
     for (const { failed } of waiting) failed();
   }
 
-  /** Brokers, and how far each has read, for administrators. */
+  /** Each broker's metadata offset, for DescribeQuorum. */
   get brokersBehind(): readonly QuorumReplica[] {
     return this.#brokers.replicas;
   }
 
-  /** The quorum has committed up to an offset. */
+  /** Completes the operations that are now committed. */
   committedTo(offset: number): void {
     const done = this.#waiting.filter((one) => one.offset <= offset);
     if (done.length === 0) return;
@@ -178,7 +179,7 @@ export class ActiveController {
     }
   }
 
-  /** A block that nobody had before; an answer that is lost skips it [QCT-18]. */
+  /** Allocates an unused block. If the response is lost, the block is skipped [QCT-18]. */
   #producerIds({ brokerId, brokerEpoch }: RequestBody["AllocateProducerIds"]) {
     if (this.#image.brokers.get(brokerId)?.epoch !== brokerEpoch) {
       const errorCode = ErrorCode.STALE_BROKER_EPOCH;
@@ -193,10 +194,10 @@ export class ActiveController {
 
   // --- events and writes ------------------------------------------------------------------------------
 
-  /** `caller`: the broker that asks, -1 for a client; absent: work of its own. */
+  /** `caller` is the requesting broker, -1 for a client, or undefined for internal work. */
   #event(decide: () => void, caller?: number): void {
     if (this.#over) return;
-    // The quorum may have written something of its own.
+    // The Raft layer may have written control records.
     this.#image.offset = Math.max(this.#image.offset, this.#term.raft.nextOffset);
     try {
       decide();
@@ -232,8 +233,8 @@ export class ActiveController {
   }
 
   /**
-   * What needs no record waits for those on their way, and for nobody if there are none (known weakness)
-   * [QCT-3].
+   * An operation without records waits only for records in flight, so it may not wait at all (known
+   * weakness) [QCT-3].
    */
   #whenCommitted(done: () => void, failed: () => void): void {
     const { offset } = this.#image;
@@ -244,7 +245,10 @@ export class ActiveController {
 
   // --- periodic work ----------------------------------------------------------------------------------
 
-  /** It moves the high watermark of those who follow, and finds out whether it still leads [QCT-15]. */
+  /**
+   * A no-op record advances the followers' high watermark and tests that this node still leads
+   * [QCT-15].
+   */
   #writeNoOp(): void {
     this.#write([{ type: "NoOp" }]);
     this.#armNoOp();

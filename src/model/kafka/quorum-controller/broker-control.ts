@@ -1,7 +1,7 @@
 /**
- * Brokers as the active controller sees them: registrations, heartbeats, and who is fenced [BRK-3..11].
+ * Broker registration, heartbeats and fencing in the active controller [BRK-3..11].
  *
- * Sessions are kept by the monotonic clock, and in memory: a new controller gives everybody a new one.
+ * Sessions use the monotonic clock and live only in memory, so a new controller restarts them all.
  */
 
 import type { RequestBody, ResponseBody } from "../../../protocol/apis.ts";
@@ -21,16 +21,22 @@ import type { HeartbeatAccepted } from "../quorum/steps.ts";
 import { Changes, type PartitionControl } from "./partition-control.ts";
 import { ControllerFault, type QuorumControllerRuntime } from "./runtime.ts";
 
-/** No epoch that a broker may have had: whoever is not registered comes without its records. */
+/** Matches no broker epoch, so an unregistered broker always counts as having lost records. */
 const UNREGISTERED = -2;
-/** Of a broker that was not heard of in its present life. */
+/** The last contact of a broker whose current incarnation has not been heard from. */
 const NEVER = Number.NEGATIVE_INFINITY;
 
 interface Session {
   lastContact: Micros;
-  /** Last offset that the broker has applied; -1: it has not said so to this controller. */
+  /**
+   * The last offset that the broker has applied, or -1 if it has not reported one to this
+   * controller.
+   */
   metadataOffset: number;
-  /** Last offset of the decision that let it stop; -1: it does not [BRK-8]. */
+  /**
+   * The last offset of the broker's controlled shutdown records, or -1 if it is not shutting down
+   * [BRK-8].
+   */
   shutdownOffset: number;
 }
 
@@ -42,10 +48,10 @@ export class BrokerControl {
   readonly #sessions = new Map<number, Session>();
   readonly #check: Timer;
   readonly #timeout: Micros;
-  /** null: sessions are looked at when they end. */
+  /** If null, each session is checked when it expires. */
   readonly #period: Micros | null;
 
-  /** `expired` runs a decision as an event of its own. */
+  /** `expired` runs its callback as a separate controller event. */
   constructor(
     runtime: QuorumControllerRuntime,
     partitions: PartitionControl,
@@ -68,7 +74,7 @@ export class BrokerControl {
     this.#check.cancel();
   }
 
-  /** As of their last heartbeats, which tell how far they are. */
+  /** The brokers' offsets as of their last heartbeats. */
   get replicas(): QuorumReplica[] {
     const { context } = this.#runtime;
     const heard = ({ lastContact }: Session) =>
@@ -85,7 +91,10 @@ export class BrokerControl {
     }));
   }
 
-  /** `heardAt`: of the same life, before; it counts where registrations do not. */
+  /**
+   * `heardAt` is this incarnation's last contact. It is used if registration does not start a
+   * session.
+   */
   #session(heardAt = NEVER): Session {
     const isHeard = this.#runtime.decisions.beginsSessionWhenRegistered();
     const lastContact = isHeard ? this.#now : heardAt;
@@ -98,7 +107,7 @@ export class BrokerControl {
 
   // --- registration -----------------------------------------------------------------------------------
 
-  /** Refused while another process of that id has a session [BRK-3]. */
+  /** Rejected while another incarnation with the same id has a live session [BRK-3]. */
   register(request: BrokerRegistrationRequest): BrokerRegistrationResponse {
     const { image, config, decisions } = this.#runtime;
     const { brokerId, incarnationId, rack } = request;
@@ -130,7 +139,10 @@ export class BrokerControl {
     return { errorCode: ErrorCode.NONE, brokerEpoch };
   }
 
-  /** Out of all ISRs; below the minimum it stays eligible, and for good (known weakness) [BRK-15]. */
+  /**
+   * Removes the broker from all ISRs. Below min ISR it stays in the ELR forever (known weakness)
+   * [BRK-15].
+   */
   unregister({ brokerId }: RequestBody["UnregisterBroker"]): ResponseBody["UnregisterBroker"] {
     const { image } = this.#runtime;
     const known = image.brokers.get(brokerId);
@@ -146,7 +158,7 @@ export class BrokerControl {
     return { errorCode: ErrorCode.NONE, errorMessage: null };
   }
 
-  /** A topic that is gone is looked for (known weakness) [ELR-7]. */
+  /** Kafka looks up a deleted topic here and fails (known weakness) [ELR-7]. */
   #checkEligible(brokerId: number): void {
     if (!this.#runtime.image.eligibleForNothing.has(brokerId)) return;
     throw new ControllerFault("it had been eligible in a topic that is deleted");
@@ -190,7 +202,10 @@ export class BrokerControl {
     return { errorCode: ErrorCode.NONE, isCaughtUp, isFenced, shouldShutDown };
   }
 
-  /** It has waited in the controller's queue for too long: it is a sign of life, and nothing is decided [QCT-6]. */
+  /**
+   * A heartbeat that waited too long in the queue renews the session but changes nothing else
+   * [QCT-6].
+   */
   #expired({ id: broker, fenced: isFenced }: BrokerImage): BrokerHeartbeatResponse {
     const expired: KafkaObservation = { kind: "HeartbeatExpired", broker };
     if (!isFenced) this.#runtime.context.observe(expired);
@@ -205,7 +220,7 @@ export class BrokerControl {
     this.#runtime.write(changes.records, changes.facts);
   }
 
-  /** The broker's next state [BRK-8]; true: it may stop now. */
+  /** Moves the broker to its next state [BRK-8]. Returns true if it may shut down now. */
   #decide(broker: BrokerImage, session: Session, request: BrokerHeartbeatRequest): boolean {
     const { wantFence, wantShutDown } = request;
     const stops = session.shutdownOffset >= 0;
@@ -214,7 +229,7 @@ export class BrokerControl {
       if (wantShutDown) this.#fence(broker, "shutdown");
       else if (!wantFence && request.currentMetadataOffset >= this.#unfencedAt(broker)) {
         this.#unfence(broker);
-        // How far it is it has to say again before another may stop [BRK-8].
+        // The broker must report its offset again before another broker may shut down [BRK-8].
         session.metadataOffset = -1;
       }
       return wantShutDown;
@@ -244,8 +259,8 @@ export class BrokerControl {
   }
 
   /**
-   * Whether a broker may still take the stopping one for a leader. Those that stop themselves do not count,
-   * as far as this controller was asked by them.
+   * Whether an active broker may still see the stopping broker as a leader. Brokers that asked this
+   * controller to shut down are ignored.
    */
   #someLag(offset: number): boolean {
     for (const { id, fenced } of this.#runtime.image.brokers.values()) {
@@ -269,7 +284,10 @@ export class BrokerControl {
     this.#runtime.write(records, facts);
   }
 
-  /** Of one that is fenced already, what it is the last of the ISR of is looked at anew. */
+  /**
+   * For a broker that is already fenced, this re-evaluates the partitions where it is the last ISR
+   * member.
+   */
   #fencing(broker: BrokerImage, reason: "session" | "asked" | "shutdown"): Changes {
     const changes = new Changes();
     const strategy = reason === "shutdown" ? "controlledShutdown" : "offline";
@@ -305,7 +323,7 @@ export class BrokerControl {
 
   // --- sessions ---------------------------------------------------------------------------------------
 
-  /** One at a time, so that each decision sees the one before [BRK-10]. */
+  /** Fences one broker at a time, so each decision sees the previous one [BRK-10]. */
   #fenceStale(): void {
     const { image, decisions } = this.#runtime;
     const stale = this.#byContact().filter((id) => this.#deadline(id) <= this.#now);
@@ -325,7 +343,7 @@ export class BrokerControl {
     return (this.#sessions.get(id)?.lastContact ?? 0) + this.#timeout;
   }
 
-  /** Brokers whose sessions end, who was not heard of for longest first. */
+  /** The brokers with a session, least recently heard first. */
   #byContact(): number[] {
     const { image, decisions } = this.#runtime;
     return [...image.brokers.values()]

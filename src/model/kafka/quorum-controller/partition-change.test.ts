@@ -10,7 +10,7 @@ const decisionsOf = (variant: string | null, config = {}) =>
   kafkaDecisions(brokerConfig(config), replacedBy(variant)).quorumController;
 const USUAL = decisionsOf(null);
 
-/** One partition under a controller: `leader/leader epoch/partition epoch [ISR]`, as it is told. */
+/** One partition, printed as `leader/leader epoch/partition epoch [ISR]`. */
 class Case {
   partition: PartitionImage;
   readonly fenced = new Set<number>();
@@ -88,8 +88,8 @@ class Case {
   }
 }
 
-describe("a change of a partition [QCT-32]", () => {
-  it("keeps the last member of the ISR when all fail, and elects nobody else", () => {
+describe("changePartition [QCT-32]", () => {
+  it("keeps the last ISR member when all brokers fail, and elects no other replica", () => {
     const all = new Case();
     expect([all.fence(1), all.fence(2), all.fence(3)]).toEqual([
       "2/1/1 [2,3]",
@@ -107,14 +107,14 @@ describe("a change of a partition [QCT-32]", () => {
     expect([alone.fence(1), alone.unfence(1)]).toEqual(["-1/1/1 [1]", "1/2/2 [1]"]);
   });
 
-  it("elects anybody where that is allowed, and says that he is recovering [QCT-33]", () => {
+  it("elects any live replica in an unclean election and marks it RECOVERING [QCT-33]", () => {
     const unclean = new Case([1, 2, 3], { election: "unclean" });
     unclean.partition = { ...unclean.partition, isr: [1] };
     expect(unclean.fence(1)).toBe("2/1/1 [2] RECOVERING");
     expect(unclean.alter([2, 3])).toBe("2/1/2 [2,3]");
   });
 
-  it("ends a reassignment with the record that brings the last one in [QCT-40]", () => {
+  it("completes a reassignment in the record that adds the last replica to the ISR [QCT-40]", () => {
     const moved = new Case();
     expect(moved.reassign([4, 5, 6])).toBe("1/0/1 [1,2,3]");
     expect(moved.partition.replicas).toEqual([4, 5, 6, 1, 2, 3]);
@@ -130,7 +130,7 @@ describe("a change of a partition [QCT-32]", () => {
     expect(new Case().reassign([3, 2, 1])).toBe("1/0/1 [1,2,3]");
   });
 
-  it("takes out again what a cancelled reassignment had added [QCT-41]", () => {
+  it("removes the replicas that a canceled reassignment added [QCT-41]", () => {
     const cancelled = new Case();
     expect(cancelled.reassign([1, 2, 4])).toBe("1/0/1 [1,2,3]");
     const back = { replicas: [1, 2, 3], addingReplicas: [], removingReplicas: [] };
@@ -139,7 +139,7 @@ describe("a change of a partition [QCT-32]", () => {
 });
 
 describe("with eligible leader replicas [ELR-3]", () => {
-  it("the ISR may be empty, and who left it last may lead [ELR-4]", () => {
+  it("the ISR may be empty, and the replicas that left it last may lead [ELR-4]", () => {
     const all = new Case([1, 2, 3], { minIsr: 2 });
     expect([all.fence(1), all.fence(2), all.fence(3)]).toEqual([
       "2/1/1 [2,3]",
@@ -149,14 +149,14 @@ describe("with eligible leader replicas [ELR-3]", () => {
     expect(all.unfence(2)).toBe("2/4/4 [2] elr [3]");
   });
 
-  it("who may have lost records is not eligible; the last known leader is the last resort [ELR-5]", () => {
+  it("a replica that may have lost records is not eligible, and the last known leader is the last resort [ELR-5]", () => {
     const all = new Case([1, 2, 3], { minIsr: 2 });
     for (const id of [1, 2, 3]) all.fence(id);
     expect([all.lossy(2), all.unfence(2)]).toEqual(["-1/3/4 [] elr [3]", "no record"]);
     expect([all.lossy(3), all.unfence(3)]).toEqual(["-1/3/5 []", "3/4/6 [3] RECOVERING"]);
   });
 
-  it("once the last known leader was elected while it was fenced (KAFKA-19522)", () => {
+  it("the variant elects the last known leader while it is fenced (KAFKA-19522)", () => {
     const all = new Case([1, 2, 3], { minIsr: 2 });
     for (const id of [1, 2, 3]) all.fence(id);
     expect(all.lossy(2)).toBe("-1/3/4 [] elr [3]");
@@ -165,14 +165,14 @@ describe("with eligible leader replicas [ELR-3]", () => {
     expect(all.change({ isr, lossy: 3 }, decisions)).toBe("3/4/5 [3] RECOVERING");
   });
 
-  it("the last replica standing may lose its tail: another has it [ELR-2]", () => {
+  it("another replica takes over if the last replica standing loses its tail [ELR-2]", () => {
     const one = new Case([1, 2, 3], { minIsr: 2 });
     expect(one.alter([1])).toBe("1/0/1 [1] elr [2,3]");
     expect(one.fence(1)).toBe("2/1/2 [2] elr [1,3]");
     expect(one.lossy(1)).toBe("2/1/3 [2] elr [3]");
   });
 
-  it("who is taken away stays eligible, and may lead when it is given back [K-31]", () => {
+  it("a removed replica stays eligible and may lead when it is added back [K-31]", () => {
     const cancel = (onlyReplicas: boolean) => {
       const moved = new Case([1, 2], { minIsr: 2 });
       moved.reassign([3, 4]);

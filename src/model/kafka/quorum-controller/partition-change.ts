@@ -1,6 +1,6 @@
 /**
- * The one procedure by which the controller changes a partition, whatever the reason [QCT-32]: pure. Log
- * lengths are never compared.
+ * Computes every partition change, like Kafka's PartitionChangeBuilder [QCT-32]. It is pure and
+ * never compares log lengths.
  */
 import { NO_LEADER, RECOVERING } from "../../../protocol/constants.ts";
 import type { PartitionChangeRecord } from "../../protocol/metadata-records.ts";
@@ -9,26 +9,24 @@ import { sameList } from "../controller/reassignment-lists.ts";
 import type { PartitionImage } from "../metadata/image.ts";
 import type { QuorumControllerDecisions } from "./decisions.ts";
 
-/** `unclean`: whoever lives, where nobody in the ISR does. */
+/** `unclean` elects any live replica if no ISR member is alive. */
 export type ElectionKind = "preferred" | "online" | "unclean";
 
 export interface ProposedChange {
   readonly partition: PartitionImage;
   readonly election: ElectionKind;
-  /** Whether a broker may lead: by default those that are unfenced and do not stop. */
+  /** Whether a broker may lead. By default it must be unfenced and not shutting down. */
   readonly mayLead: (broker: number) => boolean;
-  /** Absent: as they are. */
+  /** Fields that are absent stay unchanged. */
   readonly isr?: readonly number[];
   readonly replicas?: readonly number[];
   readonly addingReplicas?: readonly number[];
   readonly removingReplicas?: readonly number[];
   readonly leaderRecoveryState?: number;
-  /**
-   * `min.insync.replicas` of the topic, capped, where eligible leader replicas are kept; else null [ELR-3].
-   */
+  /** The topic's effective `min.insync.replicas` if ELR is enabled, otherwise null [ELR-3]. */
   readonly minIsr: number | null;
 
-  /** Came back and may have lost records [ELR-6]. */
+  /** A broker that restarted and may have lost records [ELR-6]. */
   readonly lossy?: number;
 }
 
@@ -43,7 +41,7 @@ interface Target {
 const without = (list: readonly number[], those: readonly number[]) =>
   list.filter((id) => !those.includes(id));
 
-/** null: nothing changes. */
+/** Returns null if nothing changes. */
 export function changePartition(
   wish: ProposedChange,
   decisions: QuorumControllerDecisions,
@@ -76,7 +74,7 @@ export function changePartition(
       target.eligible = without(target.eligible, target.isr);
     }
   } else if (without(partition.replicas, target.replicas).length > 0) {
-    // The leader has to forget a replica that is taken away.
+    // Bump the leader epoch so that the leader forgets the removed replica.
     change.leader = partition.leader;
   }
   const isrCounts = target.isr.length > 0 || decisions.isrMayBeEmpty(minIsr !== null);
@@ -96,7 +94,7 @@ export function changePartition(
   return Object.keys(change).length > 3 ? change : null;
 }
 
-/** All that are to stay are in sync: one record ends it [QCT-40]. */
+/** Completes the reassignment once all target replicas are in sync [QCT-40]. */
 function endReassignment(target: Target, decisions: QuorumControllerDecisions): void {
   const { addingReplicas, removingReplicas } = target;
   if (addingReplicas.length === 0 && removingReplicas.length === 0) return;
@@ -111,7 +109,7 @@ function endReassignment(target: Target, decisions: QuorumControllerDecisions): 
   target.removingReplicas = [];
 }
 
-/** Who may lead when nobody in the ISR can: members that left it while it was too small [ELR-3]. */
+/** Computes the ELR: replicas that left the ISR while it was below min ISR [ELR-3]. */
 function eligibleFor(
   { partition, lossy }: ProposedChange,
   { isr, replicas }: Target,
@@ -125,7 +123,7 @@ function eligibleFor(
     .sort((a, b) => a - b);
 }
 
-/** The leader of a partition after a change: by the ISR, those eligible, then as a last resort [QCT-33]. */
+/** Picks the leader from the ISR, then the ELR, then the last known leader [QCT-33]. */
 function elect(
   { partition, election, mayLead }: ProposedChange,
   { isr, replicas, eligible }: Target,
@@ -147,14 +145,15 @@ function elect(
   return anybody === undefined ? clean(NO_LEADER) : { leader: anybody, unclean: true };
 }
 
-/** Remembered while nobody leads [ELR-5]. */
+/** Records the last known leader while the partition has no leader [ELR-5]. */
 function noteLastLeader(
   partition: PartitionImage,
   change: { leader?: number; lastKnownElr?: readonly number[] },
 ): void {
   if (change.leader === undefined) return;
   if (change.leader === NO_LEADER) {
-    // Nobody leads already where a replica is taken away meanwhile: then "nobody" is remembered (known weakness).
+    // If a replica is removed while there is no leader, -1 is recorded as the last known leader
+    // (known weakness).
     if (partition.lastKnownElr.length === 0) change.lastKnownElr = [partition.leader];
   } else if (partition.lastKnownElr.length > 0) change.lastKnownElr = [];
 }

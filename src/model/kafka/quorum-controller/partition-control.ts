@@ -1,6 +1,6 @@
 /**
- * Partitions as the active controller changes them: when brokers come and go, when leaders propose another
- * ISR, and by elections [QCT-30..34].
+ * Partition changes in the active controller: broker state changes, AlterPartition and elections
+ * [QCT-30..34].
  */
 
 import type { RequestBody, ResponseBody } from "../../../protocol/apis.ts";
@@ -25,7 +25,7 @@ import { ControllerFault, isActive, type QuorumControllerRuntime } from "./runti
 type Strategy = PartitionLeaderElected["strategy"];
 type Answers = ResponseBody["AlterPartition"]["topics"][number]["partitions"][number];
 
-/** What a proposal for an ISR gets: an error, or what is true after it. */
+/** The result of an AlterPartition: an error, or the new partition state. */
 export interface Altered {
   readonly errorCode: number;
   readonly partition?: PartitionImage;
@@ -33,14 +33,17 @@ export interface Altered {
 
 export class PartitionControl {
   readonly #runtime: QuorumControllerRuntime;
-  /** By broker: replicas in log directories that have failed, `topic id/partition` [BRK-14]. */
+  /** Each broker's replicas in failed log directories, as `topic id/partition` [BRK-14]. */
   readonly offline = new Map<number, ReadonlySet<string>>();
 
   constructor(runtime: QuorumControllerRuntime) {
     this.#runtime = runtime;
   }
 
-  /** The election that a change may bring, by the settings of topic and controller [QCT-21, QCT-34]. */
+  /**
+   * The default election settings for a partition, from the topic and controller configuration
+   * [QCT-21, QCT-34].
+   */
   #wish(partition: PartitionImage): ProposedChange {
     const { config, image } = this.#runtime;
     const broker = withChanged(config, image.brokerConfigs.get(ALL_BROKERS));
@@ -60,7 +63,10 @@ export class PartitionControl {
     return this.#wish(partition).election === "unclean";
   }
 
-  /** Whether a replica's disk is good. Kafka asks that of a former leader, too (known weakness) [ELR-10]. */
+  /**
+   * Whether a replica's log directory is online. Kafka also asks this of a former leader (known
+   * weakness) [ELR-10].
+   */
   #isOnline(broker: number, { topicId, topic, partition, replicas }: PartitionImage): boolean {
     if (!replicas.includes(broker)) {
       throw new ControllerFault(`broker ${broker} has no replica of ${topic}-${partition}`);
@@ -68,7 +74,7 @@ export class PartitionControl {
     return this.offline.get(broker)?.has(`${topicId}/${partition}`) !== true;
   }
 
-  /** The records of a change, if there is one, and what is to be stated of it. */
+  /** Returns the record for a change, if any, and its observations. */
   change(
     partition: PartitionImage,
     wish: Partial<ProposedChange>,
@@ -110,8 +116,8 @@ export class PartitionControl {
   // --- brokers ----------------------------------------------------------------------------------------
 
   /**
-   * A broker goes, for `why`: it leaves each ISR but the one that it is the last of [BRK-9]. `lossy`: it is
-   * back already, and may have lost records.
+   * Removes a broker from every ISR except where it is the last member [BRK-9]. `lossy` means that
+   * it has restarted and may have lost records.
    */
   withoutBroker(broker: number, why: Strategy, lossy = false): Changes {
     const changes = new Changes();
@@ -132,7 +138,7 @@ export class PartitionControl {
     return changes;
   }
 
-  /** A broker may lead again: what nobody leads is looked at anew. */
+  /** Re-runs elections for leaderless partitions when a broker is unfenced. */
   withBroker(broker: number): Changes {
     const changes = new Changes();
     for (const partition of this.#runtime.image.partitions()) {
@@ -146,7 +152,7 @@ export class PartitionControl {
     return changes;
   }
 
-  /** Replicas on a broker whose log directory has failed, or is back [BRK-14]. */
+  /** Handles a broker's log directory failing or recovering [BRK-14]. */
   directoriesChanged(broker: number, offline: ReadonlySet<string>): Changes {
     const before = this.offline.get(broker);
     this.offline.set(broker, offline);
@@ -167,7 +173,10 @@ export class PartitionControl {
 
   // --- leaders ----------------------------------------------------------------------------------------
 
-  /** null: this controller seems to be deposed, or does not know the broker's newer epochs [QCT-38]. */
+  /**
+   * Returns null if the request has newer epochs than this controller knows, so the controller is
+   * stale [QCT-38].
+   */
   alterPartition(request: RequestBody["AlterPartition"]): ResponseBody["AlterPartition"] | null {
     const { image } = this.#runtime;
     if (image.brokers.get(request.brokerId)?.epoch !== request.brokerEpoch) {
@@ -208,7 +217,7 @@ export class PartitionControl {
     changes.add(change);
     const [record] = change.records;
     const after = record === undefined ? partition : changed(partition, record);
-    // It is done nevertheless.
+    // The change is applied even if the response is NEW_LEADER_ELECTED.
     const moved = after.leader !== broker;
     return { errorCode: moved ? ErrorCode.NEW_LEADER_ELECTED : ErrorCode.NONE, partition: after };
   }
@@ -257,7 +266,7 @@ export class PartitionControl {
             partitionId,
             errorCode: this.#elect(topic, partitionId, request.electionType, changes),
           }))
-          // Asked for all, those that need none are not spoken of.
+          // A request for all partitions omits those that need no election.
           .filter(
             ({ errorCode }) =>
               request.topicPartitions !== null || errorCode !== ErrorCode.ELECTION_NOT_NEEDED,
@@ -286,7 +295,7 @@ export class PartitionControl {
       : ErrorCode.PREFERRED_LEADER_NOT_AVAILABLE;
   }
 
-  /** Whether some partition is led by another than its first replica [QCT-16]. */
+  /** Whether any partition is not led by its preferred replica [QCT-16]. */
   get isUnbalanced(): boolean {
     return this.#some(({ leader, replicas }) => leader !== replicas[0]);
   }
@@ -301,7 +310,10 @@ export class PartitionControl {
     return false;
   }
 
-  /** Gives leadership back to the first replicas. A reassignment that can end does so on the way [QCT-16]. */
+  /**
+   * Moves leadership to the preferred replicas. This also completes any reassignment that is ready
+   * [QCT-16].
+   */
   balance(): Changes {
     const changes = new Changes();
     for (const partition of this.#runtime.image.partitions()) {
@@ -311,7 +323,7 @@ export class PartitionControl {
     return changes;
   }
 
-  /** Elects leaders where there are none, of topics that allow unclean elections by now [QCT-17]. */
+  /** Elects leaders for leaderless partitions whose topics now allow unclean elections [QCT-17]. */
   electMissing(): Changes {
     const changes = new Changes();
     for (const partition of this.#runtime.image.partitions()) {
@@ -322,7 +334,7 @@ export class PartitionControl {
   }
 }
 
-/** Collects what one decision changes. */
+/** Collects the records and observations of one operation. */
 export class Changes {
   readonly records: MetadataRecord[] = [];
   readonly facts: KafkaObservation[] = [];

@@ -1,9 +1,9 @@
-/** Where the replicas of new partitions go in KRaft [QCT-36]: in turn, those that live before the others. */
+/** KRaft's striped replica placement [QCT-36]: round robin, with unfenced brokers first. */
 import type { RandomStream } from "../../../sim/index.ts";
 import { alternateRacks } from "../controller/assignment.ts";
 import type { BrokerImage } from "../metadata/image.ts";
 
-/** Replica lists; null if there are too few brokers, or none lives. */
+/** Returns the replica lists, or null if there are too few brokers or all are fenced. */
 export function placeStriped(
   brokers: readonly BrokerImage[],
   partitions: number,
@@ -34,7 +34,7 @@ function from(ids: readonly number[], start: number): number[] {
   return ids.map((_, i) => ids[(start + i) % ids.length] as number);
 }
 
-/** By id; where all have racks, neighbours are of different ones. */
+/** Sorts by id, or alternates racks if every broker has one. */
 function inTurn(brokers: readonly BrokerImage[]): number[] {
   const inRacks = brokers.flatMap(({ id, rack }) => (rack === null ? [] : [{ id, rack }]));
   if (inRacks.length === brokers.length) return alternateRacks(inRacks);

@@ -1,6 +1,6 @@
 /**
- * What runs on a controller's node: a voter of the quorum, and behind it the controller, which follows
- * what is committed until its node leads [QCT-10..14].
+ * A controller process: a Raft voter, plus a controller that replays committed records until its
+ * node becomes leader [QCT-10..14].
  */
 
 import type { ResponseBody } from "../../../protocol/apis.ts";
@@ -31,7 +31,7 @@ export interface ControllerOptions {
   readonly firstVoters?: readonly number[];
   readonly clusterId: string;
   readonly config: BrokerConfig;
-  /** What a variant decides otherwise. */
+  /** A variant's overrides. */
   readonly replaced: Replaced<KafkaDecisions>;
 }
 
@@ -52,9 +52,9 @@ export class QuorumController implements Process, QuorumListener, SharedQuorumNo
   #broker: MetadataFollower | null = null;
   readonly #snapshots: SnapshotGenerator;
   #committed = new MetadataImage();
-  /** null: a standby. */
+  /** Null on a standby controller. */
   #active: ActiveController | null = null;
-  /** Of the quorum, in which it took over. */
+  /** The quorum epoch in which this controller became active. */
   #epoch = -1;
 
   constructor(context: ProcessContext, options: ControllerOptions) {
@@ -118,7 +118,7 @@ export class QuorumController implements Process, QuorumListener, SharedQuorumNo
     this.#broker?.committed(batches);
   }
 
-  /** Never active: the log of a leader has all that its controller needs. */
+  /** Never called on an active controller, because a leader's log is complete. */
   loaded(snapshot: MetadataSnapshot): void {
     this.#committed = imageOf(snapshot);
     this.#snapshots.reset();
@@ -148,7 +148,7 @@ export class QuorumController implements Process, QuorumListener, SharedQuorumNo
     if (epoch > this.#epoch) this.#renounce();
   }
 
-  /** After a write that could not be: the quorum is asked for another leader [QCT-12]. */
+  /** Resigns after a failed write, so that the quorum elects another leader [QCT-12]. */
   #giveUp(): void {
     this.#renounce();
     this.raft.resign(this.#epoch);
@@ -163,7 +163,7 @@ export class QuorumController implements Process, QuorumListener, SharedQuorumNo
     this.#observe({ kind: "ControllerResigned", broker, controllerEpoch: this.#epoch });
   }
 
-  /** SIGTERM: leads on until another can [KRA-9]. */
+  /** On SIGTERM, a leader waits for a successor before it exits [KRA-9]. */
   shutdown(): void {
     this.raft.shutdown(() => this.#context.exit());
   }

@@ -1,4 +1,4 @@
-/** Reassignments as the active controller begins, cancels and lists them [QCT-40, QCT-41]. */
+/** Starts, cancels and lists reassignments in the active controller [QCT-40, QCT-41]. */
 import type { RequestBody, ResponseBody } from "../../../protocol/apis.ts";
 import { ErrorCode } from "../../../protocol/errors.ts";
 import { isBeingReassigned } from "../controller/reassignment-lists.ts";
@@ -35,7 +35,10 @@ export class ReassignmentControl {
     return { errorCode: ErrorCode.NONE, responses };
   }
 
-  /** What other requests depose the controller for is an error of one partition here. */
+  /**
+   * Here a controller fault only fails this partition, whereas other requests make the controller
+   * resign.
+   */
   #tryToAlter(
     partition: PartitionImage,
     target: readonly number[] | null,
@@ -63,7 +66,8 @@ export class ReassignmentControl {
     this.#change(changes, partition, {
       replicas: [...target, ...removing],
       election: "online",
-      // An empty list is not written: that of a running reassignment stays in force (known weakness).
+      // An empty list is not written, so the list of a running reassignment stays in effect (known
+      // weakness).
       ...(removing.length > 0 ? { removingReplicas: removing } : {}),
       ...(adding.length > 0 ? { addingReplicas: adding } : {}),
     });
@@ -77,7 +81,7 @@ export class ReassignmentControl {
     const replicas = kept(partition.replicas);
     let isr = kept(partition.isr);
     if (isr.length === 0) {
-      // Nobody in sync is left: one that was not may lead, if the topic allows it.
+      // No in-sync replica remains. An out-of-sync replica may lead if the topic allows it.
       if (!this.#partitions.allowsUnclean(partition)) return ErrorCode.INVALID_REPLICA_ASSIGNMENT;
       isr = replicas.slice(0, 1);
     }
@@ -100,13 +104,13 @@ export class ReassignmentControl {
     const replaces = isBeingReassigned(partition);
     changes.facts.push({ kind: "ReassignmentStarted", ...of, ...lists, replaces });
     changes.add(change);
-    // One whose new replicas are all in sync ends with the record that begins it.
+    // If all target replicas are already in sync, the first record also completes the reassignment.
     const after = changed(partition, record);
     if (replaces || isBeingReassigned(after)) return;
     changes.facts.push({ kind: "ReassignmentCompleted", ...of, replicas: after.replicas });
   }
 
-  /** `topics`: as committed [QCT-4]. */
+  /** `topics` is the committed state [QCT-4]. */
   list(
     request: RequestBody["ListPartitionReassignments"],
     topics: Iterable<{ readonly name: string; readonly partitions: readonly PartitionImage[] }>,

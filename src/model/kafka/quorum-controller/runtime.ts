@@ -1,4 +1,4 @@
-/** What the parts of the active controller share: the newest state, and the way to change it. */
+/** State and operations shared by the active controller's components. */
 import type { ProcessContext } from "../../../sim/index.ts";
 import type { MetadataRecord } from "../../protocol/metadata-records.ts";
 import type { BrokerConfig } from "../config.ts";
@@ -12,18 +12,21 @@ export interface QuorumControllerRuntime {
   readonly id: number;
   readonly config: BrokerConfig;
   readonly decisions: QuorumControllerDecisions;
-  /** With what is decided and not committed yet [QCT-2]. */
+  /** The latest state, including uncommitted records [QCT-2]. */
   readonly image: MetadataImage;
-  /** What the quorum has. */
+  /** The committed state. */
   readonly committed: MetadataImage;
   /**
-   * Applies the records at once; all of them are committed, or none [QCT-5]. `facts` are stated when they are.
-   * Throws NotLeading.
+   * Applies the records immediately and appends them atomically [QCT-5]. `facts` are emitted once
+   * they commit. Throws NotLeading.
    */
   write(records: readonly MetadataRecord[], facts?: readonly KafkaObservation[]): void;
 }
 
-/** The controller meets what cannot be, and gives up; its successor may meet the same [QCT-12]. */
+/**
+ * An unexpected error that makes the controller resign. The next controller may hit it too
+ * [QCT-12].
+ */
 export class ControllerFault extends Error {
   constructor(message: string) {
     super(message);
@@ -31,7 +34,7 @@ export class ControllerFault extends Error {
   }
 }
 
-/** This controller's node does not lead the quorum any more: it gives up [QCT-7, QCT-13]. */
+/** This node no longer leads the quorum, so the controller resigns [QCT-7, QCT-13]. */
 export class NotLeading extends Error {
   constructor() {
     super("the node does not lead the quorum");
@@ -39,7 +42,7 @@ export class NotLeading extends Error {
   }
 }
 
-/** Neither fenced nor about to stop. */
+/** Neither fenced nor in controlled shutdown. */
 export function isActive(broker: BrokerImage | undefined): boolean {
   return broker !== undefined && !broker.fenced && !broker.inControlledShutdown;
 }

@@ -1,6 +1,7 @@
 /**
- * Topics as the active controller makes, grows, configures and removes them [QCT-35..37, QCT-42]: each of it
- * is one batch of records, done when that is committed, whatever brokers know by then.
+ * Creates, expands, configures and deletes topics in the active controller [QCT-35..37, QCT-42].
+ * Each operation is one batch and completes when it commits, whether or not the brokers have
+ * applied it.
  */
 
 import type { RequestBody, ResponseBody } from "../../../protocol/apis.ts";
@@ -35,7 +36,7 @@ const MIN_ISR = "min.insync.replicas";
 
 type Creation = ResponseBody["CreateTopics"]["topics"][number];
 
-/** Messages as Kafka has them: its command lines print what controllers say. */
+/** The messages match Kafka's, because its command line tools print them. */
 function alreadyExists(name: string): Refusal {
   const message = `Topic '${name}' already exists.`;
   return { errorCode: ErrorCode.TOPIC_ALREADY_EXISTS, message };
@@ -105,7 +106,7 @@ export class TopicControl {
     return { topicId, records: [{ type: "Topic", name, topicId }, ...settings, ...partitions] };
   }
 
-  /** Replicas may be on brokers that are down, but not on any that never was. */
+  /** Replicas may be on brokers that are down, but not on unregistered ones. */
   #known(lists: number[][] | Refusal): number[][] | Refusal {
     if (isRefusal(lists)) return lists;
     const { brokers } = this.#runtime.image;
@@ -140,7 +141,10 @@ export class TopicControl {
     return { errorCode: ErrorCode.INVALID_REPLICATION_FACTOR, message };
   }
 
-  /** Who lives is in the ISR, the first of them leads; null: somewhere nobody does [QCT-35]. */
+  /**
+   * Active brokers form the ISR and the first one leads. Returns null if a partition has no active
+   * broker [QCT-35].
+   */
   #partitions(
     topicId: string,
     lists: readonly (readonly number[])[],
@@ -159,7 +163,7 @@ export class TopicControl {
     return records;
   }
 
-  // --- growth -----------------------------------------------------------------------------------------
+  // --- adding partitions -------------------------------------------------------------------------
 
   grow(request: RequestBody["CreatePartitions"]): ResponseBody["CreatePartitions"] {
     const records: MetadataRecord[] = [];
@@ -256,7 +260,7 @@ export class TopicControl {
     if (isRefusal(changed)) return changed;
     const records: MetadataRecord[] = [];
     for (const [name, value] of changed) {
-      // What is not there need not be taken away.
+      // Deleting an unset key is a no-op.
       if (value === null && present[name] === undefined) continue;
       const record = configRecord(resourceName, name, value);
       records.push(isBroker ? { ...record, resourceType } : record);
@@ -270,7 +274,7 @@ export class TopicControl {
     return isOfIsr ? [...records, ...this.#withoutEligible(resourceName)] : records;
   }
 
-  /** Who is eligible follows from the cluster's `min.insync.replicas`: it has one at any time [ELR-9]. */
+  /** The ELR depends on the cluster-level `min.insync.replicas`, so it must always be set [ELR-9]. */
   #ofBrokers(
     resourceName: string,
     changed: ReadonlyMap<string, string | null>,
@@ -284,8 +288,8 @@ export class TopicControl {
   }
 
   /**
-   * What is committed from now on need not be on those who left the ISR under the former setting. The last
-   * known leader is forgotten with them (known weakness) [ELR-7].
+   * Replicas that left the ISR under the old setting may lack records committed from now on, so the
+   * ELR is cleared. That also clears the last known leader (known weakness) [ELR-7].
    */
   #withoutEligible(topicName: string): MetadataRecord[] {
     const { image } = this.#runtime;

@@ -3,7 +3,7 @@ import { MILLISECOND, SECOND, World } from "../../../sim/index.ts";
 import { ControllerLink } from "./controller-link.ts";
 import { listenForControllers } from "./controller-listener.ts";
 
-/** Whether a first request is answered, where each message takes 200 ms. */
+/** Whether the first request gets a response when each message takes 200 ms. */
 function isAnswered(timeoutMs: number): boolean {
   const latency = { minimum: 200 * MILLISECOND, tail: 0 };
   const world = new World({ seed: "1", checked: true, latency });
@@ -33,7 +33,7 @@ function isAnswered(timeoutMs: number): boolean {
   return answers[0] as boolean;
 }
 
-it("gives a request its time from when it is sent, not from when its connection is asked for", () => {
+it("starts a request's timeout when it is sent, not when the connection is requested", () => {
   expect(isAnswered(600)).toBe(true);
   expect(isAnswered(350)).toBe(false);
 });

@@ -1,6 +1,6 @@
 /**
- * A connection to one controller, made when there is something to ask, and made anew after a loss. Several
- * requests may be on their way; each is answered, or given up after its time.
+ * A connection to one controller, opened on demand and reopened after a failure. Several requests
+ * can be in flight, each with its own timeout.
  */
 import {
   type Connection,
@@ -19,7 +19,7 @@ import {
   type ControllerResponseBody,
 } from "../../protocol/controller-service.ts";
 
-/** Between attempts to connect to somebody who refuses: doubles up to the second. */
+/** The reconnect backoff, which doubles from the first value up to the second. */
 const FIRST_PAUSE = 50 * MILLISECOND;
 const LONGEST_PAUSE = 500 * MILLISECOND;
 
@@ -39,7 +39,7 @@ export class ControllerLink implements ConnectionHandler<ControllerFrame> {
   #asked: Asked[] = [];
   #correlationId = 0;
   #pause = 0;
-  /** Not connected to before this time. */
+  /** The earliest time for the next connection attempt. */
   #notBefore = 0;
 
   constructor(context: ProcessContext, node: number) {
@@ -49,7 +49,7 @@ export class ControllerLink implements ConnectionHandler<ControllerFrame> {
     this.#connect = context.timer(() => this.#open());
   }
 
-  /** `answered` gets null when the connection was lost, or no answer came in time. */
+  /** `answered` receives null if the connection is lost or the request times out. */
   ask<A extends ControllerApi>(
     api: A,
     body: ControllerRequestBody[A],
@@ -85,7 +85,7 @@ export class ControllerLink implements ConnectionHandler<ControllerFrame> {
     for (const { frame } of this.#asked) connection.send(frame);
   }
 
-  /** Only now are they sent: an answer has its whole time, however long the handshake took. */
+  /** Requests are sent only now, so the handshake does not count toward their timeout. */
   onOpen(connection: Connection<ControllerFrame>): void {
     if (connection !== this.#connection) return;
     for (const asked of this.#asked) asked.deadline = this.#context.now() + asked.timeout;

@@ -1,4 +1,4 @@
-/** The controllers' listener: hands each request on, with the way back to whoever asked. */
+/** The controller listener: passes each request to `handle` with a reply callback. */
 import type { Connection, ConnectionHandler, ProcessContext } from "../../../sim/index.ts";
 import {
   CONTROLLER_SERVICE,

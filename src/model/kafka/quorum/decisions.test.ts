@@ -15,14 +15,14 @@ const voter = (change: Partial<Voting> = {}): Voting => ({
 });
 
 describe("votes [KRA-12]", () => {
-  it("go to whose log ends in a later epoch, or in the same one not before the own", () => {
+  it("are granted if the candidate's log is at least as up to date", () => {
     expect(grantsVote(voter(), 2, { epoch: 4, offset: 1 })).toBe(true);
     expect(grantsVote(voter(), 2, { epoch: 3, offset: 10 })).toBe(true);
     expect(grantsVote(voter(), 2, { epoch: 3, offset: 9 })).toBe(false);
     expect(grantsVote(voter(), 2, { epoch: 2, offset: 99 })).toBe(false);
   });
 
-  it("are given once, and given to the same again", () => {
+  it("are granted to only one candidate, who may ask again", () => {
     const end = { epoch: 9, offset: 99 };
     expect(grantsVote(voter({ votedFor: 2 }), 2, end)).toBe(true);
     expect(grantsVote(voter({ votedFor: 1 }), 2, end)).toBe(false);
@@ -31,7 +31,7 @@ describe("votes [KRA-12]", () => {
     }
   });
 
-  it("are not promised by who has a leader that answers (KIP-996)", () => {
+  it("are denied as pre-votes by a follower whose leader responds (KIP-996)", () => {
     const end = { epoch: 9, offset: 99 };
     expect(grantsPreVote(voter({ role: "follower", hasFetched: true }), end)).toBe(false);
     expect(grantsPreVote(voter({ role: "follower" }), end)).toBe(true);
@@ -39,7 +39,7 @@ describe("votes [KRA-12]", () => {
     expect(grantsPreVote(voter({ role: "candidate", votedFor: 1 }), end)).toBe(true);
   });
 
-  it("decide when a majority has spoken", () => {
+  it("decide the election once a majority agrees", () => {
     const ballot = new Ballot(3, 1);
     expect([ballot.isWon, ballot.isLost]).toEqual([false, false]);
     ballot.record(2, false);
@@ -51,13 +51,13 @@ describe("votes [KRA-12]", () => {
   });
 });
 
-/** A log with all of its records. */
+/** A log that starts at offset 0. */
 const whole = (epochs: readonly EpochEntry[], endOffset: number) => {
   return { epochs, endOffset, lastEpoch: epochs.at(-1)?.epoch ?? 0, startOffset: 0, oldest: null };
 };
 
 describe("positions", () => {
-  it("are committed when a majority has them, and something of this epoch [KRA-19]", () => {
+  it("are committed when a majority has them and a record of the current epoch [KRA-19]", () => {
     expect(committedEnd([10, 8, 7], 7)).toBe(8);
     expect(committedEnd([10, 8, 7], 8)).toBeNull();
     expect(committedEnd([10, -1, -1], 0)).toBeNull();
@@ -70,14 +70,14 @@ describe("positions", () => {
   ];
   const leader = whole(epochs, 110);
 
-  it("show a former leader where its log parts [KRA-18]", () => {
+  it("show a former leader where its log diverges [KRA-18]", () => {
     expect(divergence(105, 3, leader)).toEqual({ epoch: 3, endOffset: 103 });
     expect(divergence(103, 3, leader)).toBeNull();
     expect(divergence(104, 4, leader)).toEqual({ epoch: 3, endOffset: 103 });
     expect(divergence(0, 0, leader)).toBeNull();
   });
 
-  it("are cut to the nearer of the two ends of an epoch [KRA-21]", () => {
+  it("are truncated to the lower of the two epoch end offsets [KRA-21]", () => {
     const own = whole([{ epoch: 3, startOffset: 0 }], 105);
     expect(cutAt({ epoch: 3, endOffset: 103 }, own)).toBe(103);
     const before = { epoch: 2, startOffset: 0 };
@@ -85,7 +85,7 @@ describe("positions", () => {
     expect(cutAt({ epoch: 3, endOffset: 103 }, other)).toBe(90);
   });
 
-  it("that the leader has no more get a snapshot, as do older epochs than its own [KRA-18]", () => {
+  it("before the leader's log start or oldest epoch get a snapshot [KRA-18]", () => {
     const oldest = { epoch: 3, endOffset: 50 };
     const cleaned = { ...leader, startOffset: 50, oldest };
     const asked = (offset: number, epoch: number) => needsSnapshot(offset, epoch, cleaned);
@@ -94,7 +94,7 @@ describe("positions", () => {
     expect(needsSnapshot(0, 0, leader)).toBe(false);
   });
 
-  it("in an epoch before all that is known are told the snapshot's [KRA-18]", () => {
+  it("in an epoch older than all known epochs get the snapshot's epoch [KRA-18]", () => {
     const oldest = { epoch: 3, endOffset: 50 };
     const later = { ...whole([{ epoch: 5, startOffset: 50 }], 110), startOffset: 50, oldest };
     expect(divergence(60, 3, later)).toEqual({ epoch: 3, endOffset: 50 });
@@ -102,13 +102,13 @@ describe("positions", () => {
   });
 });
 
-it("lets the successors of a leader that leaves try one after the other [KRA-17]", () => {
+it("staggers the elections of a resigning leader's successors [KRA-17]", () => {
   expect([2, 3].map((id) => successionDelay([2, 3], id, 1000))).toEqual([0, 500]);
   expect(successionDelay([2, 3], 4, 1000)).toBe(1000);
   expect(successionDelay([], 4, 1000)).toBe(0);
 });
 
-it("times by a clock that may jump, but not back [KRA-8]", () => {
+it("timers follow forward clock jumps and ignore backward ones [KRA-8]", () => {
   const timer = new WallTimer(5000, 1000);
   expect(timer.remaining(5400)).toBe(600);
   expect(timer.remaining(1000)).toBe(600);

@@ -1,4 +1,4 @@
-/** What the nodes of KRaft's quorum decide, and whoever follows its log. */
+/** The decision points of KRaft voters and observers. Variants override them. */
 import type { QuorumRole } from "./observations.ts";
 import type { QuorumVote } from "./transitions.ts";
 import { grantsPreVote, grantsVote, pauseAfterLoss } from "./voting.ts";
@@ -9,70 +9,76 @@ export const QUORUM = {
   grantsVote,
   grantsPreVote,
 
-  /** What a node goes by when it starts: what it had written down [KRA-2]. */
+  /** The election state that a node starts with [KRA-2]. */
   voteAtStart: (stored: QuorumVote | null): QuorumVote | null => stored,
 
-  /** Whether a leader that comes back leaves its epoch to others [KRA-6]. */
+  /** Whether a restarted leader resigns its epoch [KRA-6]. */
   resignsAtStart: (): boolean => true,
 
   /**
-   * Whether a follower remembers its vote of the epoch: a candidate that lost is one again after a
+   * Whether a follower keeps its vote, so that a losing candidate becomes a candidate again after a
    * restart.
    */
   followerKeepsVote: (): boolean => false,
 
-  /** Whether a leader tells a voter of its epoch again, given whether that has fetched lately [KRA-15]. */
+  /**
+   * Whether the leader resends BeginQuorumEpoch to a voter, given whether that voter fetched
+   * recently [KRA-15].
+   */
   announcesTo: (_isFetching: boolean): boolean => true,
 
-  /** Whether a node asks first whether it would win (KIP-996). */
+  /** Whether a node runs a pre-vote first (KIP-996). */
   asksBeforeStanding: (_voters: number): boolean => false,
 
-  /** Whether a leader that has resigned stands again when its time is over; else it has no leader then. */
+  /** Whether a resigned leader becomes a candidate after its timeout, instead of unattached. */
   standsAfterResigning: (isVoter: boolean): boolean => isVoter,
 
   /**
-   * Milliseconds that a candidate pauses after the `attempt`-th election in a row that it has not won
-   * [KRA-7]; null: it waits until the election would have timed out.
+   * A candidate's backoff in milliseconds after its `attempt`-th consecutive lost election [KRA-7].
+   * If null, it waits for the election timeout.
    */
   pauseAfterLoss,
 
   /** Whether a node that has no leader may stand for election. */
   mayStand: (isVoter: boolean, _isController: boolean): boolean => isVoter,
 
-  /** Whether a leader has to hear of others to go on leading [KRA-16]. */
+  /** Whether a leader needs fetches from a majority to remain leader [KRA-16]. */
   needsMajority: (voters: number): boolean => voters > 1,
 
-  /** Whether the controller of a node takes over, once it knows all that was committed before [QCT-10]. */
+  /**
+   * Whether a node's controller becomes active. `isInformed` means it has replayed all earlier
+   * commits [QCT-10].
+   */
   mayBecomeActive: (role: QuorumRole, isInformed: boolean): boolean =>
     role === "leader" && isInformed,
 
   // --- replication --------------------------------------------------------------------------------
 
   /**
-   * Whether fetches that wait are answered when more is committed: the others learn of it up to half a second
-   * later where not (known weakness) [MET-2].
+   * Whether parked fetches complete when the high watermark advances. If not, followers learn it up
+   * to 500 ms later (known weakness) [MET-2].
    */
   tellsCommitted: (): boolean => false,
 
-  /**
-   * Whether a node without a vote asks any voter once its leader has not served it for the fetch timeout
-   * [KRA-22].
-   */
+  /** Whether an observer tries any voter after its fetch timeout expires [KRA-22]. */
   observerLooksAround: (): boolean => true,
 
-  /** Whether a leader counts itself for the majority that has a record [KRA-28]. */
+  /** Whether the leader counts itself toward the commit majority [KRA-28]. */
   countsItself: (isVoter: boolean): boolean => isVoter,
 
-  /** Nothing is committed before something behind this offset is [KRA-19]. */
+  /** Nothing commits until a record after this offset does [KRA-19]. */
   commitsBehind: (epochStart: number): number => epochStart,
 
   /** Whether a controller flushes what it has fetched before it fetches on [KRA-3]. */
   flushesFetched: (_isVoter: boolean): boolean => true,
 
-  /** Up to where whoever follows takes the log for committed [KRA-20]. */
+  /** The high watermark that a follower or observer adopts [KRA-20]. */
   committedOf: (ofLeader: number, _logEnd: number, _isController: boolean): number => ofLeader,
 
-  /** Whether a follower cuts its log to `to`: never what it knows to be committed [KRA-21]. */
+  /**
+   * Whether a follower may truncate to `to`. It never truncates records that it knows are committed
+   * [KRA-21].
+   */
   mayCut: (to: number, committed: number): boolean => to >= committed,
 };
 

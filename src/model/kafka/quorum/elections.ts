@@ -1,4 +1,4 @@
-/** Votes, and what a leader and its voters tell each other of the begin and the end of its epoch. */
+/** Handles Vote, BeginQuorumEpoch and EndQuorumEpoch, on both the sending and the receiving side. */
 
 import { ErrorCode } from "../../../protocol/errors.ts";
 import type {
@@ -24,7 +24,7 @@ export class Elections {
     this.#peers = peers;
   }
 
-  // --- what time brings: milliseconds until there is something to do again --------------------------
+  // --- polling: each method returns the milliseconds until it is due again -----------------------
 
   unattached({ election }: As<"unattached">, now: number): number {
     if (election === null) return Number.POSITIVE_INFINITY;
@@ -70,7 +70,7 @@ export class Elections {
     return Math.min(left, role.election.remaining(now));
   }
 
-  /** Tells the others again and again: who was away has to hear of it [KRA-15]. */
+  /** Resends BeginQuorumEpoch periodically, for voters that missed it [KRA-15]. */
   announce({ state }: As<"leader">, now: number): number {
     const left = state.announcement.remaining(now);
     if (left > 0) return left;
@@ -121,7 +121,7 @@ export class Elections {
     return Math.min(left, asked);
   }
 
-  /** Asks each other voter that is meant and free; gives when the next is. */
+  /** Sends to each selected voter that is ready. Returns the time until the next one is ready. */
   #each(isMeant: (voter: number) => boolean, now: number, ask: (voter: number) => void): number {
     let next = Number.POSITIVE_INFINITY;
     for (const voter of this.#quorum.voterIds) {
@@ -133,9 +133,12 @@ export class Elections {
     return next;
   }
 
-  // --- answers --------------------------------------------------------------------------------------
+  // --- responses ---------------------------------------------------------------------------------
 
-  /** What any answer says of epoch and leader; null if the rest of it counts [KRA-13]. */
+  /**
+   * Handles the epoch and leader in any response. Returns null if the caller should process the
+   * rest [KRA-13].
+   */
   takeIn({ errorCode, leaderId, leaderEpoch }: QuorumAnswer): Worth | null {
     const { epoch, leaderId: known } = this.#quorum;
     if (leaderEpoch < epoch || errorCode === ErrorCode.UNKNOWN_LEADER_EPOCH) return "nothing new";
@@ -158,7 +161,7 @@ export class Elections {
     return this.takeIn(answer) ?? "served";
   }
 
-  /** One that comes when the election seemed lost still counts, as does one to a ballot that began anew. */
+  /** A late vote still counts, even if the election seemed lost or the ballot was restarted. */
   #voted(voter: number, answer: VoteResponse): Worth {
     const known = this.takeIn(answer);
     if (known !== null) return known;
@@ -172,8 +175,8 @@ export class Elections {
   // --- requests -------------------------------------------------------------------------------------
 
   /**
-   * Whatever becomes of the vote, its epoch counts, also against a healthy leader (known weakness)
-   * [KRA-12].
+   * A higher epoch is adopted even if the vote is denied, which deposes a healthy leader (known
+   * weakness) [KRA-12].
    */
   vote(request: VoteRequest): VoteResponse {
     const quorum = this.#quorum;
@@ -224,7 +227,10 @@ export class Elections {
     return quorum.answer(quorum.isMeant(request) ? ErrorCode.NONE : ErrorCode.INVALID_VOTER_KEY);
   }
 
-  /** Who has most may try at once, the others later, in their order [KRA-17]. */
+  /**
+   * The most caught-up successor starts an election immediately, and the others follow in order
+   * [KRA-17].
+   */
   end({ leaderId, leaderEpoch, preferredSuccessors }: EndQuorumEpochRequest): QuorumAnswer {
     const quorum = this.#quorum;
     if (leaderEpoch < quorum.epoch) return quorum.answer(ErrorCode.FENCED_LEADER_EPOCH);

@@ -1,50 +1,52 @@
-/** What a quorum leader keeps in its epoch: its followers, its own writes, its contact to a majority. */
+/**
+ * A quorum leader's state for one epoch: follower progress, queued writes and the check-quorum
+ * timer.
+ */
 import type { MetadataBatch, VoterKey } from "../../protocol/metadata-records.ts";
 import type { BrokerConfig } from "../config.ts";
 import { committedEnd } from "./positions.ts";
 import { WallTimer } from "./wall-timer.ts";
 
-/** Wall times, for administrators. */
+/** Wall-clock times for DescribeQuorum. */
 interface Contact {
-  /** Of its last fetch. */
   readonly lastFetchTimestamp: number;
-  /** When it last had all that the leader had; -1: never. */
+  /** When the replica was last fully caught up, or -1. */
   readonly lastCaughtUpTimestamp: number;
-  /** Where the leader's log ended at its last fetch. */
+  /** The leader's log end offset at the replica's last fetch. */
   readonly leaderEnd: number;
 }
 
-/** What a leader knows of a controller that may want to vote. */
+/** The leader's state for an observer controller that may become a voter. */
 export interface ObserverState {
   readonly id: number;
   end: number;
-  /** Wall time of its last fetch. */
+  /** The wall-clock time of its last fetch. */
   fetchedAt: number;
-  /** It had all once. */
+  /** It has caught up at least once. */
   wasCaughtUp: boolean;
 }
 
 export class LeaderState {
-  /** Log end when it was elected: nothing is committed before something behind it is [KRA-19]. */
+  /** The log end offset at election. Nothing commits until a later record does [KRA-19]. */
   readonly epochStart: number;
-  /** By voter: fetch offset of its last valid fetch; -1 before the first. The leader's own is its log end. */
+  /** Each voter's last valid fetch offset, or -1. The leader's entry is its log end offset. */
   readonly ends = new Map<number, number>();
-  /** Offset of the voters that are not committed yet; -1: all are. */
+  /** The offset of the uncommitted voters record, or -1. */
   openVoters = -1;
-  /** Controllers without a vote, by directory [KRA-28]. */
+  /** Observer controllers by directory id [KRA-28]. */
   readonly observers = new Map<string, ObserverState>();
-  /** By id of the follower. */
+  /** By follower id. */
   readonly #contacts = new Map<number, Contact>();
-  /** Written, and not in the log yet [QCT-2]. */
+  /** Batches that are accepted but not yet appended [QCT-2]. */
   readonly queue: MetadataBatch[] = [];
-  /** Wall time at which the queue is due; null while it is empty. */
+  /** The wall-clock time at which to append the queue, or null if it is empty. */
   drainAt: number | null = null;
   readonly #self: number;
   readonly #contactTimeout: number;
-  /** Who has fetched since the timer began [KRA-16]. */
+  /** The voters that have fetched since the timer was last reset [KRA-16]. */
   readonly #heard = new Set<number>();
   readonly #contact: WallTimer;
-  /** Until the others are told of the epoch again [KRA-15]. */
+  /** The time until BeginQuorumEpoch is resent [KRA-15]. */
   readonly announcement: WallTimer;
 
   constructor(
@@ -62,7 +64,7 @@ export class LeaderState {
     this.announcement = new WallTimer(now, 0);
   }
 
-  /** Another set counts from now on; a leader that is not in it goes on, and does not count itself. */
+  /** Switches to a new voter set. A leader outside the set continues but does not count itself. */
   setVoters(voters: readonly VoterKey[], endOffset: number): void {
     const before = new Map(this.ends);
     this.ends.clear();
@@ -79,7 +81,10 @@ export class LeaderState {
     this.observers.set(directoryId, { id, end, fetchedAt: now, wasCaughtUp });
   }
 
-  /** A fetch at the leader's end of the fetch before means that it had all then. */
+  /**
+   * A replica that reaches the leader's end offset as of its previous fetch was caught up at that
+   * time.
+   */
   fetchedBy(id: number, end: number, leaderEnd: number, now: number): void {
     const last = this.#contacts.get(id);
     const before = last !== undefined && end >= last.leaderEnd ? last.lastFetchTimestamp : null;
@@ -88,36 +93,39 @@ export class LeaderState {
     this.#contacts.set(id, { lastFetchTimestamp: now, lastCaughtUpTimestamp, leaderEnd });
   }
 
-  /** The leader itself is always there, and has all. */
+  /** The leader itself is always caught up. */
   contactOf(id: number, now: number): Omit<Contact, "leaderEnd"> {
     if (id === this.#self) return { lastFetchTimestamp: now, lastCaughtUpTimestamp: now };
     const { lastFetchTimestamp = -1, lastCaughtUpTimestamp = -1 } = this.#contacts.get(id) ?? {};
     return { lastFetchTimestamp, lastCaughtUpTimestamp };
   }
 
-  /** The new high watermark, if the voters' ends give one above `present`; `from`: it lies beyond. */
+  /** Returns the new high watermark if it is above both `present` and `from`, otherwise null. */
   highWatermark(present: number, from = this.epochStart): number | null {
     const end = committedEnd([...this.ends.values()], from);
     return end !== null && end > present ? end : null;
   }
 
-  /** A voter has fetched: with enough others it is contact to a majority [KRA-16]. */
+  /**
+   * Records a voter's fetch, and resets the check-quorum timer once a majority has fetched
+   * [KRA-16].
+   */
   heardOf(voter: number, now: number): void {
     if (voter === this.#self || !this.ends.has(voter)) return;
     this.#heard.add(voter);
-    // It counts itself if it has a vote.
+    // The leader counts itself if it is a voter.
     const others = Math.floor(this.ends.size / 2) + (this.ends.has(this.#self) ? 0 : 1);
     if (this.#heard.size < others) return;
     this.#heard.clear();
     this.#contact.reset(now, this.#contactTimeout);
   }
 
-  /** Until it has to give up; a single voter never does. */
+  /** The time until the leader must resign. A sole voter never does. */
   contactLeft(now: number, needsOthers = this.ends.size > 1): number {
     return needsOthers ? this.#contact.remaining(now) : Number.POSITIVE_INFINITY;
   }
 
-  /** The other voters, who has most first, then by id [KRA-17]. */
+  /** The other voters, most caught up first, then by id [KRA-17]. */
   successors(): number[] {
     return [...this.ends]
       .filter(([id]) => id !== this.#self)

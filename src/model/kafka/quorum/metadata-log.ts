@@ -1,9 +1,8 @@
 /**
- * The metadata log of one node, `__cluster_metadata-0`: batches on its disk, where each quorum epoch began,
- * and the snapshots that take the place of its beginning.
+ * One node's metadata log, `__cluster_metadata-0`: its batches, epoch start offsets and snapshots.
  *
- * Left out: segments. They are a gigabyte long by default, so what lies below a snapshot stays in the file
- * and is read no more [KRA-24]; only a snapshot that somebody else has made begins a new file.
+ * Segments are not modeled. They are 1 GB by default, so records below a snapshot stay in the file
+ * but are no longer read [KRA-24]. Only a fetched snapshot starts a new file.
  */
 import { type AppendFile, AssertionFailed, type Disk, finish, mix } from "../../../sim/index.ts";
 import {
@@ -25,11 +24,11 @@ import { VoterSets } from "./voter-sets.ts";
 
 const BYTES_PER_RECORD = 100;
 
-/** What lies below the first record of a log. */
+/** The state before the log's first record. */
 type Beginning = Pick<MetadataSnapshot, "endOffset" | "epoch" | "prefixHash">;
 const EMPTY: Beginning = { endOffset: 0, epoch: 0, prefixHash: 0 };
 
-/** What becomes of old snapshots [KRA-24]; a negative number is no limit. */
+/** Snapshot retention [KRA-24]. A negative value means no limit. */
 export interface MetadataRetention {
   readonly bytes: number;
   readonly ms: number;
@@ -41,12 +40,12 @@ export class MetadataLog {
   readonly voters: VoterSets;
   #epochs: readonly EpochEntry[] = [];
   #beginning = EMPTY;
-  /** Whoever asks for less gets a snapshot. */
+  /** A fetch below this offset gets a snapshot. */
   #startOffset = 0;
   #endOffset = 0;
   #prefixHash = 0;
 
-  /** Scans all of it, and drops what is damaged [KRA-4]. */
+  /** Scans the whole log and drops the corrupt tail [KRA-4]. */
   constructor(disk: Disk, directory: string, firstVoters: readonly VoterKey[]) {
     this.voters = new VoterSets(firstVoters);
     this.snapshots = new Snapshots(disk, directory);
@@ -78,7 +77,7 @@ export class MetadataLog {
     return this.#epochs;
   }
 
-  /** Running hash of all of it. */
+  /** The running hash of the whole log. */
   get prefixHash(): number {
     return this.#prefixHash;
   }
@@ -86,7 +85,7 @@ export class MetadataLog {
   /** Throws DiskError. */
   append(batch: MetadataBatch): void {
     if (batch.baseOffset !== this.#endOffset) {
-      throw new AssertionFailed("metadata are written where their log ends");
+      throw new AssertionFailed("metadata batches are appended at the log end offset");
     }
     this.file.append(batch, BYTES_PER_RECORD * batch.records.length);
     this.#note(batch);
@@ -99,7 +98,7 @@ export class MetadataLog {
     this.#prefixHash = batch.prefixHash;
   }
 
-  /** A new quorum epoch begins here, before it has any record [KRA-14]. */
+  /** Starts a new epoch before it has any records [KRA-14]. */
   beginEpoch(epoch: number): void {
     this.#epochs = assignEpoch(this.#epochs, epoch, this.#endOffset);
   }
@@ -121,8 +120,8 @@ export class MetadataLog {
   }
 
   /**
-   * A snapshot that lies beyond the log, epochs compared first, takes the place of all of it [KRA-4, KRA-25];
-   * false: the log has more.
+   * Replaces the log with the latest snapshot if that is ahead, comparing epochs first [KRA-4,
+   * KRA-25]. Returns false otherwise.
    */
   beginAtLatestSnapshot(): boolean {
     const { latest } = this.snapshots;
@@ -143,7 +142,7 @@ export class MetadataLog {
     this.#prefixHash = beginning.prefixHash;
   }
 
-  /** Old snapshots go, and the log begins at the oldest that is left; gives where, or null. */
+  /** Deletes old snapshots and advances the log start offset. Returns the new start offset, or null. */
   clean({ bytes: mostBytes, ms }: MetadataRetention, wallMillis: number): number | null {
     const isTooMuch = (bytes: number) => mostBytes >= 0 && this.file.bytes + bytes > mostBytes;
     const isOld = (timestamp: number) => ms >= 0 && wallMillis - timestamp > ms;
@@ -158,7 +157,7 @@ export class MetadataLog {
 
   // --- reading ----------------------------------------------------------------------------------------
 
-  /** The batches between two offsets, which are ends of batches. */
+  /** The batches between two offsets, which must be batch boundaries. */
   read(from: number, to: number): MetadataBatch[] {
     const batches: MetadataBatch[] = [];
     for (let i = this.#indexOf(from); i < this.file.length; i++) {
@@ -169,11 +168,11 @@ export class MetadataLog {
     return batches;
   }
 
-  /** Of the first batch that begins at an offset or later. */
+  /** The index of the first batch that starts at or after `offset`. */
   #indexOf(offset: number): number {
     let low = 0;
     let high = this.file.length;
-    // Nearly every question is about the last few.
+    // Most lookups are for the last few batches.
     if (high > 4 && this.file.get(high - 4).baseOffset < offset) low = high - 3;
     while (low < high) {
       const middle = (low + high) >>> 1;
@@ -184,7 +183,7 @@ export class MetadataLog {
   }
 }
 
-/** What comes behind a log that ends at `baseOffset` with `prefixHash`. */
+/** Builds the next batch of a log that ends at `baseOffset` with `prefixHash`. */
 export function metadataBatch(
   { baseOffset, prefixHash }: { readonly baseOffset: number; readonly prefixHash: number },
   epoch: number,

@@ -1,6 +1,6 @@
 /**
- * Facts that the quorum of controllers and the brokers that follow it state. Types only. `controller` is the
- * id of a voter.
+ * Observations emitted by the controller quorum and by brokers that follow it. Types only.
+ * `controller` is a voter id.
  */
 import type { MetadataBatch } from "../../protocol/metadata-records.ts";
 
@@ -36,12 +36,12 @@ export interface QuorumRoleChanged {
   readonly controller: number;
   readonly role: QuorumRole;
   readonly epoch: number;
-  /** Whom it follows, or itself; -1: nobody. */
+  /** The leader's id, or -1 if unknown. */
   readonly leader: number;
   readonly logEndOffset: number;
   readonly lastEpoch: number;
   readonly prefixHash: number;
-  /** It has no vote. */
+  /** The node is not a voter. */
   readonly isObserver?: boolean;
 }
 /** The quorum leader knows that a set of voters is committed [KRA-28]. */
@@ -56,7 +56,7 @@ export interface QuorumVoteGranted {
   readonly epoch: number;
   readonly candidate: number;
 }
-/** A voter has written what its leader sent, or a leader what its controller decided. */
+/** A controller appended batches to its metadata log, as leader or follower. */
 export interface MetadataAppended {
   readonly kind: "MetadataAppended";
   readonly controller: number;
@@ -65,94 +65,97 @@ export interface MetadataAppended {
 }
 export interface MetadataTruncated {
   readonly kind: "MetadataTruncated";
-  /** -1: a broker, which only follows. */
+  /** -1 for a broker. */
   readonly controller: number;
-  /** As the node is called. */
+  /** The node's name. */
   readonly name: string;
   readonly from: number;
   readonly to: number;
-  /** Its process has known the metadata up to here to be committed. */
+  /** The highest high watermark that this process has seen. */
   readonly known: number;
 }
-/** What a voter had written by then is on its disk. */
+/** A voter's log is durable up to `logEndOffset`. */
 export interface MetadataFlushed {
   readonly kind: "MetadataFlushed";
   readonly controller: number;
   readonly logEndOffset: number;
 }
-/** A voter has started, with what was on its disk. */
+/** A voter started and loaded its log from disk. */
 export interface MetadataLoaded {
   readonly kind: "MetadataLoaded";
   readonly controller: number;
   readonly logEndOffset: number;
   readonly prefixHash: number;
 }
-/** A controller or a broker has put all metadata below an offset into a snapshot [KRA-23]. */
+/** A controller or broker wrote a snapshot of the metadata below `endOffset` [KRA-23]. */
 export interface MetadataSnapshotWritten {
   readonly kind: "MetadataSnapshotWritten";
   readonly endOffset: number;
   readonly epoch: number;
 }
-/** One that lagged behind begins anew with a snapshot of its leader [KRA-25]. */
+/** A lagging node replaced its log with the leader's snapshot [KRA-25]. */
 export interface MetadataSnapshotFetched {
   readonly kind: "MetadataSnapshotFetched";
-  /** Of a controller; -1: a broker. */
+  /** -1 for a broker. */
   readonly controller: number;
   readonly leader: number;
   readonly endOffset: number;
   readonly epoch: number;
 }
-/** The quorum leader knows that a majority has more than before [KRA-19]. */
+/** The quorum leader advanced its high watermark [KRA-19]. */
 export interface MetadataCommitted {
   readonly kind: "MetadataCommitted";
   readonly controller: number;
   readonly epoch: number;
   readonly highWatermark: number;
-  /** Up to the high watermark, from where this process knew one before. */
+  /** The batches between this process's previous and new high watermark. */
   readonly batches: readonly MetadataBatch[];
 }
-/** A broker goes by the metadata up to an offset from now on [MET-3]; told when there is something new. */
+/** A broker applied the metadata up to `offset` [MET-3]. Emitted only if something changed. */
 export interface MetadataApplied {
   readonly kind: "MetadataApplied";
   readonly broker: number;
   readonly offset: number;
   readonly prefixHash: number;
   /**
-   * Changes of partitions that it missed since it started, because a later one of the same partition came
-   * along.
+   * The partition changes since startup that a later change to the same partition superseded before
+   * they were applied.
    */
   readonly skipped: number;
 }
-/** Something that the real process answers by ending itself [KRA-5]. */
+/** A fatal error on which real Kafka exits [KRA-5]. */
 export interface QuorumNodeHalted {
   readonly kind: "QuorumNodeHalted";
-  /** As the node is called. */
+  /** The node's name. */
   readonly name: string;
   readonly reason: string;
-  /** Of Kafka's own code: so many processes in a row have ended as soon as they were started. */
+  /** Real Kafka only: the number of consecutive processes that exited right after starting. */
   readonly failedStarts?: number;
 }
-/** What this node of the quorum waits for takes so much longer: its timers go by the wall clock [KRA-8]. */
+/** The wall clock jumped back, which delays this node's quorum timers [KRA-8]. */
 export interface QuorumClockSetBack {
   readonly kind: "QuorumClockSetBack";
   readonly name: string;
-  /** Milliseconds until the clock shows again what this process has read of it. */
+  /** The milliseconds until the clock reaches the latest time that this process has read. */
   readonly by: number;
 }
-/** The active controller has decided so; `broker` is not asked [BRK-9]. */
+/** The active controller fenced `broker`, which may not know yet [BRK-9]. */
 export interface BrokerFenced {
   readonly kind: "BrokerFenced";
   readonly broker: number;
   readonly brokerEpoch: number;
   readonly reason: "session" | "asked" | "shutdown";
 }
-/** It leads nothing any more, and may not stop before all that live have applied an offset [BRK-8]. */
+/**
+ * The broker leads no partitions, but may not shut down until all active brokers have applied
+ * `offset` [BRK-8].
+ */
 export interface ShutdownDelayed {
   readonly kind: "ShutdownDelayed";
   readonly broker: number;
   readonly offset: number;
 }
-/** The active controller had so much to do that it came to a heartbeat too late [QCT-6]. */
+/** A heartbeat timed out in the active controller's queue [QCT-6]. */
 export interface HeartbeatExpired {
   readonly kind: "HeartbeatExpired";
   readonly broker: number;

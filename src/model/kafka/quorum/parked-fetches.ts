@@ -1,6 +1,6 @@
 /**
- * Fetches that found nothing new: they wait at the leader for the next append, and after their time get the
- * answer that was prepared when they came, with the high watermark of that moment [KRA-18].
+ * Fetches waiting at the leader for the next append. On timeout they get the response prepared on
+ * arrival, with the high watermark of that time [KRA-18].
  */
 import { MILLISECOND, type ProcessContext, type Timer } from "../../../sim/index.ts";
 import type {
@@ -33,7 +33,7 @@ export class ParkedFetches {
     this.#parked.push(parked);
   }
 
-  /** Takes all of them out, to be answered by `answer`. */
+  /** Removes all parked fetches and passes each to `answer`. */
   release(answer: (request: FetchMetadataRequest, respond: Respond) => void): void {
     const released = this.#parked;
     this.#parked = [];

@@ -1,6 +1,6 @@
 /**
- * What a node of the quorum has asked the voters: one request at a time each, a pause after a failure. A
- * change of role forgets all of it, and answers that come later are not read [KRA-13].
+ * Tracks a node's requests to the voters: one in flight per voter, with a backoff after a failure.
+ * A role change resets everything, and late responses are ignored [KRA-13].
  */
 import type { ProcessContext } from "../../../sim/index.ts";
 import type {
@@ -16,12 +16,12 @@ export interface Voter {
 }
 
 /**
- * Kafka asks again at once whoever only tells it what it knows, as fast as the answers come. Nothing comes of
- * going round faster than this, but many events.
+ * Kafka retries immediately after a response with no new information. This backoff saves events
+ * without changing the outcome.
  */
 const REPETITION_PAUSE = 50;
 
-/** What an answer was good for. */
+/** The outcome of handling a response. */
 export type Worth = "served" | "nothing new" | "failed";
 
 type Link = Pick<ControllerLink, "ask">;
@@ -45,7 +45,7 @@ interface PeerOptions {
   readonly voters: readonly Voter[];
   readonly requestTimeoutMs: number;
   readonly retryBackoffMs: number;
-  /** Runs what an answer does when the node is free. */
+  /** Runs a response handler on the node's thread. */
   readonly enter: (work: () => void) => void;
 }
 
@@ -53,9 +53,9 @@ export class Peers {
   readonly #options: PeerOptions;
   readonly #links = new Map<number, Link>();
   readonly #asked = new Set<number>();
-  /** Wall time before which a voter is left alone, and whether it has failed. */
+  /** Each voter's backoff deadline on the wall clock, and whether a failure caused it. */
   readonly #pauses = new Map<number, { readonly until: number; readonly failed: boolean }>();
-  /** Raised when everything is forgotten. */
+  /** Incremented on each reset. */
   #generation = 0;
 
   constructor(options: PeerOptions) {
@@ -68,18 +68,18 @@ export class Peers {
     this.#pauses.clear();
   }
 
-  /** Whether a request to anybody is on its way. */
+  /** Whether any request is in flight. */
   get waits(): boolean {
     return this.#asked.size > 0;
   }
 
-  /** Milliseconds until a voter may be asked; infinite while it has to answer. */
+  /** The milliseconds until a voter can be sent a request. Infinite while one is in flight. */
   freeIn(voter: number, now: number): number {
     if (this.#asked.has(voter)) return Number.POSITIVE_INFINITY;
     return Math.max(0, (this.#pauses.get(voter)?.until ?? now) - now);
   }
 
-  /** Whether it did not answer, and is left alone for that. */
+  /** Whether the voter is in backoff after a failure. */
   hasFailed(voter: number, now: number): boolean {
     const pause = this.#pauses.get(voter);
     return pause?.failed === true && pause.until > now;

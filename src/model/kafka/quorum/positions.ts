@@ -1,6 +1,6 @@
 /**
- * Where a follower's metadata log stands in its leader's, and where it is cut: pure decisions. Epochs end as
- * in a log of data [EPO-3].
+ * Pure functions that compare a follower's metadata log with the leader's. Epoch end offsets work
+ * as in data partitions [EPO-3].
  */
 import type { EpochEndOffset } from "../../../protocol/messages/data.ts";
 import type { MetadataSnapshot } from "../../protocol/metadata-records.ts";
@@ -13,11 +13,11 @@ interface Ends {
   readonly endOffset: number;
   readonly lastEpoch: number;
   readonly startOffset: number;
-  /** null: there is no snapshot. */
+  /** The oldest snapshot, or null. */
   readonly oldest: SnapshotId | null;
 }
 
-/** An epoch before all that are known ends with the oldest snapshot, whose epoch takes its place. */
+/** An epoch older than all known epochs ends at the oldest snapshot and takes that snapshot's epoch. */
 function endOf(epoch: number, log: Ends): EpochEndOffset {
   const end = endOffsetFor(log.epochs, epoch, log.endOffset);
   if (end === null) return { epoch: log.lastEpoch, endOffset: log.endOffset };
@@ -26,7 +26,7 @@ function endOf(epoch: number, log: Ends): EpochEndOffset {
   return { ...end, epoch: oldest.epoch };
 }
 
-/** Whether a leader has no records for a log that ends at `offset` in `epoch`, but a snapshot [KRA-18]. */
+/** Whether a follower whose log ends at `offset` in `epoch` needs a snapshot [KRA-18]. */
 export function needsSnapshot(offset: number, epoch: number, leader: Ends): boolean {
   const { startOffset, oldest } = leader;
   if (oldest === null) return false;
@@ -34,14 +34,17 @@ export function needsSnapshot(offset: number, epoch: number, leader: Ends): bool
   return offset === startOffset && epoch !== oldest.epoch;
 }
 
-/** Where a log that ends at `offset` in `epoch` parts from the leader's; null: it is a part of it [KRA-18]. */
+/**
+ * Returns where a log that ends at `offset` in `epoch` diverges from the leader's, or null if it is
+ * a prefix [KRA-18].
+ */
 export function divergence(offset: number, epoch: number, leader: Ends): EpochEndOffset | null {
   if (offset === 0) return null;
   const end = endOf(epoch, leader);
   return end.epoch !== epoch || end.endOffset < offset ? end : null;
 }
 
-/** Where a follower cuts after its leader's answer; it may take several rounds [KRA-21]. */
+/** The offset that a follower truncates to. Reconciliation may take several rounds [KRA-21]. */
 export function cutAt(diverging: EpochEndOffset, own: Ends): number {
   const { epoch, endOffset } = diverging;
   if (epoch === 0) return Math.min(endOffset, own.endOffset);
@@ -50,8 +53,8 @@ export function cutAt(diverging: EpochEndOffset, own: Ends): number {
 }
 
 /**
- * The high watermark of a leader whose epoch began at `epochStart`: what a majority has, once that includes
- * something of this epoch [KRA-19]; -1 is an unknown end. null: not known yet.
+ * The leader's high watermark: the offset that a majority has reached, if it is above `epochStart`,
+ * otherwise null [KRA-19]. An unknown end offset is -1.
  */
 export function committedEnd(ends: readonly number[], epochStart: number): number | null {
   const sorted = [...ends].sort((a, b) => b - a);

@@ -1,8 +1,8 @@
 /**
- * The role of one node in the quorum, its epoch and its vote, and the ways from one role to another [KRA-9].
+ * One node's role, epoch and vote, and the transitions between roles [KRA-9].
  *
- * What decides about later epochs is on the disk before anything follows from it [KRA-2]. Whoever is no voter
- * knows two roles only: it follows, or it looks for somebody to follow.
+ * Election state is persisted before it takes effect [KRA-2]. An observer is only ever a follower
+ * or unattached.
  */
 
 import type { EpochEndOffset } from "../../../protocol/messages/data.ts";
@@ -24,16 +24,16 @@ const DIRECTORY = "metadata/__cluster_metadata-0/";
 
 export interface QuorumOptions {
   readonly context: ProcessContext;
-  /** Of a controller; -1 for a broker, which only follows. */
+  /** The controller id, or -1 for a broker. */
   readonly id: number;
-  /** All controllers, and where they are. */
+  /** All controllers and their addresses. */
   readonly voters: readonly Voter[];
-  /** Who votes at first, where that may change; absent: all. */
+  /** The initial voters of a dynamic quorum. Defaults to all controllers. */
   readonly firstVoters?: readonly number[];
   readonly clusterId: string;
   readonly config: BrokerConfig;
   readonly decisions: QuorumDecisions;
-  /** Absent: the simulated network. */
+  /** Defaults to the simulated network. */
   readonly transport?: Transport;
 }
 
@@ -44,9 +44,9 @@ export type Role =
       readonly name: "follower";
       readonly leader: number;
       readonly fetch: WallTimer;
-      /** Its leader has answered a fetch. */
+      /** The leader has responded to a fetch. */
       hasFetched: boolean;
-      /** What it has to get before it can go on with the log; null: nothing [KRA-25]. */
+      /** The snapshot to fetch before continuing with the log, or null [KRA-25]. */
       snapshot: EpochEndOffset | null;
     }
   | { readonly name: "leader"; readonly state: LeaderState }
@@ -54,20 +54,20 @@ export type Role =
       readonly name: "resigned";
       readonly election: WallTimer;
       readonly successors: readonly number[];
-      /** Who has acknowledged the end of the epoch. */
+      /** The voters that acknowledged EndQuorumEpoch. */
       readonly reported: Set<number>;
     };
 
-/** Asks for votes: for those that count, or before that (KIP-996) whether it would get them. */
+/** A node that is requesting votes or pre-votes (KIP-996). */
 export interface Candidacy {
   readonly name: "prospective" | "candidate";
   readonly ballot: Ballot;
   readonly election: WallTimer;
-  /** How often in a row it has stood. */
+  /** The number of consecutive elections. */
   readonly attempt: number;
-  /** After a lost election, until the next; null while it is open. */
+  /** The backoff after a lost election. Null while the election is open. */
   pause: WallTimer | null;
-  /** Whom a prospective candidate followed; -1: nobody. */
+  /** The leader that a prospective candidate followed, or -1. */
   readonly former: number;
 }
 
@@ -77,7 +77,7 @@ interface Stored {
   readonly votedFor: number;
 }
 
-/** Names a replica of the log in requests. */
+/** Identifies a replica in requests. */
 interface ReplicaKey {
   readonly replicaId: number;
   readonly replicaDirectoryId?: string;
@@ -87,15 +87,15 @@ export class QuorumState {
   readonly options: QuorumOptions;
   readonly log: MetadataLog;
   readonly isController: boolean;
-  /** Empty where directories do not count. */
+  /** Empty with static voters. */
   readonly directoryId: string;
   readonly self: ReplicaKey;
   readonly #stored: Cell<Stored>;
   epoch = 0;
   role: Role = { name: "unattached", election: null };
-  /** In this epoch; -1: nobody. */
+  /** The vote in this epoch, or -1. */
   votedFor = -1;
-  /** Called after each change of role but that to `resigned`, which nobody is told of [QCT-13]. */
+  /** Called after each role change. The listener is not notified of `resigned` [QCT-13]. */
   onChange: () => void = () => {};
 
   constructor(options: QuorumOptions) {
@@ -118,14 +118,14 @@ export class QuorumState {
     return this.isController && this.log.voters.has(this.options.id, this.directoryId);
   }
 
-  /** For a request to a voter: the disk that is meant, where that counts. */
+  /** The directory id to put in a request to a voter. Omitted with static voters. */
   directoryOf(voter: number): { readonly voterDirectoryId?: string } {
     const known = this.log.voters.latest.find(({ voterId }) => voterId === voter);
     if (known === undefined || known.voterDirectoryId === "") return {};
     return { voterDirectoryId: known.voterDirectoryId };
   }
 
-  /** Whether a request is for this node, and the disk that it has now. */
+  /** Whether a request is addressed to this node and its current directory. */
   isMeant({
     voterId,
     voterDirectoryId = this.directoryId,
@@ -165,7 +165,7 @@ export class QuorumState {
     this.options.context.observe(fact);
   }
 
-  /** The first role, from what the disk has [KRA-6]. */
+  /** Restores the initial role from disk [KRA-6]. */
   start(): void {
     const { id, decisions } = this.options;
     const { isVoter, log } = this;
@@ -181,7 +181,7 @@ export class QuorumState {
     } else this.#lead(epoch);
   }
 
-  /** Something names an epoch, and perhaps its leader [KRA-9, KRA-10]. */
+  /** Handles an epoch, and possibly its leader, seen in a message [KRA-9, KRA-10]. */
   learn(epoch: number, leaderId: number): void {
     const { leaderId: known, options } = this;
     const heard = hear({ id: options.id, epoch: this.epoch, leaderId: known }, epoch, leaderId);
@@ -202,13 +202,13 @@ export class QuorumState {
     this.#become(role, { epoch, leaderId: leader, votedFor });
   }
 
-  /** Of a higher epoch, or after a prospective candidacy without a former leader. */
+  /** Becomes unattached in a higher epoch, or after a failed pre-vote with no previous leader. */
   unattach(epoch: number): void {
     const votedFor = epoch === this.epoch ? this.votedFor : -1;
     this.#become(this.#unattached(), { epoch, leaderId: -1, votedFor });
   }
 
-  /** Who waits for an election already goes on waiting, and does not begin anew [KRA-7]. */
+  /** A running election timer carries over instead of restarting [KRA-7]. */
   #unattached(): Role {
     if (!this.isVoter) return { name: "unattached", election: null };
     const { role, now } = this;
@@ -231,23 +231,23 @@ export class QuorumState {
     }
   }
 
-  /** Gives its vote of this epoch; what is under way goes on [KRA-13]. */
+  /** Grants this epoch's vote. Requests in flight are unaffected [KRA-13]. */
   grant(candidate: number): void {
     const { epoch } = this;
     if (this.votedFor === candidate) return;
     const { context } = this.options;
     context.assert(this.votedFor < 0, "a voter has one vote in an epoch");
-    context.assert(this.leaderId < 0, "whoever has a leader gives no vote");
+    context.assert(this.leaderId < 0, "a voter that knows a leader grants no vote");
     this.votedFor = candidate;
     this.#stored.write({ epoch, leaderId: -1, votedFor: candidate });
     const election = new WallTimer(this.now, this.#electionTimeout());
     const { role } = this;
-    // One that asks whether it would win begins anew, and goes on asking.
+    // A prospective candidate restarts its pre-vote.
     if (role.name === "prospective") this.role = { ...role, ballot: this.#ballot(), election };
     else this.role = { name: "unattached", election };
   }
 
-  /** The time to wait for a leader is over. With pre-votes it asks first. */
+  /** Called on election timeout. Runs a pre-vote first if enabled. */
   standForElection(): void {
     const { role } = this;
     const attempt = role.name === "candidate" || role.name === "prospective" ? role.attempt + 1 : 1;
@@ -271,7 +271,7 @@ export class QuorumState {
     return new Ballot(this.voterIds.length, this.options.id);
   }
 
-  /** Back to whom it followed, or to nobody, in the same epoch (KIP-996). */
+  /** Returns to the previous leader, or to unattached, in the same epoch (KIP-996). */
   giveUpStanding({ former }: Candidacy): void {
     if (former >= 0) this.follow(this.epoch, former);
     else this.unattach(this.epoch);
@@ -282,7 +282,7 @@ export class QuorumState {
     else this.#lead(this.epoch);
   }
 
-  /** Nothing of older epochs is committed before something of this one is [KRA-14]. */
+  /** Records of older epochs commit only together with a record of this one [KRA-14]. */
   #lead(epoch: number): void {
     const { id, config, context } = this.options;
     context.assert(this.role.name === "candidate", "only a candidate becomes leader of the quorum");
@@ -298,7 +298,7 @@ export class QuorumState {
     this.#become({ name: "leader", state }, { epoch, leaderId: id, votedFor: -1 });
   }
 
-  /** It leads no more, and waits for another leader; nothing is written [KRA-2]. */
+  /** Steps down and waits for a new leader. Nothing is persisted [KRA-2]. */
   resign(): void {
     if (this.role.name === "leader") this.#resign(this.role.state.successors());
   }
@@ -313,7 +313,7 @@ export class QuorumState {
   #become(role: Role, stored: Stored): void {
     const { context } = this.options;
     const { epoch, leaderId } = stored;
-    context.assert(epoch >= this.epoch, "the epoch of the quorum never falls");
+    context.assert(epoch >= this.epoch, "the quorum epoch never decreases");
     context.assert(
       epoch > this.epoch || leaderId < 0 || this.leaderId < 0 || leaderId === this.leaderId,
       "an epoch of the quorum has one leader",
@@ -348,7 +348,7 @@ export class QuorumState {
     return least + this.options.context.random.below(least);
   }
 
-  /** The real process ends where its state contradicts what it hears [KRA-5, KRA-10]. */
+  /** Exits the process, as real Kafka does when a message contradicts its state [KRA-5, KRA-10]. */
   halt(reason: string): void {
     const { context } = this.options;
     if (!context.alive) return;

@@ -15,14 +15,15 @@ it("elects one leader, whose first record begins its epoch [KRA-14]", () => {
   expect(quorum.rafts.map(({ leaderId }) => leaderId)).toEqual([1, 1, 1].map(() => leader + 1));
 });
 
-it("hands committed records to every node, to whoever only follows as well [KRA-22]", () => {
+it("delivers committed records to every node, including observers [KRA-22]", () => {
   const quorum = new TestQuorum({ observers: 2 });
   const leader = quorum.leader();
   quorum.run(1);
   expect(quorum.write(leader, "a")).toBe(true);
   quorum.run(0.1);
   expect(quorum.names(leader)).toEqual(["a"]);
-  // The others have the record, and hear a fetch later that it is committed (known weakness) [MET-2].
+  // The followers have the record but learn that it is committed one fetch later (known weakness)
+  // [MET-2].
   expect(quorum.rafts.map(({ logEndOffset }) => logEndOffset)).toEqual([2, 2, 2, 2, 2]);
   expect(quorum.names(3)).toEqual([]);
   quorum.run(1.1);
@@ -30,7 +31,7 @@ it("hands committed records to every node, to whoever only follows as well [KRA-
   expect(quorum.write((leader + 1) % 3, "b")).toBe(false);
 });
 
-it("replaces a leader that dies, and cuts off what only that had [KRA-21]", () => {
+it("replaces a dead leader and truncates its unreplicated records [KRA-21]", () => {
   const quorum = new TestQuorum();
   const first = quorum.leader();
   quorum.run(1);
@@ -70,7 +71,7 @@ it("resigns without contact to a majority [KRA-16, KRA-32]", () => {
   expect(after).toBeLessThan(3.6);
 });
 
-it("a voter that comes back deposes a healthy leader, unless it asks first [KRA-33]", () => {
+it("a returning voter deposes a healthy leader unless pre-vote is enabled [KRA-33]", () => {
   const elections = (preVote: boolean) => {
     const quorum = new TestQuorum({ config: { "feature.preVote": preVote } });
     const leader = quorum.leader();
@@ -88,7 +89,7 @@ it("a voter that comes back deposes a healthy leader, unless it asks first [KRA-
   expect(elections(true)).toBe(0);
 });
 
-it("does without a quorum what it can, and that is nothing [KRA-34]", () => {
+it("makes no progress without a quorum [KRA-34]", () => {
   const quorum = new TestQuorum();
   const leader = quorum.leader();
   quorum.run(1);
@@ -98,7 +99,7 @@ it("does without a quorum what it can, and that is nothing [KRA-34]", () => {
   expect(quorum.names(leader)).toEqual([]);
 });
 
-it("a backward jump of the leader's clock holds its writes up for as long [KRA-8]", () => {
+it("a backward jump of the leader's clock delays its writes by the same amount [KRA-8]", () => {
   const quorum = new TestQuorum();
   const leader = quorum.leader();
   quorum.run(1);
@@ -110,7 +111,7 @@ it("a backward jump of the leader's clock holds its writes up for as long [KRA-8
   expect(quorum.names(leader)).toEqual(["a"]);
 });
 
-it("says how long a clock that is set back twice holds its timers up [KRA-8]", () => {
+it("reports the total timer delay when the clock is set back twice [KRA-8]", () => {
   const quorum = new TestQuorum();
   const leader = quorum.leader();
   const clock = quorum.nodes[leader]?.clock;
@@ -124,7 +125,7 @@ it("says how long a clock that is set back twice holds its timers up [KRA-8]", (
   expect(reported.map(({ at, by }) => Math.round((at - from) / 1e6 + by / 1000))).toEqual([10, 30]);
 });
 
-it("keeps what is committed when all lose power [KRA-3]", () => {
+it("keeps committed records when all nodes lose power [KRA-3]", () => {
   const quorum = new TestQuorum();
   const leader = quorum.leader();
   quorum.run(1);
@@ -139,7 +140,7 @@ it("keeps what is committed when all lose power [KRA-3]", () => {
   expect(quorum.names(quorum.leader())).toEqual(["a"]);
 });
 
-it("one voter leads at once, and again after each start", () => {
+it("a sole voter leads immediately, including after a restart", () => {
   const quorum = new TestQuorum({ voters: 1, observers: 1 });
   quorum.run(0.1);
   expect(quorum.rafts[0]?.role).toBe("leader");
@@ -152,7 +153,7 @@ it("one voter leads at once, and again after each start", () => {
   expect(quorum.names(1)).toEqual(["a"]);
 });
 
-it("a leader that stops in good order is replaced within a second [KRA-17]", () => {
+it("a leader that shuts down gracefully is replaced within a second [KRA-17]", () => {
   const quorum = new TestQuorum();
   const leader = quorum.leader();
   quorum.run(1);

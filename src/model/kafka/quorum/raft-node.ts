@@ -1,11 +1,10 @@
 /**
- * One node of the quorum [KRA-1..5]: a controller that votes, or a broker that follows the metadata log.
+ * One Raft node [KRA-1..5]: a controller that votes, or a broker that observes the metadata log.
  *
- * As in Kafka one thread does everything, a message at a time, and stands still while it flushes. After each
- * message it does what its role has to do by now, sleeps until the next time something is due, and hands
- * over what is committed.
+ * As in Kafka, a single thread handles one message at a time and blocks while it flushes. After
+ * each message it polls its role, delivers committed batches, and sleeps until the next deadline.
  *
- * Left out: addresses and versions of voters that change [KRA-28].
+ * Not modeled: changes to voters' addresses and versions [KRA-28].
  */
 
 import { ErrorCode } from "../../../protocol/errors.ts";
@@ -32,23 +31,23 @@ import { SnapshotKeeper } from "./snapshot-keeper.ts";
 import { type RespondAboutVoters, VoterChanges } from "./voter-changes.ts";
 import { SetBacks } from "./wall-timer.ts";
 
-/** Whoever goes by committed metadata. */
+/** A consumer of committed metadata. */
 export interface MetadataFollower {
-  /** In order, each batch once in the life of the process. */
+  /** Delivers each batch in order, once per incarnation. */
   committed(batches: readonly MetadataBatch[]): void;
-  /** Takes the place of all that was handed over before; what is committed behind it follows [KRA-25]. */
+  /** Replaces everything delivered so far. Later committed batches follow [KRA-25]. */
   loaded(snapshot: MetadataSnapshot): void;
 }
 
-/** Whom a node tells what becomes of the metadata log. */
+/** Also receives leadership changes. */
 export interface QuorumListener extends MetadataFollower {
-  /** This node leads the epoch, and has handed over all that was committed before [QCT-10]. */
+  /** This node leads the epoch and has delivered all earlier commits [QCT-10]. */
   elected(epoch: number): void;
-  /** Another leader or epoch is known; -1: nobody leads it yet. */
+  /** The leader or epoch changed. `leaderId` is -1 if unknown. */
   leaderChanged(leaderId: number, epoch: number): void;
 }
 
-/** The node of a controller, which the broker in the same process follows, too [KRA-35]. */
+/** A controller's Raft node, shared with the broker in combined mode [KRA-35]. */
 export interface SharedQuorumNode {
   readonly raft: RaftNode;
   start(): void;
@@ -67,13 +66,13 @@ export class RaftNode {
   readonly #voterChanges: VoterChanges;
   readonly #listener: QuorumListener;
   readonly #wake: Timer;
-  /** By the monotonic clock; infinite while the timer is not armed. */
+  /** On the monotonic clock. Infinite while the timer is not armed. */
   #wakeAt = Number.POSITIVE_INFINITY;
   #flushing = false;
   #inbox: (() => void)[] = [];
-  /** End of what the listener has. */
+  /** The end offset delivered to the listener. */
   #delivered = 0;
-  /** Epoch in which the listener was told that it leads; -1: none. */
+  /** The last epoch for which `elected` was called, or -1. */
   #announced = -1;
   #stopped: (() => void) | null = null;
   readonly #setBacks = new SetBacks();
@@ -123,7 +122,7 @@ export class RaftNode {
     return this.#quorum.epoch;
   }
 
-  /** Id of the quorum leader as far as this node knows; -1: unknown. */
+  /** The quorum leader's id, or -1 if unknown. */
   get leaderId(): number {
     return this.#quorum.leaderId;
   }
@@ -136,7 +135,7 @@ export class RaftNode {
     return this.#quorum.log.endOffset;
   }
 
-  /** A request of a voter, or of whoever follows the log. */
+  /** Handles a request from a voter or observer. */
   handle(request: ControllerRequest<QuorumApi>, reply: Reply): void {
     this.#enter(() => {
       if (request.api === "Vote") reply(this.#elections.vote(request.body));
@@ -148,7 +147,7 @@ export class RaftNode {
     });
   }
 
-  /** A request of an administrator about the quorum itself. */
+  /** Handles an admin request about the quorum. */
   handleVoters(request: ControllerRequest<VoterApi>, respond: RespondAboutVoters): void {
     this.#enter(() => {
       if (request.api === "DescribeQuorum") respond(this.#voterChanges.describe());
@@ -157,7 +156,7 @@ export class RaftNode {
     });
   }
 
-  // --- writes of the controller -----------------------------------------------------------------------
+  // --- controller writes -------------------------------------------------------------------------
 
   /** Offset of the next record that is written here. */
   get nextOffset(): number {
@@ -166,7 +165,10 @@ export class RaftNode {
     return last === undefined ? log.endOffset : endOfBatch(last);
   }
 
-  /** Queues records, which are written together within the linger time [QCT-2]; false: it does not lead. */
+  /**
+   * Queues records to be appended together after the linger time [QCT-2]. Returns false if not the
+   * leader.
+   */
   append(epoch: number, records: readonly MetadataRecord[]): boolean {
     const { role, log, options } = this.#quorum;
     if (role.name !== "leader" || epoch !== this.epoch) return false;
@@ -183,7 +185,7 @@ export class RaftNode {
     return true;
   }
 
-  /** Without linger: what the quorum has to say of itself. */
+  /** Appends control records without lingering. */
   #writeNow(records: readonly MetadataRecord[]): number | null {
     const { role, epoch } = this.#quorum;
     if (role.name !== "leader" || !this.append(epoch, records)) return null;
@@ -191,14 +193,14 @@ export class RaftNode {
     return this.nextOffset;
   }
 
-  /** Its controller gives up [QCT-12]. */
+  /** Called when the controller resigns [QCT-12]. */
   resign(epoch: number): void {
     this.#enter(() => {
       if (epoch === this.epoch) this.#quorum.resign();
     });
   }
 
-  /** Leaves in good order: a leader waits until there is another, but not for long [KRA-9]. */
+  /** Shuts down gracefully. A leader waits up to 5 s for a successor [KRA-9]. */
   shutdown(stopped: () => void): void {
     this.#stopped = stopped;
     const { context } = this.#quorum.options;
@@ -212,12 +214,12 @@ export class RaftNode {
 
   // --- snapshots --------------------------------------------------------------------------------------
 
-  /** Of what this node was handed over [KRA-23]. A disk that refuses it leaves things as they are. */
+  /** Writes a snapshot of the delivered records [KRA-23]. Disk errors are ignored. */
   writeSnapshot(snapshot: MetadataSnapshot): void {
     this.#keeper.write(snapshot);
   }
 
-  // --- the one thread ---------------------------------------------------------------------------------
+  // --- the Raft thread ---------------------------------------------------------------------------
 
   #enter(work: () => void): void {
     if (this.#flushing) {
@@ -244,7 +246,7 @@ export class RaftNode {
     });
   }
 
-  /** A disk that refuses the metadata log ends the process [KRA-5]. */
+  /** A disk error on the metadata log exits the process [KRA-5]. */
   #guard(action: () => void): void {
     try {
       action();
@@ -258,7 +260,7 @@ export class RaftNode {
     const { context } = this.#quorum.options;
     this.#lookAtClock();
     let wait = 0;
-    // A new role has its own things to do at once.
+    // After a role change, poll the new role immediately.
     while (wait === 0 && !this.#flushing && context.alive) {
       const { role } = this.#quorum;
       const due = this.#act(role, this.#quorum.now);
@@ -277,7 +279,7 @@ export class RaftNode {
     this.#quorum.observe({ kind: "QuorumClockSetBack", name: options.context.name, by });
   }
 
-  /** What the role has to do now; gives milliseconds until it has something to do again. */
+  /** Polls the role. Returns the milliseconds until it is due again. */
   #act(role: Role, now: number): number {
     const { isVoter, isController, options } = this.#quorum;
     const isFollowing = role.name === "follower" || role.name === "unattached";
@@ -302,7 +304,7 @@ export class RaftNode {
     }
   }
 
-  /** Who is about to stop leaves elections to others. */
+  /** A node that is shutting down starts no elections. */
   get #mayStand(): boolean {
     return this.#stopped === null;
   }
@@ -359,14 +361,14 @@ export class RaftNode {
     this.#listener.elected(epoch);
   }
 
-  /** It leads, and its controller knows all that was committed before [QCT-10]. */
+  /** This node leads and its controller has replayed all earlier commits [QCT-10]. */
   get #mayBecomeActive(): boolean {
     const { role, options } = this.#quorum;
     const isInformed = role.name === "leader" && this.#delivered > role.state.epochStart;
     return options.decisions.mayBecomeActive(role.name, isInformed);
   }
 
-  /** Armed once, it looks at what is due when it fires: an earlier end is set, a later one is not. */
+  /** Rearms the timer only for an earlier deadline. Later ones are picked up when it fires. */
   #sleep(wait: number): void {
     if (wait === Number.POSITIVE_INFINITY) return;
     const delay = wait * MILLISECOND;
@@ -377,7 +379,7 @@ export class RaftNode {
   }
 }
 
-/** The first leader writes down who votes, once and for all that come later [KRA-27]. */
+/** The first leader writes the initial voter set to the log [KRA-27]. */
 function votersFromFormatting(voters: readonly VoterKey[]): MetadataRecord[] {
   return [
     { type: "KRaftVersion", kRaftVersion: 1 },

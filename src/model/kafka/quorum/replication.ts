@@ -1,4 +1,4 @@
-/** The metadata log on its way from the quorum leader to voters and brokers: both ends of a Fetch. */
+/** Replicates the metadata log from the quorum leader to voters and brokers: both sides of Fetch. */
 
 import { ErrorCode } from "../../../protocol/errors.ts";
 import type { MetadataBatch, MetadataSnapshot } from "../../protocol/metadata-records.ts";
@@ -24,11 +24,11 @@ export class Replication {
   readonly #peers: Peers;
   readonly #elections: Elections;
   readonly #parked: ParkedFetches;
-  /** Makes what was written durable, and lets the node do nothing before. */
+  /** Flushes the log, blocking the node until it is durable. */
   readonly #flush: (done: () => void) => void;
-  /** What is committed, as far as this node knows; -1 in a new leader, and before the first answer. */
+  /** -1 on a new leader and before the first fetch response. */
   highWatermark = -1;
-  /** The highest that this process has known: below it nothing is cut [KRA-21]. */
+  /** The highest high watermark that this process has seen. It never truncates below it [KRA-21]. */
   #known = 0;
 
   constructor(
@@ -46,21 +46,21 @@ export class Replication {
 
   // --- leader -----------------------------------------------------------------------------------------
 
-  /** A new leader knows of nothing yet that it is committed [KRA-14]. */
+  /** A new leader starts without a high watermark [KRA-14]. */
   lead(state: LeaderState): void {
     this.highWatermark = -1;
     const { offset } = this.#quorum.log.voters;
     if (offset >= this.#known) state.openVoters = offset;
   }
 
-  /** Whoever waited for a former leader is told, but not by one that only heard of a vote [KRA-11]. */
+  /** Fails parked fetches. Not called when the leader steps down because of a Vote request [KRA-11]. */
   leadsNoMore(): void {
     this.#parked.release((_request, respond) =>
       respond(this.#refuse(ErrorCode.NOT_LEADER_OR_FOLLOWER)),
     );
   }
 
-  /** Writes the queue of a leader to its log, and hands it on before it is flushed [KRA-3]. */
+  /** Appends the leader's queue and serves it to followers before flushing [KRA-3]. */
   append(state: LeaderState, batches: readonly MetadataBatch[], done: () => void): void {
     const { log, options, epoch } = this.#quorum;
     const { offset: votersBefore } = log.voters;
@@ -126,7 +126,7 @@ export class Replication {
     return role.name === "leader" ? ErrorCode.NONE : ErrorCode.NOT_LEADER_OR_FOLLOWER;
   }
 
-  /** A fetch of a voter at an offset means that all below it is on its disk [KRA-18]. */
+  /** A voter's fetch offset means that all earlier records are durable on that voter [KRA-18]. */
   fetched(request: FetchMetadataRequest, respond: Respond): void {
     const { role, log, options } = this.#quorum;
     const { fetchOffset, lastFetchedEpoch, replicaId } = request;
@@ -167,7 +167,7 @@ export class Replication {
     else this.#parked.park(request, response, respond);
   }
 
-  /** It counts as contact to a voter, as a fetch does [KRA-16]. */
+  /** FetchSnapshot counts toward check-quorum, like Fetch [KRA-16]. */
   snapshotAsked(request: FetchSnapshotRequest): FetchSnapshotResponse {
     const { role, log, now } = this.#quorum;
     const refusal = this.#refusalOf(request);
@@ -185,7 +185,7 @@ export class Replication {
 
   // --- follower ---------------------------------------------------------------------------------------
 
-  /** A voter asks its leader, and stands for election when that answers no more for its time-out. */
+  /** A voter fetches from its leader and starts an election when the fetch timeout expires. */
   followAsVoter(role: Follower, now: number): number {
     const left = role.fetch.remaining(now);
     if (left === 0) {
@@ -193,14 +193,14 @@ export class Replication {
       return 0;
     }
     const free = this.#peers.freeIn(role.leader, now);
-    // One fetch at a time, also if the last one went to somebody else [KRA-22].
+    // Only one fetch is in flight, even if the last one went to another voter [KRA-22].
     if (this.#peers.waits) return left;
     if (free === 0) this.#fetch(role.leader);
     else if (this.#peers.hasFailed(role.leader, now)) return Math.min(left, this.askAnyone(now));
     return free === 0 ? left : Math.min(left, free);
   }
 
-  /** Whoever is no voter asks anybody when it knows no leader, or cannot reach it [KRA-22]. */
+  /** An observer tries any voter when the leader is unknown or unreachable [KRA-22]. */
   followAsObserver(role: Role, now: number): number {
     if (this.#peers.waits) return Number.POSITIVE_INFINITY;
     const looksAround = this.#quorum.options.decisions.observerLooksAround();
@@ -213,7 +213,10 @@ export class Replication {
     return this.askAnyone(now);
   }
 
-  /** One of the others may know who leads. Milliseconds until it can ask again. */
+  /**
+   * Fetches from a random voter to discover the leader. Returns the milliseconds until it can
+   * retry.
+   */
   askAnyone(now: number): number {
     if (this.#peers.waits) return Number.POSITIVE_INFINITY;
     const { options } = this.#quorum;
@@ -238,7 +241,7 @@ export class Replication {
       fetchOffset: log.endOffset,
       lastFetchedEpoch: log.lastEpoch,
       highWatermark: this.highWatermark,
-      // Half a second by default: the follower has to hear something within its fetch time-out.
+      // 500 ms by default, so that a response arrives within the fetch timeout.
       maxWaitMs: Math.floor(this.#fetchTimeout / 4),
     };
     this.#peers.ask(voter, "FetchMetadata", request, (answer) => this.#answered(answer));
@@ -259,7 +262,7 @@ export class Replication {
     return "served";
   }
 
-  /** All that it had goes, and it goes on behind the snapshot [KRA-25]. */
+  /** Replaces the whole log with the fetched snapshot [KRA-25]. */
   #loaded(answer: FetchSnapshotResponse): Worth {
     const known = this.#elections.takeIn(answer);
     if (known !== null) return known;
@@ -267,7 +270,7 @@ export class Replication {
     if (role.name !== "follower") return "nothing new";
     role.snapshot = null;
     const { snapshot } = answer;
-    // The leader has dropped it since: the next fetch tells of a newer one.
+    // The leader has deleted this snapshot. The next fetch returns a newer one.
     if (snapshot === null) return "nothing new";
     role.fetch.reset(now, this.#fetchTimeout);
     log.snapshots.add(snapshot);
@@ -288,7 +291,7 @@ export class Replication {
     return this.#quorum.options.config["controller.quorum.fetch.timeout.ms"];
   }
 
-  /** Controllers flush before they ask again, which tells their leader that they have it [KRA-3]. */
+  /** Controllers flush before the next fetch, because that fetch acknowledges the records [KRA-3]. */
   #write({ records, highWatermark }: FetchMetadataResponse): void {
     const { isController, isVoter, options, epoch } = this.#quorum;
     for (const batch of records) this.#appendBatch(batch);
@@ -302,7 +305,7 @@ export class Replication {
     else this.#follow(highWatermark);
   }
 
-  /** Takes over what the leader says is committed, as far as it is here already [KRA-20]. */
+  /** Adopts the leader's high watermark, capped at the local log end offset [KRA-20]. */
   #follow(committed: number): void {
     const { log, isController, options } = this.#quorum;
     const reported = options.decisions.committedOf(committed, log.endOffset, isController);
@@ -322,7 +325,10 @@ export class Replication {
     });
   }
 
-  /** What it knows to be committed is gone at the leader: the process ends [KRA-21]. */
+  /**
+   * Truncates the log. The process exits if that would remove records it knows are committed
+   * [KRA-21].
+   */
   #cut(to: number): void {
     const { log, options } = this.#quorum;
     const from = log.endOffset;
@@ -340,8 +346,8 @@ export class Replication {
   }
 
   /**
-   * The snapshot that whoever has metadata up to an offset needs first, because the log has them no more, or
-   * because it has none yet; null: the log is enough.
+   * The snapshot that a listener at `offset` must load first, or null if the log is enough. One is
+   * needed if the listener has nothing yet or the log starts after `offset`.
    */
   snapshotFrom(offset: number): MetadataSnapshot | null {
     const { snapshots, startOffset } = this.#quorum.log;
@@ -349,7 +355,7 @@ export class Replication {
     return isNeeded ? snapshots.latest : null;
   }
 
-  /** Batches that are committed and not handed over, from an offset on. */
+  /** The committed batches from `offset` on. */
   committedFrom(offset: number): readonly MetadataBatch[] {
     return this.highWatermark <= offset ? [] : this.#quorum.log.read(offset, this.highWatermark);
   }

@@ -1,4 +1,4 @@
-/** Writes the snapshots of a node, and drops old ones every minute [KRA-24]. */
+/** Writes a node's snapshots and deletes old ones every minute [KRA-24]. */
 import { DiskError, type Micros, SECOND, type Timer } from "../../../sim/index.ts";
 import type { MetadataSnapshot } from "../../protocol/metadata-records.ts";
 import type { QuorumState } from "./quorum-state.ts";
@@ -18,7 +18,7 @@ export class SnapshotKeeper {
     this.#arm();
   }
 
-  /** Throws nothing: a node goes on without it. */
+  /** Ignores disk errors, since the node can continue without the snapshot. */
   write(snapshot: MetadataSnapshot): void {
     const { log, options } = this.#quorum;
     const voters = log.voters.before(snapshot.endOffset);
@@ -34,7 +34,7 @@ export class SnapshotKeeper {
     this.#arm();
   }
 
-  /** The latest stays in any case: with one there is nothing to do. */
+  /** The latest snapshot is always kept, so cleaning needs at least two. */
   #arm(): void {
     if (this.#clean.armed || this.#quorum.log.snapshots.count < 2) return;
     const since = this.#quorum.options.context.now() - this.#startedAt;

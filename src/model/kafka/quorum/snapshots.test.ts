@@ -1,11 +1,11 @@
-/** Snapshots of the metadata log on voters and on whoever only follows, without any controller. */
+/** Tests metadata snapshots on voters and observers, without a controller. */
 import { describe, expect, it } from "vitest";
 import { Disk, type SimNode } from "../../../sim/index.ts";
 import type { MetadataBatch, MetadataSnapshot } from "../../protocol/metadata-records.ts";
 import { MetadataLog, metadataBatch } from "./metadata-log.ts";
 import { TestQuorum } from "./testing/quorum.ts";
 
-/** A snapshot of all that a node was handed over. */
+/** Takes a snapshot of everything delivered to a node. */
 function take(quorum: TestQuorum, at: number): MetadataSnapshot {
   const committed = quorum.reported[at]?.committed ?? [];
   const last = committed.at(-1) as MetadataBatch;
@@ -40,7 +40,7 @@ describe("a node without any metadata gets its leader's snapshot [KRA-25]", () =
   });
 });
 
-it("a node begins with its own snapshot when it starts, and reads on from there", () => {
+it("a starting node loads its own snapshot and then the rest of the log", () => {
   const quorum = new TestQuorum();
   const leader = quorum.leader();
   quorum.run(1);
@@ -56,7 +56,7 @@ it("a node begins with its own snapshot when it starts, and reads on from there"
   expect(quorum.names(other)).toEqual(["b"]);
 });
 
-it("old snapshots go with what lies below them, the latest never does [KRA-24]", () => {
+it("old snapshots and the log below them are deleted, but never the latest [KRA-24]", () => {
   const config = { "metadata.max.retention.bytes": 1 };
   const quorum = new TestQuorum({ config });
   const leader = quorum.leader();
@@ -88,7 +88,7 @@ describe("a log and its snapshots", () => {
     return { endOffset, epoch, records: [record], prefixHash: endOffset, timestamp: 0 };
   };
 
-  it("begins at a snapshot that lies beyond it, epochs first [KRA-4]", () => {
+  it("starts at a snapshot that is ahead of it, comparing epochs first [KRA-4]", () => {
     for (const [endOffset, epoch, start] of [
       [2, 3, 2],
       [9, 2, 9],
@@ -103,7 +103,7 @@ describe("a log and its snapshots", () => {
     }
   });
 
-  it("goes on behind one after each start", () => {
+  it("continues after a snapshot on each restart", () => {
     const disk = new Disk();
     const log = filled(disk, [1, 1]);
     log.snapshots.add(snapshot(7, 2));

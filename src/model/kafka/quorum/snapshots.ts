@@ -1,6 +1,6 @@
 /**
- * Snapshots of the metadata on one node's disk [KRA-1]: `<end offset>-<epoch>.checkpoint`, the oldest first.
- * Each takes the place of all records below its end offset.
+ * One node's metadata snapshots, named `<end offset>-<epoch>.checkpoint`, oldest first [KRA-1].
+ * Each replaces all records below its end offset.
  */
 import type { Disk } from "../../../sim/index.ts";
 import type { MetadataSnapshot } from "../../protocol/metadata-records.ts";
@@ -42,7 +42,7 @@ export class Snapshots {
     return this.#kept.find(isMeant) ?? null;
   }
 
-  /** Whole or not at all. Throws DiskError. */
+  /** Writes atomically. Throws DiskError. */
   add(snapshot: MetadataSnapshot): void {
     if (this.find(snapshot.endOffset, snapshot.epoch) !== null) return;
     this.#disk.cell<MetadataSnapshot>(this.#pathOf(snapshot)).write(snapshot, bytesOf(snapshot));
@@ -50,8 +50,8 @@ export class Snapshots {
   }
 
   /**
-   * The oldest go, as long as there is another and `isDue` says so of it and of the bytes of all that are left
-   * [KRA-24]; false: none did.
+   * Deletes the oldest snapshots while `isDue` holds, always keeping the latest [KRA-24]. `isDue`
+   * also receives the total remaining bytes. Returns false if none was deleted.
    */
   removeWhile(isDue: (oldest: MetadataSnapshot, bytes: number) => boolean): boolean {
     const before = this.count;

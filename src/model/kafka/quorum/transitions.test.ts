@@ -14,14 +14,14 @@ describe("the first role of a node [KRA-6]", () => {
     expect(firstRole(stored, node)).toMatchObject({ role, epoch });
   });
 
-  it("is a candidate's for the only voter, and never for who has no vote", () => {
+  it("is candidate for a sole voter, and never for an observer", () => {
     const led = { epoch: 5, leaderId: 1, votedFor: -1 };
     expect(firstRole(led, { ...node, voters: 1 })).toMatchObject({ role: "candidate", epoch: 6 });
     expect(firstRole(led, { ...node, id: 9, isVoter: false })).toMatchObject({ role: "follower" });
   });
 });
 
-it("tells what an epoch means that a node hears of [KRA-9, KRA-10]", () => {
+it("handles an epoch seen in a message [KRA-9, KRA-10]", () => {
   const follower = { id: 1, epoch: 5, leaderId: 2 };
   expect(hear(follower, 6, 3)).toBe("follow");
   expect(hear(follower, 6, -1)).toBe("unattach");

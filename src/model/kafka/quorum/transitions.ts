@@ -1,11 +1,11 @@
-/** What a node of the quorum makes of its disk, and of an epoch that it hears of: pure decisions. */
+/** Pure functions that pick a node's role from its stored state or from an epoch in a message. */
 
-/** What is on the disk before anything follows from it [KRA-2]. */
+/** The election state, which is persisted before it takes effect [KRA-2]. */
 export interface QuorumVote {
   readonly epoch: number;
-  /** Who leads that epoch; -1: unknown. */
+  /** The epoch's leader, or -1 if unknown. */
   readonly leaderId: number;
-  /** Who got the vote in it; -1: nobody. */
+  /** The vote in that epoch, or -1. */
   readonly votedFor: number;
 }
 
@@ -15,7 +15,7 @@ export interface FirstRole extends QuorumVote {
   readonly role: "unattached" | "candidate" | "follower" | "resigned";
 }
 
-/** [KRA-6] `lastEpoch`: of the last record in the log. */
+/** The role at startup [KRA-6]. `lastEpoch` is the epoch of the last record in the log. */
 export function firstRole(
   { epoch, leaderId, votedFor }: QuorumVote,
   node: {
@@ -27,22 +27,25 @@ export function firstRole(
 ): FirstRole {
   const { id, isVoter, voters, lastEpoch } = node;
   const asVoted = { epoch, leaderId: -1, votedFor };
-  // Nobody to ask, and nobody to wait for.
+  // A sole voter has no one to wait for.
   if (isVoter && voters === 1) {
     return { role: "candidate", epoch: Math.max(epoch, lastEpoch) + 1, leaderId: -1, votedFor: id };
   }
   if (epoch < lastEpoch) return { role: "unattached", ...NO_VOTE, epoch: lastEpoch };
-  // What it wrote last may be lost: it never leads this epoch again.
+  // Its last writes may be lost, so it never leads this epoch again.
   if (isVoter && leaderId === id) return { role: "resigned", epoch, leaderId, votedFor };
   if (isVoter && votedFor === id) return { role: "candidate", ...asVoted };
   if (leaderId >= 0) return { role: "follower", epoch, leaderId, votedFor: -1 };
   return { role: "unattached", ...asVoted };
 }
 
-/** What follows from hearing of an epoch; the last two cannot be, and end the process [KRA-9, KRA-10]. */
+/**
+ * The reaction to an epoch in a message. The last two are impossible states and exit the process
+ * [KRA-9, KRA-10].
+ */
 export type Heard = "nothing new" | "follow" | "unattach" | "two leaders" | "told to lead";
 
-/** `leaderId` -1: nobody is named. */
+/** `leaderId` is -1 if the message names no leader. */
 export function hear(
   own: { readonly id: number; readonly epoch: number; readonly leaderId: number },
   epoch: number,

@@ -1,7 +1,7 @@
 /**
- * Voters that come and go (KIP-853), as the leader of the quorum decides it [KRA-28]: one change at a time.
+ * Adds and removes voters on the quorum leader, one change at a time (KIP-853) [KRA-28].
  *
- * What is written stays written: whoever is told REQUEST_TIMED_OUT does not know whether it will count.
+ * A written change is never rolled back, so after REQUEST_TIMED_OUT it may still take effect.
  */
 
 import type { RequestBody, ResponseBody } from "../../../protocol/apis.ts";
@@ -15,13 +15,13 @@ import type { QuorumState } from "./quorum-state.ts";
 
 export type RespondAboutVoters = (response: ResponseBody[VoterApi]) => void;
 
-/** Milliseconds: who was not heard of for so long is not added. */
+/** An observer that has not fetched for this many milliseconds cannot be added. */
 const HOUR = 3_600_000;
 
 interface Asked {
   readonly respond: RespondAboutVoters;
   readonly timer: Timer;
-  /** End of the record that is to be committed; null: it is not written yet. */
+  /** The end offset of the voters record, or null if it is not written yet. */
   end: number | null;
 }
 
@@ -29,7 +29,7 @@ interface Parts {
   readonly quorum: QuorumState;
   readonly peers: Peers;
   readonly highWatermark: () => number;
-  /** Writes at once, and gives the end of what it wrote; null: it does not lead. */
+  /** Appends immediately and returns the end offset, or null if not the leader. */
   readonly write: (records: readonly MetadataRecord[]) => number | null;
   readonly enter: (work: () => void) => void;
 }
@@ -56,7 +56,7 @@ export class VoterChanges {
     const { ends, observers } = state;
     const observed = [...observers].map(([directory, { id, end }]) => ({ id, directory, end }));
     if (!quorum.isVoter) {
-      // It leads without a vote.
+      // The leader is not a voter.
       const { options, directoryId: directory } = quorum;
       observed.unshift({ id: options.id, directory, end: log.endOffset });
     }
@@ -78,7 +78,7 @@ export class VoterChanges {
     };
   }
 
-  /** The new one has to answer, and to have had the whole log once: then the larger set is written. */
+  /** Writes the larger set once the new voter responds and has caught up at least once. */
   add(voter: RequestBody["AddRaftVoter"], respond: RespondAboutVoters): void {
     const { quorum, peers } = this.#parts;
     const state = this.#mayChange(respond);
@@ -99,7 +99,7 @@ export class VoterChanges {
     });
   }
 
-  /** Also the leader itself: it goes on until the others have it [K-12]. */
+  /** The leader can remove itself. It keeps leading until the change commits [K-12]. */
   remove(voter: RequestBody["RemoveRaftVoter"], respond: RespondAboutVoters): void {
     if (this.#mayChange(respond) === null) return;
     const { latest } = this.#parts.quorum.log.voters;
@@ -116,7 +116,7 @@ export class VoterChanges {
     this.#write(left);
   }
 
-  /** null: it has answered why not. */
+  /** Returns null after responding with an error. */
   #mayChange(respond: RespondAboutVoters): LeaderState | null {
     const { quorum, highWatermark } = this.#parts;
     const { role, options, log } = quorum;
@@ -126,7 +126,7 @@ export class VoterChanges {
       const message = "The voters are those of the configuration: kraft.version is 0.";
       respond(refusal(ErrorCode.UNSUPPORTED_VERSION, message));
     } else if (this.#asked !== null || highWatermark() <= log.voters.offset) {
-      respond(refusal(ErrorCode.REQUEST_TIMED_OUT, "Another change of the voters is under way."));
+      respond(refusal(ErrorCode.REQUEST_TIMED_OUT, "Another voter change is in progress."));
     } else return role.state;
     return null;
   }
@@ -136,7 +136,7 @@ export class VoterChanges {
     const { context, config } = quorum.options;
     const limit = config["controller.quorum.request.timeout.ms"] * MILLISECOND;
     const timer = context.after(limit, () =>
-      enter(() => this.#end(refusal(ErrorCode.REQUEST_TIMED_OUT, "It took too long."))),
+      enter(() => this.#end(refusal(ErrorCode.REQUEST_TIMED_OUT, "The voter change timed out."))),
     );
     const asked = { respond, timer, end: null };
     this.#asked = asked;
@@ -156,11 +156,11 @@ export class VoterChanges {
     asked.respond(response);
   }
 
-  // --- what becomes of it -----------------------------------------------------------------------------
+  // --- completion --------------------------------------------------------------------------------
 
   /**
-   * The high watermark may have moved. A leader that took itself out resigns now; if nobody waits for that
-   * any more, it leads on without a vote (known weakness) [KRA-28].
+   * Called when the high watermark may have moved. A leader that removed itself resigns now. If the
+   * request has already timed out, it keeps leading as a non-voter (known weakness) [KRA-28].
    */
   look(): void {
     const { quorum, highWatermark } = this.#parts;
@@ -171,7 +171,7 @@ export class VoterChanges {
   }
 
   leadsNoMore(): void {
-    this.#end(refusal(ErrorCode.NOT_LEADER_OR_FOLLOWER, "This node does not lead any more."));
+    this.#end(refusal(ErrorCode.NOT_LEADER_OR_FOLLOWER, "This node is no longer the leader."));
   }
 }
 

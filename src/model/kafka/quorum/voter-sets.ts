@@ -1,12 +1,12 @@
 /**
- * Who votes, as one node's metadata log says it [KRA-27]: the latest record counts, committed or not, and
- * cutting the log brings the set before it back. Without such records (kraft.version 0) the voters are those
- * of the configuration, for ever [KRA-26].
+ * The voter set according to one node's metadata log [KRA-27]. The latest record applies even if
+ * uncommitted, and truncation restores the previous set. With kraft.version 0 the voters are static
+ * and come from the configuration [KRA-26].
  */
 import type { MetadataBatch, VoterKey } from "../../protocol/metadata-records.ts";
 
 interface KnownSet {
-  /** Of its record; -1: from the configuration, or from formatting the disk. */
+  /** The record's offset, or -1 if the set came from the configuration or from formatting. */
   readonly offset: number;
   readonly voters: readonly VoterKey[];
 }
@@ -29,7 +29,7 @@ export class VoterSets {
     return this.#latest.voters;
   }
 
-  /** Offset of the record that made the latest set; -1: no record did. */
+  /** The offset of the latest voters record, or -1. */
   get offset(): number {
     return this.#latest.offset;
   }
@@ -38,12 +38,12 @@ export class VoterSets {
     return this.#ids;
   }
 
-  /** A replica of that id with another disk is another replica. */
+  /** The same id with a different directory is a different replica. */
   has(id: number, directoryId: string): boolean {
     return this.latest.some((one) => one.voterId === id && one.voterDirectoryId === directoryId);
   }
 
-  /** Of all records below an offset. */
+  /** The voter set as of the records below `offset`. */
   before(offset: number): readonly VoterKey[] {
     const found = this.#sets.findLast((set) => set.offset < offset);
     return (found ?? this.#latest).voters;
@@ -52,7 +52,7 @@ export class VoterSets {
   read({ baseOffset, records }: MetadataBatch): void {
     for (let i = 0; i < records.length; i++) {
       const record = records[i];
-      // What a snapshot says already is not read again.
+      // Skip records that a snapshot already covers.
       if (record?.type !== "Voters" || baseOffset + i <= this.offset) continue;
       this.#sets = [...this.#sets, { offset: baseOffset + i, voters: record.voters }];
       this.#changed();
@@ -60,14 +60,15 @@ export class VoterSets {
   }
 
   truncateTo(offset: number): void {
-    // A snapshot's set stays, even if a quorum that lost metadata has the log cut below it [K-1].
+    // A snapshot's set is kept even if a quorum that lost metadata truncates the log below it
+    // [K-1].
     const kept = this.#sets.filter((set, i) => i === 0 || set.offset < offset);
     if (kept.length === this.#sets.length) return;
     this.#sets = kept;
     this.#changed();
   }
 
-  /** A snapshot takes the place of everything below its end. */
+  /** A snapshot replaces everything below its end offset. */
   beginWith(voters: readonly VoterKey[], endOffset: number): void {
     this.#sets = [{ offset: endOffset - 1, voters }];
     this.#changed();

@@ -1,17 +1,17 @@
-/** Voters that come and go (KIP-853), without any controller. */
+/** Tests voter changes (KIP-853) without a controller. */
 import { describe, expect, it } from "vitest";
 import { ErrorCode } from "../../../protocol/errors.ts";
 import type { SimNode } from "../../../sim/index.ts";
 import { TestQuorum } from "./testing/quorum.ts";
 
-/** Id of the node at an index, and of the disk that it got in its n-th life. */
+/** The voter key of the node at `index`, with the directory it formatted in the given incarnation. */
 const key = (index: number, life = 1) => {
   return { voterId: index + 1, voterDirectoryId: `${index + 1}.${life}` };
 };
 const codeOf = (answer: { readonly body: { readonly errorCode: number } | null }) =>
   answer.body?.errorCode;
 
-describe("a controller without a vote", () => {
+describe("an observer controller", () => {
   it("follows, is added, and counts from then on [KRA-28]", () => {
     const quorum = new TestQuorum({ voters: 4, firstVoters: 3 });
     const leader = quorum.leader();
@@ -23,14 +23,14 @@ describe("a controller without a vote", () => {
     quorum.run(1);
     expect(codeOf(added)).toBe(ErrorCode.NONE);
     const others = [0, 1, 2, 3].filter((index) => index !== leader);
-    // Two of four are no majority.
+    // Two of four are not a majority.
     for (const index of others.slice(0, 2)) quorum.world.kill(quorum.nodes[index] as SimNode);
     quorum.write(leader, "never");
     quorum.run(1);
     expect(quorum.names(leader)).toEqual([]);
   });
 
-  it("is refused as long as it is not there", () => {
+  it("cannot be added while it is down", () => {
     const quorum = new TestQuorum({ voters: 4, firstVoters: 3 });
     const leader = quorum.leader();
     quorum.world.kill(quorum.nodes[3] as SimNode);
@@ -45,7 +45,7 @@ describe("a controller without a vote", () => {
   });
 });
 
-it("a controller with a new disk is another voter: the old one goes, the new one comes [KRA-27]", () => {
+it("a controller with a new disk is a different voter and must replace the old one [KRA-27]", () => {
   const quorum = new TestQuorum({ firstVoters: 3 });
   const leader = quorum.leader();
   quorum.run(1);
@@ -68,8 +68,8 @@ it("a controller with a new disk is another voter: the old one goes, the new one
   expect(body?.currentVoters.map((one) => one.replicaDirectoryId)).toContain(`${index + 1}.2`);
 });
 
-describe("a leader that is taken out", () => {
-  it("leads until the others have that, and another is elected [K-12]", () => {
+describe("a leader that is removed", () => {
+  it("leads until the change commits, and then another voter is elected [K-12]", () => {
     const quorum = new TestQuorum({ firstVoters: 3 });
     const leader = quorum.leader();
     quorum.run(1);
@@ -81,7 +81,7 @@ describe("a leader that is taken out", () => {
     expect(quorum.rafts[leader]?.role).toBe("follower");
   });
 
-  it("goes on without a vote when that took too long (known weakness) [KRA-28]", () => {
+  it("keeps leading as a non-voter if the request times out (known weakness) [KRA-28]", () => {
     const config = { "controller.quorum.fetch.timeout.ms": 5000 };
     const quorum = new TestQuorum({ firstVoters: 3, config });
     const leader = quorum.leader();
@@ -99,14 +99,14 @@ describe("a leader that is taken out", () => {
     expect(quorum.names(leader)).toEqual(["a"]);
     const { body } = quorum.askAboutVoters(leader, "DescribeQuorum", {});
     expect(body?.currentVoters.map((one) => one.replicaId)).toEqual(others.map((one) => one + 1));
-    // Nobody hears it fetch: it is not let in again while it leads.
+    // The leader never fetches, so it cannot be added back while it leads.
     expect(body?.observers.map((one) => one.replicaId)).toEqual([leader + 1]);
     const added = quorum.askAboutVoters(leader, "AddRaftVoter", key(leader));
     quorum.run(1);
     expect(codeOf(added)).toBe(ErrorCode.REQUEST_TIMED_OUT);
   });
 
-  it("and the other of two can never be elected without it (known weakness) [K-12]", () => {
+  it("can leave the remaining voter of two unable to win an election (known weakness) [K-12]", () => {
     const quorum = new TestQuorum({ voters: 2, firstVoters: 2 });
     const leader = quorum.leader();
     quorum.run(1);

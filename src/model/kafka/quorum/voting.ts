@@ -1,8 +1,8 @@
-/** Who gets a vote, and who has won: pure decisions [KRA-12]. */
+/** Pure functions for granting and counting votes [KRA-12]. */
 import type { RandomStream } from "../../../sim/index.ts";
 import type { QuorumRole } from "./observations.ts";
 
-/** The end of a log, as candidates compare them: the epoch of the last record first. */
+/** The end of a log. Elections compare the last record's epoch first. */
 export interface LogEnd {
   readonly epoch: number;
   readonly offset: number;
@@ -12,19 +12,22 @@ function isAtLeast(one: LogEnd, other: LogEnd): boolean {
   return one.epoch > other.epoch || (one.epoch === other.epoch && one.offset >= other.offset);
 }
 
-/** What a voter is when a vote is asked of it, in the epoch of the request. */
+/** A voter's state in the epoch of a Vote request. */
 export interface Voting {
   readonly role: QuorumRole;
-  /** Whom it has voted for in this epoch; -1: nobody. */
+  /** The vote in this epoch, or -1. */
   readonly votedFor: number;
-  /** Who leads this epoch; -1: nobody that it knows. */
+  /** This epoch's leader, or -1 if unknown. */
   readonly leaderId: number;
-  /** Of a follower: its leader has answered a fetch. */
+  /** Whether a follower's leader has responded to a fetch. */
   readonly hasFetched: boolean;
   readonly logEnd: LogEnd;
 }
 
-/** Whoever has a leader or is one refuses; a vote that was given is given again to the same only. */
+/**
+ * A leader or follower denies the vote. A voter that has voted grants it again only to the same
+ * candidate.
+ */
 export function grantsVote(voter: Voting, candidate: number, end: LogEnd): boolean {
   const isOpen = voter.role === "unattached" || voter.role === "prospective";
   if (!isOpen) return false;
@@ -32,7 +35,10 @@ export function grantsVote(voter: Voting, candidate: number, end: LogEnd): boole
   return voter.leaderId < 0 && isAtLeast(end, voter.logEnd);
 }
 
-/** Whether somebody would win here (KIP-996): asked before the epoch is raised, and not remembered. */
+/**
+ * Whether to grant a pre-vote (KIP-996). It is requested before the epoch is bumped and is not
+ * persisted.
+ */
 export function grantsPreVote(voter: Voting, end: LogEnd): boolean {
   if (voter.role === "leader" || (voter.role === "follower" && voter.hasFetched)) return false;
   return isAtLeast(end, voter.logEnd);
@@ -40,7 +46,10 @@ export function grantsPreVote(voter: Voting, end: LogEnd): boolean {
 
 const PAUSE_MS = 50;
 
-/** Doubles with each election, and is never nothing, so that two losers do not meet again. */
+/**
+ * A randomized exponential backoff. It is never zero, so two losing candidates do not collide
+ * again.
+ */
 export function pauseAfterLoss(
   attempt: number,
   longestMs: number,
@@ -54,7 +63,7 @@ function isMajority(count: number, voters: number): boolean {
   return 2 * count > voters;
 }
 
-/** Grants and refusals of an election; who has not answered is in neither. */
+/** The granted and denied votes of one election. */
 export class Ballot {
   readonly granted = new Set<number>();
   readonly refused = new Set<number>();
@@ -65,7 +74,7 @@ export class Ballot {
     this.granted.add(self);
   }
 
-  /** A grant stands, whatever comes behind it. */
+  /** A granted vote is never withdrawn. */
   record(voter: number, granted: boolean): void {
     if (granted) {
       this.granted.add(voter);

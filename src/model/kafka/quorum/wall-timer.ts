@@ -1,10 +1,10 @@
 /**
- * Timers of the quorum: by the wall clock, in milliseconds [KRA-8]. A clock that jumps forward expires them;
- * one that jumps back stops them until it has caught up.
+ * Quorum timers, in wall-clock milliseconds [KRA-8]. A forward jump expires them, and a backward
+ * jump stalls them until the clock catches up.
  */
 export class WallTimer {
   #deadline: number;
-  /** The latest time that it was shown. */
+  /** The latest time seen. */
   #seen: number;
 
   constructor(now: number, delay: number) {
@@ -31,20 +31,23 @@ export class WallTimer {
   }
 }
 
-/** Milliseconds; a clock that drifted is corrected by less. */
+/** In milliseconds. Drift corrections are smaller than this. */
 const NOTICEABLE = 1000;
 
-/** Tells when the wall clock of a process is set back. */
+/** Detects backward jumps of a process's wall clock. */
 export class SetBacks {
   #last = 0;
   #latest = 0;
 
-  /** Milliseconds until it shows again what the process has read of it; 0: it was not set back just now. */
+  /**
+   * Returns the milliseconds until the clock reaches the latest time seen, or 0 if it did not just
+   * jump back.
+   */
   look(now: number): number {
     const isSetBack = this.#last - now >= NOTICEABLE;
     this.#last = now;
     this.#latest = Math.max(this.#latest, now);
-    // A timer may be older than an earlier time that the clock was set back.
+    // A timer may predate an earlier backward jump.
     return isSetBack ? this.#latest - now : 0;
   }
 }

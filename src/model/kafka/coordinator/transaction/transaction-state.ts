@@ -1,4 +1,4 @@
-/** The states of a transactional id [TXN-3], and what its coordinator keeps of it [TXN-2]. */
+/** The states of a transactional id [TXN-3] and the metadata that its coordinator keeps [TXN-2]. */
 
 import type { TopicPartitions } from "../../../../protocol/messages/transactions.ts";
 import { AssertionFailed } from "../../../../sim/index.ts";
@@ -11,10 +11,10 @@ export type TransactionState =
   | "CompleteCommit"
   | "CompleteAbort"
   | "Dead"
-  /** In memory only: the epoch is raised, the abort is to follow. */
+  /** In memory only: the epoch has been bumped and the abort follows. */
   | "PrepareEpochFence";
 
-/** Kafka's numbers are the places. */
+/** The index is Kafka's state id. */
 export const STATES: readonly TransactionState[] = [
   "Empty",
   "Ongoing",
@@ -31,7 +31,7 @@ const PREDECESSORS: { readonly [S in TransactionState]: readonly TransactionStat
   Empty: SETTLED,
   Ongoing: ["Ongoing", ...SETTLED],
   PrepareCommit: ["Ongoing"],
-  // An abort of nothing raises the epoch, by the rules of version 2 [TV2-12].
+  // In transaction version 2, an abort without an open transaction bumps the epoch [TV2-12].
   PrepareAbort: ["Ongoing", "PrepareEpochFence", ...SETTLED],
   CompleteCommit: ["PrepareCommit"],
   CompleteAbort: ["PrepareAbort"],
@@ -41,39 +41,39 @@ const PREDECESSORS: { readonly [S in TransactionState]: readonly TransactionStat
 
 export const NO_PRODUCER_ID = -1;
 export const NO_PRODUCER_EPOCH = -1;
-/** From here on a producer needs another id; the last epoch is left for a fence [TXN-12]. */
+/** At this epoch a producer needs a new id. The last epoch is reserved for fencing [TXN-12]. */
 export const EXHAUSTED_EPOCH = 32_766;
 
 export function isExhausted(epoch: number): boolean {
   return epoch >= EXHAUSTED_EPOCH;
 }
 
-/** Immutable: a transition makes a new one. */
+/** Immutable. Each transition creates a new record. */
 export interface TransactionRecord {
   readonly state: TransactionState;
   readonly producerId: number;
   readonly producerEpoch: number;
-  /** The pair that was in force before, for an answer that was lost; -1: none counts. */
+  /** The previous id and epoch, used to recognize a retry after a lost response, or -1. */
   readonly lastProducerId: number;
   readonly lastProducerEpoch: number;
-  /** What follows on an exhausted epoch when the transaction is complete [TV2-11]; -1: the id stays. */
+  /** The id that replaces an exhausted one when the transaction completes [TV2-11], or -1. */
   readonly nextProducerId: number;
-  /** By which rules the producer runs it. */
+  /** The transaction version that the producer uses. */
   readonly transactionVersion: number;
   readonly timeoutMs: number;
   readonly topics: readonly TopicPartitions[];
-  /** Milliseconds of the coordinator's wall clock; -1 while nothing is open. */
+  /** Milliseconds on the coordinator's wall clock, or -1 if no transaction is open. */
   readonly startTimestamp: number;
   readonly lastUpdateTimestamp: number;
 }
 
 export class Transaction {
   readonly id: string;
-  /** What was written, and what may have been done to it since without a word in the log. */
+  /** The last logged state, plus later in-memory changes. */
   current: TransactionRecord;
-  /** The state whose record is being written; null: none [TXN-4]. */
+  /** The state whose record is being written, or null [TXN-4]. */
   pending: TransactionState | null = null;
-  /** The raised epoch of a fence is in force although its abort was not written [TXN-12]. */
+  /** A fencing epoch bump is in effect although writing its abort failed [TXN-12]. */
   fenceFailed = false;
 
   constructor(id: string, current: TransactionRecord) {
@@ -85,7 +85,7 @@ export class Transaction {
     return states.includes(this.current.state);
   }
 
-  /** First phase: nothing else happens to the id until `next` is written, or has failed. */
+  /** Phase one: blocks other transitions until `next` is written or fails. */
   prepare(next: Partial<TransactionRecord> & Pick<TransactionRecord, "state">): TransactionRecord {
     const { state } = next;
     if (this.pending !== null || !PREDECESSORS[state].includes(this.current.state)) {
@@ -96,7 +96,7 @@ export class Transaction {
     return { ...this.current, ...next };
   }
 
-  /** Second phase. */
+  /** Phase two: applies the written record. */
   complete(next: TransactionRecord): void {
     if (this.pending !== next.state) {
       const { id, pending } = this;
@@ -113,7 +113,7 @@ export class Transaction {
     );
   }
 
-  /** Its marker is there, or nobody waits for one any more. */
+  /** Removes a partition whose marker is written or no longer needed. */
   remove(topic: string, partition: number): void {
     const topics = this.current.topics
       .map(({ name, partitions }) => {
@@ -125,7 +125,7 @@ export class Transaction {
   }
 }
 
-/** Both without repetition; partitions in the order in which they came. */
+/** The union of both lists, with partitions in insertion order. */
 export function union(
   topics: readonly TopicPartitions[],
   added: readonly TopicPartitions[],

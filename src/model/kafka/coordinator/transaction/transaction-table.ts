@@ -9,7 +9,7 @@ import type { ReplicaManager } from "../../replica/replica-manager.ts";
 import type { TransactionDecisions } from "./decisions.ts";
 import type { Transaction } from "./transaction-state.ts";
 
-/** What the parts of the coordinator share. */
+/** Dependencies shared by the coordinator's components. */
 export interface TransactionParts {
   readonly context: ProcessContext;
   readonly brokerId: number;
@@ -18,14 +18,14 @@ export interface TransactionParts {
   readonly metadata: MetadataView;
   readonly replicas: ReplicaManager;
   readonly channelTo: (brokerId: number) => BrokerChannel;
-  /** A fresh producer id; null while there is none. */
+  /** Returns a new producer id, or null if none is available yet. */
   readonly nextProducerId: () => number | null;
 }
 
 /** One loaded partition. */
 export interface OwnedPartition {
   readonly partition: number;
-  /** The leader epoch at which it was loaded: that of the coordinator, also in markers [REP-22]. */
+  /** The leader epoch at load time. Markers carry it as the coordinator epoch [REP-22]. */
   readonly epoch: number;
   readonly transactions: Map<string, Transaction>;
 }
@@ -43,21 +43,21 @@ export class TransactionTable {
     return javaHash(transactionalId) % this.#partitions;
   }
 
-  /** Where the id is kept, or why it is not to be had here. */
+  /** Returns the id's loaded partition or an error code. */
   home(transactionalId: string): OwnedPartition | number {
     const partition = this.partitionOf(transactionalId);
     if (this.loading.has(partition)) return ErrorCode.COORDINATOR_LOAD_IN_PROGRESS;
     return this.owned.get(partition) ?? ErrorCode.NOT_COORDINATOR;
   }
 
-  /** The transaction if it is still coordinated under this epoch. */
+  /** Whether this broker still coordinates the transaction in this epoch. */
   still(transaction: Transaction, epoch: number): boolean {
     const home = this.home(transaction.id);
     if (typeof home === "number" || home.epoch !== epoch) return false;
     return home.transactions.get(transaction.id) === transaction;
   }
 
-  /** In the order of the partitions. */
+  /** In partition order. */
   get all(): readonly { readonly home: OwnedPartition; readonly transaction: Transaction }[] {
     const found = [];
     for (const partition of [...this.owned.keys()].sort((a, b) => a - b)) {

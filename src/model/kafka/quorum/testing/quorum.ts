@@ -1,4 +1,4 @@
-/** A world of voters, and of nodes that only follow, without any controller: for the tests of this folder. */
+/** Test fixture: Raft voters and observers without a controller. */
 
 import { SECOND, type SimNode, World } from "../../../../sim/index.ts";
 import type {
@@ -19,7 +19,7 @@ import { RaftNode } from "../raft-node.ts";
 export interface QuorumSetup {
   readonly voters?: number;
   readonly observers?: number;
-  /** Controllers that vote at first, where that may change; absent: all voters, for ever. */
+  /** The number of initial voters of a dynamic quorum. If absent, the quorum is static. */
   readonly firstVoters?: number;
   readonly seed?: string;
   readonly config?: Partial<BrokerConfig>;
@@ -27,7 +27,7 @@ export interface QuorumSetup {
   readonly start?: boolean;
 }
 
-/** What a node's listener was told. */
+/** The events that a node's listener received. */
 export interface Told {
   committed: MetadataBatch[];
   loaded: MetadataSnapshot[];
@@ -100,7 +100,7 @@ export class TestQuorum {
     this.world.runUntil(this.world.now + seconds * SECOND);
   }
 
-  /** Runs until a voter's listener was told that it leads; gives its index. */
+  /** Runs until a voter is elected, and returns its index. */
   leader(limit = 30): number {
     const leads = (i: number) => {
       const { running, paused } = this.nodes[i] as SimNode;
@@ -125,7 +125,7 @@ export class TestQuorum {
     return written;
   }
 
-  /** Asks a node to change the voters, or who they are; gives the answer when it is there. */
+  /** Sends an admin request about the voters. The result's `body` is set when the response arrives. */
   askAboutVoters<A extends VoterApi>(at: number, api: A, body: ControllerRequestBody[A]) {
     const answer: { body: ControllerResponseBody[A] | null } = { body: null };
     const request = { response: false, api, correlationId: 0, body };
@@ -144,13 +144,13 @@ export class TestQuorum {
     this.nodes[at]?.context?.enter(action);
   }
 
-  /** Names that a node's listener has, in order. */
+  /** The record names that a node's listener received, in order. */
   names(at: number): string[] {
     const records = this.reported[at]?.committed.flatMap((batch) => batch.records) ?? [];
     return records.flatMap((record) => (record.type === "FeatureLevel" ? [record.name] : []));
   }
 
-  /** Cuts a node off from some others, in both directions, or joins them again. */
+  /** Blocks or unblocks traffic between a node and its peers in both directions. */
   cut(at: number, peers: readonly number[], cut = true): void {
     const { network } = this.world;
     for (const peer of peers) {
