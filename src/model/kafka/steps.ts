@@ -62,6 +62,8 @@ export interface CheckpointsTruncated extends ReplicaStep {
 /** Log recovery finished validating the segments. */
 export interface SegmentsRecovered extends ReplicaStep {
   readonly kind: "SegmentsRecovered";
+  /** The base offset of the oldest segment on disk. */
+  readonly firstOffset: number;
   /** Base offset of the first validated segment. Infinite if none was validated. */
   readonly scannedFrom: number;
   /** Offset after the last valid batch before the first corrupt one. Infinite without corruption. */

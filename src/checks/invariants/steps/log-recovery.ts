@@ -58,11 +58,12 @@ function staleCheckpoint(step: CheckpointsTruncated): string | null {
 }
 
 function recoveryProblem(step: SegmentsRecovered, synced: number): string | null {
-  const { scannedFrom, validEnd, logEndOffset } = step;
+  const { firstOffset, scannedFrom, validEnd, logEndOffset } = step;
   if (logEndOffset > validEnd) {
     return `found a corrupt batch at offset ${validEnd} during recovery but kept its log up to ${logEndOffset}`;
   }
   const trustedEnd = Math.min(scannedFrom, logEndOffset);
-  if (trustedEnd <= synced) return null;
+  // Retention may have deleted the unsynced segments, and then nothing was skipped.
+  if (trustedEnd <= Math.max(synced, firstOffset)) return null;
   return `skipped recovery up to offset ${trustedEnd}, but had synced its log only up to ${synced}`;
 }

@@ -148,7 +148,8 @@ function loadSegments(identity: LogIdentity, scanFrom: number): LoadedSegments {
   if (segments.length === 0) segments.push(LogSegment.create(disk, directory, 0, 0));
   const { brokerId: broker, topic, partition } = identity;
   const logEndOffset = (segments.at(-1) as LogSegment).nextOffset;
-  const recovered = { broker, topic, partition, scannedFrom, validEnd, logEndOffset };
+  const firstOffset = offsets[0] ?? 0;
+  const recovered = { broker, topic, partition, firstOffset, scannedFrom, validEnd, logEndOffset };
   context.observeStep<SegmentsRecovered>({ kind: "SegmentsRecovered", ...recovered });
   return { segments, dropped };
 }
