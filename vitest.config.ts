@@ -45,23 +45,22 @@ const alias = Object.keys(exports)
   }));
 
 export default defineConfig({
-  resolve: { alias },
   test: {
     projects: Object.entries(PROJECTS).map(([name, include], index) => ({
-      extends: true,
+      resolve: { alias },
       test: {
         name,
         include,
         exclude: ["**/node_modules/**", ...Object.values(PROJECTS).slice(0, index).flat()],
         isolate: !SHARED_MODULES.includes(name),
+        pool: "threads",
+        // Cache the compiled TypeScript between runs.
+        experimental: { fsModuleCache: true },
+        testTimeout: 120_000,
+        // On a busy machine, a hook that bundles the program takes as long as a test.
+        hookTimeout: 120_000,
       },
     })),
-    // Cache the compiled TypeScript between runs.
-    experimental: { fsModuleCache: true },
-    testTimeout: 120_000,
-    // On a busy machine, a hook that bundles the program takes as long as a test.
-    hookTimeout: 120_000,
-    pool: "threads",
     // The default leaves one core idle, which is half of a small machine.
     maxWorkers: "100%",
   },

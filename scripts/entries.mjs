@@ -1,4 +1,4 @@
-// What the build reads from package.json: the library's entry points, and the packages that are not bundled.
+// Reads the library's entry points, and the packages that are not bundled, from package.json.
 import { readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";

@@ -1,4 +1,4 @@
-/** What a documented command must do, beyond exiting with 0. Each subcommand has its own expectation. */
+/** Checks the result of a documented command, beyond its exit code. Each subcommand has an expectation. */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "vitest";

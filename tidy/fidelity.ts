@@ -9,7 +9,7 @@ import { LEFT_OUT, type Rule } from "../src/model/rules.ts";
 export const ROOT = resolve(import.meta.dirname, "..");
 
 /** Prefixes that look like rule ids but are proposals, tickets, encodings or hashes. */
-const OTHERS = "KIP|KAFKA|ZOOKEEPER|UTF|SHA";
+const OTHERS = "KIP|KAFKA|ZOOKEEPER|UTF|SHA|CRC";
 const CITATION = new RegExp(`\\b(?!(?:${OTHERS})-)([A-Z]{2,}\\d?)-(\\d+)(?:\\.\\.(\\d+))?`, "g");
 /** A longer range is a table of contents, not a citation. */
 const LONGEST_RANGE = 6;
@@ -53,7 +53,7 @@ export function isTest(path: string): boolean {
 }
 
 /**
- * Whether a file is part of the model. A citation in a check, variant or report does not implement
+ * True if a file is part of the model. A citation in a check, variant or report does not implement
  * a rule.
  */
 export function isModel(path: string): boolean {

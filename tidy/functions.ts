@@ -63,10 +63,8 @@ export const TOO_LONG: readonly string[] = [
   // src/campaign
   "src/campaign/expect-trial.ts expectTrial",
   // src/cli
-  "src/cli/campaign-command.ts campaignCommandLine",
   "src/cli/validate-commands.ts registerJudging",
   "src/cli/inspect-commands.ts registerLooking",
-  "src/cli/run-command.ts runCommandLine",
   "src/cli/run-commands.ts registerRunning",
   "src/cli/sweep-command.ts sweepCommandLine",
   // src/ui/report

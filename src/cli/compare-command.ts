@@ -2,7 +2,6 @@
 import { join, resolve } from "node:path";
 import { NoJava } from "../apps/jvm/index.ts";
 import { packageRoot } from "../campaign/library.ts";
-import { CannotCompare } from "../real-kafka/java-helpers.ts";
 import { CannotRunKafka } from "../real-kafka/limits.ts";
 import { modeOf } from "../scenario/mode.ts";
 import { StoryError } from "../stories/arguments.ts";
@@ -111,7 +110,7 @@ async function compareOn(
       return comparison;
     });
   } catch (error) {
-    const isFixable = [CannotCompare, CannotRunKafka, NoJava].some((kind) => error instanceof kind);
+    const isFixable = [CannotRunKafka, NoJava].some((kind) => error instanceof kind);
     throw isFixable ? new UsageError((error as Error).message) : error;
   }
 }

@@ -1,4 +1,4 @@
-/** What a `Cluster` needs from the implementation behind it: the model or real Kafka. */
+/** The interface between a `Cluster` and its implementation: the model or real Kafka. */
 import type { ClusterAddresses } from "../model/clients/api.ts";
 import { type BrokerConfig, brokerConfig } from "../model/kafka/config.ts";
 import type { Scenario } from "../scenario/scenario.ts";

@@ -17,7 +17,7 @@ export interface ControllersOptions {
   readonly count: number;
   /** How many controllers are voters initially. The default is all of them. */
   readonly voters?: number | undefined;
-  /** Whether the first brokers, which must be the next nodes added, are also the controllers. */
+  /** True if the first brokers, which must be the next nodes added, are also the controllers. */
   readonly combined?: boolean | undefined;
   readonly config: BrokerConfig;
   readonly replaced: ReplacedByVariant;

@@ -58,7 +58,7 @@ function nameOf(key: number, port: number): string {
   return OTHER_APIS[key] ?? NAMES.get(apiOf(key)) ?? `Api${key}`;
 }
 
-/** Whether real servers send messages of a type such as `Fetch.response`. */
+/** True if real servers send messages of a type such as `Fetch.response`. */
 export function isKafkaMessage(type: string): boolean {
   const names = ["FetchMetadata", ...Object.values(OTHER_APIS), ...NAMES.values()];
   return names.includes(type.split(".")[0] as string);

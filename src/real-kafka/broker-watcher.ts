@@ -223,7 +223,7 @@ export class BrokerWatcher {
     );
   }
 
-  /** Of the responses to clients, the checks need only the results of writes. */
+  /** The checks need only the responses to Produce requests. */
   #responded(broker: Broker, request: RequestFrame, answer: ResponseBody[ApiName]): void {
     if (request.api !== "Produce") return;
     const { acks, topicData } = request.body;

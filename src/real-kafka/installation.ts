@@ -3,7 +3,6 @@
  * configuration, and a class archive that halves the startup time. It is prepared once, in the
  * user's cache folder.
  */
-import { spawn } from "node:child_process";
 import { createHash } from "node:crypto";
 import {
   existsSync,
@@ -18,8 +17,15 @@ import { join, resolve } from "node:path";
 import { installation as findAgent } from "../apps/jvm/index.ts";
 import { BROKER_LOGGERS, PARTITION_LOGGER } from "./broker-lines.ts";
 import { normalCheckpoint } from "./checkpoint.ts";
-import { classPathOf, fetchKafka, jarsIn, KAFKA_JAR, make, releaseFolder } from "./kafka-jars.ts";
-import { CannotRunKafka } from "./limits.ts";
+import {
+  classPathOf,
+  fetchKafka,
+  jarsIn,
+  KAFKA_JAR,
+  make,
+  releaseFolder,
+  runTool,
+} from "./kafka-jars.ts";
 
 export interface Installation {
   /** The version on Maven Central, or the folder of the jars. */
@@ -70,7 +76,7 @@ export async function installKafka(
   const isFolder = kafka.includes("/");
   const release = isFolder ? jarsIn(resolve(kafka)) : kafka;
   const { java } = findAgent();
-  const from = isFolder ? release : await fetchKafka(kafka, run, say);
+  const from = isFolder ? release : await fetchKafka(kafka, say);
   const names = readdirSync(from)
     .filter((name) => name.endsWith(".jar"))
     .sort();
@@ -125,7 +131,7 @@ async function prepare(folder: string, jars: string, java: string): Promise<void
       "-c",
       properties,
     ];
-    await run(java, ["-XX:TieredStopAtLevel=1", "-cp", jars, ...tool], folder);
+    await runTool(java, ["-XX:TieredStopAtLevel=1", "-cp", jars, ...tool], folder);
     for (const name of readdirSync(at, { recursive: true }) as string[]) {
       if (!name.endsWith(".checkpoint")) continue;
       const file = join(at, name);
@@ -155,24 +161,4 @@ function log4j2(): string {
     "rootLogger.level=WARN\nrootLogger.appenderRef.out.ref=out\nappender.out.type=Console\nappender.out.name=out\n" +
     `appender.out.layout.type=PatternLayout\nappender.out.layout.pattern=%p %m%n\n${loggers.join("")}`
   );
-}
-
-/** Throws CannotRunKafka with the end of the output if the command fails. */
-function run(command: string, words: readonly string[], cwd: string): Promise<void> {
-  const child = spawn(command, words, { cwd, stdio: ["ignore", "pipe", "pipe"] });
-  let said = "";
-  for (const stream of [child.stdout, child.stderr]) {
-    stream.on("data", (chunk: Buffer) => {
-      said = (said + chunk).slice(-2000);
-    });
-  }
-  return new Promise((done, failed) => {
-    child.once("error", () =>
-      failed(new CannotRunKafka(`real Kafka needs ${command}, which was not found`)),
-    );
-    child.once("close", (code) => {
-      if (code === 0) done();
-      else failed(new CannotRunKafka(`${command} failed (${code ?? "killed"}):\n${said.trim()}`));
-    });
-  });
 }

@@ -2,16 +2,14 @@
  * Downloads a Kafka release with the local Maven and compiles the Java helpers against it. Both are
  * kept in the user's cache folder, per version.
  */
-import { execFileSync, spawn } from "node:child_process";
+import { execFileSync } from "node:child_process";
 import { createHash } from "node:crypto";
 import { existsSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Mode } from "../scenario/mode.ts";
-import { classPathOf, fetchKafka, make, type RunCommand, releaseFolder } from "./kafka-jars.ts";
+import { classPathOf, fetchKafka, make, releaseFolder, runTool } from "./kafka-jars.ts";
 import type { Keeper } from "./keeper.ts";
-
-/** A problem that the user can fix, such as a missing or failing tool. */
-export class CannotCompare extends Error {}
+import { CannotRunKafka } from "./limits.ts";
 
 export interface Installation {
   readonly kafka: string;
@@ -24,14 +22,14 @@ export interface Installation {
 
 const JAVA_NEEDED = 17;
 
-/** Throws CannotCompare with a list of the missing tools. */
+/** Throws CannotRunKafka with a list of the missing tools. */
 export function checkTools(): void {
   const missing = missingTools();
   if (process.platform !== "linux") {
     missing.unshift("Linux");
   }
   if (missing.length === 0) return;
-  throw new CannotCompare(`real Kafka needs ${missing.join(", and ")}`);
+  throw new CannotRunKafka(`real Kafka needs ${missing.join(", and ")}`);
 }
 
 /** Lists the tools for downloading and compiling that are not installed. */
@@ -96,8 +94,7 @@ export async function installHelpers(
   keeper: Keeper,
   say: (text: string) => void,
 ): Promise<{ readonly jars: string; readonly classes: string }> {
-  const withKeeper: RunCommand = (command, words, cwd) => run(command, words, cwd, keeper);
-  const jars = await fetchKafka(kafka, withKeeper, say);
+  const jars = await fetchKafka(kafka, say, keeper);
   const helpers = folders.flatMap((at) => {
     return readdirSync(at)
       .filter((name) => name.endsWith(".java"))
@@ -114,8 +111,13 @@ export async function installHelpers(
         writeFileSync(join(made, name), text.replaceAll(RECORDS, packages));
         return name;
       });
-      await run("javac", ["-nowarn", "-cp", `${jars}/*`, "-d", "classes", ...files], made, keeper);
-      await run("jar", ["cf", "helpers.jar", "-C", "classes", "."], made, keeper);
+      await runTool(
+        "javac",
+        ["-nowarn", "-cp", `${jars}/*`, "-d", "classes", ...files],
+        made,
+        keeper,
+      );
+      await runTool("jar", ["cf", "helpers.jar", "-C", "classes", "."], made, keeper);
     });
   }
   return { jars, classes };
@@ -132,23 +134,4 @@ function recordPackage(jars: string): string {
   const clients = readdirSync(jars).find((name) => name.startsWith("kafka-clients-")) ?? "";
   const isMoved = readFileSync(join(jars, clients)).includes(`${moved.replaceAll(".", "/")}Record`);
   return isMoved ? moved : RECORDS;
-}
-
-/** Throws CannotCompare with the end of the output if the command fails. */
-function run(command: string, args: readonly string[], cwd: string, keeper: Keeper): Promise<void> {
-  const child = spawn(command, args, { cwd, detached: true, stdio: ["ignore", "pipe", "pipe"] });
-  keeper.keep(child);
-  let said = "";
-  for (const stream of [child.stdout, child.stderr]) {
-    stream.on("data", (chunk: Buffer) => {
-      said = (said + chunk).slice(-2000);
-    });
-  }
-  return new Promise((resolve, reject) => {
-    child.once("error", reject);
-    child.once("close", (code) => {
-      if (code === 0) resolve();
-      else reject(new CannotCompare(`${command} failed (${code ?? "killed"}):\n${said.trim()}`));
-    });
-  });
 }

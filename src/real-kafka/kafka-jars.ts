@@ -1,4 +1,5 @@
 /** Locates Kafka's jars: a release, which the local Maven downloads once, or the user's own build. */
+import { spawn } from "node:child_process";
 import {
   existsSync,
   mkdirSync,
@@ -11,9 +12,37 @@ import {
 } from "node:fs";
 import { homedir } from "node:os";
 import { join } from "node:path";
+import type { Keeper } from "./keeper.ts";
 import { CannotRunKafka } from "./limits.ts";
 
-export type RunCommand = (command: string, words: readonly string[], cwd: string) => Promise<void>;
+/**
+ * Runs a build tool, and throws CannotRunKafka with the end of its output if it fails. With a `keeper`, the
+ * tool runs in its own process group and the keeper ends it.
+ */
+export function runTool(
+  command: string,
+  args: string[],
+  cwd: string,
+  keeper?: Keeper,
+): Promise<void> {
+  const detached = keeper !== undefined;
+  const child = spawn(command, args, { cwd, detached, stdio: ["ignore", "pipe", "pipe"] });
+  keeper?.keep(child);
+  let output = "";
+  for (const stream of [child.stdout, child.stderr]) {
+    stream.on("data", (chunk: Buffer) => {
+      output = (output + chunk).slice(-2000);
+    });
+  }
+  return new Promise((resolve, reject) => {
+    const fail = (message: string) => reject(new CannotRunKafka(message));
+    child.once("error", () => fail(`real Kafka needs ${command}, which was not found`));
+    child.once("close", (code) => {
+      if (code === 0) resolve();
+      else fail(`${command} failed (${code ?? "killed"}):\n${output.trim()}`);
+    });
+  });
+}
 
 /** The cache folder of a release. */
 export function releaseFolder(release: string): string {
@@ -24,8 +53,8 @@ export function releaseFolder(release: string): string {
 /** Downloads a release if necessary, and returns the folder of its jars. */
 export async function fetchKafka(
   release: string,
-  run: RunCommand,
   say: (text: string) => void,
+  keeper?: Keeper,
 ): Promise<string> {
   const folder = releaseFolder(release);
   const jars = join(folder, "jars");
@@ -34,7 +63,7 @@ export async function fetchKafka(
   await make(jars, async (made) => {
     writeFileSync(join(made, "pom.xml"), pom(release));
     const copy = ["-q", "-B", "dependency:copy-dependencies", "-DincludeScope=runtime"];
-    await run("mvn", [...copy, `-DoutputDirectory=${made}`], made);
+    await runTool("mvn", [...copy, `-DoutputDirectory=${made}`], made, keeper);
   });
   return jars;
 }

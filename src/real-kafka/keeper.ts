@@ -1,6 +1,5 @@
 /**
- * Ends this program's child processes however the program itself ends: Ctrl-C, an error or `kill
- * -9`.
+ * Ends this program's child processes, even if it exits through Ctrl-C, an error or `kill -9`.
  *
  * A small shell holds the list of processes and waits for the end of its input, which comes when
  * this program closes the pipe or exits. It then kills the processes and removes their working

@@ -18,7 +18,7 @@ export interface Appended {
 }
 
 export interface LogChanges {
-  /** Whether the log was deleted. */
+  /** True if the log was deleted. */
   readonly isGone: boolean;
   /** The log end offset before a truncation, or null if there was none. */
   readonly cutFrom: number | null;

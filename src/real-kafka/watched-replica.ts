@@ -17,9 +17,9 @@ export class WatchedReplica {
   isr: readonly number[] = [];
   /** False while the process recovers the log, until it assigns the replica a role. */
   loaded = false;
-  /** Whether the disk may have lost data since the log was loaded. */
+  /** True if the disk may have lost data since the log was loaded. */
   mayHaveLostData = false;
-  /** Whether anything but the end of the active segment may have changed since the last read. */
+  /** True if anything but the end of the active segment may have changed since the last read. */
   isChanged = false;
   #logStartOffset = 0;
   /** The high watermark at the last compaction, or null once that compaction has been reported. */

@@ -32,7 +32,7 @@ const REWORDED: readonly (readonly [former: RegExp, current: string])[] = [
   [/, and never sees (\d+) changes before the last$/, ", skipping $1 intermediate changes"],
 ];
 
-/** Whether a printed line matches an expected line, in the current wording or in an earlier one. */
+/** True if a printed line matches an expected line, in the current wording or in an earlier one. */
 export function matchesExpected(printed: string, expected: string): boolean {
   if (printed === expected) return true;
   return printed === REWORDED.reduce((line, [from, to]) => line.replace(from, to), expected);

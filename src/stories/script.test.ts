@@ -58,7 +58,8 @@ describe("a story for one cluster", () => {
 
   it("every shipped story that does not depend on ZooKeeper runs to its end in KRaft mode", () => {
     const folder = join(import.meta.dirname, "..", "..", "scenarios", "stories");
-    const texts = readdirSync(folder).map((name) => readFileSync(join(folder, name), "utf8"));
+    const files = readdirSync(folder).filter((name) => name.endsWith(".txt"));
+    const texts = files.map((name) => readFileSync(join(folder, name), "utf8"));
     const reported = texts.filter(
       (text) => supportsMode(text, "kraft") && supportsMode(text, "zookeeper"),
     );

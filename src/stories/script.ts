@@ -9,6 +9,7 @@ import { BROKER_DEFAULTS, type BrokerConfigKey } from "../model/kafka/config.ts"
 import type { Mode } from "../scenario/mode.ts";
 import { StoryError } from "./arguments.ts";
 import { parseStory, type StoryCommand, splitCommand } from "./format.ts";
+import type { Features } from "./real/versions.ts";
 import { Interpreter } from "./story.ts";
 
 export interface ScriptStep {
@@ -18,8 +19,6 @@ export interface ScriptStep {
   readonly printed: readonly string[];
   readonly modelOnly: string | null;
 }
-
-type Features = { readonly [key: string]: boolean | string };
 
 /** The Kafka version and the metadata mode to run a story with. */
 export interface Setting {
@@ -37,7 +36,7 @@ const NEEDS_ZOOKEEPER = [
 ];
 
 /**
- * Whether a story can run in a metadata mode. The comment `# only with ZooKeeper: why` excludes
+ * True if a story can run in a metadata mode. The comment `# only with ZooKeeper: why` excludes
  * KRaft for a story that would end differently there.
  */
 export function supportsMode(text: string, mode: Mode): boolean {

@@ -14,8 +14,9 @@ import { spawn } from "node:child_process";
 import { mkdtempSync, readFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { CannotCompare, checkTools, install } from "../../../src/real-kafka/java-helpers.ts";
+import { checkTools, install } from "../../../src/real-kafka/java-helpers.ts";
 import { Keeper } from "../../../src/real-kafka/keeper.ts";
+import { CannotRunKafka } from "../../../src/real-kafka/limits.ts";
 import { type Started, startKafka } from "./kafka.ts";
 import { firstMessage, measure } from "./load.ts";
 
@@ -64,7 +65,7 @@ async function realKafka(): Promise<Contender | null> {
     const start: Contender["start"] = (folder, own) => startKafka(installation, folder, own);
     return { name: `Kafka ${KAFKA}`, start };
   } catch (error) {
-    if (!(error instanceof CannotCompare)) throw error;
+    if (!(error instanceof CannotRunKafka)) throw error;
     console.error(error.message);
     return null;
   } finally {

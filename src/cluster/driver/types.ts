@@ -93,7 +93,7 @@ export interface DrivenProducer {
   send(records: readonly OutgoingRecord[]): void;
   /** Runs the cluster until the step completes, for at most `limit`. */
   transaction(step: TransactionStep, limit: Micros): Status;
-  /** Whether every record has an outcome. */
+  /** True if every record has an outcome. */
   isIdle(): boolean;
   /** The outcomes since the last call, and the records that are still in flight. */
   takeOutcomes(): { settled: SendOutcome[]; inFlight: OutgoingRecord[] };

@@ -9,7 +9,7 @@ import { type Arguments, noSuch, StoryError } from "../arguments.ts";
 import { formatState, formatStatus, readIds, readPartition } from "../notation.ts";
 import type { Command } from "../session.ts";
 
-/** Printed for a request that got no response, by the commands that have always printed it. */
+/** `topic` and `unregister` print this if there is no response. Story files may depend on it. */
 const UNKNOWN = "UNKNOWN_SERVER_ERROR";
 
 export const ADMIN_COMMANDS: { readonly [name: string]: Command } = {

@@ -35,7 +35,7 @@ export interface ControlPlane {
   controller(processes: Processes): string | null;
   /** Every committed state of a partition, oldest first. */
   states(processes: Processes, topic: string, partition: number): Leadership[];
-  /** Whether the broker is registered and not fenced. */
+  /** True if the broker is registered and not fenced. */
   isRegistered(processes: Processes, broker: string): boolean;
 }
 

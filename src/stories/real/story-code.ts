@@ -20,7 +20,7 @@ log4j.appender.out.layout.ConversionPattern=%p %c{1} %m%n
 `;
 
 /**
- * `sources` is the folder of the Java helpers. Throws CannotCompare or NoJava if something is
+ * `sources` is the folder of the Java helpers. Throws CannotRunKafka or NoJava if something is
  * missing.
  */
 export async function installStoryCode(

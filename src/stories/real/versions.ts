@@ -22,7 +22,7 @@ export interface KafkaVersion {
   readonly features: Features;
   /** The feature switches of its producers. */
   readonly producer?: Features;
-  /** Whether features are set when formatting a disk, instead of in the broker settings. */
+  /** True if features are set when formatting a disk, instead of in the broker settings. */
   readonly formatted: boolean;
 }
 

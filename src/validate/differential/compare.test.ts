@@ -1,7 +1,7 @@
 /** Compares the model with Kafka's own classes, if a JDK and Maven are available. */
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
-import { CannotCompare } from "../../real-kafka/java-helpers.ts";
+import { CannotRunKafka } from "../../real-kafka/limits.ts";
 import { type Asked, compareByRandom } from "./compare.ts";
 import { SUBJECTS } from "./subjects.ts";
 
@@ -20,7 +20,7 @@ const missing = await compare({
 }).then(
   () => null,
   (error: unknown) => {
-    if (error instanceof CannotCompare) return error.message.split("\n")[0];
+    if (error instanceof CannotRunKafka) return error.message.split("\n")[0];
     throw error;
   },
 );

@@ -5,8 +5,9 @@
 import { mkdtempSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { CannotCompare, installHelpers, missingTools } from "../../real-kafka/java-helpers.ts";
+import { installHelpers, missingTools } from "../../real-kafka/java-helpers.ts";
 import { Keeper } from "../../real-kafka/keeper.ts";
+import { CannotRunKafka } from "../../real-kafka/limits.ts";
 import { brokerDefaultsOf, findRelease, type KafkaRelease } from "../../scenario/kafka-release.ts";
 import { type Comparing, type Outcome, RandomComparison } from "./comparison.ts";
 import { KafkaSide } from "./kafka-side.ts";
@@ -41,10 +42,11 @@ function sourcesOf(release: string): string[] {
 /** Cached, because the check starts two JVMs. */
 let missing: string[] | undefined;
 
-/** Throws CannotCompare if a prerequisite is missing. Leaves no processes running. */
+/** Throws CannotRunKafka if a prerequisite is missing. Leaves no processes running. */
 export async function compareByRandom(asked: Asked): Promise<Outcome> {
   missing ??= missingTools();
-  if (missing.length > 0) throw new CannotCompare(`Kafka's classes need ${missing.join(", and ")}`);
+  if (missing.length > 0)
+    throw new CannotRunKafka(`Kafka's classes need ${missing.join(", and ")}`);
   const { subject, release, helpers, say } = asked;
   const scratch = scratchFolder();
   const keeper = new Keeper(scratch);

@@ -2,8 +2,8 @@
 import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
 import { createInterface } from "node:readline";
-import { CannotCompare } from "../../real-kafka/java-helpers.ts";
 import type { Keeper } from "../../real-kafka/keeper.ts";
+import { CannotRunKafka } from "../../real-kafka/limits.ts";
 
 const SAID_LIMIT = 4_000;
 
@@ -35,7 +35,7 @@ export class KafkaSide {
   }
 
   #gone(): Error {
-    return new CannotCompare(`the JVM running Kafka's classes has exited:\n${this.#said.trim()}`);
+    return new CannotRunKafka(`the JVM running Kafka's classes has exited:\n${this.#said.trim()}`);
   }
 
   /** Sends one run. `taken` resolves when more input may be sent. */

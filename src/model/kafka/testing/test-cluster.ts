@@ -5,24 +5,17 @@
 
 import { type ClusterSpec, clusterSpec } from "../../../cluster/backend.ts";
 import { Cluster } from "../../../cluster/cluster.ts";
+import { Ledger } from "../../../cluster/driver/ledger.ts";
 import { modelBackend } from "../../../cluster/model-backend.ts";
 import type { ApiName, RequestBody, ResponseBody } from "../../../protocol/apis.ts";
 import type { CreatableTopic } from "../../../protocol/messages/admin.ts";
 import { newBatch } from "../../../protocol/records.ts";
-import {
-  type Observation,
-  type ProcessContext,
-  SECOND,
-  type SimNode,
-  type World,
-} from "../../../sim/index.ts";
+import { type ProcessContext, SECOND, type SimNode, type World } from "../../../sim/index.ts";
+import { formatState } from "../../../stories/notation.ts";
 import type { VariantId } from "../../variants/registry.ts";
-import type { ZooKeeperObservation } from "../../zookeeper/observations.ts";
-import type { Txn } from "../../zookeeper/txn.ts";
 import type { BrokerConfig } from "../config.ts";
 import { InterBrokerChannel } from "../network/broker-channel.ts";
 import type { KafkaObservation } from "../observations.ts";
-import { decodePartitionState } from "../zookeeper/znodes.ts";
 
 export interface TestClusterOptions {
   readonly seed?: string;
@@ -42,19 +35,15 @@ export interface Observed<O> {
 
 type Servers = Partial<ClusterSpec["cluster"]>;
 
-const STATE_PATH = /^\/brokers\/topics\/(.+)\/partitions\/(\d+)\/state$/;
-
 export class TestCluster {
   readonly world: World;
   readonly zooKeepers: readonly SimNode[];
   readonly brokers: readonly SimNode[];
   readonly facts: Observed<KafkaObservation>[] = [];
-  /** `leader/leaderEpoch/partitionEpoch [isr]` of every write, by `topic-partition`. */
-  readonly states = new Map<string, string[]>();
   /** The committed znodes, by path. */
-  readonly znodes = new Map<string, string>();
+  readonly znodes: ReadonlyMap<string, string>;
   readonly #cluster: Cluster;
-  #applied = 0;
+  readonly #ledger: Ledger;
   #probe: ProcessContext | null = null;
   readonly #connections = new Map<number, InterBrokerChannel>();
 
@@ -72,7 +61,11 @@ export class TestCluster {
     this.world = world;
     this.zooKeepers = zooKeepers;
     this.brokers = brokers;
-    world.observers.onAny((fact, _node, at) => this.#observed(fact, at));
+    this.#ledger = new Ledger(world, this.#cluster.view);
+    this.znodes = this.#ledger.znodes;
+    world.observers.onAny((fact, _node, at) => {
+      if (!fact.kind.startsWith("Zk")) this.facts.push({ fact: fact as KafkaObservation, at });
+    });
     const probe = world.addNode({
       name: "probe",
       group: "client",
@@ -111,33 +104,6 @@ export class TestCluster {
     this.#cluster.until(condition, limit * SECOND, String(condition));
   }
 
-  #observed(observation: Observation, at: number): void {
-    const fact = observation as ZooKeeperObservation | KafkaObservation;
-    if (fact.kind === "ZkApplied") {
-      if (fact.index <= this.#applied) return;
-      this.#applied = fact.index;
-      this.#apply(fact.txn);
-    } else if (!fact.kind.startsWith("Zk")) {
-      this.facts.push({ fact: fact as KafkaObservation, at });
-    }
-  }
-
-  #apply(txn: Txn): void {
-    if (txn.type === "multi") for (const part of txn.txns) this.#apply(part);
-    else if (txn.type === "create" || txn.type === "setData") {
-      this.znodes.set(txn.path, txn.data);
-      const match = STATE_PATH.exec(txn.path);
-      if (match === null) return;
-      const version = txn.type === "create" ? 0 : txn.version;
-      const state = decodePartitionState(txn.data, version);
-      const { leader, leaderEpoch, partitionEpoch, isr } = state;
-      const key = `${match[1]}-${match[2]}`;
-      const written = `${leader}/${leaderEpoch}/${partitionEpoch} [${isr.join(",")}]`;
-      this.states.set(key, [...(this.states.get(key) ?? []), written]);
-    } else if (txn.type === "delete") this.znodes.delete(txn.path);
-    else if (txn.type === "closeSession") for (const path of txn.paths) this.znodes.delete(path);
-  }
-
   // --- queries ----------------------------------------------------------------------------------
 
   of<K extends KafkaObservation["kind"]>(kind: K): (KafkaObservation & { readonly kind: K })[] {
@@ -156,9 +122,9 @@ export class TestCluster {
     return text === undefined ? null : (JSON.parse(text) as { brokerid: number }).brokerid;
   }
 
-  /** All states that were written. */
+  /** Every committed state, as `leader/leaderEpoch/partitionEpoch [isr]`. */
   history(partition: string): readonly string[] {
-    return this.states.get(partition) ?? [];
+    return this.#ledger.states.get(partition)?.map(formatState) ?? [];
   }
 
   /** The last state written. */

@@ -1,8 +1,9 @@
 /** Runs third-party clients as separate processes against a served cluster. */
 import { execFileSync, spawn } from "node:child_process";
 import { join } from "node:path";
-import { CannotCompare, checkTools, install } from "../../../real-kafka/java-helpers.ts";
+import { checkTools, install } from "../../../real-kafka/java-helpers.ts";
 import { Keeper } from "../../../real-kafka/keeper.ts";
+import { CannotRunKafka } from "../../../real-kafka/limits.ts";
 
 const PROGRAMS = join(import.meta.dirname, "clients");
 const HELPERS = join(import.meta.dirname, "../../../real-kafka/java");
@@ -46,7 +47,7 @@ async function java(): Promise<Command | string> {
     const args = ["-XX:TieredStopAtLevel=1", "-cp", classPath, join(PROGRAMS, "Session.java")];
     return { program: "java", args };
   } catch (error) {
-    if (error instanceof CannotCompare) return error.message;
+    if (error instanceof CannotRunKafka) return error.message;
     throw error;
   } finally {
     await keeper.close();

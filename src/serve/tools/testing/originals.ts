@@ -5,8 +5,9 @@ import { dirname, join } from "node:path";
 import { createInterface, type Interface } from "node:readline";
 import type { Readable, Writable } from "node:stream";
 import { promisify } from "node:util";
-import { CannotCompare, checkTools, install } from "../../../real-kafka/java-helpers.ts";
+import { checkTools, install } from "../../../real-kafka/java-helpers.ts";
 import { Keeper } from "../../../real-kafka/keeper.ts";
+import { CannotRunKafka } from "../../../real-kafka/limits.ts";
 import type { ToolOutput } from "./run-tool.ts";
 
 export const KAFKA = "3.9.2";
@@ -45,7 +46,9 @@ export async function findOriginals(): Promise<{ classPath: string } | { missing
     }
     return { classPath: `${jar}:${classPath}` };
   } catch (error) {
-    return { missing: error instanceof CannotCompare ? error.message : "Maven has no kafka-tools" };
+    return {
+      missing: error instanceof CannotRunKafka ? error.message : "Maven has no kafka-tools",
+    };
   } finally {
     await keeper.close();
   }

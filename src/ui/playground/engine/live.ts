@@ -53,7 +53,7 @@ export class Live {
     return this.#driver.world.now - this.#zero;
   }
 
-  /** Whether these actions extend those already done, so that no replay is needed. */
+  /** True if these actions extend those already done, so that no replay is needed. */
   canContinue(scene: Scene, actions: readonly Action[]): boolean {
     const { done } = this;
     if (scene.join("\n") !== this.scene.join("\n") || actions.length < done.length) return false;

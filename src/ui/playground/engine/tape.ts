@@ -175,7 +175,7 @@ export interface Ask {
 
 export interface Answer {
   readonly id: number;
-  /** Whether the reel restarts from the beginning. */
+  /** True if the reel restarts from the beginning. */
   readonly anew: boolean;
   readonly reel: Reel | null;
   /** A counter of responses, which the page sends back as `known`. */
