@@ -1,12 +1,12 @@
 /**
- * What a user of the clients holds: producer, consumer, admin. Implemented beside this file;
- * workloads and tests know only this.
+ * The public interfaces of the producer, consumer and admin client. Workloads and tests depend only
+ * on this file.
  */
 
 import type { Bytes } from "../../protocol/records.ts";
 import type { Completion, Flow } from "../../sim/index.ts";
 
-/** Where broker ids live in the network, and whom to ask first. */
+/** Maps broker ids to network nodes and lists the bootstrap servers. */
 export interface ClusterAddresses {
   nodeOf(brokerId: number): number | undefined;
   /** `bootstrap.servers` as node ids. */
@@ -18,31 +18,31 @@ export type Deserializer<T> = (bytes: Bytes | null, topic: string) => T;
 
 export interface ProducerRecord<K, V> {
   readonly topic: string;
-  /** Explicit partition; absent: the partitioner decides [PRD-20]. */
+  /** If absent, the partitioner chooses [PRD-20]. */
   readonly partition?: number;
   readonly key: K | null;
   readonly value: V | null;
-  /** Milliseconds; absent: the client's wall clock. */
+  /** In milliseconds. Defaults to the client's wall clock. */
   readonly timestamp?: number;
 }
 
 export interface RecordMetadata {
   readonly topic: string;
   readonly partition: number;
-  /** -1 with acks=0, or when the broker answered a duplicate without offset. */
+  /** -1 with acks=0, or if the broker acknowledged a duplicate without an offset. */
   readonly offset: number;
   readonly timestamp: number;
 }
 
 /**
- * Why a send, poll or admin call failed. `definite`: the effect certainly did not happen. A produce
- * error is definite only if the batch was never sent, or the only attempt was refused before an
- * append [C-14]; everything else leaves the outcome open (`info` in a history).
+ * A failed send, poll or admin call. `definite` means that it certainly had no effect. A produce
+ * error is definite only if the batch was never sent, or its only attempt was rejected before the
+ * append [C-14]. Otherwise the outcome is unknown (`info` in a history).
  */
 export class KafkaClientError extends Error {
   readonly code: string;
   readonly definite: boolean;
-  /** The partition that a poll failed at; null where it is about none. */
+  /** The partition on which a poll failed, or null. */
   readonly partition: TopicPartition | null;
   constructor(
     code: string,
@@ -68,22 +68,25 @@ export interface Producer<K, V> {
   /** Waits until everything sent so far has settled. */
   flush(): Flow<void>;
   /**
-   * With a `transactional.id`: takes the id over, which fences its former producers and ends what they left
-   * open. This, and the calls below that are flows, throw `TIMEOUT` after `max.block.ms`; then only the same
-   * call may follow [TXN-65].
+   * Initializes the `transactional.id`, which fences earlier producers and ends their open
+   * transaction. This and the blocking calls below throw `TIMEOUT` after `max.block.ms`, and then
+   * only the same call may be retried [TXN-65].
    */
   initTransactions(): Flow<void>;
   beginTransaction(): void;
   /** The offsets are committed with the transaction, or not at all. */
   sendOffsetsToTransaction(offsets: readonly OffsetAndMetadata[], group: GroupMetadata): Flow<void>;
-  /** Throws when a record of the transaction has failed: then it can only be aborted. */
+  /** Throws if a record of the transaction has failed, in which case it must be aborted. */
   commitTransaction(): Flow<void>;
   abortTransaction(): Flow<void>;
-  /** Ids of the brokers that its newest metadata names, dead ones among them; empty before the first. */
+  /** The broker ids in the latest metadata, including dead brokers. Empty until metadata arrives. */
   readonly knownBrokers: readonly number[];
-  /** An orderly end, as Java's `close()`: sends what it has accepted, aborts an open transaction, closes. */
+  /**
+   * Closes gracefully, like Java's `close()`: sends buffered records and aborts any open
+   * transaction.
+   */
   leave(): Flow<void>;
-  /** At once, as Java's `close(Duration.ZERO)`: what has no outcome fails with `CLOSED`. */
+  /** Closes immediately, like Java's `close(Duration.ZERO)`. Pending sends fail with `CLOSED`. */
   close(): void;
 }
 
@@ -103,44 +106,44 @@ export interface ConsumerRecord<K, V> {
 /** The next offset to read, as it is committed [CON-6]. */
 export interface OffsetAndMetadata extends TopicPartition {
   readonly offset: number;
-  /** Of the last record before it; -1 unknown. */
+  /** The leader epoch of the last consumed record, or -1 if unknown. */
   readonly leaderEpoch: number;
   readonly metadata: string;
 }
-/** A member of a group, so that its coordinator can tell it from a former one [TXN-62]. */
+/** Identifies a group member, so that the coordinator can fence a stale one [TXN-62]. */
 export interface GroupMetadata {
   readonly groupId: string;
-  /** -1 with an empty member id: not as a member, and then nobody is fenced. */
+  /** -1 with an empty member id disables fencing. */
   readonly generation: number;
   readonly memberId: string;
   readonly groupInstanceId: string | null;
 }
-/** What an application does when its partitions change; poll waits for it. */
+/** Callbacks for assignment changes. They run inside poll. */
 export interface RebalanceListener {
-  /** They are still the member's: a commit is possible. */
+  /** The member still owns the partitions, so it can commit. */
   readonly onPartitionsRevoked?: (partitions: readonly TopicPartition[]) => Flow<void>;
-  /** Those that are new. */
+  /** Receives only the newly added partitions. */
   readonly onPartitionsAssigned?: (partitions: readonly TopicPartition[]) => Flow<void>;
-  /** Somebody else may have them already. Absent: as if revoked. */
+  /** Another member may already own the partitions. Defaults to `onPartitionsRevoked`. */
   readonly onPartitionsLost?: (partitions: readonly TopicPartition[]) => Flow<void>;
 }
 export interface Consumer<K, V> {
   /** Replaces the assignment; positions of kept partitions are kept. */
   assign(partitions: readonly TopicPartition[]): void;
-  /** Joins the group `group.id` with the next poll and reads what it is given, by name or pattern. */
+  /** Subscribes by topic names or pattern. The next poll joins the group. */
   subscribe(topics: readonly string[] | RegExp, listener?: RebalanceListener): void;
-  /** What it reads now, by hand or by its group. */
+  /** The current assignment, whether manual or from the group. */
   assignment(): readonly TopicPartition[];
-  /** Absent: all positions. Repeats what may succeed, until `default.api.timeout.ms`; then throws. */
+  /** Defaults to all current positions. Retries until `default.api.timeout.ms`, then throws. */
   commitSync(offsets?: readonly OffsetAndMetadata[]): Flow<void>;
-  /** One attempt; `done` gets null when it is committed. */
+  /** Makes one attempt. `done` receives null on success. */
   commitAsync(
     offsets?: readonly OffsetAndMetadata[],
     done?: (error: KafkaClientError | null) => void,
   ): void;
-  /** What the group has committed; null where there is nothing. */
+  /** The group's committed offsets, with null for partitions that have none. */
   committed(partitions: readonly TopicPartition[]): Flow<readonly (OffsetAndMetadata | null)[]>;
-  /** The member's generation; -1 outside of one. */
+  /** The member's generation, or -1. */
   readonly generation: number;
   /** For `sendOffsetsToTransaction`. */
   readonly groupMetadata: GroupMetadata;
@@ -154,11 +157,11 @@ export interface Consumer<K, V> {
    * (`LOG_TRUNCATION` and `OFFSET_OUT_OF_RANGE` without a reset policy among the codes).
    */
   poll(timeoutMs: number): Flow<readonly ConsumerRecord<K, V>[]>;
-  /** Ids of the brokers that its newest metadata names, dead ones among them; empty before the first. */
+  /** The broker ids in the latest metadata, including dead brokers. Empty until metadata arrives. */
   readonly knownBrokers: readonly number[];
-  /** An orderly end: commits if that is automatic, gives its partitions up, leaves the group, closes. */
+  /** Closes gracefully: auto-commits if enabled, revokes its partitions and leaves the group. */
   leave(): Flow<void>;
-  /** At once, and without a word to the group. */
+  /** Closes immediately, without leaving the group. */
   close(): void;
 }
 
@@ -166,7 +169,7 @@ export interface NewTopic {
   readonly name: string;
   readonly numPartitions: number;
   readonly replicationFactor: number;
-  /** Explicit assignment by partition; absent: the controller's formula [CTL-73]. */
+  /** The replicas of each partition. If absent, the controller assigns them [CTL-73]. */
   readonly assignments?: readonly (readonly number[])[];
   readonly configs?: { readonly [key: string]: string };
 }
@@ -188,19 +191,19 @@ export interface PartitionReassignment extends TopicPartition {
   readonly removingReplicas: readonly number[];
 }
 export interface ElectionResult extends TopicPartition {
-  /** Name of the error; null: elected. */
+  /** The error name, or null on success. */
   readonly error: string | null;
 }
-/** As one broker's metadata cache has it [CTL-99]. */
+/** The cluster according to one broker's metadata cache [CTL-99]. */
 export interface ClusterDescription {
   readonly clusterId: string;
-  /** -1: none known. */
+  /** -1 if unknown. */
   readonly controller: number;
   readonly brokers: readonly { readonly id: number; readonly rack: string | null }[];
 }
 export interface ListedOffset {
   readonly offset: number;
-  /** Milliseconds; -1 for the two ends. */
+  /** In milliseconds. -1 for the earliest and latest offsets. */
   readonly timestamp: number;
   readonly leaderEpoch: number;
 }
@@ -212,7 +215,7 @@ export interface GroupListing {
 }
 export interface GroupDescription {
   readonly group: string;
-  /** `Dead` where there is none of that name. */
+  /** `Dead` if the group does not exist. */
   readonly state: string;
   /** The assignor; empty unless the group is stable. */
   readonly assignor: string;
@@ -226,16 +229,16 @@ export interface GroupDescription {
 }
 
 export interface GroupAdmin {
-  /** Of all brokers that live. */
+  /** Queries all live brokers. */
   list(): Flow<readonly GroupListing[]>;
   describe(group: string): Flow<GroupDescription>;
-  /** NON_EMPTY_GROUP while it has members, GROUP_ID_NOT_FOUND when there is none. */
+  /** Fails with NON_EMPTY_GROUP if the group has members, or GROUP_ID_NOT_FOUND. */
   delete(group: string): Flow<void>;
-  /** All that the group has committed. */
+  /** All of the group's committed offsets. */
   committed(group: string): Flow<readonly OffsetAndMetadata[]>;
   /** GROUP_SUBSCRIBED_TO_TOPIC while a member reads the topic. */
   deleteOffsets(group: string, partitions: readonly TopicPartition[]): Flow<void>;
-  /** UNKNOWN_MEMBER_ID while the group has members: they alone may commit. */
+  /** Fails with UNKNOWN_MEMBER_ID if the group has members. */
   commit(group: string, offsets: readonly OffsetAndMetadata[]): Flow<void>;
 }
 export interface TransactionListing {
@@ -248,34 +251,34 @@ export interface TransactionDescription extends TransactionListing {
   readonly producerEpoch: number;
   readonly coordinator: number;
   readonly timeoutMs: number;
-  /** Milliseconds of the coordinator's clock; -1 while none is open. */
+  /** Milliseconds on the coordinator's clock, or -1 if no transaction is open. */
   readonly startedAt: number;
   readonly partitions: readonly TopicPartition[];
 }
-/** A producer as the leader of a partition knows it. */
+/** A producer's state on a partition leader. */
 export interface ActiveProducer {
   readonly producerId: number;
   readonly producerEpoch: number;
   readonly lastSequence: number;
   readonly lastTimestamp: number;
   readonly coordinatorEpoch: number;
-  /** First offset of its open transaction; -1: none is open here. */
+  /** The first offset of the producer's open transaction, or -1. */
   readonly currentTxnStartOffset: number;
 }
 export interface TransactionAdmin {
-  /** Of all brokers that live. */
+  /** Queries all live brokers. */
   list(): Flow<readonly TransactionListing[]>;
-  /** TRANSACTIONAL_ID_NOT_FOUND when there is none. */
+  /** Fails with TRANSACTIONAL_ID_NOT_FOUND for an unknown id. */
   describe(transactionalId: string): Flow<TransactionDescription>;
   producers(partition: TopicPartition): Flow<readonly ActiveProducer[]>;
-  /** Ends what `producer` has open on this partition alone: for transactions that hang. */
+  /** Aborts the producer's hanging transaction on this partition only. */
   abort(partition: TopicPartition, producer: ActiveProducer): Flow<void>;
 }
 /**
- * Each call repeats what stays unanswered until `default.api.timeout.ms`, and throws
- * KafkaClientError with the name of Kafka's error code.
+ * Each call retries lost requests until `default.api.timeout.ms`, and throws KafkaClientError with
+ * the name of the Kafka error.
  */
-/** A controller with the disk that it has now: with a new one it is another voter. */
+/** A controller and its current directory. With a new disk it is a different voter. */
 export interface QuorumVoter {
   readonly id: number;
   readonly directoryId: string;
@@ -285,52 +288,55 @@ export interface QuorumDescription {
   readonly leader: number;
   readonly epoch: number;
   readonly voters: readonly QuorumVoter[];
-  /** Controllers that follow without a vote. */
+  /** The replicas that follow the log without voting. */
   readonly observers: readonly QuorumVoter[];
 }
 
 export interface Admin {
-  /** Consumer groups and what they have committed. */
+  /** Consumer groups and their committed offsets. */
   readonly groups: GroupAdmin;
   readonly transactions: TransactionAdmin;
   /** Retries what is retriable until `default.api.timeout.ms`. Throws KafkaClientError. */
   createTopics(topics: readonly NewTopic[]): Flow<void>;
   describeTopics(names: readonly string[]): Flow<readonly TopicDescription[]>;
-  /** Returns when the controller's brokers do not know the topic any more [CTL-75]. */
+  /** Returns once the controller has deleted the topic [CTL-75]. */
   deleteTopic(name: string): Flow<void>;
-  /** `count` is the new total; `assignments` are those of the added ones. */
+  /** `count` is the new total. `assignments` covers only the added partitions. */
   createPartitions(
     topic: string,
     count: number,
     assignments?: readonly (readonly number[])[],
   ): Flow<void>;
-  /** null: all that need it. Errors of single partitions are values [CTL-90]. */
+  /**
+   * Null means all partitions that need an election. Per-partition errors are returned, not thrown
+   * [CTL-90].
+   */
   electLeaders(
     type: "preferred" | "unclean",
     partitions: readonly TopicPartition[] | null,
   ): Flow<readonly ElectionResult[]>;
-  /** Returns when it has begun; null cancels [CTL-80]. */
+  /** Returns once the reassignment has started. Null cancels it [CTL-80]. */
   alterPartitionReassignment(
     partition: TopicPartition,
     replicas: readonly number[] | null,
   ): Flow<void>;
   listPartitionReassignments(): Flow<readonly PartitionReassignment[]>;
-  /** null removes the topic's own setting. */
+  /** A null value removes the topic's override. */
   alterTopicConfig(topic: string, settings: { readonly [key: string]: string | null }): Flow<void>;
   describeTopicConfig(topic: string): Flow<ReadonlyMap<string, string>>;
   describeCluster(): Flow<ClusterDescription>;
-  /** KRaft: the controllers, as the leader of their quorum knows them. */
+  /** KRaft only: the quorum according to its leader. */
   describeQuorum(): Flow<QuorumDescription>;
-  /** Gives a controller a vote, or takes it away (KIP-853) [KRA-28]. */
+  /** Adds or removes a voter (KIP-853) [KRA-28]. */
   addVoter(voter: QuorumVoter): Flow<void>;
   removeVoter(voter: QuorumVoter): Flow<void>;
-  /** Forgets a broker that is gone for good [BRK-15]. */
+  /** Unregisters a permanently removed broker [BRK-15]. */
   unregisterBroker(id: number): Flow<void>;
   /** The new low watermark; -1 deletes up to the high watermark [REP-111]. */
   deleteRecords(partition: TopicPartition, beforeOffset: number): Flow<number>;
   /**
-   * Where the partition begins, where its committed records end, or the first record with the largest
-   * timestamp, or with at least the given one in milliseconds; null when there is none [REP-70].
+   * Returns the log start offset, the high watermark, the record with the largest timestamp, or the
+   * first record at or after a timestamp in milliseconds. Null if there is none [REP-70].
    */
   listOffset(
     partition: TopicPartition,

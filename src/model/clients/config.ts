@@ -3,7 +3,7 @@
  * Times in milliseconds, sizes in bytes.
  */
 
-/** For a time-out that 3.9 does not have. */
+/** Disables a timeout that Kafka 3.9 does not have. */
 const NEVER = Number.MAX_SAFE_INTEGER;
 
 export const PRODUCER_DEFAULTS = {
@@ -28,7 +28,7 @@ export const PRODUCER_DEFAULTS = {
   "socket.connection.setup.timeout.ms": 10_000,
   "socket.connection.setup.timeout.max.ms": 30_000,
   "partitioner.ignore.keys": false,
-  /** Empty: no transactions; the next key counts only with one. */
+  /** Empty disables transactions, and the next key is then ignored. */
   "transactional.id": "",
   "transaction.timeout.ms": 60_000,
   /** Since 4.2: a batch that was split and is still too large is halved (KAFKA-8350). */
@@ -55,9 +55,9 @@ export const CONSUMER_DEFAULTS = {
   "socket.connection.setup.timeout.ms": 10_000,
   "socket.connection.setup.timeout.max.ms": 30_000,
   "allow.auto.create.topics": true,
-  /** Empty: no group; the keys below count only in one. */
+  /** Empty means no group, and the keys below are then ignored. */
   "group.id": "",
-  /** Empty: a dynamic member. */
+  /** Empty for a dynamic member. */
   "group.instance.id": "",
   "session.timeout.ms": 45_000,
   "heartbeat.interval.ms": 3_000,
@@ -89,7 +89,10 @@ export type ProducerConfig = Config<typeof PRODUCER_DEFAULTS>;
 export type ConsumerConfig = Config<typeof CONSUMER_DEFAULTS>;
 export type AdminConfig = Config<typeof ADMIN_DEFAULTS>;
 
-/** Defaults under what was given. `reconnect.backoff.ms` alone is a constant wait of that value [CLI-2]. */
+/**
+ * Merges the given configuration over the defaults. Setting only `reconnect.backoff.ms` makes the
+ * backoff constant [CLI-2].
+ */
 export function withDefaults<C extends Partial<AdminConfig>>(defaults: C, given: Partial<C>): C {
   const config = { ...defaults, ...given };
   const constant = given["reconnect.backoff.ms"];

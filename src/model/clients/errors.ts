@@ -1,17 +1,16 @@
 /**
- * Errors of the clients beyond Kafka's error codes, and which refusals prove that nothing was written.
+ * Client errors, and which broker errors prove that nothing was written.
  *
- * An error of a broker keeps its Kafka name as `code`; what the client itself decides has the codes
- * of `ClientErrorCode`.
+ * A broker error uses its Kafka name as `code`. Errors raised by the client use `ClientErrorCode`.
  */
 import { ErrorCode, errorName, isRetriable } from "../../protocol/errors.ts";
 import { KafkaClientError, type TopicPartition } from "./api.ts";
 
-/** Codes of errors that no broker answered. */
+/** Errors that the client itself raises. */
 export const ClientErrorCode = {
   /** `delivery.timeout.ms`, `max.block.ms` or `default.api.timeout.ms` passed. */
   TIMEOUT: "TIMEOUT",
-  /** The connection was lost, or a request was not answered in time [CLI-1]. */
+  /** The connection was lost or a request timed out [CLI-1]. */
   NETWORK_EXCEPTION: "NETWORK_EXCEPTION",
   /** Larger than `max.request.size` or `buffer.memory`. */
   RECORD_TOO_LARGE: "RECORD_TOO_LARGE",
@@ -22,9 +21,9 @@ export const ClientErrorCode = {
   NO_OFFSET_FOR_PARTITION: "NO_OFFSET_FOR_PARTITION",
   OFFSET_OUT_OF_RANGE: "OFFSET_OUT_OF_RANGE",
   LOG_TRUNCATION: "LOG_TRUNCATION",
-  /** The member's generation is over: what it read belongs to somebody else [CON-7]. */
+  /** The member has lost its generation, so its partitions may belong to another member [CON-7]. */
   COMMIT_FAILED: "COMMIT_FAILED",
-  /** A transactional call that does not fit the producer's state. */
+  /** A transactional call is invalid in the producer's current state. */
   INVALID_STATE: "INVALID_STATE",
   /** The record was not sent, because its transaction is aborted. */
   TRANSACTION_ABORTED: "TRANSACTION_ABORTED",
@@ -34,7 +33,7 @@ export const ClientErrorCode = {
 
 /** Thrown by `poll` when what was consumed has vanished from the log [CON-5]. */
 export class LogTruncationError extends KafkaClientError {
-  /** First offset that differs, as far as the leader could tell; -1 when it could not. */
+  /** The first divergent offset, or -1 if the leader could not tell. */
   readonly divergentOffset: number;
   constructor(message: string, divergentOffset: number) {
     super(ClientErrorCode.LOG_TRUNCATION, message, true);
@@ -43,7 +42,7 @@ export class LogTruncationError extends KafkaClientError {
   }
 }
 
-/** An error code of a broker as the application sees it. */
+/** Wraps a broker error code for the application. */
 export function brokerError(
   code: number,
   what: string,
@@ -61,9 +60,9 @@ export function isRetriableError({ code }: KafkaClientError): boolean {
 }
 
 /**
- * Produce errors that a broker only raises before it appends [C-14]. NOT_LEADER_OR_FOLLOWER,
- * UNKNOWN_TOPIC_OR_PARTITION and KAFKA_STORAGE_ERROR are not among them: they are answered after the
- * append too, when the partition moves while acks=all waits [REP-34].
+ * The produce errors that a broker raises only before the append [C-14]. NOT_LEADER_OR_FOLLOWER,
+ * UNKNOWN_TOPIC_OR_PARTITION and KAFKA_STORAGE_ERROR are excluded, because they also occur after
+ * the append if the partition moves while acks=all waits [REP-34].
  */
 export function refusedBeforeAppend(code: number): boolean {
   switch (code) {

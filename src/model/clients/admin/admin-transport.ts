@@ -1,6 +1,6 @@
 /**
- * How an admin client makes its calls: to the controller, to a broker, to any, repeated until
- * `default.api.timeout.ms` while there is no answer or the controller is another.
+ * Sends admin requests to the controller, a given broker or any broker. Retries after a lost
+ * response or NOT_CONTROLLER until `default.api.timeout.ms`.
  */
 
 import type { ApiName, RequestBody, ResponseBody } from "../../../protocol/apis.ts";
@@ -27,10 +27,10 @@ export interface AdminOptions {
   readonly clientId: string;
 }
 
-/** Whom to ask; a number is a broker's id. */
+/** The destination of a request. A number is a broker id. */
 export type Target = "controller" | "any" | number;
 
-/** What an answer says as a whole. */
+/** A response's top-level error. */
 export interface AnswerCode {
   readonly errorCode: number;
   readonly errorMessage?: string | null;
@@ -67,10 +67,7 @@ export class AdminTransport implements NetworkUser, ResponseListener {
     this.#updater = new MetadataUpdater(this.#network, config, false, () => {});
   }
 
-  /**
-   * Repeats a request while it stays without an answer or meets a broker that is not the controller.
-   * Throws KafkaClientError for any other code.
-   */
+  /** Retries after a lost response or NOT_CONTROLLER. Throws KafkaClientError for any other error. */
   *perform<A extends ApiName>(
     target: Target,
     api: A,
@@ -99,7 +96,7 @@ export class AdminTransport implements NetworkUser, ResponseListener {
     }
   }
 
-  /** So that the next attempt waits for fresh metadata. */
+  /** Makes the next attempt wait for fresh metadata. */
   forgetController(): void {
     this.#updater.metadata.controllerId = -1;
   }
@@ -112,14 +109,17 @@ export class AdminTransport implements NetworkUser, ResponseListener {
     return this.#context.now() + this.#apiTimeoutMs * MILLISECOND;
   }
 
-  /** The ids of all brokers that the cluster has now. */
+  /** The ids of the cluster's current brokers. */
   *brokers(): Flow<readonly number[]> {
     const body = { includeClusterAuthorizedOperations: false };
     const { brokers } = yield* this.perform("any", "DescribeCluster", body, (response) => response);
     return brokers.map(({ brokerId }) => brokerId);
   }
 
-  /** One attempt, as soon as its target can be reached. Null: no answer. Throws at the deadline. */
+  /**
+   * Makes one attempt once the target is reachable. Returns null if there is no response, and
+   * throws at the deadline.
+   */
   *call<A extends ApiName>(
     target: Target,
     api: A,
@@ -139,7 +139,7 @@ export class AdminTransport implements NetworkUser, ResponseListener {
       }
       const changed = new Completion<void>();
       this.#waiting.push(changed);
-      // All in back-off: nobody tells when the first of them may be tried again.
+      // All brokers are in reconnect backoff and no event marks its end, so poll.
       const again =
         broker === null
           ? this.#context.after(this.#reconnectBackoff, () => changed.resolve())
@@ -168,7 +168,7 @@ export class AdminTransport implements NetworkUser, ResponseListener {
     if (late) throw timedOut(uncertain);
   }
 
-  /** Back-off between attempts; throws TIMEOUT when it would pass the deadline. */
+  /** Backs off between attempts. Throws TIMEOUT if that would pass the deadline. */
   *pause(attempt: number, deadline: Micros, uncertain: boolean): Flow<void> {
     const wait = this.#backoff.delay(attempt);
     if (this.#context.now() + wait >= deadline) throw timedOut(uncertain);

@@ -1,9 +1,8 @@
 /**
- * The admin client: topics, partitions, reassignments, elections, configuration, descriptions.
+ * The admin client: topics, partitions, reassignments, elections and configuration.
  *
- * Calls go to the controller, to a leader or to any broker. A creation that an unanswered attempt may
- * have made and that then "already exists" stays an error, but not a definite one; so it is with
- * every other change.
+ * If an earlier attempt got no response, a later error such as TOPIC_ALREADY_EXISTS is still thrown
+ * but is not `definite`, because that attempt may have succeeded.
  */
 
 import type { RequestBody, ResponseBody } from "../../../protocol/apis.ts";
@@ -89,7 +88,7 @@ class KafkaAdmin implements Admin {
             throw new KafkaClientError(code, `topic ${answer.name}: ${message}`, absent);
           }
           if (answer.errorCode === ErrorCode.REQUEST_TIMED_OUT) uncertain = true;
-          // Forget it, so that the next attempt waits for fresh metadata.
+          // Make the next attempt wait for fresh metadata.
           if (answer.errorCode === ErrorCode.NOT_CONTROLLER) transport.forgetController();
           retry.push(topic);
         }
@@ -319,7 +318,7 @@ class KafkaAdmin implements Admin {
     return { offset, leaderEpoch, timestamp: answer.timestamp };
   }
 
-  /** Asks the partition's leader, and its successor after errors that another attempt may fix. */
+  /** Sends to the partition's leader, looking it up again after a retriable error. */
   *#atLeader<A extends "DeleteRecords" | "ListOffsets">(
     { topic, partition }: TopicPartition,
     api: A,
@@ -359,7 +358,7 @@ const SPECIAL_TIMESTAMPS = {
   "max-timestamp": MAX_TIMESTAMP,
 } as const;
 
-/** The answer about the one thing that was asked for. */
+/** The result of a single-item request. */
 function only(answers: readonly AnswerCode[]): AnswerCode {
   return answers[0] ?? { errorCode: ErrorCode.UNKNOWN_SERVER_ERROR };
 }

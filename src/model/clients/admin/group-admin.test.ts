@@ -1,4 +1,4 @@
-/** An operator and a consumer group on a real cluster. */
+/** Tests group administration in a simulated cluster. */
 import { describe, expect, test } from "vitest";
 import { type Flow, SECOND } from "../../../sim/index.ts";
 import { type Admin, KafkaClientError, type OffsetAndMetadata } from "../api.ts";
@@ -11,7 +11,7 @@ const ALL = [0, 1, 2, 3].map((partition) => ({ topic: "t", partition }));
 class OperatedCluster extends MemberCluster {
   #operators = 0;
 
-  /** What the operator gets, or the code by which it fails. */
+  /** Runs an admin call and returns its result or error code. */
   operate<T>(work: (admin: Admin) => Flow<T>, limit = 60): T | string {
     const outcomes: (T | string)[] = [];
     const { addresses, world } = this;
@@ -68,8 +68,8 @@ class OperatedCluster extends MemberCluster {
   }
 }
 
-describe("an operator and a group", () => {
-  test("[GRP-55] lists and describes it; what has members is neither deleted nor reset", () => {
+describe("group administration", () => {
+  test("[GRP-55] lists and describes a group, and cannot delete or reset one that has members", () => {
     const cluster = new OperatedCluster();
     cluster.reader("a");
     expect(cluster.operate((admin) => admin.groups.list())).toEqual([
@@ -88,7 +88,7 @@ describe("an operator and a group", () => {
     expect(removal).toBe("GROUP_SUBSCRIBED_TO_TOPIC");
   });
 
-  test("[GRP-50] only members may commit while there are any", () => {
+  test("[GRP-50] only members may commit while the group has members", () => {
     const cluster = new OperatedCluster();
     cluster.reader("a");
     const offsets = [{ topic: "t", partition: 0, offset: 0, leaderEpoch: -1, metadata: "" }];
@@ -97,7 +97,7 @@ describe("an operator and a group", () => {
     expect(cluster.offsets).toEqual(["0@3", "1@3", "2@3", "3@3"]);
   });
 
-  test("a group at rest is sent elsewhere, and reads from there", () => {
+  test("an empty group resumes from its reset offsets", () => {
     const cluster = new OperatedCluster();
     cluster.leave(cluster.reader("a"));
     cluster.reset({ kind: "shift", by: -1 });
@@ -110,7 +110,7 @@ describe("an operator and a group", () => {
     expect([...b.read].sort()).toEqual(["2/2=z", "3/0=x", "3/1=y", "3/2=z"]);
   });
 
-  test("[GRP-55] offsets of a group at rest are deleted, then the group", () => {
+  test("[GRP-55] deletes an empty group's offsets, then the group", () => {
     const cluster = new OperatedCluster();
     cluster.leave(cluster.reader("a"));
     cluster.operate((admin) => admin.groups.deleteOffsets("g", ALL.slice(0, 2)));
@@ -121,7 +121,7 @@ describe("an operator and a group", () => {
     expect(cluster.operate((admin) => admin.groups.delete("g"))).toBe("GROUP_ID_NOT_FOUND");
   });
 
-  test("a coordinator that died is asked until it is back and says that it is none", () => {
+  test("retries a dead coordinator until it returns and responds with NOT_COORDINATOR", () => {
     const cluster = new OperatedCluster();
     cluster.leave(cluster.reader("a"));
     const { world } = cluster;

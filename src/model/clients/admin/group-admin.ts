@@ -1,10 +1,10 @@
 /**
- * What administrators do with consumer groups: each request goes to the group's coordinator, which is
- * looked for again when it is none any more [GRP-50, GRP-55].
+ * Consumer group administration. Requests go to the group's coordinator, which is rediscovered when
+ * it moves [GRP-50, GRP-55].
  *
- * A coordinator that died stays the one that is asked until it answers or `default.api.timeout.ms` has
- * passed, as with the Java client (known weakness): only an answer, or a request without one, leads to a
- * new search.
+ * As in the Java client, a dead coordinator is retried until it responds or
+ * `default.api.timeout.ms` expires (known weakness). Only an error or a lost response triggers
+ * rediscovery.
  */
 
 import type { GroupApi, RequestBody, ResponseBody } from "../../../protocol/apis.ts";
@@ -126,7 +126,7 @@ export class KafkaGroupAdmin implements GroupAdmin {
     yield* this.#ask(group, "OffsetCommit", body, ({ topics }) => worstOf(topics));
   }
 
-  /** Repeats what a coordinator that loads, rebalances or is none any more refuses. */
+  /** Retries while the coordinator is loading, rebalancing or has moved. */
   *#ask<A extends GroupApi>(
     group: string,
     api: A,
@@ -175,7 +175,7 @@ export class KafkaGroupAdmin implements GroupAdmin {
   }
 }
 
-/** By these the broker says that it does not coordinate the group. */
+/** The errors that mean the broker is not the group's coordinator. */
 const GONE = new Set<number>([ErrorCode.NOT_COORDINATOR, ErrorCode.COORDINATOR_NOT_AVAILABLE]);
 const REPEATED = new Set<number>([
   ...GONE,

@@ -1,21 +1,24 @@
 /**
- * What `kafka-consumer-groups --reset-offsets --execute` does: looks whether the group is at rest, finds
- * the new offsets, commits them in its name.
+ * Works like `kafka-consumer-groups --reset-offsets --execute`: checks that the group is inactive,
+ * looks up the new offsets and commits them.
  */
 import type { Flow } from "../../../sim/index.ts";
 import { type Admin, KafkaClientError, type TopicPartition } from "../api.ts";
 
-/** Where a group is to go on. */
+/** Where a group should resume. */
 export type ResetTarget =
   | { readonly kind: "earliest" }
   | { readonly kind: "latest" }
   | { readonly kind: "offset"; readonly offset: number }
-  /** From the committed offset; negative: back. */
+  /** Relative to the committed offset. Negative values move back. */
   | { readonly kind: "shift"; readonly by: number }
-  /** At the first record with this timestamp, in milliseconds, or a later one. */
+  /** The first record at or after this timestamp, in milliseconds. */
   | { readonly kind: "timestamp"; readonly timestamp: number };
 
-/** Throws NON_EMPTY_GROUP while the group has members. Null: all partitions that it has committed. */
+/**
+ * Throws NON_EMPTY_GROUP if the group has members. If `partitions` is null, resets all with a
+ * committed offset.
+ */
 export function* resetOffsets(
   admin: Admin,
   group: string,
@@ -24,7 +27,7 @@ export function* resetOffsets(
 ): Flow<void> {
   const { state } = yield* admin.groups.describe(group);
   if (state !== "Empty" && state !== "Dead") {
-    const message = `offsets are reset while a group has no members; ${group} is ${state}`;
+    const message = `offsets can only be reset while a group has no members; ${group} is ${state}`;
     throw new KafkaClientError("NON_EMPTY_GROUP", message, true);
   }
   const committed = yield* admin.groups.committed(group);
@@ -37,7 +40,7 @@ export function* resetOffsets(
   if (offsets.length > 0) yield* admin.groups.commit(group, offsets);
 }
 
-/** What lies outside of the log becomes its begin or its end. */
+/** An offset outside the log is clamped to the log's start or end. */
 function* newOffset(
   admin: Admin,
   partition: TopicPartition,
@@ -52,7 +55,7 @@ function* newOffset(
     return (yield* admin.listOffset(partition, target.timestamp))?.offset ?? latest;
   }
   if (target.kind === "shift" && committed === null) {
-    const message = `${partition.topic}-${partition.partition}: nothing is committed to shift`;
+    const message = `${partition.topic}-${partition.partition}: there is no committed offset to shift`;
     throw new KafkaClientError("NO_OFFSET_FOR_PARTITION", message, true, partition);
   }
   const wanted = target.kind === "offset" ? target.offset : (committed ?? 0) + target.by;

@@ -1,6 +1,6 @@
 /**
- * What administrators do with transactions: find them at their coordinators, see who writes to a
- * partition, and end a transaction on it that hangs [TXN-40].
+ * Transaction administration: lists and describes transactions, describes a partition's producers,
+ * and aborts hanging transactions [TXN-40].
  */
 
 import { TRANSACTION_COORDINATOR } from "../../../protocol/constants.ts";
@@ -84,7 +84,7 @@ export class KafkaTransactionAdmin implements TransactionAdmin {
     return topics[0]?.partitions[0]?.activeProducers ?? [];
   }
 
-  /** With the marker that its coordinator would write: nobody else is asked. */
+  /** Writes the abort marker directly, without involving the coordinator. */
   *abort({ topic, partition }: TopicPartition, producer: ActiveProducer): Flow<void> {
     const leader = yield* this.#leader({ topic, partition });
     const { producerId, producerEpoch, coordinatorEpoch } = producer;
@@ -92,7 +92,7 @@ export class KafkaTransactionAdmin implements TransactionAdmin {
       producerId,
       producerEpoch,
       transactionResult: false,
-      // Of a transaction that never had a marker here nobody knows the coordinator's epoch.
+      // The coordinator epoch is unknown if this producer never had a marker here.
       coordinatorEpoch: Math.max(coordinatorEpoch, 0),
       transactionVersion: 0,
       topics: [{ name: topic, partitionIndexes: [partition] }],

@@ -1,7 +1,4 @@
-/**
- * What a read_committed consumer leaves out of one fetch [TXN-42]: the batches of aborted
- * transactions, as the leader lists them.
- */
+/** Filters the aborted transactions that the leader listed out of one read_committed fetch [TXN-42]. */
 import type { AbortedRange } from "../../../protocol/messages/data.ts";
 import { lastOffset, type RecordBatch } from "../../../protocol/records.ts";
 import { readMarker } from "../../protocol/transaction-marker.ts";
@@ -11,7 +8,7 @@ export class CommittedReads {
   /** By first offset. */
   readonly #aborted: readonly AbortedRange[];
   #next = 0;
-  /** Producers whose transaction at this place of the log was aborted. */
+  /** The producers that are inside an aborted transaction at the current offset. */
   readonly #producers = new Set<number>();
   readonly #decisions: ConsumerDecisions;
 
@@ -20,7 +17,7 @@ export class CommittedReads {
     this.#decisions = decisions;
   }
 
-  /** To be asked of each batch in order; more than once does no harm. */
+  /** Call this for each batch in order. Repeated calls are safe. */
   skips(batch: RecordBatch): boolean {
     const aborted = this.#aborted;
     const end = lastOffset(batch);

@@ -19,7 +19,7 @@ interface Harness {
   readonly consumer: Consumer<string | null, string | null>;
   /** Appends one batch per argument, comma-separated values. */
   append(...batches: string[]): void;
-  /** Polls once and lets time pass until it returns; throws what it throws. */
+  /** Runs the simulation until one poll returns, and rethrows its error. */
   poll(timeoutMs?: number): readonly Polled[];
 }
 
@@ -82,7 +82,7 @@ function values(records: readonly Polled[]): string {
 }
 
 describe("positions", () => {
-  test("[CON-1] earliest begins at the log start, latest at its end", () => {
+  test("[CON-1] earliest starts at the log start, latest at its end", () => {
     const earliest = harness();
     earliest.append("a,b", "c");
     earliest.client.do(() => earliest.consumer.assign([T0]));
@@ -100,7 +100,7 @@ describe("positions", () => {
     expect(values(latest.poll())).toBe("c");
   });
 
-  test("[CON-1] policy none: poll throws until somebody seeks", () => {
+  test("[CON-1] with policy none, poll throws until the application seeks", () => {
     const { client, consumer, poll, append } = harness({ "auto.offset.reset": "none" });
     append("a,b,c");
     client.do(() => consumer.assign([T0]));
@@ -109,7 +109,7 @@ describe("positions", () => {
     expect(values(poll())).toBe("b,c");
   });
 
-  test("seek, seekToBeginning and seekToEnd; an answer to the old position is not used [CON-2]", () => {
+  test("seek, seekToBeginning and seekToEnd discard responses for the old position [CON-2]", () => {
     const { cluster, client, consumer, poll, append } = harness();
     append("a,b,c,d");
     client.do(() => consumer.assign([T0]));
@@ -150,7 +150,7 @@ describe("positions", () => {
     expect(values(poll())).toBe("d,e");
   });
 
-  test("an empty poll takes its time-out", () => {
+  test("an empty poll waits for its timeout", () => {
     const { cluster, client, consumer, poll } = harness();
     client.do(() => consumer.assign([T0]));
     const before = cluster.world.now;
@@ -173,7 +173,7 @@ describe("errors [CON-4]", () => {
     expect(last?.topics[0]?.partitions[0]?.currentLeaderEpoch).toBe(1);
   });
 
-  test("a topic created anew, same leader and epoch, is found by its id", () => {
+  test("a recreated topic with the same leader and epoch is detected by its id", () => {
     const { cluster, client, consumer, poll, append } = harness();
     append("a");
     client.do(() => consumer.assign([T0]));
@@ -200,7 +200,7 @@ describe("errors [CON-4]", () => {
     expect(() => none.poll()).toThrow(/out of range/);
   });
 
-  test("[REP-70] OFFSET_NOT_AVAILABLE is asked again", () => {
+  test("[REP-70] OFFSET_NOT_AVAILABLE is retried", () => {
     const { cluster, client, consumer, poll, append } = harness();
     append("a");
     let refused = 0;
@@ -223,7 +223,7 @@ describe("errors [CON-4]", () => {
     expect(cluster.requests("ListOffsets")).toHaveLength(3);
   });
 
-  test("a lost connection is made anew", () => {
+  test("a lost connection is reopened", () => {
     const { cluster, client, consumer, poll, append } = harness();
     append("a");
     client.do(() => consumer.assign([T0]));
@@ -235,7 +235,7 @@ describe("errors [CON-4]", () => {
     expect(values(poll(3000))).toBe("b");
   });
 
-  test("an error without remedy is thrown", () => {
+  test("a non-retriable error is thrown", () => {
     const { cluster, client, consumer, poll, append } = harness();
     append("a");
     cluster.script = (api, body) => {
@@ -259,7 +259,7 @@ describe("errors [CON-4]", () => {
 });
 
 describe("truncation detection (KIP-320) [CON-5]", () => {
-  /** Reads offsets 0 to 3 in epoch 0; then an unclean leader has only 0 and 1, and writes 2 anew. */
+  /** Reads offsets 0 to 3 in epoch 0. Then an unclean leader with only 0 and 1 rewrites offset 2. */
   function truncated(config: Partial<ConsumerConfig>): Harness {
     const h = harness(config);
     h.append("a", "b", "c", "d");
@@ -310,7 +310,7 @@ describe("truncation detection (KIP-320) [CON-5]", () => {
     expect(values(h.poll(3000))).toBe("A,B,C");
   });
 
-  test("nothing is asked when the position has no epoch, and nothing found when all is well", () => {
+  test("skips validation without an epoch, and detects nothing in an intact log", () => {
     const { cluster, client, consumer, poll, append } = harness();
     append("a", "b");
     client.do(() => consumer.assign([T0]));
@@ -329,10 +329,10 @@ describe("truncation detection (KIP-320) [CON-5]", () => {
 });
 
 describe("variants", () => {
-  test("consumer-skips loses a record behind a poll", () => {
+  test("consumer-skips loses a record after a poll", () => {
     const { client, consumer, poll, append, cluster } = harness({}, { variant: "consumer-skips" });
     append("a");
-    // A broker with small answers: one batch each.
+    // The broker returns one batch per response.
     cluster.script = (api, body) => {
       if (api !== "Fetch") return undefined;
       const own = cluster.answer(api, body, 0) as ResponseBody["Fetch"];

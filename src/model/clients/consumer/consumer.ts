@@ -1,8 +1,8 @@
 /**
- * The consumer that applications hold: assignment, positions, poll [CON-1 to CON-5].
+ * The consumer: assignment, positions and poll [CON-1 to CON-5].
  *
- * Requests are made only inside `poll`, as the classic consumer does; answers that arrive between two
- * polls wait in the buffer. What a group adds is in `group/`. Left out: pause and resume.
+ * Like the classic consumer, it sends requests only inside `poll` and buffers responses that arrive
+ * between polls. Group membership is in `group/`. Not modeled: pause and resume.
  */
 
 import {
@@ -39,7 +39,7 @@ import { PositionKeeper } from "./position-keeper.ts";
 import { type AssignedPartition, Phase, Subscription } from "./subscription.ts";
 
 export interface ConsumerOptions<K, V> {
-  /** The process that the consumer lives in; it dies with it. */
+  /** The process that hosts the consumer. */
   readonly context: ProcessContext;
   readonly addresses: ClusterAddresses;
   readonly config?: Partial<ConsumerConfig>;
@@ -68,9 +68,9 @@ class KafkaConsumer<K, V> implements Consumer<K, V>, NetworkUser {
   readonly #fetcher: Fetcher;
   /** null without `group.id`. */
   readonly #group: GroupClient | null;
-  /** End of the poll's time-out, or of a back-off within the poll. */
+  /** Fires at the poll's timeout or at the end of a backoff. */
   readonly #timer: Timer;
-  /** The poll that waits; null between polls. */
+  /** The blocked poll, or null between polls. */
   #waiting: Completion<void> | null = null;
   #deadline: Micros = 0;
   #closed = false;
@@ -123,7 +123,7 @@ class KafkaConsumer<K, V> implements Consumer<K, V>, NetworkUser {
   assign(partitions: readonly TopicPartition[]): void {
     this.#group?.assignedByHand();
     for (const assigned of this.#subscription.assign(partitions)) {
-      // In a group the committed offset counts first.
+      // In a group, the committed offset takes precedence.
       const policy = this.#group === null ? this.#positions.policy : null;
       if (policy !== null) assigned.reset(policy);
       this.#updater.addTopic(assigned.topic);
@@ -213,7 +213,7 @@ class KafkaConsumer<K, V> implements Consumer<K, V>, NetworkUser {
         this.#valueDeserializer,
       );
       if (records.length > 0 || this.#fetcher.passedOver) {
-        // The next fetch runs while the application works on these.
+        // Prefetch while the application processes these records.
         this.#fetcher.maintain();
         return records;
       }
@@ -227,7 +227,7 @@ class KafkaConsumer<K, V> implements Consumer<K, V>, NetworkUser {
     }
   }
 
-  /** `auto.offset.reset` none leaves new partitions without position until somebody seeks. */
+  /** With `auto.offset.reset=none`, new partitions have no position until the application seeks. */
   #requirePositions(): void {
     if (this.#positions.policy !== null) return;
     for (const assigned of this.#subscription.partitions) {
@@ -245,7 +245,7 @@ class KafkaConsumer<K, V> implements Consumer<K, V>, NetworkUser {
     this.#updater.requestUpdate();
   }
 
-  /** Goes on inside a waiting poll; returns to its caller only with something to say. */
+  /** Makes progress inside a blocked poll, and wakes it only if there is something to return. */
   #proceed(): void {
     const waiting = this.#waiting;
     if (waiting === null) return;
@@ -253,7 +253,7 @@ class KafkaConsumer<K, V> implements Consumer<K, V>, NetworkUser {
     const idle = !this.#fetcher.hasRecords && this.#positions.errors.length === 0;
     if (this.#group === null && now < this.#deadline && idle) {
       const wake = this.#fetcher.maintain();
-      // The timer stands at the deadline, or earlier: then it has to be looked at again.
+      // Rearm the timer if it has fired or a backoff ends before the deadline.
       if (wake < this.#deadline || !this.#timer.armed) {
         this.#timer.set(Math.min(this.#deadline, wake) - now);
       }

@@ -1,4 +1,4 @@
-/** What a consumer decides. */
+/** The decision points of a consumer. Variants override them. */
 
 import type { RecordBatch } from "../../../protocol/records.ts";
 import type { Replaced } from "../../decisions.ts";
@@ -9,68 +9,74 @@ import { STRATEGIES, type StrategyName } from "./group/strategies.ts";
 export const CONSUMER = {
   // --- fetching -----------------------------------------------------------------------------------
 
-  /** Whether an answer counts: only while the position is still the one that was asked for [CON-2]. */
+  /**
+   * Whether a response is used. It is only if the position has not changed since the request
+   * [CON-2].
+   */
   answersPosition: (asked: number | undefined, position: number): boolean => asked === position,
 
-  /** The position behind the last record of an answer [CON-3]. */
+  /** The position after the last record of a response [CON-3]. */
   positionBehind: (position: number, _highWatermark: number): number => position,
 
-  /** Where it goes on when a fetch was refused for another reason than its offset: where it was [CON-4]. */
+  /** The reset after a fetch error other than OFFSET_OUT_OF_RANGE. Null keeps the position [CON-4]. */
   resetWhenRefused: (): "earliest" | "latest" | null => null,
 
-  /** The position with which it turns to another leader. */
+  /** The position to use with a new leader. */
   positionForLeader: (position: number): number => position,
 
-  /** Whether a producer's batches count again behind the marker of its aborted transaction [TXN-42]. */
+  /** Whether a producer's batches are returned again after its abort marker [TXN-42]. */
   endsAtMarker: (): boolean => true,
 
-  /** Whether a fetch that was lost with its connection is under way no more. */
+  /** Whether a fetch is resent after its connection is lost. */
   fetchesAgain: (): boolean => true,
 
-  /** Whether a position is checked with the next leader, too, if that comes during a check [CON-5]. */
+  /** Whether validation restarts if the leader changes while it is in flight [CON-5]. */
   checksAgain: (): boolean => true,
 
-  /** Whether the leader has all that was read, if the epoch of the last record ends there [CON-5]. */
+  /** Whether the leader has all consumed records, given the end offset of their last epoch [CON-5]. */
   isWithinEpoch: (position: number, endOffset: number): boolean => position <= endOffset,
 
-  /** Where it goes on when its position was out of range: at the offset that it looked up [CON-1]. */
+  /** The position after an offset reset [CON-1]. */
   positionAfterReset: (found: number, _former: number): number => found,
 
-  /** Whether it looks for another leader that refuses to say where the log begins or ends [CON-4]. */
+  /** Whether a ListOffsets error triggers a metadata refresh [CON-4]. */
   resetsAtPresentLeader: (): boolean => true,
 
   ...METADATA,
 
   // --- in a group ---------------------------------------------------------------------------------
 
-  /** What is committed: the next offset to read, whatever is fetched already [CON-6]. */
+  /** The offset to commit: the next one to return, regardless of what is buffered [CON-6]. */
   offsetToCommit: (position: number, _fetched: readonly RecordBatch[]): number => position,
 
-  /** Whether a new owner begins where its group has committed [CON-1]. */
+  /** Whether a new owner starts at the group's committed offset [CON-1]. */
   beginsAtCommitted: (): boolean => true,
 
-  /** Whether it joins again after a JoinGroup that failed [GRP-86]. */
+  /** Whether the member retries a failed JoinGroup [GRP-86]. */
   joinsAgain: (): boolean => true,
 
-  /** Whether it joins again when a heartbeat tells that it is no member any more [GRP-86]. */
+  /** Whether the member rejoins when a heartbeat shows that it was removed [GRP-86]. */
   joinsWhenExpelled: (): boolean => true,
 
-  /** Whether it looks for its coordinator again when that is none any more, or cannot be reached [GRP-2]. */
+  /** Whether the member rediscovers a coordinator that has moved or is unreachable [GRP-2]. */
   looksForCoordinator: (): boolean => true,
 
-  /** Whether who was expelled while it joined gives up what it had before it joins anew [GRP-81]. */
+  /**
+   * Whether a member that was removed while joining drops its partitions before it rejoins
+   * [GRP-81].
+   */
   preparesAnew: (): boolean => true,
 
-  /** Whether refusals of a former generation say nothing about the present one [GRP-86]. */
+  /** Whether errors for an earlier generation are ignored [GRP-86]. */
   knowsFormerAnswers: (): boolean => true,
 
-  /** Whether it joins without the last commit when that fails for too long [GRP-80]. */
+  /** Whether the member stops retrying its pre-rebalance commit after a timeout [GRP-80]. */
   endsLastCommit: (): boolean => true,
 
-  /** Whether partitions are given up before the next generation is joined [GRP-80]. */
+  /** Whether partitions are revoked before joining the next generation [GRP-80]. */
   givesUpBeforeJoining: (): boolean => true,
 
-  /** Whether the leader of a group looks out for partitions that are added [GRP-85]. */
+  /** Whether the group leader watches for added partitions [GRP-85]. */
   noticesAddedPartitions: (): boolean => true,
 
   assignorOf: (name: StrategyName): Assign => STRATEGIES[name].assign,
@@ -78,5 +84,5 @@ export const CONSUMER = {
 
 export type ConsumerDecisions = typeof CONSUMER;
 
-/** What a variant replaces of them. */
+/** A variant's overrides of these decisions. */
 export type ReplacedInConsumer = Replaced<{ readonly consumer: ConsumerDecisions }>;

@@ -1,10 +1,10 @@
 /**
- * The consumer's fetches: one request per leader at a time, for partitions without buffered data
- * [CON-2], and the handing out of what came back [CON-3, CON-4].
+ * Fetches partitions that have no buffered data, with one request in flight per leader [CON-2], and
+ * returns the records [CON-3, CON-4].
  *
- * After an error a partition waits for `retry.backoff.ms` or another leader (the real consumer asks
- * again at once and spins until its metadata are fresh: no other outcome, only more messages). Left
- * out: fetching from followers.
+ * After an error a partition waits for `retry.backoff.ms` or a new leader. The Java consumer
+ * retries immediately until its metadata is fresh, which has the same outcome with more messages.
+ * Not modeled: fetching from followers.
  */
 
 import { ErrorCode, refreshesMetadata } from "../../../protocol/errors.ts";
@@ -32,11 +32,10 @@ import { type AssignedPartition, Phase, type Subscription } from "./subscription
 
 const CONSUMER = Object.freeze({ replicaId: -1, replicaEpoch: -1 });
 
-/** The fetches from one leader, one at a time, by way of a session [REP-67]. */
+/** The fetch session with one leader [REP-67]. */
 class LeaderFetches {
   readonly leader: number;
   readonly session = new FetchSessionHandler(true);
-  /** Sent and not answered. */
   inFlight = false;
 
   constructor(leader: number) {
@@ -56,12 +55,12 @@ export class Fetcher implements ResponseListener<"Fetch"> {
 
   /** One per leader. */
   readonly #fetches: LeaderFetches[] = [];
-  /** Partitions in the order in which they got records; before `#firstBuffer` all are done with. */
+  /** Partitions in the order they received records. Those before `#firstBuffer` are drained. */
   readonly #buffers: AssignedPartition[] = [];
   #firstBuffer = 0;
-  /** The last `collect` passed over what nobody gets: a poll ends then, without records [CON-3]. */
+  /** The last `collect` skipped hidden records, so the poll returns even if it is empty [CON-3]. */
   passedOver = false;
-  /** Scratch of `collect`: leader epochs of the records taken. */
+  /** A scratch array for `collect`: the leader epochs of the collected records. */
   readonly #epochs: number[] = [];
 
   constructor(
@@ -83,8 +82,8 @@ export class Fetcher implements ResponseListener<"Fetch"> {
   }
 
   /**
-   * Brings positions forward and sends what can be fetched. Returns the time at which the first
-   * back-off ends; infinite when nothing waits for one.
+   * Updates positions and sends fetches. Returns the time at which the first backoff ends, or
+   * infinity.
    */
   maintain(): Micros {
     const subscription = this.#subscription;
@@ -98,7 +97,7 @@ export class Fetcher implements ResponseListener<"Fetch"> {
     return next;
   }
 
-  /** Looks after those that want attention; they keep it while they can do nothing but wait. */
+  /** Processes the partitions that need attention. Those that can only wait stay in the list. */
   #attend(now: Micros): Micros {
     const subscription = this.#subscription;
     const { attention } = subscription;
@@ -124,12 +123,13 @@ export class Fetcher implements ResponseListener<"Fetch"> {
         continue;
       }
       this.#leave(assigned);
-      // Who waits for an answer, for the application or for `collect` is called for when that came.
+      // A partition waiting for a response, the application or `collect` is re-added when that
+      // happens.
       const waits = fetchable || assigned.pending || assigned.phase === Phase.Unset;
       if (waits) assigned.attended = false;
       else attention[kept++] = assigned;
     }
-    // What was brought forward may have called for attention again.
+    // Processing may have added more partitions to the list.
     for (let i = count; i < subscription.attentionCount; i++) {
       attention[kept++] = attention[i] as AssignedPartition;
     }
@@ -138,7 +138,7 @@ export class Fetcher implements ResponseListener<"Fetch"> {
     return next;
   }
 
-  /** Nobody is asked for the partition. */
+  /** Removes the partition from its fetch session. */
   #leave(assigned: AssignedPartition): void {
     const { fetchedFrom, topic, partition } = assigned;
     if (fetchedFrom < 0) return;
@@ -195,7 +195,7 @@ export class Fetcher implements ResponseListener<"Fetch"> {
       for (let p = 0; p < partitions.length; p++) {
         const entry = partitions[p] as FetchPartitionResponse;
         const assigned = this.#subscription.find(topic, entry.partitionIndex);
-        // The position moved meanwhile: what was fetched is for nobody.
+        // Discard the data if the position has changed since the request.
         if (assigned === null || assigned.phase !== Phase.Fetching) continue;
         if (assigned.buffered !== null) continue;
         const asked = session.sent(topic, entry.partitionIndex)?.fetchOffset;
@@ -221,7 +221,7 @@ export class Fetcher implements ResponseListener<"Fetch"> {
     this.#failed(assigned, entry);
   }
 
-  /** A position out of range is reset; for any other refusal the leader is asked for anew [CON-4]. */
+  /** Resets an out-of-range position, and refreshes the metadata after other errors [CON-4]. */
   #failed(assigned: AssignedPartition, entry: FetchPartitionResponse): void {
     const { errorCode } = entry;
     const name = `${assigned.topic}-${assigned.partition}`;
@@ -262,7 +262,7 @@ export class Fetcher implements ResponseListener<"Fetch"> {
     return false;
   }
 
-  /** Hands out up to `maxRecords` buffered records and moves the positions [CON-3]. */
+  /** Returns up to `maxRecords` buffered records and advances the positions [CON-3]. */
   collect<K, V>(
     maxRecords: number,
     deserializeKey: Deserializer<K>,
@@ -311,8 +311,8 @@ export class Fetcher implements ResponseListener<"Fetch"> {
   }
 
   /**
-   * Takes records at or after the position out of the buffer, their leader epochs into `#epochs`;
-   * drops what lies before it.
+   * Takes the buffered records at or after the position and stores their leader epochs in
+   * `#epochs`. Earlier records are dropped.
    */
   #drain(assigned: AssignedPartition, limit: number, offsets: number[], records: Record[]): void {
     const epochs = this.#epochs;
@@ -336,7 +336,7 @@ export class Fetcher implements ResponseListener<"Fetch"> {
       }
       const end = lastOffset(batch) + 1;
       if (end > assigned.position) {
-        // Markers, aborted records, or what compaction has removed.
+        // Skip markers, aborted records and compacted gaps.
         assigned.position = end;
         this.passedOver = true;
       }
@@ -349,7 +349,7 @@ export class Fetcher implements ResponseListener<"Fetch"> {
   }
 }
 
-/** Control batches, and for read_committed what was aborted [TXN-42]. */
+/** Whether to skip a batch: control batches always, and aborted ones with read_committed [TXN-42]. */
 function skips(committed: CommittedReads | null, batch: RecordBatch): boolean {
   return committed === null ? batch.isControl : committed.skips(batch);
 }

@@ -1,9 +1,9 @@
 /**
- * Finds and checks positions: ListOffsets for resets [CON-1], OffsetsForLeaderEpoch after a change
- * of the leader [CON-5].
+ * Resets positions with ListOffsets [CON-1] and validates them with OffsetsForLeaderEpoch after a
+ * leader change [CON-5].
  *
- * What is asked of one leader at one time travels in one request. Truncation is found only if
- * something was consumed in the epoch and metadata show a newer one (known weakness).
+ * Lookups for the same leader share a request. Truncation is detected only if records were consumed
+ * in an epoch and the metadata shows a newer one (known weakness).
  */
 
 import { ErrorCode, isRetriable, refreshesMetadata } from "../../../protocol/errors.ts";
@@ -25,7 +25,7 @@ interface Question {
   readonly strategy: ResetStrategy;
 }
 
-/** Questions that travel together: of one kind, to one leader; by topic, in the request's order. */
+/** The lookups of one request, grouped by topic in request order. */
 interface Questions {
   readonly leaderId: number;
   readonly validating: boolean;
@@ -46,7 +46,7 @@ export class PositionKeeper {
     completed: (response, token) =>
       this.#answered(token as Questions, response, (question, t, p) => {
         const answer = response?.topics[t]?.partitions[p];
-        if (answer === undefined) throw new Error("incomplete ListOffsets answer");
+        if (answer === undefined) throw new Error("incomplete ListOffsets response");
         if (answer.errorCode === ErrorCode.NONE) this.#found(question, answer.offset);
         else this.#failed(question.assigned, answer.errorCode);
       }),
@@ -55,7 +55,7 @@ export class PositionKeeper {
     completed: (response, token) =>
       this.#answered(token as Questions, response, ({ assigned }, t, p) => {
         const answer = response?.topics[t]?.partitions[p];
-        if (answer === undefined) throw new Error("incomplete OffsetForLeaderEpoch answer");
+        if (answer === undefined) throw new Error("incomplete OffsetForLeaderEpoch response");
         if (answer.errorCode === ErrorCode.NONE) {
           this.#validated(assigned, answer.leaderEpoch, answer.endOffset);
         } else this.#failed(assigned, answer.errorCode);
@@ -84,8 +84,8 @@ export class PositionKeeper {
   }
 
   /**
-   * Brings one partition forward as far as it can go now; `flush` sends what it has to ask. True if it may be fetched from its leader,
-   * which `assigned.leaderId` then names.
+   * Advances one partition's state and queues any lookup for `flush`. Returns true if it can be
+   * fetched from `assigned.leaderId`.
    */
   maintain(assigned: AssignedPartition, now: Micros): boolean {
     let { metadata } = assigned;
@@ -95,7 +95,7 @@ export class PositionKeeper {
     }
     if (metadata === null || metadata.leaderId < 0) {
       this.#updater.requestUpdate();
-      // The last leader is asked on [CON-2].
+      // Keep fetching from the last known leader [CON-2].
       return assigned.phase === Phase.Fetching && assigned.leaderId >= 0 && now >= assigned.retryAt;
     }
     if (metadata.leaderEpoch !== assigned.leaderEpoch || metadata.leaderId !== assigned.leaderId) {
@@ -119,7 +119,7 @@ export class PositionKeeper {
       if (position !== assigned.position) assigned.buffered = null;
       assigned.position = position;
     }
-    // A position without an epoch has nothing to be checked against; nor has a broker without epochs.
+    // Validation needs an epoch for both the position and the leader.
     if (assigned.offsetEpoch < 0 || leaderEpoch < 0) return;
     assigned.generation++;
     if (this.#decisions.checksAgain()) assigned.pending = false;
@@ -142,7 +142,7 @@ export class PositionKeeper {
     else group.questions.push(question);
   }
 
-  /** Sends what the calls of `maintain` had to ask. */
+  /** Sends the lookups that `maintain` queued. */
   flush(): void {
     if (this.#unsent.length === 0) return;
     const unsent = this.#unsent;
@@ -179,14 +179,14 @@ export class PositionKeeper {
     this.#network.send(all.leaderId, "ListOffsets", body, this.#resets, all);
   }
 
-  /** The policy's reset; false when the policy is none. */
+  /** Resets by `auto.offset.reset`. Returns false if the policy is none. */
   resetByPolicy(assigned: AssignedPartition): boolean {
     if (this.policy === null) return false;
     assigned.reset(this.policy);
     return true;
   }
 
-  /** Hands each question that still stands to `take`, with the place of its answer: their orders agree. */
+  /** Calls `take` for each lookup that is still current, with its indexes in the response. */
   #answered(
     { topics }: Questions,
     response: object | null,
@@ -204,7 +204,7 @@ export class PositionKeeper {
     }
   }
 
-  /** Waits for the back-off, or for another leader. */
+  /** Waits for the backoff or a new leader. */
   retryLater(assigned: AssignedPartition): void {
     assigned.retryAt = this.#context.now() + this.#retryBackoff;
     assigned.attend();
@@ -221,7 +221,8 @@ export class PositionKeeper {
   #found(question: Question, offset: number): void {
     const { assigned, strategy } = question;
     if (offset < 0) {
-      // No record is so young. It does not go to the end, and asks again as if nobody had answered [CL4-5].
+      // No record is that recent. Like Java, retry after the request timeout instead of seeking to
+      // the end [CL4-5].
       assigned.retryAt = this.#context.now() + this.#requestTimeout;
       return;
     }
@@ -237,7 +238,7 @@ export class PositionKeeper {
     assigned.seek(this.#decisions.positionAfterReset(offset, assigned.position));
   }
 
-  /** Where the log has other records than were read, the position goes back to where they part [CON-5]. */
+  /** If the log has diverged from the consumed records, rewinds to the divergence point [CON-5]. */
   #validated(assigned: AssignedPartition, epoch: number, endOffset: number): void {
     const undefinedEpoch = epoch < 0 || endOffset < 0;
     if (!undefinedEpoch && this.#decisions.isWithinEpoch(assigned.position, endOffset)) {

@@ -14,6 +14,6 @@ test.each([
 });
 
 test.each(["by_duration", "by_duration:P", "by_duration:PT", "by_duration:1h", "by_duration:P1W"])(
-  "%s is refused, as by Java",
+  "%s is rejected, as in Java",
   (value) => expect(() => resetPolicy(value)).toThrow("such as by_duration:PT1H"),
 );

@@ -1,15 +1,15 @@
-/** `auto.offset.reset`: where a consumer goes that has no position [CON-1, CL4-5]. */
+/** `auto.offset.reset`: where a consumer without a position starts [CON-1, CL4-5]. */
 import { EARLIEST_TIMESTAMP, LATEST_TIMESTAMP } from "../../../protocol/constants.ts";
 
-/** `by_duration:PT1H`, since 4.0: to the first record that is an hour old at most. */
+/** Since 4.0, `by_duration:PT1H` means the first record that is at most an hour old. */
 export type ResetStrategy = "earliest" | "latest" | `by_duration:${string}`;
 
-/** A duration of ISO 8601 as Java takes it, from days to fractions of a second. */
+/** An ISO 8601 duration as Java parses it, from days to fractions of a second. */
 export const BY_DURATION =
   /^by_duration:P(?=.)(?:(\d+)D)?(?:T(?=.)(?:(\d+)H)?(?:(\d+)M)?(?:(\d+(?:\.\d*)?)S)?)?$/i;
 const MILLIS_OF_PARTS = [86_400_000, 3_600_000, 60_000, 1_000];
 
-/** null is `none`. Throws RangeError on anything else. */
+/** Returns null for `none`. Throws RangeError on an invalid value. */
 export function resetPolicy(value: string): ResetStrategy | null {
   if (value === "earliest" || value === "latest") return value;
   if (value === "none") return null;
@@ -19,12 +19,12 @@ export function resetPolicy(value: string): ResetStrategy | null {
   );
 }
 
-/** What ListOffsets is asked for. */
+/** The timestamp for the ListOffsets request. */
 export function timestampOf(strategy: ResetStrategy, wallMillis: number): number {
   if (strategy === "earliest") return EARLIEST_TIMESTAMP;
   if (strategy === "latest") return LATEST_TIMESTAMP;
   const parts = BY_DURATION.exec(strategy)?.slice(1) ?? [];
   const ago = MILLIS_OF_PARTS.reduce((sum, millis, i) => sum + millis * Number(parts[i] ?? 0), 0);
-  // A trial's clock may begin in 1970, and negative timestamps mean something else.
+  // A trial's clock may start in 1970, and negative timestamps have special meanings.
   return Math.max(0, wallMillis - Math.round(ago));
 }

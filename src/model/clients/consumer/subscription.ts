@@ -1,6 +1,6 @@
 /**
- * The consumer's state of its assigned partitions: positions, what they wait for, buffered records
- * [CON-1, CON-5]. In a group `group/starts.ts` brings committed offsets as positions.
+ * The state of a consumer's assigned partitions: positions, phases and buffered records [CON-1,
+ * CON-5]. In a group, `group/starts.ts` sets the initial positions.
  */
 
 import type { RecordBatch } from "../../../protocol/records.ts";
@@ -14,20 +14,20 @@ import type { ResetStrategy } from "./reset-strategy.ts";
 export const Phase = {
   /** Has a position that may be fetched. */
   Fetching: 0,
-  /** Needs an end of the log as its position. */
+  /** Is waiting for an offset reset. */
   Resetting: 1,
-  /** Has a position, but the leader changed: does the new log contain what was read [CON-5]? */
+  /** Has a position that must be validated against a new leader [CON-5]. */
   Validating: 2,
   /** Has no position and no policy that would give one. */
   Unset: 3,
 } as const;
 export type Phase = (typeof Phase)[keyof typeof Phase];
 
-/** Batches of one fetch answer, and how far they have been handed out. */
+/** The batches of one fetch response and the read cursor in them. */
 export interface BufferedFetch {
   readonly batches: readonly RecordBatch[];
   readonly highWatermark: number;
-  /** null: aborted transactions are handed out like all others. */
+  /** Null if no aborted transactions need filtering. */
   readonly committed: CommittedReads | null;
   batch: number;
   record: number;
@@ -37,12 +37,12 @@ export class AssignedPartition {
   readonly #subscription: Subscription;
   readonly topic: string;
   readonly partition: number;
-  /** Found when the metadata know the partition. */
+  /** Null until the partition appears in the metadata. */
   metadata: PartitionMetadata | null = null;
   phase: Phase = Phase.Unset;
-  /** Next offset to hand out; -1 unknown. */
+  /** The next offset to return, or -1 if unknown. */
   position = -1;
-  /** Leader epoch of the batch before the position; -1 when nothing was consumed up to it. */
+  /** The leader epoch of the last consumed batch, or -1. */
   offsetEpoch = -1;
   /** The leader that the position was last used or checked with. */
   leaderId = -1;
@@ -50,16 +50,16 @@ export class AssignedPartition {
   resetStrategy: ResetStrategy = "latest";
   /** No request before this, unless the leader changes. */
   retryAt: Micros = 0;
-  /** Raised when the position is set from outside: answers to older questions are ignored. */
+  /** Incremented on each seek or reset, so that responses to older lookups are ignored. */
   generation = 0;
-  /** A look-up for the present phase is in flight. */
+  /** A lookup for the current phase is in flight. */
   pending = false;
-  /** The leader whose fetches ask for it; -1: none. */
+  /** The leader whose fetch session includes this partition, or -1. */
   fetchedFrom = -1;
-  /** In the list of those that want attention. */
+  /** Whether it is in `Subscription.attention`. */
   attended = false;
   buffered: BufferedFetch | null = null;
-  /** False once it left the assignment: answers that still come are for nobody. */
+  /** False once unassigned. Late responses are then ignored. */
   assigned = true;
 
   constructor(subscription: Subscription, topic: string, partition: number) {
@@ -68,12 +68,12 @@ export class AssignedPartition {
     this.partition = partition;
   }
 
-  /** Something changed: it is to be brought forward, or its fetch to be brought up to date. */
+  /** Queues the partition so that the fetcher updates its position or fetch. */
   attend(): void {
     if (!this.attended) this.#subscription.attend(this);
   }
 
-  /** Sets the position by hand; nothing is known about the epoch before it. */
+  /** Sets the position manually, with no known epoch. */
   seek(offset: number): void {
     this.#restart();
     this.phase = Phase.Fetching;
@@ -81,7 +81,7 @@ export class AssignedPartition {
     this.offsetEpoch = -1;
   }
 
-  /** The position will be an end of the log; until then it is unknown. */
+  /** Starts an offset reset. The position is unknown until it completes. */
   reset(strategy: ResetStrategy): void {
     this.#restart();
     this.phase = Phase.Resetting;
@@ -106,8 +106,8 @@ export class Subscription {
   /** In the order of assignment. */
   partitions: AssignedPartition[] = [];
   /**
-   * Those before `attentionCount` are not in a steady state: they want something, changed, or left
-   * the assignment. The others have a position that their leader is being asked for.
+   * The first `attentionCount` entries are the partitions that changed, need a lookup or were
+   * unassigned. All other partitions are being fetched.
    */
   readonly attention: AssignedPartition[] = [];
   attentionCount = 0;
@@ -119,7 +119,7 @@ export class Subscription {
     this.attention[this.attentionCount++] = assigned;
   }
 
-  /** The metadata changed, and with them perhaps leaders. */
+  /** Called when the metadata changes, since leaders may have moved. */
   attendAll(): void {
     for (const assigned of this.partitions) assigned.attend();
   }
@@ -128,7 +128,7 @@ export class Subscription {
     return this.#byTopic.get(topic)?.[partition] ?? null;
   }
 
-  /** Throws when the partition is not assigned: an error of the application's author. */
+  /** Throws if the partition is not assigned, which is an application bug. */
   get({ topic, partition }: TopicPartition): AssignedPartition {
     const assigned = this.find(topic, partition);
     if (assigned === null) throw new Error(`${topic}-${partition} is not assigned`);

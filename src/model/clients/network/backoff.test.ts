@@ -13,7 +13,7 @@ describe("back-off", () => {
     return [0, 1, 2, 9].map((failures) => backoff.delay(failures) / 1000);
   };
 
-  test("doubles up to the maximum, 20 % more or less [CLI-3]", () => {
+  test("doubles up to the maximum, with 20% jitter [CLI-3]", () => {
     const [first = 0, second = 0, third = 0, tenth = 0] = waits(100, 1000);
     expect(first).toBeGreaterThanOrEqual(80);
     expect(first).toBeLessThanOrEqual(120);
@@ -22,11 +22,11 @@ describe("back-off", () => {
     expect(tenth).toBeLessThanOrEqual(1000);
   });
 
-  test("is constant and the maximum when it begins above it [CLI-3]", () => {
+  test("stays at the maximum if the initial value is above it [CLI-3]", () => {
     expect(waits(20_000, 1000)).toEqual([1000, 1000, 1000, 1000]);
   });
 
-  test("reconnect.backoff.ms alone is constant, of its value [CLI-2]", () => {
+  test("is constant if only reconnect.backoff.ms is set [CLI-2]", () => {
     const most = (given: Partial<ProducerConfig>) =>
       withDefaults(PRODUCER_DEFAULTS as ProducerConfig, given)["reconnect.backoff.max.ms"];
     expect(most({})).toBe(1000);

@@ -1,4 +1,4 @@
-/** Exponential back-off with jitter, as all clients use it [CLI-2, CLI-3]. */
+/** Exponential backoff with jitter, used by all clients [CLI-2, CLI-3]. */
 import { MILLISECOND, type Micros, type RandomStream } from "../../../sim/index.ts";
 
 export class ExponentialBackoff {
@@ -13,8 +13,8 @@ export class ExponentialBackoff {
   }
 
   /**
-   * Microseconds to wait after `failures` earlier failures (0 for the first wait): doubling, ±20 %,
-   * never above the maximum. A maximum that is not above the initial value is a constant wait.
+   * The delay in microseconds after `failures` earlier failures. It doubles each time, with ±20%
+   * jitter, up to the maximum. It is constant if the maximum is not above the initial value.
    */
   delay(failures: number): Micros {
     if (this.#maximumMs <= this.#initialMs) return this.#maximumMs * MILLISECOND;

@@ -1,7 +1,7 @@
 /**
- * A client's connection to one broker: set-up time-out and reconnect back-off [CLI-1, CLI-2].
+ * A client's connection to one broker, with the setup timeout and reconnect backoff [CLI-1, CLI-2].
  *
- * Left out: the closing of idle connections.
+ * Not modeled: closing idle connections.
  */
 
 import type { ApiName, RequestBody } from "../../../protocol/apis.ts";
@@ -20,7 +20,7 @@ export interface ConnectionOwner {
   readonly requestTimeoutMs: number;
   readonly reconnectBackoff: ExponentialBackoff;
   readonly setupBackoff: ExponentialBackoff;
-  /** Something happened that may let requests go out. Called last, after all listeners. */
+  /** Called last, after all listeners, whenever requests may have become sendable. */
   changed(): void;
   /** The connection is lost; called before `changed`. */
   disconnected(): void;
@@ -31,13 +31,13 @@ export class ConnectionState implements ConnectionUser {
   readonly #node: number | undefined;
   readonly #owner: ConnectionOwner;
   readonly #connection: BrokerConnection;
-  /** Of the set-up, or of the back-off. */
+  /** The setup timeout or the backoff. */
   readonly #timer: Timer;
   #state: "disconnected" | "connecting" | "open" = "disconnected";
-  /** Losses since the last success. */
+  /** Failures since the last success. */
   #failures = 0;
   #setupFailures = 0;
-  /** End of the back-off: no new attempt before this. */
+  /** The end of the reconnect backoff. */
   #retryAt: Micros = 0;
   /** When the last attempt to connect began. */
   lastAttemptAt: Micros = -1;
@@ -63,7 +63,7 @@ export class ConnectionState implements ConnectionUser {
     return this.#connection.inFlight;
   }
 
-  /** When an attempt to connect may begin; infinite while there is a connection. */
+  /** The earliest time for a connection attempt. Infinite while connected or connecting. */
   get connectableAt(): Micros {
     return this.#state === "disconnected" ? this.#retryAt : Number.POSITIVE_INFINITY;
   }
@@ -73,7 +73,7 @@ export class ConnectionState implements ConnectionUser {
     return this.#state === "disconnected" && this.#owner.context.now() < this.#retryAt;
   }
 
-  /** Whatever is out there has failed. */
+  /** Closes the connection and fails its requests in flight. */
   disconnect(): void {
     if (this.#state !== "disconnected") this.#connection.abandon();
   }
@@ -83,7 +83,7 @@ export class ConnectionState implements ConnectionUser {
     return this.#state === "disconnected" && this.#owner.context.now() >= this.#retryAt;
   }
 
-  /** Begins to connect, or arranges for `changed` at the end of the back-off. */
+  /** Starts connecting, or schedules `changed` for the end of the backoff. */
   prepare(): void {
     if (this.#state !== "disconnected") return;
     const { context } = this.#owner;
@@ -94,7 +94,7 @@ export class ConnectionState implements ConnectionUser {
     }
     this.lastAttemptAt = context.now();
     if (this.#node === undefined) {
-      // An address that resolves to nothing: as a refused connection.
+      // Treat an unresolvable address like a failed connection.
       this.#backOff();
       this.#timer.set(this.#retryAt - context.now());
       return;
@@ -116,7 +116,7 @@ export class ConnectionState implements ConnectionUser {
     this.#connection.send(api, body, timeoutMs, listener, token);
   }
 
-  /** Forgets everything without a word to the listeners. */
+  /** Closes the connection without notifying the listeners. */
   close(): void {
     this.#timer.cancel();
     this.#connection.close();

@@ -1,10 +1,10 @@
-/** What every client decides about its metadata. */
+/** The metadata decision points that all clients share. Variants override them. */
 
 export const METADATA = {
-  /** Whether it asks again when a request for metadata was lost [CLI-4]. */
+  /** Whether a lost metadata request is retried [CLI-4]. */
   asksAgainForMetadata: (): boolean => true,
 
-  /** Whether a topic with another id is taken for a new one, whose leader epochs begin anew [CLI-4]. */
+  /** Whether a new topic id means a recreated topic, whose leader epochs restart [CLI-4]. */
   knowsRecreated: (): boolean => true,
 };
 

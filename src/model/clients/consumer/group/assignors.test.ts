@@ -1,4 +1,4 @@
-/** The assignors by examples that can be dealt by hand; `properties/` has them against plain models. */
+/** Small worked examples of the assignors. `properties/` compares them with reference models. */
 import { describe, expect, test } from "vitest";
 import type { GroupPartition } from "../../../protocol/consumer-protocol.ts";
 import type { Assign, GroupMember } from "./assignors.ts";
@@ -43,11 +43,11 @@ function dealt(assign: Assign, counts: object, members: readonly GroupMember[]):
 
 describe("range [GRP-70]", () => {
   const { assign } = STRATEGIES.range;
-  test("consecutive partitions, the first members get one more, of each topic", () => {
+  test("assigns consecutive partitions of each topic, and the first members get one more", () => {
     const members = [member("b", "tu"), member("a", "tu")];
     expect(dealt(assign, { t: 3, u: 3 }, members)).toBe("a: t-0 t-1 u-0 u-1 | b: t-2 u-2");
   });
-  test("static members come first, by their instance", () => {
+  test("orders static members first, by instance id", () => {
     const members = [
       member("a", "t"),
       member("z", "t", "", -1, "i2"),
@@ -55,7 +55,7 @@ describe("range [GRP-70]", () => {
     ];
     expect(dealt(assign, { t: 4 }, members)).toBe("a: t-3 | y: t-2 | z: t-0 t-1");
   });
-  test("more members than partitions; a topic that one alone reads", () => {
+  test("handles more members than partitions, and a topic with one subscriber", () => {
     const members = [member("a", "t"), member("b", "t"), member("c", "tu")];
     expect(dealt(assign, { t: 2, u: 2 }, members)).toBe("a: t-0 | b: t-1 | c: u-0 u-1");
   });
@@ -63,11 +63,11 @@ describe("range [GRP-70]", () => {
 
 describe("round robin [GRP-71]", () => {
   const { assign } = STRATEGIES.roundrobin;
-  test("all topics in one row", () => {
+  test("rotates across all topics", () => {
     const members = [member("a", "tu"), member("b", "tu")];
     expect(dealt(assign, { u: 3, t: 3 }, members)).toBe("a: t-0 t-2 u-1 | b: t-1 u-0 u-2");
   });
-  test("who does not read the topic is passed over, and keeps no place", () => {
+  test("skips members that are not subscribed to the topic", () => {
     const members = [member("a", "t"), member("b", "tu"), member("c", "tuv")];
     expect(dealt(assign, { t: 1, u: 2, v: 3 }, members)).toBe(
       "a: t-0 | b: u-0 | c: u-1 v-0 v-1 v-2",
@@ -77,7 +77,7 @@ describe("round robin [GRP-71]", () => {
 
 describe("sticky [GRP-72]", () => {
   const { assign } = STRATEGIES.sticky;
-  test("begins balanced, and moves as little as it can", () => {
+  test("starts balanced and moves as few partitions as possible", () => {
     const fresh = [member("a", "t"), member("b", "t"), member("c", "t")];
     expect(dealt(assign, { t: 6 }, fresh)).toBe("a: t-0 t-3 | b: t-1 t-4 | c: t-2 t-5");
     const without = [member("a", "t", "t-0 t-3"), member("b", "t", "t-1 t-4")];
@@ -85,13 +85,13 @@ describe("sticky [GRP-72]", () => {
     const joined = [...without, member("d", "t")];
     expect(dealt(assign, { t: 4 }, joined)).toBe("a: t-0 t-3 | b: t-1 | d: t-2");
   });
-  test("of two claims the newer generation wins; of equal ones neither", () => {
+  test("the claim from the newer generation wins, and equal claims are both dropped", () => {
     const newer = [member("a", "t", "t-0 t-1", 1), member("b", "t", "t-1 t-2", 2)];
     expect(dealt(assign, { t: 4 }, newer)).toBe("a: t-0 t-3 | b: t-1 t-2");
     const equal = [member("a", "t", "t-0 t-1", 2), member("b", "t", "t-1 t-2", 2)];
     expect(dealt(assign, { t: 4 }, equal)).toBe("a: t-0 t-1 | b: t-2 t-3");
   });
-  test("what a topic made anew does not have is kept, and the rest cannot be dealt [GRP-75]", () => {
+  test("fails if members own partitions that a recreated topic no longer has [GRP-75]", () => {
     const members = [member("a", "tu", "t-0 t-2 u-0"), member("b", "tu", "t-1 t-3 u-1")];
     expect(() => dealt(assign, { t: 1, u: 2 }, members)).toThrow("no member may get more");
   });
@@ -101,7 +101,7 @@ describe("sticky [GRP-72]", () => {
   });
 });
 
-test("cooperative sticky [GRP-73]: what somebody still has goes to nobody else in this round", () => {
+test("cooperative sticky [GRP-73]: a partition that is still owned is not reassigned in this round", () => {
   const { assign } = STRATEGIES["cooperative-sticky"];
   const first = [member("a", "t", "t-0 t-1 t-2 t-3"), member("b", "t")];
   expect(dealt(assign, { t: 4 }, first)).toBe("a: t-0 t-1 | b:");

@@ -1,6 +1,6 @@
 /**
- * How the leader of a group deals partitions to members [GRP-70..74]: range and round robin; the sticky ones
- * stand beside. Left out: racks.
+ * The range and round robin assignors [GRP-70..74]. The sticky ones are in sticky-assignor.ts. Not
+ * modeled: racks.
  */
 import type { GroupPartition, MemberSubscription } from "../../../protocol/consumer-protocol.ts";
 
@@ -19,7 +19,7 @@ export type Assign = (
   members: readonly GroupMember[],
 ) => GroupAssignment;
 
-/** Static members first, by instance; then the others by member id. */
+/** Sorts static members first, by instance id, then the others by member id. */
 export function inOrder(members: readonly GroupMember[]): GroupMember[] {
   const keyOf = ({ groupInstanceId, memberId }: GroupMember) =>
     groupInstanceId === null ? `1${memberId}` : `0${groupInstanceId}`;
@@ -35,7 +35,7 @@ export function emptyAssignment(members: readonly GroupMember[]): GroupAssignmen
   return new Map(members.map(({ memberId }) => [memberId, []]));
 }
 
-/** All partitions of topics that somebody reads, by topic, then by number. */
+/** All partitions of subscribed topics, sorted by topic and number. */
 export function allPartitions(
   counts: ReadonlyMap<string, number>,
   members: readonly GroupMember[],
@@ -51,7 +51,10 @@ export function allPartitions(
 export const assignRanges: Assign = (counts, members) =>
   dealRanges(counts, members, (share, extra, place) => share * place + Math.min(place, extra));
 
-/** `firstOf`: where the range of the member at a place begins, when the first `extra` get one more than `share`. */
+/**
+ * `firstOf` returns the start of the range of the member at `place`, given that the first `extra`
+ * members get `share` + 1.
+ */
 export function dealRanges(
   counts: ReadonlyMap<string, number>,
   members: readonly GroupMember[],
@@ -75,7 +78,7 @@ export function dealRanges(
   return assignment;
 }
 
-/** All partitions dealt in turn, past members that do not read the topic [GRP-71]. */
+/** Assigns partitions in rotation, skipping members that are not subscribed [GRP-71]. */
 export const assignRoundRobin: Assign = (counts, members) => {
   const assignment = emptyAssignment(members);
   const order = inOrder(members);

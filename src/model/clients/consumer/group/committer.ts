@@ -1,6 +1,6 @@
 /**
- * Committed offsets from the client's side: automatic and manual commits, and where a partition begins
- * [CON-1, CON-6, CON-7].
+ * The client side of committed offsets: automatic commits, manual commits and OffsetFetch [CON-1,
+ * CON-6, CON-7].
  */
 
 import { NO_GENERATION, NO_MEMBER_ID } from "../../../../protocol/constants.ts";
@@ -16,7 +16,7 @@ import type { CoordinatorLink } from "./coordinator-link.ts";
 import type { MemberState } from "./member-state.ts";
 
 export type CommitKind = "automatic" | "manual";
-/** null: committed. */
+/** Receives null on success. */
 export type Committed = (error: KafkaClientError | null) => void;
 
 export interface CommitterParts {
@@ -26,7 +26,7 @@ export interface CommitterParts {
   readonly state: MemberState;
   readonly config: ConsumerConfig;
   readonly subscription: Subscription;
-  /** False: partitions were assigned by hand, and nobody is a member. */
+  /** False if partitions were assigned manually. */
   readonly subscribed: () => boolean;
 
   readonly decisions: ConsumerDecisions;
@@ -34,9 +34,9 @@ export interface CommitterParts {
 
 export class Committer {
   readonly #parts: CommitterParts;
-  /** End of the interval, or of a back-off. */
+  /** The time of the next automatic commit. */
   #autoAt: Micros;
-  /** Commits that are out. */
+  /** The number of commits in flight. */
   pending = 0;
 
   constructor(parts: CommitterParts) {
@@ -48,7 +48,7 @@ export class Committer {
     return this.#parts.config["enable.auto.commit"];
   }
 
-  /** The interval begins anew: after an assignment. */
+  /** Restarts the auto-commit interval after an assignment. */
   restart(): void {
     if (!this.automatic) return;
     const interval = this.#parts.config["auto.commit.interval.ms"] * MILLISECOND;
@@ -60,7 +60,7 @@ export class Committer {
     return this.#autoAt;
   }
 
-  /** Within poll, before it returns anything: what polls before it returned is taken for processed. */
+  /** Runs inside poll before it returns records. Records from earlier polls count as processed. */
   commitIfDue(): void {
     const { context, config, link } = this.#parts;
     const now = context.now();
@@ -89,7 +89,7 @@ export class Committer {
     return consumed;
   }
 
-  /** One attempt. Refused here, without a request, outside of a generation. */
+  /** Makes one attempt. Fails locally if the member is not in a stable generation. */
   commit(kind: CommitKind, offsets: readonly OffsetAndMetadata[], done: Committed): void {
     const { state, config, link } = this.#parts;
     if (offsets.length === 0) {
@@ -123,12 +123,12 @@ export class Committer {
       ) ?? [ErrorCode.NETWORK_EXCEPTION];
       const failed = codes.find((code) => code !== ErrorCode.NONE);
       settle(failed === undefined ? null : this.#judge(failed, state.generation === asked));
-      // Who closes waits for the last one.
+      // Wake a `leave` that is waiting for the last commit.
       if (this.pending === 0) link.changed();
     });
   }
 
-  /** What a refused commit means: another try, or that the member is out of its generation [CON-7]. */
+  /** Maps a commit error to a retry or a lost generation [CON-7]. */
   #judge(errorCode: number, unchanged: boolean): KafkaClientError {
     const { link, state } = this.#parts;
     link.judge(errorCode);
@@ -144,13 +144,13 @@ export class Committer {
       state.rejoinNeeded = true;
       return rebalancing();
     }
-    // What a broker refused was not written; what got no answer in time may have been.
+    // A rejected commit was not written, but one that timed out may have been.
     const open =
       errorCode === ErrorCode.NETWORK_EXCEPTION || errorCode === ErrorCode.REQUEST_TIMED_OUT;
     return brokerError(errorCode, "offset commit", !open);
   }
 
-  /** One attempt, as the application asks for it; one look-up of the coordinator may come first [CON-7]. */
+  /** Makes one attempt, preceded by at most one coordinator lookup [CON-7]. */
   commitAsync(offsets: readonly OffsetAndMetadata[], done: Committed): void {
     const { context, link } = this.#parts;
     if (link.ready()) this.commit("manual", offsets, done);
@@ -174,7 +174,7 @@ export class Committer {
     else done(error);
   }
 
-  /** Repeats what can be repeated until the given time, or for `default.api.timeout.ms`; throws otherwise. */
+  /** Retries until `until`, or for `default.api.timeout.ms`, then throws. */
   *commitSync(offsets: readonly OffsetAndMetadata[], until?: Micros): Flow<void> {
     const { context, config, link } = this.#parts;
     const deadline = until ?? context.now() + config["default.api.timeout.ms"] * MILLISECOND;
@@ -197,7 +197,7 @@ export class Committer {
 
   // --- committed offsets ------------------------------------------------------------------------------
 
-  /** null in the answer: nothing is committed. `answered` gets null where it is worth to ask again. */
+  /** A null entry means no committed offset. `answered` receives null for a retriable error. */
   fetch(
     partitions: readonly TopicPartition[],
     answered: (found: readonly (OffsetAndMetadata | null)[] | KafkaClientError | null) => void,
@@ -288,9 +288,9 @@ function byTopic(offsets: readonly OffsetAndMetadata[]) {
   }));
 }
 
-/** The member is in no generation: what it read belongs to somebody else by now. */
+/** The member has lost its generation, so its partitions may belong to another member. */
 function commitFailed(): KafkaClientError {
-  const message = "the member is not part of an active group any more";
+  const message = "the member is no longer part of an active group";
   return new KafkaClientError(ClientErrorCode.COMMIT_FAILED, message, true);
 }
 
@@ -300,8 +300,8 @@ function rebalancing(): KafkaClientError {
   return new KafkaClientError(ClientErrorCode.REBALANCE_IN_PROGRESS, message, true);
 }
 
-/** Not definite: a request is out, and may have its effect yet. */
+/** The error is not definite if a request is still in flight. */
 function timedOut(what: string, definite: boolean): KafkaClientError {
-  const message = `${what}: no answer of the coordinator within default.api.timeout.ms`;
+  const message = `${what}: no response from the coordinator within default.api.timeout.ms`;
   return new KafkaClientError(ClientErrorCode.TIMEOUT, message, definite);
 }

@@ -1,6 +1,6 @@
 /**
- * A group client's way to its coordinator: finds it, talks to it on a connection of its own, and looks
- * again when it is lost [CLI-1, GRP-2].
+ * A group client's link to its coordinator: discovers it, uses a dedicated connection, and
+ * rediscovers it after a failure [CLI-1, GRP-2].
  */
 
 import type { GroupApi, RequestBody, ResponseBody } from "../../../../protocol/apis.ts";
@@ -24,18 +24,18 @@ export class CoordinatorLink {
   readonly #group: string;
   readonly #decisions: ConsumerDecisions;
   readonly #backoff: ExponentialBackoff;
-  /** Fires when a back-off is over. */
+  /** Fires when a backoff ends. */
   readonly #timer: Timer;
-  /** null: to be found. */
+  /** Flows that wait for the next FindCoordinator result. */
   readonly #lookUps: Completion<boolean>[] = [];
   #coordinator: number | null = null;
-  /** There was a connection to it since it was found. */
+  /** A connection to the coordinator has succeeded since it was discovered. */
   #reached = false;
   #asking = false;
   #failures = 0;
   #askAt: Micros = 0;
   #waiting: Completion<void>[] = [];
-  /** Why there will be no coordinator: the next poll throws it. */
+  /** A fatal discovery error, which the next poll throws. */
   fatal: KafkaClientError | null = null;
 
   constructor(
@@ -59,8 +59,9 @@ export class CoordinatorLink {
   }
 
   /**
-   * True if a request can go out now; otherwise something is done about it. One that cannot be reached is
-   * looked for anew: its successor is known to the others before it is back.
+   * Returns true if a request can be sent now; otherwise starts discovery or connecting. An
+   * unreachable coordinator is rediscovered, because other brokers learn its successor before it
+   * returns.
    */
   ready(): boolean {
     const coordinator = this.#coordinator;
@@ -96,7 +97,7 @@ export class CoordinatorLink {
     }
   }
 
-  /** Whether the look-up that runs, or the next one, names a coordinator. */
+  /** Whether the current or next lookup finds a coordinator. */
   *lookUp(): Flow<boolean> {
     if (this.fatal !== null) return false;
     const answered = new Completion<boolean>();
@@ -125,7 +126,7 @@ export class CoordinatorLink {
     this.#timer.set(delay);
   }
 
-  /** It is not the coordinator any more, or does not answer: it has to be found anew, and nothing waits. */
+  /** Forgets the coordinator and fails its requests in flight. */
   lose(): void {
     if (!this.#decisions.looksForCoordinator()) return;
     const coordinator = this.#coordinator;
@@ -133,14 +134,17 @@ export class CoordinatorLink {
     if (coordinator !== null) this.#network.disconnect(coordinator);
   }
 
-  /** Takes note of errors by which a coordinator says that it is none. */
+  /** Forgets the coordinator if the error says that it has moved. */
   judge(errorCode: number): void {
     const gone =
       errorCode === ErrorCode.NOT_COORDINATOR || errorCode === ErrorCode.COORDINATOR_NOT_AVAILABLE;
     if (gone) this.lose();
   }
 
-  /** Sends to the coordinator, which is `ready`. null: the connection was lost, or time ran out. */
+  /**
+   * Sends to the coordinator, which must be `ready`. The response is null on a disconnect or
+   * timeout.
+   */
   request<A extends GroupApi>(
     api: A,
     body: RequestBody[A],
@@ -156,14 +160,14 @@ export class CoordinatorLink {
     this.#network.request(coordinator, api, body, settle, timeoutMs);
   }
 
-  /** Something happened in the network, or a back-off ended. */
+  /** Wakes waiting flows after a network event or backoff. */
   changed(): void {
     const waiting = this.#waiting;
     this.#waiting = [];
     for (const completion of waiting) completion.resolve();
   }
 
-  /** Inside a flow: until a request can go out; false when that took until `deadline`. */
+  /** Waits until a request can be sent. Returns false at `deadline`. */
   *reach(deadline: Micros): Flow<boolean> {
     const { context } = this.#network;
     while (!this.ready()) {
@@ -174,7 +178,7 @@ export class CoordinatorLink {
     return true;
   }
 
-  /** Until something changes, at most so long. */
+  /** Waits for a change, up to `atMost`. */
   *pause(atMost: Micros): Flow<void> {
     const completion = new Completion<void>();
     const timer = this.#network.context.after(atMost, () => completion.resolve());

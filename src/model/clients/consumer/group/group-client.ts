@@ -1,6 +1,6 @@
 /**
- * A consumer's life in its group, as `poll` drives it [GRP-80..86]: join, callbacks, commits, and the
- * offsets at which assigned partitions begin [CON-1]. Heartbeats run beside it.
+ * A consumer's group membership, driven by `poll` [GRP-80..86]: joining, callbacks, commits and
+ * initial positions [CON-1]. Heartbeats run independently.
  */
 
 import { ErrorCode, isRetriable } from "../../../../protocol/errors.ts";
@@ -17,14 +17,14 @@ import { type GroupClientParts, Starts } from "./starts.ts";
 import { isCooperative, type StrategyName, strategiesOf } from "./strategies.ts";
 import { Topics } from "./topics.ts";
 
-/** Of `Consumer.close`, where the application names none; `request.timeout.ms` may be shorter. */
+/** The default timeout of `Consumer.close`, capped by `request.timeout.ms`. */
 const CLOSE_TIMEOUT: Micros = 30 * SECOND;
 
-/** The commit before partitions are given up; repeated over several polls [GRP-80]. */
+/** The commit before partitions are revoked. It is retried across polls [GRP-80]. */
 interface LastCommit {
   readonly deadline: Micros;
   retryAt: Micros;
-  /** undefined: no answer yet. */
+  /** Undefined until the response arrives. */
   outcome: KafkaClientError | null | undefined;
 }
 
@@ -43,7 +43,7 @@ export class GroupClient {
   #lastCommit: LastCommit | null = null;
   #retryAt: Micros = 0;
   #joined: Generation = NOBODY;
-  /** Partition counts by which this member assigned, as leader: it looks out for others [GRP-85]. */
+  /** The partition counts that this member used as leader. A change triggers a rebalance [GRP-85]. */
   #assignedBy: ReadonlyMap<string, number> | null = null;
   #previous: { partitions: readonly TopicPartition[]; generation: number } = {
     partitions: [],
@@ -73,7 +73,7 @@ export class GroupClient {
     this.#starts = new Starts(parts, this.#link, this.committer);
   }
 
-  /** Records of partitions that are about to be given up are returned no more [GRP-80]. */
+  /** Whether records are withheld because their partitions are about to be revoked [GRP-80]. */
   get withholds(): boolean {
     return this.#lastCommit !== null && !this.#cooperative;
   }
@@ -82,7 +82,10 @@ export class GroupClient {
     return this.#state.generation.id;
   }
 
-  /** Of the last join that was completed, even if heartbeats lost it since: that fences [TXN-62]. */
+  /**
+   * The last completed generation, even if it has since been lost. A stale value causes fencing
+   * [TXN-62].
+   */
   get joined(): Generation {
     return this.#joined;
   }
@@ -92,7 +95,7 @@ export class GroupClient {
     this.#listener = listener;
   }
 
-  /** Partitions are assigned by hand: the group only keeps offsets. */
+  /** With manual assignment, the group only stores offsets. */
   assignedByHand(): void {
     if (this.#topics.subscribed) throw new Error("assign after subscribe");
     this.committer.restart();
@@ -100,7 +103,7 @@ export class GroupClient {
 
   // --- poll -----------------------------------------------------------------------------------------
 
-  /** Does what can be done now; returns when to look again. */
+  /** Does all work that is due and returns the time of the next poll. */
   *poll(): Flow<Micros> {
     this.#heartbeats.polled();
     if (this.#link.fatal !== null) throw this.#link.fatal;
@@ -135,7 +138,7 @@ export class GroupClient {
         if (!this.#topics.fresh) return;
         if (!this.#state.prepared && !(yield* this.#prepare())) return;
         this.#state.prepared = true;
-        // A callback may have taken its time.
+        // The connection may have been lost during a slow callback.
         if (!this.#link.ready()) return;
         this.#attempt = this.#begin();
       }
@@ -145,7 +148,7 @@ export class GroupClient {
       this.#attempt = null;
       if (errorCode !== ErrorCode.NONE) this.#failed(errorCode);
       else if (this.#state.phase === "stable") yield* this.#complete(attempt);
-      // Heartbeats found that the generation is over before it was taken over.
+      // A heartbeat ended the generation before the join completed.
       else this.#state.reset(true);
     }
   }
@@ -169,7 +172,7 @@ export class GroupClient {
     return attempt;
   }
 
-  /** A join failed: the member tries again, unless the error is for good [GRP-86]. */
+  /** Retries a failed join unless the error is fatal [GRP-86]. */
   #failed(errorCode: number): void {
     const { joinsAgain, preparesAnew } = this.#parts.decisions;
     this.#state.rejoinNeeded = joinsAgain() || errorCode === ErrorCode.MEMBER_ID_REQUIRED;
@@ -188,7 +191,7 @@ export class GroupClient {
     }
   }
 
-  /** Only the leader, and only for the topics by which it assigned. */
+  /** Only the leader checks this, and only for the topics that it assigned. */
   #countsChanged(): boolean {
     if (this.#assignedBy === null || this.#state.phase !== "stable") return false;
     if (!this.#parts.decisions.noticesAddedPartitions()) return false;
@@ -199,9 +202,12 @@ export class GroupClient {
     return false;
   }
 
-  // --- giving up and taking over ----------------------------------------------------------------------
+  // --- revoking and assigning --------------------------------------------------------------------
 
-  /** Before JoinGroup: the last commit, then the callbacks [GRP-80, GRP-81]. False: not done yet. */
+  /**
+   * Runs the last commit and the callbacks before JoinGroup [GRP-80, GRP-81]. Returns false until
+   * done.
+   */
   *#prepare(): Flow<boolean> {
     const { subscription } = this.#parts;
     if (this.committer.automatic && !this.#committedBefore()) return false;
@@ -220,7 +226,7 @@ export class GroupClient {
     return true;
   }
 
-  /** True when the commit is done, or not worth another try. */
+  /** True once the commit has succeeded or will not be retried. */
   #committedBefore(): boolean {
     const { network, config } = this.#parts;
     const now = network.context.now();
@@ -301,7 +307,7 @@ export class GroupClient {
     });
   }
 
-  // --- from outside of poll -----------------------------------------------------------------------------
+  // --- outside poll ------------------------------------------------------------------------------
 
   networkChanged(): void {
     this.#link.changed();
@@ -312,7 +318,7 @@ export class GroupClient {
     if (this.#topics.metadataUpdated()) this.#parts.wake();
   }
 
-  /** Commits, gives up, leaves; all of it within one time [CON-6]. */
+  /** Commits, revokes and leaves the group, all within one timeout [CON-6]. */
   *leave(): Flow<void> {
     const { subscription, config, network } = this.#parts;
     const { context } = network;
@@ -322,7 +328,7 @@ export class GroupClient {
       try {
         yield* this.committer.commitSync(this.committer.positions(), deadline);
       } catch {
-        // Whoever takes over reads from the last commit that worked.
+        // The next owner resumes from the last successful commit.
       }
     }
     let told = false;
@@ -336,7 +342,7 @@ export class GroupClient {
         this.#link.changed();
       });
     }
-    // LeaveGroup waits at the broker behind a JoinGroup that is out, and both are waited for.
+    // At the broker, LeaveGroup queues behind any JoinGroup in flight, so this waits for both.
     while ((told || this.committer.pending > 0) && context.now() < deadline) {
       yield* this.#link.pause(deadline - context.now());
     }

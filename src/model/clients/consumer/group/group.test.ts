@@ -1,9 +1,9 @@
-/** Consumers in a group on a real cluster: joining, sharing, committing, going on. */
+/** Tests consumer groups in a simulated cluster: joining, rebalancing, committing and failover. */
 import { describe, expect, test } from "vitest";
 import type { KafkaClientError } from "../../api.ts";
 import { type ClientMember, MemberCluster } from "../../testing/group-members.ts";
 
-/** Until the members have all partitions, each one once. */
+/** Runs until every partition has exactly one owner. */
 function shared(cluster: MemberCluster, members: readonly ClientMember[], partitions = 4): void {
   cluster.until(() => {
     const owned = members.flatMap((member) => member.partitions);
@@ -27,7 +27,7 @@ describe("a group", () => {
     expect(cluster.of("MemberRemoved").map(({ reason }) => reason)).toEqual(["left"]);
   });
 
-  test("[CON-1] [CON-6] [CON-9] whoever takes over goes on at the committed offset", () => {
+  test("[CON-1] [CON-6] [CON-9] a new owner resumes at the committed offset", () => {
     const cluster = new MemberCluster();
     const a = cluster.client("a", { config: { "auto.commit.interval.ms": 1000 } });
     shared(cluster, [a]);
@@ -43,7 +43,7 @@ describe("a group", () => {
     expect([...b.read].sort()).toEqual(["0/1=y", "1/1=y", "2/1=y", "3/1=y"]);
   });
 
-  test("[GRP-82] who does not poll leaves the group, and loses its partitions with the next poll", () => {
+  test("[GRP-82] a member that does not poll leaves the group and loses its partitions on the next poll", () => {
     const cluster = new MemberCluster();
     const slow = cluster.client("slow", {
       pause: 20_000_000,
@@ -56,7 +56,7 @@ describe("a group", () => {
     shared(cluster, [b]);
   });
 
-  test("[GRP-82] without a coordinator it looks for the next one, and tells that it leaves", () => {
+  test("[GRP-82] a member without a coordinator finds the new one to send LeaveGroup", () => {
     const cluster = new MemberCluster();
     const config = { "max.poll.interval.ms": 1000 };
     const slow = cluster.client("slow", { pause: 200_000_000, config });
@@ -66,7 +66,7 @@ describe("a group", () => {
     expect(cluster.of("MemberRemoved")[0]).toMatchObject({ reason: "left" });
   });
 
-  test("[GRP-84] an expelled member hands out what it had fetched; its commits are refused", () => {
+  test("[GRP-84] a removed member returns its buffered records, and its commits are rejected", () => {
     const cluster = new MemberCluster();
     const config = { "session.timeout.ms": 6000, "max.poll.records": 1 };
     const [a, b] = [cluster.client("a", { config, pause: 300_000 }), cluster.client("b")];
@@ -96,7 +96,7 @@ describe("a group", () => {
     expect(cluster.of("RebalanceBegan")).toHaveLength(rebalances);
   });
 
-  test("[GRP-81] cooperative members keep what they keep; one is moved through two rebalances", () => {
+  test("[GRP-81] cooperative members keep their partitions, and moving one takes two rebalances", () => {
     const cluster = new MemberCluster();
     const config = { "partition.assignment.strategy": "cooperative-sticky" };
     const a = cluster.client("a", { config });
@@ -107,7 +107,7 @@ describe("a group", () => {
     expect(b.changes).toEqual(["assigned ", "assigned 2,3"]);
   });
 
-  test("[GRP-85] the leader notices new partitions, a pattern new topics", () => {
+  test("[GRP-85] the leader notices new partitions, and a pattern matches new topics", () => {
     const cluster = new MemberCluster();
     const a = cluster.client("a", { topics: /^t/, config: { "metadata.max.age.ms": 2000 } });
     shared(cluster, [a]);
@@ -119,13 +119,13 @@ describe("a group", () => {
     cluster.until(() => a.partitions.length === 7, 30);
   });
 
-  test("[GRP-85] who joins with a pattern asks for new metadata first, so that one round is enough", () => {
+  test("[GRP-85] a member with a pattern refreshes its metadata before joining, so one round is enough", () => {
     const cluster = new MemberCluster();
     const members = ["a", "b"].map((name) => cluster.client(name, { topics: /^t/ }));
     shared(cluster, members);
     cluster.createTopic({ name: "t2", numPartitions: 1, replicationFactor: 1 });
     cluster.run(1);
-    // Metadata are five minutes old at most; the next rebalance brings the topic to all.
+    // Metadata can be up to five minutes old, but the next rebalance picks up the topic.
     members.push(cluster.client("c", { topics: /^t/ }));
     cluster.until(() => members.flatMap(({ partitions }) => partitions).length === 5, 40);
   });
@@ -153,7 +153,7 @@ describe("a group", () => {
     expect(cluster.of("RebalanceBegan")).toHaveLength(rebalances);
   });
 
-  test("[CON-7] a commit without waiting finds the coordinator first, and is then sent", () => {
+  test("[CON-7] commitAsync finds the coordinator first and then sends the commit", () => {
     const cluster = new MemberCluster();
     const outcomes: (string | null)[] = [];
     const a = cluster.client("a", {
@@ -168,12 +168,12 @@ describe("a group", () => {
     cluster.failOver();
     const before = outcomes.length;
     cluster.until(() => outcomes.slice(before).includes(null), 60);
-    // What was on its way is lost; nothing fails because nobody knows the coordinator.
+    // Commits in flight are lost, but none fails for lack of a coordinator.
     expect(outcomes).not.toContain("COORDINATOR_NOT_AVAILABLE");
     expect(a.errors).toEqual([]);
   });
 
-  test("[CON-7] a commit that gets no answer ends at default.api.timeout.ms, its outcome open", () => {
+  test("[CON-7] a commit without a response times out after default.api.timeout.ms with an unknown outcome", () => {
     const cluster = new MemberCluster();
     let commits = 0;
     let unanswered: { readonly definite: boolean; readonly tookMs: number } | null = null;
@@ -193,7 +193,7 @@ describe("a group", () => {
       },
     });
     cluster.until(() => commits > 0, 60);
-    // Its machine stands still: the connection stays, the answer does not come.
+    // A paused broker keeps the connection open but does not respond.
     const coordinator = cluster.broker(cluster.coordinator);
     cluster.world.pause(coordinator);
     cluster.until(() => a.errors.length > 0, 20);

@@ -1,6 +1,6 @@
 /**
- * What the consumer's second thread does: heartbeats, and the two clocks that end a membership from the
- * client's side [GRP-82].
+ * The heartbeat thread: sends heartbeats and enforces the session and poll timeouts on the client
+ * [GRP-82].
  */
 
 import { ErrorCode } from "../../../../protocol/errors.ts";
@@ -32,7 +32,7 @@ export class Heartbeats {
   readonly #timer: Timer;
   #inFlight = false;
   #sendAt: Micros = 0;
-  /** Of the coordinator. */
+  /** The time of the coordinator's last successful response. */
   #lastSignAt: Micros = 0;
   #lastPollAt: Micros = 0;
   /** FENCED_INSTANCE_ID: the next poll throws it. */
@@ -65,7 +65,7 @@ export class Heartbeats {
     this.#lastPollAt = this.#context.now();
   }
 
-  /** The join answer came: from now on, until the next JoinGroup. */
+  /** Starts heartbeats after the JoinGroup response. They run until the next JoinGroup. */
   start(): void {
     const now = this.#context.now();
     this.#lastSignAt = now;
@@ -73,14 +73,15 @@ export class Heartbeats {
     this.#run();
   }
 
-  /** Does what is due and sleeps until the next thing is. Also called when the network changed. */
+  /** Does the work that is due and sleeps until the next deadline. Also called on network events. */
   #run(): void {
     this.#timer.cancel();
     if (!this.#running) return;
     const now = this.#context.now();
     const pollDeadline = this.#lastPollAt + this.#config["max.poll.interval.ms"] * MILLISECOND;
     if (now >= pollDeadline) {
-      // The thread looks for a coordinator before it looks at the clock: there is somebody to tell.
+      // Java's thread finds a coordinator before it checks the poll timeout, so LeaveGroup can be
+      // sent.
       if (!this.#link.ready()) {
         this.#timer.set(Math.max(this.#retryBackoff, MILLISECOND));
         return;
@@ -96,7 +97,7 @@ export class Heartbeats {
     }
     const session = this.#config["session.timeout.ms"] * MILLISECOND;
     if (now >= this.#lastSignAt + session) {
-      // The coordinator is taken for dead; the assignment stays.
+      // Mark the coordinator as dead but keep the assignment.
       this.#link.lose();
       this.#lastSignAt = now;
     }
@@ -121,7 +122,7 @@ export class Heartbeats {
     this.#link.request("Heartbeat", body, (response) => {
       this.#inFlight = false;
       const errorCode = response?.errorCode ?? ErrorCode.NETWORK_EXCEPTION;
-      // An answer to who the member was before says nothing about who it is.
+      // Ignore a response for an earlier generation.
       const isPresent = asked === this.#state.generation || !this.#decisions.knowsFormerAnswers();
       this.#answered(errorCode, isPresent);
       this.#run();
@@ -156,9 +157,9 @@ export class Heartbeats {
   }
 
   /**
-   * The application does not poll, or closes. Static members go without a word, and so does who was told
-   * that its generation is over and has not joined again [GRP-82]. True when the coordinator was told; then
-   * `answered` is called.
+   * Leaves the group after a poll timeout or on close. Static members and members that have lost
+   * their generation send no LeaveGroup [GRP-82]. Returns true if it was sent, and then calls
+   * `answered` later.
    */
   leave(answered: () => void): boolean {
     const { phase, generation } = this.#state;

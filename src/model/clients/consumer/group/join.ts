@@ -1,6 +1,6 @@
 /**
- * One attempt to get into the next generation: JoinGroup, the assignment if the member leads, SyncGroup
- * [GRP-83, GRP-86]. Runs on its own once begun; the next poll takes its outcome.
+ * One attempt to join the next generation: JoinGroup, the assignment if this member leads, then
+ * SyncGroup [GRP-83, GRP-86]. It runs in the background, and the next poll picks up the result.
  */
 
 import { ErrorCode } from "../../../../protocol/errors.ts";
@@ -23,7 +23,7 @@ import type { MemberState } from "./member-state.ts";
 import { AssignmentFailed, encodeHeld } from "./sticky-assignor.ts";
 import type { StrategyName } from "./strategies.ts";
 
-/** On top of the rebalance time-out, for the network [GRP-83]. */
+/** Added to the rebalance timeout to allow for network delay [GRP-83]. */
 const JOIN_GRACE_MS = 5_000;
 
 export interface JoinParts {
@@ -33,16 +33,16 @@ export interface JoinParts {
   readonly config: ConsumerConfig;
   readonly strategies: readonly StrategyName[];
   readonly decisions: ConsumerDecisions;
-  /** Called when the join answer came: heartbeats go on. */
+  /** Called on the JoinGroup response, to resume heartbeats. */
   readonly joined: () => void;
   /** Called at the end. */
   readonly settled: () => void;
 }
 
-/** What the member says of itself when it joins. */
+/** The subscription that the member sends in JoinGroup. */
 export interface Offer {
   readonly topics: readonly string[];
-  /** Kept while joining; of eager members none. */
+  /** The partitions kept during the rebalance. Empty for eager members. */
   readonly owned: readonly TopicPartition[];
   /** The assignment before this one, for the sticky assignor. */
   readonly previous: {
@@ -54,12 +54,12 @@ export interface Offer {
 export class JoinAttempt {
   readonly #parts: JoinParts;
   readonly #offer: Offer;
-  /** null while it runs; then NONE or why it failed; NETWORK_EXCEPTION if no answer came. */
+  /** Null while running, then the error code. NETWORK_EXCEPTION if there was no response. */
   errorCode: number | null = null;
   #assignment: Bytes = "";
-  /** Partition counts by which this member, as leader, has assigned. */
+  /** The partition counts that this member used as leader. */
   assignedBy: ReadonlyMap<string, number> | null = null;
-  /** The leader waits for metadata of topics that others read. */
+  /** Set while the leader waits for metadata on other members' topics. */
   #leading: JoinGroupResponse | null = null;
 
   constructor(parts: JoinParts, offer: Offer) {
@@ -114,7 +114,7 @@ export class JoinAttempt {
     }));
   }
 
-  /** JoinGroup or SyncGroup was refused: the member may have to forget its id or its coordinator [GRP-86]. */
+  /** Handles a JoinGroup or SyncGroup error, which may reset the member id or coordinator [GRP-86]. */
   #refused(errorCode: number, memberId: string, unchanged: boolean): void {
     const { link, state } = this.#parts;
     link.judge(errorCode);
@@ -131,7 +131,7 @@ export class JoinAttempt {
 
   #joined(response: JoinGroupResponse): void {
     const { state, joined } = this.#parts;
-    // The heartbeats' side has left the group meanwhile.
+    // The heartbeat thread has left the group in the meantime.
     if (state.phase !== "preparing") {
       this.#end(ErrorCode.UNKNOWN_MEMBER_ID);
       return;
@@ -149,7 +149,7 @@ export class JoinAttempt {
 
   // --- as leader ------------------------------------------------------------------------------------
 
-  /** Partitions of the topics that the group reads; 0 of one that there is not [GRP-85]. */
+  /** The partition count of each subscribed topic, or 0 if it does not exist [GRP-85]. */
   #counts({ members }: JoinGroupResponse): Map<string, number> {
     const { metadata } = this.#parts.updater;
     const topics = new Set(members.flatMap((one) => decodeSubscription(one.metadata).topics));
@@ -160,7 +160,7 @@ export class JoinAttempt {
     return counts;
   }
 
-  /** The leader looks after all topics of the group, and asks for those that it does not know yet. */
+  /** The leader first fetches metadata for any of the group's topics that it does not know. */
   #lead(response: JoinGroupResponse): void {
     const { updater } = this.#parts;
     const topics = new Set(
@@ -172,7 +172,7 @@ export class JoinAttempt {
     else this.#assign(response);
   }
 
-  /** New metadata came: the assignment may have waited for them. */
+  /** Runs an assignment that was waiting for metadata. */
   metadataUpdated(): void {
     const leading = this.#leading;
     this.#leading = null;
@@ -222,7 +222,7 @@ export class JoinAttempt {
         this.#refused(response.errorCode, asked.memberId, state.generation === asked);
       } else {
         this.#assignment = response.assignment;
-        // Unless the heartbeats have reset the member: then this generation is not its any more.
+        // Skip this if a heartbeat has reset the member in the meantime.
         if (state.generation === asked && state.phase === "completing") {
           state.phase = "stable";
           state.rejoinNeeded = false;

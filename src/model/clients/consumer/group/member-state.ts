@@ -1,7 +1,7 @@
-/** What a member knows of its own membership; shared by the parts of a group client [GRP-80..86]. */
+/** A member's view of its own membership, shared by the group client's components [GRP-80..86]. */
 import { NO_GENERATION, NO_MEMBER_ID } from "../../../../protocol/constants.ts";
 
-/** Who it is in the group: never changed, only replaced. */
+/** The member's identity in the group. Immutable. */
 export interface Generation {
   readonly id: number;
   readonly memberId: string;
@@ -12,28 +12,28 @@ export interface Generation {
 export const NOBODY: Generation = { id: NO_GENERATION, memberId: NO_MEMBER_ID, protocol: null };
 
 export class MemberState {
-  /** `preparing`: JoinGroup is out; `completing`: SyncGroup is. */
+  /** `preparing` while JoinGroup is in flight, and `completing` while SyncGroup is. */
   phase: "unjoined" | "preparing" | "completing" | "stable" = "unjoined";
   generation: Generation = NOBODY;
   /** The next poll joins again. */
   rejoinNeeded = true;
-  /** Partitions were given up, or need not be, since the last assignment. */
+  /** The revocation step has run since the last assignment. */
   prepared = false;
   /** The last id that was forgotten. */
   formerId: string = NO_MEMBER_ID;
 
-  /** The coordinator does not know the generation, or not even the member [GRP-86]. */
+  /** Called when the coordinator rejects the generation or the member id [GRP-86]. */
   reset(forgetMemberId: boolean): void {
     const { memberId } = this.generation;
     if (forgetMemberId && memberId !== NO_MEMBER_ID) this.formerId = memberId;
     this.phase = "unjoined";
     this.generation = forgetMemberId ? NOBODY : { ...NOBODY, memberId };
     this.rejoinNeeded = true;
-    // It has lost what it had: whoever is told so gives it up before the next JoinGroup [GRP-81].
+    // The partitions are lost and must be dropped before the next JoinGroup [GRP-81].
     this.prepared = false;
   }
 
-  /** As requests name it. */
+  /** The identity fields of a request. */
   identity(groupId: string, groupInstanceId: string | null) {
     const { id: generationId, memberId } = this.generation;
     return { groupId, generationId, memberId, groupInstanceId };

@@ -1,6 +1,6 @@
 /**
- * Where assigned partitions begin: at the committed offset, whose epoch is checked against the log, else
- * as `auto.offset.reset` says [CON-1, CON-5].
+ * Sets the initial positions of assigned partitions: the committed offset, validated by epoch, or
+ * else `auto.offset.reset` [CON-1, CON-5].
  */
 
 import { MILLISECOND, type Micros } from "../../../../sim/index.ts";
@@ -23,7 +23,7 @@ export interface GroupClientParts {
   readonly positions: PositionKeeper;
   readonly clientId: string;
   readonly decisions: ConsumerDecisions;
-  /** A poll that waits looks again. */
+  /** Wakes a blocked poll. */
   readonly wake: () => void;
 }
 
@@ -40,7 +40,7 @@ export class Starts {
     this.#committer = committer;
   }
 
-  /** Asks for the committed offsets of partitions without a position; returns when to look again. */
+  /** Fetches committed offsets for partitions without a position. Returns the time to retry. */
   look(): Micros {
     const { network, subscription } = this.#parts;
     const unset = subscription.partitions.filter(({ phase }) => phase === Phase.Unset);

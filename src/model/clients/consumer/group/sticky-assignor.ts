@@ -1,6 +1,6 @@
 /**
- * The sticky assignors: balanced, and as much as possible stays where it was [GRP-72]; the cooperative one
- * withholds what somebody else still has [GRP-73].
+ * The sticky assignors, which balance partitions while moving as few as possible [GRP-72]. The
+ * cooperative one withholds partitions that another member still owns [GRP-73].
  */
 
 import type { Bytes } from "../../../../protocol/records.ts";
@@ -15,13 +15,16 @@ import {
   type GroupMember,
 } from "./assignors.ts";
 
-/** What a member says that it had, and in which generation. */
+/** The partitions that a member claims, and their generation. */
 interface Held {
   readonly partitions: readonly GroupPartition[];
   readonly generation: number;
 }
 
-/** Eager members gave everything up before they joined: the assignor's own data tell what they had. */
+/**
+ * Eager members revoke everything before joining, so their previous assignment travels in the user
+ * data.
+ */
 export function encodeHeld({ partitions, generation }: Held): Bytes {
   const writer = new ByteWriter();
   const topics = [...new Set(partitions.map(({ topic }) => topic))];
@@ -61,7 +64,7 @@ function settleClaims(
   for (const member of members) {
     const { partitions, generation } = heldBy(member);
     for (const partition of partitions) {
-      // Its number is not looked at (known weakness) [GRP-75].
+      // The partition number is not validated (known weakness) [GRP-75].
       if (!topics.has(partition.topic)) continue;
       const name = nameOf(partition);
       const other = winners.get(name);
@@ -82,7 +85,7 @@ function settleClaims(
   return { owned, doubled };
 }
 
-/** The assignor throws, and so does the poll of the group's leader. */
+/** Thrown by the assignor, and then by the group leader's poll. */
 export class AssignmentFailed extends Error {
   constructor(message: string) {
     super(message);
@@ -90,14 +93,14 @@ export class AssignmentFailed extends Error {
   }
 }
 
-/** How many partitions members get: some of them one more than the others. */
+/** The partition quotas. Some members get one more than the others. */
 class Shares {
   readonly least: number;
   readonly most: number;
-  /** So many may have `most`. */
+  /** The number of members that may have `most`. */
   readonly #larger: number;
   #filled = 0;
-  /** Members with less than `least`, and those with as much that may get one more. */
+  /** Members below `least`, and members at `least` that may get one more. */
   readonly below: string[] = [];
   readonly atLeast: string[] = [];
 
@@ -115,7 +118,7 @@ class Shares {
     this.#filled++;
   }
 
-  /** How many a member keeps of those that it had. */
+  /** How many of its previous partitions a member keeps. */
   kept(memberId: string, had: number): number {
     if (had < this.least) {
       this.below.push(memberId);
@@ -132,7 +135,8 @@ class Shares {
 }
 
 /**
- * All read the same topics: each keeps up to its share, the rest is dealt [GRP-72]. Throws AssignmentFailed.
+ * For identical subscriptions: each member keeps up to its quota and the rest are distributed
+ * [GRP-72]. Throws AssignmentFailed.
  */
 function assignEqually(
   partitions: readonly GroupPartition[],
@@ -153,15 +157,16 @@ function assignEqually(
 }
 
 /**
- * Both lists are gone through in order, side by side. So what is held and is not there any more, because a
- * topic was made anew with fewer partitions, hides all that is behind it: that is taken for free
- * (known weakness) [GRP-75].
+ * Walks both sorted lists in step. An owned partition that no longer exists, because its topic was
+ * recreated smaller, stalls the walk, and all later partitions look unassigned (known weakness)
+ * [GRP-75].
  */
 function unassigned(
   all: readonly GroupPartition[],
   held: readonly GroupPartition[],
 ): GroupPartition[] {
-  if (held.length > all.length) throw new AssignmentFailed("more is held than there is");
+  if (held.length > all.length)
+    throw new AssignmentFailed("members own more partitions than exist");
   const inOrder = [...held].sort(
     (a, b) => compareText(a.topic, b.topic) || a.partition - b.partition,
   );
@@ -198,7 +203,10 @@ function dealRest(
   }
 }
 
-/** Subscriptions differ: free partitions go to whoever has least, then single ones move to balance. */
+/**
+ * For different subscriptions: free partitions go to the least loaded member, then single
+ * partitions move to balance the load.
+ */
 function assignUnequally(
   partitions: readonly GroupPartition[],
   members: readonly GroupMember[],
@@ -225,7 +233,7 @@ function assignUnequally(
       assignment.get(leastLoaded(partition.topic))?.push(partition);
     }
   }
-  // Each move makes the sizes more equal, so this ends.
+  // Each move improves the balance, so the loop terminates.
   for (let moved = true; moved; ) {
     moved = false;
     for (const [memberId, share] of assignment) {
@@ -257,7 +265,7 @@ export function assignSticky(
   return { assignment: assign(partitions, members, claims.owned), claims };
 }
 
-/** Who had each partition that changes hands. */
+/** The previous owner of each partition that moves. */
 function givenUp(owned: GroupAssignment, assignment: GroupAssignment): ReadonlyMap<string, string> {
   const owners = new Map<string, string>();
   for (const [memberId, had] of owned) {

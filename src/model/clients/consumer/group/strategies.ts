@@ -1,4 +1,4 @@
-/** The assignors that `partition.assignment.strategy` names, and the rebalance mode that follows [GRP-74]. */
+/** The assignors for `partition.assignment.strategy` and their rebalance protocols [GRP-74]. */
 import { type Assign, assignRanges, assignRoundRobin } from "./assignors.ts";
 import { assignCooperatively, assignStickily } from "./sticky-assignor.ts";
 
@@ -19,7 +19,7 @@ export type StrategyName = keyof typeof STRATEGIES;
 
 export const STRATEGY_NAMES = Object.keys(STRATEGIES) as StrategyName[];
 
-/** In order of preference. Throws RangeError on a name that is none. */
+/** Returns the assignors in order of preference. Throws RangeError on an unknown name. */
 export function strategiesOf(setting: string): StrategyName[] {
   const names = setting.split(",").map((name) => name.trim());
   for (const name of names) {
@@ -29,7 +29,7 @@ export function strategiesOf(setting: string): StrategyName[] {
   return names as StrategyName[];
 }
 
-/** The highest mode that all of them support. */
+/** Cooperative rebalancing is used only if all assignors support it. */
 export function isCooperative(names: readonly StrategyName[]): boolean {
   return names.every((name) => STRATEGIES[name].cooperative);
 }

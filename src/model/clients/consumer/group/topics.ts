@@ -1,13 +1,13 @@
-/** What a group member reads: topics by name, or all that a pattern matches, as they come and go. */
+/** A member's subscription: a list of topics, or a pattern matched against the current metadata. */
 import { isInternal } from "../../../protocol/internal-topics.ts";
 import type { MetadataUpdater } from "../../network/metadata-updater.ts";
 
 export class Topics {
   readonly #updater: MetadataUpdater;
   #wanted: readonly string[] | RegExp | null = null;
-  /** As the member last joined with them. */
+  /** The topics sent in the last JoinGroup. */
   #joined: readonly string[] | null = null;
-  /** Of metadata before the next JoinGroup. */
+  /** The state of the metadata refresh before the next JoinGroup. */
   #refresh: "due" | "asked" | "done" = "due";
 
   constructor(updater: MetadataUpdater) {
@@ -24,12 +24,12 @@ export class Topics {
     else for (const topic of wanted) this.#updater.addTopic(topic);
   }
 
-  /** False while a pattern has met no metadata. */
+  /** False until a pattern subscription has received metadata. */
   get known(): boolean {
     return !(this.#wanted instanceof RegExp) || this.#updater.metadata.brokers.length > 0;
   }
 
-  /** With a pattern it joins by new metadata, unless the last ones are that new [GRP-85]. */
+  /** A pattern subscription refreshes its metadata before joining, unless it just did [GRP-85]. */
   get fresh(): boolean {
     if (!(this.#wanted instanceof RegExp)) return true;
     if (this.#refresh === "due") {
@@ -40,7 +40,7 @@ export class Topics {
     return this.#refresh === "done";
   }
 
-  /** True if somebody has waited for them. */
+  /** Returns true if a join was waiting for this update. */
   metadataUpdated(): boolean {
     const isAwaited = this.#refresh === "asked";
     if (isAwaited) this.#refresh = "done";
@@ -59,7 +59,7 @@ export class Topics {
     return this.#current().includes(topic);
   }
 
-  /** The member has joined with others than it wants now [GRP-85]. */
+  /** Whether the subscription has changed since the last JoinGroup [GRP-85]. */
   get changed(): boolean {
     if (this.#joined === null) return false;
     const current = this.#current();
@@ -67,7 +67,7 @@ export class Topics {
     return current.length !== joined.length || current.some((topic) => !joined.includes(topic));
   }
 
-  /** For a JoinGroup. */
+  /** Returns the topics for a JoinGroup and remembers them. */
   take(): readonly string[] {
     this.#joined = [...this.#current()];
     this.#refresh = "due";
