@@ -1,15 +1,15 @@
 /**
- * Tables of decisions: what a process of the cluster decides, each decision a pure function.
+ * Decision tables: each decision that a process makes is a pure function.
  *
- * A room of the model keeps its table in its `decisions.ts`, and calls what the process was given. So a
- * known-wrong behaviour (`variants`), or what another release does (`kafka/releases.ts`), replaces a
- * decision and leaves no branch in the model.
+ * Each module of the model keeps its table in its `decisions.ts` and calls the table that its
+ * process was given. A deliberate bug (`variants`) or another release's behavior
+ * (`kafka/releases.ts`) overrides a decision, so the model needs no branches for them.
  */
 
-/** Decisions that take the place of others, by room. */
+/** Overrides of decisions, by module. */
 export type Replaced<Tables> = { readonly [Room in keyof Tables]?: Partial<Tables[Room]> };
 
-/** The table with `replaced` in it, the last one on top; the same object where nothing is replaced. */
+/** Applies the overrides in order, so the last one wins. Returns the same object if there are none. */
 export function withReplaced<Table extends object>(
   table: Table,
   ...replaced: readonly (Partial<Table> | undefined)[]

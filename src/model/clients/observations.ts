@@ -1,8 +1,8 @@
 /**
- * Facts that clients state. Types only: checks, logs and reports import them and no behaviour.
+ * Observations emitted by clients. Types only, so checks and reports import no behavior.
  *
- * `producer` and `consumer` are client ids. Keys and values are the serialized bytes, so that they
- * compare with what logs hold. `offset` is -1 where the client does not learn it.
+ * `producer` and `consumer` are client ids. Keys and values are serialized bytes, so they can be
+ * compared with log contents. `offset` is -1 if the client does not learn it.
  */
 
 import type { Bytes, Record } from "../../protocol/records.ts";
@@ -30,7 +30,7 @@ export type ClientObservation =
   | TransferBegan
   | TransferEnded;
 
-/** The producer got a producer id, or raised its epoch by itself [PRD-13]. */
+/** The producer got a producer id or bumped its epoch locally [PRD-13]. */
 export interface ProducerIdAssigned {
   readonly kind: "ProducerIdAssigned";
   readonly producer: string;
@@ -38,7 +38,7 @@ export interface ProducerIdAssigned {
   readonly producerEpoch: number;
 }
 
-/** The application begins a transaction, or asks for its end. */
+/** The application began, committed or aborted a transaction. */
 export interface TransactionCalled {
   readonly kind: "TransactionCalled";
   readonly producer: string;
@@ -50,16 +50,16 @@ export interface TransactionCalled {
 interface OfRecord {
   readonly producer: string;
   readonly topic: string;
-  /** -1: failed before a partition was chosen. */
+  /** -1 if the record failed before a partition was chosen. */
   readonly partition: number;
   readonly key: Bytes | null;
   readonly value: Bytes | null;
 }
 
-/** One record leaves in a produce request; stated again for each attempt. */
+/** A record was sent in a Produce request. Emitted for each attempt. */
 export interface RecordSent extends OfRecord {
   readonly kind: "RecordSent";
-  /** -1 without idempotence; the next three too. */
+  /** The id, epoch and sequence are -1 without idempotence. */
   readonly producerId: number;
   readonly producerEpoch: number;
   readonly sequence: number;
@@ -67,7 +67,7 @@ export interface RecordSent extends OfRecord {
   readonly attempt: number;
 }
 
-/** The application learns success; with acks=0 that is: written to the socket. */
+/** A send succeeded. With acks=0, that only means it was written to the socket. */
 export interface RecordAcknowledged extends OfRecord {
   readonly kind: "RecordAcknowledged";
   /** -1 (all), 0 or 1. */
@@ -75,14 +75,14 @@ export interface RecordAcknowledged extends OfRecord {
   readonly offset: number;
 }
 
-/** The application learns failure; `definite`: the record is certainly in no log [C-14]. */
+/** A send failed. `definite` means that the record is certainly in no log [C-14]. */
 export interface RecordFailed extends OfRecord {
   readonly kind: "RecordFailed";
   readonly code: string;
   readonly definite: boolean;
 }
 
-/** `poll` hands out records of one partition. */
+/** `poll` returned records of one partition. */
 export interface RecordsPolled {
   readonly kind: "RecordsPolled";
   readonly consumer: string;
@@ -90,21 +90,21 @@ export interface RecordsPolled {
   readonly partition: number;
   readonly firstOffset: number;
   readonly lastOffset: number;
-  /** Offsets of `records`, one for one; gaps are control records or compacted ones. */
+  /** The offset of each record. Gaps are control records or compacted records. */
   readonly offsets: readonly number[];
   readonly records: readonly Record[];
   /** `isolation.level` is read_committed. */
   readonly readCommitted?: boolean;
 }
 
-/** A position was set by looking up an end of the log [CON-1]. */
+/** The consumer reset its position with ListOffsets [CON-1]. */
 export interface ConsumerReset {
   readonly kind: "ConsumerReset";
   readonly consumer: string;
   readonly topic: string;
   readonly partition: number;
   readonly strategy: ResetStrategy;
-  /** -1: there was no position. */
+  /** The previous position, or -1. */
   readonly from: number;
   readonly to: number;
 }
@@ -118,18 +118,18 @@ export interface ConsumerSought {
   readonly to: number;
 }
 
-/** What a member reads changed; `revoked` and `lost` are said before its callback runs. */
+/** A member's assignment changed. `revoked` and `lost` are emitted before the callback runs. */
 export interface AssignmentChanged {
   readonly kind: "AssignmentChanged";
   readonly consumer: string;
   readonly group: string;
-  /** -1: the member is in none any more. */
+  /** -1 if the member has lost its generation. */
   readonly generation: number;
   readonly change: "assigned" | "revoked" | "lost";
   readonly partitions: readonly { readonly topic: string; readonly partition: number }[];
 }
 
-/** The application has not polled for too long: its consumer leaves the group for it [GRP-82]. */
+/** The application did not poll in time, so the consumer leaves the group [GRP-82]. */
 export interface PollIntervalExceeded {
   readonly kind: "PollIntervalExceeded";
   readonly consumer: string;
@@ -137,13 +137,16 @@ export interface PollIntervalExceeded {
   readonly maxPollIntervalMs: number;
 }
 
-/** Another member has joined under the same `group.instance.id`: this one is out for good [GRP-33]. */
+/**
+ * Another member joined with the same `group.instance.id`, so this one is permanently fenced
+ * [GRP-33].
+ */
 export interface InstanceFenced {
   readonly kind: "InstanceFenced";
   readonly consumer: string;
   readonly group: string;
   readonly groupInstanceId: string;
-  /** As which it was refused. */
+  /** The member id that was fenced. */
   readonly memberId: string;
 }
 
@@ -159,26 +162,29 @@ export interface OffsetsCommitted {
     readonly partition: number;
     readonly offset: number;
   }[];
-  /** null: committed. */
+  /** Null on success. */
   readonly error: string | null;
 }
 
-/** An application in a group is done with records of one partition: their effects are in the world. */
+/**
+ * An application in a group finished processing records of one partition, including their side
+ * effects.
+ */
 export interface RecordsProcessed {
   readonly kind: "RecordsProcessed";
   readonly consumer: string;
   readonly group: string;
-  /** As the consumer believes. */
+  /** The generation according to the consumer. */
   readonly generation: number;
   readonly topic: string;
   readonly partition: number;
   readonly firstOffset: number;
   readonly lastOffset: number;
-  /** Fewer than the offsets where records are missing in between. */
+  /** Less than the offset range if there are gaps. */
   readonly count: number;
 }
 
-/** What the consumer had read is not in the log any more [CON-5]. */
+/** Records that the consumer had read are no longer in the log [CON-5]. */
 export interface TruncationDetected {
   readonly kind: "TruncationDetected";
   readonly consumer: string;
@@ -186,53 +192,53 @@ export interface TruncationDetected {
   readonly partition: number;
   readonly position: number;
   readonly offsetEpoch: number;
-  /** -1: the leader did not know the epoch. */
+  /** -1 if the leader did not know the epoch. */
   readonly divergentOffset: number;
 }
 
-/** A member of a stream application, and the partition of its input that a task is for. */
+/** A member of a streams application and the input partition of one of its tasks. */
 interface OfTask {
   readonly member: string;
   readonly topic: string;
   readonly partition: number;
 }
 
-/** The task begins to process; its store is as the changelog had it. */
+/** A task started processing, with its store restored from the changelog. */
 export interface TaskBegan extends OfTask {
   readonly kind: "TaskBegan";
-  /** null: it keeps no state. */
+  /** Null for a stateless task. */
   readonly restored: {
     readonly changelog: string;
-    /** Where the changelog ended when it was asked. */
+    /** The changelog's end offset when the restore started. */
     readonly end: number;
     readonly windows: number;
   } | null;
 }
 
-/** The member has the task no more. */
+/** The member no longer runs the task. */
 export interface TaskEnded extends OfTask {
   readonly kind: "TaskEnded";
   readonly why: string;
 }
 
-/** Milliseconds of the records' own time; the end is not in it. */
+/** An event-time window in milliseconds. The end is exclusive. */
 export interface TimeWindow {
   readonly from: number;
   readonly to: number;
 }
 
-/** A stream application made a result of a record. Whether it stays is for its commit to say. */
+/** A streams application produced a result from a record. It is not committed yet. */
 export interface ResultMade extends OfTask {
   readonly kind: "ResultMade";
   readonly offset: number;
-  /** What is sent; no two results are the same. */
+  /** The output value, which is unique per result. */
   readonly value: Bytes;
-  /** The count that it is, of a key and a time; null: the record by itself. */
+  /** The windowed count for a key, or null for a pass-through result. */
   readonly count: {
     readonly key: Bytes;
     readonly window: TimeWindow;
     readonly number: number;
-    /** The result that one was added to; null: it is the first. */
+    /** The previous result that this one increments, or null for the first. */
     readonly before: Bytes | null;
   } | null;
 }
@@ -243,11 +249,11 @@ export interface RecordTooLate extends OfTask {
   readonly offset: number;
   readonly key: Bytes;
   readonly window: TimeWindow;
-  /** The latest time of a record that the task had seen. */
+  /** The latest record time that the task had seen. */
   readonly streamTime: number;
 }
 
-/** An application begins to move money from one account to another, in one transaction. */
+/** An application started a transaction that moves money between two accounts. */
 export interface TransferBegan {
   readonly kind: "TransferBegan";
   /** Also its transactional id. */
@@ -257,12 +263,15 @@ export interface TransferBegan {
   readonly transfer: string;
 }
 
-/** What the application knows of it in the end. */
+/** The outcome of a transfer as the application sees it. */
 export interface TransferEnded {
   readonly kind: "TransferEnded";
   readonly client: string;
   readonly transfer: string;
-  /** `given up`: as it was told to; `failed`: an error came before the commit; `unknown`: with the commit. */
+  /**
+   * `given up` is a deliberate abort, `failed` an error before the commit, and `unknown` an error
+   * during it.
+   */
   readonly how: "committed" | "given up" | "failed" | "unknown";
   /** Kafka's name of the error. */
   readonly code: string | null;

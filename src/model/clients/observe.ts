@@ -1,4 +1,4 @@
-/** States a fact of the clients; exists so that the compiler checks its fields. */
+/** A typed wrapper for emitting client observations. */
 import type { ProcessContext } from "../../sim/index.ts";
 import type { ClientObservation } from "./observations.ts";
 

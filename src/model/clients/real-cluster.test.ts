@@ -1,4 +1,4 @@
-/** End to end: the clients against real brokers and a real quorum, with a leader that dies. */
+/** End-to-end test of the clients against simulated brokers and controllers, with a leader crash. */
 import { expect, test } from "vitest";
 import { type Flow, type ProcessContext, SECOND, World } from "../../sim/index.ts";
 import { kafkaBroker } from "../kafka/broker/broker.ts";
@@ -96,7 +96,8 @@ test.each(["1", "2", "3"])(
         config: {
           "auto.offset.reset": "earliest",
           "request.timeout.ms": 5000,
-          // Or the consumer's first metadata request would make the topic, with one replica.
+          // Otherwise the consumer's first metadata request would create the topic with one
+          // replica.
           "allow.auto.create.topics": false,
         },
       });

@@ -1,6 +1,6 @@
 /**
- * Between values of applications and `Bytes` (strings of units 0..255): UTF-8 text, 32-bit and
- * 53-bit integers in network order, bytes as they are. Null stays null, as a missing key or value.
+ * Converts between application values and `Bytes` (strings of code units 0..255): UTF-8 text,
+ * big-endian 32-bit and 53-bit integers, and raw bytes. Null stays null.
  */
 import type { Bytes } from "../../protocol/records.ts";
 import type { Deserializer, Serializer } from "./api.ts";
@@ -30,7 +30,7 @@ function tail(bits: number): number {
   return 0x80 | (bits & 0x3f);
 }
 
-/** Text of valid UTF-8; throws RangeError on bytes that are not. */
+/** Decodes UTF-8. Throws RangeError on invalid input. */
 export function decodeUtf8(bytes: Bytes): string {
   let ascii = true;
   for (let i = 0; i < bytes.length && ascii; i++) ascii = bytes.charCodeAt(i) < 0x80;
@@ -56,7 +56,7 @@ export const stringSerializer: Serializer<string | null> = (value) =>
   value === null ? null : encodeUtf8(value);
 export const stringDeserializer: Deserializer<string | null> = (bytes) =>
   bytes === null ? null : decodeUtf8(bytes);
-/** What others wrote may be no text: then it is each byte as a character. */
+/** Decodes UTF-8, falling back to one character per byte. */
 export function textOf(bytes: Bytes): string {
   try {
     return decodeUtf8(bytes);
@@ -89,7 +89,7 @@ function integerOf(bytes: Bytes, count: number): number {
 /** Four bytes; throws RangeError outside of int32. */
 export const integerSerializer: Serializer<number | null> = (value) => {
   if (value === null) return null;
-  if ((value | 0) !== value) throw new RangeError(`${value} is no 32-bit integer`);
+  if ((value | 0) !== value) throw new RangeError(`${value} is not a 32-bit integer`);
   return integerBytes(value, 4);
 };
 export const integerDeserializer: Deserializer<number | null> = (bytes) =>
@@ -98,7 +98,7 @@ export const integerDeserializer: Deserializer<number | null> = (bytes) =>
 /** Eight bytes; throws RangeError outside of the safe integers. */
 export const longSerializer: Serializer<number | null> = (value) => {
   if (value === null) return null;
-  if (!Number.isSafeInteger(value)) throw new RangeError(`${value} is no safe integer`);
+  if (!Number.isSafeInteger(value)) throw new RangeError(`${value} is not a safe integer`);
   return integerBytes(value, 8);
 };
 export const longDeserializer: Deserializer<number | null> = (bytes) =>

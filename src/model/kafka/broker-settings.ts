@@ -1,7 +1,6 @@
 /**
- * Settings that administrators change while brokers run (KIP-226): those of one broker, and those of all,
- * which count where it has none of its own. What topics take from their brokers has its effect at once; the
- * others are stored and described, and change nothing here.
+ * Dynamic broker configuration (KIP-226), per broker and as a cluster-wide default. Settings that
+ * topics inherit take effect immediately. Others are only stored and described.
  */
 import {
   DEFAULT_CONFIG,
@@ -20,15 +19,18 @@ import {
 } from "./config.ts";
 import { listOf, wrongTopicSetting } from "./topic-settings.ts";
 
-/** The resource of what counts for all brokers. */
+/** The resource name of the cluster-wide default. */
 export const ALL_BROKERS = "";
 
-/** By the broker's key. */
+/** Topic keys by their broker key. */
 const OF_TOPICS = new Map(
   Object.entries(TOPIC_KEYS).map(([topicKey, key]) => [key as string, topicKey as TopicConfigKey]),
 );
 
-/** Kafka takes them from files alone, as all that the simulation follows and topics do not have. */
+/**
+ * Kafka reads these only from the properties file. So it does every other modeled key that is not
+ * listed as dynamic.
+ */
 const OF_FILES = new Set([
   "advertised.host.name",
   "broker.id",
@@ -63,17 +65,20 @@ const OF_RUNNING = new Set<string>([
   "transaction.partition.verification.enable",
 ]);
 
-/** All that Kafka changes in a running broker, without what concerns listeners and their security. */
+/** All dynamic broker settings, except those for listeners and security. */
 export const BROKER_SETTINGS: readonly string[] = [...OF_TOPICS.keys(), ...OF_RUNNING];
 
-/** Where a value comes from; the first of several counts. */
+/** A value and its source. The first synonym takes precedence. */
 export interface Synonym {
   readonly name: string;
   readonly value: string;
   readonly source: number;
 }
 
-/** Why Kafka refuses this setting for a running broker; null: it takes it, as it does unknown names. */
+/**
+ * Returns Kafka's error for a dynamic update, or null if it is accepted. Unknown names are
+ * accepted.
+ */
 export function wrongBrokerSetting(name: string, value: string | null): string | null {
   const topicKey = OF_TOPICS.get(name);
   if (topicKey !== undefined) return value === null ? null : wrongTopicSetting(topicKey, value);
@@ -81,12 +86,12 @@ export function wrongBrokerSetting(name: string, value: string | null): string |
   return isStatic ? `Cannot update these configs dynamically: Set(${name})` : null;
 }
 
-/** The items of a broker's list while nobody has changed it; null: it is no list. */
+/** The default items of a list setting, or null if it is not a list. */
 export function brokerList(name: string): readonly string[] | null {
   return name === "log.cleanup.policy" ? listOf(BROKER_DEFAULTS[name]) : null;
 }
 
-/** What a broker runs with: its file, and what was changed since. */
+/** A broker's effective configuration: its properties file plus dynamic overrides. */
 export class BrokerSettings {
   readonly #id: string;
   readonly #file: BrokerConfig;
@@ -99,19 +104,19 @@ export class BrokerSettings {
     this.#live = { ...file };
   }
 
-  /** As it is at any time: whoever keeps it sees the changes. */
+  /** A live view that reflects later changes. */
   get config(): BrokerConfig {
     return this.#live as unknown as BrokerConfig;
   }
 
-  /** Why this broker does not change the settings of a resource: it is another one. */
+  /** Returns the error if the resource names a different broker, otherwise null. */
   strangeResource(resource: string): string | null {
     if (resource === ALL_BROKERS || resource === this.#id) return null;
     if (!/^-?\d+$/.test(resource)) return `Node id must be an integer, but it is: ${resource}`;
     return `Unexpected broker id, expected ${this.#id}, but received ${resource}`;
   }
 
-  /** `changed`: all that a resource has by now. */
+  /** `changed` is the resource's complete set of overrides. */
   set(resource: string, changed: TopicOverrides): void {
     if (resource !== ALL_BROKERS && resource !== this.#id) return;
     this.#changed.set(resource, changed);
@@ -123,12 +128,12 @@ export class BrokerSettings {
     }
   }
 
-  /** Whatever has been changed of a resource. */
+  /** A resource's overrides. */
   changedOf(resource: string): TopicOverrides {
     return this.#changed.get(resource) ?? {};
   }
 
-  /** All values that a broker has for a key, the one that counts first. */
+  /** All of a key's values, in order of precedence. */
   synonyms(key: string): readonly Synonym[] {
     const values: Synonym[] = [];
     const add = (value: string | undefined, source: number) => {
@@ -144,14 +149,14 @@ export class BrokerSettings {
     return values;
   }
 
-  /** Names of all that a broker has. */
+  /** All configured keys. */
   get names(): readonly string[] {
     const changed = [...this.#changed.values()].flatMap((one) => Object.keys(one));
     return [...new Set([...Object.keys(this.#file), ...changed])];
   }
 }
 
-/** The settings of all brokers with what was changed for all of them. */
+/** Applies the cluster-wide overrides to a configuration. */
 export function withChanged(config: BrokerConfig, ofAll: TopicOverrides | undefined): BrokerConfig {
   if (ofAll === undefined) return config;
   const changed: { [key: string]: unknown } = { ...config };

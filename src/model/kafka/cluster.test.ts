@@ -16,7 +16,7 @@ describe("a cluster of three", () => {
     expect(cluster.znodes.get("/controller_epoch")).toBe("1");
   });
 
-  test("creates topics: leaders everywhere when answered [CTL-70] [CTL-43]", () => {
+  test("creates topics, and all leaders are ready when the response arrives [CTL-70] [CTL-43]", () => {
     const cluster = new TestCluster();
     cluster.boot();
     const code = cluster.createTopic({ name: "t", numPartitions: 4, replicationFactor: 3 });
@@ -71,7 +71,7 @@ describe("reference scenarios", () => {
     expect(cluster.append(1, "t", "c")).toBe(ErrorCode.NONE);
   });
 
-  test("a killed broker restarted within its old session waits for its end [ZK-11]", () => {
+  test("a killed broker that restarts waits for its old session to expire [ZK-11]", () => {
     const cluster = reference();
     const killedAt = cluster.world.now;
     cluster.world.kill(cluster.broker(3));
@@ -116,7 +116,7 @@ describe("reference scenarios", () => {
     cluster.world.start(cluster.broker(2));
     cluster.world.start(cluster.broker(3));
     cluster.run(60);
-    // One epoch for leader -1, and nobody but broker 1 may lead.
+    // Exactly one epoch has leader -1, and only broker 1 may lead.
     expect(cluster.history("t-0").filter((state) => state.startsWith("-1"))).toHaveLength(1);
     expect(cluster.state("t-0")).toBe("-1/3/3 [1]");
     expect(cluster.append(2, "t", "a")).toBe(ErrorCode.NOT_LEADER_OR_FOLLOWER);
@@ -150,7 +150,7 @@ describe("reference scenarios", () => {
     const heal = cluster.isolate(cluster.broker(1), others);
     cluster.run(40);
     expect(cluster.state("t-0")).toBe("2/1/1 [2,3]");
-    // It goes on in its own view: acks=1 succeeds, acks=all times out.
+    // The zombie still acts as leader: acks=1 succeeds and acks=all times out.
     expect(cluster.append(1, "t", "lost", 1)).toBe(ErrorCode.NONE);
     expect(cluster.append(1, "t", "unsure")).toBe(ErrorCode.REQUEST_TIMED_OUT);
     expect(cluster.append(2, "t", "b")).toBe(ErrorCode.NONE);
@@ -170,7 +170,8 @@ describe("reference scenarios", () => {
     const heal = cluster.isolate(cluster.broker(2), cluster.zooKeepers);
     cluster.until(() => cluster.controller() !== 2 && cluster.controller() !== null, 40);
     cluster.run(2);
-    // The zombie still thinks that it is controller: it learns of its expiry when it reconnects.
+    // The zombie still believes it is controller until it reconnects and learns that its session
+    // expired.
     expect(cluster.of("ControllerResigned")).toEqual([]);
     heal();
     cluster.run(60);
@@ -188,12 +189,12 @@ describe("reference scenarios", () => {
     const cluster = reference();
     cluster.world.pause(cluster.broker(3));
     cluster.run(10);
-    // Paused shortly, so that its session lives: no election, no shrink.
+    // The pause is shorter than the session timeout, so there is no election or ISR shrink.
     cluster.world.resume(cluster.broker(3));
     cluster.run(60);
     expect(cluster.history("t-0")).toEqual(["1/0/0 [1,2,3]"]);
     const heal = cluster.isolate(cluster.broker(3), [cluster.broker(1)]);
-    // Who has everything stays in the ISR [REP-51]: there must be something to lag behind.
+    // A caught-up follower stays in the ISR [REP-51], so append a record for it to lag behind.
     const pending = cluster.produce(1, "t", "a", -1, 60_000);
     cluster.run(50);
     expect(cluster.state("t-0")).toBe("1/0/1 [1,2]");
@@ -218,7 +219,7 @@ describe("reference scenarios", () => {
     expect(metadata.topics[0]?.partitions[0]?.isrNodes).toEqual([1, 2, 3]);
   });
 
-  test("an ISR write whose session expired stays pending: it may have been done [REP-57] [C-65]", () => {
+  test("an ISR write whose session expired stays pending, because it may have succeeded [REP-57] [C-65]", () => {
     const cluster = reference({ config: { "feature.alterPartition": false } });
     cluster.run(1);
     const leader = cluster.broker(1);
@@ -285,7 +286,7 @@ describe("reference scenarios", () => {
     expect(twice[0]?.response?.topics[0]?.errorCode).toBe(ErrorCode.LEADER_NOT_AVAILABLE);
     expect(cluster.znodes.has("/brokers/topics/auto")).toBe(true);
     cluster.run(2);
-    // This broker does not hear of it: it tries again and finds that the topic exists.
+    // This broker misses the update, retries, and finds that the topic exists.
     expect(codes()).toEqual([ErrorCode.LEADER_NOT_AVAILABLE, ErrorCode.NONE]);
     heal();
     cluster.run(2);
@@ -331,7 +332,7 @@ describe("refusals", () => {
     expect(answer.topics[0]?.errorCode).toBe(ErrorCode.NOT_CONTROLLER);
   });
 
-  test("control requests of former lives and former controllers [CTL-36]", () => {
+  test("control requests with a stale broker epoch or controller epoch [CTL-36]", () => {
     const cluster = reference();
     const epoch = cluster.of("BrokerRegistered").find(({ broker }) => broker === 1)?.brokerEpoch;
     const header = { controllerId: 2, controllerEpoch: 1, brokerEpoch: (epoch as number) - 1 };
@@ -346,7 +347,7 @@ describe("refusals", () => {
     expect(cluster.ask(1, "StopReplica", old).errorCode).toBe(ErrorCode.STALE_CONTROLLER_EPOCH);
   });
 
-  test("ISR proposals, in the order of the tests [ISR-2] [ISR-3]", () => {
+  test("ISR proposals, in validation order [ISR-2] [ISR-3]", () => {
     const cluster = reference();
     const epoch = cluster.of("BrokerRegistered").find(({ broker }) => broker === 1)?.brokerEpoch;
     const { topicId } = cluster.ask(1, "Metadata", {

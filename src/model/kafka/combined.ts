@@ -1,6 +1,6 @@
 /**
- * One process that is broker and controller (`process.roles=broker,controller`) [KRA-35]: both go by the same
- * node of the quorum. What ends the one ends the other; in good order the broker stops first.
+ * A combined process (`process.roles=broker,controller`) [KRA-35]. Both roles share one Raft node
+ * and exit together. In a graceful shutdown the broker stops first.
  */
 import type { ProcessFactory } from "../../sim/index.ts";
 import { type BrokerOptions, kafkaBroker } from "./broker/broker.ts";

@@ -1,8 +1,8 @@
 /**
- * Keeps the metadata fresh: on request, at least every `metadata.max.age.ms`, not more often than
- * the retry back-off, from the least loaded node [CLI-4].
+ * Refreshes the metadata from the least loaded node, on request and at least every
+ * `metadata.max.age.ms` [CLI-4].
  *
- * The back-off grows with failed refreshes and with answers that bring nothing new.
+ * The backoff between refreshes grows after failures and after responses that change nothing.
  */
 
 import { NO_LEADER } from "../../../protocol/constants.ts";
@@ -26,25 +26,25 @@ export class MetadataUpdater implements ResponseListener<"Metadata"> {
   readonly #backoff: ExponentialBackoff;
   readonly #timer: Timer;
   readonly #topics: string[] = [];
-  /** null: all topics. */
+  /** Null requests all topics. */
   #body: { readonly name: string }[] | null = [];
   /** A refresh should happen as soon as allowed. */
   #needed = true;
-  /** Topics were added after the request in flight was written. */
+  /** Topics were added after the request in flight was sent. */
   #topicsAdded = false;
   #inProgress = false;
   /** No refresh before this. */
   #allowedAt: Micros = 0;
   /** When the timer is due; infinite while it is not armed. */
   #wakeAt: Micros = Number.POSITIVE_INFINITY;
-  /** Since when it has tried in vain; null: the last refresh has succeeded. */
+  /** The start of the current run of failed refreshes, or null. */
   #tryingSince: Micros | null = null;
   #failures = 0;
-  /** Answers in a row that changed nothing. */
+  /** The number of consecutive responses that changed nothing. */
   #equivalent = 0;
   #closed = false;
 
-  /** `updated` is called after each answer was taken over: did it bring anything new? */
+  /** `updated` is called after each response, with whether anything changed. */
   constructor(
     network: NetworkClient,
     config: NetworkConfig,
@@ -72,27 +72,24 @@ export class MetadataUpdater implements ResponseListener<"Metadata"> {
     });
   }
 
-  /** Brokers to talk to: the bootstrap servers until an answer told the real ones [CLI-5]. */
+  /** The known brokers, or the bootstrap servers until the first response [CLI-5]. */
   get candidates(): readonly number[] {
     const { brokers } = this.metadata;
     return brokers.length > 0 ? brokers : this.#network.bootstrap;
   }
 
-  /** No back-off has to end first. */
+  /** Whether the backoff has ended. */
   get mayAsk(): boolean {
     return this.#allowedAt <= this.#network.context.now();
   }
 
-  /** Asks for all topics from now on. */
+  /** Switches to requesting all topics. */
   watchAll(): void {
     this.#body = null;
     this.requestUpdate();
   }
 
-  /**
-   * Asks for this topic from now on; false if that is done already. A topic that was not asked for yet
-   * does not wait.
-   */
+  /** Adds a topic and refreshes without backoff. Returns false if the topic is already tracked. */
   addTopic(name: string): boolean {
     if (this.#body === null || this.#topics.includes(name)) return false;
     this.#topics.push(name);
@@ -104,7 +101,10 @@ export class MetadataUpdater implements ResponseListener<"Metadata"> {
     return true;
   }
 
-  /** Somebody has seen this leader epoch: until metadata as new arrive there is no leader [CLI-4]. */
+  /**
+   * Records a newer leader epoch. The partition has no leader until the metadata catches up
+   * [CLI-4].
+   */
   noteEpoch(topic: string, partition: number, leaderEpoch: number): void {
     const known = this.metadata.partition(topic, partition);
     if (known === null || known.leaderEpoch >= leaderEpoch) return;
@@ -113,7 +113,7 @@ export class MetadataUpdater implements ResponseListener<"Metadata"> {
     this.requestUpdate();
   }
 
-  /** Asks for a refresh; it goes out when allowed. */
+  /** Requests a refresh once the backoff allows it. */
   requestUpdate(): void {
     this.#needed = true;
     this.maintain();
@@ -135,12 +135,12 @@ export class MetadataUpdater implements ResponseListener<"Metadata"> {
     }
     let broker = network.leastLoaded(this.candidates);
     if (broker === null && this.#rebootstraps && !network.anyOpen(this.candidates)) {
-      // Each known broker has failed and is in back-off (KIP-899).
+      // Every known broker has failed and is in backoff (KIP-899).
       this.metadata.rebootstrap();
       broker = network.leastLoaded(this.candidates);
     }
     if (broker === null) {
-      // Those that are full tell when they are not.
+      // Busy brokers trigger a callback when they have capacity again.
       this.#wake(network.connectableAt(this.candidates));
       return;
     }
@@ -151,7 +151,7 @@ export class MetadataUpdater implements ResponseListener<"Metadata"> {
     network.send(broker, "Metadata", { topics: this.#body, allowAutoTopicCreation }, this, null);
   }
 
-  /** Brokers that take connections and tell nothing are given up, too (KIP-1102). */
+  /** Rebootstraps when brokers accept connections but return no metadata (KIP-1102). */
   #startOver(now: Micros): void {
     const known = this.candidates;
     this.#tryingSince = now;
@@ -181,14 +181,14 @@ export class MetadataUpdater implements ResponseListener<"Metadata"> {
     this.#updated(changed);
   }
 
-  /** Arms the timer unless it comes early enough already. */
+  /** Arms the timer unless it already fires earlier. */
   #wake(at: Micros): void {
     if (at >= this.#wakeAt) return;
     this.#wakeAt = at;
     this.#timer.set(at - this.#network.context.now());
   }
 
-  /** The next refresh waits for the back-off after `count` fruitless ones. */
+  /** Sets the backoff after `count` unproductive refreshes. */
   #allow(count: number): void {
     const failures = count > 0 ? count - 1 : 0;
     this.#allowedAt = this.#network.context.now() + this.#backoff.delay(failures);

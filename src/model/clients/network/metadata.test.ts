@@ -1,4 +1,7 @@
-/** Metadata: epochs, ageing, back-off; network: bootstrap, reconnects, set-up time-outs; admin. */
+/**
+ * Tests metadata (epochs, age, backoff), connections (bootstrap, reconnects, timeouts) and admin
+ * calls.
+ */
 import { describe, expect, test } from "vitest";
 import type { MetadataResponse } from "../../../protocol/messages/cluster.ts";
 import { replacedBy } from "../../variants/registry.ts";
@@ -42,7 +45,7 @@ describe("leader epochs [CLI-4]", () => {
     expect(metadata.partition("t", 0)).toMatchObject({ leaderId: 0, leaderEpoch: 4 });
   });
 
-  test("another topic id begins anew", () => {
+  test("a new topic id resets the epoch", () => {
     const metadata = new Metadata();
     metadata.update(answer("x", 0, 3));
     metadata.update(answer("y", 1, 0));
@@ -94,7 +97,7 @@ describe("refresh", () => {
     expect(after).toBeLessThanOrEqual(5);
   });
 
-  test("[CLI-4] fruitless refreshes back off from 100 ms to 1 s", () => {
+  test("[CLI-4] unproductive refreshes back off from 100 ms to 1 s", () => {
     const cluster = new FakeCluster({ topics: { t: 1 } });
     cluster.partition("t").leader = -1;
     const { send } = producing(cluster);
@@ -134,7 +137,7 @@ describe("connections", () => {
   test.each([
     ["none", null],
     ["rebootstrap", 1],
-  ])("metadata.recovery.strategy=%s: who knows only a dead broker", (strategy, offset) => {
+  ])("metadata.recovery.strategy=%s when the only known broker is dead", (strategy, offset) => {
     const cluster = new FakeCluster({ brokers: 2, topics: { t: 1 } });
     const ofFirst = { brokers: [{ nodeId: 0, rack: null }] };
     cluster.script = (api, body, broker) => {
@@ -154,7 +157,7 @@ describe("connections", () => {
   test.each([
     [300_000, null],
     [5_000, 1],
-  ])("rebootstrap after %i ms: who knows only a broker that tells nothing", (after, offset) => {
+  ])("rebootstraps after %i ms when the only known broker does not respond", (after, offset) => {
     const cluster = new FakeCluster({ brokers: 2, topics: { t: 1 } });
     cluster.script = (api, body, broker) => {
       const hasMoved = cluster.partition("t").leader === 1;
@@ -252,7 +255,7 @@ describe("admin", () => {
     expect(cluster.seen.find((seen) => seen.api === "CreateTopics")?.broker).toBe(2);
   });
 
-  test("[CTL-70] NOT_CONTROLLER: finds the controller anew", () => {
+  test("[CTL-70] rediscovers the controller after NOT_CONTROLLER", () => {
     const cluster = new FakeCluster({ brokers: 2 });
     cluster.script = (api) => {
       if (api === "CreateTopics") cluster.controllerId = 1;
@@ -266,7 +269,7 @@ describe("admin", () => {
     expect(asked.map((seen) => seen.broker)).toEqual([0, 1]);
   });
 
-  test("an existing topic is a definite error; after a lost answer it is not", () => {
+  test("an existing topic is a definite error, except after a lost response", () => {
     const cluster = new FakeCluster({ topics: { old: 1 } });
     const first = administering(cluster);
     first.create("old");

@@ -1,8 +1,8 @@
 /**
- * What a client believes about the cluster: brokers, controller, leaders with their epochs [CLI-4].
+ * A client's metadata cache: brokers, controller, and leaders with their epochs [CLI-4].
  *
- * Entries of topics and partitions are never replaced, only updated, so that queues and positions can
- * hold on to them. The last seen leader epoch survives when a topic drops out of the answers.
+ * Topic and partition entries are updated in place, so queues and positions can keep references to
+ * them. The last seen leader epoch is kept even if a topic disappears from the responses.
  */
 
 import { NO_EPOCH, NO_LEADER } from "../../../protocol/constants.ts";
@@ -14,9 +14,9 @@ import { METADATA, type MetadataDecisions } from "./decisions.ts";
 export class PartitionMetadata {
   readonly topic: string;
   readonly partition: number;
-  /** -1: none, or unknown. */
+  /** -1 if there is no leader or it is unknown. */
   leaderId: number = NO_LEADER;
-  /** The newest leader epoch seen of this topic id; never goes back while the id stays. */
+  /** The newest leader epoch seen. It never decreases while the topic id stays the same. */
   leaderEpoch: number = NO_EPOCH;
   replicas: readonly number[] = [];
   isr: readonly number[] = [];
@@ -30,7 +30,7 @@ export class PartitionMetadata {
 export class TopicMetadata {
   readonly name: string;
   topicId = "";
-  /** False until the first answer without error, and again after one with an error. */
+  /** Whether the latest response for this topic had no error. */
   known = false;
   /** Index is the partition number. */
   readonly partitions: PartitionMetadata[] = [];
@@ -40,11 +40,11 @@ export class TopicMetadata {
   }
 }
 
-/** What an answer brought. */
+/** The effect of a Metadata response. */
 export interface MetadataChange {
-  /** Any topic id, leader, epoch or partition count is different from before. */
+  /** A topic id, leader, epoch or partition count changed. */
   readonly changed: boolean;
-  /** It contains errors that call for another refresh. */
+  /** The response had errors that require another refresh. */
   readonly incomplete: boolean;
 }
 
@@ -68,12 +68,12 @@ export class Metadata {
     return this.topic(topic)?.partitions[partition] ?? null;
   }
 
-  /** All that are known. */
+  /** The names of all known topics. */
   topicNames(): string[] {
     return [...this.#topics.values()].filter(({ known }) => known).map(({ name }) => name);
   }
 
-  /** `complete`: it names all topics that exist. */
+  /** `complete` means that the response lists every topic. */
   update(response: MetadataResponse, complete = false): MetadataChange {
     this.brokers = response.brokers.map((broker) => broker.nodeId);
     this.controllerId = response.controllerId;
@@ -107,14 +107,14 @@ export class Metadata {
     return { changed, incomplete };
   }
 
-  /** Begins anew with the bootstrap servers: only leader epochs survive. */
+  /** Falls back to the bootstrap servers. Only leader epochs are kept. */
   rebootstrap(): void {
     this.brokers = [];
     this.controllerId = -1;
     for (const topic of this.#topics.values()) forget(topic);
   }
 
-  /** A newer leader learned from a Produce or Fetch answer (KIP-951). True if it was news. */
+  /** Applies a leader hint from a Produce or Fetch response (KIP-951). Returns true if it was newer. */
   updateLeader(partition: PartitionMetadata, hint: LeaderIdAndEpoch | null): boolean {
     if (hint === null || hint.leaderId < 0 || hint.leaderEpoch <= partition.leaderEpoch) {
       return false;
@@ -146,7 +146,7 @@ function updateTopic(
       changed = true;
     }
     const partition = partitions[entry.partitionIndex] as PartitionMetadata;
-    // An older answer than what is known, from a broker whose cache lags [CTL-99].
+    // Ignore stale metadata from a broker whose cache lags [CTL-99].
     if (!recreated && entry.leaderEpoch < partition.leaderEpoch) continue;
     if (partition.leaderId !== entry.leaderId || partition.leaderEpoch !== entry.leaderEpoch) {
       changed = true;

@@ -1,8 +1,8 @@
 /**
- * A client's network: one connection per broker with a limit of requests in flight [CLI-1].
+ * A client's network layer: one connection per broker, with a limit on requests in flight [CLI-1].
  *
- * Requests go out only on open connections, so what was never written to a socket is known to have
- * had no effect. A broker is named by its id; before metadata are known, bootstrap server i is -1 - i.
+ * Requests are sent only on open connections, so an unsent request is known to have had no effect.
+ * Brokers are addressed by id, and bootstrap server i by -1 - i.
  */
 
 import type { ApiName, RequestBody, ResponseBody } from "../../../protocol/apis.ts";
@@ -20,23 +20,23 @@ export interface NetworkConfig {
   readonly "reconnect.backoff.ms": number;
   readonly "reconnect.backoff.max.ms": number;
   readonly "metadata.max.age.ms": number;
-  /** `rebootstrap`: back to the bootstrap servers when no known broker can be reached (KIP-899). */
+  /** `rebootstrap` returns to the bootstrap servers when no known broker is reachable (KIP-899). */
   readonly "metadata.recovery.strategy": string;
-  /** And when no attempt to get metadata has succeeded for so long (KIP-1102). */
+  /** Also rebootstrap when no metadata request has succeeded for this long (KIP-1102). */
   readonly "metadata.recovery.rebootstrap.trigger.ms": number;
   readonly "socket.connection.setup.timeout.ms": number;
   readonly "socket.connection.setup.timeout.max.ms": number;
 }
 
-/** The client above: told when it may be worth to try again. */
+/** The client's callbacks for network events. */
 export interface NetworkUser {
-  /** A connection opened, broke or may be tried again, or an answer was handled. */
+  /** A connection opened, closed or left its backoff, or a response was handled. */
   networkChanged(): void;
   /** A connection was lost or could not be made. */
   disconnected(): void;
 }
 
-/** The coordinator as a broker of its own: it gets a second connection [CLI-1]. */
+/** A separate node id for the coordinator, so that it gets its own connection [CLI-1]. */
 export function coordinatorName(broker: number): number {
   return COORDINATORS + broker;
 }
@@ -48,7 +48,7 @@ export class NetworkClient implements ConnectionOwner {
   readonly requestTimeoutMs: number;
   readonly reconnectBackoff: ExponentialBackoff;
   readonly setupBackoff: ExponentialBackoff;
-  /** `bootstrap.servers` as broker names of this client. */
+  /** The ids of `bootstrap.servers` within this client. */
   readonly bootstrap: readonly number[];
   readonly #addresses: ClusterAddresses;
   readonly #maxInFlight: number;
@@ -95,7 +95,7 @@ export class NetworkClient implements ConnectionOwner {
     return connection;
   }
 
-  /** True if a request can go out now; otherwise a connection is prepared where there is none. */
+  /** Returns true if a request can be sent now. Otherwise starts connecting if needed. */
   ready(broker: number): boolean {
     if (this.#closed) return false;
     const connection = this.#connection(broker);
@@ -104,17 +104,17 @@ export class NetworkClient implements ConnectionOwner {
     return false;
   }
 
-  /** Whether its connection failed so lately that no other may begin. */
+  /** Whether the broker is in reconnect backoff. */
   unavailable(broker: number): boolean {
     return this.#connection(broker).unavailable;
   }
 
-  /** Gives its connection up; requests that are out fail. */
+  /** Closes the connection and fails its requests in flight. */
   disconnect(broker: number): void {
     if (!this.#closed) this.#connection(broker).disconnect();
   }
 
-  /** Sends to a broker that is `ready`. Every request is answered to `listener` exactly once. */
+  /** Sends to a broker that is `ready`. `listener` is called exactly once. */
   send<A extends ApiName>(
     broker: number,
     api: A,
@@ -125,7 +125,7 @@ export class NetworkClient implements ConnectionOwner {
     this.#connection(broker).send(api, body, listener, token);
   }
 
-  /** The same for one request after another; a time-out of its own if it may take longer. */
+  /** Like `send`, with a callback and an optional timeout. */
   request<A extends ApiName>(
     broker: number,
     api: A,
@@ -136,15 +136,15 @@ export class NetworkClient implements ConnectionOwner {
     this.#connection(broker).send(api, body, { completed: answered }, null, timeoutMs);
   }
 
-  /** Sends what is never answered: Produce with acks=0 [REP-33]. */
+  /** Sends a request that has no response: Produce with acks=0 [REP-33]. */
   sendUnanswered<A extends ApiName>(broker: number, api: A, body: RequestBody[A]): void {
     this.#connection(broker).send(api, body, null, null);
   }
 
   /**
-   * The least loaded of `candidates` [CLI-4]: connected with the fewest requests, else connecting,
-   * else the one that was not tried for the longest time; ties are broken from a random start.
-   * Null when all are in back-off or full.
+   * Picks the least loaded candidate [CLI-4]: the connected one with the fewest requests, else one
+   * that is connecting, else the least recently tried. Ties are broken randomly. Returns null if
+   * all are busy or in backoff.
    */
   leastLoaded(candidates: readonly number[]): number | null {
     const start = this.context.random.below(candidates.length);
@@ -162,7 +162,7 @@ export class NetworkClient implements ConnectionOwner {
     return best === null ? null : best.broker;
   }
 
-  /** Whether there is a connection to one of them, however busy. */
+  /** Whether any candidate is connected, however busy. */
   anyOpen(candidates: readonly number[]): boolean {
     return candidates.some((broker) => this.#connection(broker).open);
   }
@@ -176,7 +176,10 @@ export class NetworkClient implements ConnectionOwner {
     return earliest;
   }
 
-  /** Requests in flight; then, above all of those, connecting; then by time of the last attempt. */
+  /**
+   * Ranks open connections by requests in flight, then connecting ones, then the rest by last
+   * attempt.
+   */
   #loadScore(connection: ConnectionState): number {
     if (connection.open) {
       return connection.inFlight < this.#maxInFlight

@@ -1,6 +1,6 @@
 /**
- * Fetches the idempotent producer's id: InitProducerId to any broker [PID-20], repeated with back-off
- * while the answer is retriable or missing.
+ * Gets an idempotent producer's id with InitProducerId from any broker [PID-20]. Retries with
+ * backoff after a retriable error or lost response.
  */
 
 import { ErrorCode, isRetriable } from "../../../protocol/errors.ts";
@@ -13,11 +13,11 @@ import type { NetworkClient, NetworkConfig } from "../network/network-client.ts"
 import type { ProducerIdentity } from "./producer-id.ts";
 
 export interface IdentityRequestOwner {
-  /** Asks for another `maintain` at this time. */
+  /** Schedules another `maintain` at this time. */
   wakeAt(time: Micros): void;
-  /** Whether a refusal that may pass is followed by another attempt. */
+  /** Whether a retriable error is retried. */
   readonly asksAgain: () => boolean;
-  /** The brokers refuse for good. */
+  /** Called on a non-retriable error. */
   refused(errorCode: number): void;
 }
 
@@ -49,7 +49,7 @@ export class IdentityRequest implements ResponseListener<"InitProducerId"> {
     );
   }
 
-  /** Sends the request if none is out and a broker can be reached. */
+  /** Sends the request if none is in flight and a broker is reachable. */
   maintain(): void {
     if (this.#inProgress) return;
     const now = this.#network.context.now();

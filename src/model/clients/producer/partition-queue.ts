@@ -1,9 +1,9 @@
 /**
- * The producer's queue of one partition and the batches in it [PRD-4, PRD-8, PRD-11].
+ * The producer's per-partition queue and its batches [PRD-4, PRD-8, PRD-11].
  *
- * A batch knows its contents, its waiting senders, its attempts and its sequence; the protocol's
- * immutable batch is built when it is first drained, and anew when an epoch bump gave it other
- * sequences [PRD-13]. The queue knows the order of its batches and the partition's sequence numbers.
+ * A batch holds its records, completions, attempt count and sequence. The immutable wire batch is
+ * built on the first drain and rebuilt if an epoch bump changes its sequence [PRD-13]. The queue
+ * tracks batch order and the partition's sequence numbers.
  */
 
 import { newBatch, type Record, type RecordBatch, recordSize } from "../../../protocol/records.ts";
@@ -12,7 +12,10 @@ import type { RecordMetadata } from "../api.ts";
 import type { PartitionMetadata } from "../network/metadata.ts";
 
 const BATCH_OVERHEAD = 61;
-/** Kafka keeps room for the longest form of a first record's lengths: a tiny second one fits there. */
+/**
+ * Kafka reserves the maximum size for the first record's length fields, so a tiny second record
+ * still fits.
+ */
 const SPARE = 19;
 
 export class ProducerBatch {
@@ -20,42 +23,45 @@ export class ProducerBatch {
   readonly records: Record[];
   readonly completions: Completion<RecordMetadata>[];
   readonly #capacity: number;
-  /** Taken from `buffer.memory`; returned when the batch is done and not in flight. */
+  /** The share of `buffer.memory`, released when the batch is done and not in flight. */
   readonly memory: number;
-  /** First append; age for `delivery.timeout.ms` counts from here [PRD-1]. */
+  /** The time of the first append, from which `delivery.timeout.ms` counts [PRD-1]. */
   readonly createdAt: Micros;
   sizeInBytes: number;
-  /** No more records go in. */
+  /** The batch accepts no more records. */
   closed: boolean;
   /** Attempts that failed and were queued again. */
   attempts = 0;
-  /** Requests that this batch went out with. */
+  /** The number of times this batch was sent. */
   sends = 0;
-  /** The answer to the last request proves that it was not appended [C-14]. */
+  /** The last response proves that the batch was not appended [C-14]. */
   refused = false;
-  /** Failed, and taken to be in no log whatever is known. */
+  /** The batch failed and is reported as not written, regardless of the evidence. */
   assumedAbsent = false;
-  /** End of the back-off after the last attempt. */
+  /** The end of the retry backoff. */
   retryAt: Micros = 0;
-  /** Leader epoch under which the last attempt was made: a newer one cancels the back-off [PRD-6]. */
+  /** The leader epoch of the last attempt. A newer epoch cancels the backoff [PRD-6]. */
   leaderEpoch = -1;
   inFlight = false;
-  /** The senders know the outcome; an answer that comes later tells nobody. */
+  /** The outcome has been reported, so a later response is not. */
   done = false;
-  /** -1: not assigned yet. Never changes on a retry, only by an epoch bump [PRD-11]. */
+  /** -1 until assigned. Only an epoch bump changes it, never a retry [PRD-11]. */
   baseSequence = -1;
   producerId = -1;
   producerEpoch = -1;
   isTransactional = false;
-  /** Order in which sequences were assigned on the partition: unlike them it does not wrap. */
+  /**
+   * The order in which sequences were assigned on the partition. Unlike a sequence, it does not
+   * wrap.
+   */
   sequenceOrder = -1;
   /** An epoch bump gave it new sequences since it was last sent. */
   sequenceReset = false;
-  /** It comes from a batch that was refused as too large. */
+  /** The batch was split after MESSAGE_TOO_LARGE. */
   isSplit = false;
   #built: RecordBatch | null = null;
 
-  /** With its first record, which always fits. */
+  /** Creates a batch with its first record, which always fits. */
   constructor(
     partition: PartitionQueue,
     capacity: number,
@@ -74,7 +80,7 @@ export class ProducerBatch {
     this.createdAt = createdAt;
   }
 
-  /** Whether the record would still go in. A batch that one has found full is closed. */
+  /** Whether the record fits. If it does not, the batch is closed. */
   hasRoom({ key, value }: Record): boolean {
     if (this.sizeInBytes + recordSize(key, value) > this.#capacity) this.closed = true;
     return !this.closed;
@@ -90,8 +96,8 @@ export class ProducerBatch {
   }
 
   /**
-   * Its records in batches of half its size, or of one record, with its sequences. They are as old as it
-   * is, and share its memory.
+   * Splits into batches of half the size, or of one record. They keep this batch's sequences, age
+   * and memory.
    */
   halves(): ProducerBatch[] {
     const { partition, createdAt, producerId, producerEpoch } = this;
@@ -121,7 +127,7 @@ export class ProducerBatch {
     return (this.baseSequence + this.records.length - 1) & 0x7fffffff;
   }
 
-  /** Gives it its place in the sequence of a producer id and epoch. */
+  /** Assigns the producer id, epoch and base sequence. */
   setSequence(producerId: number, producerEpoch: number, baseSequence: number): void {
     this.producerId = producerId;
     this.producerEpoch = producerEpoch;
@@ -139,25 +145,27 @@ export class ProducerBatch {
     return this.#built;
   }
 
-  /** Absence from every log is certain: never sent, or the only attempt was refused [C-14]. */
+  /**
+   * Whether the batch is certainly in no log: it was never sent, or its only attempt was rejected
+   * [C-14].
+   */
   get certainlyAbsent(): boolean {
     if (this.sends === 0 || this.assumedAbsent) return true;
     return this.sends === 1 && !this.inFlight && this.refused;
   }
 }
 
-/** `lastAckedSequence` before the first acknowledgement. */
+/** `lastAckedSequence` before the first acknowledgment. */
 export const NO_SEQUENCE = -1;
 
 export class PartitionQueue {
   readonly topic: string;
   readonly partition: number;
   readonly metadata: PartitionMetadata;
-  /** Waiting to be sent; the first is next. Retries are in here too. */
+  /** Batches waiting to be sent, in order, including retries. */
   readonly waiting: ProducerBatch[] = [];
-  /** Sent and not answered. */
   readonly inFlight: ProducerBatch[] = [];
-  /** With one request in flight at most: a batch of this partition is out [PRD-4]. */
+  /** With at most one request in flight, true while a batch of this partition is in flight [PRD-4]. */
   muted = false;
 
   // --- idempotence ------------------------------------------------------------------------------
@@ -165,14 +173,14 @@ export class PartitionQueue {
   producerEpoch = -1;
   nextSequence = 0;
   lastAckedSequence: number = NO_SEQUENCE;
-  /** Highest offset acknowledged; -1 none. */
+  /** The highest acknowledged offset, or -1. */
   lastAckedOffset = -1;
   /** Batches with a sequence that are not done, in flight or waiting for a retry, in their order. */
   readonly sequenced: ProducerBatch[] = [];
   #nextSequenceOrder = 0;
   /**
-   * Not -1: it is open whether the sequences below this one were written; no new batch goes out
-   * until everything sequenced is done [PRD-12].
+   * If not -1, it is unknown whether the sequences below this one were written. No new batch is
+   * sent until all sequenced batches are done [PRD-12].
    */
   unresolvedBefore = -1;
 
@@ -187,13 +195,13 @@ export class PartitionQueue {
     return sequence === ((this.lastAckedSequence + 1) & 0x7fffffff);
   }
 
-  /** Remembers a batch that got its sequence; they come in order. */
+  /** Tracks a batch that was just given its sequence. */
   addSequenced(batch: ProducerBatch): void {
     batch.sequenceOrder = this.#nextSequenceOrder++;
     this.sequenced.push(batch);
   }
 
-  /** The parts of a batch take its place among the sequences. */
+  /** Replaces a split batch with its parts. */
   replaceSequenced(batch: ProducerBatch, parts: readonly ProducerBatch[]): void {
     const { sequenced } = this;
     const place = sequenced.indexOf(batch);
@@ -206,7 +214,7 @@ export class PartitionQueue {
     remove(this.sequenced, batch);
   }
 
-  /** Queues a retry by its sequence: before all that come later in it, and before new batches. */
+  /** Queues a retry in sequence order, ahead of new batches. */
   insertInSequence(batch: ProducerBatch): void {
     const { waiting } = this;
     let place = 0;
@@ -219,8 +227,8 @@ export class PartitionQueue {
   }
 
   /**
-   * Gives everything sequenced new numbers from 0 under another epoch [PRD-13]. Requests on the wire
-   * keep what they carry: their answers are counted by the new numbers.
+   * Renumbers all sequenced batches from 0 in a new epoch [PRD-13]. Requests in flight keep their
+   * old numbers, but their responses are matched to the new ones.
    */
   restartSequences(producerId: number, producerEpoch: number): void {
     this.producerId = producerId;
@@ -235,7 +243,7 @@ export class PartitionQueue {
     this.nextSequence = sequence;
   }
 
-  /** Gives the sequences of a batch that was refused to those behind it. */
+  /** Shifts later batches down to reuse the sequences of a rejected batch. */
   closeGap({ sequenceOrder, records: { length } }: ProducerBatch): void {
     this.nextSequence = (this.nextSequence - length) & 0x7fffffff;
     for (const batch of this.sequenced) {
@@ -246,11 +254,11 @@ export class PartitionQueue {
     }
   }
 
-  /** When the first waiting batch may go, by back-off and linger; `full` and the like are known. */
+  /** The time at which the first waiting batch is ready, given backoff and linger. */
   readyAt(now: Micros, linger: Micros, immediately: boolean): Micros {
     const head = this.waiting[0] as ProducerBatch;
     if (head.attempts > 0) {
-      // The leader moved since: no reason to wait for it [PRD-6].
+      // The leader has changed, so skip the backoff [PRD-6].
       return this.metadata.leaderEpoch > head.leaderEpoch ? now : head.retryAt;
     }
     if (immediately || linger === 0 || head.closed || this.waiting.length > 1) return now;
@@ -258,7 +266,7 @@ export class PartitionQueue {
   }
 }
 
-/** Removes one element where it is; they are few. */
+/** Removes an item in place. These lists are short. */
 export function remove<T>(list: T[], item: T): void {
   if (list[0] === item) {
     list.shift();

@@ -16,7 +16,7 @@ function partitions(...leaders: number[]): PartitionMetadata[] {
 
 const RECORD: Record = { timestamp: 0, key: null, value: null, headers: [] };
 
-/** Queues whose last batch has room or not, and so many batches waiting. */
+/** A queue of `waiting` batches whose last batch may have room. */
 function queue(open: boolean, waiting = 1): PartitionQueue {
   const batch = { closed: !open, hasRoom: () => open };
   return { waiting: Array(waiting).fill(batch) } as unknown as PartitionQueue;
@@ -33,7 +33,7 @@ describe("[PRD-22] sticky", () => {
     });
   }
 
-  test("stays for the given bytes, then takes another draw among available partitions", () => {
+  test("sticks for the given bytes, then picks another available partition", () => {
     const chosen = choices([], 25, 400);
     for (let i = 0; i < 400; i += 4) expect(new Set(chosen.slice(i, i + 4)).size).toBe(1);
     expect(new Set(chosen)).toEqual(new Set([0, 2, 3]));
@@ -46,11 +46,11 @@ describe("[PRD-22] sticky", () => {
     expect(new Set(chosen)).toEqual(new Set([0, 2, 3]));
   });
 
-  test("looks at queues only when every partition has had one", () => {
+  test("considers queue lengths only once every partition has a queue", () => {
     expect(choices([queue(false, 9)], 100, 50)).toEqual(choices([], 100, 50));
   });
 
-  test("favours short queues", () => {
+  test("favors short queues", () => {
     const sticky = new StickyPartition(new RandomStream("sticky", "2"), 1);
     const list = partitions(0, 0);
     const queues = [queue(false, 9), queue(false, 0)];

@@ -1,6 +1,6 @@
 /**
- * Choosing partitions: by key, sticky without a key, round-robin, or the application's own way
- * [PRD-20 to PRD-23]. An explicit partition in the record wins over all of them.
+ * Partitioners: by key, sticky, round-robin or custom [PRD-20 to PRD-23]. An explicit partition in
+ * the record overrides them all.
  */
 
 import type { Bytes, Record } from "../../../protocol/records.ts";
@@ -14,9 +14,9 @@ export function partitionForKey(key: Bytes, partitionCount: number): number {
   return (murmur2(key) & 0x7fffffff) % partitionCount;
 }
 
-/** An application's own partitioner: replaces both the key hash and the sticky choice. */
+/** A custom partitioner, which replaces both the key hash and the sticky choice. */
 export interface Partitioner {
-  /** A partition number below `partitions.length`; entries tell which have a leader now. */
+  /** Returns an index into `partitions`, whose entries show which partitions have a leader. */
   partition(
     topic: string,
     key: Bytes | null,
@@ -44,8 +44,9 @@ export class RoundRobinPartitioner implements Partitioner {
 }
 
 /**
- * The sticky choice of one topic for records without key [PRD-22]: one partition until `batch.size`
- * bytes went there and its last batch is full, then another, drawn with weights that favour short queues.
+ * The sticky partition of one topic, for records without a key [PRD-22]. It switches after
+ * `batch.size` bytes once the last batch is full, picking randomly with weights that favor short
+ * queues.
  */
 export class StickyPartition {
   readonly #random: RandomStream;
@@ -96,7 +97,8 @@ export class StickyPartition {
   ): number {
     const available = partitions.filter((partition) => partition.leaderId >= 0);
     const among = available.length > 0 ? available : partitions;
-    // Queues count once every partition has had one, and only those of partitions with a leader.
+    // Queue lengths count only once every partition has a queue, and only for partitions with a
+    // leader.
     if (
       available.length === 0 ||
       partitions.some(({ partition }) => queues[partition] === undefined)

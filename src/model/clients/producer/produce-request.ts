@@ -16,9 +16,9 @@ interface TopicDraft {
   readonly partitionData: { readonly index: number; readonly records: RecordBatch }[];
 }
 
-/** The producer's transactions. */
+/** The producer's transaction settings. */
 export interface ProducedIn {
-  /** null: it has none. */
+  /** Null for a non-transactional producer. */
   readonly transactionalId: string | null;
   readonly transactionVersion: number;
 }
@@ -31,7 +31,7 @@ export function produceRequest(
   timeoutMs: number,
   { transactionalId, transactionVersion }: ProducedIn,
 ): ProduceRequest {
-  // One batch: what nearly all requests carry at moderate load.
+  // Fast path: most requests at moderate load have a single batch.
   if (batches.length === 1) {
     const batch = batches[0] as ProducerBatch;
     const { topic, partition } = batch.partition;
@@ -56,7 +56,7 @@ export function produceRequest(
   return { transactionalId, acks, timeoutMs, transactionVersion, topicData };
 }
 
-/** Calls `settle` for each batch with its answer. */
+/** Calls `settle` for each batch with its partition response. */
 export function eachAnswer(
   { responses }: ProduceResponse,
   batches: readonly ProducerBatch[],
@@ -73,13 +73,13 @@ export function eachAnswer(
           ({ partition }) => partition.partition === answer.index && partition.topic === name,
         );
       }
-      if (batch === undefined) throw new Error(`answer for ${name}-${answer.index}, not asked`);
+      if (batch === undefined) throw new Error(`unexpected response for ${name}-${answer.index}`);
       settle(batch, answer);
     }
   }
 }
 
-/** States that the batch goes out, record by record. */
+/** Emits `RecordSent` for each record of the batch. */
 export function observeSent(context: ProcessContext, producer: string, batch: ProducerBatch): void {
   const { records, producerId, producerEpoch, baseSequence, sends: attempt } = batch;
   const { topic, partition } = batch.partition;

@@ -1,15 +1,15 @@
 /**
- * The producer's configuration after the rules that tie its keys together [PRD-10].
+ * Resolves the dependencies between producer settings [PRD-10].
  *
- * Idempotence that is on only by default gives way silently to values that the user set and that
- * contradict it; idempotence that the user asked for makes them an error. `delivery.timeout.ms` has to
- * cover linger and one request: an explicit value that does not is an error, the default is raised.
+ * Conflicting settings silently disable idempotence if it is on by default, and are an error if it
+ * was enabled explicitly. `delivery.timeout.ms` must cover the linger time plus one request. A
+ * default that is too low is raised, and an explicit value is an error.
  */
 import { KafkaClientError } from "../api.ts";
 import { PRODUCER_DEFAULTS, type ProducerConfig, withDefaults } from "../config.ts";
 import { ClientErrorCode } from "../errors.ts";
 
-/** `acks` as the protocol has it: -1, 0 or 1. */
+/** The wire value of `acks`: -1, 0 or 1. */
 export function acksOf(value: string): number {
   switch (value) {
     case "all":

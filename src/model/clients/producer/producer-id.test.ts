@@ -1,4 +1,4 @@
-/** The sequence rules on their own: wrap-around, and the end of the epochs. */
+/** Unit tests of the sequence rules, including wraparound and epoch exhaustion. */
 
 import { describe, expect, test } from "vitest";
 import { ErrorCode } from "../../../protocol/errors.ts";
@@ -46,7 +46,7 @@ describe("sequences", () => {
     expect(queue.isNextSequence(after.baseSequence)).toBe(true);
   });
 
-  test("[PRD-12] out of order, but an earlier batch is on its way: retried without a new epoch", () => {
+  test("[PRD-12] an out-of-order batch is retried without a new epoch while an earlier batch is in flight", () => {
     const own = identity();
     own.assign(9, 0);
     const queue = new PartitionQueue(new PartitionMetadata("t", 0));
@@ -56,7 +56,7 @@ describe("sequences", () => {
     expect(own.mayRetry(second, OUT_OF_ORDER, -1)).toBe(true);
     own.maintain();
     expect(own.producerEpoch).toBe(0);
-    // The first one itself: nothing is missing before it, and yet the log does not fit.
+    // The first batch is out of order although nothing precedes it.
     expect(own.mayRetry(first, OUT_OF_ORDER, -1)).toBe(true);
     own.maintain();
     expect(own.producerEpoch).toBe(1);
@@ -83,7 +83,7 @@ describe("sequences", () => {
     expect(own.producerEpoch).toBe(0);
   });
 
-  test("[PRD-13] behind epoch 32767 a new producer id is needed", () => {
+  test("[PRD-13] after epoch 32767 a new producer id is needed", () => {
     const own = identity();
     own.assign(9, MAX_PRODUCER_EPOCH);
     const queue = new PartitionQueue(new PartitionMetadata("t", 0));

@@ -1,8 +1,8 @@
 /**
- * The idempotent producer's identity and its rules about sequences [PRD-10 to PRD-13].
+ * The idempotent producer's id, epoch and sequence rules [PRD-10 to PRD-13].
  *
- * Says which failed batches may be retried, when a partition's sequences are in doubt, and when the
- * epoch is raised. Left out: transactions, which share these rules under a coordinator's authority.
+ * It decides which failed batches are retried, when a partition's sequences are unresolved, and
+ * when the epoch is bumped. `TransactionalIdentity` adapts these rules for transactions.
  */
 
 import { ErrorCode, isRetriable } from "../../../protocol/errors.ts";
@@ -17,13 +17,13 @@ export const MAX_PRODUCER_EPOCH = 32_767;
 export class ProducerIdentity {
   readonly #context: ProcessContext;
   readonly #clientId: string;
-  /** -1: none; InitProducerId has to come first [PRD-11]. */
+  /** -1 until InitProducerId succeeds [PRD-11]. */
   producerId = -1;
   producerEpoch = -1;
-  /** Partitions that asked for another epoch. */
+  /** The partitions that requested an epoch bump. */
   readonly #toRestart: PartitionQueue[] = [];
   readonly #unresolved: PartitionQueue[] = [];
-  /** Another epoch is wanted, but no partition has to be rewritten at once. */
+  /** An epoch bump is needed, but no partition has to be renumbered immediately. */
   #bumpRequested = false;
 
   readonly #decisions: Pick<ProducerDecisions, "restartsIdle">;
@@ -42,7 +42,7 @@ export class ProducerIdentity {
     return this.producerId >= 0;
   }
 
-  /** The answer of InitProducerId. Partitions switch at their next drain. */
+  /** Applies an InitProducerId response. Partitions switch at their next drain. */
   assign(producerId: number, producerEpoch: number): void {
     this.producerId = producerId;
     this.producerEpoch = producerEpoch;
@@ -55,13 +55,13 @@ export class ProducerIdentity {
     this.#restart();
   }
 
-  /** Another epoch of the coordinator's: all sequences begin at 0, and none is in doubt any more. */
+  /** Adopts a new epoch from the coordinator. All sequences restart at 0 and are resolved. */
   renew(producerId: number, producerEpoch: number): void {
     for (const partition of this.#unresolved.slice()) this.#markResolved(partition);
     this.assign(producerId, producerEpoch);
   }
 
-  /** Called before each drain: settles what became certain, then raises the epoch if asked to. */
+  /** Called before each drain. Resolves sequences where possible, then bumps the epoch if requested. */
   maintain(): void {
     if (this.#unresolved.length > 0) this.#resolve();
     if ((this.#toRestart.length === 0 && !this.#bumpRequested) || !this.assigned) return;
@@ -80,7 +80,7 @@ export class ProducerIdentity {
     this.#toRestart.length = 0;
   }
 
-  /** Asks for another epoch, in which the partition's sequences begin at 0 again. */
+  /** Requests an epoch bump, after which the partition's sequences restart at 0. */
   requestEpochBump(partition: PartitionQueue): void {
     if (!this.#toRestart.includes(partition)) this.#toRestart.push(partition);
   }
@@ -88,7 +88,8 @@ export class ProducerIdentity {
   #resolve(): void {
     for (const partition of this.#unresolved.slice()) {
       if (partition.sequenced.length > 0) continue;
-      // All acknowledged after all: a later batch's success shows that the doubtful one was written.
+      // If a later batch succeeded, the unresolved one must have been written, so no bump is
+      // needed.
       if (!partition.isNextSequence(partition.nextSequence)) this.requestEpochBump(partition);
       this.#markResolved(partition);
     }
@@ -139,11 +140,11 @@ export class ProducerIdentity {
     partition.addSequenced(batch);
   }
 
-  /** The broker has the batch. Also for one that was already reported as failed. */
+  /** The broker has appended the batch, even if it was already reported as failed. */
   completed(batch: ProducerBatch, offset: number): void {
     const { partition } = batch;
     partition.removeSequenced(batch);
-    // Given up earlier, and the partition went on in another epoch: says nothing about that.
+    // The batch failed earlier and the partition has moved to a new epoch.
     if (batch.producerEpoch !== partition.producerEpoch) return;
     const last = batch.lastSequence;
     if (((last - partition.lastAckedSequence) & 0x7fffffff) < 0x40000000) {
@@ -163,8 +164,8 @@ export class ProducerIdentity {
   }
 
   /**
-   * The batch was given up after an answer, or for want of one. With its retries used up nobody asks what
-   * became of its sequences: the next batch meets the gap (known weakness) [PRD-12].
+   * The batch failed with an error or a lost response. If its retries are exhausted, its sequences
+   * are never resolved and the next batch hits the gap (known weakness) [PRD-12].
    */
   refused(batch: ProducerBatch, errorCode: number, retriesLeft: boolean): void {
     const { partition } = batch;
@@ -175,8 +176,8 @@ export class ProducerIdentity {
   }
 
   /**
-   * The batch became too old. Its sequences are in doubt; that is noted of a retry only (known weakness)
-   * [PRD-12].
+   * The batch expired. Its sequences are marked unresolved only if it had been retried (known
+   * weakness) [PRD-12].
    */
   expired(batch: ProducerBatch): void {
     batch.partition.removeSequenced(batch);
@@ -192,10 +193,10 @@ export class ProducerIdentity {
     }
     if (errorCode === ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER) {
       const unresolved = partition.unresolvedBefore !== -1;
-      // An earlier batch is being retried: this one's turn comes.
+      // An earlier batch is being retried, so this one can follow it.
       const early = batch.sequenceReset || !partition.isNextSequence(batch.baseSequence);
       if (!unresolved && early) return true;
-      // A real gap: what should be before it is not in the log.
+      // A real gap: the preceding batch is not in the log.
       if (!unresolved || batch.baseSequence === partition.unresolvedBefore) {
         this.requestEpochBump(partition);
       }

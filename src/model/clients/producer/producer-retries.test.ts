@@ -12,7 +12,7 @@ import {
 } from "../testing/producer-harness.ts";
 
 describe("retries", () => {
-  test("[PRD-6] a retriable error is retried with growing back-off [CLI-3]", () => {
+  test("[PRD-6] a retriable error is retried with growing backoff [CLI-3]", () => {
     const { cluster, send } = harness();
     refuse(cluster, ErrorCode.NOT_ENOUGH_REPLICAS, 3);
     const completion = send("a");
@@ -40,12 +40,12 @@ describe("retries", () => {
     ).toEqual([0, 0, 2]);
   });
 
-  test("a current-leader hint of a Produce answer is used without back-off (KIP-951) [REP-35]", () => {
+  test("a current-leader hint in a Produce response is used without backoff (KIP-951) [REP-35]", () => {
     const { cluster, send } = harness({}, { brokers: 2 });
     send("a");
     cluster.run(200);
     cluster.partition("t").elect(1);
-    // The brokers' metadata still name the old leader: an older epoch is ignored [CLI-4].
+    // The brokers' metadata still names the old leader, but its older epoch is ignored [CLI-4].
     cluster.staleMetadata = () => ({ leader: 0, epoch: 0 });
     cluster.script = (api, body, broker) => {
       if (api !== "Produce" || broker !== 0) return undefined;
@@ -70,7 +70,7 @@ describe("retries", () => {
     expect(leaders).toEqual([0, 0, 1, 1]);
   });
 
-  test("[C-24] [A.10] without idempotence a retry lands behind a later batch", () => {
+  test("[C-24] [A.10] without idempotence a retry lands after a later batch", () => {
     const { cluster, send } = harness(PLAIN);
     send("warm");
     cluster.run(200);
@@ -112,7 +112,7 @@ describe("retries", () => {
     expect(cluster.partition("t").values).toEqual(["warm", "1", "2"]);
   });
 
-  test("[PRD-12] [A.10] with idempotence batch 2 is refused and follows batch 1", () => {
+  test("[PRD-12] [A.10] with idempotence batch 2 is rejected and follows batch 1", () => {
     const { cluster, send } = harness();
     send("warm");
     cluster.run(200);
@@ -134,7 +134,7 @@ describe("retries", () => {
     cluster.script = (api, body) => {
       if (api !== "Produce") return undefined;
       requests++;
-      // "1" is refused; "2" therefore, too; then the answer to "1" takes its time.
+      // "1" is rejected, so "2" is too. The response to the retry of "1" is then delayed.
       if (requests === 3) return { delayMs: 1000 };
       const refused = produceError(body as ProduceRequest, ErrorCode.NOT_ENOUGH_REPLICAS);
       return requests === 1 ? { body: refused } : undefined;
@@ -163,7 +163,7 @@ describe("retries", () => {
     expect(cluster.partition("t").values.map((value) => value?.[0])).toEqual(["2"]);
   });
 
-  test("variant retry-reorders: the retry takes a fresh sequence behind batch 2", () => {
+  test("variant retry-reorders: the retry takes a fresh sequence after batch 2", () => {
     const { cluster, send } = harness({}, { variant: "retry-reorders" });
     send("warm");
     cluster.run(200);
@@ -175,7 +175,7 @@ describe("retries", () => {
     expect(cluster.partition("t").values).toEqual(["warm", "2", "1"]);
   });
 
-  test("[PRD-6] (known weakness) a batch that the topic does not take comes back until it is too old", () => {
+  test("[PRD-6] (known weakness) a batch that is too large for the topic is retried until it expires", () => {
     const { cluster, send } = harness(QUICK);
     send("warm");
     cluster.run(200);
@@ -214,7 +214,7 @@ describe("retries", () => {
 });
 
 describe("duplicates [A.11]", () => {
-  /** The first Produce is appended, but its answer is lost with the connection. */
+  /** The first Produce is appended, but its response is lost with the connection. */
   function loseOneAnswer(cluster: FakeCluster): void {
     let lost = false;
     cluster.script = (api) => {
@@ -233,7 +233,7 @@ describe("duplicates [A.11]", () => {
     expect(completion.value?.offset).toBe(1);
   });
 
-  test("with idempotence the retry is recognised and gets the first copy's offset", () => {
+  test("with idempotence the retry is deduplicated and gets the first copy's offset", () => {
     const { cluster, send } = harness();
     loseOneAnswer(cluster);
     const completion = send("a");
@@ -242,7 +242,7 @@ describe("duplicates [A.11]", () => {
     expect(completion.value?.offset).toBe(0);
   });
 
-  test("[PRD-13] (known weakness) a window that shrank meanwhile makes the re-numbered retry a duplicate", () => {
+  test("[PRD-13] (known weakness) a renumbered retry is duplicated if the broker's batch cache has shrunk", () => {
     const { cluster, send } = harness({ "batch.size": 0 });
     send("warm");
     cluster.run(200);
@@ -258,7 +258,7 @@ describe("duplicates [A.11]", () => {
     cluster.run(20);
     cluster.partition("t").shrinkWindow();
     cluster.run(5000);
-    // "a" and "b" were appended; only "b" is remembered: "a" is out of order, and next to come.
+    // "a" and "b" were appended, but only "b" is cached, so the retry of "a" is out of order.
     expect(cluster.partition("t").values).toEqual(["warm", "a", "b", "a", "b"]);
     expect(cluster.observed("ProducerIdAssigned").map((o) => o.producerEpoch)).toEqual([0, 1]);
   });

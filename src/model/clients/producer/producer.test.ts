@@ -46,7 +46,7 @@ describe("sending", () => {
     const value = "x".repeat(100);
     const sends = Array.from({ length: 3 }, () => send(value));
     cluster.run(100);
-    // The last, open batch goes out as soon as its node is drained.
+    // The last, open batch is sent as soon as its node is drained.
     expect(sends.slice(0, 2).every((completion) => completion.value !== undefined)).toBe(true);
   });
 
@@ -87,7 +87,7 @@ describe("sending", () => {
     expect(cluster.partition("t").values).toEqual(["a"]);
   });
 
-  test("acks=0: an error closes the connection and the leader is looked up anew [REP-33]", () => {
+  test("acks=0: an error closes the connection and triggers a metadata refresh [REP-33]", () => {
     const { cluster, send } = harness({ acks: "0" }, { brokers: 2 });
     send("a");
     cluster.run(200);
@@ -99,14 +99,14 @@ describe("sending", () => {
     expect(cluster.partition("t").values).toEqual(["a", "b"]);
   });
 
-  test("a too large record fails at once, definitely", () => {
+  test("an oversized record fails immediately and definitely", () => {
     const { cluster, send } = harness({ "max.request.size": 100 });
     const error = errorOf(send("x".repeat(200)));
     expect(error).toMatchObject({ code: "RECORD_TOO_LARGE", definite: true });
     expect(cluster.observed("RecordFailed")).toHaveLength(1);
   });
 
-  test("[PRD-1] buffer.memory blocks further sends until answers free it", () => {
+  test("[PRD-1] buffer.memory blocks further sends until responses free it", () => {
     const { cluster, send } = harness({ "buffer.memory": 2000, "batch.size": 1000 });
     cluster.script = (api) => (api === "Produce" ? { delayMs: 300 } : undefined);
     const sends = Array.from({ length: 4 }, (_, i) => send(`${i}${"x".repeat(900)}`));
@@ -123,7 +123,7 @@ describe("sending", () => {
     expect(errorOf(completion)).toMatchObject({ code: "TIMEOUT", definite: true });
   });
 
-  test("close fails what is open; only what was never sent is definite", () => {
+  test("close fails pending sends, and only unsent ones definitely", () => {
     const { cluster, client, producer, send } = harness({
       ...PLAIN,
       "max.in.flight.requests.per.connection": 1,
@@ -142,7 +142,7 @@ describe("sending", () => {
 });
 
 describe("failures and what they prove [C-14]", () => {
-  test("[CLI-1] an unanswered request closes the connection and fails all outstanding", () => {
+  test("[CLI-1] a request timeout closes the connection and fails all requests in flight", () => {
     const { cluster, send } = harness({ ...PLAIN, ...QUICK, retries: 0, "batch.size": 0 });
     send("warm");
     cluster.run(200);
@@ -155,7 +155,7 @@ describe("failures and what they prove [C-14]", () => {
     expect(errorOf(second)).toMatchObject({ code: "REQUEST_TIMED_OUT", definite: false });
   });
 
-  test("a refusal before the append on the only attempt is definite", () => {
+  test("a rejection before the append on the only attempt is definite", () => {
     const { cluster, send } = harness({ ...PLAIN, retries: 0 });
     refuse(cluster, ErrorCode.NOT_ENOUGH_REPLICAS, 1);
     const completion = send("a");
@@ -169,7 +169,7 @@ describe("failures and what they prove [C-14]", () => {
     "NOT_LEADER_OR_FOLLOWER",
     "KAFKA_STORAGE_ERROR",
     "UNKNOWN_SERVER_ERROR",
-  ] as const)("%s leaves the outcome open", (name) => {
+  ] as const)("%s leaves the outcome unknown", (name) => {
     const { cluster, send } = harness({ ...PLAIN, retries: 0 });
     refuse(cluster, ErrorCode[name], 1);
     const completion = send("a");
@@ -177,7 +177,7 @@ describe("failures and what they prove [C-14]", () => {
     expect(errorOf(completion)).toMatchObject({ code: name, definite: false });
   });
 
-  test("the same refusal after an unanswered attempt is not definite", () => {
+  test("the same rejection after a lost response is not definite", () => {
     const { cluster, send } = harness({ ...PLAIN, ...QUICK, retries: 1 });
     let count = 0;
     cluster.script = (api, body) => {
@@ -191,7 +191,7 @@ describe("failures and what they prove [C-14]", () => {
     expect(cluster.partition("t").values).toEqual(["a"]);
   });
 
-  test("[PRD-9] a batch that never went out times out definitely", () => {
+  test("[PRD-9] a batch that was never sent times out definitely", () => {
     const { cluster, send } = harness({ ...QUICK });
     send("warm");
     cluster.run(200);
@@ -202,7 +202,7 @@ describe("failures and what they prove [C-14]", () => {
     expect(errorOf(completion)).toMatchObject({ code: "TIMEOUT", definite: true });
   });
 
-  test("[PRD-9] a batch in flight times out too, and its late success is told to nobody", () => {
+  test("[PRD-9] a batch in flight also times out, and its late success is not reported", () => {
     const { cluster, send } = harness({
       "request.timeout.ms": 4000,
       "delivery.timeout.ms": 4000,
@@ -226,7 +226,7 @@ describe("failures and what they prove [C-14]", () => {
     cluster.run(1000);
     expect(next.value?.offset).toBe(3);
     expect(cluster.partition("t").values).toEqual(["warm", "a", "b", "c"]);
-    // The late success settled the sequence: the epoch did not have to change [PRD-12].
+    // The late success resolved the sequence, so no epoch bump was needed [PRD-12].
     expect(cluster.observed("ProducerIdAssigned")).toHaveLength(1);
   });
 });
@@ -247,7 +247,7 @@ describe("idempotence", () => {
     },
   );
 
-  test("[PRD-11] the producer id is asked for until there is one [PID-20]", () => {
+  test("[PRD-11] InitProducerId is retried until it succeeds [PID-20]", () => {
     const { cluster, send } = harness();
     let count = 0;
     cluster.script = (api) => {
@@ -261,7 +261,7 @@ describe("idempotence", () => {
     expect(cluster.requests("InitProducerId")).toHaveLength(3);
   });
 
-  test("[PRD-12] a batch given up raises the epoch when its outcome stays open", () => {
+  test("[PRD-12] a failed batch with an unknown outcome bumps the epoch", () => {
     const { cluster, send } = harness({ ...QUICK, "batch.size": 0 });
     send("warm");
     cluster.run(200);

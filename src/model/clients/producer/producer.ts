@@ -1,9 +1,8 @@
 /**
- * The producer that applications hold [PRD-1]: serialization, choice of the partition, and the sends
- * that have to wait for metadata or memory.
+ * The producer [PRD-1]: serialization, partitioning, and sends that wait for metadata or memory.
  *
- * A real `send` blocks its caller for up to `max.block.ms`; here the record waits in line, and all
- * later ones behind it, as one calling thread would make them. Left out: interceptors, compression.
+ * Java's `send` blocks its caller for up to `max.block.ms`. Here the record and all later ones are
+ * queued instead, which matches a single calling thread. Not modeled: interceptors and compression.
  */
 
 import { type Record, recordSize } from "../../../protocol/records.ts";
@@ -37,10 +36,10 @@ import { Sender } from "./sender.ts";
 import type { TransactionManager } from "./transaction/transaction-manager.ts";
 
 export interface ProducerOptions<K, V> {
-  /** The process that the producer lives in; it dies with it. */
+  /** The process that hosts the producer. */
   readonly context: ProcessContext;
   readonly addresses: ClusterAddresses;
-  /** What the user set; conflicts with defaults are settled as Kafka does [PRD-10]. */
+  /** Explicit settings. Conflicts with defaults are resolved as in Kafka [PRD-10]. */
   readonly config?: Partial<ProducerConfig>;
   readonly keySerializer: Serializer<K>;
   readonly valueSerializer: Serializer<V>;
@@ -75,10 +74,10 @@ class KafkaProducer<K, V> implements Producer<K, V> {
   readonly #accumulator: RecordAccumulator;
   readonly #sender: Sender;
   readonly #transactions: TransactionManager | null;
-  /** In the order of the calls; the first one's `max.block.ms` is running. */
+  /** Blocked sends in call order. `max.block.ms` runs for the first one. */
   readonly #blocked: BlockedSend[] = [];
   readonly #blockTimer: Timer;
-  /** Resolved when no send is blocked any more; null: nobody waits for that. */
+  /** Resolved when no send is blocked. Null if nothing is waiting for that. */
   #unblocked: Completion<void> | null = null;
   #closed = false;
 
@@ -196,7 +195,7 @@ class KafkaProducer<K, V> implements Producer<K, V> {
     return this.#await(this.#transactional(), (transactions) => transactions.end(false));
   }
 
-  /** A real send blocks its caller: nothing else is asked for before it has found its place. */
+  /** Waits for blocked sends, since Java's `send` would block the caller before the next call. */
   *#sent(): Flow<void> {
     while (this.#blocked.length > 0) {
       this.#unblocked ??= new Completion();
@@ -210,7 +209,10 @@ class KafkaProducer<K, V> implements Producer<K, V> {
     this.#unblocked = null;
   }
 
-  /** The operation goes on when the time is over; the same call takes it up again [TXN-65]. */
+  /**
+   * The operation continues after a timeout, and repeating the call resumes waiting for it
+   * [TXN-65].
+   */
   *#await(
     transactions: TransactionManager,
     begin: (transactions: TransactionManager) => Completion<void>,
@@ -228,7 +230,7 @@ class KafkaProducer<K, V> implements Producer<K, V> {
     timer.cancel();
     this.#sender.endFlush();
     if (!completion.settled) {
-      const message = "the coordinator did not answer within max.block.ms";
+      const message = "the coordinator did not respond within max.block.ms";
       throw new KafkaClientError(ClientErrorCode.TIMEOUT, message, false);
     }
     transactions.reported();
@@ -246,7 +248,7 @@ class KafkaProducer<K, V> implements Producer<K, V> {
     try {
       if (state === "InTransaction" || state === "AbortableError") yield* this.abortTransaction();
     } catch (error) {
-      // The transaction is left to its time-out.
+      // The coordinator aborts the transaction when it times out.
       if (!(error instanceof KafkaClientError)) throw error;
     }
     this.close();
@@ -271,7 +273,10 @@ class KafkaProducer<K, V> implements Producer<K, V> {
     this.#sender.close();
   }
 
-  /** Metadata that know the topic, and the partition if one is given; null: being asked for. */
+  /**
+   * Returns the topic's metadata if it includes the partition. Otherwise requests it and returns
+   * null.
+   */
   #metadata(topic: string, partition: number): TopicMetadata | null {
     const { updater } = this.#sender;
     const metadata = updater.metadata.topic(topic);
@@ -281,12 +286,12 @@ class KafkaProducer<K, V> implements Producer<K, V> {
     return null;
   }
 
-  /** By the partitioner or the key [PRD-20]; -1: any will do, and the accumulator's state decides. */
+  /** Chooses by partitioner or key [PRD-20]. Returns -1 to use the sticky partition. */
   #choose(topic: TopicMetadata, record: Record): number {
     if (this.#partitioner !== null) {
       const { queues } = this.#accumulator.topic(topic.name);
       const chosen = this.#ask(this.#partitioner, topic, record);
-      // Asked once more for each new batch, for which it could want another partition [PRD-23].
+      // As in Kafka, the partitioner is called a second time for each new batch [PRD-23].
       if (queues[chosen]?.waiting.at(-1)?.hasRoom(record) === true) return chosen;
       return this.#ask(this.#partitioner, topic, record);
     }
@@ -326,7 +331,7 @@ class KafkaProducer<K, V> implements Producer<K, V> {
     return true;
   }
 
-  // --- sends that wait ----------------------------------------------------------------------------
+  // --- blocked sends -----------------------------------------------------------------------------
 
   #block(send: BlockedSend): void {
     this.#blocked.push(send);
@@ -372,5 +377,5 @@ class KafkaProducer<K, V> implements Producer<K, V> {
   }
 }
 
-/** What a batch of one record takes besides the record. */
+/** The batch overhead in bytes. */
 const BATCH_BYTES = 61;

@@ -1,8 +1,8 @@
 /**
- * The producer's memory: records gather in batches per partition until the sender takes them [PRD-1].
+ * Buffers records in per-partition batches until the sender drains them [PRD-1].
  *
- * Knows `buffer.memory`, which batches are not done yet, and how outcomes reach the application; it
- * does not know the network, nor when a batch may go.
+ * It tracks `buffer.memory` and incomplete batches, and reports outcomes to the application. The
+ * sender decides when a batch is sent.
  */
 
 import { type Record, recordSize } from "../../../protocol/records.ts";
@@ -13,14 +13,14 @@ import { observe } from "../observe.ts";
 import { PartitionQueue, ProducerBatch, remove } from "./partition-queue.ts";
 import { StickyPartition } from "./partitioners.ts";
 
-/** What the producer holds of one topic. */
+/** The producer's queues for one topic. */
 export interface TopicQueues {
   readonly sticky: StickyPartition;
   /** By partition number; holes where nothing was sent yet. */
   readonly queues: (PartitionQueue | undefined)[];
 }
 
-/** "filled": the batch that took it takes no more. "full": there is no memory. */
+/** "filled" means that the record completed its batch. "full" means that there is no memory. */
 export type AppendResult = "appended" | "filled" | "newBatch" | "full";
 
 export interface AccumulatorOptions {
@@ -33,13 +33,13 @@ export interface AccumulatorOptions {
 export class RecordAccumulator {
   /** In the order of their first record. */
   readonly partitions: PartitionQueue[] = [];
-  /** Batches whose senders do not know the outcome yet, by age. A few, most of the time. */
+  /** Batches whose outcome has not been reported, oldest first. Usually only a few. */
   readonly incomplete: ProducerBatch[] = [];
   readonly #topics = new Map<string, TopicQueues>();
   readonly #context: ProcessContext;
   readonly #options: AccumulatorOptions;
   #memoryUsed = 0;
-  /** Someone waits for memory: everything goes out at once [PRD-2]. */
+  /** A send is waiting for memory, so all batches are ready immediately [PRD-2]. */
   exhausted = false;
 
   constructor(context: ProcessContext, options: AccumulatorOptions) {
@@ -67,7 +67,7 @@ export class RecordAccumulator {
     return queue;
   }
 
-  /** Adds to the last batch or begins one. "full": `buffer.memory` is used up, nothing was added. */
+  /** Appends to the last batch or starts a new one. Returns "full" if `buffer.memory` is exhausted. */
   append(
     topic: TopicQueues,
     metadata: PartitionMetadata,
@@ -94,7 +94,7 @@ export class RecordAccumulator {
     return "newBatch";
   }
 
-  /** Its halves are waited for in its place; the caller queues them. */
+  /** Replaces a batch with its halves. The caller queues them. */
   halve(batch: ProducerBatch): ProducerBatch[] {
     const parts = batch.halves();
     batch.done = true;
@@ -103,7 +103,7 @@ export class RecordAccumulator {
     return parts;
   }
 
-  /** The application learns success. Nothing if it already learned an outcome. */
+  /** Reports success to the application, unless an outcome was already reported. */
   complete(batch: ProducerBatch, baseOffset: number, logAppendTimeMs: number): void {
     if (!this.#finish(batch)) return;
     const { records, completions } = batch;
@@ -131,7 +131,7 @@ export class RecordAccumulator {
     }
   }
 
-  /** The application learns failure, and whether absence is certain [C-14]. */
+  /** Reports failure to the application, and whether it is definite [C-14]. */
   fail(batch: ProducerBatch, code: string, message: string): void {
     const definite = batch.certainlyAbsent;
     if (!this.#finish(batch)) return;
@@ -144,7 +144,7 @@ export class RecordAccumulator {
     }
   }
 
-  /** A record failed before it came into a batch. */
+  /** Fails a record that never entered a batch. */
   refuse(
     topic: string,
     partition: number,
@@ -170,7 +170,7 @@ export class RecordAccumulator {
     });
   }
 
-  /** Gives up what has no sequence yet: nobody has seen it. */
+  /** Fails the batches that have no sequence yet and so were never sent. */
   dropUnsent(code: string): void {
     for (const batch of [...this.incomplete]) {
       if (batch.inFlight || batch.baseSequence >= 0) continue;
@@ -183,20 +183,20 @@ export class RecordAccumulator {
     if (batch.done) return false;
     batch.done = true;
     remove(this.incomplete, batch);
-    // What is still on the wire holds its memory until it is answered.
+    // A batch in flight keeps its memory until the response arrives.
     if (!batch.inFlight) this.release(batch);
     return true;
   }
 
-  /** Returns the memory of a batch that is done and not in flight any more. */
+  /** Releases the memory of a batch that is done and no longer in flight. */
   release(batch: ProducerBatch): void {
     this.#memoryUsed -= batch.memory;
     this.exhausted = false;
   }
 
   /**
-   * Takes out and returns what is older than `deliveryTimeout`, waiting or in flight [PRD-9]. Looks
-   * at the heads of the queues first, as the real one does: a retry at the front hides nothing older.
+   * Returns the batches older than `deliveryTimeout`, waiting or in flight [PRD-9]. Like Kafka, it
+   * checks each queue only from its head.
    */
   takeExpired(now: Micros, deliveryTimeout: Micros): ProducerBatch[] {
     const expired: ProducerBatch[] = [];
@@ -214,7 +214,7 @@ export class RecordAccumulator {
     return expired;
   }
 
-  /** Creation of the oldest batch that is not done; infinite when there is none. */
+  /** The creation time of the oldest incomplete batch, or infinity. */
   oldest(): Micros {
     let oldest = Number.POSITIVE_INFINITY;
     for (const batch of this.incomplete) if (batch.createdAt < oldest) oldest = batch.createdAt;

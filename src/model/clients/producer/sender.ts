@@ -1,6 +1,6 @@
 /**
- * The producer's sender: drains ready batches into Produce requests and handles the answers
- * [PRD-2 to PRD-9]. With idempotence it follows `ProducerIdentity`'s rules.
+ * The producer's sender: drains ready batches into Produce requests and handles the responses
+ * [PRD-2 to PRD-9]. `ProducerIdentity` has the idempotence rules.
  */
 
 import { ErrorCode, errorName, isRetriable, refreshesMetadata } from "../../../protocol/errors.ts";
@@ -29,7 +29,7 @@ export interface SenderOptions {
   readonly decisions: ProducerDecisions;
   readonly clientId: string;
   readonly accumulator: RecordAccumulator;
-  /** Memory came free or metadata changed: blocked sends may go on. */
+  /** Called when memory is freed or metadata changes, so that blocked sends can continue. */
   readonly progressed: () => void;
 }
 
@@ -51,7 +51,7 @@ export class Sender implements NetworkUser, ResponseListener<"Produce"> {
   readonly #linger: Micros;
   readonly #deliveryTimeout: Micros;
   readonly #backoff: ExponentialBackoff;
-  /** One request in flight: a partition is muted while its batch is out [PRD-4]. */
+  /** With one request in flight, a partition is muted while its batch is in flight [PRD-4]. */
   readonly #strictOrder: boolean;
   readonly #halvesBatches: boolean;
   readonly #decisions: ProducerDecisions;
@@ -63,10 +63,10 @@ export class Sender implements NetworkUser, ResponseListener<"Produce"> {
   #wakeTime: Micros = Number.POSITIVE_INFINITY;
   /** Leaders with something ready in this pass. */
   readonly #ready: number[] = [];
-  /** By leader: the partition that the last drain ended with, and the next one begins with [PRD-11]. */
+  /** For each leader, the partition where the last drain ended and the next one starts [PRD-11]. */
   readonly #drainStart = new Map<number, number>();
   #flushing = 0;
-  /** Batches became too old while there was no producer id. */
+  /** Batches expired while there was no producer id. */
   #overdue = false;
   #closed = false;
 
@@ -136,7 +136,10 @@ export class Sender implements NetworkUser, ResponseListener<"Produce"> {
     this.#wakeTimer.set(time - this.#context.now());
   }
 
-  /** A batch was begun or filled: looks at it after the running turn, so that its records gather. */
+  /**
+   * Called when a batch is created or filled. Runs after the current turn, so more records can join
+   * it.
+   */
   wake(): void {
     this.wakeAt(this.#context.now());
     if (!this.#expiryTimer.armed) this.#expiryTimer.set(this.#deliveryTimeout);
@@ -161,7 +164,7 @@ export class Sender implements NetworkUser, ResponseListener<"Produce"> {
     if (this.#decisions.looksForLeader()) this.updater.requestUpdate();
   }
 
-  /** Gives up everything that is not done. */
+  /** Fails all incomplete batches. */
   close(): void {
     this.#closed = true;
     this.#wakeTimer.cancel();
@@ -229,8 +232,9 @@ export class Sender implements NetworkUser, ResponseListener<"Produce"> {
   }
 
   /**
-   * Takes the first batch of each partition of `leader`, lingering or not, into one request. The first
-   * partition that has to wait for its sequences ends it, and begins the next one: those behind it wait, too.
+   * Drains the first batch of each of `leader`'s partitions into one request, even if it is
+   * lingering. The drain stops at the first partition that must wait for its sequences, and the
+   * next drain starts there, so later partitions wait too.
    */
   #drain(leader: number, now: Micros): boolean {
     const { partitions } = this.#accumulator;
@@ -290,7 +294,7 @@ export class Sender implements NetworkUser, ResponseListener<"Produce"> {
     this.#progressed();
   }
 
-  // --- answers ----------------------------------------------------------------------------------
+  // --- responses ---------------------------------------------------------------------------------
 
   completed(response: ProduceResponse | null, token: unknown, timedOut: boolean): void {
     const batches = token as ProducerBatch[];
@@ -312,7 +316,7 @@ export class Sender implements NetworkUser, ResponseListener<"Produce"> {
   /** The outcome of one attempt [PRD-6]. */
   #settle(batch: ProducerBatch, errorCode: number, answer: ProducePartitionResponse | null): void {
     this.#leaveFlight(batch);
-    // Given up while in flight: its memory was waiting for this answer.
+    // The batch failed while in flight and kept its memory until now.
     if (batch.done) this.#accumulator.release(batch);
     const duplicate = errorCode === ErrorCode.DUPLICATE_SEQUENCE_NUMBER;
     if ((errorCode === ErrorCode.NONE || duplicate) && answer !== null) {
@@ -339,8 +343,8 @@ export class Sender implements NetworkUser, ResponseListener<"Produce"> {
   }
 
   /**
-   * Split by `batch.size`, which without compression changes nothing: the same again, at once. Before 4.2
-   * that goes on until the records are too old (known weakness) [PRD-6].
+   * Splitting by `batch.size` changes nothing without compression, so the same batch is resent
+   * immediately. Before 4.2 this repeats until the batch expires (known weakness) [PRD-6].
    */
   #split(batch: ProducerBatch): void {
     const parts = batch.isSplit && this.#halvesBatches ? this.#accumulator.halve(batch) : [batch];
@@ -348,7 +352,7 @@ export class Sender implements NetworkUser, ResponseListener<"Produce"> {
     for (const part of parts.reverse()) this.#putBack(part);
   }
 
-  /** Whether a batch is sent again: while the error, `retries` and `delivery.timeout.ms` allow it [PRD-7]. */
+  /** Whether the error, `retries` and `delivery.timeout.ms` allow a retry [PRD-7]. */
   #mayRetry(
     batch: ProducerBatch,
     errorCode: number,
@@ -360,7 +364,10 @@ export class Sender implements NetworkUser, ResponseListener<"Produce"> {
     return this.#identity.mayRetry(batch, errorCode, answer === null ? -1 : answer.logStartOffset);
   }
 
-  /** Back into the queue [PRD-8]: without idempotence at the front, which may reorder (known weakness). */
+  /**
+   * Requeues a batch [PRD-8]. Without idempotence it goes to the front, which may reorder (known
+   * weakness).
+   */
   #requeue(batch: ProducerBatch): void {
     batch.retryAt = this.#context.now() + this.#backoff.delay(batch.attempts);
     batch.attempts++;
@@ -378,7 +385,7 @@ export class Sender implements NetworkUser, ResponseListener<"Produce"> {
   }
 
   /**
-   * After a drain, so that a batch can be sent and reported as failed at once; never while there is no
+   * Runs after a drain, so a batch can be sent and then fail immediately. It never runs without a
    * producer id [PRD-9].
    */
   #expire(): void {
@@ -395,14 +402,14 @@ export class Sender implements NetworkUser, ResponseListener<"Produce"> {
     }
     const oldest = this.#accumulator.oldest();
     if (oldest !== Number.POSITIVE_INFINITY) {
-      // Behind a younger retry an overdue batch waits for its turn: look again, but not at once.
+      // An expired batch behind a younger retry is not reached yet, so check again shortly.
       this.#expiryTimer.set(Math.max(oldest + this.#deliveryTimeout - now, MILLISECOND));
     }
     this.#progressed();
     this.run();
   }
 
-  /** There will be no producer id for now: what waits for one cannot be sent. */
+  /** InitProducerId failed permanently, so fail the batches that wait for it. */
   #identityRefused(errorCode: number): void {
     const name = errorName(errorCode);
     for (const batch of [...this.#accumulator.incomplete]) {

@@ -1,4 +1,4 @@
-/** How the fake cluster's brokers answer each request by themselves. */
+/** The default request handlers of the fake cluster's brokers. */
 
 import type { ApiName, RequestBody, ResponseBody } from "../../../protocol/apis.ts";
 import { EARLIEST_TIMESTAMP } from "../../../protocol/constants.ts";
@@ -19,7 +19,7 @@ export class FakeBrokerApis {
   readonly topics = new Map<string, FakePartition[]>();
   readonly topicIds = new Map<string, string>();
   controllerId = 0;
-  /** Brokers answer Metadata with these leaders when set: a cache that lags [CTL-99]. */
+  /** If set, Metadata responses use these leaders, to simulate a stale cache [CTL-99]. */
   staleMetadata: ((partition: FakePartition) => { leader: number; epoch: number }) | null = null;
   protected brokerCount = 0;
   #nextProducerId = 1000;
@@ -38,7 +38,7 @@ export class FakeBrokerApis {
     return this.topics.get(topic)?.[index] as FakePartition;
   }
 
-  /** The broker's own answer. */
+  /** The default response. */
   answer(api: ApiName, body: RequestBody[ApiName], broker: number): ResponseBody[ApiName] {
     const frame = { api, body } as RequestFrame;
     switch (frame.api) {

@@ -1,6 +1,6 @@
 /**
- * A small scripted cluster for tests of the clients: real nodes, connections and frames, no
- * replication. A test's script may answer any request in the brokers' place, late, or never.
+ * A small scripted cluster for client tests, with real connections and frames but no replication. A
+ * script can replace, delay or drop any response.
  */
 
 import type { ApiName, RequestBody, ResponseBody } from "../../../protocol/apis.ts";
@@ -20,17 +20,17 @@ import type { ClusterAddresses } from "../api.ts";
 import type { ClientObservation } from "../observations.ts";
 import { FakeBrokerApis } from "./fake-broker-apis.ts";
 
-/** What a script says about one request; undefined leaves it to the broker. */
+/** A script's instructions for one request. Undefined uses the default handler. */
 export interface Reply {
-  /** Answered in the broker's place; absent: the broker handles it. */
+  /** Replaces the broker's response. */
   readonly body?: ResponseBody[ApiName];
-  /** Never answered; with `body` absent it is handled nevertheless. */
+  /** Sends no response. Without `body`, the broker still handles the request. */
   readonly silent?: boolean;
-  /** The connection is closed instead of an answer. */
+  /** Closes the connection instead of responding. */
   readonly close?: boolean;
   /** Not handled by the broker. */
   readonly ignored?: boolean;
-  /** The answer is held this long; later ones on the connection wait behind it [MOD-5]. */
+  /** Delays the response, and with it all later responses on the connection [MOD-5]. */
   readonly delayMs?: number;
 }
 export type Script = (
@@ -160,7 +160,7 @@ export class FakeCluster extends FakeBrokerApis {
     return {};
   }
 
-  /** Null: close the connection. A null body: no answer. */
+  /** Returns null to close the connection, or a null body to send no response. */
   #handle(
     frame: RequestFrame,
     broker: number,
@@ -183,7 +183,7 @@ export class FakeCluster extends FakeBrokerApis {
   }
 }
 
-/** A Produce answer with the same error for every partition of the request. */
+/** A Produce response with the same error for every partition of the request. */
 export function produceError(request: ProduceRequest, errorCode: number): ProduceResponse {
   return {
     responses: request.topicData.map(({ name, partitionData }) => ({

@@ -1,6 +1,6 @@
 /**
- * One partition of the fake cluster: a log without replicas, with the sequence checks of a leader
- * [PID-2]. Everything appended is committed at once.
+ * One partition of the fake cluster: an unreplicated log with a leader's sequence checks [PID-2].
+ * Appends commit immediately.
  */
 import { ErrorCode } from "../../../protocol/errors.ts";
 import {
@@ -50,7 +50,7 @@ export class FakePartition {
     this.leaderEpoch++;
   }
 
-  /** Unclean: everything from `offset` on is gone. Cuts whole batches. */
+  /** Simulates an unclean election by removing all batches from `offset` on. */
   truncate(offset: number): void {
     this.batches = this.batches.filter((batch) => lastOffset(batch) < offset);
     this.logEndOffset = offset;

@@ -1,4 +1,4 @@
-/** Consumers of one group on a real cluster, each on a machine of its own, polling all the time. */
+/** Test fixture: continuously polling consumers of one group, each on its own node. */
 
 import { newBatch } from "../../../protocol/records.ts";
 import type { Flow, ProcessContext, SimNode } from "../../../sim/index.ts";
@@ -14,7 +14,7 @@ export interface MemberOptions {
   readonly topics?: readonly string[] | RegExp;
   /** Microseconds between a poll and the next, once it has partitions. */
   readonly pause?: number;
-  /** What the application does after each poll, once it has partitions. */
+  /** Runs after each poll, once the member has partitions. */
   readonly after?: (consumer: Consumer<string | null, string | null>) => Flow<void>;
 }
 

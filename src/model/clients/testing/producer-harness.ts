@@ -59,7 +59,7 @@ export function errorOf(completion: Completion<unknown>): KafkaClientError {
 
 /** Without idempotence. */
 export const PLAIN = { "enable.idempotence": false } as const;
-/** Gives up soon. */
+/** Short timeouts. */
 export const QUICK = { "request.timeout.ms": 1000, "delivery.timeout.ms": 5000 } as const;
 
 /** Fails the first `count` Produce requests with `errorCode` without appending. */

@@ -1,7 +1,7 @@
 /**
- * A transactional producer's requests to its coordinators: one at a time, by kind [TXN-64], on the
- * connections that carry its records, too. Retries wait for a constant back-off, and everything
- * else of the producer does.
+ * A transactional producer's requests to its coordinators. They are sent one at a time, in priority
+ * order [TXN-64], on the same connections as records. A retry waits for a constant backoff and
+ * blocks the rest of the producer meanwhile.
  */
 
 import type { ApiName, RequestBody, ResponseBody } from "../../../../protocol/apis.ts";
@@ -11,38 +11,38 @@ import { MILLISECOND, type Micros } from "../../../../sim/index.ts";
 import type { MetadataUpdater } from "../../network/metadata-updater.ts";
 import type { NetworkClient } from "../../network/network-client.ts";
 
-/** In this order requests leave that wait at the same time. */
+/** Request priorities, lowest first. */
 export const Kind = { FindCoordinator: 0, Init: 1, Add: 2, End: 3, Bump: 4 } as const;
 export type Kind = (typeof Kind)[keyof typeof Kind];
 
-/** What an answer leads to. */
+/** The next step after a response. */
 export type Next =
   | "done"
-  /** The same request once more, after the back-off. */
+  /** Retry after the backoff. */
   | "again"
-  /** The same, and soon: the former transaction is nearly over. */
+  /** Retry after a short delay, because the previous transaction is about to complete. */
   | "again soon"
-  /** Another broker coordinates. */
+  /** The coordinator has moved. */
   | "find coordinator";
 
 interface Waiting {
   readonly kind: Kind;
   /** FindCoordinator's `keyType`. */
   readonly coordinator: number;
-  /** Of the transaction, or the group's name. */
+  /** The group id, or empty for the transaction coordinator. */
   readonly key: string;
-  /** Sends to the broker; `answered` gets what follows. */
+  /** Sends the request. `answered` receives the next step. */
   readonly send: (broker: number, answered: (next: Next) => void) => void;
 }
 
 const SOON = 20 * MILLISECOND;
 
 export interface RequestsOwner {
-  /** Asks for another `progress` at this time. */
+  /** Schedules another `progress` at this time. */
   wakeAt(time: Micros): void;
-  /** Whether another coordinator is looked for. */
+  /** Whether the coordinator is rediscovered. */
   readonly looksForCoordinator: () => boolean;
-  /** No coordinator will be found. */
+  /** Called when coordinator discovery fails permanently. */
   refused(errorCode: number): void;
 }
 
@@ -53,7 +53,7 @@ export class CoordinatorRequests {
   readonly #owner: RequestsOwner;
   /** By kind, then by age. */
   readonly #waiting: Waiting[] = [];
-  /** Brokers by `keyType`; undefined: to be found. */
+  /** The known coordinator for each `keyType`. */
   readonly #coordinators = new Map<number, number>();
   #inFlight = false;
   #notBefore: Micros = 0;
@@ -74,12 +74,12 @@ export class CoordinatorRequests {
     return this.#inFlight;
   }
 
-  /** The next one to leave; null: none waits. */
+  /** The kind of the next queued request, or null. */
   get next(): Kind | null {
     return this.#waiting[0]?.kind ?? null;
   }
 
-  /** `body` is asked for at each attempt. */
+  /** `body` is called for each attempt. */
   enqueue<A extends ApiName>(
     kind: Kind,
     api: A,
@@ -104,14 +104,14 @@ export class CoordinatorRequests {
     else this.#waiting.splice(place, 0, request);
   }
 
-  /** Those of these kinds will not be sent. */
+  /** Drops the queued requests of these kinds. */
   drop(...kinds: readonly Kind[]): void {
     for (let i = this.#waiting.length - 1; i >= 0; i--) {
       if (kinds.includes((this.#waiting[i] as Waiting).kind)) this.#waiting.splice(i, 1);
     }
   }
 
-  /** Sends the next one if it can leave. */
+  /** Sends the next request if possible. */
   progress(transactionalId: string): void {
     const request = this.#waiting[0];
     if (this.#inFlight || request === undefined) return;
@@ -127,7 +127,7 @@ export class CoordinatorRequests {
     }
     if (!this.#network.ready(broker)) {
       const at = this.#network.connectableAt([broker]);
-      // A broker that cannot be reached may not be the coordinator any more.
+      // An unreachable broker may no longer be the coordinator.
       if (at > now && at !== Number.POSITIVE_INFINITY) {
         this.#forget(request);
         this.#pause(this.#backoff);
@@ -175,7 +175,7 @@ export class CoordinatorRequests {
   }
 }
 
-/** What follows from errors that all coordinators' answers share; null: it depends. */
+/** The next step for errors common to all coordinator responses, or null if the caller must decide. */
 export function nextAfter(errorCode: number): Next | null {
   switch (errorCode) {
     case ErrorCode.NONE:

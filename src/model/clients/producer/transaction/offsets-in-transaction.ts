@@ -1,7 +1,6 @@
 /**
- * `sendOffsetsToTransaction`: the offsets of a consumer's group become part of the transaction
- * [TXN-60], by way of the group's own coordinator, which knows whether the member still is one
- * [TXN-62].
+ * `sendOffsetsToTransaction`: adds a group's offsets to the transaction [TXN-60]. They go through
+ * the group coordinator, which fences stale members [TXN-62].
  */
 import { ErrorCode, errorName } from "../../../../protocol/errors.ts";
 import type { OfTransaction } from "../../../../protocol/messages/transactions.ts";
@@ -12,7 +11,7 @@ import { type CoordinatorRequests, Kind, type Next } from "./coordinator-request
 
 export interface OffsetsOwner {
   identity(): OfTransaction & { readonly transactionVersion: number };
-  /** The coordinator knows of the transaction now. */
+  /** Called once the coordinator knows about the transaction. */
   started(): void;
   judge(errorCode: number): Next;
   abortable(code: string): void;
@@ -31,7 +30,7 @@ export class OffsetsInTransaction {
   add(offsets: readonly OffsetAndMetadata[], group: GroupMetadata): void {
     const { groupId } = group;
     if (raisesEpochs(this.#owner.identity().transactionVersion)) {
-      // The group's coordinator adds them [TV2-22].
+      // The group coordinator adds the offsets partition itself [TV2-22].
       this.#owner.started();
       this.#commit(offsets, group);
       return;
@@ -51,7 +50,7 @@ export class OffsetsInTransaction {
     );
   }
 
-  /** Repeated for those partitions that failed. */
+  /** Retries only the partitions that failed. */
   #commit(offsets: readonly OffsetAndMetadata[], group: GroupMetadata): void {
     let left = offsets;
     const { groupId, generation: generationId, memberId, groupInstanceId } = group;

@@ -1,9 +1,9 @@
 /**
- * The transactional side of a producer [TXN-60..67]: its state, the partitions of its transaction,
- * and what errors make of it. The sender asks it before it sends records.
+ * A producer's transaction state machine [TXN-60..67]: its state, its transaction's partitions and
+ * its error handling. The sender consults it before sending records.
  *
- * A failed batch makes the transaction one that can only be aborted; the epoch is then raised by
- * the coordinator, and all sequences begin anew.
+ * After a failed batch the transaction must be aborted. The coordinator then bumps the epoch and
+ * all sequences restart.
  */
 
 import { ErrorCode, errorName } from "../../../../protocol/errors.ts";
@@ -34,13 +34,13 @@ export interface TransactionOptions {
   readonly backoffMs: number;
   readonly decisions: ProducerDecisions;
   wakeAt(time: Micros): void;
-  /** Whether batches are under way, or wait. */
+  /** Whether any batch is queued or in flight. */
   hasIncomplete(): boolean;
-  /** Takes back what was not sent yet: the transaction is not to succeed. */
+  /** Fails the unsent batches of a transaction that cannot commit. */
   dropUnsent(code: string): void;
 }
 
-/** What the application waits for. */
+/** A blocking call of the application. */
 interface Operation {
   readonly name: "init" | "commit" | "abort" | "offsets";
   readonly completion: Completion<void>;
@@ -55,15 +55,15 @@ export class TransactionManager {
   readonly #offsets: OffsetsInTransaction;
   #state: ProducerState = "Uninitialized";
   #error: KafkaClientError | null = null;
-  /** The last call, as long as it has no outcome that the application knows. */
+  /** The last call, until its outcome has been reported to the application. */
   #operation: Operation | null = null;
-  /** Written to, and not told to the coordinator yet; as `topic-partition`. */
+  /** Partitions written to but not yet added at the coordinator, by `topic-partition`. */
   #fresh = new Map<string, { readonly topic: string; readonly partition: number }>();
   readonly #added = new Set<string>();
-  /** The coordinator knows of the transaction. */
+  /** The coordinator knows about the transaction. */
   #started = false;
   #bumpRequired = false;
-  /** By which rules it runs: those of the cluster, as the coordinator tells them [TV2-1]. */
+  /** The cluster's transaction version, as reported by the coordinator [TV2-1]. */
   transactionVersion = 0;
 
   constructor(network: NetworkClient, updater: MetadataUpdater, options: TransactionOptions) {
@@ -111,7 +111,7 @@ export class TransactionManager {
     return new KafkaClientError(ClientErrorCode.INVALID_STATE, message, true);
   }
 
-  // --- what the application asks for ----------------------------------------------------------------
+  // --- application calls -------------------------------------------------------------------------
 
   #called(call: TransactionCalled["call"]): void {
     const { clientId: producer, transactionalId } = this.#options;
@@ -120,7 +120,7 @@ export class TransactionManager {
     observe(this.#context, { kind, producer, transactionalId, producerId, call });
   }
 
-  /** A call whose outcome was not waited for goes on; only the same may follow [TXN-65]. */
+  /** A call that timed out keeps running, and only the same call may follow it [TXN-65]. */
   #begin(name: Operation["name"], start: () => void): Completion<void> {
     const running = this.#operation;
     if (running !== null) {
@@ -136,7 +136,7 @@ export class TransactionManager {
     return operation.completion;
   }
 
-  /** The application has learned how the call ended. */
+  /** Called once the application has received the call's outcome. */
   reported(): void {
     if (this.#operation?.completion.settled === true) this.#operation = null;
   }
@@ -158,7 +158,7 @@ export class TransactionManager {
     this.#called("begin");
   }
 
-  /** Throws what keeps a record from being sent. */
+  /** Throws if records cannot be sent in the current state. */
   checkSend(): void {
     if (this.#error !== null) throw this.#error;
     if (this.#state !== "InTransaction") throw this.#misuse("send");
@@ -190,13 +190,13 @@ export class TransactionManager {
     });
   }
 
-  // --- what the sender asks -------------------------------------------------------------------------
+  // --- sender calls ------------------------------------------------------------------------------
 
-  /** The record of this partition is in the accumulator [TXN-60]. */
+  /** Called when a record for this partition enters the accumulator [TXN-60]. */
   wrote(topic: string, partition: number): void {
     const name = `${topic}-${partition}`;
     if (this.#raises) {
-      // It joins by its first record [TV2-30].
+      // The partition is added implicitly by its first record [TV2-30].
       this.#added.add(name);
       this.#started = true;
     } else if (!this.#added.has(name)) this.#fresh.set(name, { topic, partition });
@@ -206,7 +206,7 @@ export class TransactionManager {
     return this.#added.has(`${topic}-${partition}`);
   }
 
-  /** Sends what is due; true while no records may leave [TXN-64]. */
+  /** Sends any due request. Returns true while records must not be sent [TXN-64]. */
   progress(): boolean {
     if (this.#requests.inFlight) return true;
     if (this.#state === "FatalError") return true;
@@ -216,7 +216,7 @@ export class TransactionManager {
     if (this.#requests.next === Kind.End) {
       if (this.#options.hasIncomplete()) return false;
       if (!this.#started) {
-        // Nothing was added: there is nothing to end.
+        // No partition was added, so no EndTxn is needed.
         this.#requests.drop(Kind.End);
         this.#complete();
       }
@@ -241,7 +241,7 @@ export class TransactionManager {
         if (next === "done" && response.errorCode === ErrorCode.NONE) {
           this.transactionVersion = response.transactionVersion;
           this.identity.renew(response.producerId, response.producerEpoch);
-          // Where the coordinator knew of no transaction to be ended, it is over with this.
+          // This also ends a transaction that the coordinator never knew about.
           this.#forget();
           this.#become("Ready");
           this.#error = null;
@@ -294,7 +294,7 @@ export class TransactionManager {
     return next;
   }
 
-  /** The transaction is over, as far as this producer goes. */
+  /** Completes the transaction on the client. */
   #complete(): void {
     const bumps = this.#bumpRequired;
     this.#forget();
@@ -321,18 +321,18 @@ export class TransactionManager {
 
   // --- errors ---------------------------------------------------------------------------------------
 
-  /** What an error of a coordinator means for the producer [TXN-61]. */
+  /** Handles a coordinator's error code [TXN-61]. */
   #judge(errorCode: number): Next {
     const next = nextAfter(errorCode);
     if (next !== null) return next;
     switch (errorCode) {
       case ErrorCode.INVALID_PRODUCER_ID_MAPPING:
       case ErrorCode.UNKNOWN_PRODUCER_ID: {
-        // Clients that know the rules of version 2 take an unknown id for the end [TV2-32].
+        // For version 2 clients, an unknown producer id mapping is fatal [TV2-32].
         const isFatal = errorCode === ErrorCode.INVALID_PRODUCER_ID_MAPPING && this.#raises;
         if (isFatal) this.#fatal(errorCode);
         else if (this.#state === "Aborting" && !this.#bumpRequired) {
-          // The state stays, but whoever waits for the abort hears of it.
+          // Keep the state, but fail the pending abort call.
           const code = errorName(errorCode);
           this.#reject(new KafkaClientError(code, `${this.transactionalId}: ${code}`, false));
         } else this.fail(errorName(errorCode), true);
@@ -347,11 +347,11 @@ export class TransactionManager {
     }
   }
 
-  /** The transaction can only be aborted, perhaps under another epoch afterwards. */
+  /** Moves to AbortableError. `bumps` requests an epoch bump after the abort. */
   fail(code: string, bumps: boolean): void {
     // While aborting, errors are ignored.
     if (this.#state === "Aborting" || this.#state === "FatalError") return;
-    // By the rules of version 2 the end of the transaction raises the epoch [TV2-31].
+    // In transaction version 2, ending the transaction bumps the epoch [TV2-31].
     if (bumps && this.#state !== "Committing" && !this.#raises) this.#bumpRequired = true;
     if (!mayFollow(this.#state, "AbortableError")) return;
     this.#become("AbortableError");
@@ -360,7 +360,7 @@ export class TransactionManager {
     this.#reject(this.#error);
   }
 
-  /** A batch of the transaction was given up, or a record never got into one [TXN-61]. */
+  /** Called when a batch or a record of the transaction fails [TXN-61]. */
   batchFailed(code: string): void {
     if (!this.#options.decisions.failsWithBatch()) return;
     if (code === errorName(ErrorCode.PRODUCER_FENCED)) this.#fatal(ErrorCode.PRODUCER_FENCED);

@@ -1,4 +1,4 @@
-/** The states of a transactional producer [TXN-60, TXN-65], and which may follow which. */
+/** The states of a transactional producer and their valid transitions [TXN-60, TXN-65]. */
 export type ProducerState =
   | "Uninitialized"
   | "Initializing"

@@ -1,6 +1,6 @@
 /**
- * The sequences of a transactional producer [TXN-66]: as those of an idempotent one, but another
- * epoch comes from the coordinator only, after the transaction was aborted.
+ * A transactional producer's sequence rules [TXN-66]. They match the idempotent producer's, except
+ * that only the coordinator bumps the epoch, after an abort.
  */
 
 import { ErrorCode, errorName, isRetriable } from "../../../../protocol/errors.ts";
@@ -9,11 +9,11 @@ import { ClientErrorCode } from "../../errors.ts";
 import type { PartitionQueue, ProducerBatch } from "../partition-queue.ts";
 import { ProducerIdentity } from "../producer-id.ts";
 
-/** The transaction, as far as sequences go. */
+/** The part of the transaction manager that the sequence rules need. */
 export interface SequencedTransaction {
-  /** The coordinator knows that the partition is written to. */
+  /** Whether the partition has been added to the transaction. */
   mayDrain(topic: string, partition: number): boolean;
-  /** A batch was given up, or its sequence is in doubt. */
+  /** A batch failed or its sequence is unresolved. */
   batchFailed(code: string): void;
 }
 
@@ -25,7 +25,7 @@ export class TransactionalIdentity extends ProducerIdentity {
     this.#transactions = transactions;
   }
 
-  /** The partition's sequences are in doubt for good. */
+  /** The partition's sequences cannot be resolved, so the transaction must abort. */
   override requestEpochBump(_partition: PartitionQueue): void {
     this.#transactions.batchFailed(errorName(ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER));
   }
@@ -40,7 +40,7 @@ export class TransactionalIdentity extends ProducerIdentity {
     super.sequence(batch);
   }
 
-  /** No gap is left: the batches behind it move up. */
+  /** Later batches move down to close the sequence gap. */
   override refused(batch: ProducerBatch, errorCode: number, retriesLeft: boolean): void {
     batch.partition.removeSequenced(batch);
     if (retriesLeft && batch.producerEpoch === batch.partition.producerEpoch) {
@@ -58,7 +58,8 @@ export class TransactionalIdentity extends ProducerIdentity {
     const { partition } = batch;
     if (errorCode === ErrorCode.UNKNOWN_PRODUCER_ID) {
       if (logStartOffset === -1 || batch.sequenceReset) return true;
-      // The head of the log is gone, and the producer's state with it: begin anew, in the same transaction.
+      // The producer's state was deleted with the head of the log, so restart the sequences in the
+      // same transaction.
       if (partition.lastAckedOffset >= logStartOffset) return false;
       partition.restartSequences(this.producerId, this.producerEpoch);
       return true;

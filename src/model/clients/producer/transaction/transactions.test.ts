@@ -1,4 +1,4 @@
-/** The transactional producer and the administrator of transactions, against real brokers. */
+/** Tests the transactional producer and transaction admin calls in a simulated cluster. */
 import { expect, test } from "vitest";
 import type { Flow, ProcessContext } from "../../../../sim/index.ts";
 import { TestCluster } from "../../../kafka/testing/test-cluster.ts";
@@ -32,7 +32,7 @@ class Clients extends TestCluster {
     return { nodeOf: (id: number) => brokers[id - 1]?.id, bootstrap: brokers.map(({ id }) => id) };
   }
 
-  /** Runs `main` on a machine of its own, to its end. */
+  /** Runs `main` to completion on its own node. */
   client<T>(main: (context: ProcessContext) => Flow<T>): T {
     let result: { readonly value: T } | null = null;
     const factory = (context: ProcessContext) => {
@@ -81,7 +81,7 @@ class Clients extends TestCluster {
   }
 }
 
-/** The code of what a flow throws; null when it throws nothing. */
+/** The code of the error that a flow throws, or null. */
 function* codeOf(flow: Flow<unknown>): Flow<string | null> {
   try {
     yield* flow;
@@ -93,7 +93,7 @@ function* codeOf(flow: Flow<unknown>): Flow<string | null> {
 }
 
 test.each([0, 2])(
-  "[TXN-60] [TXN-62] [TXN-63] records and offsets of a transaction count together, or not at all: version %i",
+  "[TXN-60] [TXN-62] [TXN-63] a transaction's records and offsets commit atomically: version %i",
   (version) => {
     const cluster = new Clients(version);
     const seen = cluster.client(function* (context) {
@@ -127,7 +127,7 @@ test.each([0, 2])(
 );
 
 test.each([0, 2])(
-  "[TXN-61] [TXN-65] a producer whose id another one has taken is at its end: version %i",
+  "[TXN-61] [TXN-65] a producer is fenced when another takes its transactional id: version %i",
   (version) => {
     const cluster = new Clients(version);
     const codes = cluster.client(function* (context) {
@@ -149,7 +149,7 @@ test.each([0, 2])(
 );
 
 test.each([0, 2])(
-  "[TXN-61] [TXN-66] after a failed record only an abort is left, and then all goes on: version %i",
+  "[TXN-61] [TXN-66] a failed record forces an abort, and the next transaction succeeds: version %i",
   (version) => {
     const cluster = new Clients(version);
     const codes = cluster.client(function* (context) {
@@ -167,7 +167,7 @@ test.each([0, 2])(
   },
 );
 
-test("[TXN-40] an administrator finds a transaction that hangs, and ends it", () => {
+test("[TXN-40] an administrator finds and aborts a hanging transaction", () => {
   const cluster = new Clients();
   const seen = cluster.client(function* (context) {
     const producer = cluster.producer(context);
@@ -179,7 +179,7 @@ test("[TXN-40] an administrator finds a transaction that hangs, and ends it", ()
     const [listed] = yield* admin.transactions.list();
     const { state, partitions } = yield* admin.transactions.describe("x");
     const [open] = yield* admin.transactions.producers(PARTITION);
-    if (open === undefined) throw new Error("nobody writes");
+    if (open === undefined) throw new Error("no active producer");
     yield* admin.transactions.abort(PARTITION, open);
     const [ended] = yield* admin.transactions.producers(PARTITION);
     const unknown = yield* codeOf(admin.transactions.describe("nobody"));
@@ -195,7 +195,7 @@ test("[TXN-40] an administrator finds a transaction that hangs, and ends it", ()
   });
 });
 
-test("a producer that ends in good order sends what it has, and aborts its transaction", () => {
+test("a graceful close sends buffered records and aborts the open transaction", () => {
   const cluster = new Clients();
   const offset = cluster.client(function* (context) {
     const producer = cluster.producer(context, { "linger.ms": 10_000 });
