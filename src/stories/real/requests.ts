@@ -34,7 +34,7 @@ type Translation<A extends ApiName> = (
   release: string,
 ) => Partial<JavaRequest>;
 
-/** Kafka's JSON converters ignore unknown fields, so these only add or rename what the versions need. */
+/** Kafka's JSON converters ignore most unknown fields, so these change only what the versions need. */
 const TRANSLATIONS: { readonly [A in ApiName]?: Translation<A> } = {
   CreateTopics(body, release) {
     const topics = body.topics.map((topic) => {
@@ -55,7 +55,10 @@ const TRANSLATIONS: { readonly [A in ApiName]?: Translation<A> } = {
     const record = { key, value, producerId, producerEpoch, sequence };
     return { body: { transactionalId, acks, timeoutMs, topicData }, record };
   },
-  Fetch: (body) => ({ body: { ...body, replicaId: -1, rackId: "" } }),
+  // The converter rejects `replicaState`, a structure that version 11 does not have.
+  Fetch: ({ replicaState: { replicaId }, ...body }) => ({
+    body: { replicaId, ...body, rackId: "" },
+  }),
   LeaderAndIsr(body) {
     const topicStates = body.topicStates.map(({ topicName, partitionStates }) => ({
       topicName,
