@@ -137,6 +137,7 @@ describe("replay", () => {
     { clog: "controller", at: "3s", for: "1s" },
     { kill: "brokers", at: "4s" },
     { kill: "b1", at: "9s" },
+    { swizzle: "b2", at: "2345ms", for: "100ms" },
   ];
 
   it("of the recorded plan acts identically, event by event", () => {

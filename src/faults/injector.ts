@@ -70,6 +70,11 @@ export class FaultInjector {
   #active: Active[] = [];
   /** Faults that were still pending when the cluster was healed. */
   readonly #dropped: Fault[] = [];
+  /**
+   * Placeholders for series that were expanded before their first fault was due. The expansion is an
+   * event, so a replay needs one at the same time to get the same fingerprint.
+   */
+  readonly #expansions: Fault[] = [];
   /** The times for which an action is already scheduled in the world. */
   readonly #asked = new Set<Micros>();
   #order = 0;
@@ -151,7 +156,7 @@ export class FaultInjector {
     const faults = this.applied.map(({ fault }) => fault);
     const pending = this.#due.filter(({ fault }) => fault !== null).sort(earlierFirst);
     for (const { fault } of pending) faults.push(fault as Fault);
-    faults.push(...this.#dropped);
+        faults.push(...this.#dropped, ...this.#expansions);
     return { faults };
   }
 
@@ -203,6 +208,7 @@ export class FaultInjector {
       for (const explicit of makeExplicit(fault, finder)) this.#enact(explicit, origin);
       return;
     }
+        if (series.every(({ at }) => at > this.#world.now)) this.#expansions.push({ ...fault, target: "none" });
     for (const single of series) {
       if (single.at <= this.#world.now) this.#begin(single, origin);
       else this.#enter({ time: single.at, order: this.#order++, fault: single, active: null });
