@@ -1,27 +1,17 @@
-/** One (scenario, seed, build) is one universe: twice the same events, verdict and fingerprint. */
+/** The same scenario and seed always give the same events, whatever the faults are. */
 import fc from "fast-check";
-import { expect, it } from "vitest";
-import { generatedTrial, replayCommand, run } from "./support/generated-trial.ts";
+import { runTrial } from "kafka-trial";
+import { faultPlans, operatorActions, trialProperty } from "kafka-trial/fast-check";
+import { expect, test } from "vitest";
+import { RUNS } from "./support/runs.ts";
 
-it("the same scenario and seed give the same universe", () => {
-  fc.assert(
-    fc.property(generatedTrial, (trial) => {
-      const first = run(trial);
-      const second = run(trial);
-      const message = `Reproduce  ${replayCommand(trial)} --verify`;
-      expect(second.fingerprint, message).toBe(first.fingerprint);
-      expect(second.events, message).toBe(first.events);
-      expect(second.violations, message).toEqual(first.violations);
-    }),
-    { numRuns: 8, seed: 20_261_122 },
-  );
-});
+const everything = { faults: faultPlans({ kinds: "all" }), actions: operatorActions() };
 
-it("checked mode, which freezes messages, changes nothing", () => {
-  fc.assert(
-    fc.property(generatedTrial, (trial) => {
-      expect(run(trial, true).fingerprint).toBe(run(trial).fingerprint);
-    }),
-    { numRuns: 5, seed: 20_261_122 },
-  );
+test("a trial repeats exactly, also from its recorded plan and with frozen messages", () => {
+  const repeats = ({ scenario, seed, plan, fingerprint, events }) => {
+    const trial = { scenario: { scenario, drawn: [] }, seed };
+    expect(runTrial({ ...trial, checked: true })).toMatchObject({ fingerprint, events });
+    expect(runTrial({ ...trial, plan })).toMatchObject({ fingerprint, events });
+  };
+  fc.assert(trialProperty(everything, repeats), RUNS);
 });

@@ -1,261 +1,48 @@
-/**
- * Transactions against a plain model: a list of values per partition, to which each committed transaction
- * adds what it sent. At any step, before it or while its request is on its way, the coordinator, the leader of a
- * partition or the producer itself may die.
- */
+/** Transactions are atomic: money moves between accounts in several partitions, and the total never changes. */
 import fc from "fast-check";
-import { expect, it } from "vitest";
-import { TransactionCluster } from "../src/model/kafka/coordinator/transaction/testing/transaction-cluster.ts";
-import type { VariantId } from "../src/model/variants/registry.ts";
-import { ErrorCode } from "../src/protocol/errors.ts";
-import type { InitProducerIdResponse } from "../src/protocol/messages/transactions.ts";
-import { newBatch } from "../src/protocol/records.ts";
+import {
+  assertChecksHeld,
+  clusters,
+  faultPlans,
+  trialProperty,
+  workloads,
+} from "kafka-trial/fast-check";
+import { expect, test } from "vitest";
+import { counterexample, RUNS } from "./support/runs.ts";
 
-const SEED = { seed: 20_261_223, numRuns: 25 };
-const PARTITIONS = 2;
-const ID = "x";
+const cluster = clusters({ partitions: [2, 3] });
+const workload = workloads({ kind: "transactions", rate: 5 });
+const targets = ["t1", "leader(orders-0)", "b1", "b2", "controller"];
+const faults = faultPlans({ kinds: ["kill", "pause", "stop"], targets });
 
-interface Crash {
-  /** Of the steps of one transaction; later ones mean the last. */
-  readonly step: number;
-  readonly who: "coordinator" | "leader" | "producer" | "nobody";
-  /** Tenths of a millisecond from the request to the crash; null: before it. */
-  readonly after: number | null;
+function isAtomic(result) {
+  assertChecksHeld(result, "SumKept");
+  expect(result.transfers).toMatchObject({ half: 0, twice: 0, sum: 0 });
 }
 
-/** What is asked again: the first answer was lost, or somebody is not ready yet. */
-const PASSING: ReadonlySet<number> = new Set([
-  ErrorCode.COORDINATOR_LOAD_IN_PROGRESS,
-  ErrorCode.COORDINATOR_NOT_AVAILABLE,
-  ErrorCode.NOT_COORDINATOR,
-  ErrorCode.CONCURRENT_TRANSACTIONS,
-  ErrorCode.NOT_LEADER_OR_FOLLOWER,
-  ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
-  ErrorCode.REQUEST_TIMED_OUT,
-  ErrorCode.NOT_ENOUGH_REPLICAS,
-  ErrorCode.NOT_ENOUGH_REPLICAS_AFTER_APPEND,
-]);
-
-/** A producer as the protocol wants it: it repeats what may not have happened, with the same sequences. */
-class Application {
-  readonly #cluster: TransactionCluster;
-  readonly #sequences = new Map<number, number>();
-  readonly #transactionVersion: number;
-  #identity = { transactionalId: ID, producerId: -1, producerEpoch: -1 };
-  #crash: Crash | null = null;
-  #step = 0;
-  /** The producer died: what it had begun is over. */
-  #died = false;
-
-  constructor(variant: VariantId | null, transactionVersion: number) {
-    this.#transactionVersion = transactionVersion;
-    const config = { "transaction.version": transactionVersion };
-    this.#cluster = new TransactionCluster({ config, ...(variant === null ? {} : { variant }) });
-  }
-
-  /** Whether the transaction counts. */
-  run(records: readonly number[], commits: boolean, crash: Crash, name: string): boolean {
-    this.#crash = crash;
-    this.#step = 0;
-    this.#died = false;
-    const partitions = [...new Set(records)];
-    const steps = [
-      () => this.#add(partitions),
-      ...records.map((partition, i) => () => this.#send(partition, `${name}.${i}`)),
-    ];
-    for (const step of steps) {
-      step();
-      if (this.#died) return this.#beginAnew();
-    }
-    this.#end(commits);
-    // Its decision was made, or nobody will hear of it.
-    if (this.#died) return this.#beginAnew();
-    return commits;
-  }
-
-  /** A new life takes the id over, and ends what the former one had open [TXN-12]. */
-  #beginAnew(): boolean {
-    this.#crash = null;
-    this.init();
-    return false;
-  }
-
-  /** Without a request: right after a crash connections are broken. */
-  get #coordinator(): number {
-    const loaded = this.#cluster.of("TransactionsLoaded");
-    return loaded.at(-1)?.broker ?? this.#cluster.coordinator;
-  }
-
-  init(): void {
-    const answer = this.#ask(
-      () => this.#coordinator,
-      "InitProducerId",
-      { transactionalId: ID, transactionTimeoutMs: 600_000, producerId: -1, producerEpoch: -1 },
-      ({ errorCode }) => errorCode,
-    );
-    if (answer !== null) this.#take(answer);
-  }
-
-  #take({
-    producerId,
-    producerEpoch,
-  }: Pick<InitProducerIdResponse, "producerId" | "producerEpoch">) {
-    this.#identity = { transactionalId: ID, producerId, producerEpoch };
-    this.#sequences.clear();
-  }
-
-  #add(partitions: readonly number[]): void {
-    // They join by their first record.
-    if (this.#transactionVersion === 2) return;
-    const topics = [{ name: "t", partitions }];
-    const transactions = [{ ...this.#identity, verifyOnly: false, transactionVersion: 0, topics }];
-    this.#ask(
-      () => this.#coordinator,
-      "AddPartitionsToTxn",
-      { transactions },
-      ({ resultsByTransaction: [result] }) =>
-        result?.topicResults[0]?.resultsByPartition[0]?.partitionErrorCode ?? -1,
-    );
-  }
-
-  #send(index: number, value: string): void {
-    const baseSequence = this.#sequences.get(index) ?? 0;
-    const { producerId, producerEpoch } = this.#identity;
-    const records = newBatch({
-      records: [{ timestamp: 1, key: null, value, headers: [] }],
-      ...{ producerId, producerEpoch, baseSequence, isTransactional: true },
-    });
-    const topicData = [{ name: "t", partitionData: [{ index, records }] }];
-    const transactionVersion = this.#transactionVersion;
-    this.#ask(
-      () => this.#cluster.leaderOf("t", index),
-      "Produce",
-      { transactionalId: ID, acks: -1, timeoutMs: 5_000, transactionVersion, topicData },
-      ({ responses: [of] }) => of?.partitionResponses[0]?.errorCode ?? -1,
-    );
-    this.#sequences.set(index, baseSequence + 1);
-  }
-
-  #end(committed: boolean): void {
-    const body = { ...this.#identity, committed, transactionVersion: this.#transactionVersion };
-    const answer = this.#ask(
-      () => this.#coordinator,
-      "EndTxn",
-      body,
-      ({ errorCode }) => errorCode,
-    );
-    if (answer !== null && answer.producerId >= 0) this.#take(answer);
-  }
-
-  /** null: the producer died. */
-  #ask<A extends Parameters<TransactionCluster["ask"]>[1]>(
-    broker: () => number,
-    api: A,
-    body: Parameters<typeof TransactionCluster.prototype.ask<A>>[2],
-    errorOf: (answer: ReturnType<typeof TransactionCluster.prototype.ask<A>>) => number,
-  ): ReturnType<typeof TransactionCluster.prototype.ask<A>> | null {
-    const cluster = this.#cluster;
-    const crash = this.#crash?.step === this.#step++ ? this.#crash : null;
-    if (crash?.after === null && this.#strike(crash, broker())) return null;
-    for (let attempt = 0; attempt < 500; attempt++) {
-      const outcome = cluster.send(broker(), api, body, 5_000);
-      if (attempt === 0 && crash !== null && crash.after !== null) {
-        cluster.run(crash.after / 10_000);
-        if (this.#strike(crash, broker())) return null;
-      }
-      cluster.until(() => outcome.response !== undefined, 20);
-      const { response } = outcome;
-      if (response != null) {
-        const errorCode = errorOf(response);
-        if (errorCode === ErrorCode.NONE) return response;
-        if (!PASSING.has(errorCode)) throw new Error(`${api}: error ${errorCode}`);
-      }
-      cluster.run(0.1);
-    }
-    throw new Error(`${api}: no success`);
-  }
-
-  /** True if it was the producer. */
-  #strike({ who }: Crash, asked: number): boolean {
-    if (who === "nobody") return false;
-    if (who === "producer") {
-      this.#died = true;
-      return true;
-    }
-    const cluster = this.#cluster;
-    const broker = who === "leader" ? asked : this.#coordinator;
-    const leads = () =>
-      cluster.leaderOf("__transaction_state") === broker ||
-      Array.from({ length: PARTITIONS }, (_, i) => i).some(
-        (i) => cluster.leaderOf("t", i) === broker,
-      );
-    cluster.world.kill(cluster.broker(broker));
-    cluster.until(() => !leads(), 60);
-    cluster.world.start(cluster.broker(broker));
-    return false;
-  }
-
-  /** When nothing is open or decided any more. */
-  read(): (string | null)[][] {
-    const cluster = this.#cluster;
-    this.#crash = null;
-    const transactionalIds = [ID];
-    const isOver = () => {
-      const none = () => ErrorCode.NONE;
-      const asked = { transactionalIds };
-      const answer = this.#ask(() => this.#coordinator, "DescribeTransactions", asked, none);
-      return /Complete|Empty/.test(answer?.transactionStates[0]?.transactionState ?? "");
-    };
-    while (!isOver()) cluster.run(0.1);
-    cluster.run(2);
-    return Array.from({ length: PARTITIONS }, (_, partition) => cluster.committed(partition));
-  }
-}
-
-const crash: fc.Arbitrary<Crash> = fc.record({
-  step: fc.nat(6),
-  who: fc.constantFrom("coordinator", "leader", "producer", "nobody"),
-  after: fc.option(fc.nat(40), { nil: null }),
-});
-const transaction = fc.record({
-  records: fc.array(fc.nat(PARTITIONS - 1), { minLength: 1, maxLength: 4 }),
-  commits: fc.boolean(),
-  crash,
+test("a transfer takes effect completely or not at all when clients and brokers crash", () => {
+  fc.assert(trialProperty({ cluster, workload, faults }, isAtomic), RUNS);
 });
 
-/** Throws with the smallest counterexample. */
-function compare(variant: VariantId | null, transactionVersion = 0): void {
-  fc.assert(
-    fc.property(fc.array(transaction, { minLength: 1, maxLength: 4 }), (transactions) => {
-      const application = new Application(variant, transactionVersion);
-      application.init();
-      const model: string[][] = Array.from({ length: PARTITIONS }, () => []);
-      for (const [i, { records, commits, crash: when }] of transactions.entries()) {
-        const last = records.length + (transactionVersion === 2 ? 0 : 1);
-        const step = Math.min(when.step, last);
-        // A producer that dies after its last request does not know what became of it.
-        const after = step === last && when.who === "producer" ? null : when.after;
-        const known = { ...when, step, after };
-        if (!application.run(records, commits, known, `${i}`)) continue;
-        for (const [j, partition] of records.entries()) model[partition]?.push(`${i}.${j}`);
-      }
-      expect(application.read()).toEqual(model);
-    }),
-    variant === null ? SEED : { ...SEED, endOnFailure: true },
+test("if every broker loses power at once, a transfer can take effect in part", () => {
+  const blackout = faultPlans({ kinds: ["power-off"], targets: ["brokers"], triggers: false });
+  const found = counterexample(
+    {
+      cluster: clusters({ kafka: "4.4", brokers: 3, quorum: 1, partitions: 3 }),
+      workload,
+      settings: {},
+      faults: blackout,
+    },
+    isAtomic,
   );
-}
+  expect(found.error).toContain("SumKept failed");
+  expect(found.faults.length).toBeLessThanOrEqual(2);
+});
 
-it.each([0, 2])(
-  "readers of committed records get all of each committed transaction, and nothing else: version %i",
-  (version) => {
-    compare(null, version);
+test.each(["last-stable-offset-ignored", "aborted-transactions-not-listed"])(
+  "catches %s",
+  (variant) => {
+    const { error } = counterexample({ cluster, workload, faults }, isAtomic, { variant });
+    expect(error).toContain("The built-in check");
   },
 );
-
-it.each([
-  "decided-commit-aborted-at-failover",
-  "open-transaction-inherited",
-  "aborted-transactions-not-rebuilt",
-] as const)("%s is noticed", (variant) => {
-  expect(() => compare(variant)).toThrow("Property failed");
-});

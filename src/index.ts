@@ -10,9 +10,10 @@ import { type WithFormerNames, withFormerNames } from "./util/former-names.ts";
 
 export { CATALOGUE, type CatalogueEntry, catalogueEntry } from "./checks/catalogue.ts";
 export { checkHistory } from "./checks/checkers/index.ts";
+export type { KnownBug } from "./checks/waivers/known-bugs.ts";
 export type { Fault, FaultKind, FaultPlan } from "./faults/plan.ts";
 export { planFromJson, planToJson } from "./faults/schema.ts";
-export { formatFault } from "./faults/written.ts";
+export { formatFault, type WrittenFault } from "./faults/written.ts";
 export type * from "./model/clients/api.ts";
 export type * from "./model/clients/observations.ts";
 export type * from "./model/kafka/observations.ts";
@@ -35,11 +36,11 @@ export type {
   Completion,
   Flow,
   NodeObservation,
-  Observers,
   ProcessContext,
   SimNode,
   World,
 } from "./sim/index.ts";
+export type { Coverage, SkippedCheck } from "./trial/coverage.ts";
 export type {
   CheckFail,
   OwnCheck,
@@ -55,6 +56,7 @@ export {
   parseFailureFile,
   type ToolVersion,
 } from "./trial/failure-file.ts";
+export type { CheckObservers as Observers, KnownObservation } from "./trial/observation-kinds.ts";
 export type {
   Cause,
   Latency,
@@ -78,6 +80,7 @@ export {
   type ShrinkTarget,
   shrink,
 } from "./trial/shrink/shrink.ts";
+export { STATUSES, type Status } from "./trial/status.ts";
 export { runTrial, Trial, type TrialOptions } from "./trial/trial.ts";
 export { type Difference, type Verification, verifyTrial } from "./trial/verify.ts";
 

@@ -195,6 +195,8 @@ describe("layers", () => {
     const entries = [
       "src/index.ts",
       "src/testing.ts",
+      "src/fast-check.ts",
+      "src/sim.ts",
       "src/cli/main.ts",
       "src/campaign/worker.ts",
       "src/ui/report/page/main.tsx",

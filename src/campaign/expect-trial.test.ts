@@ -1,7 +1,18 @@
-import { describe, expect, it } from "vitest";
+import { inspect } from "node:util";
+import { afterAll, describe, expect, test, vi } from "vitest";
+import { TestFolder } from "../cli/testing/captured.ts";
+import { runTrial } from "../trial/trial.ts";
+import { assertChecksHeld } from "./assert-checks.ts";
 import { expectTrial, TrialExpectationError } from "./expect-trial.ts";
 
-const failure = (run: () => unknown): TrialExpectationError => {
+const folder = new TestFolder();
+vi.spyOn(process, "cwd").mockReturnValue(folder.path);
+afterAll(() => {
+  vi.restoreAllMocks();
+  folder.remove();
+});
+
+function failure(run) {
   try {
     run();
   } catch (error) {
@@ -9,87 +20,142 @@ const failure = (run: () => unknown): TrialExpectationError => {
     throw error;
   }
   throw new Error("it did not fail");
-};
+}
 
-describe("expectTrial", () => {
-  it("tells what failed with seed, plan and command", () => {
-    const checks = [
-      {
-        name: "NoLeaders",
-        description: "Nobody leads",
-        attach(
-          observers: { on: (kind: string, listener: () => void) => void },
-          fail: (observed: string) => void,
-        ) {
-          observers.on("BecameLeader", () => fail("somebody leads"));
-          return undefined;
-        },
-      },
-    ];
-    const options = { seeds: ["x 1"], set: { "min.insync.replicas": "1" }, checks };
-    const { message, seed, result } = failure(() => expectTrial("leader-crash", options).toHold());
-    expect(seed).toBe("x 1");
-    expect(result.verdict).toBe("violated");
-    expect(message).toMatch(/^leader-crash: expected every seed held; seed x 1 is violated\n/);
-    expect(message).toContain("must hold  Nobody leads");
-    expect(message).toContain("observed   somebody leads");
-    expect(message).toMatch(/plan\n {4}\{ kill: b\d, /);
-    expect(message).toContain(
-      "npx trial run leader-crash --seed 'x 1' --set min.insync.replicas=1",
-    );
-    expect(message).toContain("only this test reproduces it");
-  });
+const set = { duration: "4s", timeouts: "fast", load: 0.2 };
+const watching = (kind) => [
+  {
+    name: "Quiet",
+    description: "Nothing happens",
+    attach: (observers, fail) => observers.on(kind, () => fail("it did")),
+  },
+];
 
-  it("names the clauses that it saw instead of the one expected", () => {
-    const { message } = failure(() => expectTrial("acks-1-loss", { seeds: 3 }).toBeOutside("C-8"));
-    expect(message).toContain("outside under C-8 (seen: C-4");
-  });
-
-  it("tells a loss outside of the guarantee from a violation", () => {
-    const { message } = failure(() =>
-      expectTrial("jepsen-2013").toViolate("NoCommittedRecordLost"),
-    );
-    expect(message).toContain("(found, but outside of the guarantee: C-8)");
-  });
-
-  it("fails on what the data must not suffer, whatever Kafka promises", () => {
-    const lossy = expectTrial("acks-1-loss");
-    const { message, stack } = failure(() => lossy.toLoseNothing());
+describe("a failed expectation", () => {
+  test("explains a custom check's failure, and prints no command that would not repeat it", () => {
+    const options = { seeds: ["x 1"], set, checks: watching("BecameLeader") };
+    const { message, seed, result } = failure(() => expectTrial("healthy", options).toHold());
+    expect([seed, result.verdict]).toEqual(["x 1", "violated"]);
     expect(message).toMatch(
-      /^acks-1-loss: \d+ acknowledged records lost under seed 1, expected none\n/,
+      /^healthy: expected every seed to hold, but with seed x 1: the trial is violated\n/,
     );
-    expect(message).toMatch(/\n {2}outcome {6}.* lost: Kafka allows it here \(C-4\); /);
-    // The test's own line is what a runner shows.
-    expect(stack?.replace(message, "").split("\n")[1]).toContain("expect-trial.test.ts");
-    expect(failure(() => lossy.toStayAvailable("1s")).message).toMatch(
-      /could not write or read for \d\.\ds from \d+\.\d+s under seed 1, expected at most 1\.0s\n/,
+    expect(message).toMatch(/Your check +Nothing happens\n +Observed +it did/);
+    expect(message).toContain('rerun this test with seeds: ["x 1"]');
+    expect(message).not.toContain("npx trial");
+  });
+
+  test("points at the test's line, is short, and has a command", () => {
+    const error = failure(() => expectTrial("acks-1-loss", { set: { acks: 1 } }).toLoseNothing());
+    expect(error.message).toMatch(
+      /^acks-1-loss: expected no loss, but with seed 1: \d+ acknowledged records lost\n/,
+    );
+    expect(error.message).toContain("npx trial run acks-1-loss --seed 1 --set acks=1");
+    expect(error.stack.replace(error.message, "").split("\n")[1]).toContain("expect-trial.test.ts");
+    expect(inspect(error, { depth: null }).length).toBeLessThan(4000);
+  });
+
+  test("names the waivers that it saw instead", () => {
+    const lossy = expectTrial("acks-1-loss");
+    expect(() => lossy.toBeOutside("C-8")).toThrow("under C-8, but got C-4");
+    expect(() => lossy.toViolate("lost-write")).toThrow("its findings were waived: acks-1 (C-4)");
+    expect(() => lossy.toPass()).toThrow("the status is expected");
+    expect(() => lossy.toStayAvailable("1s")).toThrow(
+      /no outage longer than 1s.*could not write or read/,
     );
     expect(lossy.toSkipNothing()).toHaveLength(1);
-    expect(() => lossy.toStayAvailable("soon")).toThrow("expected a duration such as 30s");
-  });
-
-  it("calls at the end of the trial what a check returned", () => {
-    let finished = 0;
-    const attach = () => () => {
-      finished++;
-    };
-    expectTrial("healthy", {
-      seeds: 2,
-      checks: [{ name: "N", description: "S", attach }],
-    }).toHold();
-    expect(finished).toBe(2);
-  });
-
-  it("takes the text of a scenario, and says what is wrong with it", () => {
-    const topic = "{ name: t, partitions: 1, replicationFactor: 9 }";
-    const text = `name: own\ndescription: too many replicas\nduration: 5s\ntopics:\n  - ${topic}\n`;
-    expect(() => expectTrial(text).toHold()).toThrow(/replicationFactor/);
-    expect(() => expectTrial("helthy")).toThrow('Did you mean "healthy"?');
-    expect(() => expectTrial("healthy", { variant: "no-truncaton" })).toThrow(/"no-truncation"\?/);
   });
 });
 
-it("takes the release of Kafka", () => {
-  const [result] = expectTrial("healthy", { kafka: "4.4", set: { duration: "2s" } }).toHold();
-  expect(result?.scenario.kafka).toBe("4.4");
+describe("a plan", () => {
+  const kill = { kill: "leader(orders-0)", at: "2s", for: "1s" };
+
+  test.each([[[kill]], [{ faults: [kill] }]])(
+    "in the manual's notation counts from the start of the load",
+    (plan) => {
+      const [{ plan: fired, phases }] = expectTrial("healthy", { set, plan }).toHold();
+      expect(fired.faults).toMatchObject([{ kind: "kill", at: phases[0].to + 2_000_000 }]);
+    },
+  );
+
+  test("that was recorded repeats its trial", () => {
+    const [first] = expectTrial("swarm", { seeds: [5] }).toHold();
+    const [second] = expectTrial("swarm", { seeds: [5], plan: first.plan }).toHold();
+    expect(second.fingerprint).toBe(first.fingerprint);
+  });
+
+  test("is part of the printed replay", async () => {
+    const { message, result } = failure(() =>
+      expectTrial("healthy", { set, plan: [kill] }).toStayAvailable(),
+    );
+    expect(message).not.toContain("trial run");
+    const { out } = await folder.trial("replay", /trial replay (\S+)/.exec(message)[1], "--json");
+    expect(JSON.parse(out)).toMatchObject({ fingerprint: result.fingerprint });
+  });
+
+  test.each([
+    [[{ kind: "kill", target: "leader(order-0)", at: 3e6, duration: 1e6 }], /order/],
+    [[{ ...kill, kill: "b7" }], /b7/],
+    [[{ kil: "b1", at: "1s" }], /Did you mean "kill"/],
+    [[{ ...kill, fore: "1s" }], /faults\[0\]\.fore/],
+    [[{ ...kill, at: "1m" }], /none of the faults in the plan fired/],
+    [
+      [{ kind: "kill", target: "b1", at: 60e6, duration: 1e6 }],
+      /none of the faults in the plan fired/,
+    ],
+    [[kill, { kind: "kill", target: "b1", at: 3e6, duration: 1e6 }], /mixes the notation/],
+  ])("%j is rejected", (faults, message) => {
+    expect(() => expectTrial("healthy", { set, plan: { faults } }).toHold()).toThrow(message);
+  });
+
+  test("in the manual's notation is rejected by runTrial", () => {
+    const [{ scenario }] = expectTrial("healthy", { set }).toHold();
+    const options = { scenario: { scenario, drawn: [] }, seed: "1", plan: { faults: [kill] } };
+    expect(() => runTrial(options)).toThrow("plan.faults[0]: expected a recorded fault");
+  });
+});
+
+test.each([
+  [() => expectTrial("helthy"), 'Did you mean "healthy"?'],
+  [() => expectTrial("healthy", { variant: "no-truncaton" }), 'Did you mean "no-truncation"?'],
+  [() => expectTrial("healthy", { seed: 3 }), 'unknown option "seed". Did you mean "seeds"?'],
+  [
+    () => expectTrial("healthy", { set: { "min.insync.replica": 2 } }).toHold(),
+    "min.insync.replicas",
+  ],
+  [() => expectTrial("healthy", { set }).toViolate("OrderPerKeys"), 'Did you mean "OrderPerKey"?'],
+  [
+    () => expectTrial("healthy", { set }).toBeOutside("unclean-electon"),
+    'Did you mean "unclean-election"?',
+  ],
+  [
+    () => expectTrial("healthy", { set, checks: watching("IsrChanged") }).toHold(),
+    'no observation is named "IsrChanged"',
+  ],
+  [() => expectTrial("healthy").toStayAvailable("soon"), "expected a duration such as 30s"],
+  [
+    () =>
+      expectTrial(
+        "name: a\ndescription: b\ntopics: [{ name: t, replicationFactor: 9 }]\n",
+      ).toHold(),
+    "replicationFactor",
+  ],
+])("a mistake is an error: %#", (run, message) => {
+  expect(run).toThrow(message);
+});
+
+test("a custom check's callback runs at the end of each trial", () => {
+  const finish = vi.fn();
+  const checks = [{ name: "N", description: "S", attach: () => finish }];
+  const results = expectTrial("healthy", { seeds: 2, set, kafka: "4.4", checks }).toPass();
+  expect(finish).toHaveBeenCalledTimes(2);
+  expect(results[0].scenario.kafka).toBe("4.4");
+  expect(results[0].coverage.evaluated).toContain("N");
+});
+
+test("assertChecksHeld rejects unknown, unevaluated and waived checks", () => {
+  const [result] = expectTrial("acks-1-loss").toHold();
+  assertChecksHeld(result, "LogMatching");
+  expect(() => assertChecksHeld(result, "LogMaching")).toThrow('Did you mean "LogMatching"?');
+  expect(() => assertChecksHeld(result, "SumKept")).toThrow("SumKept was not evaluated");
+  expect(() => assertChecksHeld(result, "lost-write")).toThrow("lost-write failed at");
 });

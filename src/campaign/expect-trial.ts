@@ -1,55 +1,66 @@
-/**
- * Trials as tests of other people's code: an expectation over some seeds, that throws an error which
- * carries the seed, the plan and the commands. Made for vitest, and good for any runner that
- * takes a thrown error as a failure.
- */
+/** Runs trials as tests. A failed expectation throws, so this works with any test runner. */
 import { resolve } from "node:path";
 import { isModule, writeModule } from "../apps/node/source.ts";
-import { isUnder } from "../checks/waivers/table.ts";
-import type { FaultPlan } from "../faults/plan.ts";
-import { formatFault } from "../faults/written.ts";
-import { VARIANT_IDS, VARIANTS } from "../model/variants/registry.ts";
+import { isUnder, WAIVERS, waiversOf } from "../checks/waivers/table.ts";
 import type { Override } from "../scenario/overrides.ts";
 import { resolveScenario } from "../scenario/scenario.ts";
 import type { ScenarioFile } from "../scenario/scenario-file.ts";
 import { parseDuration } from "../sim/index.ts";
 import type { OwnParts } from "../trial/extensions.ts";
-import { headlineOf } from "../trial/summary/headline.ts";
-import { OUTAGE_FROM } from "../trial/outcome/outcome.ts";
+import { failureFile, formatFailureFile } from "../trial/failure-file.ts";
 import { brokenBy, type FailOn } from "../trial/outcome/requirements.ts";
 import type { TrialResult } from "../trial/result.ts";
-import { briefly, groupedOutages, outageWords } from "../trial/summary/format-outcome.ts";
+import { formatSummary, type SummaryRow, summarize } from "../trial/summary/summary.ts";
 import { runTrial } from "../trial/trial.ts";
+import { firedFaults } from "../trial/warnings.ts";
 import { suggestion } from "../util/nearest.ts";
+import { plural } from "../util/numbers.ts";
 import { UsageError } from "../util/usage-error.ts";
+import { checkName } from "./assert-checks.ts";
 import { findScenario, parseSource, scenarioOfModule } from "./library.ts";
 import { refuseTooLarge } from "./memory.ts";
 import { shellWord } from "./shell-word.ts";
+import { Store } from "./store.ts";
+import { checkVariant, type TestPlan, withPlan } from "./test-options.ts";
+import { TOOL } from "./version.ts";
 
 export interface ExpectedTrialOptions extends OwnParts {
-  /** Seeds to run: how many from 1 on, or a list. Default 1. */
+  /** A list of seeds, or a count n for the seeds 1 to n. Defaults to 1. */
   readonly seeds?: number | readonly (string | number)[];
-  /** As `--kafka` on the command line: a release, such as "4.4". */
+  /** A Kafka release such as `"4.4"`, like `--kafka`. */
   readonly kafka?: string;
-  /** As `--set key=value` on the command line. */
-  readonly set?: { readonly [key: string]: string };
+  /** Scenario fields and Kafka settings to override, like `--set`. */
+  readonly set?: { readonly [key: string]: string | number | boolean };
+  /** Plant a known bug in the model, like `--variant`. */
   readonly variant?: string;
-  /** An explicit plan instead of the scenario's faults. */
-  readonly plan?: FaultPlan;
+  /** Faults that replace the scenario's faults and nemesis. The test fails if none of them fires. */
+  readonly plan?: TestPlan;
   /**
-   * Gets all records by topic at the end, and throws what is wrong: a module, or a function as `Main` is
-   * one.
+   * A check on all records at the end, which throws if something is wrong. It is the path of a module, or
+   * a self-contained function like `Main`.
    */
   readonly judge?: string | ((topics: JudgedTopics) => unknown);
 }
 
+const OPTIONS = [
+  "seeds",
+  "kafka",
+  "set",
+  "variant",
+  "plan",
+  "judge",
+  "workloads",
+  "checks",
+  "faults",
+];
+
 /**
- * An application as a function. It runs in a world of its own, made from its text: it sees nothing of what
- * is around it, and gets its libraries by `require` or `import()`.
+ * An application written as a function. It is loaded from its source text inside the simulation, so it
+ * cannot use variables from the surrounding scope. It gets its libraries with `require` or `import()`.
  */
 export type Main = (machine: { readonly brokers: string[]; readonly name: string }) => unknown;
 
-/** Records of each topic, in the order in which they were read. */
+/** The records of each topic, in the order in which they were read. */
 export interface JudgedTopics {
   readonly [topic: string]: readonly {
     readonly partition: number;
@@ -60,166 +71,249 @@ export interface JudgedTopics {
   }[];
 }
 
-const OUTAGES_TOLD = 3;
-
+/** Thrown by a failed expectation. The message explains the trial and how to reproduce it. */
 export class TrialExpectationError extends Error {
   readonly seed: string;
-  readonly result: TrialResult;
+  declare readonly result: TrialResult;
 
   constructor(message: string, result: TrialResult) {
     super(message);
     this.name = "TrialExpectationError";
     this.seed = result.seed;
-    this.result = result;
+    // Test runners print enumerable properties, and a result is far too long for that.
+    Object.defineProperty(this, "result", { value: result });
   }
 }
 
+/** Each method runs the trials and throws a TrialExpectationError if its expectation is not met. */
 export interface TrialExpectation {
-  /** Every seed is `held`. Returns the results, in the order of the seeds. */
+  /** No seed is violated or inconclusive. Expected losses and known bugs pass. Returns all results. */
   toHold(): TrialResult[];
-  /** Some seed violates the check. Returns its result. */
+  /** Every seed has the status `passed`: nothing was lost, duplicated or waived. Returns all results. */
+  toPass(): TrialResult[];
+  /** Some seed violates the check. Returns that seed's result. */
   toViolate(check: string): TrialResult;
-  /**
-   * Every seed is `held`, and some seed has a finding outside of the guarantee under the clause: its
-   * word, such as `unclean-election`, or its number, such as `C-8`.
-   */
+  /** Every seed holds, and some seed has a finding under this waiver (`unclean-election`) or clause (`C-8`). */
   toBeOutside(clause: string): TrialResult;
-  /** No seed loses an acknowledged record, whatever Kafka promises. All of these return the results. */
+  /** No seed loses an acknowledged record, even where Kafka allows that. */
   toLoseNothing(): TrialResult[];
-  /** No record stands at two offsets. */
+  /** No record is stored at two offsets. */
   toDuplicateNothing(): TrialResult[];
-  /** Each producer's records stand in the order in which it sent them. */
+  /** Each producer's records are stored in the order in which it sent them. */
   toKeepOrder(): TrialResult[];
-  /** No consumer goes past a record without reading it. */
+  /** No consumer skips a record. */
   toSkipNothing(): TrialResult[];
-  /** No client could not write or read for longer, such as `"30s"`; without a duration for a second. */
+  /** No client is unable to write or read for longer than `exceptFor`, which defaults to one second. */
   toStayAvailable(exceptFor?: string): TrialResult[];
 }
 
 /**
- * `scenario`: a shipped name, a path that ends in .yaml, or the text of a scenario; or an application, as a
- * module or a function, of which two instances are killed, paused and cut off. Throws ScenarioError or
- * UsageError when there is none.
+ * Prepares trials for an expectation.
+ *
+ * @param scenario A shipped scenario's name, the path or text of a scenario, or an application (a module
+ * or a function). An application runs as two instances that are killed, paused and partitioned.
+ * @throws ScenarioError, UsageError or RangeError if the scenario or an option is invalid.
+ * @example
+ * expectTrial("leader-crash", { seeds: 20, set: { "min.insync.replicas": 2 } }).toLoseNothing();
  */
 export function expectTrial(
   scenario: string | Main,
   options: ExpectedTrialOptions = {},
 ): TrialExpectation {
-  const { judge } = options;
-  const inline = typeof scenario !== "string" || scenario.includes("\n");
-  const file = judgedBy(judge, fileOf(scenario));
-  const set = { ...(options.kafka !== undefined && { kafka: options.kafka }), ...options.set };
-  const overrides: Override[] = Object.entries(set).map(([key, value]) => ({
-    key,
-    value,
-  }));
-  const { seeds = 1, variant = null, plan = null, workloads, checks, faults } = options;
-  const own: OwnParts = {
-    ...(workloads === undefined ? {} : { workloads }),
-    ...(checks === undefined ? {} : { checks }),
-    ...(faults === undefined ? {} : { faults }),
-  };
-  if (variant !== null && !(variant in VARIANTS)) {
-    throw new UsageError(`no variant "${variant}".${suggestion(variant, VARIANT_IDS)}`);
-  }
-  const list =
-    typeof seeds === "number"
-      ? Array.from({ length: seeds }, (_, i) => String(i + 1))
-      : seeds.map(String);
-  if (list.length === 0) throw new RangeError("expectTrial: seeds: expected at least one");
-
-  const run = (seed: string): TrialResult => {
-    const resolved = resolveScenario(file, seed, overrides, [], variant);
-    refuseTooLarge(resolved.scenario, file.file);
-    return runTrial({ scenario: resolved, seed, variant, plan, own });
-  };
-  const failure = (expected: string, result: TrialResult, found: string | null = null) => {
-    const named = { scenario: inline ? null : (scenario as string), overrides, own };
-    return new TrialExpectationError(describe({ expected, found }, result, named), result);
-  };
-
-  const never = (failOn: FailOn): TrialResult[] =>
-    list.map((seed) => {
-      const result = run(seed);
-      if (result.outcome.acknowledged === 0) throw failure("something to be written", result);
-      const broken = brokenBy(failOn, result);
-      if (broken !== null) throw failure(allowed(failOn), result, broken);
-      return result;
+  const trials = new TestTrials(scenario, options);
+  const avoids = (condition: FailOn, expected: string) =>
+    trials.every(expected, (result) => {
+      if (result.verdict === "unknown") return "the trial is inconclusive";
+      return result.outcome.acknowledged === 0
+        ? "no record was written"
+        : brokenBy(condition, result);
     });
-
-  return fromTheCaller({
-    toLoseNothing: () => never({ of: "loss" }),
-    toDuplicateNothing: () => never({ of: "duplicate" }),
-    toKeepOrder: () => never({ of: "reorder" }),
-    toSkipNothing: () => never({ of: "skip" }),
-    toStayAvailable(exceptFor = "0s") {
-      const longerThan = parseDuration(exceptFor);
+  return withCallerStack({
+    toHold: () => trials.every("every seed to hold", unlessHeld),
+    toPass: () =>
+      trials.every("every seed to pass", ({ status }) =>
+        status === "passed" ? null : `the status is ${status}`,
+      ),
+    toLoseNothing: () => avoids({ of: "loss" }, "no loss"),
+    toDuplicateNothing: () => avoids({ of: "duplicate" }, "no duplicates"),
+    toKeepOrder: () => avoids({ of: "reorder" }, "no reordering"),
+    toSkipNothing: () => avoids({ of: "skip" }, "no skipped records"),
+    toStayAvailable(exceptFor) {
+      const longerThan = parseDuration(exceptFor ?? "0s");
       if (longerThan === null) {
         throw new RangeError(`toStayAvailable ${exceptFor}: expected a duration such as 30s`);
       }
-      return never({ of: "unavailable", longerThan });
-    },
-    toHold() {
-      const results: TrialResult[] = [];
-      for (const seed of list) {
-        const result = run(seed);
-        if (result.verdict !== "held") throw failure("every seed held", result);
-        results.push(result);
-      }
-      return results;
-    },
-    toViolate(check) {
-      let last: TrialResult | null = null;
-      const excused = new Set<string>();
-      for (const seed of list) {
-        last = run(seed);
-        if (last.violations.some((finding) => finding.check === check)) return last;
-        for (const one of last.outside) if (one.check === check) excused.add(one.clause);
-      }
-      const words = [...excused].join(", ");
-      const hint = words === "" ? "" : ` (found, but outside of the guarantee: ${words})`;
-      throw failure(`one of ${list.length} seeds violates ${check}${hint}`, last as TrialResult);
-    },
-    toBeOutside(clause) {
-      let found: TrialResult | null = null;
-      let last: TrialResult | null = null;
-      const clauses = new Set<string>();
-      for (const seed of list) {
-        last = run(seed);
-        if (last.verdict !== "held") throw failure("every seed held", last);
-        for (const finding of last.outside) clauses.add(finding.clause);
-        if (found === null && last.outside.some((one) => isUnder(one, clause))) found = last;
-      }
-      if (found !== null) return found;
-      const hint = clauses.size === 0 ? "" : ` (seen: ${[...clauses].join(", ")})`;
-      throw failure(
-        `one of ${list.length} seeds outside under ${clause}${hint}`,
-        last as TrialResult,
+      return avoids(
+        { of: "unavailable", longerThan },
+        exceptFor ? `no outage longer than ${exceptFor}` : "no outage",
       );
     },
+    toViolate: (check) => findViolation(trials, check),
+    toBeOutside: (clause) => findWaived(trials, clause),
   });
+}
+
+function unlessHeld({ verdict, status }: TrialResult): string | null {
+  return verdict === "held" ? null : `the trial is ${status}`;
+}
+
+function findViolation(trials: TestTrials, check: string): TrialResult {
+  const waivers = new Set<string>();
+  let result: TrialResult | undefined;
+  for (const seed of trials.seeds) {
+    result = trials.run(seed);
+    if (result.violations.some((finding) => finding.check === check)) return result;
+    checkName(result, check);
+    for (const one of result.outside)
+      if (one.check === check) waivers.add(`${one.waiver} (${one.clause})`);
+  }
+  const found =
+    waivers.size === 0 ? "none did" : `its findings were waived: ${[...waivers].join(", ")}`;
+  const expected = `one of ${plural(trials.seeds.length, "seed")} to violate ${check}`;
+  throw trials.failure(`expected ${expected}, but ${found}`, result as TrialResult);
+}
+
+function findWaived(trials: TestTrials, clause: string): TrialResult {
+  if (waiversOf(clause).length === 0) {
+    throw new RangeError(
+      `unknown waiver or clause "${clause}".${suggestion(clause, Object.keys(WAIVERS))}`,
+    );
+  }
+  const results = trials.every("every seed to hold", unlessHeld);
+  const found = results.find(({ outside }) => outside.some((one) => isUnder(one, clause)));
+  if (found !== undefined) return found;
+  const seen = [...new Set(results.flatMap(({ outside }) => outside.map((one) => one.clause)))];
+  const expected = `one of ${plural(results.length, "seed")} to have a finding under ${clause}`;
+  throw trials.failure(
+    `expected ${expected}, but got ${seen.join(", ") || "none"}`,
+    results.at(-1) as TrialResult,
+  );
+}
+
+/** Runs the trials of one `expectTrial` call and describes their failures. */
+class TestTrials {
+  readonly seeds: readonly string[];
+  readonly #options: ExpectedTrialOptions;
+  /** The scenario's name or path, or null if the command line cannot express this test. */
+  readonly #argument: string | null;
+  readonly #file: ScenarioFile;
+  readonly #planned: ReturnType<typeof withPlan> | null;
+  readonly #overrides: readonly Override[];
+  readonly #own: OwnParts;
+
+  constructor(scenario: string | Main, options: ExpectedTrialOptions) {
+    const unknown = Object.keys(options).find((name) => !OPTIONS.includes(name));
+    if (unknown !== undefined) {
+      throw new RangeError(
+        `expectTrial: unknown option "${unknown}".${suggestion(unknown, OPTIONS)}`,
+      );
+    }
+    const { seeds = 1, kafka, set, variant, plan, judge, ...own } = options;
+    checkVariant(variant);
+    this.seeds =
+      typeof seeds === "number"
+        ? Array.from({ length: seeds }, (_, i) => String(i + 1))
+        : seeds.map(String);
+    if (this.seeds.length === 0) throw new RangeError("expectTrial: seeds: expected at least one");
+    this.#options = options;
+    const isNamed = typeof scenario === "string" && !scenario.includes("\n");
+    this.#argument = isNamed && plan == null && judge === undefined ? scenario : null;
+    this.#file = withJudge(judge, fileOf(scenario));
+    this.#planned = plan == null ? null : withPlan(this.#file, plan);
+    this.#overrides = Object.entries({ ...(kafka !== undefined && { kafka }), ...set }).map(
+      ([key, value]) => ({ key, value: String(value) }),
+    );
+    this.#own = own;
+  }
+
+  run(seed: string): TrialResult {
+    const { variant = null } = this.#options;
+    const resolveFile = (file: ScenarioFile) =>
+      resolveScenario(file, seed, this.#overrides, [], variant);
+    const planned = this.#planned === null ? null : resolveFile(this.#planned.file);
+    const plan = this.#planned?.recorded ?? null;
+    // A recorded plan only repeats its trial if the scenario is unchanged.
+    const scenario = planned !== null && plan === null ? planned : resolveFile(this.#file);
+    refuseTooLarge(scenario.scenario, this.#file.file);
+    const result = runTrial({ scenario, seed, variant, plan, own: this.#own });
+    const hasFaults = (planned?.scenario.faults.length ?? 0) > 0;
+    if (hasFaults && result.verdict === "held" && firedFaults(result).length === 0) {
+      throw this.failure(`none of the faults in the plan fired with seed ${seed}`, result);
+    }
+    return result;
+  }
+
+  /** Runs every seed. `problemOf` describes what is wrong with a result, or returns null. */
+  every(expected: string, problemOf: (result: TrialResult) => string | null): TrialResult[] {
+    return this.seeds.map((seed) => {
+      const result = this.run(seed);
+      const problem = problemOf(result);
+      if (problem !== null)
+        throw this.failure(`expected ${expected}, but with seed ${seed}: ${problem}`, result);
+      return result;
+    });
+  }
+
+  failure(message: string, result: TrialResult): TrialExpectationError {
+    const summary = summarize(result);
+    const rows = [
+      ...summary.rows,
+      { label: "Fingerprint", lines: [result.fingerprint] },
+      ...this.#commands(result),
+    ];
+    const text = `${result.scenario.name}: ${message}\n\n${formatSummary({ ...summary, rows })}`;
+    return new TrialExpectationError(text, result);
+  }
+
+  /** Only prints commands that repeat the trial exactly. */
+  #commands(result: TrialResult): SummaryRow[] {
+    const { scenario, seed, variant } = result;
+    const hasFunctions = Object.values(this.#own).some((parts) => parts?.length > 0);
+    if (
+      hasFunctions ||
+      [...scenario.apps.map(({ module }) => module), ...scenario.checks].some(isInline)
+    ) {
+      return [
+        { label: "Reproduce", lines: [`rerun this test with seeds: [${JSON.stringify(seed)}]`] },
+      ];
+    }
+    const text = formatFailureFile(failureFile(result, TOOL, this.#overrides));
+    const file = new Store(process.cwd()).writeFailure(scenario.name, seed, variant, text);
+    const replay =
+      file === null ? [] : [{ label: "Replay", lines: [`npx trial replay ${shellWord(file)}`] }];
+    if (this.#argument === null) return replay;
+    const run = ["npx trial run", shellWord(this.#argument), "--seed", shellWord(seed)];
+    for (const { key, value } of this.#overrides) run.push("--set", shellWord(`${key}=${value}`));
+    if (variant !== null) run.push("--variant", variant);
+    return [{ label: "Reproduce", lines: [run.join(" ")] }, ...replay];
+  }
 }
 
 function fileOf(scenario: string | Main): ScenarioFile {
   if (typeof scenario === "string") {
-    const inline = scenario.includes("\n");
     const text = { argument: "(scenario)", file: "(scenario)", text: scenario };
-    return parseSource(inline ? text : findScenario(scenario, process.cwd()));
+    return parseSource(scenario.includes("\n") ? text : findScenario(scenario, process.cwd()));
   }
   const module = moduleOf(scenario, "app", true);
   return parseSource({ argument: module, file: module, text: scenarioOfModule(module) });
 }
 
-let modules = 0;
+/** Paths of the modules that were made from functions. They exist only in this process. */
+const inlineModules = new Set<string>();
+
+function isInline(module: string): boolean {
+  return inlineModules.has(resolve(module));
+}
 
 function moduleOf(main: (input: never) => unknown, kind: string, called: boolean): string {
   const name = main.name === "" ? kind : main.name.toLowerCase();
-  const path = resolve(`${name}-${++modules}.js`);
+  const path = resolve(`${name}-${inlineModules.size + 1}.js`);
+  inlineModules.add(path);
   writeModule(path, main, called);
   return path;
 }
 
-function judgedBy(judge: ExpectedTrialOptions["judge"], file: ScenarioFile): ScenarioFile {
+function withJudge(judge: ExpectedTrialOptions["judge"], file: ScenarioFile): ScenarioFile {
   if (judge === undefined) return file;
   const module = typeof judge === "string" ? judge : moduleOf(judge, "judge", false);
   if (!isModule(module)) throw new UsageError(`judge: no file ${module}`);
@@ -227,67 +321,18 @@ function judgedBy(judge: ExpectedTrialOptions["judge"], file: ScenarioFile): Sce
   return { ...file, value: { ...file.value, checks: [...(checks as string[]), module] } };
 }
 
-/** What `--fail-on` would have let pass, in words. */
-function allowed(failOn: FailOn): string {
-  if (failOn.of !== "unavailable") return "none";
-  return failOn.longerThan < OUTAGE_FROM ? "no outage" : `at most ${briefly(failOn.longerThan)}`;
-}
-
-/** Test runners show the line that an error comes from: that of the test, not one in here. */
-function fromTheCaller(expectation: TrialExpectation): TrialExpectation {
+/** Removes this module's frames from the stack, so that test runners point at the line in the test. */
+function withCallerStack(expectation: TrialExpectation): TrialExpectation {
   const methods = Object.entries(expectation).map(([name, method]) => {
-    const guarded = (...words: unknown[]) => {
+    const wrapped = (...args: unknown[]) => {
       try {
-        return (method as (...words: unknown[]) => unknown)(...words);
+        return (method as (...args: unknown[]) => unknown)(...args);
       } catch (error) {
-        if (error instanceof TrialExpectationError) Error.captureStackTrace(error, guarded);
+        if (error instanceof TrialExpectationError) Error.captureStackTrace(error, wrapped);
         throw error;
       }
     };
-    return [name, guarded] as const;
+    return [name, wrapped] as const;
   });
   return Object.fromEntries(methods) as unknown as TrialExpectation;
-}
-
-/** What was expected, what was seen, the plan, and the commands: all that one needs to go on. */
-function describe(
-  { expected, found }: { readonly expected: string; readonly found: string | null },
-  result: TrialResult,
-  named: {
-    readonly scenario: string | null;
-    readonly overrides: readonly Override[];
-    readonly own: OwnParts;
-  },
-): string {
-  const { verdict, violations, why, seed, scenario, variant, plan, fingerprint } = result;
-
-  const lines = [
-    found === null
-      ? `${scenario.name}: expected ${expected}; seed ${seed} is ${verdict}${why === null ? "" : `: ${why}`}`
-      : `${scenario.name}: ${found} under seed ${seed}, expected ${expected}`,
-    `  outcome      ${headlineOf(result)}`,
-    ...groupedOutages(result.outcome)
-      .slice(0, OUTAGES_TOLD)
-      .map((outage) => `  down         ${outageWords(outage)}`),
-  ];
-  for (const { check, description, observed, at } of violations) {
-    lines.push(
-      `  ${check} at ${(at / 1e6).toFixed(3)}s`,
-      `    must hold  ${description}`,
-      `    observed   ${observed}`,
-    );
-  }
-  lines.push(`  seed         ${seed}, fingerprint ${fingerprint}`);
-  lines.push(`  plan         ${plan.faults.length === 0 ? "no faults" : ""}`.trimEnd());
-  for (const fault of plan.faults) lines.push(`    ${formatFault(fault)}`);
-  const file = named.scenario === null ? "<scenario.yaml>" : shellWord(named.scenario);
-  const words = ["npx trial run", file, "--seed", shellWord(seed)];
-  for (const { key, value } of named.overrides) words.push("--set", shellWord(`${key}=${value}`));
-  if (variant !== null) words.push("--variant", variant);
-  lines.push(`  reproduce    ${words.join(" ")} --log short`);
-  const { workloads, checks, faults } = named.own;
-  if ([workloads, checks, faults].some((parts) => (parts?.length ?? 0) > 0)) {
-    lines.push("  note         with own workloads, checks or faults only this test reproduces it");
-  }
-  return lines.join("\n");
 }

@@ -58,11 +58,21 @@ export class Store {
       }
       const path = join(folder, "failure.json");
       mkdirSync(folder, { recursive: true });
-      // Write and rename, so that a reader never sees a partial file.
-      writeFileSync(`${path}.new`, text);
-      renameSync(`${path}.new`, path);
+      writeAtomically(path, text);
       this.#pointLatest(folder);
       return relative(this.#cwd, path);
+    });
+  }
+
+  /** Writes a property's scenario and failure file into `store/<scenario>/<name>`, like `writeFailure`. */
+  writeCounterexample(scenario: string, name: string, yaml: string, text: string): string | null {
+    return this.#trying(() => {
+      const folder = join(this.#root, scenario, name);
+      mkdirSync(folder, { recursive: true });
+      writeAtomically(join(folder, "scenario.yaml"), yaml);
+      writeAtomically(join(folder, "failure.json"), text);
+      this.#pointLatest(folder);
+      return relative(this.#cwd, join(folder, "failure.json"));
     });
   }
 
@@ -178,6 +188,12 @@ export class Store {
       // Some file systems have no symbolic links, and `latest` is only a convenience.
     }
   }
+}
+
+/** Writes and renames, so that a reader never sees a partial file. */
+function writeAtomically(path: string, text: string): void {
+  writeFileSync(`${path}.new`, text);
+  renameSync(`${path}.new`, path);
 }
 
 /** Journal names sort in creation order, even if the clock was set back. */

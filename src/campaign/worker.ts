@@ -1,4 +1,5 @@
 /** The entry point of worker threads. Piscina calls the default export with each job. */
+import type { Installation } from "../real-kafka/installation.ts";
 import { ScenarioError } from "../scenario/scenario-error.ts";
 import type { TrialOptions } from "../trial/trial.ts";
 import { type HuntResult, type HuntTask, hunt } from "./hunt.ts";
@@ -21,12 +22,23 @@ export type WorkerAnswer =
 export default function work(job: Batch): WorkerAnswer | Promise<WorkerAnswer>;
 export default function work(job: { readonly hunt: HuntTask }): HuntResult;
 export default function work(job: { readonly cut: CutTask }): Cut | null;
+export default function work(job: { readonly install: string }): Promise<Installation>;
 export default function work(
-  job: Batch | { readonly hunt: HuntTask } | { readonly cut: CutTask },
-): WorkerAnswer | HuntResult | Cut | null | Promise<WorkerAnswer> {
+  job:
+    | Batch
+    | { readonly hunt: HuntTask }
+    | { readonly cut: CutTask }
+    | { readonly install: string },
+): WorkerAnswer | HuntResult | Cut | null | Promise<WorkerAnswer | Installation> {
+  if ("install" in job) return install(job.install);
   if ("hunt" in job) return hunt(job.hunt);
   if ("cut" in job) return cutDown(job.cut);
   return job.real === undefined ? answer(job) : onRealCode(job, job.real);
+}
+
+async function install(kafka: string): Promise<Installation> {
+  const { installKafka } = await import("../real-kafka/installation.ts");
+  return installKafka(kafka, (text) => process.stderr.write(`${text}\n`));
 }
 
 /** The command has already installed Kafka and reported any missing tools. */

@@ -9,6 +9,29 @@ export const GLOSSARY: { readonly [word: string]: string } = {
     "the result of a trial: held (passed), violated (a check failed) or unknown (inconclusive)",
   outside:
     "a finding that is exempt from a check, such as data loss after an unclean election; its clause gives the reason",
+  status: "A result in one word: violated, inconclusive, known-bug, expected or passed.",
+  coverage:
+    "The checks that a trial evaluated, those that it skipped, and how much of it was exempt.",
+  checked:
+    "The screen's coverage line. A check counts only if it tested its condition at least once.",
+  exempt:
+    "The share of a run in which a waiver would have covered a loss, a stall or a duplicate. A pass says nothing about that part.",
+  waived: "A failed check is waived if its cause is a documented limit or a known bug of Kafka.",
+  finding: "One failure of a check. It is a violation unless a waiver covers it.",
+  guarantee: "The sentence that a check verifies.",
+  outage:
+    "A second or more in which a client tried to write or read a partition and made no progress.",
+  reprocessed:
+    "A record that a consumer group processed again after restarting at a committed offset.",
+  timeline: "The faults, operator actions and elections that led to a result.",
+  "planted bug": "A variant: a known-wrong behavior that is put into the model to test the checks.",
+  "self-test":
+    "A campaign repeats some trials to verify determinism, and runs one with a planted bug.",
+  journal: "A campaign's results, one line per trial. --resume and trial merge read it.",
+  model: "The fast simulation of Kafka in TypeScript. --real runs Apache Kafka instead.",
+  "fast timeouts":
+    "A preset that shortens Kafka's timeouts in proportion, so that trials are shorter.",
+  RF: "Replication factor: the number of replicas of each partition.",
   clause:
     "the code of an exemption, such as C-8; it identifies why a finding does not fail the trial",
   waiver:

@@ -1,4 +1,4 @@
-/** `trial list`: what there is; of one section with a sentence on each. */
+/** `trial list`: lists named things, each with a description. */
 import { writeFileSync } from "node:fs";
 import { resolve } from "node:path";
 import { TOOL } from "../campaign/version.ts";
@@ -9,13 +9,11 @@ import { UsageError } from "../util/usage-error.ts";
 import { ExitCode } from "./exit-code.ts";
 import type { Io } from "./io.ts";
 import { jsonLine } from "./json.ts";
-import { type Item, LISTED } from "./names.ts";
+import { type Item, LISTED, SECTION_DESCRIPTIONS } from "./names.ts";
 
 const SECTIONS = Object.keys(LISTED);
-/** Above that, the first and the last name stand for all. */
-const MOST_NAMES = 100;
-/** Behind longer names a sentence would be a narrow column: it stands below. */
-const WIDEST = 44;
+/** Next to a longer name, the description would be too narrow, so it goes below. */
+const WIDEST_NAME = 36;
 
 export function listCommandLine(
   section: string | undefined,
@@ -23,58 +21,70 @@ export function listCommandLine(
   io: Io,
 ): ExitCode {
   const sections = section === undefined ? SECTIONS : [readSection(section)];
-  const found: { [section: string]: Item[] } = {};
-  for (const name of sections) found[name] = LISTED[name]?.(io.cwd) ?? [];
+  const found = Object.fromEntries(sections.map((name) => [name, LISTED[name]?.(io.cwd) ?? []]));
   if (options.html !== undefined) {
     writeFileSync(resolve(io.cwd, options.html), referencePage(found, TOOL.version));
     io.out(`${options.html}\n`);
-    return ExitCode.HELD;
+  } else if (options.json === true) {
+    io.out(jsonLine(section === undefined ? found : found[section]));
+  } else {
+    const colors = paint(io.colour);
+    const lines =
+      section === undefined
+        ? overviewLines(found, colors)
+        : sectionLines(section, found[section] ?? [], colors);
+    io.out(`${lines.join("\n")}\n`);
   }
-  if (options.json === true) {
-    io.out(jsonLine(section === undefined ? found : found[sections[0] as string]));
-    return ExitCode.HELD;
-  }
-  const colours = paint(io.colour);
-  if (section === undefined) {
-    io.out(`${namesOnly(found, colours).join("\n")}\n`);
-    return ExitCode.HELD;
-  }
-  const blocks: string[] = [];
-  for (const name of sections) {
-    const items = found[name] as Item[];
-    const width = Math.max(...items.map((item) => item.name.length)) + 2;
-    const lines = items.map((item) =>
-      width > WIDEST
-        ? `  ${item.name}\n      ${wrap(item.description, screenWidth(), 6)}`
-        : `  ${item.name.padEnd(width)}${wrap(item.description, screenWidth(), width + 2)}`,
-    );
-    blocks.push([colours.bold(name), ...lines].join("\n"));
-  }
-  io.out(`${blocks.join("\n\n")}\n`);
   return ExitCode.HELD;
 }
 
-/** Everything there is fills many screens: the names come first. */
-function namesOnly(
-  found: { readonly [section: string]: readonly Item[] },
-  colours: Paint,
+/** Shows the scenarios in brief, and then one line for each of the other sections. */
+function overviewLines(
+  { scenarios = [], ...others }: { [section: string]: Item[] },
+  colors: Paint,
 ): string[] {
-  const lines: string[] = [];
-  for (const [section, items] of Object.entries(found)) {
-    const all = items.map(({ name }) => name.replaceAll(" ", "\u00a0"));
-    const names = all.length > MOST_NAMES ? `${all[0]} to ${all.at(-1)}` : all.join(", ");
-    lines.push(
-      `${colours.bold(section)} (${items.length})`,
-      `  ${wrap(names, screenWidth(), 2)}`,
-      "",
-    );
-  }
-  return [...lines, "What each of them is: npx trial list scenarios, or npx trial explain swarm."];
+  const brief = scenarios.map((item) => ({
+    ...item,
+    description: firstSentence(item.description),
+  }));
+  const sections = Object.entries(others).map(([name, items]) => ({
+    name: `${name} (${items.length})`,
+    description: SECTION_DESCRIPTIONS[name] ?? "",
+  }));
+  return [
+    ...sectionLines("scenarios", brief, colors),
+    "",
+    colors.bold("Other lists: npx trial list SECTION"),
+    ...itemLines(sections),
+  ];
+}
+
+function firstSentence(text: string): string {
+  return /^.*?[.!?](?=\s+[A-Z])/s.exec(text)?.[0] ?? text;
+}
+
+/** Items with a `group` are listed under that heading. */
+function sectionLines(section: string, items: readonly Item[], colors: Paint): string[] {
+  const groups = [...new Set(items.map(({ group }) => group))].sort();
+  return groups.flatMap((group, i) => [
+    ...(i === 0 ? [] : [""]),
+    colors.bold(group === undefined ? section : `${section}: ${group}`),
+    ...itemLines(items.filter((item) => item["group"] === group)),
+  ]);
+}
+
+function itemLines(items: readonly Item[]): string[] {
+  const width = Math.max(...items.map(({ name }) => name.length)) + 2;
+  return items.map(({ name, description }) =>
+    width > WIDEST_NAME
+      ? `  ${name}\n      ${wrap(description, screenWidth(), 6)}`
+      : `  ${name.padEnd(width)}${wrap(description, screenWidth(), width + 2)}`,
+  );
 }
 
 function readSection(section: string): string {
   if (SECTIONS.includes(section)) return section;
   const near = nearest(section, SECTIONS);
   const hint = near === null ? `Known: ${SECTIONS.join(", ")}.` : `Did you mean "${near}"?`;
-  throw new UsageError(`nothing to list by the name "${section}". ${hint}`);
+  throw new UsageError(`no list is named "${section}". ${hint}`);
 }

@@ -13,6 +13,9 @@ import { type Item, NAMED } from "./names.ts";
 /** The fields to print, with their labels. */
 const TOLD: { readonly [field: string]: string } = {
   clause: "clause",
+  waiverKind: "kind",
+  versions: "versions",
+  report: "report",
   fact: "in fact",
   reach: "reaches",
   leftOut: "not modeled",
@@ -31,6 +34,7 @@ const KINDS: { readonly [section: string]: string } = {
   claims: "a common claim about Kafka",
   settings: "Kafka setting",
   rules: "Kafka protocol rule",
+  bugs: "known Kafka bug",
   errors: "Kafka error code",
 };
 
@@ -42,6 +46,9 @@ const NEXT: { readonly [section: string]: (name: string) => string } = {
   moments: () => "docs/faults.md",
   invariants: () => "docs/promises.md",
   goals: () => "npx trial list goals",
+  statuses: () => "docs/results.md",
+  bugs: () => "docs/finds.md",
+  observations: () => "docs/your-tests.md",
   variants: (name) => `npx trial run swarm --variant ${name}`,
   clauses: () => "docs/promises.md",
   claims: (name) => `npx trial claims ${name}`,
@@ -95,5 +102,5 @@ function fieldLines(label: string, value: unknown, name: string): string[] {
 }
 
 function singular(section: string): string {
-  return section.slice(0, -1);
+  return section === "statuses" ? "status" : section.slice(0, -1);
 }

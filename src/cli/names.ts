@@ -1,12 +1,16 @@
 /** The index of names that `trial list` prints and `trial explain` looks up. */
 import { findScenario, parseSource, shippedScenarios } from "../campaign/library.ts";
 import { CATALOGUE } from "../checks/catalogue.ts";
+import { KNOWN_BUGS } from "../checks/waivers/known-bugs.ts";
 import { WAIVERS } from "../checks/waivers/table.ts";
 import { MOMENTS } from "../faults/moments/index.ts";
 import { FAULT_KINDS, KINDS } from "../faults/plan.ts";
 import { RULES } from "../model/rules.ts";
 import { VARIANTS } from "../model/variants/registry.ts";
 import { ErrorCode, isRetriable } from "../protocol/errors.ts";
+import type { ScenarioFile } from "../scenario/scenario-file.ts";
+import { OBSERVATION_KINDS } from "../trial/observation-kinds.ts";
+import { STATUS_DESCRIPTIONS, STATUSES } from "../trial/status.ts";
 import en from "../ui/playground/texts/en.json" with { type: "json" };
 import { CLAIMS } from "../validate/claims/catalogue.ts";
 import { WORKLOADS } from "../workloads/catalogue.ts";
@@ -21,11 +25,47 @@ export interface Item {
 
 export type Section = (cwd: string) => Item[];
 
+export const SECTION_DESCRIPTIONS: { readonly [section: string]: string } = {
+  workloads: "what a scenario's clients can do",
+  faults: "the kinds of faults that can be injected",
+  moments: "triggers that a fault can wait for",
+  invariants: "the checks, each with its source",
+  goals: "situations that a campaign should reach",
+  statuses: "the possible results of a trial",
+  bugs: "known Kafka bugs that trials recognize",
+  observations: "events that custom checks can subscribe to",
+  variants: "bugs that can be planted to test the checks",
+  clauses: "waivers: when a failed check is not a violation",
+  claims: "common claims about Kafka, and whether they hold",
+  settings: "the Kafka settings that are simulated",
+  rules: "the protocol rules that the model follows",
+};
+
+/** Sorts a scenario into a group by what it contains. */
+function topicOf(scenario: ScenarioFile["value"]): string {
+  const mentions = (field: string, pattern: RegExp) =>
+    pattern.test(JSON.stringify(scenario[field] ?? ""));
+  if (scenario["nemesis"] !== undefined) return "random faults";
+  if ((scenario["transfers"] ?? scenario["streams"]) !== undefined)
+    return "transactions and streams";
+  if (mentions("consumers", /"group"/)) return "consumer groups";
+  if (scenario["admin"] !== undefined) return "operator actions";
+  if (mentions("faults", /power-off|disk|fsync|bit-rot|io-error|crash-point/))
+    return "disks and power loss";
+  if (mentions("faults", /zk|zookeeper|controller|session-expiry/))
+    return "controllers and ZooKeeper";
+  return "brokers and clients";
+}
+
 export const LISTED: { readonly [section: string]: Section } = {
   scenarios: (cwd) =>
     shippedScenarios().map((name) => {
       const { value } = parseSource(findScenario(name, cwd));
-      return { name, description: String(value["description"] ?? "").trim() };
+      return {
+        name,
+        description: String(value["description"] ?? "").trim(),
+        group: topicOf(value),
+      };
     }),
   workloads: () => Object.entries(WORKLOADS).map(([name, description]) => ({ name, description })),
   faults: () => FAULT_KINDS.map((name) => ({ name, description: KINDS[name].description })),
@@ -40,6 +80,13 @@ export const LISTED: { readonly [section: string]: Section } = {
     ]),
   invariants: () => catalogue("always").concat(catalogue("eventually")),
   goals: () => catalogue("sometimes"),
+  statuses: () => STATUSES.map((name) => ({ name, description: STATUS_DESCRIPTIONS[name] })),
+  bugs: () => KNOWN_BUGS.map(({ summary, ...bug }) => ({ ...bug, description: summary })),
+  observations: () =>
+    OBSERVATION_KINDS.map((name) => ({
+      name,
+      description: "an event that custom checks can subscribe to",
+    })),
   variants: () =>
     Object.entries(VARIANTS).map(([name, { description, source, caughtBy, tier, needs }]) => ({
       name,
@@ -50,9 +97,11 @@ export const LISTED: { readonly [section: string]: Section } = {
       needs: [...needs],
     })),
   clauses: () =>
-    Object.entries(WAIVERS).map(([name, { clause, fact, reach, waives }]) => ({
+    Object.entries(WAIVERS).map(([name, { clause, kind, fact, reach, waives }]) => ({
       name,
       clause,
+      waiverKind: kind,
+      group: kind === "known-bug" ? "known bugs" : "by design",
       description: `${fact} (${clause})`,
       reach,
       waives: [...waives],

@@ -4,8 +4,36 @@
  * It does not import the schema library, so reports can print faults without bundling it.
  */
 import { formatDuration, MILLISECOND, type Micros, SECOND } from "../sim/index.ts";
-import type { Field } from "./kinds/kind.ts";
+import type { FaultBase, Field } from "./kinds/kind.ts";
 import { type Fault, KINDS } from "./plan.ts";
+
+type WrittenValue<Value> = Value extends number ? string | number : NonNullable<Value>;
+
+/** The fields of one kind, under the names that files use. */
+type WrittenFields<F> = {
+  readonly [Name in Exclude<keyof F, keyof FaultBase | "kind"> as Name extends "perMille"
+    ? "rate"
+    : Name]?: WrittenValue<F[Name]>;
+};
+
+interface WrittenTiming {
+  /** When it starts, such as `"2s"`, counted from the start of the load. */
+  readonly at?: string;
+  /** How long it lasts. */
+  readonly for?: string;
+  /** A trigger to wait for, such as `"isr(orders-0) shrinks"`. */
+  readonly when?: string;
+  /** The delay between the trigger and the fault. */
+  readonly after?: string;
+  /** How many occurrences of the trigger inject the fault. */
+  readonly repeat?: number;
+}
+
+/** A fault in the notation of scenario files, such as `{ kill: "leader(orders-0)", at: "2s", for: "1s" }`. */
+export type WrittenFault = {
+  [F in Fault as F["kind"]]: { readonly [Kind in F["kind"]]: string } & WrittenTiming &
+    WrittenFields<F>;
+}[Fault["kind"]];
 
 /** The fault in the notation of scenario files, without the fields that have their default. */
 export function toWritten(fault: Fault): { [key: string]: string | number } {

@@ -18,7 +18,6 @@ import type { MicroOp, OpFunction, OpType } from "../observe/history/history.ts"
 import type { Roles } from "../observe/state/roles.ts";
 import {
   type Flow,
-  type Observers,
   type ProcessContext,
   parseDuration,
   type SimNode,
@@ -26,6 +25,7 @@ import {
 } from "../sim/index.ts";
 import { inPresentNames } from "../util/former-names.ts";
 import type { HistoryRecorder } from "../workloads/history-recorder.ts";
+import { type CheckObservers, checkObservers } from "./observation-kinds.ts";
 
 /** A custom client. It runs on a separate node, starting when the load starts. */
 export interface OwnWorkload {
@@ -61,7 +61,7 @@ export interface OwnCheck {
   /** The earlier name of `description`, which is still accepted. */
   readonly says?: string;
   /** Subscribes to observations. It may return a function, which is called at the end of the trial. */
-  readonly attach: (observers: Observers, fail: CheckFail) => (() => void) | undefined;
+  readonly attach: (observers: CheckObservers, fail: CheckFail) => (() => void) | undefined;
 }
 
 /** Reports a violation. `observed` describes what happened, in one sentence. */
@@ -136,7 +136,9 @@ export class OwnRuntime {
     const { name, description = name, attach } = inPresentNames(check);
     const { cluster, report } = this.#surroundings;
     const { world } = cluster;
-    const finish = attach(world.observers, (observed, about = {}) => {
+    const { workloads = [], faults = [] } = this.#parts;
+    const observers = checkObservers(world.observers, name, workloads.length + faults.length > 0);
+    const finish = attach(observers, (observed, about = {}) => {
       report({ check: name, at: world.now, description, observed, ...about });
     });
     if (finish !== undefined) this.#finishers.push(finish);

@@ -11,16 +11,19 @@ export type Verdict = "held" | "violated" | "unknown";
 /** All statuses, worst first. */
 export const STATUSES = ["violated", "inconclusive", "known-bug", "expected", "passed"] as const;
 
-/**
- * - `violated`: a check failed, and no waiver covers it.
- * - `inconclusive`: the trial could not be completed or checked.
- * - `known-bug`: a check failed because of a known Kafka bug.
- * - `expected`: something was lost, duplicated or stalled, as Kafka documents for these settings and faults.
- * - `passed`: every evaluated check held, and no record was lost, duplicated, reordered or skipped.
- */
+/** A result in one word. `STATUS_DESCRIPTIONS` defines each. */
 export type Status = (typeof STATUSES)[number];
 
 export type StatusCounts = { [S in Status]: number };
+
+export const STATUS_DESCRIPTIONS: { readonly [S in Status]: string } = {
+  violated: "A check failed, and no waiver covers it.",
+  inconclusive: "The trial could not be completed or checked, so it proves nothing.",
+  "known-bug": "A check failed because of a known Kafka bug.",
+  expected:
+    "Something was lost, duplicated or stalled, as Kafka documents for these settings and faults.",
+  passed: "Every evaluated check held, and no record was lost, duplicated, reordered or skipped.",
+};
 
 /** How screens and reports show each status. */
 export const STATUS_LABELS: { readonly [S in Status]: string } = {
@@ -32,6 +35,7 @@ export const STATUS_LABELS: { readonly [S in Status]: string } = {
 };
 
 interface Waived {
+  readonly check: string;
   readonly bug?: KnownBug;
 }
 
@@ -46,7 +50,16 @@ export function statusOf(trial: StatusInput): Status {
   if (trial.verdict === "violated") return "violated";
   if (trial.verdict === "unknown") return "inconclusive";
   if (knownBugsOf(trial).length > 0) return "known-bug";
-  return trial.outside.length > 0 || isDamaged(trial.outcome) ? "expected" : "passed";
+  const isWaived = trial.outside.some((finding) => trial.outcome === null || !isGap(finding));
+  return isWaived || isDamaged(trial.outcome) ? "expected" : "passed";
+}
+
+/**
+ * True for a finding about offsets that a consumer did not see. Compaction, retention and transaction
+ * markers leave such gaps without harm, so only the outcome shows whether anything is really missing.
+ */
+export function isGap({ check }: Pick<Waived, "check">): boolean {
+  return ["poll-skip", "int-poll-skip", "unseen", "lost-write"].includes(check);
 }
 
 /** Some damage needs no waiver, such as the records that an at-least-once consumer processes again. */

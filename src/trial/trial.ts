@@ -6,6 +6,7 @@
  */
 
 import { Applications, ApplicationUseless, defaultStartDate } from "../apps/host/applications.ts";
+import { ANOMALY_NAMES } from "../checks/checkers/index.ts";
 import type { Finding } from "../checks/finding.ts";
 import { GoalTracker } from "../checks/goals.ts";
 import type { ClusterFacts, InvariantSet } from "../checks/invariants/index.ts";
@@ -16,9 +17,12 @@ import { Liveness } from "../cluster/liveness.ts";
 import { modelBackend } from "../cluster/model-backend.ts";
 import { FaultInjector } from "../faults/injector.ts";
 import type { NemesisDraw } from "../faults/nemesis.ts";
+import type { FaultPlan } from "../faults/plan.ts";
+import { readFault } from "../faults/schema.ts";
 import type { HistoryTable } from "../observe/history/table.ts";
 import type { ClusterView } from "../observe/state/cluster-view.ts";
 import type { Roles } from "../observe/state/roles.ts";
+import { nameOfModule } from "../scenario/apps-schema.ts";
 import type { Drawn } from "../scenario/draw.ts";
 import { clusterFacts } from "../scenario/facts.ts";
 import type { Scenario } from "../scenario/scenario.ts";
@@ -42,6 +46,7 @@ import {
   type ClientParts,
   topicLoads,
 } from "./clients.ts";
+import { CHECK_NAMES, type Coverage, CoverageRecorder, NO_EXPOSURE } from "./coverage.ts";
 import { OwnRuntime } from "./extensions.ts";
 import { FinalReads } from "./final-reads.ts";
 import { accountsOf, Found } from "./findings.ts";
@@ -55,14 +60,11 @@ import { outcomeOf } from "./outcome/tally.ts";
 import type { OutsideClients } from "./outside-clients.ts";
 import { lastWords, stalledStreams } from "./recovery-probe.ts";
 import type { TrialPhase, TrialResult, Verdict } from "./result.ts";
-import { finishStreams } from "./streams.ts";
-import { ANOMALY_NAMES } from "../checks/checkers/index.ts";
-import { nameOfModule } from "../scenario/apps-schema.ts";
-import { CHECK_NAMES, type Coverage, CoverageRecorder, NO_EXPOSURE } from "./coverage.ts";
 import { statusOf } from "./status.ts";
+import { finishStreams } from "./streams.ts";
 import { timelineOf } from "./summary/timeline.ts";
-import { unfiredFaults, writtenFaults } from "./warnings.ts";
 import { TopicLives } from "./topic-incarnations.ts";
+import { unfiredFaults, writtenFaults } from "./warnings.ts";
 
 /** Booting normally takes a few virtual seconds. If it takes longer than this, the trial is inconclusive. */
 const BOOT_LIMIT = 300 * SECOND;
@@ -84,6 +86,21 @@ export type TrialOptions = OptionsOf<Trial>;
  */
 export function runTrial(options: TrialOptions): TrialResult {
   return new Trial(options).run();
+}
+
+/** Without this, a plan from untyped code could silently inject nothing. */
+function checkPlan({ faults }: FaultPlan): void {
+  for (const [i, fault] of faults.entries()) {
+    if (!("kind" in fault)) {
+      throw new RangeError(
+        `plan.faults[${i}]: expected a recorded fault; put written faults in the scenario`,
+      );
+    }
+    const read = readFault(fault);
+    const [problem] = "problems" in read ? read.problems : [];
+    if (problem !== undefined)
+      throw new RangeError(`plan.faults[${i}].${problem.field}: ${problem.message}`);
+  }
 }
 
 /** A trial that can run in steps: call `start`, then `advance` any number of times, then `finish`. */
@@ -127,6 +144,7 @@ export class Trial {
 
   constructor(options: TrialOptions) {
     this.options = options;
+    if (options.plan != null) checkPlan(options.plan);
     this.scenario = options.scenario.scenario;
     const { scenario } = this;
     const startDate = options.startDate ?? defaultStartDate(scenario);

@@ -2,18 +2,16 @@
 import { plural } from "../../util/numbers.ts";
 import type { Coverage } from "../coverage.ts";
 
-/** For example `41 of 110 checks; exempt from the loss checks: 23% of the run`. */
+/** For example `41 of 110 checks; share of the run that was exempt: loss 23%`. */
 export function formatCoverage({ evaluated, skipped, exempt }: Coverage): string {
   const checks = `${evaluated.length} of ${plural(evaluated.length + skipped.length, "check")}`;
   const shares = Object.entries(exempt).flatMap(([kind, share]) =>
     // Round up, so that an exemption never shows as 0%.
     share === 0 ? [] : [`${kind}\u00a0${Math.ceil(share * 100)}%`],
   );
-  const exemption =
-    shares.length === 0
-      ? "no part of the run was exempt"
-      : `share of the run that was exempt: ${shares.join(", ")}`;
-  return `${checks}; ${exemption}`;
+  return shares.length === 0
+    ? checks
+    : `${checks}; share of the run that was exempt: ${shares.join(", ")}`;
 }
 
 /** Lists the skipped checks, one entry per reason. */

@@ -6,6 +6,7 @@ import { formatTime } from "../../sim/index.ts";
 import { grouped, plural } from "../../util/numbers.ts";
 import { isLoss } from "../losses.ts";
 import type { OutsideFinding, TrialResult } from "../result.ts";
+import { isGap } from "../status.ts";
 import { topicOfKey } from "../topic-incarnations.ts";
 import { damagePhrases, joined, longestOutagePhrase, shortened } from "./format-outcome.ts";
 import { streamFlaws } from "./format-streams.ts";
@@ -14,24 +15,25 @@ import { transferFlaws } from "./format-transfers.ts";
 /** A result without its history, which summaries do not need. */
 export type SummaryInput = Omit<TrialResult, "history">;
 
+type FindingsInput = Pick<TrialResult, "violations" | "outside" | "outcome">;
+
 /** True for a check that the user supplied. No Kafka guarantee or waiver applies to it. */
 export function isCustomCheck({ check }: Pick<Finding, "check">): boolean {
   return catalogueEntry(check) === undefined;
 }
 
 /** Returns the waived finding that decides the status: known bugs first, and among those, losses. */
-export function mainWaivedFinding({
-  outside,
-}: Pick<TrialResult, "outside">): OutsideFinding | undefined {
+export function mainWaivedFinding(result: FindingsInput): OutsideFinding | undefined {
+  const { outside, outcome } = result;
   const bugs = outside.filter(({ bug }) => bug !== undefined);
-  const candidates = bugs.length > 0 ? bugs : outside;
-  return candidates.find(isLoss) ?? candidates.find(isStall) ?? candidates[0];
+  const hasMissing = outcome.lost + outcome.skipped + outcome.unreadable > 0;
+  const candidates = bugs.length > 0 ? bugs : outside.filter((one) => hasMissing || !isGap(one));
+  const loss = outcome.lost > 0 ? candidates.find(isLoss) : undefined;
+  return loss ?? candidates.find(isStall) ?? candidates[0];
 }
 
 /** Returns the finding that a summary is about, if there is one. */
-export function mainFinding(
-  result: Pick<TrialResult, "violations" | "outside">,
-): Finding | undefined {
+export function mainFinding(result: FindingsInput): Finding | undefined {
   return result.violations[0] ?? mainWaivedFinding(result);
 }
 
@@ -57,7 +59,9 @@ export function headlineOf(result: SummaryInput): string {
   }
   // Do not let a known bug take the blame for a loss that has another cause.
   const isHarmless = loss === "" && others.length === 0;
-  if (waived !== undefined && !isLoss(waived) && (waived.bug !== undefined || isHarmless)) {
+  const explainsDamage =
+    waived !== undefined && (loss === "" ? !isHarmless : isLoss(waived) || !waived.bug);
+  if (waived !== undefined && !explainsDamage) {
     const failed = `${waived.check} failed at ${formatTime(waived.at)}`;
     return joined([failed, ...others, loss === "" ? "no records were lost" : loss]);
   }
@@ -65,7 +69,7 @@ export function headlineOf(result: SummaryInput): string {
   if (outcome.acknowledged === 0) return "no records were written";
   const records = plural(outcome.acknowledged, "acknowledged record");
   if (others.length > 0) return `${others.join(", ")}; none of ${records} was lost`;
-  if (waived !== undefined) return `${shortened(waived.observed)} (${waived.check})`;
+
   const deleted = outcome.deleted === 0 ? "" : `${grouped(outcome.deleted)} deleted as configured`;
   const intact = `${records}, none lost, duplicated or reordered`;
   return joined([intact, deleted, longestOutagePhrase(outcome)]);

@@ -99,10 +99,11 @@ function reasonLines(result: SummaryInput): string[] {
 
 function causeRows(result: SummaryInput, limits: Limits): SummaryRow[] {
   const main = mainWaivedFinding(result);
-  if (main === undefined) return [];
   const names = [...new Set(result.outside.map(waiverName))];
-  if (result.verdict !== "held") {
-    return [{ label: "Waived", lines: [formatNames(names, limits.names)] }];
+  if (main === undefined || result.verdict !== "held") {
+    return [
+      { label: "Waived", lines: names.length === 0 ? [] : [formatNames(names, limits.names)] },
+    ];
   }
   const { bug, reason, because } = main;
   const others = names.filter((name) => name !== waiverName(main));

@@ -4,11 +4,14 @@
  */
 import fc from "fast-check";
 import { expect, it } from "vitest";
-import type { GroupMember } from "../src/model/clients/consumer/group/assignors.ts";
-import { encodeHeld } from "../src/model/clients/consumer/group/sticky-assignor.ts";
-import { STRATEGIES, STRATEGY_NAMES } from "../src/model/clients/consumer/group/strategies.ts";
-import { formGroup, GroupCluster } from "../src/model/kafka/coordinator/testing/group-cluster.ts";
-import type { GroupPartition } from "../src/model/protocol/consumer-protocol.ts";
+import type { GroupMember } from "../../src/model/clients/consumer/group/assignors.ts";
+import { encodeHeld } from "../../src/model/clients/consumer/group/sticky-assignor.ts";
+import { STRATEGIES, STRATEGY_NAMES } from "../../src/model/clients/consumer/group/strategies.ts";
+import {
+  formGroup,
+  GroupCluster,
+} from "../../src/model/kafka/coordinator/testing/group-cluster.ts";
+import type { GroupPartition } from "../../src/model/protocol/consumer-protocol.ts";
 
 const SEED = { seed: 20_261_218 };
 const TOPICS = ["t", "u", "v"];

@@ -11,8 +11,8 @@ import {
   assignEpoch,
   type EpochEntry,
   truncateEpochsFromEnd,
-} from "../src/model/kafka/log/leader-epoch-cache.ts";
-import { findDivergence, truncationPoint } from "../src/model/kafka/replica/truncation.ts";
+} from "../../src/model/kafka/log/leader-epoch-cache.ts";
+import { findDivergence, truncationPoint } from "../../src/model/kafka/replica/truncation.ts";
 
 interface Replica {
   log: { readonly epoch: number; readonly value: number }[];

@@ -1,12 +1,12 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import type { MultiOp } from "../src/model/zookeeper/client-api.ts";
-import { DataTree, parentOf } from "../src/model/zookeeper/data-tree.ts";
-import { ZOOKEEPER } from "../src/model/zookeeper/decisions.ts";
-import { RequestPreparation } from "../src/model/zookeeper/preparation.ts";
-import { SessionTracker } from "../src/model/zookeeper/sessions.ts";
-import { ZkCode } from "../src/model/zookeeper/txn.ts";
-import { makeRecord, type TxnRecord } from "../src/model/zookeeper/txn-record.ts";
+import type { MultiOp } from "../../src/model/zookeeper/client-api.ts";
+import { DataTree, parentOf } from "../../src/model/zookeeper/data-tree.ts";
+import { ZOOKEEPER } from "../../src/model/zookeeper/decisions.ts";
+import { RequestPreparation } from "../../src/model/zookeeper/preparation.ts";
+import { SessionTracker } from "../../src/model/zookeeper/sessions.ts";
+import { ZkCode } from "../../src/model/zookeeper/txn.ts";
+import { makeRecord, type TxnRecord } from "../../src/model/zookeeper/txn-record.ts";
 
 /** A plain model: one map, everything immediate, written without looking at the implementation. */
 class Model {

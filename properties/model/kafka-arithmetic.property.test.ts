@@ -4,14 +4,14 @@
  */
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { murmur2 } from "../src/model/clients/producer/murmur2.ts";
-import { assignReplicas } from "../src/model/kafka/controller/assignment.ts";
+import { murmur2 } from "../../src/model/clients/producer/murmur2.ts";
+import { assignReplicas } from "../../src/model/kafka/controller/assignment.ts";
 import {
   assignEpoch,
   type EpochEntry,
   endOffsetFor,
   truncateEpochsFromEnd,
-} from "../src/model/kafka/log/leader-epoch-cache.ts";
+} from "../../src/model/kafka/log/leader-epoch-cache.ts";
 
 const SEED = { seed: 20_261_122 };
 

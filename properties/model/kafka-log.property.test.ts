@@ -1,10 +1,10 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { LogWorld, letters } from "../src/model/kafka/log/testing/log-world.ts";
-import { chainHash, traced } from "../src/model/protocol/traced.ts";
-import { ErrorCode } from "../src/protocol/errors.ts";
-import type { RecordBatch } from "../src/protocol/records.ts";
-import { DiskError } from "../src/sim/index.ts";
+import { LogWorld, letters } from "../../src/model/kafka/log/testing/log-world.ts";
+import { chainHash, traced } from "../../src/model/protocol/traced.ts";
+import { ErrorCode } from "../../src/protocol/errors.ts";
+import type { RecordBatch } from "../../src/protocol/records.ts";
+import { DiskError } from "../../src/sim/index.ts";
 
 type Step =
   | { readonly do: "append"; readonly size: number }

@@ -5,8 +5,8 @@
  */
 import fc from "fast-check";
 import { expect, it } from "vitest";
-import { LogWorld, pairs } from "../src/model/kafka/log/testing/log-world.ts";
-import { isRemoved, lastOffset } from "../src/protocol/records.ts";
+import { LogWorld, pairs } from "../../src/model/kafka/log/testing/log-world.ts";
+import { isRemoved, lastOffset } from "../../src/protocol/records.ts";
 
 type Step =
   | { do: "write"; keys: number[] }

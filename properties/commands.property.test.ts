@@ -1,0 +1,57 @@
+/** A model-based test: under any sequence of commands, the partition contains every acknowledged value. */
+import fc from "fast-check";
+import { clusters, SimulatedCluster } from "kafka-trial/fast-check";
+import { expect, test } from "vitest";
+import { RUNS } from "./support/runs.ts";
+
+/** The model is the list of acknowledged values. */
+const command = (name, run) => ({ check: () => true, run, toString: () => name });
+const broker = fc.constantFrom("b1", "b2", "b3");
+
+function containsAcknowledged(model, cluster) {
+  const values = cluster.consume().map(({ value }) => value);
+  expect(values.filter((value) => model.acknowledged.includes(value))).toEqual(model.acknowledged);
+}
+
+const produce = command("produce", (model, cluster) => {
+  const value = `v${model.sent++}`;
+  if (cluster.produce(value).status === "acknowledged") model.acknowledged.push(value);
+});
+
+const commands = fc.commands(
+  [
+    fc.constant(produce),
+    fc.constant(produce),
+    broker.map((name) => command(`kill ${name}`, (_, cluster) => cluster.kill(name))),
+    broker.map((name) =>
+      command(`partition ${name}`, (_, cluster) => cluster.partition(name, "brokers")),
+    ),
+    fc
+      .shuffledSubarray([1, 2, 3], { minLength: 3 })
+      .map((to) => command(`reassign ${to}`, (_, cluster) => cluster.reassign(to))),
+    fc.constant(command("advance 5s", (_, cluster) => cluster.advance("5s"))),
+    fc.constant(command("heal", (_, cluster) => cluster.heal())),
+  ],
+  { maxCommands: 12, size: "max" },
+);
+
+function property(settings) {
+  return fc.property(clusters({ partitions: 1, brokers: 3 }), commands, (shape, sequence) => {
+    const cluster = new SimulatedCluster({ ...shape, settings });
+    const model = { sent: 0, acknowledged: [] };
+    fc.modelRun(() => ({ model, real: cluster }), sequence);
+    cluster.finish();
+    containsAcknowledged(model, cluster);
+  });
+}
+
+test("acks=all keeps every acknowledged value", () => {
+  fc.assert(property({ acks: "all", "min.insync.replicas": 2 }), RUNS);
+});
+
+test("acks=1 loses a value in a few commands", () => {
+  const { counterexample } = fc.check(property({ acks: 1 }), { seed: 1, numRuns: 300 });
+  const steps = [...counterexample[1]].map(String);
+  expect(steps).toContain("produce");
+  expect(steps.length).toBeLessThanOrEqual(4);
+});

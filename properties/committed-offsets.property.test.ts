@@ -1,0 +1,41 @@
+/** A consumer group's committed offsets survive failures, and the group skips no record. */
+import fc from "fast-check";
+import { assertChecksHeld, faultPlans, trialProperty, workloads } from "kafka-trial/fast-check";
+import { expect, test } from "vitest";
+import { counterexample, RUNS } from "./support/runs.ts";
+
+const workload = workloads({ kind: "group", rate: 5 });
+const targets = ["coordinator(billing)", "c1", "leader(orders-0)", "controller"];
+const faults = faultPlans({
+  kinds: ["kill", "partition", "loss", "pause"],
+  targets,
+  triggers: false,
+});
+
+function keepsOffsets(result) {
+  assertChecksHeld(result, "CommittedOffsetsKept");
+  expect(result.outcome.skipped).toBe(0);
+}
+
+test("committed offsets survive the failure of coordinators and members", () => {
+  fc.assert(trialProperty({ faults, workload }, keepsOffsets), RUNS);
+});
+
+test("a consumer that commits before processing does skip records when it crashes", () => {
+  const commitsFirst = workload.map((clients) => ({
+    ...clients,
+    consumers: [{ group: "billing", commit: "before", processing: "500ms" }],
+  }));
+  const crashes = faultPlans({ kinds: ["kill"], targets: ["c1"], triggers: false });
+  const found = counterexample({ faults: crashes, workload: commitsFirst }, keepsOffsets);
+  expect(found.error).toMatch(/expected \d+ to be \+?0/);
+  expect(found.faults).toHaveLength(1);
+});
+
+test.each(["offset-commit-before-replication", "committed-offset-ignored"])(
+  "catches %s",
+  (variant) => {
+    const { error } = counterexample({ faults, workload }, keepsOffsets, { variant });
+    expect(error).toContain("The built-in check");
+  },
+);

@@ -1,0 +1,37 @@
+/** An idempotent producer's retries never store a record twice. */
+import fc from "fast-check";
+import { assertChecksHeld, faultPlans, settings, trialProperty } from "kafka-trial/fast-check";
+import { expect, test } from "vitest";
+import { counterexample, RUNS } from "./support/runs.ts";
+
+const faults = faultPlans({ kinds: ["kill", "partition", "loss", "duplicate-messages", "pause"] });
+
+function storesEachRecordOnce(result) {
+  expect(result.outcome.duplicated).toBe(0);
+  assertChecksHeld(result, "duplicate");
+}
+
+test("retries create no duplicates", () => {
+  const idempotent = settings({ "enable.idempotence": true });
+  fc.assert(trialProperty({ faults, settings: idempotent }, storesEachRecordOnce), RUNS);
+});
+
+test("without idempotence, one fault is enough for a duplicate", () => {
+  const plain = settings({ "enable.idempotence": false });
+  const network = faultPlans({
+    kinds: ["pause", "partition"],
+    targets: ["leader(orders-0)"],
+    triggers: false,
+  });
+  const found = counterexample(
+    { faults: network, settings: plain },
+    (result) => result.outcome.duplicated === 0,
+  );
+  expect(found.error).toContain("The predicate returned false");
+  expect(found.faults).toHaveLength(1);
+});
+
+test.each(["no-duplicate-detection", "producer-state-not-rebuilt"])("catches %s", (variant) => {
+  const { error } = counterexample({ faults }, storesEachRecordOnce, { variant });
+  expect(error).toContain("The built-in check");
+});

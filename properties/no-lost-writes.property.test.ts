@@ -1,0 +1,51 @@
+/** With acks=all, an acknowledged write is never lost while one in-sync replica keeps its data. */
+import fc from "fast-check";
+import {
+  assertChecksHeld,
+  faultPlans,
+  operatorActions,
+  settings,
+  trialProperty,
+} from "kafka-trial/fast-check";
+import { expect, test } from "vitest";
+import { counterexample, RUNS } from "./support/runs.ts";
+
+const faults = faultPlans({ kinds: ["kill", "partition", "loss", "pause", "stop"] });
+const durable = settings({ acks: "all", "min.insync.replicas": 2 });
+
+function losesNothing(result) {
+  expect(result.outcome.lost).toBe(0);
+  assertChecksHeld(result, "NoAcknowledgedWriteLost");
+}
+
+test("acks=all loses no acknowledged write in crashes and partitions on a lossy network", () => {
+  const actions = operatorActions({ kinds: ["elect", "add-partitions"] });
+  fc.assert(trialProperty({ faults, actions, settings: durable }, losesNothing), RUNS);
+});
+
+test("acks=all survives the power loss of one broker", () => {
+  const powerLoss = faultPlans({
+    kinds: ["power-off"],
+    targets: ["leader(orders-0)", "b2"],
+    maxFaults: 1,
+  });
+  fc.assert(trialProperty({ faults: powerLoss, settings: durable }, losesNothing), RUNS);
+});
+
+test("acks=1 does lose writes, and one partition is enough", () => {
+  const cutOff = faultPlans({ kinds: ["partition"], triggers: false });
+  const found = counterexample(
+    { faults: cutOff, settings: settings({ acks: 1 }) },
+    (result) => result.outcome.lost === 0,
+  );
+  expect(found.error).toContain("The predicate returned false");
+  expect(found.faults).toHaveLength(1);
+});
+
+test.each(["acknowledge-before-commit", "leader-truncates-to-high-watermark"])(
+  "catches %s",
+  (variant) => {
+    const { error } = counterexample({ faults, settings: durable }, losesNothing, { variant });
+    expect(error).toContain("The built-in check");
+  },
+);

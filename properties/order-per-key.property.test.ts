@@ -1,0 +1,40 @@
+/** The records that one producer sends with the same key are stored in the order in which it sent them. */
+import fc from "fast-check";
+import {
+  assertChecksHeld,
+  faultPlans,
+  settings,
+  trialProperty,
+  workloads,
+} from "kafka-trial/fast-check";
+import { expect, test } from "vitest";
+import { counterexample, RUNS } from "./support/runs.ts";
+
+const faults = faultPlans({ kinds: ["kill", "partition", "loss", "reset", "latency"] });
+const workload = workloads({ keys: [1, 3], rate: 20 });
+
+function keepsOrder(result) {
+  assertChecksHeld(result, "OrderPerKey");
+  expect(result.outcome.outOfOrder).toBe(0);
+}
+
+test("an idempotent producer keeps the order per key through retries", () => {
+  fc.assert(trialProperty({ faults, workload }, keepsOrder), RUNS);
+});
+
+test("without idempotence, a retry can be overtaken by a later record", () => {
+  const pipelined = settings({
+    "enable.idempotence": false,
+    "max.in.flight.requests.per.connection": 5,
+    "min.insync.replicas": 2,
+  });
+  const found = counterexample({ faults, workload, settings: pipelined }, keepsOrder);
+  expect(found.error).toContain("OrderPerKey failed");
+  expect(found.faults).toHaveLength(1);
+});
+
+test.each(["retry-reorders", "sequence-gap-accepted"])("catches %s", (variant) => {
+  const strict = settings({ "min.insync.replicas": 2, "max.in.flight.requests.per.connection": 5 });
+  const { error } = counterexample({ faults, workload, settings: strict }, keepsOrder, { variant });
+  expect(error).toContain("The built-in check");
+});

@@ -1,0 +1,41 @@
+/** Once all faults have healed, every partition gets a leader, replicas catch up, and clients finish. */
+import fc from "fast-check";
+import {
+  assertChecksHeld,
+  clusters,
+  faultPlans,
+  operatorActions,
+  trialProperty,
+} from "kafka-trial/fast-check";
+import { expect, test } from "vitest";
+import { counterexample, RUNS } from "./support/runs.ts";
+
+const faults = faultPlans({
+  kinds: ["kill", "partition", "loss", "pause", "stop", "session-expiry", "clog"],
+});
+
+function recovers(result) {
+  assertChecksHeld(result, "Convergence");
+}
+
+test("the cluster recovers from faults during maintenance", () => {
+  const actions = operatorActions({ kinds: ["elect", "reassign"], minReplicas: 3 });
+  fc.assert(trialProperty({ faults, actions }, recovers), RUNS);
+});
+
+test("the cluster does not recover if its only controller loses its disk", () => {
+  const cluster = clusters({ quorum: 1 });
+  const lostDisk = faultPlans({ kinds: ["wipe-disk"], targets: ["zookeeper"], triggers: false });
+  const found = counterexample({ cluster, faults: lostDisk }, recovers);
+  expect(found.error).toContain("Convergence failed");
+  expect(found.faults).toHaveLength(1);
+});
+
+test.each(["unanswered-control-request-dropped", "election-waits-for-lost-leader"])(
+  "catches %s",
+  (variant) => {
+    const cluster = clusters({ mode: "zookeeper" });
+    const { error } = counterexample({ cluster, faults }, recovers, { variant });
+    expect(error).toContain("The built-in check");
+  },
+);

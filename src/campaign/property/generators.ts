@@ -1,0 +1,223 @@
+/** Generates the parts of a scenario other than its faults: cluster, settings, workload, operator actions. */
+import fc from "fast-check";
+import type { ConsumerConfig, ProducerConfig } from "../../model/clients/config.ts";
+import type { BrokerConfig, TOPIC_KEYS } from "../../model/kafka/config.ts";
+import type { AdminEntry } from "../../scenario/admin-schema.ts";
+import { releaseNamed } from "../../scenario/kafka-release.ts";
+import { MODES, type Mode } from "../../scenario/mode.ts";
+import type { ScenarioInput } from "../../scenario/scenario-schema.ts";
+import { MILLISECOND } from "../../sim/index.ts";
+import { type Choice, checkNames, choose, durations, oneOf, readDuration } from "./choices.ts";
+
+/** A cluster with one topic, `orders`. */
+export interface ClusterShape {
+  /** A Kafka release, such as `"4.4"`. */
+  readonly kafka: string;
+  readonly mode: Mode;
+  readonly brokers: number;
+  /** The number of KRaft controllers or ZooKeeper servers. */
+  readonly quorum: number;
+  readonly partitions: number;
+  readonly replicationFactor: number;
+}
+
+export type ClusterChoices = {
+  readonly [Field in keyof ClusterShape]?: Choice<ClusterShape[Field]>;
+};
+
+const CLUSTERS: Required<ClusterChoices> = {
+  kafka: ["4.4", "3.9"],
+  mode: ["zookeeper", "kraft"],
+  brokers: [3, 4],
+  quorum: [3, 1],
+  partitions: [1, 2, 3],
+  replicationFactor: 3,
+};
+
+/**
+ * Generates clusters. By default they run Kafka 4.4 or 3.9, with each control plane that the release has,
+ * 3 or 4 brokers, and 1 to 3 partitions with 3 replicas.
+ *
+ * @throws If a release is unknown, or supports none of the requested modes.
+ * @example
+ * clusters({ kafka: ["3.9", "4.4"], brokers: [3, 5] });
+ */
+export function clusters(choices: ClusterChoices = {}): fc.Arbitrary<ClusterShape> {
+  checkNames("clusters option", Object.keys(choices), Object.keys(CLUSTERS));
+  const isZooKeeperOnly = [choices.mode].flat().every((mode) => mode === "zookeeper");
+  const all = { ...CLUSTERS, ...(isZooKeeperOnly && { kafka: "3.9" }), ...choices };
+  const modes = [all.mode].flat().filter((mode) => typeof mode === "string");
+  checkNames("mode", modes, MODES);
+  for (const name of [all.kafka].flat().filter((name) => typeof name !== "object")) {
+    const supported = releaseNamed(String(name), "kafka").modes;
+    if (modes.length > 0 && !modes.some((mode) => supported.includes(mode))) {
+      throw new RangeError(`Kafka ${name} does not support the mode ${modes.join(" or ")}`);
+    }
+  }
+  return fc
+    .record({
+      kafka: choose(all.kafka).map(String),
+      mode: choose(all.mode),
+      brokers: choose(all.brokers),
+      quorum: choose(all.quorum),
+      partitions: choose(all.partitions),
+      replicationFactor: choose(all.replicationFactor),
+    })
+    .map((cluster) => {
+      const supported = releaseNamed(cluster.kafka, "kafka").modes;
+      return supported.includes(cluster.mode)
+        ? cluster
+        : { ...cluster, mode: supported[0] as Mode };
+    });
+}
+
+type TopicConfig = { [Key in keyof typeof TOPIC_KEYS]: BrokerConfig[(typeof TOPIC_KEYS)[Key]] };
+type AllSettings = BrokerConfig & TopicConfig & Omit<ProducerConfig, "acks"> & ConsumerConfig;
+
+/** Broker, topic, producer and consumer settings by their Kafka names. Each is applied where it belongs. */
+export type KafkaSettings = Partial<AllSettings & { acks: "all" | "1" | "0" | -1 | 1 | 0 }>;
+
+export type SettingChoices = {
+  readonly [Name in keyof KafkaSettings]?: Choice<NonNullable<KafkaSettings[Name]>>;
+};
+
+/** Settings that change batching and timing, but no guarantee. `undefined` keeps Kafka's default. */
+const TUNING = {
+  "linger.ms": [undefined, 0, 50],
+  "batch.size": [undefined, 200],
+  "max.in.flight.requests.per.connection": [undefined, 1],
+};
+
+/**
+ * Generates Kafka settings: the given ones, plus variations of the producer's batching that shrink away
+ * if they do not matter. Names and values are validated like those of `--set` when the trial runs.
+ *
+ * @example
+ * settings({ acks: "all", "min.insync.replicas": [2, 3] });
+ */
+export function settings(choices: SettingChoices = {}): fc.Arbitrary<KafkaSettings> {
+  const entries = Object.entries({ ...TUNING, ...choices }).map(([name, choice]) =>
+    choose<unknown>(choice).map((value) => (value === undefined ? {} : { [name]: value })),
+  );
+  return fc.tuple(...entries).map((parts) => Object.assign({}, ...parts));
+}
+
+/** The clients of a scenario, and how long they run. */
+export type Workload = Pick<ScenarioInput, "duration" | "producers" | "consumers" | "transfers">;
+
+export interface WorkloadChoices {
+  /**
+   * `records` (the default) has producers and a consumer that reads every partition. `group` reads with
+   * a consumer group that commits after processing. `transactions` runs transfers between accounts.
+   */
+  readonly kind?: Choice<"records" | "group" | "transactions">;
+  readonly producers?: Choice<number>;
+  readonly consumers?: Choice<number>;
+  /** Records or transfers per second, for each producer. */
+  readonly rate?: Choice<number>;
+  /** The number of distinct keys. 0 sends records without keys. */
+  readonly keys?: Choice<number>;
+  /** Defaults to `"8s"`. Faults must start within this time. */
+  readonly duration?: Choice<string>;
+}
+
+const WORKLOADS: Required<WorkloadChoices> = {
+  kind: "records",
+  producers: [1, 2],
+  consumers: [1, 2],
+  rate: [5, 20],
+  keys: [1, 5, 0],
+  duration: "8s",
+};
+
+/**
+ * Generates workloads.
+ *
+ * @example
+ * workloads({ kind: "group", consumers: [2, 3] });
+ */
+export function workloads(choices: WorkloadChoices = {}): fc.Arbitrary<Workload> {
+  checkNames("workloads option", Object.keys(choices), Object.keys(WORKLOADS));
+  const all = { ...WORKLOADS, ...choices };
+  const { kind, producers, consumers, rate, keys, duration } = all;
+  return fc
+    .tuple(
+      choose(kind),
+      choose(producers),
+      choose(consumers),
+      choose(rate),
+      choose(keys),
+      choose(duration),
+    )
+    .map(([kind, count, readers, rate, keys, duration]): Workload => {
+      checkNames("kind of workload", [kind], ["records", "group", "transactions"]);
+      if (kind === "transactions") {
+        const config = { "isolation.level": "read_committed" };
+        return { duration, transfers: { count, rate }, consumers: [{ count: readers, config }] };
+      }
+      const group = kind === "group" ? ({ group: "billing", commit: "after" } as const) : {};
+      return {
+        duration,
+        producers: [{ count, rate, keys }],
+        consumers: [{ count: readers, ...group }],
+      };
+    });
+}
+
+/** An entry of a scenario's `admin:` list. */
+export type OperatorAction = AdminEntry;
+
+/** The operations that are valid on any generated cluster, at any time. */
+const ACTIONS = {
+  elect: () => fc.constant({ elect: "preferred" as const }),
+  reassign: (brokers: number[], least: number) =>
+    fc.record({
+      reassign: fc.constant("orders-0"),
+      to: fc.shuffledSubarray(brokers, { minLength: least }),
+    }),
+  "cancel-reassignment": () => fc.constant({ "cancel-reassignment": "orders-0" }),
+  "add-partitions": () =>
+    fc.record({ "add-partitions": fc.constant("orders"), count: oneOf([4, 5]) }),
+  configure: () =>
+    fc.record({
+      configure: fc.constant("orders"),
+      set: fc.record({ "min.insync.replicas": oneOf([2, 1]) }),
+    }),
+  "delete-records": () => fc.constant({ "delete-records": "orders-0" }),
+} satisfies { [Operation in keyof AdminEntry]?: unknown };
+
+export interface OperatorActionOptions {
+  /** Defaults to the operations that neither delete records nor change a guarantee. */
+  readonly kinds?: readonly (keyof typeof ACTIONS)[];
+  /** Reassignments choose among this many brokers. Defaults to 3. */
+  readonly brokers?: number;
+  /** The fewest replicas that a reassignment leaves. Defaults to 2. */
+  readonly minReplicas?: number;
+  /** Defaults to 3. */
+  readonly maxActions?: number;
+  /** Actions happen within this time after the load starts. Defaults to `"6s"`. */
+  readonly within?: string;
+}
+
+/**
+ * Generates lists of operator actions, which may be empty. For broker restarts, use the fault kinds `stop`
+ * and `rolling-restart`.
+ *
+ * @example
+ * operatorActions({ kinds: ["reassign"], minReplicas: 1 });
+ */
+export function operatorActions(
+  options: OperatorActionOptions = {},
+): fc.Arbitrary<readonly OperatorAction[]> {
+  const known = ["kinds", "brokers", "minReplicas", "maxActions", "within"];
+  checkNames("operatorActions option", Object.keys(options), known);
+  const { kinds = ["elect", "reassign", "cancel-reassignment", "add-partitions"] } = options;
+  checkNames("operator action", kinds, Object.keys(ACTIONS));
+  const { brokers = 3, minReplicas = 2, maxActions = 3, within = "6s" } = options;
+  const ids = Array.from({ length: brokers }, (_, i) => i + 1);
+  const operations = fc.oneof(...kinds.map((kind) => ACTIONS[kind](ids, minReplicas)));
+  const actions = fc
+    .tuple(durations(100 * MILLISECOND, readDuration("within", within)), operations)
+    .map(([at, operation]): OperatorAction => ({ at, ...operation }));
+  return fc.array(actions, { maxLength: maxActions, size: "max" });
+}

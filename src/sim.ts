@@ -1,0 +1,12 @@
+/**
+ * The deterministic simulator without Kafka, for testing your own protocols: nodes, a network, disks, faults
+ * and invariants. It runs in Node, in workers and in browsers.
+ */
+export {
+  type DurableLog,
+  type MessageHandler,
+  type NodeContext,
+  Simulation,
+  type Violation,
+} from "./faults/simulation.ts";
+export type { WrittenFault } from "./faults/written.ts";

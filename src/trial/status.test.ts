@@ -1,0 +1,144 @@
+/** Statuses, coverage, warnings and summaries of whole trials. */
+import { describe, expect, test } from "vitest";
+import { findScenario, parseSource } from "../campaign/library.ts";
+import { resolveScenario } from "../scenario/scenario.ts";
+import { parseScenarioFile } from "../scenario/scenario-file.ts";
+import { CHECK_NAMES } from "./coverage.ts";
+import { lossesOf } from "./losses.ts";
+import { OBSERVATION_KINDS } from "./observation-kinds.ts";
+import { briefly, groupedOutages } from "./summary/format-outcome.ts";
+import { formatSummary, summarize } from "./summary/summary.ts";
+import { runTrial } from "./trial.ts";
+
+function run(name, { set = {}, seed = "1", ...options } = {}) {
+  const file = name.includes("\n")
+    ? parseScenarioFile(name, "test.yaml")
+    : parseSource(findScenario(name, "."));
+  const overrides = Object.entries(set).map(([key, value]) => ({ key, value }));
+  return runTrial({
+    scenario: resolveScenario(file, seed, overrides, [], options.variant),
+    seed,
+    ...options,
+  });
+}
+
+const text = (result) => formatSummary(summarize(result));
+const SHORT = { duration: "3s" };
+const withFaults = (faults) =>
+  `name: t\ndescription: t\nduration: 3s\ntimeouts: fast\ntopics: [{ name: orders }]\nproducers: [{ rate: 5 }]\nfaults: [${faults}]\n`;
+
+describe("status", () => {
+  test("a loss to a known bug names the bug, its versions, its report and the operator's actions", () => {
+    const result = run("scenarios/claims/K-31-rebuilt.yaml");
+    expect(result).toMatchObject({ status: "known-bug", verdict: "held" });
+    const [headline, ...rows] = text(result).split("\n");
+    expect(headline).toBe(
+      "KNOWN KAFKA BUG  54 of 240 acknowledged records were lost (acks=all, min.insync.replicas=2)",
+    );
+    expect(rows.join("\n")).toMatch(
+      /former-replica-eligible \(Kafka 4\.1 to 4\.4\)[\s\S]*docs\/finds\/lost-partition/,
+    );
+    expect(rows.filter((row) => row.includes("operator: reassign orders-1"))).toHaveLength(2);
+    expect(lossesOf(result)).toMatchObject([
+      { cause: "former-replica-eligible", status: "known-bug", records: 54 },
+    ]);
+  });
+
+  test("a loss that Kafka documents is expected", () => {
+    const result = run("jepsen-2013");
+    expect(result).toMatchObject({ status: "expected", verdict: "held" });
+    expect(text(result)).toMatch(/^EXPECTED {2}526 of 1,976 acknowledged records were lost/);
+  });
+
+  test("reprocessing is expected although no check fails", () => {
+    const result = run("paused-member");
+    expect(result).toMatchObject({ status: "expected", outside: [] });
+    expect(text(result)).toMatch(/^EXPECTED {2}\d+ records reprocessed/);
+  });
+
+  test("gaps that compaction leaves are not damage", () => {
+    const result = run("compaction", { set: { duration: "15s" } });
+    expect(result.outside.length).toBeGreaterThan(0);
+    expect(result.status).toBe("passed");
+  });
+
+  test("a violation comes first, even if nothing was lost", () => {
+    const result = run("healthy", { set: SHORT, variant: "expose-uncommitted" });
+    expect(result.outcome.lost).toBe(0);
+    expect(text(result)).toMatch(/^VIOLATED {2}\w+ failed at /);
+  });
+
+  test("a trial that reaches a limit is inconclusive, and its final checks are skipped", () => {
+    const result = run("healthy", { limits: { maxEvents: 3000 } });
+    expect(result).toMatchObject({ status: "inconclusive", verdict: "unknown" });
+    expect(text(result)).toMatch(/^INCONCLUSIVE {2}.*maxEvents/);
+    expect(result.coverage.evaluated).not.toContain("Convergence");
+    expect(result.coverage.evaluated).not.toContain("lost-write");
+  });
+
+  test("an outage has the same duration in the outcome, the headline and the details", () => {
+    const result = run("rack-failure", { set: { kafka: "4.4", load: "0.2" } });
+    const duration = briefly(result.outcome.longestOutage);
+    const [{ from, to }] = groupedOutages(result.outcome);
+    expect(to - from).toBe(result.outcome.longestOutage);
+    expect(text(result)).toMatch(
+      new RegExp(`^PASSED .* no writes for ${duration}\n.*Outage .* ${duration} `),
+    );
+  });
+});
+
+describe("coverage", () => {
+  const names = ({ coverage }) => [
+    ...coverage.evaluated,
+    ...coverage.skipped.map(({ check }) => check),
+  ];
+  const reason = ({ coverage }, name) =>
+    coverage.skipped.find(({ check }) => check === name)?.reason;
+
+  test("every check is either evaluated or skipped with a reason", () => {
+    const result = run("healthy", { set: SHORT });
+    expect(names(result).sort()).toEqual([...CHECK_NAMES].sort());
+    expect(result.coverage.evaluated).toEqual(
+      expect.arrayContaining(["OrderPerKey", "duplicate", "Convergence"]),
+    );
+    expect(reason(result, "SumKept")).toBe("nothing in this trial exercised it");
+    expect(result.coverage.exempt).toEqual({ loss: 0, stall: 0, duplicate: 0 });
+  });
+
+  test("a check that the settings turn off is skipped", () => {
+    const result = run("healthy", { set: { ...SHORT, "enable.idempotence": "false" } });
+    expect(reason(result, "duplicate")).toMatch(/idempotence/);
+    expect(reason(run("healthy", { set: SHORT, invariants: false }), "OrderPerKey")).toMatch(
+      /turned off/,
+    );
+  });
+
+  test("an open waiver shows as an exempt share", () => {
+    const { exempt } = run("power-loss-everywhere").coverage;
+    expect(exempt.loss).toBeGreaterThan(0);
+    expect(exempt.loss).toBeLessThan(1);
+  });
+});
+
+test.each([
+  ["{ kill: b1, at: 1m }", "the load had already ended"],
+  ["{ kill: b1, when: isr(orders-0) is 1 }", "its trigger never occurred"],
+  ['{ kill: "except(brokers, brokers)", at: 1s }', "its target matched no node"],
+])("the fault %s gets a warning", (fault, why) => {
+  expect(run(withFaults(fault)).warnings).toEqual([expect.stringContaining(`never fired: ${why}`)]);
+});
+
+test("a fault that fires gets no warning", () => {
+  expect(
+    run(withFaults("{ kill: b1, at: 1s }, { kill: b2, when: isr(orders-0) shrinks }")).warnings,
+  ).toEqual([]);
+});
+
+test("custom checks can subscribe to every observation that trials emit", () => {
+  const kinds = new Set();
+  const onWorld = ({ world }) => world.observers.onAny(({ kind }) => kinds.add(kind));
+  for (const kafka of ["3.9", "4.4"])
+    for (const seed of ["1", "5"]) run("swarm", { set: { kafka }, seed, onWorld });
+  expect(kinds.size).toBeGreaterThan(60);
+  expect([...kinds].filter((kind) => !OBSERVATION_KINDS.includes(kind))).toEqual([]);
+});
