@@ -1,6 +1,6 @@
 /**
- * The rules of Kafka and ZooKeeper that comments and tests cite, `[REP-41]`, with one sentence each. The
- * data are `rules.json`; the code cites each rule where it follows it.
+ * The Kafka and ZooKeeper rules that comments and tests cite, such as `[REP-41]`, with one sentence
+ * each. The data is in `rules.json`.
  */
 import data from "./rules.json" with { type: "json" };
 
@@ -10,11 +10,11 @@ export interface Rule {
   readonly description: string;
   /** Heading of its table. */
   readonly section: string;
-  /** Why the model does without it; absent: it is there. */
+  /** Why the rule is not modeled. Undefined if it is. */
   readonly leftOut: string | undefined;
 }
 
-/** By id; `GRP` stands for those rules of the family that nothing cites yet. */
+/** By rule id. A bare prefix such as `GRP` covers that family's uncited rules. */
 export const LEFT_OUT: { readonly [rule: string]: string } = data.leftOut;
 
 export const RULES: readonly Rule[] = Object.entries(data.rules).flatMap(([section, rules]) =>

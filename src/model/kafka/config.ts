@@ -1,8 +1,8 @@
 /**
- * Broker and topic configuration under Kafka's own keys, with the defaults of 3.9.
+ * Broker and topic configuration, with Kafka's keys and the defaults of 3.9.
  *
- * Times are in the unit that the key names. "No limit" (2^63 - 1 in Kafka) is `NO_LIMIT`. The feature
- * switches follow under `feature.*`: they are the testbed's, one value per generation.
+ * Times use the unit in the key. Kafka's 2^63 - 1 is `NO_LIMIT`. The `feature.*` keys are not
+ * Kafka's: each switches one behavior that differs between releases.
  */
 
 /** Stands for Long.MAX_VALUE. */
@@ -11,9 +11,9 @@ export const NO_LIMIT = Number.MAX_SAFE_INTEGER;
 export const BROKER_DEFAULTS = {
   "zookeeper.session.timeout.ms": 18_000,
   "zookeeper.max.in.flight.requests": 10,
-  /** Of KRaft alone, like all with `controller.quorum`, `metadata`, `broker.session` [KRA-7]. */
+  /** KRaft only, like all `controller.quorum`, `metadata` and `broker.session` keys [KRA-7]. */
   "controller.quorum.election.timeout.ms": 1_000,
-  /** A feature, chosen when disks are formatted: with 1 the voters of the quorum may change (KIP-853). */
+  /** A feature level set when formatting. Level 1 enables dynamic voters (KIP-853). */
   "kraft.version": 0,
   "controller.quorum.election.backoff.max.ms": 1_000,
   "controller.quorum.fetch.timeout.ms": 2_000,
@@ -29,7 +29,7 @@ export const BROKER_DEFAULTS = {
   "broker.session.timeout.ms": 9_000,
   "initial.broker.registration.timeout.ms": 60_000,
   "unclean.leader.election.interval.ms": 300_000,
-  /** KIP-966: who left the ISR below `min.insync.replicas` may still be elected [ELR-2]. */
+  /** KIP-966: a replica that left the ISR below `min.insync.replicas` can still be elected [ELR-2]. */
   "eligible.leader.replicas.enable": false,
   "controller.socket.timeout.ms": 30_000,
   "request.timeout.ms": 30_000,
@@ -55,9 +55,12 @@ export const BROKER_DEFAULTS = {
   "num.replica.fetchers": 1,
   "max.incremental.fetch.session.cache.slots": 1_000,
   "replica.high.watermark.checkpoint.interval.ms": 5_000,
-  /** Names separated by commas: each is a disk of its own, as far as failures go. */
+  /** Comma-separated names. Each directory fails independently. */
   "log.dirs": "logs",
-  /** Of KRaft: a broker ends that can tell no controller of a failed disk for so long [BRK-14]. */
+  /**
+   * KRaft: a broker exits if it cannot report a failed disk to the controller within this time
+   * [BRK-14].
+   */
   "log.dir.failure.timeout.ms": 30_000,
   "log.segment.bytes": 1_073_741_824,
   "log.roll.ms": 604_800_000,
@@ -67,7 +70,10 @@ export const BROKER_DEFAULTS = {
   "log.initial.task.delay.ms": 30_000,
   "log.flush.interval.messages": NO_LIMIT,
   "log.flush.interval.ms": NO_LIMIT,
-  /** Never again after the first time: `flush.ms` alone protects nothing (known weakness) [LOG-27]. */
+  /**
+   * By default the flush task runs only once, so `flush.ms` alone has no effect (known weakness)
+   * [LOG-27].
+   */
   "log.flush.scheduler.interval.ms": NO_LIMIT,
   "log.flush.offset.checkpoint.interval.ms": 60_000,
   "log.flush.start.offset.checkpoint.interval.ms": 60_000,
@@ -104,8 +110,8 @@ export const BROKER_DEFAULTS = {
   "transactional.id.expiration.ms": 604_800_000,
   "transaction.remove.expired.transaction.cleanup.interval.ms": 3_600_000,
   /**
-   * A feature, chosen when disks are formatted: with 2, as since 4.0, each end of a transaction raises its
-   * producer's epoch (KIP-890, part 2) [TV2-10].
+   * A feature level set when formatting. With level 2, the default since 4.0, ending a transaction
+   * bumps the producer epoch (KIP-890, part 2) [TV2-10].
    */
   "transaction.version": 0,
   /** Since 3.6 (KIP-890, part 1) [TXN-50]. */
@@ -118,37 +124,55 @@ export const BROKER_DEFAULTS = {
   "feature.effectiveMinIsrCapped": true,
   "feature.isrEligibilityByLiveness": true,
   "feature.nonAssignedFetchRejected": true,
-  /** Since 3.9.1 (KAFKA-18991): an answer to a fetch of an older leader epoch is left alone [REP-91]. */
+  /** Since 3.9.1 (KAFKA-18991): a fetch response from an older leader epoch is ignored [REP-91]. */
   "feature.fetchAnswersFenced": true,
-  /** In 3.9.2: a fenced producer's batch is refused for its epoch, not for its transaction [PID-2]. */
+  /**
+   * In 3.9.2: a fenced producer's batch fails on its epoch, not on transaction verification
+   * [PID-2].
+   */
   "feature.oldEpochsFirst": true,
-  /** Since 1.1 (KIP-227): full fetch requests only when off [REP-67]. */
+  /** Since 1.1 (KIP-227). When off, every fetch request is a full one [REP-67]. */
   "feature.fetchSessions": true,
-  /** On since 4.0 (KIP-996): who cannot win does not depose a healthy quorum leader. */
+  /** On since 4.0 (KIP-996): a voter that cannot win does not depose a healthy quorum leader. */
   "feature.preVote": false,
-  /** On since 4.0 (KAFKA-18106): a broker's next life is taken out of its ISRs when it registers [BRK-11]. */
+  /**
+   * On since 4.0 (KAFKA-18106): a new incarnation is removed from its ISRs when it registers
+   * [BRK-11].
+   */
   "feature.registrationLeavesIsr": false,
-  /** On since 4.0: only time ends a broker's session, so one that was stopped is let in again when it is over. */
+  /**
+   * On since 4.0: a broker session ends only by timeout, so a stopped broker must wait for it to
+   * re-register.
+   */
   "feature.sessionsEndByTime": false,
-  /** Since 4.0 (KIP-848): coordinators of groups go by what they have written [CRT-1]. */
+  /** Since 4.0 (KIP-848): the group coordinator applies records when it appends them [CRT-1]. */
   "feature.coordinatorRuntime": false,
-  /** Since 4.0: tasks of the controller look for old sessions and missing leaders all the time. */
+  /** Since 4.0: the controller checks for expired sessions and missing leaders on a fixed schedule. */
   "feature.periodicTasks": false,
-  /** Since 4.1 (KAFKA-14145): who waits for metadata hears at once that more is committed [MET-2]. */
+  /**
+   * Since 4.1 (KAFKA-14145): parked metadata fetches complete when the high watermark advances
+   * [MET-2].
+   */
   "feature.tellsCommitted": false,
-  /** Since 4.1: a fenced producer is told so before anybody asks about its transaction [TV2-23]. */
+  /** Since 4.1: the producer epoch is checked before the transaction is verified [TV2-23]. */
   "feature.verifiesByEpoch": false,
   /** Since 4.3 (KAFKA-19975): a reassignment waits for the replicas that it adds [QCT-40]. */
   "feature.reassignmentAwaitsAdded": false,
-  /** In 4.3 and later: voters that fetch are not told of their quorum leader's epoch again [KRA-15]. */
+  /** Since 4.3: BeginQuorumEpoch is not resent to voters that are fetching [KRA-15]. */
   "feature.announcesToSilent": false,
-  /** In 4.3 and later: brokers ask other voters only when a request to the quorum leader fails [KRA-22]. */
+  /** Since 4.3: brokers try other voters only when a request to the quorum leader fails [KRA-22]. */
   "feature.observersKeepLeader": false,
-  /** In no release: a leader that has missed an epoch forgets its followers' log ends, as a new one does [C-1h]. */
+  /**
+   * Not in any release: a leader that missed an epoch resets its followers' log end offsets, like a
+   * new leader [C-1h].
+   */
   "feature.missedElectionsCount": false,
-  /** In no release: a leader passes over a state that it knows, and its proposal stands [MET-6]. */
+  /**
+   * Not in any release: a leader ignores a partition state that it already has and keeps its ISR
+   * proposal [MET-6].
+   */
   "feature.knownStateIsNoNews": false,
-  /** In no release: who is taken away is no eligible leader replica any more [K-31]. */
+  /** Not in any release: a removed replica also leaves the ELR [K-31]. */
   "feature.onlyReplicasAreEligible": false,
 } as const;
 
@@ -181,7 +205,7 @@ export const TOPIC_KEYS = {
 
 export type TopicConfigKey = keyof typeof TOPIC_KEYS;
 export type TopicConfig = { readonly [K in TopicConfigKey]: BrokerConfig[(typeof TOPIC_KEYS)[K]] };
-/** Overrides as `/config/topics/<t>` holds them: strings. */
+/** String overrides, as stored in `/config/topics/<t>`. */
 export type TopicOverrides = { readonly [key: string]: string };
 
 /** 3.9's defaults with `overrides` on top. */
@@ -189,7 +213,7 @@ export function brokerConfig(overrides: Partial<BrokerConfig> = {}): BrokerConfi
   return { ...(BROKER_DEFAULTS as BrokerConfig), ...overrides };
 }
 
-/** A setting that came as text, in the type that the key has. */
+/** Parses a setting into the type of `like`. */
 export function parseSetting(
   text: string,
   like: string | number | boolean,
@@ -199,14 +223,17 @@ export function parseSetting(
   return text.trim();
 }
 
-/** The one setting that 3.6 made two of: it counts for both as long as they have no limit of their own. */
+/** Kafka 3.6 split this setting in two. It applies to each of them that has no limit of its own. */
 const TIMESTAMP_DIFFERENCE = "message.timestamp.difference.max.ms";
 const TIMESTAMP_LIMITS = [
   "message.timestamp.before.max.ms",
   "message.timestamp.after.max.ms",
 ] as const;
 
-/** The broker's defaults with a topic's own settings on top. Those that change nothing are ignored. */
+/**
+ * Applies a topic's overrides to the broker's defaults. Settings that the model does not use are
+ * ignored.
+ */
 export function topicConfig(broker: BrokerConfig, overrides: TopicOverrides): TopicConfig {
   const config: { [key: string]: string | number | boolean } = {};
   for (const [key, brokerKey] of Object.entries(TOPIC_KEYS)) {
@@ -223,7 +250,7 @@ export function topicConfig(broker: BrokerConfig, overrides: TopicOverrides): To
   return config as TopicConfig;
 }
 
-/** Whether the cleaner has to do with the topic: it may have retention as well [LOG-42]. */
+/** Whether the topic is compacted. It may have retention as well [LOG-42]. */
 export function isCompacted(config: TopicConfig): boolean {
   const policy = config["cleanup.policy"];
   return policy !== "delete" && policy.includes("compact");

@@ -1,6 +1,6 @@
 /**
- * The seams inside a broker: what its data plane (replica manager) and its control plane (registration,
- * controller, metadata cache, ISR changes) ask of each other.
+ * The interfaces between a broker's data plane (the replica manager) and its control plane
+ * (registration, controller, metadata cache and ISR changes).
  */
 
 import type { RequestBody, ResponseBody } from "../../protocol/apis.ts";
@@ -28,7 +28,7 @@ import type {
 } from "../../protocol/messages/data.ts";
 import type { TopicConfig } from "./config.ts";
 
-/** Where broker ids live in the network. */
+/** Maps broker ids to network nodes. */
 export interface Addresses {
   /** Node id of a broker; undefined for an id that never existed. */
   nodeOf(brokerId: number): number | undefined;
@@ -37,15 +37,18 @@ export interface Addresses {
 /** The metadata cache, filled by the control plane only [CTL-99, MET-4]. */
 export interface MetadataView {
   isAlive(brokerId: number): boolean;
-  /** Whether a broker may be followed: in KRaft also one that is fenced [MET-7]. */
+  /** Whether a broker can be followed. In KRaft this includes fenced brokers [MET-7]. */
   isKnown(brokerId: number): boolean;
-  /** Whether a follower, in the life in which it fetched last, may join an ISR; -1: not known. */
+  /** Whether a follower may join an ISR, given the broker epoch of its last fetch (-1 if unknown). */
   mayJoin(brokerId: number, brokerEpoch: number): boolean;
-  /** Whether a fetch is of an earlier life of its broker [MET-9]; never with ZooKeeper. */
+  /**
+   * Whether a fetch comes from an earlier incarnation of its broker [MET-9]. Always false with
+   * ZooKeeper.
+   */
   isFormerLife(brokerId: number, brokerEpoch: number): boolean;
   /** Whether the members of an ISR are proposed with their epochs (KIP-903). */
   readonly hasBrokerEpochs: boolean;
-  /** How often partitions were taken out. */
+  /** Incremented whenever partitions are removed. */
   readonly removals: number;
   /** True if the partition is known to exist somewhere. */
   contains(topic: string, partition: number): boolean;
@@ -58,11 +61,11 @@ export interface MetadataView {
 export interface TopicConfigs {
   /** Broker defaults when the topic is unknown. */
   get(topic: string): TopicConfig;
-  /** False while a broker that starts has not read them: Kafka loads no log before. */
+  /** False until a starting broker has read the configurations. Kafka loads no log before that. */
   readonly areRead: boolean;
 }
 
-/** A proposal of a leader for its ISR [ISR-1]. */
+/** A leader's proposed ISR change [ISR-1]. */
 export interface IsrProposal {
   readonly topic: string;
   readonly topicId: string;
@@ -74,7 +77,7 @@ export interface IsrProposal {
   readonly isrEpochs?: readonly number[];
   readonly leaderRecoveryState: number;
 }
-/** Per-partition answer, error code NONE included [ISR-6]. */
+/** The response for one partition, including success [ISR-6]. */
 export interface IsrAnswer {
   readonly errorCode: number;
   readonly leaderId: number;
@@ -89,13 +92,13 @@ export interface IsrChanger {
   submit(proposal: IsrProposal, answered: (answer: IsrAnswer) => void): boolean;
 }
 
-/** A connection to a broker for requests in order; made anew after a loss. */
+/** An ordered connection to a broker, reopened after a failure. */
 export interface BrokerChannel {
-  /** False: the next request has to make a connection first. */
+  /** If false, the next request opens a connection first. */
   readonly isConnected: boolean;
   /**
-   * Sends when possible; `answered` gets the response, or null when the connection was lost, could not
-   * be made, or no answer came within `timeoutMs`.
+   * Sends when possible. `answered` receives the response, or null on a connection failure or after
+   * `timeoutMs`.
    */
   send<A extends keyof RequestBody>(
     api: A,
@@ -103,16 +106,19 @@ export interface BrokerChannel {
     timeoutMs: number,
     answered: (response: ResponseBody[A] | null) => void,
   ): void;
-  /** Drops what is queued and in flight without answers, and closes the connection. */
+  /** Closes the connection and drops all requests without calling their callbacks. */
   close(): void;
 }
 
-/** What the broker's shell hands to the replica manager. */
+/** The requests that the broker passes to the replica manager. */
 export interface DataPlane {
-  /** Applies per partition [CTL-36.3]; broker and controller epochs were checked by the shell. */
+  /**
+   * Applies each partition's state [CTL-36.3]. The caller has checked the broker and controller
+   * epochs.
+   */
   becomeLeaderOrFollower(request: LeaderAndIsrRequest): LeaderAndIsrResponse;
   stopReplicas(request: StopReplicaRequest): StopReplicaResponse;
-  /** `respond(null)`: acks=0 and all went well; `disconnect`: acks=0 and something failed [REP-33]. */
+  /** With acks=0, success calls `respond(null)` and failure calls `disconnect` [REP-33]. */
   produce(
     request: ProduceRequest,
     respond: (response: ProduceResponse | null) => void,
@@ -120,7 +126,7 @@ export interface DataPlane {
   ): void;
   fetch(request: FetchRequest, respond: (response: FetchResponse) => void): void;
   listOffsets(request: ListOffsetsRequest): ListOffsetsResponse;
-  /** Answers when all live replicas have moved their log starts, or at the time-out [REP-111]. */
+  /** Responds when all live replicas have advanced their log start offsets, or on timeout [REP-111]. */
   deleteRecords(
     request: DeleteRecordsRequest,
     respond: (response: DeleteRecordsResponse) => void,
@@ -128,10 +134,13 @@ export interface DataPlane {
   alterReplicaLogDirs(request: AlterReplicaLogDirsRequest): AlterReplicaLogDirsResponse;
   describeLogDirs(request: DescribeLogDirsRequest): DescribeLogDirsResponse;
   offsetForLeaderEpoch(request: OffsetForLeaderEpochRequest): OffsetForLeaderEpochResponse;
-  /** The broker began to stop: who becomes a follower from now on does not fetch [REP-25]. */
+  /** Shutdown has started, so new followers do not start fetching [REP-25]. */
   prepareShutdown(): void;
-  /** Orderly stop: fetchers stop, logs are flushed, checkpoints and the clean marker are written. */
+  /**
+   * Graceful shutdown: stops fetchers, flushes logs, and writes the checkpoints and clean shutdown
+   * marker.
+   */
   shutdown(done: () => void): void;
-  /** Partitions whose log directory is offline, for the controller. */
+  /** Whether a log directory is offline. */
   readonly logDirOffline: boolean;
 }

@@ -10,7 +10,7 @@ import { TestCluster } from "./testing/test-cluster.ts";
 
 const FAULTS = 12;
 
-/** One fault of a random kind; what has to be taken back is added to `undo`. */
+/** Injects one random fault and adds its cleanup to `undo`. */
 function strike(cluster: TestCluster, undo: (() => void)[]): void {
   const { world } = cluster;
   const random = world.random.stream("test/chaos");
@@ -68,13 +68,13 @@ function chaos(seed: string, variant?: VariantId): TestCluster {
     cluster.run(random.between(0, 15));
   }
   for (const action of undo) action();
-  // A stop under way ends by itself; whoever is down then is started again.
+  // Let shutdowns in progress finish, then start every stopped broker.
   cluster.run(60);
   for (const node of cluster.brokers) cluster.world.start(node);
   return cluster;
 }
 
-/** Leaders by partition and epoch that claimed more than one. */
+/** The partition epochs that had more than one leader. */
 function doubleLeaders(cluster: TestCluster): string[] {
   const leaders = new Map<string, number>();
   const doubled: string[] = [];

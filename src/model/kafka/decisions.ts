@@ -1,4 +1,4 @@
-/** The decisions of Kafka's brokers and controllers, as the newest release that is modelled takes them. */
+/** All decision points of brokers and controllers, with their default behavior. */
 import { CONTROLLER } from "./controller/decisions.ts";
 import { GROUPS } from "./coordinator/decisions.ts";
 import { TRANSACTIONS } from "./coordinator/transaction/decisions.ts";

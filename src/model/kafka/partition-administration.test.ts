@@ -1,4 +1,4 @@
-/** Who holds and who leads partitions, as administrators want it: reassignment, elections, old tools. */
+/** Tests partition administration: reassignments, elections and the old ZooKeeper-based tools. */
 import { describe, expect, test } from "vitest";
 import type { ResponseBody } from "../../protocol/apis.ts";
 import { ErrorCode } from "../../protocol/errors.ts";
@@ -63,11 +63,11 @@ describe("reassignment", () => {
     expect(refused.errorCode).toBe(ErrorCode.NOT_CONTROLLER);
   });
 
-  test("a target that is down: pending, cancelled, begun again [CTL-80] [CTL-85]", () => {
+  test("a reassignment to a broker that is down stays pending, is canceled and restarts [CTL-80] [CTL-85]", () => {
     const cluster = booted({ brokers: 5 });
     cluster.createAssigned("t", [1, 2, 3]);
     cluster.append(1, "t", "a");
-    // Broker 5 cannot fetch: it joins no ISR.
+    // Broker 5 cannot fetch, so it never joins the ISR.
     const heal = cluster.isolate(cluster.broker(5), [cluster.broker(1), cluster.broker(2)]);
     expect(reassign(cluster, [2, 3, 5])).toBe(ErrorCode.NONE);
     cluster.run(3);
@@ -84,7 +84,8 @@ describe("reassignment", () => {
         ],
       },
     ]);
-    // Once it is dead it is a new replica that does not live, though the reassignment is adding it [CTL-81].
+    // Once dead, it is rejected as a new replica, although the reassignment is already adding it
+    // [CTL-81].
     cluster.world.kill(cluster.broker(5));
     cluster.until(() => !cluster.registered(5), 60);
     cluster.run(1);
@@ -94,7 +95,7 @@ describe("reassignment", () => {
     cluster.run(1);
     expect(reassign(cluster, null)).toBe(ErrorCode.NONE);
     cluster.run(3);
-    // The origin comes back in the order that it had within the target (known weakness).
+    // The original replicas are restored in their order within the target (known weakness).
     expect(assignment(cluster)).toEqual([
       { replicas: [2, 3, 1], addingReplicas: [], removingReplicas: [] },
     ]);
@@ -105,7 +106,7 @@ describe("reassignment", () => {
     expect(cluster.state("t-0")).toMatch(/^2\/\d+\/\d+ \[[235],[235],[235]\]$/);
   });
 
-  test("survives its controller: the topic node says everything [CTL-86] [CTL-10]", () => {
+  test("survives a controller failover, because the topic znode has its state [CTL-86] [CTL-10]", () => {
     const cluster = booted({ brokers: 5 });
     cluster.createAssigned("t", [2, 3, 4]);
     cluster.append(2, "t", "a");
@@ -121,7 +122,7 @@ describe("reassignment", () => {
     expect(assignment(cluster)?.[0]?.replicas).toEqual([3, 4, 5]);
   });
 
-  test("goes on where leaders write the ISR themselves [CTL-83] [ISR-10]", () => {
+  test("completes when leaders write the ISR themselves [CTL-83] [ISR-10]", () => {
     for (const controllerIsNew of [false, true]) {
       const own = { "feature.alterPartition": controllerIsNew };
       const cluster = booted({
@@ -203,7 +204,7 @@ describe("the znodes of the old tools [ZK-43]", () => {
     cluster.world.start(node);
   }
 
-  test("/admin/reassign_partitions: what can be is done, the rest is dropped [CTL-84.6]", () => {
+  test("/admin/reassign_partitions: valid entries run and the rest are dropped [CTL-84.6]", () => {
     const cluster = booted({ brokers: 4 });
     cluster.createAssigned("t", [1, 2]);
     const targets = [

@@ -1,4 +1,4 @@
-/** Reassignments that are cancelled or replaced: what is taken back, and that nobody waits for it. */
+/** Tests canceling and replacing reassignments. */
 import { describe, expect, test } from "vitest";
 import { ErrorCode } from "../../protocol/errors.ts";
 import { reassign } from "./testing/administrator.ts";
@@ -20,8 +20,8 @@ function assignment(cluster: TestCluster) {
 const deletedOn = (cluster: TestCluster) =>
   cluster.of("ReplicaStopped").flatMap(({ deleted, broker }) => (deleted ? [broker] : []));
 
-describe("a reassignment that is cancelled [CTL-80, CTL-82]", () => {
-  test("takes down what was added, in the ISR or not, and tells the others [CTL-82, CTL-84]", () => {
+describe("a canceled reassignment [CTL-80, CTL-82]", () => {
+  test("removes the added replicas, in sync or not, and notifies the others [CTL-82, CTL-84]", () => {
     const cluster = booted(5);
     // Broker 5 cannot fetch, broker 4 joins the ISR: the reassignment waits [CTL-83].
     const heal = cluster.isolate(cluster.broker(5), [cluster.broker(1)]);
@@ -34,7 +34,7 @@ describe("a reassignment that is cancelled [CTL-80, CTL-82]", () => {
     });
     expect(reassign(cluster, null)).toBe(ErrorCode.NONE);
     cluster.run(2);
-    // Out of the ISR with an epoch of its own, then the new replica list with another.
+    // Leaving the ISR takes one epoch, and the new replica list takes another.
     expect(cluster.history("t-0").slice(-2)).toEqual(["1/2/3 [1,2,3]", "1/3/4 [1,2,3]"]);
     const back = { replicas: [1, 2, 3], addingReplicas: [], removingReplicas: [] };
     expect(assignment(cluster)).toEqual(back);
@@ -45,7 +45,7 @@ describe("a reassignment that is cancelled [CTL-80, CTL-82]", () => {
     expect(seen).toMatchObject({ broker: 1, leaderEpoch: 3, isr: [1, 2, 3] });
   });
 
-  test("does not wait for replicas of old that are not in sync: nothing is being moved [CTL-82]", () => {
+  test("does not wait for original replicas that are out of sync [CTL-82]", () => {
     const cluster = booted(5);
     expect(reassign(cluster, [1, 2, 3, 5])).toBe(ErrorCode.NONE);
     cluster.world.kill(cluster.broker(5));
@@ -82,7 +82,7 @@ describe("a reassignment that is cancelled [CTL-80, CTL-82]", () => {
     expect(cluster.append(1, "t", "b")).toBe(ErrorCode.NONE);
   });
 
-  test("another target keeps the origin and drops what it does not need [CTL-80, CTL-82]", () => {
+  test("a new target keeps the original replicas and drops unneeded ones [CTL-80, CTL-82]", () => {
     const cluster = booted(6);
     expect(reassign(cluster, [1, 4, 5])).toBe(ErrorCode.NONE);
     cluster.world.kill(cluster.broker(5));

@@ -1,11 +1,11 @@
 /**
- * What a release of Kafka decides otherwise.
+ * Behavior that differs between Kafka releases.
  *
- * `decisions.ts` has the decisions of the release whose defaults `config.ts` has. Each setting `feature.*`
- * stands for a difference between releases, and its row here says which decisions take the place of the
- * usual ones when it is not at its default. A release is a set of such settings: it replaces a decision by
- * adding a setting to `config.ts` and its row to `DIFFERENCES`, with the new decision as a pure function,
- * and is no condition inside the model. What a variant replaces comes on top.
+ * `decisions.ts` and the defaults in `config.ts` describe one release. Each `feature.*` setting
+ * stands for one difference, and its row here lists the decisions to override when it is not at its
+ * default. A release is a set of these settings. To model a new difference, add a setting to
+ * `config.ts` and a row to `DIFFERENCES` instead of a condition in the model. A variant's overrides
+ * are applied last.
  */
 
 import { ErrorCode } from "../../protocol/errors.ts";
@@ -16,17 +16,17 @@ import { KAFKA, type KafkaDecisions } from "./decisions.ts";
 
 type Feature = Extract<keyof BrokerConfig, `feature.${string}`>;
 
-/** Later rows lie on top of earlier ones. */
+/** Later rows override earlier ones. */
 const DIFFERENCES: { readonly [K in Feature]: Replaced<KafkaDecisions> } = {
   /** Before 2.7 a follower asked for the end of its epoch before it fetched. */
   "feature.truncationOnFetch": { replica: { truncation: () => "beforeFetch" } },
 
-  /** Before 0.11 a follower knew no epochs, and cut to its own high watermark (KIP-101). */
+  /** Before 0.11 there were no epochs, and a follower truncated to its own high watermark (KIP-101). */
   "feature.truncation": {
     replica: { truncation: () => "highWatermark", sendsLeaderEpoch: () => false },
   },
 
-  /** Before 3.7 the high watermark went on while the ISR was too small for writes (KAFKA-15583). */
+  /** Before 3.7 the high watermark advanced even below min ISR (KAFKA-15583). */
   "feature.hwGatedByMinIsr": { replica: { mayAdvance: () => true } },
 
   /** Before 3.7 a partition with fewer replicas than `min.insync.replicas` took no writes with acks=all. */
@@ -35,25 +35,25 @@ const DIFFERENCES: { readonly [K in Feature]: Replaced<KafkaDecisions> } = {
   /** Before 2.7 leaders wrote their ISR to ZooKeeper themselves (KIP-497). */
   "feature.alterPartition": { controller: { asksControllerForIsr: () => false } },
 
-  /** Before 3.3 nobody asked whether a replica's broker lives before it joined the ISR (KIP-841). */
+  /** Before 3.3 a replica could join the ISR even if its broker was down (KIP-841). */
   "feature.isrEligibilityByLiveness": {
     replica: { isEligible: () => true },
     controller: { isEligible: () => true },
   },
 
-  /** Before 3.3 the leader answered brokers that hold no replica with nothing. */
+  /** Before 3.3 a fetch from a broker without a replica got an empty response instead of an error. */
   "feature.nonAssignedFetchRejected": { replica: { refuseUnassigned: () => ErrorCode.NONE } },
 
-  /** Before 3.9.1 an answer to a fetch of an older leader epoch was applied (KAFKA-18991). */
+  /** Before 3.9.1 a fetch response from an older leader epoch was applied (KAFKA-18991). */
   "feature.fetchAnswersFenced": { replica: { isOfPresentEpoch: () => true } },
 
-  /** In 3.6 a producer that was fenced during its verification heard INVALID_TXN_STATE. */
+  /** In 3.6 a producer that was fenced during verification got INVALID_TXN_STATE. */
   "feature.oldEpochsFirst": { log: { refusesOldEpochFirst: () => false } },
 
   /** Before 1.1 each fetch named all partitions (KIP-227). */
   "feature.fetchSessions": { replica: { usesFetchSessions: () => false } },
 
-  /** Since 4.0 who cannot win does not depose a healthy quorum leader (KIP-996). */
+  /** Since 4.0 a voter that cannot win does not depose a healthy quorum leader (KIP-996). */
   "feature.preVote": {
     quorum: {
       asksBeforeStanding: (voters) => voters > 1,
@@ -63,17 +63,17 @@ const DIFFERENCES: { readonly [K in Feature]: Replaced<KafkaDecisions> } = {
     },
   },
 
-  /** Since 4.0 a broker's next life is taken out of its ISRs when it registers (KAFKA-18106). */
+  /** Since 4.0 a new incarnation is removed from its ISRs when it registers (KAFKA-18106). */
   "feature.registrationLeavesIsr": {
     quorumController: { leavesIsrWhenRegistered: () => true },
   },
 
-  /** Since 4.0 heartbeats alone make a session, and only time ends it, be the broker fenced or not. */
+  /** Since 4.0 a session starts with a heartbeat and ends only by timeout, even for a fenced broker. */
   "feature.sessionsEndByTime": {
     quorumController: { keepsSession: () => true, beginsSessionWhenRegistered: () => false },
   },
 
-  /** Since 4.0 sessions are looked at eight times in their length, and elections come by the clock. */
+  /** Since 4.0 sessions are checked eight times per timeout, and elections run on a fixed schedule. */
   "feature.periodicTasks": {
     quorumController: {
       sessionCheckPeriod: (timeout) => Math.floor(timeout / 8),
@@ -82,7 +82,7 @@ const DIFFERENCES: { readonly [K in Feature]: Replaced<KafkaDecisions> } = {
     },
   },
 
-  /** Since 4.0 a coordinator of groups goes by what it has written (KIP-848) [CRT-1]. */
+  /** Since 4.0 the group coordinator applies records when it appends them (KIP-848) [CRT-1]. */
   "feature.coordinatorRuntime": {
     groups: {
       countsWhenWritten: () => true,
@@ -104,15 +104,15 @@ const DIFFERENCES: { readonly [K in Feature]: Replaced<KafkaDecisions> } = {
     },
   },
 
-  /** Since 4.1 a leader looks at the producer's epoch before it asks about a transaction, of whichever version. */
+  /** Since 4.1 a leader checks the producer epoch before it verifies a transaction of any version. */
   "feature.verifiesByEpoch": { log: { verifiesByEpoch: () => true } },
 
-  /** Since 4.1 fetches of metadata are answered when more is committed (KAFKA-14145). */
+  /** Since 4.1 metadata fetches complete when the high watermark advances (KAFKA-14145). */
   "feature.tellsCommitted": { quorum: { tellsCommitted: () => true } },
 
   /**
-   * Since 4.3 a reassignment waits for the added replicas; for the others only if there are to be fewer
-   * (KAFKA-19975).
+   * Since 4.3 a reassignment waits for the added replicas, and for the others only if it shrinks
+   * the replica set (KAFKA-19975).
    */
   "feature.reassignmentAwaitsAdded": {
     quorumController: {
@@ -124,26 +124,32 @@ const DIFFERENCES: { readonly [K in Feature]: Replaced<KafkaDecisions> } = {
   /** In 4.3 a quorum leader repeats BeginQuorumEpoch only to voters that do not fetch. */
   "feature.announcesToSilent": { quorum: { announcesTo: (isFetching) => !isFetching } },
 
-  /** In 4.3 a broker fetches metadata from the leader that it knows for as long as that answers at all. */
+  /** In 4.3 a broker keeps fetching metadata from its known leader as long as that leader responds. */
   "feature.observersKeepLeader": { quorum: { observerLooksAround: () => false } },
 
-  /** In no release: who is taken away is no eligible leader replica any more. */
+  /** Not in any release: a removed replica also leaves the ELR. */
   "feature.onlyReplicasAreEligible": {
     quorumController: {
       isEligible: (mayLackRecords, isReplica) => !mayLackRecords && isReplica,
     },
   },
 
-  /** In no release: a leader that has missed an epoch forgets its followers' log ends, as a new one does. */
+  /**
+   * Not in any release: a leader that missed an epoch resets its followers' log end offsets, like a
+   * new leader.
+   */
   "feature.missedElectionsCount": {
     replica: { missedElection: (leaderEpoch, current) => leaderEpoch > current + 1 },
   },
 
-  /** In no release: a leader passes over a state that it knows, and its proposal stands. */
+  /**
+   * Not in any release: a leader ignores a partition state that it already has and keeps its ISR
+   * proposal.
+   */
   "feature.knownStateIsNoNews": { replica: { isNews: (isNewer) => isNewer } },
 };
 
-/** The decisions of a process with these settings, and with what a variant replaces. */
+/** The decisions for a process with this configuration and variant. */
 export function kafkaDecisions(
   config: BrokerConfig,
   variant: Replaced<KafkaDecisions>,

@@ -1,4 +1,4 @@
-/** Topics as administrators change them: deletion, growth, configuration, placement by racks. */
+/** Tests topic administration: deletion, adding partitions, configuration and rack-aware placement. */
 import { describe, expect, test } from "vitest";
 import { ErrorCode } from "../../protocol/errors.ts";
 import { assignment, booted, reassign } from "./testing/administrator.ts";
@@ -23,7 +23,7 @@ function configure(cluster: TestCluster, broker: number, settings: { [key: strin
 }
 
 describe("deletion of topics", () => {
-  test("everything goes; a topic of the same name is another one [CTL-75] [CTL-76]", () => {
+  test("removes everything, and a topic with the same name is a new topic [CTL-75] [CTL-76]", () => {
     const cluster = booted();
     cluster.createAssigned("t", [1, 2, 3]);
     cluster.append(1, "t", "a");
@@ -42,7 +42,7 @@ describe("deletion of topics", () => {
     expect(cluster.append(3, "t", "b")).toBe(ErrorCode.NONE);
   });
 
-  test("waits for a broker that is down, over a change of controllers [CTL-75] [CTL-10.5]", () => {
+  test("waits for a broker that is down, across a controller failover [CTL-75] [CTL-10.5]", () => {
     const cluster = booted({ brokers: 4 });
     cluster.createAssigned("t", [2, 3, 4]);
     cluster.world.kill(cluster.broker(4));
@@ -89,7 +89,7 @@ describe("deletion of topics", () => {
   });
 });
 
-describe("growth of topics", () => {
+describe("adding partitions", () => {
   function grow(
     cluster: TestCluster,
     count: number,
@@ -184,7 +184,7 @@ describe("configuration at run time", () => {
     expect(cluster.state("t-0")).toMatch(/^3\/\d+\/\d+ \[3\]$/);
   });
 
-  test("a topic made again has its own configuration [CTL-76]", () => {
+  test("a recreated topic has its own configuration [CTL-76]", () => {
     const cluster = booted();
     const topic = { name: "t", assignments: [{ partitionIndex: 0, brokerIds: [1, 2] }] };
     cluster.createTopic({ ...topic, configs: [{ name: "min.insync.replicas", value: "2" }] });

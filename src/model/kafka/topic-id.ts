@@ -1,4 +1,4 @@
-/** Ids of topics: what tells one from a deleted one of the same name. */
+/** Topic ids, which distinguish a topic from a deleted one with the same name. */
 import type { RandomStream } from "../../sim/index.ts";
 
 const UUID_ALPHABET = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_";

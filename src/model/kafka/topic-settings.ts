@@ -1,10 +1,10 @@
 /**
- * All settings that a topic may have in 3.9: their kinds, the values that they take, and the defaults of
- * those that change nothing here. They are stored and described all the same.
+ * All topic settings of Kafka 3.9, with their types and valid values. Settings that the model does
+ * not use are still stored and described, so their defaults are here too.
  */
 import { BROKER_DEFAULTS, TOPIC_KEYS, type TopicConfigKey, type TopicOverrides } from "./config.ts";
 
-/** With their numbers in DescribeConfigs. */
+/** The values are the type ids in DescribeConfigs. */
 export const SETTING_KIND = {
   boolean: 1,
   string: 2,
@@ -18,9 +18,9 @@ interface TopicSetting {
   readonly kind: keyof typeof SETTING_KIND;
   readonly least?: number;
   readonly most?: number;
-  /** The only values there are; of a list, its items. */
+  /** The allowed values, or the allowed items of a list. */
   readonly among?: readonly string[];
-  /** A form that the whole value has. */
+  /** A pattern that the whole value must match. */
   readonly form?: RegExp;
 }
 
@@ -71,7 +71,7 @@ const UNFOLLOWED: { readonly [name: string]: TopicSetting & { readonly value: st
   preallocate: { ...boolean, value: "false" },
   "remote.log.copy.disable": { ...boolean, value: "false" },
   "remote.log.delete.on.disable": { ...boolean, value: "false" },
-  // The brokers have no remote storage, and without it nobody can ask for it.
+  // The brokers have no remote storage, so it cannot be enabled.
   "remote.storage.enable": { kind: "boolean", form: /^false$/i, value: "false" },
   "segment.index.bytes": { ...int(4), value: "10485760" },
   "segment.jitter.ms": { ...long(0), value: "0" },
@@ -79,12 +79,12 @@ const UNFOLLOWED: { readonly [name: string]: TopicSetting & { readonly value: st
 
 const SETTINGS = new Map<string, TopicSetting>(Object.entries({ ...FOLLOWED, ...UNFOLLOWED }));
 
-/** What a topic has of a setting that changes nothing here, unless it has its own. */
+/** The defaults of the settings that the model does not use. */
 export const UNFOLLOWED_DEFAULTS: TopicOverrides = Object.fromEntries(
   Object.entries(UNFOLLOWED).map(([name, { value }]) => [name, value]),
 );
 
-/** What brokers call them. */
+/** Their broker-level names. */
 export const UNFOLLOWED_SYNONYMS: { readonly [name: string]: string } = {
   "compression.type": "compression.type",
   "compression.gzip.level": "compression.gzip.level",
@@ -102,22 +102,22 @@ export const UNFOLLOWED_SYNONYMS: { readonly [name: string]: string } = {
   "segment.jitter.ms": "log.roll.jitter.ms",
 };
 
-/** The items of a topic's setting while it has none of its own; null: it is no list. */
+/** The default items of a list setting, or null if it is not a list. */
 export function defaultList(name: string): readonly string[] | null {
   if (SETTINGS.get(name)?.kind !== "list") return null;
   return listOf(UNFOLLOWED_DEFAULTS[name] ?? BROKER_DEFAULTS[TOPIC_KEYS[name as "cleanup.policy"]]);
 }
 
-/** All that a topic can have. */
+/** All topic setting names. */
 export const TOPIC_SETTINGS: readonly string[] = [...SETTINGS.keys()];
 
-/** The kind of a topic's setting, as DescribeConfigs tells it; 0: unknown. */
+/** A setting's type id in DescribeConfigs, or 0 if unknown. */
 export function settingKind(name: string): number {
   const kind = SETTINGS.get(name)?.kind;
   return kind === undefined ? 0 : SETTING_KIND[kind];
 }
 
-/** Why a topic cannot have this setting; null: it can. */
+/** Returns the validation error for a topic setting, or null if it is valid. */
 export function wrongTopicSetting(name: string, value: string): string | null {
   const setting = SETTINGS.get(name);
   if (setting === undefined) return `Unknown topic config name: ${name}`;
@@ -130,7 +130,7 @@ function wrongValue({ kind, least, most, among, form }: TopicSetting, value: str
   if (!isOfKind(kind, value)) return `Not a number of type ${kind.toUpperCase()}`;
   if (least !== undefined && Number(value) < least) return `Value must be at least ${least}`;
   if (most !== undefined && Number(value) > most) return `Value must be no more than ${most}`;
-  if (form !== undefined && !form.test(value)) return "It does not have the form of this setting";
+  if (form !== undefined && !form.test(value)) return "Value has an invalid format";
   const items = kind === "list" ? listOf(value) : [value];
   const strange = among === undefined ? undefined : items.find((item) => !among.includes(item));
   return strange === undefined ? null : `String must be one of: ${among?.join(", ")}`;
@@ -143,7 +143,7 @@ function isOfKind(kind: TopicSetting["kind"], value: string): boolean {
   return BigInt(value.replace("+", "")) <= BigInt(kind === "int" ? MOST_INT : LONGEST);
 }
 
-/** The items of a list that is one text. */
+/** Splits a comma-separated list. */
 export function listOf(value: string): string[] {
   return value.trim() === "" ? [] : value.split(",").map((item) => item.trim());
 }

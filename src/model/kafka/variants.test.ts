@@ -1,4 +1,4 @@
-/** The variants of the control plane do what they say: each against the scenario that shows it. */
+/** Runs each control plane variant against a scenario that exposes it. */
 import { describe, expect, test } from "vitest";
 import { ErrorCode } from "../../protocol/errors.ts";
 import { TestCluster, type TestClusterOptions } from "./testing/test-cluster.ts";
@@ -41,7 +41,7 @@ describe("variants of the control plane", () => {
     expect(epochs).toEqual([1, 1]);
   });
 
-  test("unfenced-leader-and-isr: requests for a former life are applied [CTL-36]", () => {
+  test("unfenced-leader-and-isr: requests for an earlier incarnation are applied [CTL-36]", () => {
     const cluster = reference({ variant: "unfenced-leader-and-isr" });
     const header = { controllerId: 2, controllerEpoch: 0, brokerEpoch: 1 };
     const request = { ...header, topicStates: [], liveLeaders: [] };
@@ -61,7 +61,7 @@ describe("variants of the control plane", () => {
     cluster.run(25);
     expect(cluster.state("t-0")).toBe("2/1/1 [2,3]");
     cluster.produce(1, "t", "b", 1);
-    // It has ZooKeeper again, but hears of no controller.
+    // The broker can reach ZooKeeper again, but not the controller.
     fromZooKeeper();
     cluster.run(60);
     expect(cluster.state("t-0").startsWith(after)).toBe(true);
@@ -72,7 +72,7 @@ describe("variants of the control plane", () => {
     ["outdated-controller-fences-leader" as const, "[1,3]"],
     [undefined, "[1,3,2]"],
   ])(
-    "variant %s: a leader asks the controller that it knows, which was deposed [ISR-3]",
+    "variant %s: a leader sends AlterPartition to a deposed controller [ISR-3]",
     (variant, after) => {
       const cluster = reference(variant === undefined ? {} : { variant });
       const one = cluster.broker(1);
@@ -86,7 +86,8 @@ describe("variants of the control plane", () => {
       };
       withoutThree();
       expect(isr()).toBe("[1,2,3]");
-      // Broker 2 does not hear that another one is controller, and takes it out of the ISR.
+      // Broker 2 does not learn that it was deposed, and the new controller removes it from the
+      // ISR.
       const heal = cluster.isolate(cluster.broker(2), cluster.zooKeepers);
       cluster.run(40);
       expect(isr()).toBe("[1,3]");

@@ -1,9 +1,9 @@
 /**
- * One connection to a broker as every requester holds it: correlation ids, answers in the order of the
- * requests, time-outs. Clients and brokers put around it how they connect, and when again.
+ * One connection to a broker: correlation ids, in-order responses and timeouts. Clients and brokers
+ * add their own reconnect logic on top.
  *
- * The clock of the time-outs is armed once and looks at what is in flight when it fires, so that a request
- * that is answered in time costs no timer operation.
+ * The timeout timer is armed once and checks the requests in flight when it fires, so a timely
+ * response costs no timer operation.
  */
 
 import type { ApiName, RequestBody, ResponseBody } from "../../protocol/apis.ts";
@@ -18,21 +18,21 @@ import {
 import { type Frame, type RequestFrame, requestFrame } from "./frame.ts";
 import { KAFKA_SERVICE } from "./service.ts";
 
-/** Gets the outcome of a request; `token` is what was given with it. */
+/** Receives the outcome of a request, with the `token` that was passed to `send`. */
 export interface ResponseListener<A extends ApiName = ApiName> {
-  /** `response` is null when there is none: the connection was lost, or timed out with all on it. */
+  /** `response` is null if the connection was lost or any request on it timed out. */
   completed(response: ResponseBody[A] | null, token: unknown, timedOut: boolean): void;
 }
 
-/** What an answer to another than the oldest request does. */
+/** What happens when a response does not match the oldest request. */
 export type Disorder = "answers its request" | "breaks the connection";
 
 export interface ConnectionUser {
   /** The handshake is done. */
   opened(): void;
-  /** An answer was handed over. */
+  /** A response was delivered to its listener. */
   answered(): void;
-  /** The connection broke, or a request timed out. `failAll` then tells the listeners. */
+  /** The connection broke or a request timed out. The user should call `failAll`. */
   lost(timedOut: boolean): void;
 }
 
@@ -52,7 +52,7 @@ export class BrokerConnection implements ConnectionHandler<Frame> {
   #connection: Connection<Frame> | null = null;
   /** Requests that wait for the handshake; null once it is done. */
   #unsent: RequestFrame[] | null = null;
-  /** Sent or to be sent, and not answered; oldest first. */
+  /** The requests without a response, oldest first. */
   #inFlight: InFlight[] = [];
   #nextCorrelationId = 0;
 
@@ -78,7 +78,7 @@ export class BrokerConnection implements ConnectionHandler<Frame> {
     this.#connection = this.#context.connect(node, KAFKA_SERVICE, this);
   }
 
-  /** Sends, after the handshake at the earliest. Without a listener no answer is expected (acks=0). */
+  /** Sends once the handshake is done. Without a listener no response is expected (acks=0). */
   send<A extends ApiName>(
     api: A,
     body: RequestBody[A],
@@ -98,7 +98,7 @@ export class BrokerConnection implements ConnectionHandler<Frame> {
     if (!this.#clock.armed) this.#clock.set(timeout);
   }
 
-  /** Forgets everything without a word to the listeners. */
+  /** Closes the connection without notifying the listeners. */
   close(): void {
     this.#inFlight = [];
     this.stopClock();
@@ -110,7 +110,7 @@ export class BrokerConnection implements ConnectionHandler<Frame> {
     this.#clock.cancel();
   }
 
-  /** The fate of everything in flight is unknown: tells the listeners, the oldest first [CLI-1]. */
+  /** Fails all requests in flight with an unknown outcome, oldest first [CLI-1]. */
   failAll(timedOut: boolean): void {
     const failed = this.#inFlight;
     this.#inFlight = [];
@@ -137,7 +137,7 @@ export class BrokerConnection implements ConnectionHandler<Frame> {
     this.#user.answered();
   }
 
-  /** Rules for messages can repeat and delay answers. */
+  /** Message faults can duplicate and delay responses. */
   #disordered(correlationId: number): InFlight | undefined {
     const place = this.#inFlight.findIndex((request) => request.correlationId === correlationId);
     if (this.#disorder === "answers its request") {
@@ -152,7 +152,7 @@ export class BrokerConnection implements ConnectionHandler<Frame> {
     if (connection === this.#connection) this.abandon();
   }
 
-  /** Gives the connection up. */
+  /** Closes the connection and reports it as lost. */
   abandon(timedOut = false): void {
     this.#connection?.close();
     this.#connection = null;

@@ -1,8 +1,8 @@
 /**
- * Kafka's primitive types as bytes, for what travels inside other messages or lies in internal topics:
- * subscriptions and assignments of members, keys and values of the coordinators' records.
+ * Encodes Kafka's primitive types for nested formats: member subscriptions and assignments, and the
+ * records of internal topics.
  *
- * Text is UTF-8, as in Kafka; numbers are big-endian. An int64 has 53 bits here.
+ * Text is UTF-8 and numbers are big-endian. An int64 has 53 bits here.
  */
 import type { Bytes } from "../../protocol/records.ts";
 
@@ -58,7 +58,7 @@ export class ByteWriter {
   }
 }
 
-/** Throws RangeError where the bytes end too early. */
+/** Throws RangeError if the input is truncated. */
 export class ByteReader {
   readonly #bytes: Bytes;
   #at = 0;
@@ -74,7 +74,8 @@ export class ByteReader {
   #take(length: number): Bytes {
     const from = this.#at;
     this.#at += length;
-    if (length < 0 || this.#at > this.#bytes.length) throw new RangeError("bytes end too early");
+    if (length < 0 || this.#at > this.#bytes.length)
+      throw new RangeError("unexpected end of input");
     return this.#bytes.slice(from, this.#at);
   }
 

@@ -1,6 +1,6 @@
 /**
- * What members of a consumer group tell each other through the coordinator: subscriptions in JoinGroup,
- * assignments in SyncGroup. The bytes are those of the Java consumer, subscription version 3.
+ * The consumer protocol: subscriptions in JoinGroup and assignments in SyncGroup. The bytes match
+ * the Java consumer's version 3.
  */
 
 import type { Bytes } from "../../protocol/records.ts";
@@ -16,12 +16,12 @@ export interface GroupPartition {
 
 export interface MemberSubscription {
   readonly topics: readonly string[];
-  /** What the member holds while it joins; of the eager protocol nothing. */
+  /** The partitions that the member keeps while joining. Empty with the eager protocol. */
   readonly ownedPartitions: readonly GroupPartition[];
-  /** In which it got them; -1: none, or a client too old to say. */
+  /** The generation that assigned them, or -1 if there is none or the client is too old to send it. */
   readonly generationId: number;
   readonly rackId: string | null;
-  /** The assignor's own. */
+  /** Assignor-specific data. */
   readonly userData: Bytes | null;
 }
 
@@ -36,7 +36,7 @@ export function encodeSubscription(subscription: MemberSubscription): Bytes {
   return writer.int32(subscription.generationId).string(subscription.rackId).bytes;
 }
 
-/** Throws RangeError when the bytes are no subscription. */
+/** Throws RangeError on malformed bytes. */
 export function decodeSubscription(bytes: Bytes): MemberSubscription {
   const reader = new ByteReader(bytes);
   const version = reader.int16();
@@ -54,7 +54,10 @@ export function encodeAssignment(partitions: readonly GroupPartition[]): Bytes {
   return writer.blob(null).bytes;
 }
 
-/** No bytes at all are no partitions: so the coordinator fills up what the leader left out [GRP-40]. */
+/**
+ * Empty bytes mean no partitions. The coordinator sends them to members that the leader omitted
+ * [GRP-40].
+ */
 export function decodeAssignment(bytes: Bytes): readonly GroupPartition[] {
   if (bytes.length === 0) return [];
   const reader = new ByteReader(bytes);
@@ -62,7 +65,7 @@ export function decodeAssignment(bytes: Bytes): readonly GroupPartition[] {
   return readPartitions(reader);
 }
 
-/** By topic, each with its partitions, in the order in which they come. */
+/** Groups the partitions by topic, in input order. */
 function writePartitions(writer: ByteWriter, partitions: readonly GroupPartition[]): void {
   const byTopic = new Map<string, number[]>();
   for (const { topic, partition } of partitions) {

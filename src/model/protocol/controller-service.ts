@@ -1,6 +1,6 @@
 /**
- * The controllers' listener: its requests, what travels on its connections, and their names and digests.
- * Administrators' requests come through a broker that hands them on [QCT-20], in the bodies of the clients'.
+ * The controller listener's requests, frames and digests. Brokers forward admin requests to it with
+ * their client bodies unchanged [QCT-20].
  */
 
 import type { RequestBody, ResponseBody } from "../../protocol/apis.ts";
@@ -24,7 +24,7 @@ interface BrokerApis {
   ];
   readonly BrokerHeartbeat: [quorum.BrokerHeartbeatRequest, quorum.BrokerHeartbeatResponse];
 }
-/** As brokers of either mode send them, or hand them on. */
+/** Requests that brokers send or forward in both ZooKeeper and KRaft mode. */
 type SharedApi =
   | "AlterPartition"
   | "AllocateProducerIds"
@@ -36,7 +36,7 @@ type SharedApi =
   | "ListPartitionReassignments"
   | "IncrementalAlterConfigs"
   | "UnregisterBroker";
-/** Administrators' requests about the quorum itself, which its leader answers. */
+/** Admin requests that the quorum leader handles. */
 export type VoterApi = "DescribeQuorum" | "AddRaftVoter" | "RemoveRaftVoter";
 type SharedApis = { readonly [A in SharedApi | VoterApi]: [RequestBody[A], ResponseBody[A]] };
 
@@ -62,7 +62,7 @@ export interface ControllerResponse {
   readonly response: true;
   readonly api: ControllerApi;
   readonly correlationId: number;
-  /** null: this is not the controller. Kafka says so within each body, with NOT_CONTROLLER. */
+  /** Null stands for NOT_CONTROLLER, which Kafka puts inside each body. */
   readonly body: ControllerResponseBody[ControllerApi] | null;
 }
 export type ControllerFrame = ControllerRequest | ControllerResponse;

@@ -1,15 +1,15 @@
 /**
- * One partition of a fetch request, as followers and consumers make it.
+ * One partition of a follower's or consumer's fetch request.
  *
- * A class, not a literal: made at two places a thousand times a second, and V8 went on to give literals
- * an outdated layout once a single offset had come as a double; each was then converted at its first use.
+ * This is a class for speed. With object literals on this hot path, V8 kept a deprecated layout
+ * after one offset arrived as a double, and then migrated every object on first use.
  */
 export class FetchPartition {
   readonly partition: number;
-  /** -1: no check. */
+  /** -1 skips the epoch check. */
   readonly currentLeaderEpoch: number;
   readonly fetchOffset: number;
-  /** -1: none, or a consumer. */
+  /** -1 if unknown, and for consumers. */
   readonly lastFetchedEpoch: number;
   /** -1 for consumers. */
   readonly logStartOffset: number;

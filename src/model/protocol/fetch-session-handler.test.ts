@@ -45,7 +45,7 @@ function inSession(): FetchSessionHandler {
   return handler;
 }
 
-describe("the fetcher's end of a fetch session (KIP-227) [REP-67]", () => {
+describe("the client side of a fetch session (KIP-227) [REP-67]", () => {
   it("carries what changed, after the full request that opened the session", () => {
     const handler = inSession();
     expect(words(handler.build())).toBe("7/1");
@@ -56,7 +56,7 @@ describe("the fetcher's end of a fetch session (KIP-227) [REP-67]", () => {
     expect(handler.sent("t", 1)?.fetchOffset).toBe(5);
   });
 
-  it("takes back what is not wanted, and adds what is new", () => {
+  it("forgets removed partitions and adds new ones", () => {
     const handler = inSession();
     handler.remove("t", 0);
     handler.set("u", "id-u", asked(3));
@@ -64,7 +64,7 @@ describe("the fetcher's end of a fetch session (KIP-227) [REP-67]", () => {
     expect([handler.size, handler.sent("t", 0)]).toEqual([2, null]);
   });
 
-  it("a topic created anew leaves under its old id and comes under the new one (KIP-516)", () => {
+  it("a recreated topic is forgotten under its old id and added under the new one (KIP-516)", () => {
     const handler = inSession();
     handler.remove("t", 0);
     handler.set("t", "id-t2", asked(0));
@@ -81,7 +81,7 @@ describe("the fetcher's end of a fetch session (KIP-227) [REP-67]", () => {
     ]);
   });
 
-  it("says nothing of what left and came back between two requests", () => {
+  it("omits a partition that was removed and re-added between two requests", () => {
     const handler = inSession();
     handler.remove("t", 0);
     handler.set("t", "id-t", asked(0));
@@ -90,14 +90,14 @@ describe("the fetcher's end of a fetch session (KIP-227) [REP-67]", () => {
     expect(words(handler.build())).toBe("7/1");
   });
 
-  it("a session that the broker does not know is given up: a full request asks for another", () => {
+  it("starts a new session with a full request if the broker does not know the old one", () => {
     const handler = inSession();
     handler.build();
     expect(handler.answered(answer(0, ErrorCode.FETCH_SESSION_ID_NOT_FOUND))).toBe(false);
     expect(words(handler.build())).toBe("0/0 t-0@0 t-1@0");
   });
 
-  it("any other error, or no answer, closes the session with the full request for another", () => {
+  it("closes the session and starts a new one after any other error or a lost response", () => {
     const handler = inSession();
     handler.build();
     expect(handler.answered(answer(0, ErrorCode.INVALID_FETCH_SESSION_EPOCH))).toBe(false);
@@ -128,7 +128,7 @@ describe("the fetcher's end of a fetch session (KIP-227) [REP-67]", () => {
     expect(words(handler.build())).toBe("0/-1 t-0@0");
   });
 
-  it("has nothing to send when nothing is wanted, but for the last taking back", () => {
+  it("sends nothing without partitions, except to forget the last ones", () => {
     const handler = inSession();
     handler.remove("t", 0);
     handler.remove("t", 1);

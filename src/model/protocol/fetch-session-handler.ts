@@ -1,20 +1,19 @@
 /**
- * A fetcher's end of a fetch session with one broker (KIP-227) [REP-67]: which of its partitions
- * the next request has to carry, and what the answers say about the session.
+ * The client side of a fetch session with one broker (KIP-227) [REP-67].
  *
- * Followers and consumers tell it what they would ask for; a full request carries all of that, a
- * session's later ones what differs from what the broker knows. So a request costs what changed.
+ * Followers and consumers set the partitions that they want. A full request lists them all, and an
+ * incremental request lists only what changed.
  */
 import { ErrorCode } from "../../protocol/errors.ts";
 import type { FetchResponse, FetchTopic, ForgottenTopic } from "../../protocol/messages/data.ts";
 import type { FetchPartition } from "./fetch-partition.ts";
 import { withItem } from "./with-item.ts";
 
-/** Session id of a request without a session, and of an answer that opens none. */
+/** The session id of a request or response without a session. */
 export const NO_SESSION = 0;
 /** Epoch of the full request that asks for a session. */
 export const INITIAL_EPOCH = 0;
-/** Epoch of a full request that wants none. */
+/** The epoch of a full request that opens no session. */
 export const FINAL_EPOCH = -1;
 
 /** The epoch after `epoch`; wraps from the largest int32 to 1. */
@@ -32,18 +31,18 @@ export interface FetchSessionRequest {
   readonly forgottenTopicsData: readonly ForgottenTopic[];
 }
 
-/** One partition: what the broker knows of it, and what it should know. */
+/** One partition's state at the broker (`sent`) and its desired state (`wanted`). */
 class SessionPartition {
   readonly topic: string;
   readonly index: number;
-  /** In the last request that carried it; null: not in the session. */
+  /** The entry last sent, or null if the partition is not in the session. */
   sent: FetchPartition | null = null;
-  /** To be asked for; null: not to be. */
+  /** The entry to send, or null to remove the partition. */
   wanted: FetchPartition | null = null;
-  /** Topic ids that belong to `sent` and `wanted`: another topic may have taken the name over. */
+  /** The topic ids of `sent` and `wanted`, which differ if the topic was recreated. */
   sentTopicId = "";
   wantedTopicId = "";
-  /** In the list of those to look at for the next request. */
+  /** Whether it is in `#touched`. */
   touched = false;
 
   constructor(topic: string, index: number) {
@@ -56,12 +55,12 @@ class SessionPartition {
     return this.sent !== null && this.wanted !== null && this.sentTopicId !== this.wantedTopicId;
   }
 
-  /** The next request need not say anything of it. */
+  /** The next request can omit this partition. */
   get isKnown(): boolean {
     return sameEntry(this.sent, this.wanted) && !this.isRecreated;
   }
 
-  /** The request under way says what is wanted. */
+  /** Marks the wanted entry as sent. */
   tell(): void {
     this.sent = this.wanted;
     this.sentTopicId = this.wantedTopicId;
@@ -75,25 +74,25 @@ export class FetchSessionHandler {
   readonly #fullEpoch: number;
   /** By topic, then by partition. */
   readonly #topics = new Map<string, (SessionPartition | undefined)[]>();
-  /** Those before `#touchedCount` may differ from what was sent. */
+  /** The first `#touchedCount` entries may differ from what was sent. */
   readonly #touched: SessionPartition[] = [];
   #touchedCount = 0;
   #size = 0;
-  /** The list of the last full request, used again while nothing changes; null: make one. */
+  /** The topics of the last full request, reused while nothing changes. */
   #fullTopics: readonly FetchTopic[] | null = null;
 
-  /** `enabled` false: every request is full and opens no session (before 1.1). */
+  /** If `enabled` is false, every request is full and opens no session, as before 1.1. */
   constructor(enabled: boolean) {
     this.#fullEpoch = enabled ? INITIAL_EPOCH : FINAL_EPOCH;
     this.#epoch = this.#fullEpoch;
   }
 
-  /** How many partitions are to be asked for. */
+  /** The number of partitions to fetch. */
   get size(): number {
     return this.#size;
   }
 
-  /** `asked` is what the broker should know of the partition from the next request on. */
+  /** Adds or updates a partition for the next request. */
   set(topic: string, topicId: string, asked: FetchPartition): void {
     let partitions = this.#topics.get(topic);
     if (partitions === undefined) {
@@ -126,12 +125,12 @@ export class FetchSessionHandler {
     this.#touched[this.#touchedCount++] = entry;
   }
 
-  /** What the broker knew of the partition when it made its last answer; null: nothing. */
+  /** The entry that the broker used for its last response, or null. */
   sent(topic: string, partition: number): FetchPartition | null {
     return this.#topics.get(topic)?.[partition]?.sent ?? null;
   }
 
-  /** The next request; null when there is nothing to ask for and nothing to take back. */
+  /** Builds the next request. Returns null if there is nothing to fetch or forget. */
   build(): FetchSessionRequest | null {
     const full = this.#epoch === INITIAL_EPOCH || this.#epoch === FINAL_EPOCH;
     const request = full ? this.#full() : this.#incremental();
@@ -156,7 +155,7 @@ export class FetchSessionHandler {
     };
   }
 
-  /** All that is wanted, which thereby counts as sent. */
+  /** Lists all wanted partitions and marks them as sent. */
   #all(): FetchTopic[] {
     let topics: Group<FetchPartition>[] | null = null;
     for (const [topic, entries] of this.#topics) {
@@ -171,7 +170,10 @@ export class FetchSessionHandler {
     return topics ?? [];
   }
 
-  /** A partition whose topic was created anew is taken back under the old id and added (KIP-516). */
+  /**
+   * A partition of a recreated topic is forgotten under the old id and added under the new one
+   * (KIP-516).
+   */
   #incremental(): FetchSessionRequest {
     let topics: Group<FetchPartition>[] | null = null;
     let forgotten: Group<number>[] | null = null;
@@ -201,7 +203,7 @@ export class FetchSessionHandler {
     if (partitions !== undefined) partitions[index] = undefined;
   }
 
-  /** Takes an answer in; false if it is about the session only, and the next request is full. */
+  /** Handles a response. Returns false on a session error, after which the next request is full. */
   answered({ errorCode, sessionId }: FetchResponse): boolean {
     if (errorCode !== ErrorCode.NONE) {
       if (errorCode === ErrorCode.FETCH_SESSION_ID_NOT_FOUND) this.#sessionId = NO_SESSION;
@@ -217,7 +219,7 @@ export class FetchSessionHandler {
     return true;
   }
 
-  /** No answer came: the next request closes the session, if it still is one, and asks for another. */
+  /** After a lost response, the next request closes the session and opens a new one. */
   failed(): void {
     this.#restart();
   }
@@ -233,9 +235,9 @@ interface Group<T> {
   readonly partitions: T[];
 }
 
-/** The groups with `item` in that of its topic; null: there were none. */
+/** Adds `item` to its topic's group. Null stands for no groups. */
 function addTo<T>(groups: Group<T>[] | null, topic: string, topicId: string, item: T): Group<T>[] {
-  // Nearly always all of one topic, or of the topic that came last.
+  // Search backwards, because it is almost always the last topic.
   for (let i = groups === null ? -1 : groups.length - 1; i >= 0; i--) {
     const group = groups?.[i] as Group<T>;
     if (group.topic === topic && group.topicId === topicId) {

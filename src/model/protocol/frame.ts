@@ -1,16 +1,16 @@
-/** What travels on a connection of the Kafka service. */
+/** The frames sent over a Kafka connection. */
 import type { ApiName, RequestBody, ResponseBody } from "../../protocol/apis.ts";
 
 interface Framed<A, IsResponse, Body> {
   readonly response: IsResponse;
   readonly api: A;
   readonly correlationId: number;
-  /** Of the requester; empty in responses. */
+  /** Empty in responses. */
   readonly clientId: string;
   readonly body: Body;
 }
 
-/** `api` tells the body: a union by API, or the frame of one. */
+/** A union discriminated by `api`. */
 export type RequestFrame<A extends ApiName = ApiName> = {
   [B in A]: Framed<B, false, RequestBody[B]>;
 }[A];

@@ -1,7 +1,7 @@
-/** Topics that Kafka keeps for itself, and which partition of them a name belongs to [GRP-1]. */
+/** Kafka's internal topics, and the hash that maps a name to one of their partitions [GRP-1]. */
 export const OFFSETS_TOPIC = "__consumer_offsets";
 export const TRANSACTIONS_TOPIC = "__transaction_state";
-/** Only Kafka's own brokers have it. */
+/** Exists only on real Kafka. */
 const SHARE_STATE_TOPIC = "__share_group_state";
 
 const INTERNAL_TOPICS: readonly string[] = [OFFSETS_TOPIC, TRANSACTIONS_TOPIC, SHARE_STATE_TOPIC];

@@ -1,8 +1,8 @@
 /**
- * Records of the metadata log, with the field names of Kafka's schemas. A controller writes them, whoever
- * follows the log applies them in order [MET-1].
+ * Metadata log records, with the field names of Kafka's schemas. The controller writes them and all
+ * nodes apply them in order [MET-1].
  *
- * Left out: records of what the model does without, such as quotas, ACLs and other features.
+ * Not modeled: records for quotas, ACLs and similar features.
  */
 
 /** A control record: the first one of each quorum epoch [KRA-14]. */
@@ -11,12 +11,12 @@ export interface LeaderChangeRecord {
   readonly leaderId: number;
   readonly voters: readonly number[];
 }
-/** A voter is its id and the directory that holds its log: with a new disk it is another [KRA-27]. */
+/** A voter is identified by its id and log directory, so a new disk makes a new voter [KRA-27]. */
 export interface VoterKey {
   readonly voterId: number;
   readonly voterDirectoryId: string;
 }
-/** Control records of a quorum whose voters may change. */
+/** Control records of a dynamic quorum. */
 export interface KRaftVersionRecord {
   readonly type: "KRaftVersion";
   readonly kRaftVersion: number;
@@ -30,7 +30,7 @@ export interface FeatureLevelRecord {
   readonly name: string;
   readonly featureLevel: number;
 }
-/** Says nothing: it keeps the high watermark moving [QCT-15]. */
+/** Keeps the high watermark moving [QCT-15]. */
 export interface NoOpRecord {
   readonly type: "NoOp";
 }
@@ -44,7 +44,7 @@ export interface RegisterBrokerRecord {
   readonly fenced: boolean;
   readonly inControlledShutdown: boolean;
 }
-/** Fields that are absent stay. */
+/** Absent fields are unchanged. */
 export interface BrokerRegistrationChangeRecord {
   readonly type: "BrokerRegistrationChange";
   readonly brokerId: number;
@@ -66,7 +66,7 @@ export interface RemoveTopicRecord {
   readonly type: "RemoveTopic";
   readonly topicId: string;
 }
-/** A new partition; in a snapshot also one that was changed since: what is absent is as in a new one. */
+/** A new partition, or any partition in a snapshot. Absent fields take their initial values. */
 export interface PartitionRecord {
   readonly type: "Partition";
   readonly topicId: string;
@@ -83,15 +83,15 @@ export interface PartitionRecord {
   readonly lastKnownElr?: readonly number[];
 }
 /**
- * Raises the partition epoch by one, and the leader epoch if it names a leader, whoever that is [QCT-31].
- * Fields that are absent stay.
+ * Bumps the partition epoch, and the leader epoch if `leader` is set, even to the same broker
+ * [QCT-31]. Absent fields are unchanged.
  */
 export interface PartitionChangeRecord {
   readonly type: "PartitionChange";
   readonly topicId: string;
   readonly partitionId: number;
   readonly isr?: readonly number[];
-  /** -1: nobody leads from now on. */
+  /** -1 means no leader. */
   readonly leader?: number;
   readonly replicas?: readonly number[];
   readonly addingReplicas?: readonly number[];
@@ -100,17 +100,17 @@ export interface PartitionChangeRecord {
   readonly eligibleLeaderReplicas?: readonly number[];
   readonly lastKnownElr?: readonly number[];
 }
-/** Nobody is eligible as a leader of these partitions any more, nor known as the last one [ELR-7]. */
+/** Clears the ELR and the last known leader of a topic's partitions [ELR-7]. */
 export interface ClearElrRecord {
   readonly type: "ClearElr";
   /** Or `EVERY_TOPIC`. */
   readonly topicName: string;
 }
 export const EVERY_TOPIC = "";
-/** `value` null: back to the default. */
+/** A null `value` restores the default. */
 export interface ConfigRecord {
   readonly type: "Config";
-  /** Absent: a topic. */
+  /** Defaults to a topic. */
   readonly resourceType?: number;
   readonly resourceName: string;
   readonly name: string;
@@ -120,7 +120,7 @@ export interface ProducerIdsRecord {
   readonly type: "ProducerIds";
   readonly brokerId: number;
   readonly brokerEpoch: number;
-  /** First id that nobody has yet. */
+  /** The first unallocated id. */
   readonly nextProducerId: number;
 }
 
@@ -141,27 +141,27 @@ export type MetadataRecord =
   | ConfigRecord
   | ProducerIdsRecord;
 
-/** What a leader of the quorum writes at once: all of it is committed, or nothing. */
+/** Records that the quorum leader appends and commits atomically. */
 export interface MetadataBatch {
   readonly baseOffset: number;
-  /** Of the quorum leader that wrote it. */
+  /** The epoch of the leader that wrote it. */
   readonly epoch: number;
   readonly records: readonly MetadataRecord[];
-  /** Running hash of the log up to the end of this batch: two logs that agree in it are the same. */
+  /** The running hash of the log through this batch. Equal hashes mean equal logs. */
   readonly prefixHash: number;
 }
 
-/** What all records below an offset have made, as records: it takes their place [KRA-23]. */
+/** The state after all records below `endOffset`, which it replaces [KRA-23]. */
 export interface MetadataSnapshot {
   readonly endOffset: number;
-  /** Of the last record below it. */
+  /** The epoch of the last replaced record. */
   readonly epoch: number;
   readonly records: readonly MetadataRecord[];
   /** Running hash of the log that it replaces. */
   readonly prefixHash: number;
-  /** Wall time at which it was made. */
+  /** The wall-clock time of its creation. */
   readonly timestamp: number;
-  /** Who voted at its end, where voters may change. */
+  /** The voters at `endOffset`, in a dynamic quorum. */
   readonly voters?: readonly VoterKey[];
 }
 

@@ -1,14 +1,14 @@
 /**
- * What voters, controllers and brokers say to each other over the controllers' listener, with the field
- * names of Kafka's protocol schemas. Leader and epoch come with every answer of the quorum [KRA-13].
+ * Messages on the controller listener, with the field names of Kafka's protocol schemas. Every
+ * quorum response carries the leader and epoch [KRA-13].
  */
 import type { EpochEndOffset } from "../../protocol/messages/data.ts";
 import type { MetadataBatch, MetadataSnapshot } from "./metadata-records.ts";
 
-/** In every answer to a request of the quorum. */
+/** The fields common to all quorum responses. */
 export interface QuorumAnswer {
   readonly errorCode: number;
-  /** -1: unknown. */
+  /** -1 if unknown. */
   readonly leaderId: number;
   readonly leaderEpoch: number;
 }
@@ -19,10 +19,10 @@ export interface VoteRequest {
   readonly candidateEpoch: number;
   readonly lastOffsetEpoch: number;
   readonly lastOffset: number;
-  /** The addressed voter. Directories are named where voters may change [KRA-27]. */
+  /** The recipient. The directory id is set only in a dynamic quorum [KRA-27]. */
   readonly voterId: number;
   readonly voterDirectoryId?: string;
-  /** Asks whether it would win, and changes nothing (KIP-996). */
+  /** A pre-vote changes no state (KIP-996). */
   readonly preVote: boolean;
 }
 export interface VoteResponse extends QuorumAnswer {
@@ -38,28 +38,28 @@ export interface BeginQuorumEpochRequest {
 export interface EndQuorumEpochRequest {
   readonly leaderId: number;
   readonly leaderEpoch: number;
-  /** The other voters, who has most first [KRA-17]. */
+  /** The other voters, most caught up first [KRA-17]. */
   readonly preferredSuccessors: readonly number[];
 }
 
-/** Kafka's own Fetch, of the one partition `__cluster_metadata-0`. */
+/** A Fetch of the single partition `__cluster_metadata-0`. */
 export interface FetchMetadataRequest {
-  /** A controller, or -1: a broker. */
+  /** The controller id, or -1 for a broker. */
   readonly replicaId: number;
   readonly replicaDirectoryId?: string;
   readonly currentLeaderEpoch: number;
   readonly fetchOffset: number;
   readonly lastFetchedEpoch: number;
-  /** What it knows to be committed; -1: nothing yet. */
+  /** The sender's high watermark, or -1. */
   readonly highWatermark: number;
   readonly maxWaitMs: number;
 }
 export interface FetchMetadataResponse extends QuorumAnswer {
-  /** -1: not known yet. */
+  /** -1 if not known yet. */
   readonly highWatermark: number;
   readonly divergingEpoch: EpochEndOffset | null;
   readonly records: readonly MetadataBatch[];
-  /** What is asked for is not in the log any more: this snapshot is there instead [KRA-18]. */
+  /** Set if the requested offset is no longer in the log [KRA-18]. */
   readonly snapshotId?: EpochEndOffset;
 }
 
@@ -70,12 +70,12 @@ export interface FetchSnapshotRequest {
   readonly currentLeaderEpoch: number;
   readonly snapshotId: EpochEndOffset;
 }
-/** Kafka sends pieces of 8 MiB, which is more than any snapshot of a trial has. */
+/** Kafka sends 8 MiB chunks, which is larger than any simulated snapshot. */
 export interface FetchSnapshotResponse extends QuorumAnswer {
   readonly snapshot: MetadataSnapshot | null;
 }
 
-/** Asks a controller that wants to vote whether it is there, and of a version that can [KRA-28]. */
+/** Checks that a prospective voter is reachable and compatible [KRA-28]. */
 export type ApiVersionsRequest = { readonly [field: string]: never };
 
 export interface BrokerRegistrationRequest {
@@ -83,7 +83,7 @@ export interface BrokerRegistrationRequest {
   readonly clusterId: string;
   readonly incarnationId: string;
   readonly rack: string | null;
-  /** Of the life before, if that ended in good order; else -1. */
+  /** The previous incarnation's epoch if it shut down cleanly, otherwise -1. */
   readonly previousBrokerEpoch: number;
 }
 export interface BrokerRegistrationResponse {
@@ -98,7 +98,10 @@ export interface BrokerHeartbeatRequest {
   readonly currentMetadataOffset: number;
   readonly wantFence: boolean;
   readonly wantShutDown: boolean;
-  /** `<topic id>/<partition>`, in log directories that have failed: Kafka names those directories. */
+  /**
+   * The `<topic id>/<partition>` of each replica in a failed log directory. Kafka sends the
+   * directories instead.
+   */
   readonly offlineReplicas: readonly string[];
 }
 export interface BrokerHeartbeatResponse {

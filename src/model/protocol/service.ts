@@ -1,8 +1,8 @@
 /**
- * The Kafka service of the network: names, sizes and digests of its frames.
+ * The Kafka network service: the names, sizes and digests of its frames.
  *
- * The digest covers what decides about replication and what clients see; it walks the hot messages
- * by hand, without iterators, and everything else generically.
+ * The digest covers everything that affects replication or clients. Frequent messages are hashed by
+ * hand for speed, and the rest generically.
  */
 
 import type {
@@ -94,7 +94,7 @@ function digestFetchResponse(hash: number, body: FetchResponse): number {
   return h;
 }
 
-/** None change nothing: most partitions have no transactions. */
+/** An empty list leaves the hash unchanged. */
 function digestAborted(hash: number, { abortedTransactions }: FetchPartitionResponse): number {
   let h = hash;
   for (const { producerId, firstOffset } of abortedTransactions ?? []) {

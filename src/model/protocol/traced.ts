@@ -1,32 +1,32 @@
 /**
- * What checks want to know beyond the protocol, so that they can compare logs whose beginning or middle is
- * gone: running hashes, and the batches that compaction removed. It travels with the protocol's values
- * inside the simulation; no part of Kafka has it, and nothing in the model decides by it.
+ * Extra data that lets checks compare logs after retention or compaction: running hashes and the
+ * batches that compaction removed. It travels with protocol values inside the simulation. Kafka has
+ * none of it, and no decision in the model depends on it.
  */
 
 import type { Cleaned, RecordBatch } from "../../protocol/records.ts";
 import { finish, mix, mixLong } from "../../sim/index.ts";
 
-/** A batch as logs keep it and observations tell it. */
+/** A batch as stored in logs and reported in observations. */
 export interface TracedBatch extends RecordBatch {
   readonly cleaned: TracedCleaning | null;
 }
 export interface TracedCleaning extends Cleaned {
-  /** Batches that were removed whole before this one. */
+  /** The whole batches that compaction removed just before this one. */
   readonly removedBefore: readonly RecordBatch[];
 }
 
-/** An offset of ListOffsets with the running hash of the leader's log below it, for followers. */
+/** A ListOffsets result for a follower, with the running hash of the leader's log below it. */
 export interface TracedOffset {
   readonly prefixHash?: number;
 }
 
-/** Whoever cleans a batch or passes a cleaned one on gives it its trace. */
+/** Safe because every cleaned batch is created with its trace. */
 export function traced(batch: RecordBatch): TracedBatch {
   return batch as TracedBatch;
 }
 
-/** The batch with batches that compaction removed before it: whoever reads it learns what lay there. */
+/** Attaches the batches that compaction removed just before this one. */
 export function behindRemoved(batch: TracedBatch, removed: readonly RecordBatch[]): TracedBatch {
   const { cleaned } = batch;
   const removedBefore = [...removed, ...(cleaned?.removedBefore ?? [])];
@@ -36,8 +36,8 @@ export function behindRemoved(batch: TracedBatch, removed: readonly RecordBatch[
 }
 
 /**
- * Running hash of a log that ended at `logEndOffset`: prefix hash of everything before, the batches
- * that compaction had removed since, then this batch with offset and epoch.
+ * Extends the running hash of a log that ended at `logEndOffset` with any removed batches since
+ * then, and then with this batch.
  */
 export function chainHash(prefix: number, batch: TracedBatch, logEndOffset: number): number {
   let hash = prefix;
@@ -49,7 +49,7 @@ export function chainHash(prefix: number, batch: TracedBatch, logEndOffset: numb
   return chain(hash, batch);
 }
 
-/** Goes on over batches that compaction has removed. */
+/** Extends the running hash over batches that compaction removed. */
 export function chainRemoved(prefix: number, removed: readonly RecordBatch[]): number {
   let hash = prefix;
   for (const batch of removed) hash = chain(hash, batch);

@@ -7,7 +7,7 @@ export interface TransactionMarker {
   readonly producerId: number;
   readonly producerEpoch: number;
   readonly committed: boolean;
-  /** Leader epoch at which the coordinator had loaded the transaction. */
+  /** The leader epoch in which the coordinator loaded the transaction. */
   readonly coordinatorEpoch: number;
 }
 
@@ -23,7 +23,7 @@ export function markerBatch(marker: TransactionMarker, timestamp: number): Whole
   return newBatch({ records, producerId, producerEpoch, isTransactional: true, isControl: true });
 }
 
-/** null when compaction left nothing of it [LOG-53]. */
+/** Returns null if compaction removed the marker's record [LOG-53]. */
 export function readMarker(batch: RecordBatch): TransactionMarker | null {
   const record = recordAt(batch, 0);
   if (record === null) return null;

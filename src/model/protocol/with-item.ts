@@ -1,8 +1,8 @@
-/** Short lists that are made with each message. */
+/** Builds the short lists that each message needs. */
 
 /**
- * `list` with one more item; null stands for an empty one. The first push to an empty array makes room for
- * 17, and most of these lists stay at one.
+ * Appends an item to `list`, where null means empty. V8's first push to an empty array allocates 17
+ * slots, and most of these lists have one item.
  */
 export function withItem<T>(list: T[] | null, item: T): T[] {
   if (list === null) return [item];

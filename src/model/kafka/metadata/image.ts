@@ -1,8 +1,8 @@
 /**
- * All metadata at one offset of the log, as controllers and brokers hold them: records go in, one by one.
+ * The metadata image at one log offset, built by applying records in order.
  *
- * An image changes; what it holds does not. Who wants to know what a row of records has changed gives a
- * `MetadataDelta` along, which keeps what was there before the first of them.
+ * The image is mutable, but its entries are not. Pass a `MetadataDelta` to `apply` to collect the
+ * changes and their previous values.
  */
 import { BROKER_RESOURCE, RECOVERED } from "../../../protocol/constants.ts";
 import {
@@ -14,7 +14,7 @@ import {
 } from "../../protocol/metadata-records.ts";
 import type { TopicOverrides } from "../config.ts";
 
-/** What the controller holds of a partition [QCT-30]. */
+/** A partition's state in the metadata [QCT-30]. */
 export interface PartitionImage {
   readonly topic: string;
   readonly topicId: string;
@@ -23,12 +23,12 @@ export interface PartitionImage {
   readonly addingReplicas: readonly number[];
   readonly removingReplicas: readonly number[];
   readonly isr: readonly number[];
-  /** -1: nobody. */
+  /** -1 if there is no leader. */
   readonly leader: number;
   readonly leaderEpoch: number;
   readonly partitionEpoch: number;
   readonly leaderRecoveryState: number;
-  /** Outside the ISR, and with all that is committed [ELR-2]. */
+  /** Replicas outside the ISR that have all committed records [ELR-2]. */
   readonly eligibleLeaderReplicas: readonly number[];
   /** The last leader, while there is none [ELR-5]. */
   readonly lastKnownElr: readonly number[];
@@ -51,18 +51,18 @@ export interface BrokerImage {
   readonly registeredAt: number;
 }
 
-/** What has changed since an image, of which a broker may have seen nothing in between [MET-3]. */
+/** The changes since an earlier image. A broker may not have seen the intermediate states [MET-3]. */
 export class MetadataDelta {
-  /** By topic id: the partitions as they were; null: new. */
+  /** The previous state of each changed partition by topic id, or null if it is new. */
   readonly partitions = new Map<string, Map<number, PartitionImage | null>>();
-  /** Those that were there before. */
+  /** Only topics that existed in the earlier image. */
   readonly deletedTopics: TopicImage[] = [];
   readonly createdTopics = new Set<string>();
   readonly configuredTopics = new Set<string>();
-  /** By id; "": all of them. */
+  /** Broker ids, or "" for the cluster default. */
   readonly configuredBrokers = new Set<string>();
   hasBrokers = false;
-  /** Changes of partitions that a later one hides. */
+  /** The number of partition changes that a later change superseded. */
   skipped = 0;
 
   get isEmpty(): boolean {
@@ -88,7 +88,7 @@ export class MetadataDelta {
 }
 
 export class MetadataImage {
-  /** Of the next record. */
+  /** The offset of the next record. */
   offset = 0;
   /** By topic id, in order of creation. */
   readonly topics = new Map<string, TopicImage & { readonly partitions: PartitionImage[] }>();
@@ -96,17 +96,17 @@ export class MetadataImage {
   readonly brokers = new Map<number, BrokerImage>();
   /** By topic name. */
   readonly configs = new Map<string, TopicOverrides>();
-  /** By broker id; "": of all brokers. */
+  /** By broker id, or "" for the cluster default. */
   readonly brokerConfigs = new Map<string, TopicOverrides>();
   /** `metadata.version` and others, by name. */
   readonly features = new Map<string, number>();
   nextProducerId = 0;
   /**
-   * By topic id: brokers that were eligible when that was cleared. Kafka's index of them keeps them (known weakness), until
-   * it is made anew from a snapshot.
+   * The brokers that were in an ELR when it was cleared, by topic id. Kafka's index keeps them
+   * until it is rebuilt from a snapshot (known weakness).
    */
   readonly formerlyEligible = new Map<string, ReadonlySet<number>>();
-  /** Those that the index has for topics that are deleted. */
+  /** Brokers that the index still lists for deleted topics. */
   readonly eligibleForNothing = new Set<number>();
 
   copy(): MetadataImage {
@@ -221,7 +221,7 @@ export class MetadataImage {
     delta?.note(record.topicId, record.partitionId, before);
   }
 
-  /** Ids of the topics that a record means. */
+  /** The ids of the topics that the record applies to. */
   clearedBy({ topicName }: ClearElrRecord): readonly string[] {
     if (topicName === EVERY_TOPIC) return [...this.topics.keys()];
     const topicId = this.topicIds.get(topicName);
@@ -265,7 +265,10 @@ export class MetadataImage {
   }
 }
 
-/** After a change: its epoch rises by one, the leader epoch if the change names a leader [QCT-31]. */
+/**
+ * Applies a change. It bumps the partition epoch, and the leader epoch if it names a leader
+ * [QCT-31].
+ */
 export function changed(before: PartitionImage, change: PartitionChangeRecord): PartitionImage {
   const { type: _, topicId: __, partitionId: ___, ...fields } = change;
   return {

@@ -1,6 +1,6 @@
 /**
- * Decides when a node writes a snapshot of the metadata that it goes by [KRA-23]: each does so for itself,
- * after so many bytes of records, or so much time. It is asked when metadata are applied, at no other time.
+ * Decides when a node snapshots its metadata [KRA-23]. Each node does so independently, after
+ * enough bytes or time. The check runs only when metadata is applied.
  */
 import { MILLISECOND, type Micros, type ProcessContext } from "../../../sim/index.ts";
 import type { MetadataBatch, MetadataSnapshot } from "../../protocol/metadata-records.ts";
@@ -16,7 +16,7 @@ export class SnapshotGenerator {
   readonly #write: (snapshot: MetadataSnapshot) => void;
   #bytes = 0;
   #since: Micros;
-  /** What a node reads when it starts does not count. */
+  /** Records loaded at startup do not count. */
   #isLoaded = false;
 
   constructor(
@@ -37,7 +37,7 @@ export class SnapshotGenerator {
     this.#isLoaded = true;
   }
 
-  /** `image` has these batches from now on. */
+  /** Called after these batches were applied to `image`. */
   applied(batches: readonly MetadataBatch[], image: MetadataImage): void {
     const last = batches[batches.length - 1];
     if (last === undefined) return;

@@ -42,11 +42,11 @@ function snapshotAfter(count: number) {
   return snapshotOf(imageAfter(count), last, 0);
 }
 
-it("says all that the records below it say", () => {
+it("restores the same image as the records it replaces", () => {
   for (let count = 1; count <= RECORDS.length; count++) {
     const image = imageAfter(count);
     const brokers = [...image.brokers.values()].map((broker) => {
-      // Whoever reads the snapshot has read the registration with its end [BRK-8].
+      // A registration in a snapshot counts as being at the snapshot's last offset [BRK-8].
       return { ...broker, registeredAt: count - 1 };
     });
     const { brokers: loaded, ...others } = imageOf(snapshotAfter(count));
@@ -56,7 +56,7 @@ it("says all that the records below it say", () => {
   }
 });
 
-it("tells whoever lags the last change of each partition, and how many it missed", () => {
+it("gives a lagging broker each partition's latest state and the number of skipped changes", () => {
   const delta = deltaBetween(imageAfter(6), imageOf(snapshotAfter(8)));
   expect([...delta.partitions.keys()]).toEqual(["A"]);
   expect(delta.partitions.get("A")?.get(0)).toMatchObject({ leader: 1, partitionEpoch: 0 });
@@ -64,7 +64,7 @@ it("tells whoever lags the last change of each partition, and how many it missed
   expect([...delta.configuredTopics, ...delta.createdTopics, ...delta.deletedTopics]).toEqual([]);
 });
 
-it("takes away topics that it does not name", () => {
+it("deletes topics that it does not contain", () => {
   const delta = deltaBetween(imageAfter(8), imageOf(snapshotAfter(3)));
   expect(delta.deletedTopics.map(({ name }) => name)).toEqual(["orders"]);
 });

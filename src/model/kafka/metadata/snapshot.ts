@@ -1,4 +1,4 @@
-/** An image of the metadata as the records of a snapshot, and back [KRA-23, KRA-25]. */
+/** Converts between a metadata image and a snapshot [KRA-23, KRA-25]. */
 import { BROKER_RESOURCE } from "../../../protocol/constants.ts";
 import type {
   MetadataBatch,
@@ -7,7 +7,7 @@ import type {
 } from "../../protocol/metadata-records.ts";
 import { type BrokerImage, MetadataDelta, MetadataImage, type PartitionImage } from "./image.ts";
 
-/** Records that make an image of its own again. */
+/** The records that recreate an image. */
 export function recordsOf(image: MetadataImage): MetadataRecord[] {
   const records: MetadataRecord[] = [];
   for (const [name, featureLevel] of image.features) {
@@ -55,8 +55,8 @@ export function snapshotOf(
 }
 
 /**
- * Every record counts as the last one of the snapshot: so does the registration of a broker, which has to
- * read that far before it is unfenced [BRK-8].
+ * Every record is applied at the snapshot's last offset, so a broker must read that far before it
+ * is unfenced [BRK-8].
  */
 export function imageOf({ endOffset, records }: MetadataSnapshot): MetadataImage {
   const image = new MetadataImage();
@@ -68,7 +68,7 @@ export function imageOf({ endOffset, records }: MetadataSnapshot): MetadataImage
   return image;
 }
 
-/** What one image has that another has not: of a partition the last change, whatever was before it. */
+/** The delta between two images, with only the latest state of each partition. */
 export function deltaBetween(before: MetadataImage, after: MetadataImage): MetadataDelta {
   const delta = new MetadataDelta();
   for (const [topicId, topic] of before.topics) {

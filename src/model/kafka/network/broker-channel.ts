@@ -1,6 +1,6 @@
 /**
- * A broker's connection to another broker (or itself), made when there is something to send. Left out:
- * back-off between connection attempts, which is the caller's.
+ * A broker's connection to another broker or to itself, opened on demand. The caller handles
+ * reconnect backoff.
  */
 
 import type { ApiName, RequestBody, ResponseBody } from "../../../protocol/apis.ts";
@@ -45,7 +45,7 @@ export class InterBrokerChannel implements BrokerChannel, ConnectionUser {
     if (!this.#connection.exists) {
       const node = this.#addresses.nodeOf(this.#broker);
       if (node === undefined) {
-        // An id that never existed: fails as a name that does not resolve, in a turn of its own.
+        // An unknown id fails asynchronously, like an unresolvable host name.
         this.#context.after(0, () => answered(null));
         return;
       }
