@@ -55,10 +55,14 @@ const TRANSLATIONS: { readonly [A in ApiName]?: Translation<A> } = {
     const record = { key, value, producerId, producerEpoch, sequence };
     return { body: { transactionalId, acks, timeoutMs, topicData }, record };
   },
-  // The converter rejects `replicaState`, a structure that version 11 does not have.
-  Fetch: ({ replicaState: { replicaId }, ...body }) => ({
-    body: { replicaId, ...body, rackId: "" },
-  }),
+  // Version 11 has no `replicaState`, topic id or last fetched epoch.
+  Fetch({ replicaState: { replicaId }, topics, ...rest }) {
+    const named = topics.map(({ topic, partitions }) => ({
+      topic,
+      partitions: partitions.map(({ lastFetchedEpoch: _, ...partition }) => partition),
+    }));
+    return { body: { replicaId, ...rest, topics: named, rackId: "" } };
+  },
   LeaderAndIsr(body) {
     const topicStates = body.topicStates.map(({ topicName, partitionStates }) => ({
       topicName,
