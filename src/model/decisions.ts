@@ -7,7 +7,7 @@
  */
 
 /** Overrides of decisions, by module. */
-export type Replaced<Tables> = { readonly [Room in keyof Tables]?: Partial<Tables[Room]> };
+export type Replaced<Tables> = { readonly [Module in keyof Tables]?: Partial<Tables[Module]> };
 
 /** Applies the overrides in order, so the last one wins. Returns the same object if there are none. */
 export function withReplaced<Table extends object>(

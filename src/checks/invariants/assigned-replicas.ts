@@ -3,11 +3,11 @@
  * of a trial no broker should host a partition that is not assigned to it [MET-5].
  */
 import { SECOND } from "../../sim/index.ts";
-import { Calm } from "./calm.ts";
+import { QuietPeriod } from "./calm.ts";
 import type { CheckContext, Invariants } from "./invariant.ts";
 
 export const ASSIGNED_REPLICAS: Invariants = {
-  judges: {
+  guarantees: {
     ReplicasAsAssigned: {
       description:
         "In KRaft, at the end of a trial each broker hosts only the replicas that the metadata assigns to it.",
@@ -24,7 +24,7 @@ const PATIENCE = 5 * SECOND;
 
 function watchAssignedReplicas({ observers, kafka, facts, check, onFinish }: CheckContext): void {
   const assigned = check("ReplicasAsAssigned");
-  const calm = new Calm(observers);
+  const calm = new QuietPeriod(observers);
   onFinish((at) => {
     const { view } = kafka;
     if (view.quorum.voters.size === 0 || at - calm.since < facts.patience.session + PATIENCE)

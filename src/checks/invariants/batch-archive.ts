@@ -154,7 +154,7 @@ export class BatchArchive {
   }
 }
 
-/** Whether the columns can represent the batch without loss. */
+/** True if the columns can represent the batch without loss. */
 function fits(batch: RecordBatch): boolean {
   const { records } = batch;
   if (

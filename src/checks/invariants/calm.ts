@@ -4,7 +4,7 @@ import type { Micros, Observers } from "../../sim/index.ts";
 /** Repeats the fault injector's type, which the checks' layer may not import. */
 type FaultStarted = { readonly kind: string; readonly fault: { readonly duration?: unknown } };
 
-export class Calm {
+export class QuietPeriod {
   #faults = 0;
   #since: Micros = 0;
 

@@ -13,7 +13,7 @@ import { isRealLoss, type PartitionGhost } from "./partition-ghost.ts";
 import { KEPT_COPIES, NO_DATA_LOSS } from "./premises.ts";
 
 export const COMMITTED_RECORDS: Invariants = {
-  judges: {
+  guarantees: {
     NoAcknowledgedWriteLost: {
       description:
         "A record acknowledged with acks=all is on every member of the ISR and on every later leader.",
@@ -68,10 +68,10 @@ class CommittedRecords {
       if (o.lastOffset < partition.committed.highWatermark) return;
       const isOfDeleted = partition.replica(o.broker).log.end <= o.lastOffset;
       if (isOfDeleted && this.#deleted.has(keyOf(o))) return;
-      this.#judgeAnswer(partition, o, at);
+      this.#checkResponse(partition, o, at);
     });
     onFinish((at) => {
-      for (const partition of kafka.partitions) this.#judgeEnd(partition, at);
+      for (const partition of kafka.partitions) this.#checkEnd(partition, at);
     });
   }
 
@@ -111,7 +111,7 @@ class CommittedRecords {
    * An acknowledgment above every observed high watermark requires all ISR members to have the
    * records.
    */
-  #judgeAnswer(partition: PartitionGhost, o: ProduceAnswered, at: Micros): void {
+  #checkResponse(partition: PartitionGhost, o: ProduceAnswered, at: Micros): void {
     const { state } = partition;
     const { log, stray } = partition.replica(o.broker);
     if (state === null || partition.deleting || stray) return;
@@ -136,7 +136,7 @@ class CommittedRecords {
     }
   }
 
-  #judgeEnd(partition: PartitionGhost, at: Micros): void {
+  #checkEnd(partition: PartitionGhost, at: Micros): void {
     const { committed: ghost, newestLeader } = partition;
     if (ghost.end === 0) return;
     const members = partition.state?.isr ?? (newestLeader === null ? [] : [newestLeader.broker]);
@@ -151,11 +151,11 @@ class CommittedRecords {
         continue;
       const agreed = ghost.log.agreedEnd(log);
       const from = Math.max(agreed, partition.deletedBelow);
-      this.#judgeLack(partition, from, member, at);
+      this.#checkMissing(partition, from, member, at);
     }
   }
 
-  #judgeLack(partition: PartitionGhost, from: number, member: number, at: Micros): void {
+  #checkMissing(partition: PartitionGhost, from: number, member: number, at: Micros): void {
     const { committed: ghost } = partition;
     const subject = {
       partition,

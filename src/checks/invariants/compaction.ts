@@ -21,7 +21,7 @@ import { ALWAYS } from "./premises.ts";
 import { commits, markerAfter, transactionOf } from "./transactions.ts";
 
 export const COMPACTION: Invariants = {
-  judges: {
+  guarantees: {
     CompactionKeepsLatest: {
       description:
         "Compaction removes a record with a value only if a later, committed one has its key.",

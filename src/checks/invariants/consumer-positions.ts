@@ -18,7 +18,7 @@ import type { CheckContext, Invariants } from "./invariant.ts";
 import type { PartitionGhost } from "./partition-ghost.ts";
 
 export const CONSUMER_POSITIONS: Invariants = {
-  judges: {
+  guarantees: {
     TruncationIsReal: {
       description:
         "A consumer detects log truncation only if a leader lacked records that it had read.",
@@ -40,7 +40,7 @@ export const CONSUMER_POSITIONS: Invariants = {
   },
 };
 
-/** Whether every leader so far has had the same committed records below an offset. */
+/** True if every leader so far has had the same committed records below an offset. */
 type IsIntact = (partition: PartitionGhost, below: number) => boolean;
 
 function watchIntact({ kafka, observers }: CheckContext): IsIntact {

@@ -15,7 +15,7 @@ import { ALWAYS, CONTROLLERS_SYNCED } from "./premises.ts";
 type Of<K extends KafkaObservation["kind"]> = Extract<KafkaObservation, { kind: K }>;
 
 export const CONTROLLER_TERMS: Invariants = {
-  judges: {
+  guarantees: {
     ControllersLeadTheQuorum: {
       description: "A new active controller is the quorum leader and has all committed metadata.",
       source: "[QCT-10], KAFKA-17333, KAFKA-15345",
@@ -41,7 +41,7 @@ export const CONTROLLER_TERMS: Invariants = {
 function watchTerms(context: CheckContext): void {
   watchElected(context);
   watchLone(context);
-  watchAnswers(context);
+  watchResponses(context);
 }
 
 /** Only the leader of the quorum is the active controller [QCT-10]. */
@@ -90,7 +90,7 @@ function watchLone({ observers, kafka, check }: CheckContext): void {
 }
 
 /** A change must be committed by the time a broker learns of it [QCT-2]. */
-function watchAnswers({ observers, kafka, check }: CheckContext): void {
+function watchResponses({ observers, kafka, check }: CheckContext): void {
   const { quorum } = kafka.view;
   const answers = check("ControllersAnswerCommitted");
   /** Broker epochs that were committed. */

@@ -20,7 +20,7 @@ import { ALWAYS } from "./premises.ts";
 type Elected = Extract<KafkaObservation, { kind: "ControllerElected" }>;
 
 export const CONTROLLERS: Invariants = {
-  judges: {
+  guarantees: {
     ControllerEpochMonotonic: {
       description: "Each election of a controller raises the controller epoch by one.",
       source: "KAFKA-1096",
@@ -105,7 +105,7 @@ function watchControllers(context: CheckContext): void {
 }
 
 export const BROKER_EPOCHS: Invariants = {
-  judges: {
+  guarantees: {
     BrokerEpochsMonotonic: {
       description:
         "A running broker never goes back to an older leader or partition epoch of a partition.",

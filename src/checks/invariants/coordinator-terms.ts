@@ -38,7 +38,7 @@ export function onTransactionChanged(
   });
 }
 
-/** Whether the coordinator's transaction includes the partition. */
+/** True if the coordinator's transaction includes the partition. */
 export function isIn(
   transaction: Pick<TransactionChanged, "topics"> | undefined,
   { topic, partition }: PartitionGhost,

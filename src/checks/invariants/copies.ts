@@ -6,7 +6,7 @@ import type { ProduceAnswered } from "../../model/kafka/observations.ts";
 import type { CheckContext, Invariants } from "./invariant.ts";
 
 export const COPIES: Invariants = {
-  judges: {
+  guarantees: {
     EnoughCopies: {
       description:
         "A record acknowledged with acks=all is on min.insync.replicas replicas at that moment.",

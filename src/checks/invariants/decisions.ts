@@ -25,7 +25,7 @@ interface Decision {
 }
 
 export const DECISIONS: Invariants = {
-  judges: {
+  guarantees: {
     DecisionsCarriedOut: {
       description:
         "Every partition of a transaction gets the decided marker before the transaction completes.",
@@ -43,7 +43,7 @@ class Decisions {
   readonly #check: Check;
   /** The latest decision by producer id. */
   readonly #decisions = new Map<number, Decision>();
-  /** Whether the leader's ISR is large enough for acks=all. */
+  /** True if the leader's ISR is large enough for acks=all. */
   readonly #takers = new Map<PartitionGhost, boolean>();
   /** Markers written by a deposed leader. They count if it is reelected and keeps them. */
   readonly #outsideTerms = new Map<PartitionGhost, { batch: RecordBatch; decision: Decision }[]>();
@@ -75,7 +75,7 @@ class Decisions {
     observers.on<LogAppended>("LogAppended", (o, _node, at) => {
       if (o.asLeader && o.batch.isControl) this.#marked(o, at);
     });
-    context.onFinish((at) => this.#judgeEnd(at));
+    context.onFinish((at) => this.#checkEnd(at));
   }
 
   #noteIsr({ topic, partition, isr }: BecameLeader | IsrCommitted): void {
@@ -166,7 +166,7 @@ class Decisions {
     this.#check.fail(at, observed, { partition, offset, brokers: [broker] });
   }
 
-  #judgeEnd(at: Micros): void {
+  #checkEnd(at: Micros): void {
     for (const decision of this.#decisions.values()) {
       // Its markers may be in flight.
       if (at - decision.at < this.#context.facts.patience.commit) continue;

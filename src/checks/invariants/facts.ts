@@ -64,16 +64,16 @@ export interface ClusterFacts {
   readonly producers: readonly ProducerFacts[];
   readonly features: {
     /**
-     * Whether leaders verify that a write belongs to an open transaction [TXN-50]. Defaults to
+     * True if leaders verify that a write belongs to an open transaction [TXN-50]. Defaults to
      * true.
      */
     readonly transactionsVerified?: boolean;
     readonly hwGatedByMinIsr: boolean;
     readonly truncation: "hw" | "epoch";
-    /** Whether `min.insync.replicas` is capped at the number of replicas. Defaults to true. */
+    /** True if `min.insync.replicas` is capped at the number of replicas. Defaults to true. */
     readonly minIsrCapped?: boolean;
     /**
-     * Whether a reassignment waits only for the added replicas. By default it waits for all target
+     * True if a reassignment waits only for the added replicas. By default it waits for all target
      * replicas [QCT-40].
      */
     readonly reassignmentAwaitsAdded?: boolean;

@@ -13,7 +13,7 @@ import type { CheckContext, Invariants } from "./invariant.ts";
 import type { PartitionGhost } from "./partition-ghost.ts";
 
 export const FIRST_SEQUENCES: Invariants = {
-  judges: {
+  guarantees: {
     SequencesBeginAtZero: {
       description: "In each of its epochs a producer numbers the records of a partition from 0.",
       source: "KIP-360, KAFKA-12152, [PRD-12]",

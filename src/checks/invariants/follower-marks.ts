@@ -21,7 +21,7 @@ import { NO_DATA_LOSS } from "./premises.ts";
 type DirectoryFailed = Extract<KafkaObservation, { kind: "LogDirectoryFailed" }>;
 
 export const FOLLOWER_HIGH_WATERMARK: Invariants = {
-  judges: {
+  guarantees: {
     FollowerHighWatermark: {
       description:
         "Everything below a follower's high watermark is committed and present in its log.",
@@ -90,7 +90,7 @@ interface Mark {
 const LATENESS = 100 * MILLISECOND;
 
 export const HIGH_WATERMARK_CHECKPOINTS: Invariants = {
-  judges: {
+  guarantees: {
     HighWatermarkRemembered: {
       description: "A restarted broker's high watermarks are at least the checkpointed ones.",
       source: "[REP-100]",

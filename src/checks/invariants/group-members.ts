@@ -22,7 +22,7 @@ const OFFSETS_TOPIC: typeof OffsetsTopic = "__consumer_offsets";
 type Held = Map<string, number>;
 
 export const GROUP_OWNERS: Invariants = {
-  judges: {
+  guarantees: {
     OneOwnerPerPartition: {
       description:
         "In each generation a partition has one owner, which starts only after the previous owner released it.",
@@ -106,7 +106,7 @@ function watchGroupOwners(context: CheckContext): void {
 }
 
 export const FENCED_INSTANCES: Invariants = {
-  judges: {
+  guarantees: {
     FencedByReplacement: {
       description: "A static member is fenced only after another instance has replaced it.",
       source: "KIP-345, [GRP-33]",
@@ -144,7 +144,7 @@ const PATIENCE: Micros = 3 * SECOND;
 type Acting = GenerationBegan | MemberRemoved;
 
 export const COORDINATORS: Invariants = {
-  judges: {
+  guarantees: {
     OneCoordinatorPerEpoch: {
       description:
         "A partition of __consumer_offsets has one coordinator per leader epoch, and former coordinators stop.",

@@ -41,7 +41,7 @@ interface Acknowledged {
 const NONE = 0;
 
 export const COMMITTED_OFFSETS: Invariants = {
-  judges: {
+  guarantees: {
     CommittedOffsetsKept: {
       description:
         "An acknowledged offset commit is replicated, and the group gets it until there is a newer one.",
@@ -158,7 +158,7 @@ function keyOf(o: { group: string; topic: string; partition: number }): string {
 }
 
 export const COMMITS_FOLLOW_READING: Invariants = {
-  judges: {
+  guarantees: {
     CommitsFollowReading: {
       description:
         "A consumer auto-commits only records that it has returned, and starts at its group's committed offset.",

@@ -9,7 +9,7 @@ import type { CheckContext, Invariants } from "./invariant.ts";
 const OFFSETS_TOPIC: typeof OffsetsTopic = "__consumer_offsets";
 
 export const GROUP_STEPS: Invariants = {
-  judges: {
+  guarantees: {
     GroupSteps: {
       description:
         "Each assignment that is stored for a group has a higher generation than the last.",

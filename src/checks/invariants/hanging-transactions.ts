@@ -13,7 +13,7 @@ import type { PartitionGhost } from "./partition-ghost.ts";
 type Known = Pick<TransactionChanged, "topics"> & { readonly state: TransactionChanged["to"] };
 
 export const HANGING_TRANSACTIONS: Invariants = {
-  judges: {
+  guarantees: {
     NoHangingTransactions: {
       description:
         "No transaction stays open on a partition after its coordinator finished it, or without the coordinator knowing of it.",

@@ -17,7 +17,7 @@ import type { CheckContext, Invariants } from "./invariant.ts";
 import { ALWAYS } from "./premises.ts";
 
 export const HIGH_WATERMARK: Invariants = {
-  judges: {
+  guarantees: {
     MonotonicHighWatermark: {
       description: "A leader's high watermark never decreases within its epoch.",
       source: "C-21",

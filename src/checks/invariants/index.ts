@@ -111,7 +111,7 @@ const ALL: readonly Invariants[] = [
 /** The guarantee of each invariant, by name. */
 export const INVARIANTS: { readonly [name: string]: Guarantee } = Object.assign(
   {},
-  ...ALL.map(({ judges }) => judges),
+  ...ALL.map(({ guarantees }) => guarantees),
 );
 
 /** How often a check was evaluated, and how often it failed. */

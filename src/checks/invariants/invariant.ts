@@ -16,7 +16,7 @@ import type { PartitionGhost } from "./partition-ghost.ts";
 /** One invariant, or several that share their listeners. `index.ts` lists them. */
 export interface Invariants {
   /** By name. Each variant lists the invariants that catch it. */
-  readonly judges: { readonly [name: string]: Guarantee };
+  readonly guarantees: { readonly [name: string]: Guarantee };
   /** Attaches the invariants to a trial. Each gets its `Check` from `context.check(name)`. */
   watch(context: CheckContext): void;
 }

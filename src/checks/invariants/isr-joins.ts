@@ -20,7 +20,7 @@ interface Term {
 }
 
 export const ISR_JOINS: Invariants = {
-  judges: {
+  guarantees: {
     JoinsCaughtUp: {
       description:
         "A follower is proposed for the ISR only after it reaches the leader's high watermark and epoch start offset.",

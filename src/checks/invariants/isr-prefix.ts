@@ -14,7 +14,7 @@ import { NO_DATA_LOSS } from "./premises.ts";
 import type { ReplicaLog } from "./replica-log.ts";
 
 export const ISR_PREFIX: Invariants = {
-  judges: {
+  guarantees: {
     HighWatermarkBelowIsr: {
       description:
         "Everything below a leader's high watermark is on every member of the committed ISR.",

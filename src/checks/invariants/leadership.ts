@@ -12,7 +12,7 @@ import { ALWAYS } from "./premises.ts";
 const NO_LEADER = -1;
 
 export const LEADERSHIP: Invariants = {
-  judges: {
+  guarantees: {
     SingleLeaderPerEpoch: {
       description: "A partition has at most one leader in a leader epoch.",
       source: "C-19, [CTL-40]",

@@ -19,7 +19,7 @@ import { ALWAYS } from "./premises.ts";
 import { endOf } from "./replica-log.ts";
 
 export const LOG_MATCHING: Invariants = {
-  judges: {
+  guarantees: {
     LogMatching: {
       description: "Two logs with a record of the same offset and leader epoch are equal up to it.",
       source: "Vanlightly LogMatching, KIP-279",
@@ -50,8 +50,8 @@ class LogMatching {
     observers.on<LogAppended>("LogAppended", (o, _node, at) => {
       const partition = kafka.partition(o.topic, o.partition);
       const replica = partition.replica(o.broker);
-      this.#judgePlace(o, partition, replica, at);
-      this.#judgeEpoch(o, partition, replica, at);
+      this.#checkPosition(o, partition, replica, at);
+      this.#checkEpoch(o, partition, replica, at);
       const { log } = replica;
       if (!log.prefixKnown || replica.stray) return;
       this.#matching.evaluated++;
@@ -63,7 +63,12 @@ class LogMatching {
     });
   }
 
-  #judgePlace(o: LogAppended, partition: PartitionGhost, replica: ReplicaGhost, at: Micros): void {
+  #checkPosition(
+    o: LogAppended,
+    partition: PartitionGhost,
+    replica: ReplicaGhost,
+    at: Micros,
+  ): void {
     const { baseOffset } = o.batch;
     this.#immutable.evaluated++;
     if (baseOffset >= replica.endBeforeAppend) return;
@@ -73,7 +78,7 @@ class LogMatching {
     this.#immutable.fail(at, observed, { partition, offset: baseOffset, brokers: [o.broker] });
   }
 
-  #judgeEpoch(o: LogAppended, partition: PartitionGhost, replica: ReplicaGhost, at: Micros): void {
+  #checkEpoch(o: LogAppended, partition: PartitionGhost, replica: ReplicaGhost, at: Micros): void {
     const { batches } = replica.log;
     const { baseOffset: offset, partitionLeaderEpoch } = o.batch;
     this.#epochs.evaluated++;
@@ -129,8 +134,8 @@ class LogMatching {
     if (agreed > baseOffset) return;
     // A log that started over inherits its prefix hash from the leader at that time, which may have
     // changed.
-    const isAnew = log.start > 0 && agreed === log.start;
-    if (isAnew && other !== null && log.sharedBetween(agreed, log.end, other.log)) return;
+    const isRestarted = log.start > 0 && agreed === log.start;
+    if (isRestarted && other !== null && log.sharedBetween(agreed, log.end, other.log)) return;
     // Followers must now match this leader, so each rewritten offset produces one finding.
     if (asLeader) partition.batchHashes.set(baseOffset, partitionLeaderEpoch, log.hash);
     tell(agreed);

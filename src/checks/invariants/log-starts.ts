@@ -32,7 +32,7 @@ function reaching({ committed, newestLeader }: PartitionGhost, offset: number): 
 }
 
 /**
- * Whether a follower differs from the newest leader only in deleted records. A follower moves its
+ * True if a follower differs from the newest leader only in deleted records. A follower moves its
  * log start after appending the same fetch response [REP-82], so this anticipates that move.
  */
 export function differsInDeletedOnly(partition: PartitionGhost, replica: ReplicaGhost): boolean {

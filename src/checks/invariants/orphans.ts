@@ -7,7 +7,7 @@ import type { PartitionGhost, ReplicaGhost } from "./partition-ghost.ts";
 import { endOf, type ReplicaLog } from "./replica-log.ts";
 
 /**
- * Whether a newer leader lacks what `replica` has below `end`. False if `replica` has been
+ * True if a newer leader lacks what `replica` has below `end`. False if `replica` has been
  * reelected, because it will continue with its own log even if it does not know yet.
  */
 export function isDeposed(partition: PartitionGhost, replica: ReplicaGhost, end: number): boolean {

@@ -32,7 +32,7 @@ export interface StateWrite {
   /** Written by a controller; false for a leader's own change of its ISR [ISR-10]. */
   readonly byController: boolean;
   /**
-   * Whether the write was conditional on the controller epoch, which a leader's write is not
+   * True if the write was conditional on the controller epoch, which a leader's write is not
    * [ZK-4].
    */
   readonly fenced: boolean;
@@ -45,7 +45,7 @@ export interface StateWrite {
 }
 
 /**
- * Whether the write is the first state of a new topic, as opposed to ZooKeeper reverting to it
+ * True if the write is the first state of a new topic, as opposed to ZooKeeper reverting to it
  * [ZK-31].
  */
 export function beginsTopic({ state, undoes }: StateWrite): boolean {
@@ -53,7 +53,7 @@ export function beginsTopic({ state, undoes }: StateWrite): boolean {
 }
 
 /**
- * Whether a new leader lacked records that it had to have. Excludes deleted records, records
+ * True if a new leader lacked records that it had to have. Excludes deleted records, records
  * committed only by a deposed leader, and topics being deleted.
  */
 export function isRealLoss({ deleting }: PartitionGhost, { deleted, deposed }: Loss): boolean {
@@ -119,7 +119,7 @@ export class ReplicaGhost {
   highWatermark = 0;
   /** The log end offset before the newest append, where that append should have started. */
   endBeforeAppend = 0;
-  /** Whether HighWatermarkBelowIsr has reported that this replica lacks records. */
+  /** True if HighWatermarkBelowIsr has reported that this replica lacks records. */
   lacking = false;
   /** LogMatching has reported differences up to this offset; -1 if there are none. */
   differsBelow = -1;
@@ -169,14 +169,14 @@ export class ReplicaGhost {
     this.highWatermark = to;
   }
 
-  /** Whether a failure removed this exact batch from the log. */
+  /** True if a failure removed this exact batch from the log. */
   hasLost(batch: RecordBatch | null): boolean {
     // Called at each commit, usually for a batch beyond any loss.
     return batch !== null && this.shortenings.some((known) => hasTaken(known, batch));
   }
 }
 
-/** Whether a failure removed this exact batch. Its offset may have been reused since. */
+/** True if a failure removed this exact batch. Its offset may have been reused since. */
 export function hasTaken({ batches, from, to }: Shortening, batch: RecordBatch): boolean {
   if (batches === undefined || batch.baseOffset < from || batch.baseOffset >= to) return false;
   return batches.some(
@@ -314,7 +314,7 @@ export class PartitionGhost {
     return this.view.assignment?.removingReplicas ?? [];
   }
 
-  /** Whether the topic id belongs to a deleted topic, even if its name was reused. */
+  /** True if the topic id belongs to a deleted topic, even if its name was reused. */
   isFormer(topicId: string): boolean {
     return this.view.isFormer(topicId);
   }
@@ -329,7 +329,7 @@ export class PartitionGhost {
   }
 
   /**
-   * Whether an ISR member no longer counts. Once all target replicas are in sync, the controller
+   * True if an ISR member no longer counts. Once all target replicas are in sync, the controller
    * has sent the leader the new assignment and is removing the others [CTL-84].
    */
   isLeaving(member: number): boolean {
@@ -339,7 +339,7 @@ export class PartitionGhost {
     return assigned.every((id) => removing.includes(id) || state.isr.includes(id));
   }
 
-  /** Whether `other` matches `log` below `offset`, ignoring deleted records. */
+  /** True if `other` matches `log` below `offset`, ignoring deleted records. */
   shared(log: ReplicaLog, offset: number, other: ReplicaLog): boolean {
     if (offset <= this.deletedBelow || log.sharedBelow(offset, other)) return true;
     return this.deletedBelow > 0 && log.sharedBetween(this.deletedBelow, offset, other);
@@ -352,7 +352,7 @@ export class PartitionGhost {
     return this.committed.hashOf(baseOffset, epoch);
   }
 
-  /** Whether a broker's log has the committed log up to `offset`. */
+  /** True if a broker's log has the committed log up to `offset`. */
   has(broker: number, offset: number): boolean {
     if (offset === 0) return true;
     const replica = this.replicas[broker];

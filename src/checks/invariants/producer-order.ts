@@ -96,7 +96,7 @@ class SendOrder {
 }
 
 export const PRODUCER_ORDER: Invariants = {
-  judges: {
+  guarantees: {
     OrderPerKey: {
       description:
         "A producer's records appear in a partition in the order in which they were sent.",

@@ -22,7 +22,7 @@ export function lastSequenceOf(batch: RecordBatch): number {
 }
 
 export const PRODUCER_SEQUENCES: Invariants = {
-  judges: {
+  guarantees: {
     SequenceContinuity: {
       description: "In each log, a producer's sequence numbers have no gaps or repeats.",
       source: "KIP-98",

@@ -15,7 +15,7 @@ import type {
 import { MILLISECOND, type Micros, SECOND, formatTime as time } from "../../sim/index.ts";
 import type { CheckContext, Invariants } from "./invariant.ts";
 import { machineOf } from "./machines.ts";
-import { Soundness } from "./soundness.ts";
+import { Exemptions } from "./soundness.ts";
 
 type Of<K extends KafkaObservation["kind"]> = Extract<KafkaObservation, { kind: K }>;
 
@@ -32,7 +32,7 @@ interface Outside {
 const NEVER = Number.POSITIVE_INFINITY;
 
 export const COMING_AND_GOING: Invariants = {
-  judges: {
+  guarantees: {
     BrokersComeAndGo: {
       description:
         "A broker is unfenced once it has caught up, stays unfenced while it sends heartbeats, and may shut down once the others know.",
@@ -53,7 +53,7 @@ function watchComingAndGoing(context: CheckContext): void {
 function watchComing({ observers, kafka, facts, check }: CheckContext): void {
   const { quorum } = kafka.view;
   const comeAndGo = check("BrokersComeAndGo");
-  const sound = new Soundness(observers, kafka, facts.patience.delay);
+  const sound = new Exemptions(observers, kafka, facts.patience.delay);
   const { heartbeat, session } = facts.patience;
   const outside = new Map<number, Outside>();
   /** When the current controller became active. */

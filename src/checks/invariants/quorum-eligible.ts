@@ -10,7 +10,7 @@ import type { CheckContext, Invariants } from "./invariant.ts";
 import type { PartitionGhost, PartitionState } from "./partition-ghost.ts";
 
 export const ELIGIBLE: Invariants = {
-  judges: {
+  guarantees: {
     EligibleReplicasApart: {
       description:
         "Eligible leader replicas are outside the ISR, and there are none while the ISR is large enough.",
@@ -41,8 +41,8 @@ function watchEligible(context: CheckContext): void {
 
   kafka.onStateWritten((partition, { state, at }) => {
     if ((state.eligible?.length ?? 0) === 0) return;
-    judgeLists(partition, state, at);
-    judgeLogs(partition, at);
+    checkLists(partition, state, at);
+    checkLogs(partition, at);
   });
   observers.on("NodeStarted", (_o, node) => {
     for (const [broker, of] of kafka.nodes) if (of === node) unknown.add(broker);
@@ -50,14 +50,14 @@ function watchEligible(context: CheckContext): void {
   kafka.view.quorum.onCommitted(({ records }, at) => {
     for (const record of records) {
       if (record.type !== "RegisterBroker" || !unknown.delete(record.brokerId)) continue;
-      for (const partition of kafka.partitions) judgeLogs(partition, at);
+      for (const partition of kafka.partitions) checkLogs(partition, at);
     }
   });
   observers.on<LogLoaded>("LogLoaded", ({ topic, partition }, _node, at) => {
-    judgeLogs(kafka.partition(topic, partition), at);
+    checkLogs(kafka.partition(topic, partition), at);
   });
 
-  function judgeLists(partition: PartitionGhost, state: PartitionState, at: Micros): void {
+  function checkLists(partition: PartitionGhost, state: PartitionState, at: Micros): void {
     const { isr, eligible = [] } = state;
     const topic = facts.topics.find(({ name }) => name === partition.topic);
     if (topic === undefined) return;
@@ -72,7 +72,7 @@ function watchEligible(context: CheckContext): void {
     });
   }
 
-  function judgeLogs(partition: PartitionGhost, at: Micros): void {
+  function checkLogs(partition: PartitionGhost, at: Micros): void {
     const { state, committed } = partition;
     if (state === null || partition.deleting || !facts.features.hwGatedByMinIsr) return;
     for (const id of state.eligible ?? []) {

@@ -12,7 +12,7 @@ import type { PartitionGhost } from "./partition-ghost.ts";
 import { CONTROLLERS_SYNCED } from "./premises.ts";
 
 export const JOINS: Invariants = {
-  judges: {
+  guarantees: {
     JoinsInPresentLife: {
       description: "A replica joins an ISR only based on fetches since its broker last registered.",
       source: "KIP-903, KAFKA-14617, [QCT-38]",

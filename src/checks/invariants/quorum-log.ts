@@ -18,7 +18,7 @@ import type { CheckContext, Invariants } from "./invariant.ts";
 import { ALWAYS, CONTROLLERS_SYNCED } from "./premises.ts";
 
 export const QUORUM_LOG: Invariants = {
-  judges: {
+  guarantees: {
     QuorumEpochsRise: {
       description: "A controller's quorum epoch never decreases.",
       source: "[KRA-2], [KRA-9]",
@@ -144,7 +144,7 @@ function watchCopies({ observers, check }: CheckContext, quorum: QuorumView, vot
   });
   observers.on<MetadataAppended>("MetadataAppended", ({ controller, batches }, _node, at) => {
     if (quorum.voter(controller).role === "leader") return;
-    judgeFlushed(controller, batches[0]?.baseOffset ?? 0, at);
+    checkFlushed(controller, batches[0]?.baseOffset ?? 0, at);
   });
   observers.on<MetadataCommitted>("MetadataCommitted", (o, _node, at) => {
     const { controller, epoch, highWatermark, batches } = o;
@@ -166,7 +166,7 @@ function watchCopies({ observers, check }: CheckContext, quorum: QuorumView, vot
   });
 
   /** A fetch at `end` tells the leader that everything below it is on disk. */
-  function judgeFlushed(controller: number, end: number, at: Micros): void {
+  function checkFlushed(controller: number, end: number, at: Micros): void {
     first.evaluated++;
     const own = flushed.get(controller) ?? 0;
     if (own >= end) return;

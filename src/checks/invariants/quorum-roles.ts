@@ -14,7 +14,7 @@ import type { PartitionGhost } from "./partition-ghost.ts";
 type BrokerRegistered = Extract<KafkaObservation, { kind: "BrokerRegistered" }>;
 
 export const ROLES: Invariants = {
-  judges: {
+  guarantees: {
     BrokersTakeTheirRoles: {
       description: "After startup, a broker hosts every replica that its metadata assigns to it.",
       source: "[MET-5], [MET-11], KAFKA-14616",

@@ -13,7 +13,7 @@ import type { CheckContext, Invariants } from "./invariant.ts";
 import { CONTROLLERS_SYNCED } from "./premises.ts";
 
 export const QUORUM: Invariants = {
-  judges: {
+  guarantees: {
     QuorumLeaderPerEpoch: {
       description: "At most one controller leads the quorum in each of its epochs.",
       source: "Vanlightly pull-raft ElectionSafety, [KRA-12]",
@@ -169,11 +169,11 @@ function watchRegistrations({ kafka, check }: CheckContext, quorum: QuorumView):
         changed = true;
       } else if (record.type === "PartitionChange" || record.type === "Partition") changed = true;
     }
-    if (outside.size > 0) for (const record of records) judgeElected(record, at);
-    if (changed && fenced.size > 0) judgeFenced(at);
+    if (outside.size > 0) for (const record of records) checkElected(record, at);
+    if (changed && fenced.size > 0) checkFenced(at);
   });
 
-  function judgeElected(record: MetadataRecord, at: Micros): void {
+  function checkElected(record: MetadataRecord, at: Micros): void {
     if (record.type !== "PartitionChange" || !outside.has(record.leader ?? -1)) return;
     const { leader = -1, topicId, partitionId } = record;
     const partition = kafka.partitions.find(
@@ -184,7 +184,7 @@ function watchRegistrations({ kafka, check }: CheckContext, quorum: QuorumView):
     idle.fail(at, observed, { partition, brokers: [leader] });
   }
 
-  function judgeFenced(at: Micros): void {
+  function checkFenced(at: Micros): void {
     idle.evaluated++;
     for (const partition of kafka.partitions) {
       const { state } = partition;

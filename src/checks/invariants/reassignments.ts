@@ -14,7 +14,7 @@ import type { PartitionGhost } from "./partition-ghost.ts";
 import { ALWAYS } from "./premises.ts";
 
 export const REASSIGNMENTS: Invariants = {
-  judges: {
+  guarantees: {
     ReassignmentInSync: {
       description:
         "A reassignment drops the old replicas only when all the new ones are in the ISR.",

@@ -7,7 +7,7 @@ import type { LogLoaded } from "../../model/kafka/observations.ts";
 import type { CheckContext, Invariants } from "./invariant.ts";
 
 export const RECOVERY: Invariants = {
-  judges: {
+  guarantees: {
     TornBatchesCut: {
       description: "On startup, a broker truncates the batches that a power loss left torn.",
       source: "[LOG-25], [LOG-30]",

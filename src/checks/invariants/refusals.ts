@@ -5,7 +5,7 @@
 import type { RecordSent } from "../../model/clients/observations.ts";
 import type { ProduceAnswered } from "../../model/kafka/observations.ts";
 import { type Micros, SECOND, formatTime as time } from "../../sim/index.ts";
-import { Calm } from "./calm.ts";
+import { QuietPeriod } from "./calm.ts";
 import type { CheckContext, Invariants } from "./invariant.ts";
 import type { PartitionGhost } from "./partition-ghost.ts";
 
@@ -15,7 +15,7 @@ const NOT_LEADER_OR_FOLLOWER = 6;
 const GAP = 1.5 * SECOND;
 
 export const REFUSALS: Invariants = {
-  judges: {
+  guarantees: {
     ProducersMoveOn: {
       description:
         "A producer does not keep sending to a broker that rejects it because another broker leads.",
@@ -34,7 +34,7 @@ function watchRefusals({ check: checkOf, facts, kafka, observers }: CheckContext
   const refusals = new Map<PartitionGhost, { readonly broker: number; readonly at: Micros }>();
   /** The start and the last attempt of each uninterrupted run of rejections. */
   const runs = new Map<string, { from: Micros; last: Micros }>();
-  const calm = new Calm(observers);
+  const calm = new QuietPeriod(observers);
   /** When each partition's leader was elected. Earlier metadata correctly named the previous one. */
   const elected = new Map<PartitionGhost, Micros>();
   kafka.onStateWritten((partition, { state, before, at }) => {

@@ -10,7 +10,7 @@ import type {
   ReplicaStopped,
 } from "../../model/kafka/observations.ts";
 import { type Micros, SECOND, formatTime as time } from "../../sim/index.ts";
-import { Calm } from "./calm.ts";
+import { QuietPeriod } from "./calm.ts";
 import type { CheckContext, Invariants } from "./invariant.ts";
 import type { PartitionGhost } from "./partition-ghost.ts";
 
@@ -24,7 +24,7 @@ interface Leaving {
 }
 
 export const REMOVED_REPLICAS: Invariants = {
-  judges: {
+  guarantees: {
     RemovedReplicasGo: {
       description: "A broker that was removed from a partition deletes its replica.",
       source: "[CTL-82], [CTL-84], KAFKA-13972",
@@ -57,7 +57,7 @@ function watchRemovedReplicas(context: CheckContext): void {
     }
     forget(({ since }) => since !== null && isDue(since));
   };
-  const calm = new Calm(observers, judge);
+  const calm = new QuietPeriod(observers, judge);
 
   observers.on<ReassignmentStarted>("ReassignmentStarted", (o) => {
     const partition = kafka.partition(o.topic, o.partition);

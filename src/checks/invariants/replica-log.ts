@@ -153,7 +153,7 @@ export class ReplicaLog {
     return batch !== undefined && batch.baseOffset <= offset ? batch : null;
   }
 
-  /** Whether the log has this exact batch, regardless of what precedes it. */
+  /** True if the log has this exact batch, regardless of what precedes it. */
   has({ baseOffset, crc, partitionLeaderEpoch }: RecordBatch): boolean {
     const own = this.batchAt(baseOffset);
     return (

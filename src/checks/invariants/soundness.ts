@@ -59,7 +59,7 @@ interface Slowness {
   until: Micros;
 }
 
-export class Soundness {
+export class Exemptions {
   readonly #ghost: KafkaGhost;
   readonly #healths = new Map<string, NodeHealth>();
   readonly #tolerable: Micros;

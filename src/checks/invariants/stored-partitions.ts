@@ -12,15 +12,15 @@ export type StateListener = (partition: PartitionGhost, write: StateWrite) => vo
 export class StoredPartitions {
   readonly #listeners: StateListener[] = [];
 
-  constructor(view: ClusterView, ghostOf: (view: PartitionView) => PartitionGhost) {
+  constructor(view: ClusterView, shadowOf: (view: PartitionView) => PartitionGhost) {
     view.onAssigned((partition, before, { restored }) => {
-      const ghost = ghostOf(partition);
+      const ghost = shadowOf(partition);
       if (restored) restoreAssignment(ghost);
       else if (partition.assignment === null) deleteTopic(ghost);
       else assign(ghost, before?.replicas ?? [], partition.assignment);
     });
     view.onState((partition, _before, commit) => {
-      const ghost = ghostOf(partition);
+      const ghost = shadowOf(partition);
       const { state } = partition;
       if (state !== null) this.#stateWritten(ghost, state, commit);
       else if (commit.restored) ghost.state = null;

@@ -4,7 +4,7 @@
  */
 import { formatTime } from "../../sim/index.ts";
 import type { RecordEffect, StreamAccount, StreamEpisode, WrongWindow } from "../stream-account.ts";
-import type { Made, StreamLedger, TaskLife } from "./stream-ledger.ts";
+import type { Made, StreamLedger, TaskRun } from "./stream-ledger.ts";
 
 /** Only the first entries are listed. */
 const WRONG_LISTED = 20;
@@ -60,7 +60,7 @@ export class StreamEffects {
     }
   }
 
-  /** Whether each record produces its own result. */
+  /** True if each record produces its own result. */
   get #plain(): boolean {
     return this.#ledger.facts.window === null;
   }
@@ -213,7 +213,7 @@ export class StreamEffects {
   }
 
   /** Explains why the next owner's store lacked an earlier count. */
-  #whyForgotten({ life, at }: Made, next: TaskLife): string {
+  #whyForgotten({ life, at }: Made, next: TaskRun): string {
     const { changelog } = this.#ledger.facts;
     const when = formatTime(next.began);
     if (at > next.began) {

@@ -23,7 +23,7 @@ interface Assigned {
 }
 
 /** One run of a task on a member, starting when its store was restored. */
-export interface TaskLife {
+export interface TaskRun {
   readonly member: string;
   readonly node: number;
   readonly topic: string;
@@ -38,7 +38,7 @@ export interface TaskLife {
 
 export interface Made {
   readonly value: string;
-  readonly life: TaskLife;
+  readonly life: TaskRun;
   readonly at: Micros;
   readonly partition: number;
   readonly offset: number;
@@ -48,7 +48,7 @@ export interface Made {
 }
 
 export interface Late {
-  readonly life: TaskLife;
+  readonly life: TaskRun;
   readonly fact: RecordTooLate;
 }
 
@@ -79,7 +79,7 @@ export class StreamLedger {
   /** The final reader's position in each result partition. */
   readonly reached = new Map<number, number>();
   /** By partition. */
-  readonly #lives = new Map<number, TaskLife[]>();
+  readonly #lives = new Map<number, TaskRun[]>();
   /** Each member's last assignment. */
   readonly #assigned = new Map<string, Assigned>();
 
@@ -136,14 +136,14 @@ export class StreamLedger {
     }
   }
 
-  #end(which: (life: TaskLife) => boolean, why: string, at: Micros): void {
+  #end(which: (life: TaskRun) => boolean, why: string, at: Micros): void {
     for (const lives of this.#lives.values()) {
       for (const life of lives) if (life.ended === null && which(life)) life.ended = { at, why };
     }
   }
 
   /** Finds the member's current run of the task and records its first offset. */
-  #lifeOf({ member, partition, offset }: ResultMade | RecordTooLate): TaskLife | null {
+  #lifeOf({ member, partition, offset }: ResultMade | RecordTooLate): TaskRun | null {
     const life = this.#lives.get(partition)?.findLast((one) => one.member === member) ?? null;
     if (life !== null && life.first < 0) life.first = offset;
     return life;

@@ -11,7 +11,7 @@ import { StreamLedger } from "./stream-ledger.ts";
 import { hasMore } from "./sum-of-transfers.ts";
 
 export const STREAMS: Invariants = {
-  judges: {
+  guarantees: {
     StreamedOnce: {
       description:
         "Each record that an application consumes, transforms and produces in transactions takes effect exactly once.",

@@ -13,7 +13,7 @@ import { SIDE, type Side, TransferLedger } from "./transfer-ledger.ts";
 type Written = Pick<Side, "partition" | "offset" | "value">;
 
 export const TRANSFERS: Invariants = {
-  judges: {
+  guarantees: {
     SumKept: {
       description: "Transfers between accounts leave the total balance unchanged.",
       source: "C-55",
@@ -90,7 +90,7 @@ function watchWritten(observers: CheckContext["observers"]): Map<string, Map<str
   return written;
 }
 
-/** Whether a read_committed consumer has more to read at or after `next`. */
+/** True if a read_committed consumer has more to read at or after `next`. */
 export function hasMore({ view, replicas }: PartitionGhost, next: number): boolean {
   const log = replicas[view.newestLeader?.broker ?? -1]?.log;
   if (log === undefined) return true;

@@ -29,7 +29,7 @@ const BEFORE: { readonly [S in State]: readonly State[] } = {
 };
 
 export const TRANSACTION_STEPS: Invariants = {
-  judges: {
+  guarantees: {
     TransactionSteps: {
       description:
         "A transactional id makes only valid state transitions, and its epoch never decreases.",

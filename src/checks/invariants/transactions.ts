@@ -48,7 +48,7 @@ export function coordinatorEpochOf(marker: RecordBatch): Marker["coordinatorEpoc
 }
 
 export const COMMITTED_READS: Invariants = {
-  judges: {
+  guarantees: {
     OpenTransactionsHidden: {
       description:
         "A read_committed consumer gets no records of a transaction that is still open in the partition.",

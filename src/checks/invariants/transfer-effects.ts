@@ -63,7 +63,7 @@ export class TransferEffects {
   /** Empty if the client committed the transfer and it took effect. */
   #why(transfer: Transfer, fate: TransferEpisode["fate"]): string {
     const { ended, found, client } = transfer;
-    if (fate === "half") return tornWords(found);
+    if (fate === "half") return formatTorn(found);
     if (fate === "twice") return `its records appear at several offsets: ${placesOf(found)}`;
     if (ended?.how === "committed") {
       return fate === "once"
@@ -94,11 +94,11 @@ export class TransferEffects {
     const when = formatTime(at);
     if (committed) return `its commit was decided at ${when}`;
     if (!fenced) return `it was aborted at ${when}`;
-    const isAnew =
+    const isRestarted =
       ended !== null &&
       ended.at <= at &&
       (ended.code !== null || this.#ledger.startedSince(node, ended.at));
-    const why = isAnew
+    const why = isRestarted
       ? `when ${client} reinitialized its transactional id`
       : "when its transaction.timeout.ms expired";
     return `it was aborted at ${when}, ${why}`;
@@ -118,7 +118,7 @@ function fateOf({ found }: Transfer): TransferEpisode["fate"] {
   return one === 1 ? "once" : "twice";
 }
 
-function tornWords(found: readonly Side[]): string {
+function formatTorn(found: readonly Side[]): string {
   const there = found.map(({ value }) => `"${value}"`).join(", ");
   return `found only ${there} at ${placesOf(found)}`;
 }

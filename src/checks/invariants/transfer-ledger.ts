@@ -141,7 +141,7 @@ export class TransferLedger {
     }
   }
 
-  /** Whether a client's node restarted after `at`. */
+  /** True if a client's node restarted after `at`. */
   startedSince(node: number, at: Micros): boolean {
     return (this.#starts.get(node) ?? -1) > at;
   }

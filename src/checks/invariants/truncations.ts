@@ -11,7 +11,7 @@ import { beginsTopic, type PartitionGhost } from "./partition-ghost.ts";
 import { ALWAYS } from "./premises.ts";
 
 export const TRUNCATIONS: Invariants = {
-  judges: {
+  guarantees: {
     TruncationByLeader: {
       description: "A follower truncates its log only as instructed by the leader of its epoch.",
       source: "[REP-84], [REP-86], KAFKA-7395, TLA+ UNFENCED_TRUNC",

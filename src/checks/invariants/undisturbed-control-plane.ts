@@ -13,7 +13,7 @@ import type { ClusterFacts } from "./facts.ts";
 import type { CheckContext } from "./invariant.ts";
 import type { KafkaGhost } from "./kafka-ghost.ts";
 import { machineOf } from "./machines.ts";
-import type { Soundness } from "./soundness.ts";
+import type { Exemptions } from "./soundness.ts";
 
 type Kafka<K extends KafkaObservation["kind"]> = Extract<KafkaObservation, { kind: K }>;
 type Keeper<K extends ZooKeeperObservation["kind"]> = Extract<ZooKeeperObservation, { kind: K }>;
@@ -24,7 +24,7 @@ const ASKED_AT_ONCE = 10;
 
 export class ControlPlane {
   readonly #kafka: KafkaGhost;
-  readonly #sound: Soundness;
+  readonly #sound: Exemptions;
   readonly #facts: ClusterFacts;
   /** Since when each broker may lead and be in an ISR; absent means from the start. */
   readonly #admitted = new Map<number, Micros>();
@@ -33,7 +33,7 @@ export class ControlPlane {
   #controller: number | null = null;
   #ensembleSince: Micros = NEVER;
 
-  constructor({ kafka, observers, facts }: CheckContext, sound: Soundness) {
+  constructor({ kafka, observers, facts }: CheckContext, sound: Exemptions) {
     this.#kafka = kafka;
     this.#sound = sound;
     this.#facts = facts;

@@ -7,7 +7,7 @@
  */
 import type { ZooKeeperObservation } from "../../model/zookeeper/observations.ts";
 import { type Micros, SECOND, formatTime as time } from "../../sim/index.ts";
-import { Calm } from "./calm.ts";
+import { QuietPeriod } from "./calm.ts";
 import type { CheckContext, Invariants } from "./invariant.ts";
 import { SERVERS_SYNCED } from "./premises.ts";
 import { zxidText } from "./zab.ts";
@@ -15,7 +15,7 @@ import { zxidText } from "./zab.ts";
 type Of<K extends ZooKeeperObservation["kind"]> = Extract<ZooKeeperObservation, { kind: K }>;
 
 export const ZOOKEEPER_AGREEMENT: Invariants = {
-  judges: {
+  guarantees: {
     ZabServersAgree: {
       description:
         "Servers that applied the same transactions have the same znodes, and at the end none lags behind.",
@@ -37,7 +37,7 @@ function watchZooKeeperAgreement(context: CheckContext): void {
   const commits: { readonly zxid: number; readonly at: Micros }[] = [];
   /** When each server took its current role. */
   const roles = new Map<number, Micros>();
-  const calm = new Calm(observers);
+  const calm = new QuietPeriod(observers);
 
   observers.on<Of<"ZkUncommittedKept">>("ZkUncommittedKept", ({ server }) => astray.add(server));
   observers.on<Of<"ZkSnapshotInstalled">>("ZkSnapshotInstalled", ({ server, source }) => {

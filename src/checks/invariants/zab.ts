@@ -19,7 +19,7 @@ export function zxidText(zxid: number): string {
 }
 
 export const ZAB_ORDER: Invariants = {
-  judges: {
+  guarantees: {
     ZabPrefixConsistency: {
       description:
         "Of the transactions that any two servers apply, one sequence is a prefix of the other.",
@@ -53,7 +53,7 @@ function watchZabOrder(context: CheckContext): void {
   });
   observers.on<Of<"ZkApplied">>("ZkApplied", (o, _node, at) => {
     prefix.evaluated++;
-    if (forgotten.size > 0) judgeReplacement(o, at);
+    if (forgotten.size > 0) checkReplacement(o, at);
     const zxid = zooKeeper.zxids[o.index - 1];
     if (zxid !== o.zxid || zooKeeper.hashes[o.index - 1] !== o.prefixHash) {
       const there =
@@ -74,7 +74,7 @@ function watchZabOrder(context: CheckContext): void {
       `right after ${zxidText(last.zxid)} as number ${last.index}`;
     order.fail(at, observed, { brokers: [o.server] });
   });
-  function judgeReplacement(o: Of<"ZkApplied">, at: Micros): void {
+  function checkReplacement(o: Of<"ZkApplied">, at: Micros): void {
     const zxid = forgotten.get(o.index);
     if (zxid === undefined || zooKeeper.zxids[o.index - 1] !== o.zxid) return;
     forgotten.delete(o.index);
@@ -106,7 +106,7 @@ function watchZabOrder(context: CheckContext): void {
 }
 
 export const ZAB_LEADERS: Invariants = {
-  judges: {
+  guarantees: {
     ZabLeaderLogCompleteness: {
       description: "A ZooKeeper leader has every committed transaction in its log.",
       source: "Zab specification LeaderLogCompleteness, ZOOKEEPER-3911",
@@ -177,7 +177,7 @@ function watchZabLeaders(context: CheckContext): void {
 }
 
 export const ZAB_DURABILITY: Invariants = {
-  judges: {
+  guarantees: {
     ZabCommittedLogDurability: {
       description:
         "A committed transaction is in the logs of a quorum, and no server truncates it.",
@@ -207,17 +207,17 @@ function watchZabDurability(context: CheckContext): void {
   context.onFinish((at) => {
     for (const id of [...cuts.keys()]) settle(id, at + 1);
   });
-  zooKeeper.onCommitted((_txn, _zxid, at) => judgeQuorum("when it was committed", at));
+  zooKeeper.onCommitted((_txn, _zxid, at) => checkQuorum("when it was committed", at));
   observers.on<Of<"ZkTruncated">>("ZkTruncated", (o, _node, at) => {
-    judgeCut(o.server, `truncated its log to ${zxidText(o.to)}`, at);
+    checkTruncation(o.server, `truncated its log to ${zxidText(o.to)}`, at);
   });
   observers.on<Of<"ZkSnapshotInstalled">>("ZkSnapshotInstalled", (o, _node, at) => {
-    if (o.source === "leader") judgeCut(o.server, "installed its leader's snapshot", at);
+    if (o.source === "leader") checkTruncation(o.server, "installed its leader's snapshot", at);
   });
   observers.on<Of<"ZkLogLoaded">>("ZkLogLoaded", (o, _node, at) => {
     const { droppedCommitted } = zooKeeper.server(o.server);
     if (droppedCommitted === 0) return;
-    judgeQuorum(`after server ${o.server} lost it`, at);
+    checkQuorum(`after server ${o.server} lost it`, at);
   });
 
   /**
@@ -226,7 +226,7 @@ function watchZabDurability(context: CheckContext): void {
    * and these may have been committed in the meantime. So the check uses the log after that
    * instant.
    */
-  function judgeCut(id: number, did: string, at: Micros): void {
+  function checkTruncation(id: number, did: string, at: Micros): void {
     check.evaluated++;
     const zxid = zooKeeper.server(id).droppedCommitted;
     if (zxid !== 0) cuts.set(id, { zxid, hash: zooKeeper.lastCommittedHash, did, at });
@@ -242,7 +242,7 @@ function watchZabDurability(context: CheckContext): void {
   }
 
   /** A committed transaction must be on the disks of a quorum, and stay there [ZAB-31]. */
-  function judgeQuorum(when: string, at: Micros): void {
+  function checkQuorum(when: string, at: Micros): void {
     check.evaluated++;
     const { lastCommitted } = zooKeeper;
     if (reported === lastCommitted) return;
@@ -256,7 +256,7 @@ function watchZabDurability(context: CheckContext): void {
 }
 
 export const ZOOKEEPER_READS: Invariants = {
-  judges: {
+  guarantees: {
     ZabMonotonicReads: {
       description: "A session never sees an older state of ZooKeeper than before.",
       source: "[SES-5], Zab specification MonotonicRead",

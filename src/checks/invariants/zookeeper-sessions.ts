@@ -16,7 +16,7 @@ import { ALWAYS } from "./premises.ts";
 type Expiring = Extract<ZooKeeperObservation, { kind: "ZkSessionExpiring" }>;
 
 export const ZOOKEEPER_SESSIONS: Invariants = {
-  judges: {
+  guarantees: {
     EphemeralLifetime: {
       description: "An ephemeral znode is deleted with its session, neither earlier nor later.",
       source: "[SES-3], ZOOKEEPER-3144",
@@ -60,7 +60,7 @@ class Ephemerals {
     this.#check = check("EphemeralLifetime");
     this.#zooKeeper = zooKeeper;
     zooKeeper.onCommitted((txn, _zxid, at) => {
-      if (txn.type === "closeSession") this.#judgeClose(txn.session, txn.paths, at);
+      if (txn.type === "closeSession") this.#checkClose(txn.session, txn.paths, at);
       if (txn.type === "createSession") this.#closed.delete(txn.session);
       this.#follow(txn, at);
     });
@@ -74,7 +74,7 @@ class Ephemerals {
     });
   }
 
-  #judgeClose(session: number, paths: readonly string[], at: Micros): void {
+  #checkClose(session: number, paths: readonly string[], at: Micros): void {
     this.#check.evaluated++;
     this.#closed.add(session);
     for (const path of this.#owned.get(session) ?? []) {

@@ -53,7 +53,7 @@ export function brokerError(
   return new KafkaClientError(name, `${what}: ${name}`, definite, partition);
 }
 
-/** Whether the same request may succeed later. */
+/** True if the same request may succeed later. */
 export function isRetriableError({ code }: KafkaClientError): boolean {
   const known = ErrorCode[code as keyof typeof ErrorCode] as ErrorCode | undefined;
   return known !== undefined && isRetriable(known);
@@ -64,7 +64,7 @@ export function isRetriableError({ code }: KafkaClientError): boolean {
  * UNKNOWN_TOPIC_OR_PARTITION and KAFKA_STORAGE_ERROR are excluded, because they also occur after
  * the append if the partition moves while acks=all waits [REP-34].
  */
-export function refusedBeforeAppend(code: number): boolean {
+export function rejectedBeforeAppend(code: number): boolean {
   switch (code) {
     case ErrorCode.NOT_ENOUGH_REPLICAS:
     case ErrorCode.MESSAGE_TOO_LARGE:

@@ -110,7 +110,7 @@ export class BrokerSettings {
   }
 
   /** Returns the error if the resource names a different broker, otherwise null. */
-  strangeResource(resource: string): string | null {
+  wrongResourceError(resource: string): string | null {
     if (resource === ALL_BROKERS || resource === this.#id) return null;
     if (!/^-?\d+$/.test(resource)) return `Node id must be an integer, but it is: ${resource}`;
     return `Unexpected broker id, expected ${this.#id}, but received ${resource}`;

@@ -250,7 +250,7 @@ export function topicConfig(broker: BrokerConfig, overrides: TopicOverrides): To
   return config as TopicConfig;
 }
 
-/** Whether the topic is compacted. It may have retention as well [LOG-42]. */
+/** True if the topic is compacted. It may have retention as well [LOG-42]. */
 export function isCompacted(config: TopicConfig): boolean {
   const policy = config["cleanup.policy"];
   return policy !== "delete" && policy.includes("compact");

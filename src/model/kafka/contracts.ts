@@ -37,16 +37,16 @@ export interface Addresses {
 /** The metadata cache, filled by the control plane only [CTL-99, MET-4]. */
 export interface MetadataView {
   isAlive(brokerId: number): boolean;
-  /** Whether a broker can be followed. In KRaft this includes fenced brokers [MET-7]. */
+  /** True if a broker can be followed. In KRaft this includes fenced brokers [MET-7]. */
   isKnown(brokerId: number): boolean;
-  /** Whether a follower may join an ISR, given the broker epoch of its last fetch (-1 if unknown). */
+  /** True if a follower may join an ISR, given the broker epoch of its last fetch (-1 if unknown). */
   mayJoin(brokerId: number, brokerEpoch: number): boolean;
   /**
-   * Whether a fetch comes from an earlier incarnation of its broker [MET-9]. Always false with
+   * True if a fetch comes from an earlier incarnation of its broker [MET-9]. Always false with
    * ZooKeeper.
    */
-  isFormerLife(brokerId: number, brokerEpoch: number): boolean;
-  /** Whether the members of an ISR are proposed with their epochs (KIP-903). */
+  isEarlierIncarnation(brokerId: number, brokerEpoch: number): boolean;
+  /** True if the members of an ISR are proposed with their epochs (KIP-903). */
   readonly hasBrokerEpochs: boolean;
   /** Incremented whenever partitions are removed. */
   readonly removals: number;
@@ -78,7 +78,7 @@ export interface IsrProposal {
   readonly leaderRecoveryState: number;
 }
 /** The response for one partition, including success [ISR-6]. */
-export interface IsrAnswer {
+export interface IsrResponse {
   readonly errorCode: number;
   readonly leaderId: number;
   readonly leaderEpoch: number;
@@ -89,7 +89,7 @@ export interface IsrAnswer {
 /** Sends ISR proposals: AlterPartition to the controller, or the direct ZooKeeper write of old IBPs. */
 export interface IsrChanger {
   /** False when a proposal of this partition is already queued or in flight [ISR-6]. */
-  submit(proposal: IsrProposal, answered: (answer: IsrAnswer) => void): boolean;
+  submit(proposal: IsrProposal, answered: (answer: IsrResponse) => void): boolean;
 }
 
 /** An ordered connection to a broker, reopened after a failure. */
@@ -141,6 +141,6 @@ export interface DataPlane {
    * marker.
    */
   shutdown(done: () => void): void;
-  /** Whether a log directory is offline. */
+  /** True if a log directory is offline. */
   readonly logDirOffline: boolean;
 }

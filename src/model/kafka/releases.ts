@@ -45,7 +45,7 @@ const DIFFERENCES: { readonly [K in Feature]: Replaced<KafkaDecisions> } = {
   "feature.nonAssignedFetchRejected": { replica: { refuseUnassigned: () => ErrorCode.NONE } },
 
   /** Before 3.9.1 a fetch response from an older leader epoch was applied (KAFKA-18991). */
-  "feature.fetchAnswersFenced": { replica: { isOfPresentEpoch: () => true } },
+  "feature.fetchAnswersFenced": { replica: { isOfCurrentEpoch: () => true } },
 
   /** In 3.6 a producer that was fenced during verification got INVALID_TXN_STATE. */
   "feature.oldEpochsFirst": { log: { refusesOldEpochFirst: () => false } },
@@ -56,7 +56,7 @@ const DIFFERENCES: { readonly [K in Feature]: Replaced<KafkaDecisions> } = {
   /** Since 4.0 a voter that cannot win does not depose a healthy quorum leader (KIP-996). */
   "feature.preVote": {
     quorum: {
-      asksBeforeStanding: (voters) => voters > 1,
+      usesPreVote: (voters) => voters > 1,
       followerKeepsVote: () => true,
       standsAfterResigning: () => false,
       pauseAfterLoss: () => null,
@@ -77,7 +77,7 @@ const DIFFERENCES: { readonly [K in Feature]: Replaced<KafkaDecisions> } = {
   "feature.periodicTasks": {
     quorumController: {
       sessionCheckPeriod: (timeout) => Math.floor(timeout / 8),
-      electsAllTheTime: () => true,
+      electsPeriodically: () => true,
       isDeposedByOwnFaults: () => false,
     },
   },
@@ -86,16 +86,16 @@ const DIFFERENCES: { readonly [K in Feature]: Replaced<KafkaDecisions> } = {
   "feature.coordinatorRuntime": {
     groups: {
       countsWhenWritten: () => true,
-      saysLoadingAtOnce: () => true,
-      answersWhenReplicated: () => true,
+      reportsLoadingWhileQueued: () => true,
+      respondsWhenReplicated: () => true,
       writesBelowMinIsr: () => true,
       completesAfterRefusal: () => false,
-      describesFormerAssignment: () => true,
+      describesPreviousAssignment: () => true,
       storesNewGroups: () => true,
       prolongsDelay: (_generation, isDelayed) => isDelayed,
       expiryEndsDelay: () => true,
-      callsForPendingLeaver: () => true,
-      hearsLateSync: () => false,
+      rebalancesOnPendingLeave: () => true,
+      countsLateSyncAsHeartbeat: () => false,
       reusesReplacedMember: () => false,
       restoresProtocols: () => true,
       endsWithLastOffset: () => false,
@@ -125,7 +125,7 @@ const DIFFERENCES: { readonly [K in Feature]: Replaced<KafkaDecisions> } = {
   "feature.announcesToSilent": { quorum: { announcesTo: (isFetching) => !isFetching } },
 
   /** In 4.3 a broker keeps fetching metadata from its known leader as long as that leader responds. */
-  "feature.observersKeepLeader": { quorum: { observerLooksAround: () => false } },
+  "feature.observersKeepLeader": { quorum: { observerTriesOtherVoters: () => false } },
 
   /** Not in any release: a removed replica also leaves the ELR. */
   "feature.onlyReplicasAreEligible": {

@@ -141,7 +141,7 @@ export interface FetchResponseApplied extends ReplicaStep {
   readonly highWatermark: number;
   readonly logStartOffset: number;
   readonly epochs: readonly EpochEntry[];
-  /** Whether this release discards responses to requests of an older epoch (since 3.9.1). */
+  /** True if this release discards responses to requests of an older epoch (since 3.9.1). */
   readonly fencesResponses: boolean;
 }
 

@@ -11,11 +11,11 @@ import { digestValue } from "./service.ts";
 
 interface QuorumApis {
   readonly Vote: [quorum.VoteRequest, quorum.VoteResponse];
-  readonly BeginQuorumEpoch: [quorum.BeginQuorumEpochRequest, quorum.QuorumAnswer];
-  readonly EndQuorumEpoch: [quorum.EndQuorumEpochRequest, quorum.QuorumAnswer];
+  readonly BeginQuorumEpoch: [quorum.BeginQuorumEpochRequest, quorum.QuorumResponse];
+  readonly EndQuorumEpoch: [quorum.EndQuorumEpochRequest, quorum.QuorumResponse];
   readonly FetchMetadata: [quorum.FetchMetadataRequest, quorum.FetchMetadataResponse];
   readonly FetchSnapshot: [quorum.FetchSnapshotRequest, quorum.FetchSnapshotResponse];
-  readonly ApiVersions: [quorum.ApiVersionsRequest, quorum.QuorumAnswer];
+  readonly ApiVersions: [quorum.ApiVersionsRequest, quorum.QuorumResponse];
 }
 interface BrokerApis {
   readonly BrokerRegistration: [

@@ -42,7 +42,7 @@ class SessionPartition {
   /** The topic ids of `sent` and `wanted`, which differ if the topic was recreated. */
   sentTopicId = "";
   wantedTopicId = "";
-  /** Whether it is in `#touched`. */
+  /** True if it is in `#touched`. */
   touched = false;
 
   constructor(topic: string, index: number) {

@@ -6,7 +6,7 @@ import type { EpochEndOffset } from "../../protocol/messages/data.ts";
 import type { MetadataBatch, MetadataSnapshot } from "./metadata-records.ts";
 
 /** The fields common to all quorum responses. */
-export interface QuorumAnswer {
+export interface QuorumResponse {
   readonly errorCode: number;
   /** -1 if unknown. */
   readonly leaderId: number;
@@ -25,7 +25,7 @@ export interface VoteRequest {
   /** A pre-vote changes no state (KIP-996). */
   readonly preVote: boolean;
 }
-export interface VoteResponse extends QuorumAnswer {
+export interface VoteResponse extends QuorumResponse {
   readonly voteGranted: boolean;
 }
 
@@ -54,7 +54,7 @@ export interface FetchMetadataRequest {
   readonly highWatermark: number;
   readonly maxWaitMs: number;
 }
-export interface FetchMetadataResponse extends QuorumAnswer {
+export interface FetchMetadataResponse extends QuorumResponse {
   /** -1 if not known yet. */
   readonly highWatermark: number;
   readonly divergingEpoch: EpochEndOffset | null;
@@ -71,7 +71,7 @@ export interface FetchSnapshotRequest {
   readonly snapshotId: EpochEndOffset;
 }
 /** Kafka sends 8 MiB chunks, which is larger than any simulated snapshot. */
-export interface FetchSnapshotResponse extends QuorumAnswer {
+export interface FetchSnapshotResponse extends QuorumResponse {
   readonly snapshot: MetadataSnapshot | null;
 }
 

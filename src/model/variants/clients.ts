@@ -62,7 +62,7 @@ export const CLIENTS_VARIANTS = {
     needs: ["partition"],
     replaces: {
       log: {
-        answerDuplicate: (of, logEndOffset) =>
+        respondToDuplicate: (of, logEndOffset) =>
           duplicateOf({
             ...of,
             firstOffset: logEndOffset,
@@ -85,7 +85,7 @@ export const CLIENTS_VARIANTS = {
     caughtBy: ["G1a"],
     tier: 1,
     needs: ["partition"],
-    replaces: { producer: { takesForAbsent: () => true } },
+    replaces: { producer: { assumesNotWritten: () => true } },
   },
   "consumer-skips": {
     description: "The consumer advances its position one offset too far after a poll",
@@ -138,7 +138,7 @@ export const CLIENTS_VARIANTS = {
     caughtBy: [],
     tier: 3,
     needs: ["kill"],
-    replaces: { consumer: { answersPosition: () => true } },
+    replaces: { consumer: { matchesPosition: () => true } },
   },
   "producer-keeps-known-leader": {
     description: "A rejected producer does not refresh its metadata until the metadata expires",

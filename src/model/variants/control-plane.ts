@@ -12,7 +12,7 @@ export const CONTROL_PLANE_VARIANTS = {
     caughtBy: ["LeaderFromIsr", "NoCommittedRecordLost", "HighWatermarkBelowIsr"],
     tier: 1,
     needs: ["kill"],
-    replaces: { controller: { ignoresTopicsWord: () => true } },
+    replaces: { controller: { ignoresTopicConfig: () => true } },
   },
   "unclean-election-keeps-isr": {
     description:
@@ -178,7 +178,7 @@ export const CONTROL_PLANE_VARIANTS = {
     caughtBy: ["ControllerSendsCurrentState", "Convergence"],
     tier: 2,
     needs: ["kill"],
-    replaces: { controller: { tellsAllRoles: () => false } },
+    replaces: { controller: { sendsAllRoles: () => false } },
   },
   "stop-of-same-epoch-refused": {
     description: "A broker rejects StopReplica if the request has its current leader epoch",

@@ -70,7 +70,7 @@ export const GROUPS_VARIANTS = {
     caughtBy: ["OneOwnerPerPartition"],
     tier: 1,
     needs: ["kill"],
-    replaces: { consumer: { givesUpBeforeJoining: () => false } },
+    replaces: { consumer: { revokesBeforeJoining: () => false } },
   },
   "cooperative-hands-over-at-once": {
     description:

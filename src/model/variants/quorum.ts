@@ -100,7 +100,7 @@ export const QUORUM_VARIANTS = {
     needs: ["kill"],
     replaces: {
       quorumController: {
-        mayJoinIsr: (_isActive, hasFetchedInPresentLife) => hasFetchedInPresentLife,
+        mayJoinIsr: (_isActive, hasCurrentBrokerEpoch) => hasCurrentBrokerEpoch,
       },
     },
   },
@@ -154,7 +154,7 @@ export const QUORUM_VARIANTS = {
     caughtBy: ["CommittedMetadataStay"],
     tier: 2,
     needs: ["lying-fsync"],
-    replaces: { quorum: { mayCut: () => true } },
+    replaces: { quorum: { mayTruncate: () => true } },
   },
   "observer-stands-for-election": {
     description: "A controller that is not a voter stands for election",
@@ -323,7 +323,7 @@ export const QUORUM_VARIANTS = {
     caughtBy: ["WritesProceed"],
     tier: 2,
     needs: ["kill"],
-    replaces: { quorumController: { beginsSessionsAnew: () => false } },
+    replaces: { quorumController: { restartsSessions: () => false } },
   },
   "producer-id-blocks-overlap": {
     description:

@@ -11,7 +11,7 @@ import { ZOOKEEPER } from "../zookeeper/decisions.ts";
 import { replacedBy, VARIANT_IDS, VARIANTS } from "./registry.ts";
 
 /** No check is known to catch these yet. */
-const AT_LARGE: readonly string[] = [
+const NOT_YET_CAUGHT: readonly string[] = [
   "reset-asks-former-leader",
   "marker-of-deleted-topic-awaited",
   "last-commit-awaited",
@@ -28,7 +28,7 @@ describe("the registry of variants", () => {
       expect(id).toMatch(/^[a-z]+(-[a-z]+)*$/);
       expect(description.length).toBeGreaterThan(20);
       expect(source).not.toBe("");
-      expect([id, caughtBy.length > 0]).toEqual([id, !AT_LARGE.includes(id)]);
+      expect([id, caughtBy.length > 0]).toEqual([id, !NOT_YET_CAUGHT.includes(id)]);
     }
   });
 

@@ -197,7 +197,7 @@ export const REPLICATION_VARIANTS = {
     caughtBy: ["FollowerObeysCurrentLeader", "HighWatermarkBelowIsr"],
     tier: 3,
     needs: ["partition"],
-    replaces: { replica: { isOfPresentEpoch: () => true } },
+    replaces: { replica: { isOfCurrentEpoch: () => true } },
   },
   "recovery-point-survives-truncation": {
     description: "A truncation leaves the recovery point above the end of the log",

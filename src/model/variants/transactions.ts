@@ -164,7 +164,7 @@ export const TRANSACTIONS_VARIANTS = {
     caughtBy: ["TransactionsFenced", "StreamedOnce"],
     tier: 1,
     needs: ["kill"],
-    replaces: { transactions: { abortsFormerLife: () => false } },
+    replaces: { transactions: { abortsOnInit: () => false } },
   },
   "fenced-end-answered-as-success": {
     description: "A fenced producer's EndTxn returns success",

@@ -19,7 +19,7 @@ export const WAITING_VARIANTS = {
     tier: 1,
     needs: ["pause"],
     concerns: "group",
-    replaces: { consumer: { joinsWhenExpelled: () => false } },
+    replaces: { consumer: { rejoinsWhenRemoved: () => false } },
   },
   "coordinator-looked-for-once": {
     description: "A member does not look for a new coordinator after its coordinator moves",
@@ -38,7 +38,7 @@ export const WAITING_VARIANTS = {
     tier: 2,
     needs: ["delay-messages"],
     concerns: "group",
-    replaces: { consumer: { preparesAnew: () => false } },
+    replaces: { consumer: { revokesAgain: () => false } },
   },
   "static-member-between-generations": {
     description:
@@ -48,7 +48,7 @@ export const WAITING_VARIANTS = {
     tier: 2,
     needs: ["fast-restart"],
     concerns: "group",
-    replaces: { groups: { callsForReplaced: () => false } },
+    replaces: { groups: { rebalancesOnStaticRejoin: () => false } },
   },
   "static-member-not-stored": {
     description: "A restarted static member's new id is not written to the log",
@@ -141,7 +141,7 @@ export const WAITING_VARIANTS = {
     tier: 2,
     needs: ["kill"],
     concerns: "group",
-    replaces: { consumer: { resetsAtPresentLeader: () => false } },
+    replaces: { consumer: { refreshesLeaderOnReset: () => false } },
   },
   "former-answer-expels": {
     description: "An error response for a member's previous generation resets its current one",
@@ -150,7 +150,7 @@ export const WAITING_VARIANTS = {
     tier: 3,
     needs: ["latency"],
     concerns: "group",
-    replaces: { consumer: { knowsFormerAnswers: () => false } },
+    replaces: { consumer: { ignoresStaleResponses: () => false } },
   },
   "last-commit-awaited": {
     description: "A member does not rejoin until its last commit succeeds, however long that takes",

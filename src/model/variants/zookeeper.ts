@@ -180,7 +180,7 @@ export const ZOOKEEPER_VARIANTS = {
     caughtBy: ["Convergence"],
     tier: 2,
     needs: ["kill"],
-    replaces: { zookeeper: { hearsCommits: ({ synced }) => synced } },
+    replaces: { zookeeper: { receivesCommits: ({ synced }) => synced } },
   },
   "zookeeper-early-commits-forgotten": {
     description: "A follower does not apply the commits that it received before UPTODATE",
@@ -233,7 +233,7 @@ export const ZOOKEEPER_VARIANTS = {
     caughtBy: ["Convergence", "ZabServersAgree"],
     tier: 1,
     needs: ["partition"],
-    replaces: { zookeeper: { mayGoOn: () => true } },
+    replaces: { zookeeper: { keepsLeading: () => true } },
   },
   "zookeeper-ignores-pending-writes": {
     description:

@@ -64,7 +64,7 @@ export type Watcher = (event: WatchEvent) => void;
 
 export type SessionState = "connecting" | "connected" | "disconnected" | "expired" | "closed";
 
-export type ZkAnswer<T> = { readonly code: ZkCode; readonly zxid: Zxid } & T;
+export type ZkResponse<T> = { readonly code: ZkCode; readonly zxid: Zxid } & T;
 
 /**
  * Every operation returns a code and never throws. CONNECTIONLOSS means that the outcome is
@@ -79,19 +79,19 @@ export interface ZooKeeperClient {
     path: string,
     data: string,
     mode: CreateMode,
-  ): Flow<ZkAnswer<{ path: string | null; stat: Stat | null }>>;
+  ): Flow<ZkResponse<{ path: string | null; stat: Stat | null }>>;
   /** `version` -1 matches any. */
-  delete(path: string, version: number): Flow<ZkAnswer<object>>;
-  setData(path: string, data: string, version: number): Flow<ZkAnswer<{ stat: Stat | null }>>;
+  delete(path: string, version: number): Flow<ZkResponse<object>>;
+  setData(path: string, data: string, version: number): Flow<ZkResponse<{ stat: Stat | null }>>;
   getData(
     path: string,
     watcher?: Watcher,
-  ): Flow<ZkAnswer<{ data: string | null; stat: Stat | null }>>;
-  exists(path: string, watcher?: Watcher): Flow<ZkAnswer<{ stat: Stat | null }>>;
+  ): Flow<ZkResponse<{ data: string | null; stat: Stat | null }>>;
+  exists(path: string, watcher?: Watcher): Flow<ZkResponse<{ stat: Stat | null }>>;
   /** Children sorted by name. */
-  getChildren(path: string, watcher?: Watcher): Flow<ZkAnswer<{ children: readonly string[] }>>;
-  multi(ops: readonly MultiOp[]): Flow<ZkAnswer<{ results: readonly MultiResult[] }>>;
-  sync(path: string): Flow<ZkAnswer<object>>;
+  getChildren(path: string, watcher?: Watcher): Flow<ZkResponse<{ children: readonly string[] }>>;
+  multi(ops: readonly MultiOp[]): Flow<ZkResponse<{ results: readonly MultiResult[] }>>;
+  sync(path: string): Flow<ZkResponse<object>>;
   /** Waits until the client is connected or the session has ended, and returns the state. */
   whenConnected(): Flow<SessionState>;
   /** Closes the session gracefully, which deletes its ephemerals immediately. */

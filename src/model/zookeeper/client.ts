@@ -25,7 +25,7 @@ import type {
   Stat,
   WatchEvent,
   Watcher,
-  ZkAnswer,
+  ZkResponse,
   ZooKeeperClient,
   ZooKeeperClientOptions,
 } from "./client-api.ts";
@@ -39,7 +39,7 @@ import {
   SET_WATCHES_CXID,
 } from "./client-messages.ts";
 import { ClientWatchers, type WatchKind } from "./client-watchers.ts";
-import { stateFact } from "./state-fact.ts";
+import { emitObservation } from "./state-fact.ts";
 import type { ZkWatchFired, ZkWatchSet } from "./steps.ts";
 import { ZkCode, type Zxid } from "./txn.ts";
 
@@ -107,17 +107,17 @@ export class ZooKeeperSession implements ZooKeeperClient, ConnectionHandler<Clie
     path: string,
     data: string,
     mode: CreateMode,
-  ): Flow<ZkAnswer<{ path: string | null; stat: Stat | null }>> {
+  ): Flow<ZkResponse<{ path: string | null; stat: Stat | null }>> {
     const reply = yield* this.#call({ op: "create", path, data, mode }, null).wait();
     return { code: reply.code, zxid: reply.zxid, path: reply.path, stat: reply.stat };
   }
 
-  *delete(path: string, version: number): Flow<ZkAnswer<object>> {
+  *delete(path: string, version: number): Flow<ZkResponse<object>> {
     const { code, zxid } = yield* this.#call({ op: "delete", path, version }, null).wait();
     return { code, zxid };
   }
 
-  *setData(path: string, data: string, version: number): Flow<ZkAnswer<{ stat: Stat | null }>> {
+  *setData(path: string, data: string, version: number): Flow<ZkResponse<{ stat: Stat | null }>> {
     const operation = { op: "setData", path, data, version } as const;
     const { code, zxid, stat } = yield* this.#call(operation, null).wait();
     return { code, zxid, stat };
@@ -126,13 +126,13 @@ export class ZooKeeperSession implements ZooKeeperClient, ConnectionHandler<Clie
   *getData(
     path: string,
     watcher: Watcher | null = null,
-  ): Flow<ZkAnswer<{ data: string | null; stat: Stat | null }>> {
+  ): Flow<ZkResponse<{ data: string | null; stat: Stat | null }>> {
     const operation = { op: "getData", path, watch: watcher !== null } as const;
     const { code, zxid, data, stat } = yield* this.#call(operation, watcher).wait();
     return { code, zxid, data, stat };
   }
 
-  *exists(path: string, watcher: Watcher | null = null): Flow<ZkAnswer<{ stat: Stat | null }>> {
+  *exists(path: string, watcher: Watcher | null = null): Flow<ZkResponse<{ stat: Stat | null }>> {
     const operation = { op: "exists", path, watch: watcher !== null } as const;
     const { code, zxid, stat } = yield* this.#call(operation, watcher).wait();
     return { code, zxid, stat };
@@ -141,18 +141,18 @@ export class ZooKeeperSession implements ZooKeeperClient, ConnectionHandler<Clie
   *getChildren(
     path: string,
     watcher: Watcher | null = null,
-  ): Flow<ZkAnswer<{ children: readonly string[] }>> {
+  ): Flow<ZkResponse<{ children: readonly string[] }>> {
     const operation = { op: "getChildren", path, watch: watcher !== null } as const;
     const { code, zxid, children } = yield* this.#call(operation, watcher).wait();
     return { code, zxid, children: children ?? [] };
   }
 
-  *multi(ops: readonly MultiOp[]): Flow<ZkAnswer<{ results: readonly MultiResult[] }>> {
+  *multi(ops: readonly MultiOp[]): Flow<ZkResponse<{ results: readonly MultiResult[] }>> {
     const { code, zxid, results } = yield* this.#call({ op: "multi", ops }, null).wait();
     return { code, zxid, results: results ?? [] };
   }
 
-  *sync(path: string): Flow<ZkAnswer<object>> {
+  *sync(path: string): Flow<ZkResponse<object>> {
     const { code, zxid } = yield* this.#call({ op: "sync", path }, null).wait();
     return { code, zxid };
   }
@@ -329,7 +329,7 @@ export class ZooKeeperSession implements ZooKeeperClient, ConnectionHandler<Clie
     const { cxid, zxid } = reply;
     if (cxid === PING_CXID) return;
     if (zxid > this.#lastZxid) this.#lastZxid = zxid;
-    stateFact(this.#context, { kind: "ZkClientAnswer", session: this.#sessionId, zxid });
+    emitObservation(this.#context, { kind: "ZkClientAnswer", session: this.#sessionId, zxid });
     if (cxid === SET_WATCHES_CXID) return;
     const call = this.#sent[0];
     if (call === undefined || call.cxid !== cxid) {
@@ -380,7 +380,7 @@ export class ZooKeeperSession implements ZooKeeperClient, ConnectionHandler<Clie
 
   #observeState(): void {
     const session = this.#sessionId;
-    stateFact(this.#context, { kind: "ZkClientState", session, state: this.#state });
+    emitObservation(this.#context, { kind: "ZkClientState", session, state: this.#state });
   }
 
   /** Ends the session after a server reported its expiry or the client closed it. */

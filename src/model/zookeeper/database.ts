@@ -14,7 +14,7 @@ import { type ChangeListener, DataTree, type TxnResult } from "./data-tree.ts";
 import type { ZooKeeperObservation } from "./observations.ts";
 import type { QuorumMessage } from "./quorum-messages.ts";
 import type { Snapshot } from "./snapshot.ts";
-import { stateFact } from "./state-fact.ts";
+import { emitObservation } from "./state-fact.ts";
 import type { ServerState, ZkEpochStored, ZkMessageStep } from "./steps.ts";
 import type { CommittedHistory } from "./synchronization.ts";
 import type { Zxid } from "./txn.ts";
@@ -52,7 +52,7 @@ export class Database {
   /** First log entry that this incarnation has in memory [ZAB-20]. */
   #loadedFrom = 0;
   /** The last index for which this incarnation has emitted `ZkApplied`. */
-  #statedIndex = 0;
+  #reportedIndex = 0;
   #transactionsToSnapshot: number;
 
   constructor(context: ProcessContext, server: number, config: ZooKeeperConfig) {
@@ -140,7 +140,7 @@ export class Database {
     // them.
     const known = Math.max(this.#loadedFrom, this.#appliedPosition - this.#config.commitLogCount);
     const base = this.#positionBefore(known);
-    this.#statedIndex = base.index;
+    this.#reportedIndex = base.index;
     if (base.index > 0) this.#stateInstalled(base, "disk");
     return true;
   }
@@ -217,9 +217,9 @@ export class Database {
    * Emits `ZkApplied` for transactions that are already in the tree and are now known to be
    * committed.
    */
-  stateAdopted(): void {
+  reportAdopted(): void {
     let position = this.#appliedPosition;
-    while (position > 0 && this.log.get(position - 1).index > this.#statedIndex) position--;
+    while (position > 0 && this.log.get(position - 1).index > this.#reportedIndex) position--;
     const end = this.#appliedPosition;
     for (; position < end; position++) {
       this.#stateApplied(this.log.get(position), position === end - 1);
@@ -230,7 +230,7 @@ export class Database {
   #stateApplied({ record, index, prefixHash }: LogEntry, isLast = true): void {
     const { zxid, txn } = record;
     const server = this.#server;
-    this.#statedIndex = index;
+    this.#reportedIndex = index;
     const fact = { kind: "ZkApplied", server, zxid, txn, index, prefixHash } as const;
     this.#observe(isLast ? { ...fact, treeDigest: this.tree.digest } : fact);
   }
@@ -262,7 +262,7 @@ export class Database {
     this.#snapshots.write([snapshot], snapshot.bytes);
     if (replacesLog) this.log.truncate(0);
     this.#rebuild(snapshot);
-    this.#statedIndex = snapshot.index;
+    this.#reportedIndex = snapshot.index;
     this.#stateInstalled(snapshot, "leader");
   }
 
@@ -291,7 +291,7 @@ export class Database {
     log.truncate(position);
     this.#rebuild(base);
     if (!rebuildsTree) this.tree = tree;
-    this.#statedIndex = Math.min(this.#statedIndex, end.index);
+    this.#reportedIndex = Math.min(this.#reportedIndex, end.index);
     const { prefixHash } = end;
     this.#observe({ kind: "ZkTruncated", server: this.#server, to: zxid, prefixHash });
     if (beyond) {
@@ -346,6 +346,6 @@ export class Database {
   }
 
   #observe(observation: ZooKeeperObservation): void {
-    stateFact(this.#context, observation);
+    emitObservation(this.#context, observation);
   }
 }

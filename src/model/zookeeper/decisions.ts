@@ -19,7 +19,7 @@ export const ZOOKEEPER = {
 
   betterVote,
 
-  /** Whether a follower is ahead of the elected leader, which then drops it [ZAB-12]. */
+  /** True if a follower is ahead of the elected leader, which then drops it [ZAB-12]. */
   isAhead: (follower: History, leader: History): boolean =>
     follower.epoch > leader.epoch ||
     (follower.epoch === leader.epoch && follower.zxid > leader.zxid),
@@ -33,10 +33,10 @@ export const ZOOKEEPER = {
    */
   zxidBeforeEpoch: (epoch: number, _last: Zxid): Zxid => makeZxid(epoch, 0),
 
-  /** Whether a follower's ACKEPOCH counts toward the offered epoch [ZAB-11]. */
+  /** True if a follower's ACKEPOCH counts toward the offered epoch [ZAB-11]. */
   acknowledgesEpoch: (offered: number, accepted: number): boolean => offered > accepted,
 
-  /** Whether a follower persists its accepted epoch. */
+  /** True if a follower persists its accepted epoch. */
   storesAcceptedEpoch: (): boolean => true,
 
   // --- synchronization ---------------------------------------------------------------------------
@@ -44,43 +44,45 @@ export const ZOOKEEPER = {
   /** How many of its `applied` log entries the leader sends to a follower [ZAB-21]. */
   endOfHistory: (applied: number): number => applied,
 
-  /** Whether a follower adopts the leader's epoch before its history [ZAB-22]. */
+  /** True if a follower adopts the leader's epoch before its history [ZAB-22]. */
   adoptsEpochFirst: (): boolean => false,
 
-  /** Whether a follower truncates entries that the leader lacks [ZAB-22]. */
+  /** True if a follower truncates entries that the leader lacks [ZAB-22]. */
   truncates: (): boolean => true,
   snapshotReplacesLog: (): boolean => true,
   truncationRebuildsTree: (): boolean => true,
 
-  /** Whether the leader's history is logged before it is acknowledged [ZAB-22]. */
+  /** True if the leader's history is logged before it is acknowledged [ZAB-22]. */
   logsHistoryFirst: (): boolean => true,
 
-  /** Whether a proposal is part of the leader's history, which is committed up to `_committed`. */
+  /** True if a proposal is part of the leader's history, which is committed up to `_committed`. */
   isOfHistory: (_zxid: Zxid, _committed: Zxid): boolean => true,
 
-  /** Whether commits received during synchronization are applied afterwards [ZAB-22]. */
+  /** True if commits received during synchronization are applied afterwards [ZAB-22]. */
   appliesEarlyCommits: (): boolean => true,
 
-  /** Whether a leader may serve with this many synchronized servers, itself included [ZAB-23]. */
+  /** True if a leader may serve with this many synchronized servers, itself included [ZAB-23]. */
   mayServe: isQuorum,
 
   // --- broadcast ----------------------------------------------------------------------------------
 
-  /** Whether a server acknowledges a proposal before fsync [ZAB-31]. */
+  /** True if a server acknowledges a proposal before fsync [ZAB-31]. */
   acknowledgesUnsynced: (): boolean => false,
 
   /**
-   * Whether a transaction is committed once `acks` servers have logged it, possibly including the
+   * True if a transaction is committed once `acks` servers have logged it, possibly including the
    * leader.
    */
   isCommitted: (acks: number, ensembleSize: number, _hasLeader: boolean): boolean =>
     isQuorum(acks, ensembleSize),
 
-  /** Whether a follower receives commits. All that receive proposals do [ZAB-21]. */
-  hearsCommits: (follower: { readonly forwarding: boolean; readonly synced: boolean }): boolean =>
-    follower.forwarding,
+  /** True if a follower receives commits. All that receive proposals do [ZAB-21]. */
+  receivesCommits: (follower: {
+    readonly forwarding: boolean;
+    readonly synced: boolean;
+  }): boolean => follower.forwarding,
 
-  /** Whether a follower applies a proposal when it logs it. */
+  /** True if a follower applies a proposal when it logs it. */
   appliesProposals: (): boolean => false,
 
   /** How a follower applies commits. */
@@ -89,24 +91,24 @@ export const ZOOKEEPER = {
   /** True only for a duplicated message. */
   isRepeatedCommit: (zxid: Zxid, lastApplied: Zxid): boolean => zxid <= lastApplied,
 
-  /** Whether a leader continues when `heard` servers are responsive, itself included [ZAB-33]. */
-  mayGoOn: isQuorum,
+  /** True if a leader continues when `heard` servers are responsive, itself included [ZAB-33]. */
+  keepsLeading: isQuorum,
 
-  /** Whether a follower leaves a leader that is silent for too long [ZAB-33]. */
+  /** True if a follower leaves a leader that is silent for too long [ZAB-33]. */
   leavesSilentLeader: (): boolean => true,
 
   // --- clients ------------------------------------------------------------------------------------
 
-  /** Whether a client has seen a later zxid than this server and must connect elsewhere [SES-5]. */
+  /** True if a client has seen a later zxid than this server and must connect elsewhere [SES-5]. */
   isBehindClient: (lastSeen: Zxid, lastProcessed: Zxid): boolean => lastSeen > lastProcessed,
 
-  /** Whether a server revalidates a session with the leader even if it knows the session [SES-5]. */
+  /** True if a server revalidates a session with the leader even if it knows the session [SES-5]. */
   asksForKnownSession: (): boolean => true,
 
-  /** Whether a new leader tracks the sessions in its history [SES-4]. */
+  /** True if a new leader tracks the sessions in its history [SES-4]. */
   inheritsSessions: (): boolean => true,
 
-  /** Whether the leader validates a write against the writes that are not committed yet [ZOP-4]. */
+  /** True if the leader validates a write against the writes that are not committed yet [ZOP-4]. */
   seesPendingWrites: (): boolean => true,
 
   sessionTimeout: (negotiatedMs: number): number => negotiatedMs,
@@ -114,7 +116,7 @@ export const ZOOKEEPER = {
   /** Which ephemeral znodes are deleted when their session ends [SES-3]. */
   endingWithSession: (ephemerals: readonly string[]): readonly string[] => ephemerals,
 
-  /** Whether a re-registered child watch fires for a change that the client missed [WAT-5]. */
+  /** True if a re-registered child watch fires for a change that the client missed [WAT-5]. */
   hasMissedChildren: (changedAt: Zxid, lastSeen: Zxid): boolean => changedAt > lastSeen,
 };
 

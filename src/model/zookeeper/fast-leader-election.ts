@@ -10,7 +10,7 @@ import type { Notification, PeerState, Vote } from "./election-messages.ts";
 import { ElectionPeers, type EnsembleMember } from "./election-peers.ts";
 
 /** A vote received from a server. */
-interface StatedVote extends Vote {
+interface ReceivedVote extends Vote {
   readonly electionEpoch: number;
   readonly state: PeerState;
 }
@@ -27,8 +27,8 @@ export interface ElectionOptions {
   readonly voted: (vote: Vote, round: number) => void;
 }
 
-/** Whether two votes count as equal. Outside an election, only the leader and epoch are compared. */
-function agree(a: StatedVote, b: StatedVote): boolean {
+/** True if two votes count as equal. Outside an election, only the leader and epoch are compared. */
+function agree(a: ReceivedVote, b: ReceivedVote): boolean {
   if (a.leader !== b.leader || a.peerEpoch !== b.peerEpoch) return false;
   if (a.state !== "LOOKING" && b.state !== "LOOKING") return true;
   return a.zxid === b.zxid && a.electionEpoch === b.electionEpoch;
@@ -46,9 +46,9 @@ export class FastLeaderElection {
   #vote: Vote;
   #initial: Vote;
   /** Votes of this round. */
-  readonly #received = new Map<number, StatedVote>();
+  readonly #received = new Map<number, ReceivedVote>();
   /** Votes of servers that follow or lead [FLE-5]. */
-  readonly #outOfElection = new Map<number, StatedVote>();
+  readonly #outOfElection = new Map<number, ReceivedVote>();
   #timeoutMs = 0;
   #looking = false;
 
@@ -156,7 +156,7 @@ export class FastLeaderElection {
   }
 
   #decideIfQuorum(): void {
-    const own: StatedVote = { ...this.#vote, electionEpoch: this.#round, state: "LOOKING" };
+    const own: ReceivedVote = { ...this.#vote, electionEpoch: this.#round, state: "LOOKING" };
     if (!this.#isQuorum(this.#received, own)) return;
     this.#timer.cancel();
     this.#armFinalize();
@@ -168,7 +168,7 @@ export class FastLeaderElection {
 
   /** Handles a notification from a FOLLOWING or LEADING server [FLE-5]. */
   #receiveSettled(from: number, { vote, electionEpoch, state }: Notification): void {
-    const stated: StatedVote = { ...vote, electionEpoch, state };
+    const stated: ReceivedVote = { ...vote, electionEpoch, state };
     if (electionEpoch === this.#round) {
       this.#received.set(from, stated);
       if (
@@ -191,14 +191,14 @@ export class FastLeaderElection {
     }
   }
 
-  #isQuorum(votes: ReadonlyMap<number, StatedVote>, vote: StatedVote): boolean {
+  #isQuorum(votes: ReadonlyMap<number, ReceivedVote>, vote: ReceivedVote): boolean {
     let count = 0;
     for (const other of votes.values()) if (agree(other, vote)) count++;
     return 2 * count > this.#options.ensemble.length;
   }
 
   #isVerified(
-    votes: ReadonlyMap<number, StatedVote>,
+    votes: ReadonlyMap<number, ReceivedVote>,
     leader: number,
     electionEpoch: number,
   ): boolean {

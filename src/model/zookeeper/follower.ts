@@ -295,7 +295,7 @@ export class Follower implements Role, ConnectionHandler<QuorumMessage> {
     const { database, decisions } = this.#peer;
     for (const record of this.#proposals) this.#log(record);
     this.#proposals.length = 0;
-    database.stateAdopted();
+    database.reportAdopted();
     if (decisions.appliesEarlyCommits()) for (const zxid of this.#earlyCommits) this.#commit(zxid);
     this.#earlyCommits.length = 0;
     if (this.#phase === "serving") this.#peer.serving(this.#epoch);

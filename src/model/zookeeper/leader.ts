@@ -13,7 +13,7 @@ import { RequestPreparation } from "./preparation.ts";
 import { QUORUM_SERVICE, type QuorumMessage, type WriteRequest } from "./quorum-messages.ts";
 import type { QuorumPeer, Role } from "./quorum-peer.ts";
 import { SessionTracker } from "./sessions.ts";
-import { stateFact } from "./state-fact.ts";
+import { emitObservation } from "./state-fact.ts";
 import type { ZkCommitting, ZkTxnPrepared } from "./steps.ts";
 import { makeZxid, type Zxid } from "./txn.ts";
 import { makeRecord, type TxnRecord } from "./txn-record.ts";
@@ -182,7 +182,13 @@ export class Leader implements Role, LearnerMaster {
     const last = database.lastAppliedZxid;
     this.#lastProposed = decisions.zxidBeforeEpoch(epoch, last);
     const prefixHash = database.lastLoggedHash;
-    stateFact(context, { kind: "ZkEpochEstablished", server, epoch, lastZxid: last, prefixHash });
+    emitObservation(context, {
+      kind: "ZkEpochEstablished",
+      server,
+      epoch,
+      lastZxid: last,
+      prefixHash,
+    });
     this.#armInitLimit();
     for (const handler of [...this.#handlers]) {
       if (handler.acknowledgedEpoch) this.#synchronize(handler);
@@ -230,8 +236,8 @@ export class Leader implements Role, LearnerMaster {
     database.beginEpoch(makeZxid(epoch, 0));
     const lastZxid = database.lastAppliedZxid;
     const prefixHash = database.lastLoggedHash;
-    stateFact(context, { kind: "ZkLeaderServing", server, epoch, lastZxid, prefixHash });
-    database.stateAdopted();
+    emitObservation(context, { kind: "ZkLeaderServing", server, epoch, lastZxid, prefixHash });
+    database.reportAdopted();
     for (const handler of this.#handlers) {
       if (handler.synced) this.#announce(handler, { type: "upToDate" });
     }
@@ -313,13 +319,13 @@ export class Leader implements Role, LearnerMaster {
     context.observeStep<ZkCommitting>({ kind: "ZkCommitting", state: database.state, zxid });
     const message: QuorumMessage = { type: "commit", zxid };
     for (const handler of this.#handlers) {
-      if (decisions.hearsCommits(handler)) this.#announce(handler, message);
+      if (decisions.receivesCommits(handler)) this.#announce(handler, message);
     }
     const result = database.commitNext(clients.watches);
     (this.#preparation as RequestPreparation).applied(zxid);
     if (record.txn.type === "closeSession") this.#sessions.remove(record.txn.session);
     clients.applied(record, result);
-    if (syncs !== null) for (const sync of syncs) this.#answerSync(sync);
+    if (syncs !== null) for (const sync of syncs) this.#respondToSync(sync);
   }
 
   submitSync(session: number, cxid: number): void {
@@ -336,12 +342,12 @@ export class Leader implements Role, LearnerMaster {
    */
   #sync(sync: PendingSync): void {
     const last = this.#outstanding.at(-1);
-    if (last === undefined) this.#answerSync(sync);
+    if (last === undefined) this.#respondToSync(sync);
     else if (last.syncs === null) last.syncs = [sync];
     else last.syncs.push(sync);
   }
 
-  #answerSync({ handler, session, cxid }: PendingSync): void {
+  #respondToSync({ handler, session, cxid }: PendingSync): void {
     if (handler === null) this.#peer.clients.synced(session, cxid);
     else handler.connection.send({ type: "syncReply", session, cxid });
   }
@@ -380,7 +386,13 @@ export class Leader implements Role, LearnerMaster {
     this.#expiryTimer.set(this.#sessions.untilNextCheck(now));
     try {
       for (const { session, timeoutMs, sinceTouchMs } of this.#sessions.takeExpired(now)) {
-        stateFact(context, { kind: "ZkSessionExpiring", server, session, timeoutMs, sinceTouchMs });
+        emitObservation(context, {
+          kind: "ZkSessionExpiring",
+          server,
+          session,
+          timeoutMs,
+          sinceTouchMs,
+        });
         this.#propose({ session, cxid: -1, operation: { op: "closeSession" } }, server);
       }
     } catch (error) {
@@ -406,7 +418,7 @@ export class Leader implements Role, LearnerMaster {
       if (silent || (late && handler.synced)) this.#drop(handler);
       else if (handler.synced) heard++;
     }
-    if (this.#fullTick && !decisions.mayGoOn(heard, ensemble.length)) {
+    if (this.#fullTick && !decisions.keepsLeading(heard, ensemble.length)) {
       this.#giveUp();
       return;
     }

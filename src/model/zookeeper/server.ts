@@ -26,7 +26,7 @@ import { FastLeaderElection } from "./fast-leader-election.ts";
 import { Follower } from "./follower.ts";
 import { Leader } from "./leader.ts";
 import type { LocalClients, QuorumPeer, Role } from "./quorum-peer.ts";
-import { stateFact } from "./state-fact.ts";
+import { emitObservation } from "./state-fact.ts";
 import type { ZkVoted } from "./steps.ts";
 import type { TxnRecord } from "./txn-record.ts";
 import { Watches } from "./watches.ts";
@@ -127,7 +127,7 @@ export class ZooKeeperServer implements Process, QuorumPeer, LocalClients, Clien
   // --- states ---------------------------------------------------------------------------------------
 
   #stateChanged(): void {
-    stateFact(this.context, { kind: "ZkStateChanged", server: this.id, state: this.state });
+    emitObservation(this.context, { kind: "ZkStateChanged", server: this.id, state: this.state });
   }
 
   look(): void {

@@ -2,6 +2,6 @@
 import type { ProcessContext } from "../../sim/index.ts";
 import type { ZooKeeperObservation } from "./observations.ts";
 
-export function stateFact(context: ProcessContext, fact: ZooKeeperObservation): void {
+export function emitObservation(context: ProcessContext, fact: ZooKeeperObservation): void {
   context.observe(fact);
 }

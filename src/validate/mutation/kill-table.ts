@@ -161,7 +161,7 @@ export function median(values: readonly number[]): number {
   return sorted[Math.floor(sorted.length / 2)] ?? Number.NaN;
 }
 
-/** Whether the variant was caught from every base that was run. */
+/** True if the variant was caught from every base that was run. */
 export function isCaught({ catches }: KillRow): boolean {
   return catches.length > 0 && catches.every((found) => found !== null);
 }

@@ -93,8 +93,8 @@ export function detectionPage(table: KillTable, tool: ToolVersion, before: strin
       `- tier ${tier}: ${own.length} variants, median ${tierMedian(rows, tier)} seeds, slowest ${Math.max(...own.map((row) => median(seedsToKill(row))))} (bar for the median: ${TIER_BARS[tier]})`,
     );
   }
-  text.push(`- the unmodified model on the same seeds: ${silenceWords(silence)}`);
-  if (table.cut) text.push(`- ${extentWords(rows, bases)}`);
+  text.push(`- the unmodified model on the same seeds: ${formatControlRun(silence)}`);
+  if (table.cut) text.push(`- ${formatCoverage(rows, bases)}`);
   const missed = rows.filter((row) => row.catches.length > 0 && !isCaught(row));
   if (missed.length > 0) {
     text.push(
@@ -127,14 +127,14 @@ export function detectionPage(table: KillTable, tool: ToolVersion, before: strin
 }
 
 /** A catch already counts only if the unmodified model passes the same trial. */
-function silenceWords(silence: Silence | undefined): string {
+function formatControlRun(silence: Silence | undefined): string {
   if (silence === undefined || silence.trials === 0) return "silent in the trials of the catches";
   const { trials, loud } = silence;
   return `${trials} trials, ${loud.length === 0 ? "silent" : `${loud.length} not silent`}`;
 }
 
 /** Describes the hunts that the time budget cut off. */
-function extentWords(rows: readonly KillRow[], bases: number): string {
+function formatCoverage(rows: readonly KillRow[], bases: number): string {
   const full = rows.filter(({ catches }) => catches.length === bases).length;
   const none = rows.filter(({ catches }) => catches.length === 0).length;
   return (

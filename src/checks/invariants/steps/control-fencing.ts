@@ -16,7 +16,7 @@ type Registered = Extract<KafkaObservation, { kind: "BrokerRegistered" }>;
 type ClientState = Extract<ZooKeeperObservation, { kind: "ZkClientState" }>;
 
 export const CONTROL_FENCING_STEPS: Invariants = {
-  judges: {
+  guarantees: {
     StateWritesConditional: stepRule(
       "Writes of partition state, the controller epoch and producer id blocks name a znode version, and a controller's writes check its epoch.",
       "[ZK-4], [ZK-31], [ZK-44], KAFKA-428, KAFKA-6082",

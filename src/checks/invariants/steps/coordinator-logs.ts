@@ -11,7 +11,7 @@ import { commits } from "../transactions.ts";
 import { replicaOf, replicaRule, stepRule } from "./step-rule.ts";
 
 export const COORDINATOR_LOG_STEPS: Invariants = {
-  judges: {
+  guarantees: {
     CoordinatorWritesReplicated: stepRule(
       "Offset commits, assignments, transaction states and markers count as written only when they are below the high watermark.",
       "[GRP-4], [TXN-4], [TXN-24]",

@@ -17,7 +17,7 @@ import type { ReplicaGhost } from "../partition-ghost.ts";
 import { epochEnd, replicaOf, replicaRule, stepRule, trackStaleResponses } from "./step-rule.ts";
 
 export const FOLLOWER_STEPS: Invariants = {
-  judges: {
+  guarantees: {
     FollowerObeysCurrentLeader: stepRule(
       "A follower applies only responses of its current leader and epoch, and takes its high watermark and log start from them.",
       "[REP-81], [REP-82], KAFKA-7786, KAFKA-18991",

@@ -11,7 +11,7 @@ import { evaluate, replicaRule, stepRule } from "./step-rule.ts";
 type Observation<Kind> = Extract<GroupObservation, { kind: Kind }>;
 
 export const GROUP_COORDINATOR_STEPS: Invariants = {
-  judges: {
+  guarantees: {
     GroupRequestsFenced: stepRule(
       "A group coordinator accepts heartbeats, assignments and commits only from current members, in the current generation, for groups that it has loaded.",
       "[GRP-40], [GRP-45], [GRP-50], [TXN-67], KIP-447",

@@ -26,7 +26,7 @@ import type { ReplicaGhost } from "../partition-ghost.ts";
 import { haveSameMembers, list, replicaOf, replicaRule, stepRule } from "./step-rule.ts";
 
 export const LEADER_STEPS: Invariants = {
-  judges: {
+  guarantees: {
     HighWatermarkFromFetches: stepRule(
       "A leader raises its high watermark only to offsets that its whole ISR, including pending changes, has fetched.",
       "[REP-41], [REP-42], [REP-44], KIP-497",

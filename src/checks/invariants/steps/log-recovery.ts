@@ -10,7 +10,7 @@ import type { ReplicaGhost } from "../partition-ghost.ts";
 import { replicaOf, replicaRule, stepRule } from "./step-rule.ts";
 
 export const LOG_RECOVERY: Invariants = {
-  judges: {
+  guarantees: {
     RecoveryPointSynced: stepRule(
       "The recovery point never passes what has been synced, and recovery validates everything above it.",
       "[LOG-25], [LOG-26], [LOG-30], KAFKA-3330",

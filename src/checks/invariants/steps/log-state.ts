@@ -14,7 +14,7 @@ import { commits } from "../transactions.ts";
 import { replicaOf, replicaRule, stepRule, trackStaleResponses } from "./step-rule.ts";
 
 export const LOG_STATE: Invariants = {
-  judges: {
+  guarantees: {
     EpochCacheMatchesLog: stepRule(
       "The leader epoch cache gives each batch in the log its own epoch, and has no entry beyond the log.",
       "[EPO-1], [EPO-4], [EPO-5], [LOG-30], KAFKA-10706",

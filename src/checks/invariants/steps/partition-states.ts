@@ -13,7 +13,7 @@ import { evaluate, haveSameMembers, list, replicaRule, stepRule } from "./step-r
 export const METADATA_KEPT = "ZooKeeper or the metadata quorum has lost nothing that it committed";
 
 export const PARTITION_STATE_STEPS: Invariants = {
-  judges: {
+  guarantees: {
     IsrChangesAuthorized: stepRule(
       "A replica joins the committed ISR only through its leader's proposal for that exact state, and a new leader gets a new epoch.",
       "[ISR-3], [ISR-12], [CTL-40], [CTL-50], [QCT-38], KAFKA-428",
@@ -38,7 +38,7 @@ export const PARTITION_STATE_STEPS: Invariants = {
   },
 };
 
-/** Whether the cluster is the model and its committed metadata is known without gaps or losses. */
+/** True if the cluster is the model and its committed metadata is known without gaps or losses. */
 export function trackMetadata({ observers, kafka }: CheckContext): () => boolean {
   let isModel = false;
   let isIntact = true;
@@ -54,7 +54,7 @@ export function trackMetadata({ observers, kafka }: CheckContext): () => boolean
   return () => isModel && isIntact && kafka.zooKeeper.gaps === 0;
 }
 
-/** Whether the partition has a committed state with this partition epoch that satisfies `matches`. */
+/** True if the partition has a committed state with this partition epoch that satisfies `matches`. */
 export function wasCommitted(
   { writes }: PartitionGhost,
   partitionEpoch: number,

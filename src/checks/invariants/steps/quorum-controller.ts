@@ -9,7 +9,7 @@ import { METADATA_KEPT } from "./partition-states.ts";
 import { evaluate, list, stepRule } from "./step-rule.ts";
 
 export const QUORUM_CONTROLLER_STEPS: Invariants = {
-  judges: {
+  guarantees: {
     OnlyActiveBrokersChosen: stepRule(
       "A broker is unfenced only after it has applied its own registration, and is elected or added to an ISR only while it is unfenced and not shutting down.",
       "[BRK-8], [BRK-9], [QCT-38], KIP-841",

@@ -18,7 +18,7 @@ import { METADATA_KEPT } from "./partition-states.ts";
 import { evaluate, list, stepRule } from "./step-rule.ts";
 
 export const RAFT_STEPS: Invariants = {
-  judges: {
+  guarantees: {
     QuorumElectionsValid: stepRule(
       "A controller votes only for a log at least as recent as its own, and leads only after a majority voted for its candidacy.",
       "[KRA-6], [KRA-12], [KRA-14]",

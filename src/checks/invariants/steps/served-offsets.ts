@@ -10,7 +10,7 @@ import type { ReplicaGhost } from "../partition-ghost.ts";
 import { epochEnd, replicaOf, replicaRule, stepRule } from "./step-rule.ts";
 
 export const SERVED_OFFSETS: Invariants = {
-  judges: {
+  guarantees: {
     RequestsFencedByEpoch: stepRule(
       "A broker serves a request only in the leader epoch that it names, and serves followers and offset queries only as leader.",
       "[REP-10], [REP-63], KIP-320",

@@ -12,7 +12,7 @@ import { coordinatorEpochOf } from "../transactions.ts";
 import { evaluate, replicaOf, replicaRule, stepRule } from "./step-rule.ts";
 
 export const TRANSACTION_COORDINATOR_STEPS: Invariants = {
-  judges: {
+  guarantees: {
     TransactionsFenced: stepRule(
       "Transactional requests and writes succeed only in the current epoch and as the logged state allows, and an abort that the producer did not request bumps its epoch.",
       "[TXN-11], [TXN-12], [TXN-15], [TXN-20], [TXN-24], [TXN-30], KAFKA-6119",

@@ -19,7 +19,7 @@ import { stepRule } from "./step-rule.ts";
 type Of<K extends ZooKeeperObservation["kind"]> = Extract<ZooKeeperObservation, { kind: K }>;
 
 export const ZAB_STEPS: Invariants = {
-  judges: {
+  guarantees: {
     ZabDurableBeforeAck: stepRule(
       "A ZooKeeper server acknowledges an epoch, a history or a proposal only when it is on its disk.",
       "[ZAB-11], [ZAB-22], [ZAB-31], ZOOKEEPER-3911, ZOOKEEPER-4643, ZOOKEEPER-4646",

@@ -18,7 +18,7 @@ type Of<K extends ZooKeeperObservation["kind"]> = Extract<ZooKeeperObservation, 
 const HISTORY_KEPT = "the ensemble has lost no committed transaction and kept no uncommitted one";
 
 export const ZNODE_STEPS: Invariants = {
-  judges: {
+  guarantees: {
     ZnodeWritesSerialize: stepRule(
       "Each committed write is valid after the writes before it, and succeeds only at the version that the client named.",
       "[ZOP-2], [ZOP-3], [ZOP-4], [ZAB-30]",
@@ -38,7 +38,7 @@ export const ZNODE_STEPS: Invariants = {
   },
 };
 
-/** Whether the committed transactions still describe the tree of every server. */
+/** True if the committed transactions still describe the tree of every server. */
 function trackReliability({ observers, zooKeeper }: CheckContext): () => boolean {
   let keptUncommitted = false;
   observers.on("ZkUncommittedKept", () => {

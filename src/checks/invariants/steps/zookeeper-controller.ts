@@ -13,7 +13,7 @@ import { evaluate, haveSameMembers, list, stepRule } from "./step-rule.ts";
 type Of<K extends KafkaObservation["kind"]> = Extract<KafkaObservation, { kind: K }>;
 
 export const ZOOKEEPER_CONTROLLER_STEPS: Invariants = {
-  judges: {
+  guarantees: {
     ControllerSendsCurrentState: stepRule(
       "A controller sends requests only in its own term, with committed state that is not older than its election, until each is answered.",
       "[CTL-6], [CTL-10], [CTL-30], [CTL-32], KAFKA-849, KAFKA-4447",

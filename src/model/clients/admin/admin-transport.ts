@@ -31,7 +31,7 @@ export interface AdminOptions {
 export type Target = "controller" | "any" | number;
 
 /** A response's top-level error. */
-export interface AnswerCode {
+export interface ResponseError {
   readonly errorCode: number;
   readonly errorMessage?: string | null;
 }
@@ -72,7 +72,7 @@ export class AdminTransport implements NetworkUser, ResponseListener {
     target: Target,
     api: A,
     body: RequestBody[A],
-    codeOf: (response: ResponseBody[A]) => AnswerCode,
+    codeOf: (response: ResponseBody[A]) => ResponseError,
   ): Flow<ResponseBody[A]> {
     const deadline = this.deadline();
     let uncertain = false;

@@ -36,7 +36,7 @@ import {
   type TopicPartition,
   type TransactionAdmin,
 } from "../api.ts";
-import { type AdminOptions, AdminTransport, type AnswerCode } from "./admin-transport.ts";
+import { type AdminOptions, AdminTransport, type ResponseError } from "./admin-transport.ts";
 import { KafkaGroupAdmin } from "./group-admin.ts";
 import { KafkaTransactionAdmin } from "./transaction-admin.ts";
 
@@ -323,7 +323,7 @@ class KafkaAdmin implements Admin {
     { topic, partition }: TopicPartition,
     api: A,
     body: RequestBody[A],
-    codeOf: (response: ResponseBody[A]) => AnswerCode,
+    codeOf: (response: ResponseBody[A]) => ResponseError,
   ): Flow<ResponseBody[A]> {
     const transport = this.#transport;
     const deadline = transport.deadline();
@@ -359,7 +359,7 @@ const SPECIAL_TIMESTAMPS = {
 } as const;
 
 /** The result of a single-item request. */
-function only(answers: readonly AnswerCode[]): AnswerCode {
+function only(answers: readonly ResponseError[]): ResponseError {
   return answers[0] ?? { errorCode: ErrorCode.UNKNOWN_SERVER_ERROR };
 }
 

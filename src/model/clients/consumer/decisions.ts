@@ -10,10 +10,10 @@ export const CONSUMER = {
   // --- fetching -----------------------------------------------------------------------------------
 
   /**
-   * Whether a response is used. It is only if the position has not changed since the request
+   * True if a response is used. It is only if the position has not changed since the request
    * [CON-2].
    */
-  answersPosition: (asked: number | undefined, position: number): boolean => asked === position,
+  matchesPosition: (asked: number | undefined, position: number): boolean => asked === position,
 
   /** The position after the last record of a response [CON-3]. */
   positionBehind: (position: number, _highWatermark: number): number => position,
@@ -24,23 +24,23 @@ export const CONSUMER = {
   /** The position to use with a new leader. */
   positionForLeader: (position: number): number => position,
 
-  /** Whether a producer's batches are returned again after its abort marker [TXN-42]. */
+  /** True if a producer's batches are returned again after its abort marker [TXN-42]. */
   endsAtMarker: (): boolean => true,
 
-  /** Whether a fetch is resent after its connection is lost. */
+  /** True if a fetch is resent after its connection is lost. */
   fetchesAgain: (): boolean => true,
 
-  /** Whether validation restarts if the leader changes while it is in flight [CON-5]. */
+  /** True if validation restarts if the leader changes while it is in flight [CON-5]. */
   checksAgain: (): boolean => true,
 
-  /** Whether the leader has all consumed records, given the end offset of their last epoch [CON-5]. */
+  /** True if the leader has all consumed records, given the end offset of their last epoch [CON-5]. */
   isWithinEpoch: (position: number, endOffset: number): boolean => position <= endOffset,
 
   /** The position after an offset reset [CON-1]. */
   positionAfterReset: (found: number, _former: number): number => found,
 
-  /** Whether a ListOffsets error triggers a metadata refresh [CON-4]. */
-  resetsAtPresentLeader: (): boolean => true,
+  /** True if a ListOffsets error triggers a metadata refresh [CON-4]. */
+  refreshesLeaderOnReset: (): boolean => true,
 
   ...METADATA,
 
@@ -49,34 +49,34 @@ export const CONSUMER = {
   /** The offset to commit: the next one to return, regardless of what is buffered [CON-6]. */
   offsetToCommit: (position: number, _fetched: readonly RecordBatch[]): number => position,
 
-  /** Whether a new owner starts at the group's committed offset [CON-1]. */
+  /** True if a new owner starts at the group's committed offset [CON-1]. */
   beginsAtCommitted: (): boolean => true,
 
-  /** Whether the member retries a failed JoinGroup [GRP-86]. */
+  /** True if the member retries a failed JoinGroup [GRP-86]. */
   joinsAgain: (): boolean => true,
 
-  /** Whether the member rejoins when a heartbeat shows that it was removed [GRP-86]. */
-  joinsWhenExpelled: (): boolean => true,
+  /** True if the member rejoins when a heartbeat shows that it was removed [GRP-86]. */
+  rejoinsWhenRemoved: (): boolean => true,
 
-  /** Whether the member rediscovers a coordinator that has moved or is unreachable [GRP-2]. */
+  /** True if the member rediscovers a coordinator that has moved or is unreachable [GRP-2]. */
   looksForCoordinator: (): boolean => true,
 
   /**
-   * Whether a member that was removed while joining drops its partitions before it rejoins
+   * True if a member that was removed while joining drops its partitions before it rejoins
    * [GRP-81].
    */
-  preparesAnew: (): boolean => true,
+  revokesAgain: (): boolean => true,
 
-  /** Whether errors for an earlier generation are ignored [GRP-86]. */
-  knowsFormerAnswers: (): boolean => true,
+  /** True if errors for an earlier generation are ignored [GRP-86]. */
+  ignoresStaleResponses: (): boolean => true,
 
-  /** Whether the member stops retrying its pre-rebalance commit after a timeout [GRP-80]. */
+  /** True if the member stops retrying its pre-rebalance commit after a timeout [GRP-80]. */
   endsLastCommit: (): boolean => true,
 
-  /** Whether partitions are revoked before joining the next generation [GRP-80]. */
-  givesUpBeforeJoining: (): boolean => true,
+  /** True if partitions are revoked before joining the next generation [GRP-80]. */
+  revokesBeforeJoining: (): boolean => true,
 
-  /** Whether the group leader watches for added partitions [GRP-85]. */
+  /** True if the group leader watches for added partitions [GRP-85]. */
   noticesAddedPartitions: (): boolean => true,
 
   assignorOf: (name: StrategyName): Assign => STRATEGIES[name].assign,

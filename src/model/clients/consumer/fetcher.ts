@@ -199,7 +199,7 @@ export class Fetcher implements ResponseListener<"Fetch"> {
         if (assigned === null || assigned.phase !== Phase.Fetching) continue;
         if (assigned.buffered !== null) continue;
         const asked = session.sent(topic, entry.partitionIndex)?.fetchOffset;
-        if (this.#decisions.answersPosition(asked, assigned.position)) this.#take(assigned, entry);
+        if (this.#decisions.matchesPosition(asked, assigned.position)) this.#take(assigned, entry);
       }
     }
   }

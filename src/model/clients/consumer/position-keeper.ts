@@ -212,7 +212,7 @@ export class PositionKeeper {
 
   #failed(assigned: AssignedPartition, errorCode: number): void {
     this.retryLater(assigned);
-    const looksForLeader = refreshesMetadata(errorCode) && this.#decisions.resetsAtPresentLeader();
+    const looksForLeader = refreshesMetadata(errorCode) && this.#decisions.refreshesLeaderOnReset();
     if (looksForLeader) this.#updater.requestUpdate();
     if (isRetriable(errorCode)) return;
     this.errors.push(brokerError(errorCode, `${assigned.topic}-${assigned.partition}`, true));

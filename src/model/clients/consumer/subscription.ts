@@ -56,7 +56,7 @@ export class AssignedPartition {
   pending = false;
   /** The leader whose fetch session includes this partition, or -1. */
   fetchedFrom = -1;
-  /** Whether it is in `Subscription.attention`. */
+  /** True if it is in `Subscription.attention`. */
   attended = false;
   buffered: BufferedFetch | null = null;
   /** False once unassigned. Late responses are then ignored. */

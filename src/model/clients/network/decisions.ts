@@ -1,10 +1,10 @@
 /** The metadata decision points that all clients share. Variants override them. */
 
 export const METADATA = {
-  /** Whether a lost metadata request is retried [CLI-4]. */
+  /** True if a lost metadata request is retried [CLI-4]. */
   asksAgainForMetadata: (): boolean => true,
 
-  /** Whether a new topic id means a recreated topic, whose leader epochs restart [CLI-4]. */
+  /** True if a new topic id means a recreated topic, whose leader epochs restart [CLI-4]. */
   knowsRecreated: (): boolean => true,
 };
 

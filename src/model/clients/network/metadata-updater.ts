@@ -78,7 +78,7 @@ export class MetadataUpdater implements ResponseListener<"Metadata"> {
     return brokers.length > 0 ? brokers : this.#network.bootstrap;
   }
 
-  /** Whether the backoff has ended. */
+  /** True if the backoff has ended. */
   get mayAsk(): boolean {
     return this.#allowedAt <= this.#network.context.now();
   }

@@ -30,7 +30,7 @@ export class PartitionMetadata {
 export class TopicMetadata {
   readonly name: string;
   topicId = "";
-  /** Whether the latest response for this topic had no error. */
+  /** True if the latest response for this topic had no error. */
   known = false;
   /** Index is the partition number. */
   readonly partitions: PartitionMetadata[] = [];

@@ -104,7 +104,7 @@ export class NetworkClient implements ConnectionOwner {
     return false;
   }
 
-  /** Whether the broker is in reconnect backoff. */
+  /** True if the broker is in reconnect backoff. */
   unavailable(broker: number): boolean {
     return this.#connection(broker).unavailable;
   }
@@ -162,7 +162,7 @@ export class NetworkClient implements ConnectionOwner {
     return best === null ? null : best.broker;
   }
 
-  /** Whether any candidate is connected, however busy. */
+  /** True if any candidate is connected, however busy. */
   anyOpen(candidates: readonly number[]): boolean {
     return candidates.some((broker) => this.#connection(broker).open);
   }

@@ -5,28 +5,28 @@ import { METADATA } from "../network/decisions.ts";
 export const PRODUCER = {
   ...METADATA,
 
-  /** Whether InitProducerId is retried after a retriable error [PRD-11]. */
+  /** True if InitProducerId is retried after a retriable error [PRD-11]. */
   asksAgainForId: (): boolean => true,
 
-  /** Whether a transaction coordinator that has moved is rediscovered [TXN-60]. */
+  /** True if a transaction coordinator that has moved is rediscovered [TXN-60]. */
   looksForCoordinator: (): boolean => true,
 
-  /** Whether an error or disconnect triggers a metadata refresh [CLI-4]. */
+  /** True if an error or disconnect triggers a metadata refresh [CLI-4]. */
   looksForLeader: (): boolean => true,
 
-  /** Whether the sender wakes up when a batch's retry backoff ends [PRD-6]. */
+  /** True if the sender wakes up when a batch's retry backoff ends [PRD-6]. */
   wakesForRetries: (): boolean => true,
 
-  /** Whether idle partitions also restart at sequence 0 in a new epoch [PRD-12]. */
+  /** True if idle partitions also restart at sequence 0 in a new epoch [PRD-12]. */
   restartsIdle: (): boolean => true,
 
-  /** Whether a retried batch keeps its sequence and its place in the queue [PRD-8]. */
+  /** True if a retried batch keeps its sequence and its place in the queue [PRD-8]. */
   keepsSequence: (): boolean => true,
 
-  /** Whether a batch that failed after being sent is reported as definitely not written [PRD-6]. */
-  takesForAbsent: (): boolean => false,
+  /** True if a batch that failed after being sent is reported as definitely not written [PRD-6]. */
+  assumesNotWritten: (): boolean => false,
 
-  /** Whether a failed batch forces its transaction to abort [TXN-61]. */
+  /** True if a failed batch forces its transaction to abort [TXN-61]. */
   failsWithBatch: (): boolean => true,
 };
 

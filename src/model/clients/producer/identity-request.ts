@@ -15,7 +15,7 @@ import type { ProducerIdentity } from "./producer-id.ts";
 export interface IdentityRequestOwner {
   /** Schedules another `maintain` at this time. */
   wakeAt(time: Micros): void;
-  /** Whether a retriable error is retried. */
+  /** True if a retriable error is retried. */
   readonly asksAgain: () => boolean;
   /** Called on a non-retriable error. */
   refused(errorCode: number): void;

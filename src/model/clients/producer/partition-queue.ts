@@ -80,7 +80,7 @@ export class ProducerBatch {
     this.createdAt = createdAt;
   }
 
-  /** Whether the record fits. If it does not, the batch is closed. */
+  /** True if the record fits. If it does not, the batch is closed. */
   hasRoom({ key, value }: Record): boolean {
     if (this.sizeInBytes + recordSize(key, value) > this.#capacity) this.closed = true;
     return !this.closed;
@@ -146,7 +146,7 @@ export class ProducerBatch {
   }
 
   /**
-   * Whether the batch is certainly in no log: it was never sent, or its only attempt was rejected
+   * True if the batch is certainly in no log: it was never sent, or its only attempt was rejected
    * [C-14].
    */
   get certainlyAbsent(): boolean {

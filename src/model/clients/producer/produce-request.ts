@@ -57,7 +57,7 @@ export function produceRequest(
 }
 
 /** Calls `settle` for each batch with its partition response. */
-export function eachAnswer(
+export function forEachResponse(
   { responses }: ProduceResponse,
   batches: readonly ProducerBatch[],
   settle: (batch: ProducerBatch, answer: ProducePartitionResponse) => void,

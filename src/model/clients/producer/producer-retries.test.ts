@@ -215,7 +215,7 @@ describe("retries", () => {
 
 describe("duplicates [A.11]", () => {
   /** The first Produce is appended, but its response is lost with the connection. */
-  function loseOneAnswer(cluster: FakeCluster): void {
+  function loseOneResponse(cluster: FakeCluster): void {
     let lost = false;
     cluster.script = (api) => {
       if (api !== "Produce" || lost) return undefined;
@@ -226,7 +226,7 @@ describe("duplicates [A.11]", () => {
 
   test("without idempotence the retry is a second copy", () => {
     const { cluster, send } = harness(PLAIN);
-    loseOneAnswer(cluster);
+    loseOneResponse(cluster);
     const completion = send("a");
     cluster.run(3000);
     expect(cluster.partition("t").values).toEqual(["a", "a"]);
@@ -235,7 +235,7 @@ describe("duplicates [A.11]", () => {
 
   test("with idempotence the retry is deduplicated and gets the first copy's offset", () => {
     const { cluster, send } = harness();
-    loseOneAnswer(cluster);
+    loseOneResponse(cluster);
     const completion = send("a");
     cluster.run(3000);
     expect(cluster.partition("t").values).toEqual(["a"]);

@@ -9,14 +9,19 @@ import { MILLISECOND, type Micros, type ProcessContext, type Timer } from "../..
 import type { ResponseListener } from "../../protocol/broker-connection.ts";
 import type { ClusterAddresses } from "../api.ts";
 import type { ProducerConfig } from "../config.ts";
-import { ClientErrorCode, refusedBeforeAppend } from "../errors.ts";
+import { ClientErrorCode, rejectedBeforeAppend } from "../errors.ts";
 import { ExponentialBackoff } from "../network/backoff.ts";
 import { MetadataUpdater } from "../network/metadata-updater.ts";
 import { NetworkClient, type NetworkUser } from "../network/network-client.ts";
 import type { ProducerDecisions } from "./decisions.ts";
 import { IdentityRequest } from "./identity-request.ts";
 import { type PartitionQueue, type ProducerBatch, remove } from "./partition-queue.ts";
-import { eachAnswer, NO_TRANSACTIONS, observeSent, produceRequest } from "./produce-request.ts";
+import {
+  forEachResponse,
+  NO_TRANSACTIONS,
+  observeSent,
+  produceRequest,
+} from "./produce-request.ts";
 import { acksOf } from "./producer-config.ts";
 import { ProducerIdentity } from "./producer-id.ts";
 import type { RecordAccumulator } from "./record-accumulator.ts";
@@ -298,7 +303,7 @@ export class Sender implements NetworkUser, ResponseListener<"Produce"> {
 
   completed(response: ProduceResponse | null, token: unknown, timedOut: boolean): void {
     const batches = token as ProducerBatch[];
-    if (response !== null) eachAnswer(response, batches, this.#settleAnswered);
+    if (response !== null) forEachResponse(response, batches, this.#settleAnswered);
     else {
       const code = timedOut ? ErrorCode.REQUEST_TIMED_OUT : ErrorCode.NETWORK_EXCEPTION;
       for (const batch of batches) this.#settle(batch, code, null);
@@ -325,7 +330,7 @@ export class Sender implements NetworkUser, ResponseListener<"Produce"> {
       this.#accumulator.complete(batch, offset, answer.logAppendTimeMs);
       return;
     }
-    batch.refused = answer !== null && refusedBeforeAppend(errorCode);
+    batch.refused = answer !== null && rejectedBeforeAppend(errorCode);
     if (this.#decisions.looksForLeader()) {
       const { metadata } = batch.partition;
       if (answer !== null) this.updater.metadata.updateLeader(metadata, answer.currentLeader);
@@ -336,7 +341,7 @@ export class Sender implements NetworkUser, ResponseListener<"Produce"> {
     else if (this.#mayRetry(batch, errorCode, answer)) this.#requeue(batch);
     else {
       this.#identity?.refused(batch, errorCode, batch.attempts < this.#retries);
-      batch.assumedAbsent = this.#decisions.takesForAbsent();
+      batch.assumedAbsent = this.#decisions.assumesNotWritten();
       const name = errorName(errorCode);
       this.#accumulator.fail(batch, name, name);
     }
@@ -352,7 +357,7 @@ export class Sender implements NetworkUser, ResponseListener<"Produce"> {
     for (const part of parts.reverse()) this.#putBack(part);
   }
 
-  /** Whether the error, `retries` and `delivery.timeout.ms` allow a retry [PRD-7]. */
+  /** True if the error, `retries` and `delivery.timeout.ms` allow a retry [PRD-7]. */
   #mayRetry(
     batch: ProducerBatch,
     errorCode: number,
@@ -397,7 +402,7 @@ export class Sender implements NetworkUser, ResponseListener<"Produce"> {
     const now = this.#context.now();
     for (const batch of this.#accumulator.takeExpired(now, this.#deliveryTimeout)) {
       this.#identity?.expired(batch);
-      batch.assumedAbsent = this.#decisions.takesForAbsent();
+      batch.assumedAbsent = this.#decisions.assumesNotWritten();
       this.#accumulator.fail(batch, ClientErrorCode.TIMEOUT, "delivery.timeout.ms passed");
     }
     const oldest = this.#accumulator.oldest();

@@ -21,7 +21,7 @@ interface ProducerState {
   batches: Remembered[];
 }
 
-export interface AppendAnswer {
+export interface AppendResult {
   readonly errorCode: number;
   readonly baseOffset: number;
 }
@@ -67,7 +67,7 @@ export class FakePartition {
     for (const state of this.#producers.values()) state.batches = state.batches.slice(-1);
   }
 
-  append(batch: RecordBatch): AppendAnswer {
+  append(batch: RecordBatch): AppendResult {
     const { producerId, producerEpoch, baseSequence, lastOffsetDelta } = batch;
     if (producerId >= 0) {
       const first = baseSequence;

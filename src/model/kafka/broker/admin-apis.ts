@@ -219,7 +219,7 @@ export class AdminApis {
     const { resourceName, resourceType } = resource;
     const isBroker = resourceType === BROKER_RESOURCE;
     if (!isBroker && resourceType !== TOPIC_RESOURCE) return NOT_CONFIGURED;
-    const strange = isBroker ? settings.strangeResource(resourceName) : null;
+    const strange = isBroker ? settings.wrongResourceError(resourceName) : null;
     if (strange !== null) return { errorCode: ErrorCode.INVALID_REQUEST, message: strange };
     const entity = isBroker && resourceName === ALL_BROKERS ? ALL_BROKERS_NODE : resourceName;
     try {

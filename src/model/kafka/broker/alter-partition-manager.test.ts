@@ -5,7 +5,7 @@ import { RECOVERED } from "../../../protocol/constants.ts";
 import { ErrorCode } from "../../../protocol/errors.ts";
 import type { AlterPartitionRequest } from "../../../protocol/messages/control.ts";
 import { SECOND, World } from "../../../sim/index.ts";
-import type { IsrAnswer, IsrProposal } from "../contracts.ts";
+import type { IsrProposal, IsrResponse } from "../contracts.ts";
 import { REPLICA } from "../replica/decisions.ts";
 import { AlterPartitionManager } from "./alter-partition-manager.ts";
 import type { ControllerChannel } from "./controller-channel.ts";
@@ -42,7 +42,7 @@ function requests(refusals: number, next: (proposal: IsrProposal) => IsrProposal
       const controller = { send } as unknown as ControllerChannel;
       const manager = new AlterPartitionManager(context, 1, () => 1, controller, REPLICA);
       const submit = (proposal: IsrProposal) =>
-        manager.submit(proposal, ({ errorCode }: IsrAnswer) => {
+        manager.submit(proposal, ({ errorCode }: IsrResponse) => {
           if (errorCode !== ErrorCode.NONE) submit(next(proposal));
         });
       submit(PROPOSAL);

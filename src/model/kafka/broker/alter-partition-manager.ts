@@ -9,7 +9,7 @@ import type {
   AlterPartitionResponse,
 } from "../../../protocol/messages/control.ts";
 import { MILLISECOND, type ProcessContext, type Timer } from "../../../sim/index.ts";
-import type { IsrAnswer, IsrChanger, IsrProposal } from "../contracts.ts";
+import type { IsrChanger, IsrProposal, IsrResponse } from "../contracts.ts";
 import type { ReplicaDecisions } from "../replica/decisions.ts";
 import type { ControllerRequests } from "./control-plane.ts";
 
@@ -23,7 +23,7 @@ const REPETITION_DELAY = 10 * MILLISECOND;
 
 interface Pending {
   readonly proposal: IsrProposal;
-  readonly answered: (answer: IsrAnswer) => void;
+  readonly answered: (answer: IsrResponse) => void;
 }
 
 export class AlterPartitionManager implements IsrChanger {
@@ -52,7 +52,7 @@ export class AlterPartitionManager implements IsrChanger {
     this.#retry = context.timer(() => this.#send());
   }
 
-  submit(proposal: IsrProposal, answered: (answer: IsrAnswer) => void): boolean {
+  submit(proposal: IsrProposal, answered: (answer: IsrResponse) => void): boolean {
     const key = keyOf(proposal.topicId, proposal.partition);
     if (this.#pending.has(key)) return false;
     this.#pending.set(key, { proposal, answered });

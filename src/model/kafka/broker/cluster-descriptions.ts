@@ -50,7 +50,7 @@ export class ClusterDescriptions {
   ): ConfigEntry[] | number {
     const { settings } = this.#parts;
     if (resourceType === BROKER_RESOURCE) {
-      if (settings.strangeResource(resourceName) !== null) return ErrorCode.INVALID_REQUEST;
+      if (settings.wrongResourceError(resourceName) !== null) return ErrorCode.INVALID_REQUEST;
       if (resourceName !== ALL_BROKERS) {
         return settings.names.map((name) => entryOf(name, settings.synonyms(name)));
       }

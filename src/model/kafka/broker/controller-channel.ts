@@ -67,7 +67,7 @@ export class ControllerChannel {
   }
 }
 
-/** Whether the response, or any partition in it, has NOT_CONTROLLER. */
+/** True if the response, or any partition in it, has NOT_CONTROLLER. */
 function isRefused(response: Partial<ResponseBody["AlterPartition"]>): boolean {
   const partitions = (response.topics ?? []).flatMap((topic) => topic.partitions);
   return [response, ...partitions].some((of) => of.errorCode === ErrorCode.NOT_CONTROLLER);

@@ -7,7 +7,7 @@ import { ErrorCode } from "../../../protocol/errors.ts";
 import { type Flow, MILLISECOND, type ProcessContext, type Timer } from "../../../sim/index.ts";
 
 import { ZkCode } from "../../zookeeper/txn.ts";
-import type { IsrAnswer, IsrChanger, IsrProposal } from "../contracts.ts";
+import type { IsrChanger, IsrProposal, IsrResponse } from "../contracts.ts";
 import type { ControllerDecisions } from "../controller/decisions.ts";
 import { ISR_CHANGE_PREFIX, ISR_CHANGES, partitionStatePath } from "../zookeeper/paths.ts";
 import type { ClusterStore } from "../zookeeper/store.ts";
@@ -52,7 +52,7 @@ export class DirectIsrWriter implements IsrChanger {
     this.#publish = context.timer(() => this.#maybePublish());
   }
 
-  submit(proposal: IsrProposal, answered: (answer: IsrAnswer) => void): boolean {
+  submit(proposal: IsrProposal, answered: (answer: IsrResponse) => void): boolean {
     const key = `${proposal.topic}/${proposal.partition}`;
     if (this.#inFlight.has(key)) return false;
     this.#inFlight.add(key);
@@ -60,7 +60,7 @@ export class DirectIsrWriter implements IsrChanger {
     return true;
   }
 
-  *#write(key: string, proposal: IsrProposal, answered: (answer: IsrAnswer) => void): Flow<void> {
+  *#write(key: string, proposal: IsrProposal, answered: (answer: IsrResponse) => void): Flow<void> {
     const errorAndState = yield* this.#attempt(proposal);
     this.#inFlight.delete(key);
     const { errorCode, state } = errorAndState;

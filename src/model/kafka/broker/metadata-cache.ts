@@ -77,7 +77,7 @@ export class MetadataCache implements MetadataView {
   }
 
   /**
-   * Whether a broker may join an ISR: it is unfenced and fetched with its current broker epoch
+   * True if a broker may join an ISR: it is unfenced and fetched with its current broker epoch
    * [MET-9].
    */
   mayJoin(brokerId: number, brokerEpoch: number): boolean {
@@ -87,7 +87,7 @@ export class MetadataCache implements MetadataView {
     return brokerEpoch === -1 || brokerEpoch === broker.epoch;
   }
 
-  isFormerLife(brokerId: number, brokerEpoch: number): boolean {
+  isEarlierIncarnation(brokerId: number, brokerEpoch: number): boolean {
     const broker = this.registered?.get(brokerId);
     if (broker === undefined || broker.fenced || brokerEpoch === -1) return false;
     return brokerEpoch < broker.epoch;

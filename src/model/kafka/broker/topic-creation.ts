@@ -37,8 +37,8 @@ import {
   UNKNOWN_TOPIC,
 } from "./topic-validation.ts";
 
-type TopicAnswer = CreateTopicsResponse["topics"][number];
-type GrowthAnswer = CreatePartitionsResponse["results"][number];
+type TopicResponse = CreateTopicsResponse["topics"][number];
+type GrowthResponse = CreatePartitionsResponse["results"][number];
 
 export interface TopicCreatorParts {
   readonly context: ProcessContext;
@@ -63,7 +63,7 @@ export class TopicCreator {
 
   *create(request: CreateTopicsRequest): Flow<CreateTopicsResponse> {
     const counts = new Map<string, number>();
-    const answers: TopicAnswer[] = [];
+    const answers: TopicResponse[] = [];
     const repeated = repeatedNames(request.topics);
     for (const topic of request.topics) {
       const answer = repeated.has(topic.name)
@@ -80,7 +80,7 @@ export class TopicCreator {
     topic: CreatableTopic,
     validateOnly: boolean,
     counts: Map<string, number>,
-  ): Flow<TopicAnswer> {
+  ): Flow<TopicResponse> {
     const { store } = this.#parts;
     try {
       const assignment = this.#assign(topic);
@@ -144,7 +144,7 @@ export class TopicCreator {
 
   *grow(request: CreatePartitionsRequest): Flow<CreatePartitionsResponse> {
     const counts = new Map<string, number>();
-    const answers: GrowthAnswer[] = [];
+    const answers: GrowthResponse[] = [];
     const repeated = repeatedNames(request.topics);
     for (const topic of request.topics) {
       const refusal = repeated.has(topic.name)
@@ -255,6 +255,6 @@ function settledAssignment(replicas: readonly number[]): ReplicaAssignment {
   return { replicas, addingReplicas: [], removingReplicas: [] };
 }
 
-function refuse(topic: CreatableTopic, { errorCode, message }: Refusal): TopicAnswer {
+function refuse(topic: CreatableTopic, { errorCode, message }: Refusal): TopicResponse {
   return { name: topic.name, topicId: "", errorCode, errorMessage: message };
 }

@@ -29,37 +29,37 @@ export const CONTROLLER = {
 
   nextControllerEpoch: (epoch: number): number => epoch + 1,
 
-  /** Whether a broker detects that it won the election when the response was lost [CTL-4]. */
+  /** True if a broker detects that it won the election when the response was lost [CTL-4]. */
   noticesElection: (): boolean => true,
 
-  /** Whether a topic deletion continues when one of its brokers dies [CTL-62]. */
+  /** True if a topic deletion continues when one of its brokers dies [CTL-62]. */
   resumesDeletions: (): boolean => true,
 
-  /** Whether a controller's ZooKeeper writes are conditional on its epoch [ZK-4]. */
+  /** True if a controller's ZooKeeper writes are conditional on its epoch [ZK-4]. */
   fencesWrites: (): boolean => true,
 
-  /** Whether a session expiry ends the controller's role and its pending work [ZK-6]. */
+  /** True if a session expiry ends the controller's role and its pending work [ZK-6]. */
   endsWithSession: (): boolean => true,
 
   /**
-   * Whether a new controller sends all replicas their roles, since its predecessor may not have
+   * True if a new controller sends all replicas their roles, since its predecessor may not have
    * [CTL-10].
    */
-  tellsAllRoles: (): boolean => true,
+  sendsAllRoles: (): boolean => true,
 
-  /** Whether a request to a broker is retried until it gets a response. */
+  /** True if a request to a broker is retried until it gets a response. */
   repeatsRequests: (): boolean => true,
   refuseControl,
 
   // --- brokers ------------------------------------------------------------------------------------
 
-  /** Whether a registration belongs to the broker's current session [ZK-11]. */
+  /** True if a registration belongs to the broker's current session [ZK-11]. */
   isOwnRegistration: (owner: number, session: number): boolean => owner === session,
 
-  /** Whether a registered broker restarted since the controller last read its registration [CTL-61]. */
+  /** True if a registered broker restarted since the controller last read its registration [CTL-61]. */
   hasBounced: (brokerEpoch: number, known: number): boolean => brokerEpoch > known,
 
-  /** Whether a failed leader is replaced immediately [CTL-63]. */
+  /** True if a failed leader is replaced immediately [CTL-63]. */
   electsAtOnce: (): boolean => true,
 
   // --- elections ----------------------------------------------------------------------------------
@@ -70,11 +70,11 @@ export const CONTROLLER = {
    * Whether to elect uncleanly regardless of the topic's config. Only on an administrator's request
    * [CTL-42].
    */
-  ignoresTopicsWord: (isAsked: boolean): boolean => isAsked,
+  ignoresTopicConfig: (isAsked: boolean): boolean => isAsked,
   isrOfElected: (elected: readonly number[], _before: readonly number[]) => elected,
   electPreferred,
 
-  /** Whether leadership may go back to the first replica [CTL-90]. */
+  /** True if leadership may go back to the first replica [CTL-90]. */
   mayBePreferred: (first: number, isr: readonly number[]): boolean => isr.includes(first),
 
   // --- ISR and reassignments ----------------------------------------------------------------------
@@ -91,7 +91,7 @@ export const CONTROLLER = {
   /** A leader's partition epoch after it has written its ISR itself [ISR-13]. */
   epochAfterWrite: (version: number, _before: number): number => version,
 
-  /** Whether an ISR proposal is based on a stale state [ISR-3]. */
+  /** True if an ISR proposal is based on a stale state [ISR-3]. */
   isOutdatedProposal: (partitionEpoch: number, present: number): boolean =>
     partitionEpoch < present,
 
@@ -101,10 +101,10 @@ export const CONTROLLER = {
    */
   errorOfNewerLeader: (): number => ErrorCode.NOT_CONTROLLER,
 
-  /** Whether a replica may be in an ISR, given whether its broker is alive [ISR-3]. */
+  /** True if a replica may be in an ISR, given whether its broker is alive [ISR-3]. */
   isEligible: (isLive: boolean): boolean => isLive,
 
-  /** Whether an offline or removed replica must be taken out of the ISR [CTL-50]. */
+  /** True if an offline or removed replica must be taken out of the ISR [CTL-50]. */
   hasToLeave: (broker: number, isr: readonly number[], _assignment: readonly number[]): boolean =>
     isr.includes(broker),
 
@@ -112,7 +112,7 @@ export const CONTROLLER = {
   isrWithout: (broker: number, isr: readonly number[]): readonly number[] =>
     isr.length === 1 ? isr : isr.filter((id) => id !== broker),
 
-  /** Whether a reassignment waits until its target is in sync [CTL-83]. */
+  /** True if a reassignment waits until its target is in sync [CTL-83]. */
   awaitsTarget: (): boolean => true,
 };
 

@@ -21,7 +21,7 @@ import type { ControllerRuntime } from "./runtime.ts";
 
 type TopicProposals = AlterPartitionRequest["topics"][number];
 type PartitionProposal = TopicProposals["partitions"][number];
-type PartitionAnswer = AlterPartitionResponse["topics"][number]["partitions"][number];
+type PartitionResponse = AlterPartitionResponse["topics"][number]["partitions"][number];
 
 export class IsrChanges {
   readonly #runtime: ControllerRuntime;
@@ -42,7 +42,7 @@ export class IsrChanges {
       return { errorCode: ErrorCode.STALE_BROKER_EPOCH, topics: [] };
     }
     /** By topic and position in the request; null if the write below decides. */
-    const answers: (PartitionAnswer | null)[][] = [];
+    const answers: (PartitionResponse | null)[][] = [];
     const writes: { record: PartitionRecord; state: Leadership }[] = [];
     for (const { topicId, partitions } of request.topics) {
       const topic = context.topicById(topicId);
@@ -95,7 +95,7 @@ export class IsrChanges {
     record: PartitionRecord | undefined,
     proposal: PartitionProposal,
     unknownTopic: boolean,
-  ): PartitionAnswer | null {
+  ): PartitionResponse | null {
     const current = record?.leadership ?? null;
     if (record === undefined || current === null) {
       return refuse(
@@ -168,7 +168,7 @@ function writeError(code: ZkCode): number {
     : ErrorCode.UNKNOWN_SERVER_ERROR;
 }
 
-function accept(proposal: PartitionProposal, state: Leadership): PartitionAnswer {
+function accept(proposal: PartitionProposal, state: Leadership): PartitionResponse {
   return {
     partitionIndex: proposal.partitionIndex,
     errorCode: ErrorCode.NONE,
@@ -180,7 +180,7 @@ function accept(proposal: PartitionProposal, state: Leadership): PartitionAnswer
   };
 }
 
-function refuse(proposal: PartitionProposal, errorCode: number): PartitionAnswer {
+function refuse(proposal: PartitionProposal, errorCode: number): PartitionResponse {
   return {
     partitionIndex: proposal.partitionIndex,
     errorCode,

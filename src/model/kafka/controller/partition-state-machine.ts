@@ -244,7 +244,7 @@ export class PartitionStateMachine {
   *#uncleanAllowed(reads: readonly Read[], strategy: ElectionStrategy): Flow<boolean[]> {
     const { context, store, config, decisions } = this.#parts;
     if (strategy.type !== "offline") return reads.map(() => false);
-    if (decisions.ignoresTopicsWord(strategy.allowUnclean)) return reads.map(() => true);
+    if (decisions.ignoresTopicConfig(strategy.allowUnclean)) return reads.map(() => true);
     const desperate = reads.filter(
       ({ record, state }) => !state.isr.some((broker) => context.isReplicaOnline(broker, record)),
     );

@@ -35,7 +35,7 @@ export class ReplicaStateMachine {
       record.setReplicaStatus(broker, isOnline ? "OnlineReplica" : "DeletionIneligible");
       (isOnline ? online : offline).push(replica);
     }
-    if (this.#parts.decisions.tellsAllRoles()) {
+    if (this.#parts.decisions.sendsAllRoles()) {
       yield* this.handleStateChanges(online, "OnlineReplica");
     }
     yield* this.handleStateChanges(offline, "OfflineReplica");

@@ -9,7 +9,7 @@ type ControlRequest<A> = A extends "LeaderAndIsr" | "UpdateMetadata" | "StopRepl
 export type ControlRequestQueued = ControlRequest<keyof RequestBody> & {
   readonly kind: "ControlRequestQueued";
   readonly to: number;
-  /** Whether this release keeps brokers that are down or stopping out of the ISR (since 3.3). */
+  /** True if this release keeps brokers that are down or stopping out of the ISR (since 3.3). */
   readonly checksLiveness: boolean;
 };
 

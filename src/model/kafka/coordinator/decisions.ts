@@ -7,107 +7,107 @@ const ALL = -1;
 export const GROUPS = {
   // --- members ------------------------------------------------------------------------------------
 
-  /** Whether a member is removed when its session times out [GRP-47]. */
+  /** True if a member is removed when its session times out [GRP-47]. */
   removesSilentMembers: (): boolean => true,
   errorOfAssignment: (code: number): number => groupError(code),
 
-  /** Whether a static member that rejoins before the assignment triggers a rebalance [GRP-33]. */
-  callsForReplaced: (): boolean => true,
+  /** True if a static member that rejoins before the assignment triggers a rebalance [GRP-33]. */
+  rebalancesOnStaticRejoin: (): boolean => true,
 
-  /** Whether a rejoined static member's new id is persisted [GRP-33]. */
+  /** True if a rejoined static member's new id is persisted [GRP-33]. */
   storesReplaced: (): boolean => true,
 
-  /** Whether members that never send SyncGroup are removed [GRP-42]. */
+  /** True if members that never send SyncGroup are removed [GRP-42]. */
   expectsSyncs: (): boolean => true,
 
   /**
-   * Whether a new member extends the initial delay. It does only before the first generation
+   * True if a new member extends the initial delay. It does only before the first generation
    * [GRP-36].
    */
   prolongsDelay: (generation: number, _isDelayed: boolean): boolean => generation === 0,
 
-  /** Whether the initial delay ends when one member expires and all others have joined [GRP-36]. */
+  /** True if the initial delay ends when one member expires and all others have joined [GRP-36]. */
   expiryEndsDelay: (): boolean => false,
 
-  /** Whether a pending member that leaves triggers a rebalance [GRP-32]. */
-  callsForPendingLeaver: (): boolean => false,
+  /** True if a pending member that leaves triggers a rebalance [GRP-32]. */
+  rebalancesOnPendingLeave: (): boolean => false,
 
   /**
-   * Whether a rebalance completes immediately when a full group rejects the last awaited member
+   * True if a rebalance completes immediately when a full group rejects the last awaited member
    * [GRP-30].
    */
   completesAfterRefusal: (): boolean => true,
 
-  /** Whether a SyncGroup that comes after the leader's counts as a heartbeat [GRP-46]. */
-  hearsLateSync: (): boolean => true,
+  /** True if a SyncGroup that comes after the leader's counts as a heartbeat [GRP-46]. */
+  countsLateSyncAsHeartbeat: (): boolean => true,
 
   /**
-   * Whether a rejoining static member reuses its member object, including `isNew` and the callback
+   * True if a rejoining static member reuses its member object, including `isNew` and the callback
    * of a write in flight [GRP-33, GRP-35].
    */
   reusesReplacedMember: (): boolean => true,
 
   /**
-   * Whether a static member's previous protocols are restored if persisting its rejoin fails
+   * True if a static member's previous protocols are restored if persisting its rejoin fails
    * [GRP-33].
    */
   restoresProtocols: (): boolean => false,
 
-  /** Whether a group is persisted on its first JoinGroup. */
+  /** True if a group is persisted on its first JoinGroup. */
   storesNewGroups: (): boolean => false,
 
-  /** Whether responses to members wait until all earlier writes are replicated [CRT-1]. */
-  answersWhenReplicated: (): boolean => false,
+  /** True if responses to members wait until all earlier writes are replicated [CRT-1]. */
+  respondsWhenReplicated: (): boolean => false,
 
-  /** Whether DescribeGroups returns the previous assignment during a rebalance. */
-  describesFormerAssignment: (): boolean => false,
+  /** True if DescribeGroups returns the previous assignment during a rebalance. */
+  describesPreviousAssignment: (): boolean => false,
 
   /** The generation of a group after it is loaded [GRP-60]. */
   generationLoaded: (stored: number): number => stored,
 
   // --- offsets ------------------------------------------------------------------------------------
 
-  /** Whether only members of the current generation may commit [GRP-50]. */
+  /** True if only members of the current generation may commit [GRP-50]. */
   fencesCommits: (): boolean => true,
   acksOfCommit: (): number => ALL,
   errorOfCommit: (code: number): number => commitError(code),
 
   /**
-   * Whether a commit takes effect when it is appended, with readers waiting for replication [CRT-1,
+   * True if a commit takes effect when it is appended, with readers waiting for replication [CRT-1,
    * CRT-2]. Otherwise it takes effect once replicated.
    */
   countsWhenWritten: (): boolean => false,
 
-  /** Whether a failed commit is removed from the pending commits [GRP-51]. */
+  /** True if a failed commit is removed from the pending commits [GRP-51]. */
   endsFailedCommits: (): boolean => true,
 
-  /** Whether an active group's offsets are retained regardless of age [GRP-54]. */
+  /** True if an active group's offsets are retained regardless of age [GRP-54]. */
   keepsOffsetsInUse: (): boolean => true,
 
   /**
-   * Whether an empty group is removed as soon as its last offset is deleted, instead of at the next
+   * True if an empty group is removed as soon as its last offset is deleted, instead of at the next
    * cleanup [GRP-55].
    */
   endsWithLastOffset: (): boolean => true,
 
   // --- offsets in transactions --------------------------------------------------------------------
 
-  /** Whether transactional commits are fenced by generation too [TXN-62]. */
+  /** True if transactional commits are fenced by generation too [TXN-62]. */
   fencesTransactionalCommits: (): boolean => true,
 
-  /** Whether transactional offsets take effect before the marker. */
+  /** True if transactional offsets take effect before the marker. */
   countsBeforeMarker: (): boolean => false,
 
-  /** Whether an abort clears the pending offsets [TXN-25]. */
+  /** True if an abort clears the pending offsets [TXN-25]. */
   forgetsAborted: (): boolean => true,
 
-  /** Whether transactional offsets take effect after the marker [TXN-25]. */
+  /** True if transactional offsets take effect after the marker [TXN-25]. */
   countsAfterMarker: (isCommitted: boolean): boolean => isCommitted,
 
   // --- partitions of the offsets topic ------------------------------------------------------------
 
   /**
-   * Whether records are appended even below min.insync.replicas and then wait for replication
+   * True if records are appended even below min.insync.replicas and then wait for replication
    * [CRT-4].
    */
   writesBelowMinIsr: (): boolean => false,
@@ -116,10 +116,10 @@ export const GROUPS = {
   endToLoad: (log: { readonly logEndOffset: number; readonly highWatermark: number }): number =>
     log.logEndOffset,
 
-  /** Whether COORDINATOR_LOAD_IN_PROGRESS is returned while the load is still queued [CRT-6]. */
-  saysLoadingAtOnce: (): boolean => false,
+  /** True if COORDINATOR_LOAD_IN_PROGRESS is returned while the load is still queued [CRT-6]. */
+  reportsLoadingWhileQueued: (): boolean => false,
 
-  /** Whether a broker unloads the groups of a partition that it no longer leads [GRP-61]. */
+  /** True if a broker unloads the groups of a partition that it no longer leads [GRP-61]. */
   unloadsLost: (): boolean => true,
 };
 

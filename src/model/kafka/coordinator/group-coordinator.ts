@@ -24,7 +24,7 @@ import type { GroupDecisions } from "./decisions.ts";
 import { GroupCleanup } from "./group-cleanup.ts";
 import type { Caller } from "./group-member.ts";
 import { type CoordinatorParts, GroupTable } from "./group-table.ts";
-import { MemberAnswers } from "./member-answers.ts";
+import { MemberResponses } from "./member-answers.ts";
 import { Membership } from "./membership.ts";
 import { OffsetRequests } from "./offset-requests.ts";
 import { OffsetsTopic } from "./offsets-topic.ts";
@@ -48,7 +48,7 @@ export class GroupCoordinator {
   readonly #decisions: GroupDecisions;
   readonly #table: GroupTable;
   readonly #rebalances: Rebalances;
-  readonly #members: MemberAnswers;
+  readonly #members: MemberResponses;
   readonly #offsets: OffsetRequests;
   readonly #cleanup: GroupCleanup;
   readonly #loader: PartitionLoader;
@@ -63,7 +63,7 @@ export class GroupCoordinator {
     const rebalances = new Rebalances(parts, this.#table);
     this.#rebalances = rebalances;
     const membership = new Membership(parts, this.#table, rebalances);
-    this.#members = new MemberAnswers(parts, this.#table, membership);
+    this.#members = new MemberResponses(parts, this.#table, membership);
     this.#offsets = new OffsetRequests(parts, this.#table, rebalances);
     this.#cleanup = new GroupCleanup(parts, this.#table);
     this.#loader = new PartitionLoader(parts, this.#table, rebalances);
@@ -177,7 +177,7 @@ export class GroupCoordinator {
   #describe(groupId: string): DescribedGroup {
     const errorCode = this.#table.admit(groupId, true);
     const group = errorCode === ErrorCode.NONE ? this.#table.get(groupId) : undefined;
-    const showsAssignment = group?.is("Stable") || this.#decisions.describesFormerAssignment();
+    const showsAssignment = group?.is("Stable") || this.#decisions.describesPreviousAssignment();
     const groupState = errorCode === ErrorCode.NONE ? (group?.state ?? "Dead") : "";
     return {
       errorCode,

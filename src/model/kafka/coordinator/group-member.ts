@@ -9,8 +9,8 @@ import type {
 import type { Bytes } from "../../../protocol/records.ts";
 import type { Timer } from "../../../sim/index.ts";
 
-export type AnswerJoin = (response: JoinGroupResponse) => void;
-export type AnswerSync = (response: SyncGroupResponse) => void;
+export type JoinCallback = (response: JoinGroupResponse) => void;
+export type SyncCallback = (response: SyncGroupResponse) => void;
 
 /** The client that sent a request. */
 export interface Caller {
@@ -29,9 +29,9 @@ export class Member {
   protocols: readonly GroupProtocol[];
   assignment: Bytes = "";
   /** The callback of a JoinGroup that is waiting for other members. */
-  answerJoin: AnswerJoin | null = null;
+  respondToJoin: JoinCallback | null = null;
   /** The callback of a SyncGroup that is waiting for the leader's assignment. */
-  answerSync: AnswerSync | null = null;
+  respondToSync: SyncCallback | null = null;
   /** The member has not received a JoinGroup response yet, so it cannot send heartbeats. */
   isNew = false;
   /** The session timeout, set by `Rebalances`. */

@@ -52,7 +52,7 @@ export class GroupOffsets {
     return this.#pending.has(`${topic}-${partition}`);
   }
 
-  /** Whether a commit is pending, in which case a stable read has to wait [GRP-52]. */
+  /** True if a commit is pending, in which case a stable read has to wait [GRP-52]. */
   isUnstable(topic: string, partition: number): boolean {
     return this.isPending(topic, partition) || this.transactional.has(topic, partition);
   }

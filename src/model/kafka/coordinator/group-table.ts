@@ -10,7 +10,7 @@ import type { MetadataView } from "../contracts.ts";
 import type { GroupDecisions } from "./decisions.ts";
 import { Group } from "./group.ts";
 import type { Member } from "./group-member.ts";
-import type { GroupMemberFact, GroupObservation } from "./observations.ts";
+import type { GroupMemberInfo, GroupObservation } from "./observations.ts";
 import type { OffsetsTopic } from "./offsets-topic.ts";
 import type { MemberRequestAccepted, OffsetInEffect } from "./steps.ts";
 
@@ -139,6 +139,6 @@ export class GroupTable {
   }
 }
 
-export function factOf({ memberId, groupInstanceId, clientId }: Member): GroupMemberFact {
+export function memberInfo({ memberId, groupInstanceId, clientId }: Member): GroupMemberInfo {
   return { memberId, groupInstanceId, clientId };
 }

@@ -78,7 +78,7 @@ export class Group {
 
   get waitingInJoin(): number {
     let count = 0;
-    for (const { answerJoin } of this.members.values()) if (answerJoin !== null) count++;
+    for (const { respondToJoin } of this.members.values()) if (respondToJoin !== null) count++;
     return count;
   }
 
@@ -140,8 +140,8 @@ export class Group {
   /** Returns false if no joined member can lead the next generation [GRP-37]. */
   electJoinedLeader(): boolean {
     if (this.leaderId === null) return false;
-    if (this.members.get(this.leaderId)?.answerJoin) return true;
-    const joined = [...this.members.values()].filter(({ answerJoin }) => answerJoin !== null);
+    if (this.members.get(this.leaderId)?.respondToJoin) return true;
+    const joined = [...this.members.values()].filter(({ respondToJoin }) => respondToJoin !== null);
     const leader = this.#any(joined.map(({ memberId }) => memberId));
     if (leader === null) return false;
     this.leaderId = leader;
@@ -150,7 +150,7 @@ export class Group {
 
   // --- protocols ----------------------------------------------------------------------------------
 
-  /** Whether a member with these protocols can be in the group [GRP-31]. */
+  /** True if a member with these protocols can be in the group [GRP-31]. */
   supports(protocolType: string, protocols: readonly GroupProtocol[]): boolean {
     if (this.is("Empty")) return protocolType !== "" && protocols.length > 0;
     if (this.protocolType !== protocolType) return false;

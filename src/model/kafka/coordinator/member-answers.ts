@@ -16,15 +16,15 @@ import type {
   SyncGroupRequest,
   SyncGroupResponse,
 } from "../../../protocol/messages/groups.ts";
-import type { AnswerJoin, AnswerSync, Caller } from "./group-member.ts";
+import type { Caller, JoinCallback, SyncCallback } from "./group-member.ts";
 import type { CoordinatorParts, GroupTable } from "./group-table.ts";
-import { type Membership, refusedSync } from "./membership.ts";
-import { refusedJoin } from "./rebalances.ts";
+import { failedSync, type Membership } from "./membership.ts";
+import { failedJoin } from "./rebalances.ts";
 
 type HeartbeatResponse = ResponseBody["Heartbeat"];
 type Answer<Response> = (response: Response) => void;
 
-export class MemberAnswers {
+export class MemberResponses {
   readonly #parts: CoordinatorParts;
   readonly #table: GroupTable;
   readonly #membership: Membership;
@@ -39,22 +39,22 @@ export class MemberAnswers {
    * The response is not delayed, but a waiting join can fail on a replication timeout. The member
    * still counts as joined.
    */
-  join(request: JoinGroupRequest, caller: Caller, answer: AnswerJoin): JoinGroupResponse | null {
+  join(request: JoinGroupRequest, caller: Caller, answer: JoinCallback): JoinGroupResponse | null {
     const first = once(answer);
     const response = this.#membership.join(request, caller, first);
     if (response !== null || !this.#waits(request)) return response;
     return this.#afterwards(request, (errorCode) => {
-      if (errorCode !== ErrorCode.NONE) first(refusedJoin("", errorCode));
+      if (errorCode !== ErrorCode.NONE) first(failedJoin("", errorCode));
     });
   }
 
   /** Works like `join`. */
-  sync(request: SyncGroupRequest, answer: AnswerSync): SyncGroupResponse | null {
+  sync(request: SyncGroupRequest, answer: SyncCallback): SyncGroupResponse | null {
     const first = once(answer);
     const response = this.#membership.sync(request, first);
     if (response !== null || !this.#waits(request)) return response;
     return this.#afterwards(request, (errorCode) => {
-      if (errorCode !== ErrorCode.NONE) first(refusedSync(errorCode));
+      if (errorCode !== ErrorCode.NONE) first(failedSync(errorCode));
     });
   }
 
@@ -80,7 +80,7 @@ export class MemberAnswers {
 
   #waits({ groupId }: { readonly groupId: string }): boolean {
     const { decisions, topic } = this.#parts;
-    if (!decisions.answersWhenReplicated() || this.#table.get(groupId) === undefined) return false;
+    if (!decisions.respondsWhenReplicated() || this.#table.get(groupId) === undefined) return false;
     const home = topic.partitionOf(groupId);
     return topic.replicatedEnd(home) < topic.writtenEnd(home);
   }

@@ -13,9 +13,9 @@ import type {
 import type { Bytes } from "../../../protocol/records.ts";
 import { assignedPartitions } from "./assigned-partitions.ts";
 import type { Group } from "./group.ts";
-import { type AnswerJoin, type AnswerSync, type Caller, Member } from "./group-member.ts";
-import { type CoordinatorParts, factOf, type GroupTable } from "./group-table.ts";
-import { answerJoin, joined, type Rebalances, refusedJoin } from "./rebalances.ts";
+import { type Caller, type JoinCallback, Member, type SyncCallback } from "./group-member.ts";
+import { type CoordinatorParts, type GroupTable, memberInfo } from "./group-table.ts";
+import { failedJoin, joined, type Rebalances, respondToJoin } from "./rebalances.ts";
 
 const UUID_CHARACTERS = "0123456789abcdef";
 
@@ -33,9 +33,9 @@ export class Membership {
   // --- join -----------------------------------------------------------------------------------------
 
   /** Returns the response, or null if it is sent later through `answer`. */
-  join(request: JoinGroupRequest, caller: Caller, answer: AnswerJoin): JoinGroupResponse | null {
+  join(request: JoinGroupRequest, caller: Caller, answer: JoinCallback): JoinGroupResponse | null {
     const { groupId, memberId, sessionTimeoutMs } = request;
-    const refuse = (errorCode: number) => refusedJoin(memberId, errorCode);
+    const refuse = (errorCode: number) => failedJoin(memberId, errorCode);
     const refused = this.#table.admit(groupId);
     if (refused !== ErrorCode.NONE) return refuse(refused);
     const { config } = this.#parts;
@@ -57,10 +57,10 @@ export class Membership {
     group: Group,
     request: JoinGroupRequest,
     caller: Caller,
-    answer: AnswerJoin,
+    answer: JoinCallback,
   ): JoinGroupResponse | null {
     const { memberId } = request;
-    const refuse = (errorCode: number, id = memberId) => refusedJoin(id, errorCode);
+    const refuse = (errorCode: number, id = memberId) => failedJoin(id, errorCode);
     if (!this.#hasRoom(group, memberId)) {
       group.remove(memberId);
       return refuse(ErrorCode.GROUP_MAX_SIZE_REACHED, "");
@@ -74,26 +74,26 @@ export class Membership {
       : this.#joinKnown(group, request, caller, answer);
   }
 
-  /** Whether the member fits within `group.max.size` [GRP-30]. */
+  /** True if the member fits within `group.max.size` [GRP-30]. */
   #hasRoom(group: Group, memberId: string): boolean {
     const most = this.#parts.config["group.max.size"];
     if (group.is("Empty", "Dead")) return true;
     const member = group.members.get(memberId);
     if (!group.is("PreparingRebalance")) return member !== undefined || group.members.size < most;
-    return (member !== undefined && member.answerJoin !== null) || group.waitingInJoin < most;
+    return (member !== undefined && member.respondToJoin !== null) || group.waitingInJoin < most;
   }
 
   #joinNew(
     group: Group,
     request: JoinGroupRequest,
     caller: Caller,
-    answer: AnswerJoin,
+    answer: JoinCallback,
   ): JoinGroupResponse | null {
     const { groupInstanceId, sessionTimeoutMs } = request;
     const memberId = `${groupInstanceId ?? caller.clientId}-${this.#uuid()}`;
     if (groupInstanceId === null && request.requireKnownMemberId !== false) {
       this.#rebalances.expectMember(group, memberId, sessionTimeoutMs);
-      return refusedJoin(memberId, ErrorCode.MEMBER_ID_REQUIRED);
+      return failedJoin(memberId, ErrorCode.MEMBER_ID_REQUIRED);
     }
     const former = group.staticMembers.get(groupInstanceId ?? "");
     if (former === undefined) this.#add(group, memberId, request, caller, answer);
@@ -117,11 +117,11 @@ export class Membership {
     memberId: string,
     request: JoinGroupRequest,
     caller: Caller,
-    answer: AnswerJoin,
+    answer: JoinCallback,
   ): void {
     const member = new Member(memberId, caller, request);
     member.isNew = true;
-    member.answerJoin = answer;
+    member.respondToJoin = answer;
     group.add(member, request.protocolType);
     this.#rebalances.welcome(group, member);
     this.#rebalances.prepare(group, "member joined", member.clientId);
@@ -133,7 +133,7 @@ export class Membership {
     member: Member,
     memberId: string,
     request: JoinGroupRequest,
-    answer: AnswerJoin,
+    answer: JoinCallback,
   ): void {
     const { decisions } = this.#parts;
     const formerId = member.memberId;
@@ -142,13 +142,17 @@ export class Membership {
       rebalanceTimeoutMs: member.rebalanceTimeoutMs,
       sessionTimeoutMs: member.sessionTimeoutMs,
     };
-    this.#table.state(group, { kind: "MemberRemoved", member: factOf(member), reason: "replaced" });
+    this.#table.state(group, {
+      kind: "MemberRemoved",
+      member: memberInfo(member),
+      reason: "replaced",
+    });
     // This first session timeout still uses the previous instance's value.
     this.#rename(group, member, memberId);
     this.#update(member, request, answer);
     if (group.is("PreparingRebalance")) return;
-    const { callsForReplaced, storesReplaced } = decisions;
-    const isBetween = group.is("CompletingRebalance") && callsForReplaced();
+    const { rebalancesOnStaticRejoin, storesReplaced } = decisions;
+    const isBetween = group.is("CompletingRebalance") && rebalancesOnStaticRejoin();
     if (isBetween || group.selectProtocol() !== group.protocolName) {
       this.#rebalances.prepare(group, "static member came back", member.clientId);
       return;
@@ -169,11 +173,11 @@ export class Membership {
         welcomeBack(group, member, memberId);
         return;
       }
-      member.answerJoin = null;
+      member.respondToJoin = null;
       Object.assign(member, before);
       if (!isCurrent) return;
       this.#rename(group, member, formerId);
-      answer({ ...refusedJoin("", errorCode), generationId: group.generation });
+      answer({ ...failedJoin("", errorCode), generationId: group.generation });
     };
     if (storesReplaced()) this.#rebalances.store(group, assignments, stored);
     else stored(ErrorCode.NONE);
@@ -181,20 +185,20 @@ export class Membership {
 
   /** Requests waiting under the old id are fenced. */
   #rename(group: Group, member: Member, memberId: string): void {
-    answerJoin(member, refusedJoin(member.memberId, ErrorCode.FENCED_INSTANCE_ID));
-    const { answerSync } = member;
-    member.answerSync = null;
-    answerSync?.(refusedSync(ErrorCode.FENCED_INSTANCE_ID));
+    respondToJoin(member, failedJoin(member.memberId, ErrorCode.FENCED_INSTANCE_ID));
+    const { respondToSync } = member;
+    member.respondToSync = null;
+    respondToSync?.(failedSync(ErrorCode.FENCED_INSTANCE_ID));
     group.rename(member, memberId);
     member.isNew &&= this.#parts.decisions.reusesReplacedMember();
     this.#rebalances.heard(group, member);
   }
 
-  #update(member: Member, request: JoinGroupRequest, answer: AnswerJoin): void {
+  #update(member: Member, request: JoinGroupRequest, answer: JoinCallback): void {
     member.protocols = request.protocols;
     member.rebalanceTimeoutMs = request.rebalanceTimeoutMs;
     member.sessionTimeoutMs = request.sessionTimeoutMs;
-    member.answerJoin = answer;
+    member.respondToJoin = answer;
   }
 
   /**
@@ -205,7 +209,7 @@ export class Membership {
     group: Group,
     request: JoinGroupRequest,
     caller: Caller,
-    answer: AnswerJoin,
+    answer: JoinCallback,
   ): JoinGroupResponse | null {
     const { memberId, groupInstanceId, protocols } = request;
     if (group.pendingMembers.has(memberId)) {
@@ -213,11 +217,11 @@ export class Membership {
       return null;
     }
     const invalid = memberError(group, memberId, groupInstanceId);
-    if (invalid !== ErrorCode.NONE) return refusedJoin(memberId, invalid);
+    if (invalid !== ErrorCode.NONE) return failedJoin(memberId, invalid);
     const member = group.member(memberId);
     const same = member.matches(protocols);
     const leads = group.leaderId === memberId;
-    if (group.is("Empty")) return refusedJoin(memberId, ErrorCode.UNKNOWN_MEMBER_ID);
+    if (group.is("Empty")) return failedJoin(memberId, ErrorCode.UNKNOWN_MEMBER_ID);
     if (group.is("CompletingRebalance") && same) return joined(group, member);
     if (group.is("Stable") && same && !leads) return joined(group, member, false);
     this.#update(member, request, answer);
@@ -228,27 +232,27 @@ export class Membership {
   // --- sync -----------------------------------------------------------------------------------------
 
   /** Returns the response, or null if it is sent later through `answer` [GRP-40]. */
-  sync(request: SyncGroupRequest, answer: AnswerSync): SyncGroupResponse | null {
+  sync(request: SyncGroupRequest, answer: SyncCallback): SyncGroupResponse | null {
     const { groupId, memberId, generationId } = request;
     const refused = this.#table.admit(groupId);
     if (refused !== ErrorCode.NONE) {
       const loading = refused === ErrorCode.COORDINATOR_LOAD_IN_PROGRESS;
-      return refusedSync(loading ? ErrorCode.REBALANCE_IN_PROGRESS : refused);
+      return failedSync(loading ? ErrorCode.REBALANCE_IN_PROGRESS : refused);
     }
     const group = this.#table.get(groupId);
-    if (group === undefined) return refusedSync(ErrorCode.UNKNOWN_MEMBER_ID);
+    if (group === undefined) return failedSync(ErrorCode.UNKNOWN_MEMBER_ID);
     const invalid = this.#syncError(group, request);
-    if (invalid !== ErrorCode.NONE) return refusedSync(invalid);
+    if (invalid !== ErrorCode.NONE) return failedSync(invalid);
     this.#table.reportAccepted(group, "SyncGroup", memberId, generationId);
     const member = group.member(memberId);
     group.pendingSync.delete(memberId);
     if (group.is("Stable")) {
-      if (this.#parts.decisions.hearsLateSync()) this.#rebalances.heard(group, member);
+      if (this.#parts.decisions.countsLateSyncAsHeartbeat()) this.#rebalances.heard(group, member);
       const { protocolType, protocolName } = group;
       const { assignment } = member;
       return { errorCode: ErrorCode.NONE, protocolType, protocolName, assignment };
     }
-    member.answerSync = answer;
+    member.respondToSync = answer;
     if (group.leaderId !== memberId) return null;
     const assignments = new Map(request.assignments.map((one) => [one.memberId, one.assignment]));
     this.#rebalances.store(group, assignments, (errorCode) => {
@@ -256,7 +260,7 @@ export class Membership {
       if (!group.is("CompletingRebalance") || group.generation !== generationId) return;
       if (errorCode === ErrorCode.NONE) this.#assign(group, assignments);
       else {
-        this.#rebalances.refuseSyncs(group, errorCode);
+        this.#rebalances.failSyncs(group, errorCode);
         this.#rebalances.prepare(group, "assignment not stored", null);
       }
     });
@@ -283,11 +287,11 @@ export class Membership {
     }
     group.transitionTo("Stable", this.#parts.context.wallMillis());
     const members = [...group.members.values()].map((member) => ({
-      ...factOf(member),
+      ...memberInfo(member),
       partitions: assignedPartitions(group, member),
     }));
     this.#table.state(group, { kind: "GroupAssigned", members });
-    this.#rebalances.answerSyncs(group, ErrorCode.NONE);
+    this.#rebalances.respondToSyncs(group, ErrorCode.NONE);
   }
 
   // --- heartbeat, leave -------------------------------------------------------------------------------
@@ -349,7 +353,7 @@ export class Membership {
 function welcomeBack(group: Group, member: Member, memberId: string): void {
   const leads = group.leaderId === memberId;
   if (leads && group.is("PreparingRebalance")) return;
-  answerJoin(member, { ...joined(group, member, leads), memberId, skipAssignment: leads });
+  respondToJoin(member, { ...joined(group, member, leads), memberId, skipAssignment: leads });
 }
 
 /** Checks that the member id is in the group and matches the instance id [GRP-34]. */
@@ -362,6 +366,6 @@ export function memberError(group: Group, memberId: string, instanceId: string |
   return group.members.has(memberId) ? ErrorCode.NONE : ErrorCode.UNKNOWN_MEMBER_ID;
 }
 
-export function refusedSync(errorCode: number): SyncGroupResponse {
+export function failedSync(errorCode: number): SyncGroupResponse {
   return { errorCode, protocolType: null, protocolName: null, assignment: "" };
 }

@@ -61,7 +61,7 @@ export interface RebalanceBegan extends OfGroup {
   /** The client id of the member that triggered it, or null. */
   readonly client: string | null;
 }
-export interface GroupMemberFact {
+export interface GroupMemberInfo {
   readonly memberId: string;
   readonly groupInstanceId: string | null;
   readonly clientId: string;
@@ -71,19 +71,19 @@ export interface GenerationBegan extends OfGroup {
   readonly kind: "GenerationBegan";
   readonly protocol: string | null;
   readonly leader: string | null;
-  readonly members: readonly GroupMemberFact[];
+  readonly members: readonly GroupMemberInfo[];
 }
 /** The leader's assignment is persisted and in effect [GRP-40]. */
 export interface GroupAssigned extends OfGroup {
   readonly kind: "GroupAssigned";
-  readonly members: readonly (GroupMemberFact & {
+  readonly members: readonly (GroupMemberInfo & {
     /** Null if the group does not use the consumer protocol. */
     readonly partitions: readonly { readonly topic: string; readonly partition: number }[] | null;
   })[];
 }
 export interface MemberRemoved extends OfGroup {
   readonly kind: "MemberRemoved";
-  readonly member: GroupMemberFact;
+  readonly member: GroupMemberInfo;
   readonly reason: "left" | "session expired" | "did not join" | "did not sync" | "replaced";
 }
 

@@ -56,7 +56,7 @@ export class PartitionLoader {
 
   #push(task: Task): void {
     const { loading, owned } = this.#table;
-    const saysSo = task.loads && this.#parts.decisions.saysLoadingAtOnce();
+    const saysSo = task.loads && this.#parts.decisions.reportsLoadingWhileQueued();
     if (saysSo && !owned.has(task.partition)) loading.add(task.partition);
     this.#tasks.push(task);
     if (!this.#running) this.#next();

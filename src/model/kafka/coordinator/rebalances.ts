@@ -8,7 +8,7 @@ import type { JoinGroupResponse } from "../../../protocol/messages/groups.ts";
 import { MILLISECOND, type Timer } from "../../../sim/index.ts";
 import type { Group } from "./group.ts";
 import type { Member } from "./group-member.ts";
-import { type CoordinatorParts, factOf, type GroupTable } from "./group-table.ts";
+import { type CoordinatorParts, type GroupTable, memberInfo } from "./group-table.ts";
 import type { MemberRemoved, RebalanceReason } from "./observations.ts";
 import { groupKey, groupValue } from "./offset-records.ts";
 
@@ -27,7 +27,7 @@ const REASON_OF_REMOVAL: { readonly [K in MemberRemoved["reason"]]?: RebalanceRe
   "session expired": "session expired",
 };
 
-export function refusedJoin(memberId: string, errorCode: number): JoinGroupResponse {
+export function failedJoin(memberId: string, errorCode: number): JoinGroupResponse {
   return {
     errorCode,
     generationId: -1,
@@ -73,7 +73,7 @@ export class Rebalances {
   #expired(group: Group, member: Member): void {
     if (group.is("Dead") || group.members.get(member.memberId) !== member) return;
     // A member waiting for a response cannot send heartbeats, so it counts as alive [GRP-38].
-    const waits = member.answerJoin !== null || member.answerSync !== null;
+    const waits = member.respondToJoin !== null || member.respondToSync !== null;
     if (waits && !member.isNew) return;
     if (!this.#parts.decisions.removesSilentMembers()) return;
     this.removeMember(group, member, "session expired");
@@ -93,7 +93,7 @@ export class Rebalances {
     group.forgetPending(memberId);
     if (
       group.is("Stable", "CompletingRebalance") &&
-      this.#parts.decisions.callsForPendingLeaver()
+      this.#parts.decisions.rebalancesOnPendingLeave()
     ) {
       this.prepare(group, "member left", null);
     } else this.tryComplete(group);
@@ -101,14 +101,14 @@ export class Rebalances {
 
   /** Removes a member and rebalances the rest [GRP-47]. */
   removeMember(group: Group, member: Member, reason: "left" | "session expired"): void {
-    answerJoin(member, refusedJoin("", ErrorCode.UNKNOWN_MEMBER_ID));
+    respondToJoin(member, failedJoin("", ErrorCode.UNKNOWN_MEMBER_ID));
     this.#remove(group, member, reason);
     if (group.is("PreparingRebalance")) this.tryComplete(group, reason === "session expired");
     else this.prepare(group, REASON_OF_REMOVAL[reason] as RebalanceReason, member.clientId);
   }
 
   #remove(group: Group, member: Member, reason: MemberRemoved["reason"]): void {
-    this.#table.state(group, { kind: "MemberRemoved", member: factOf(member), reason });
+    this.#table.state(group, { kind: "MemberRemoved", member: memberInfo(member), reason });
     group.remove(member.memberId);
   }
 
@@ -119,7 +119,7 @@ export class Rebalances {
     if (group.is("PreparingRebalance", "Dead")) return;
     this.#table.state(group, { kind: "RebalanceBegan", reason, client });
     if (group.is("CompletingRebalance")) {
-      this.refuseSyncs(group, ErrorCode.REBALANCE_IN_PROGRESS);
+      this.failSyncs(group, ErrorCode.REBALANCE_IN_PROGRESS);
       // A request queued behind a rejected SyncGroup, such as LeaveGroup, has already started the
       // rebalance.
       if (!group.is("CompletingRebalance")) return;
@@ -168,7 +168,7 @@ export class Rebalances {
     this.#joining.get(group)?.timer.cancel();
     this.#joining.delete(group);
     for (const member of [...group.members.values()]) {
-      const missing = member.answerJoin === null && !member.isStatic;
+      const missing = member.respondToJoin === null && !member.isStatic;
       if (missing && this.#parts.decisions.removesSilentMembers()) {
         this.#remove(group, member, "did not join");
       }
@@ -180,7 +180,7 @@ export class Rebalances {
       return;
     }
     group.beginGeneration(this.#parts.context.wallMillis());
-    const members = [...group.members.values()].map(factOf);
+    const members = [...group.members.values()].map(memberInfo);
     const { protocolName: protocol, leaderId: leader } = group;
     this.#table.state(group, { kind: "GenerationBegan", protocol, leader, members });
     if (group.is("Empty")) {
@@ -191,7 +191,7 @@ export class Rebalances {
       group.pendingSync.add(member.memberId);
       member.isNew = false;
       this.heard(group, member);
-      answerJoin(member, joined(group, member));
+      respondToJoin(member, joined(group, member));
     }
     this.#awaitSyncs(group);
   }
@@ -219,17 +219,17 @@ export class Rebalances {
   }
 
   /** Clears the assignments and fails all waiting SyncGroup requests. */
-  refuseSyncs(group: Group, errorCode: number): void {
+  failSyncs(group: Group, errorCode: number): void {
     for (const member of group.members.values()) member.assignment = "";
-    this.answerSyncs(group, errorCode);
+    this.respondToSyncs(group, errorCode);
   }
 
-  answerSyncs(group: Group, errorCode: number): void {
+  respondToSyncs(group: Group, errorCode: number): void {
     const { protocolType, protocolName } = group;
     for (const member of [...group.members.values()]) {
-      const answer = member.answerSync;
+      const answer = member.respondToSync;
       if (answer === null) continue;
-      member.answerSync = null;
+      member.respondToSync = null;
       this.heard(group, member);
       answer({ errorCode, protocolType, protocolName, assignment: member.assignment });
     }
@@ -279,10 +279,10 @@ export class Rebalances {
     this.silence(group);
     group.transitionTo("Dead", this.#parts.context.wallMillis());
     for (const member of [...group.members.values()]) {
-      answerJoin(member, refusedJoin(member.memberId, ErrorCode.NOT_COORDINATOR));
-      const answerSync = member.answerSync;
-      member.answerSync = null;
-      answerSync?.({
+      respondToJoin(member, failedJoin(member.memberId, ErrorCode.NOT_COORDINATOR));
+      const respondToSync = member.respondToSync;
+      member.respondToSync = null;
+      respondToSync?.({
         errorCode: ErrorCode.NOT_COORDINATOR,
         protocolType: null,
         protocolName: null,
@@ -293,9 +293,9 @@ export class Rebalances {
 }
 
 /** Responds to the member's waiting JoinGroup, if any. */
-export function answerJoin(member: Member, response: JoinGroupResponse): void {
-  const answer = member.answerJoin;
-  member.answerJoin = null;
+export function respondToJoin(member: Member, response: JoinGroupResponse): void {
+  const answer = member.respondToJoin;
+  member.respondToJoin = null;
   answer?.(response);
 }
 

@@ -3,7 +3,7 @@ import type { VerificationGuard } from "./verifications.ts";
 
 export interface Appender {
   readonly isCoordinator: boolean;
-  /** Whether a batch that opens a transaction needs a verification guard [TXN-50]. */
+  /** True if a batch that opens a transaction needs a verification guard [TXN-50]. */
   readonly needsGuard: boolean;
   /** null if the transaction was not verified with the coordinator. */
   readonly guard: VerificationGuard | null;

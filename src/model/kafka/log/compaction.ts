@@ -50,7 +50,7 @@ export interface CleaningRules {
   readonly nowMillis: number;
   /** `delete.retention.ms` */
   readonly deleteRetentionMs: number;
-  /** Whether the batch is the last one of an active producer [LOG-54]. */
+  /** True if the batch is the last one of an active producer [LOG-54]. */
   readonly isProducersLast: (batch: RecordBatch) => boolean;
   readonly transactions: TransactionCleaning;
 }
@@ -180,7 +180,7 @@ function isSuperseded({ key }: Record, offset: number, latest: LatestOffsets): b
   return newest !== undefined && offset < newest;
 }
 
-/** Whether the cleaning leaves the batch unchanged. */
+/** True if the cleaning leaves the batch unchanged. */
 function isUntouched(batch: TracedBatch, cleaned: TracedCleaning): boolean {
   if (cleaned.removedBefore.length !== (batch.cleaned?.removedBefore.length ?? 0)) return false;
   if (cleaned.deleteHorizonMs !== (batch.cleaned?.deleteHorizonMs ?? -1)) return false;

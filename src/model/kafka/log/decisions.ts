@@ -35,20 +35,20 @@ export const LOG = {
   checkSequence,
   checkTransactional,
 
-  /** Whether a transactional batch's epoch is checked before its verification guard [PID-2]. */
+  /** True if a transactional batch's epoch is checked before its verification guard [PID-2]. */
   refusesOldEpochFirst: (): boolean => true,
 
   /**
-   * Whether old epochs are rejected without verification, and a transaction is open only for the
+   * True if old epochs are rejected without verification, and a transaction is open only for the
    * epoch that started it [TV2-23].
    */
   verifiesByEpoch: (transactionVersion: number): boolean => raisesEpochs(transactionVersion),
 
   /** The response to a duplicate batch carries the original offsets. */
-  answerDuplicate: (of: Parameters<typeof duplicateOf>[0], _logEndOffset: number) =>
+  respondToDuplicate: (of: Parameters<typeof duplicateOf>[0], _logEndOffset: number) =>
     duplicateOf(of),
 
-  /** Whether the log end stays after a written batch, even if a later step fails. */
+  /** True if the log end stays after a written batch, even if a later step fails. */
   endsBehindWritten: (_random: RandomStream): boolean => true,
 
   // Followers track the same state as the leader, since any of them may lead next.
@@ -77,7 +77,7 @@ export const LOG = {
   /** Truncating to `end` drops the leader epochs that start at or above this offset [EPO-4]. */
   epochsEndAt: (end: number): number => end,
 
-  /** Whether a truncation rebuilds the producer state [PID-11]. */
+  /** True if a truncation rebuilds the producer state [PID-11]. */
   truncatesProducers: (): boolean => true,
 
   /** The recovery point does not move until the flush completes [LOG-25]. */

@@ -145,7 +145,7 @@ export class Log {
         if (this.#active.mustRollFor(unwritten, config)) this.roll();
       }
       if (found.kind === "duplicate")
-        return decisions.answerDuplicate(found.of, this.#logEndOffset);
+        return decisions.respondToDuplicate(found.of, this.#logEndOffset);
       if (found.kind === "reject") return refused(found.errorCode);
     }
     const stamped = stampAsLeader(batch, this.#logEndOffset, leaderEpoch, config, now);

@@ -160,7 +160,7 @@ export class ProducerStates {
     return this.#snapshots;
   }
 
-  /** Whether this is the producer's latest batch [LOG-54]. */
+  /** True if this is the producer's latest batch [LOG-54]. */
   isLastBatch(batch: RecordBatch): boolean {
     const state = this.#producers.get(batch.producerId);
     if (state?.epoch !== batch.producerEpoch) return false;
@@ -189,7 +189,7 @@ export class ProducerStates {
   }
 
   /**
-   * Whether the producer has an open transaction here. With transaction version 2, a transaction
+   * True if the producer has an open transaction here. With transaction version 2, a transaction
    * from the previous epoch is a different one that still awaits its marker.
    */
   #isOpen(producerId: number, producerEpoch: number, byEpoch: boolean): boolean {

@@ -128,7 +128,7 @@ export class LogSegment {
     return this.file.get(index);
   }
 
-  /** Whether `batch` needs a new segment [LOG-20]. Relative offsets cannot overflow in the model. */
+  /** True if `batch` needs a new segment [LOG-20]. Relative offsets cannot overflow in the model. */
   mustRollFor(batch: RecordBatch, config: TopicConfig): boolean {
     if (this.length === 0) return false;
     if (this.bytes > config["segment.bytes"] - batch.sizeInBytes) return true;

@@ -107,7 +107,7 @@ export class MetadataImage {
    */
   readonly formerlyEligible = new Map<string, ReadonlySet<number>>();
   /** Brokers that the index still lists for deleted topics. */
-  readonly eligibleForNothing = new Set<number>();
+  readonly eligibleInDeletedTopics = new Set<number>();
 
   copy(): MetadataImage {
     const copy = new MetadataImage();
@@ -122,7 +122,7 @@ export class MetadataImage {
     for (const [name, config] of this.brokerConfigs) copy.brokerConfigs.set(name, config);
     for (const [name, level] of this.features) copy.features.set(name, level);
     for (const [id, brokers] of this.formerlyEligible) copy.formerlyEligible.set(id, brokers);
-    for (const broker of this.eligibleForNothing) copy.eligibleForNothing.add(broker);
+    for (const broker of this.eligibleInDeletedTopics) copy.eligibleInDeletedTopics.add(broker);
     return copy;
   }
 
@@ -253,7 +253,7 @@ export class MetadataImage {
     if (topic === undefined) return;
     const listed = topic.partitions.flatMap((one) => one.eligibleLeaderReplicas);
     for (const broker of this.formerlyEligible.get(topicId) ?? []) {
-      if (!listed.includes(broker)) this.eligibleForNothing.add(broker);
+      if (!listed.includes(broker)) this.eligibleInDeletedTopics.add(broker);
     }
     this.formerlyEligible.delete(topicId);
     this.topics.delete(topicId);

@@ -50,7 +50,7 @@ export interface ControllerTerm extends Omit<QuorumControllerRuntime, "write" | 
 }
 
 /** The response to a request that hit a controller fault. */
-function faultAnswer(api: ControllerApi): ControllerResponseBody[ControllerApi] | null {
+function faultResponse(api: ControllerApi): ControllerResponseBody[ControllerApi] | null {
   const errorCode = ErrorCode.UNKNOWN_SERVER_ERROR;
   return api === "BrokerRegistration" ? { errorCode, brokerEpoch: -1 } : null;
 }
@@ -147,7 +147,7 @@ export class ActiveController {
         () => respond(null),
       );
     }, caller);
-    if (this.#over) respond(this.#isFaulty ? faultAnswer(request.api) : null);
+    if (this.#over) respond(this.#isFaulty ? faultResponse(request.api) : null);
   }
 
   #answer(request: ControllerRequest<DecidedApi>): ControllerResponseBody[ControllerApi] | null {
@@ -265,7 +265,7 @@ export class ActiveController {
 
   #armElections(): void {
     const { config, decisions } = this.#term;
-    const always = decisions.electsAllTheTime();
+    const always = decisions.electsPeriodically();
     if (config["auto.leader.rebalance.enable"] && !this.#balance.armed) {
       const interval = config["leader.imbalance.check.interval.seconds"];
       if (always || this.#partitions.isUnbalanced) this.#balance.set(interval * SECOND);

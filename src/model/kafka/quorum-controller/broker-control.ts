@@ -63,7 +63,7 @@ export class BrokerControl {
     this.#check = runtime.context.timer(() => expired(() => this.#fenceStale()));
     for (const { id, fenced } of runtime.image.brokers.values()) {
       const session = this.#session(fenced ? NEVER : this.#now);
-      if (!runtime.decisions.beginsSessionsAnew()) session.lastContact = NEVER;
+      if (!runtime.decisions.restartsSessions()) session.lastContact = NEVER;
       this.#sessions.set(id, session);
     }
     this.#period = runtime.decisions.sessionCheckPeriod(this.#timeout);
@@ -160,7 +160,7 @@ export class BrokerControl {
 
   /** Kafka looks up a deleted topic here and fails (known weakness) [ELR-7]. */
   #checkEligible(brokerId: number): void {
-    if (!this.#runtime.image.eligibleForNothing.has(brokerId)) return;
+    if (!this.#runtime.image.eligibleInDeletedTopics.has(brokerId)) return;
     throw new ControllerFault("it had been eligible in a topic that is deleted");
   }
 
@@ -259,7 +259,7 @@ export class BrokerControl {
   }
 
   /**
-   * Whether an active broker may still see the stopping broker as a leader. Brokers that asked this
+   * True if an active broker may still see the stopping broker as a leader. Brokers that asked this
    * controller to shut down are ignored.
    */
   #someLag(offset: number): boolean {

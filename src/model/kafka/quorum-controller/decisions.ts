@@ -6,31 +6,31 @@ import { ErrorCode } from "../../../protocol/errors.ts";
 import type { Micros } from "../../../sim/index.ts";
 
 export const QUORUM_CONTROLLER = {
-  /** Whether a response waits until all earlier records are committed [QCT-2]. */
+  /** True if a response waits until all earlier records are committed [QCT-2]. */
   awaitsCommit: (): boolean => true,
 
   // --- brokers ------------------------------------------------------------------------------------
 
-  /** Whether a registering broker keeps its broker epoch. Only the same incarnation does [BRK-4]. */
-  keepsBrokerEpoch: (isSameLife: boolean): boolean => isSameLife,
+  /** True if a registering broker keeps its broker epoch. Only the same incarnation does [BRK-4]. */
+  keepsBrokerEpoch: (isSameIncarnation: boolean): boolean => isSameIncarnation,
 
   /**
-   * Whether a new incarnation is removed from the ISRs when it registers. Kafka 3.9 does this only
+   * True if a new incarnation is removed from the ISRs when it registers. Kafka 3.9 does this only
    * with ELR; otherwise it stays in, even if it lost all its data [BRK-11, BRK-16].
    */
   leavesIsrWhenRegistered: (keepsEligible: boolean): boolean => keepsEligible,
 
   /**
-   * Whether a new incarnation may have lost records. It has not if the incarnation that the
+   * True if a new incarnation may have lost records. It has not if the incarnation that the
    * controller knows shut down cleanly, and it then stays in the ELR [ELR-6].
    */
   mayHaveLostRecords: (previousEpoch: number, knownEpoch: number): boolean =>
     previousEpoch !== knownEpoch,
 
-  /** Whether a broker still has a session, which blocks a new incarnation from registering [BRK-3]. */
+  /** True if a broker still has a session, which blocks a new incarnation from registering [BRK-3]. */
   keepsSession: (isFenced: boolean): boolean => !isFenced,
 
-  /** Whether the session starts at registration instead of at the first heartbeat [BRK-3]. */
+  /** True if the session starts at registration instead of at the first heartbeat [BRK-3]. */
   beginsSessionWhenRegistered: (): boolean => true,
 
   /**
@@ -41,12 +41,12 @@ export const QUORUM_CONTROLLER = {
   sessionCheckPeriod: (_timeout: Micros): Micros | null => null,
 
   /**
-   * Whether the periodic elections always run, instead of starting once a partition needs one
+   * True if the periodic elections always run, instead of starting once a partition needs one
    * [QCT-16].
    */
-  electsAllTheTime: (): boolean => false,
+  electsPeriodically: (): boolean => false,
 
-  /** Whether a heartbeat renews the session even if it waited too long in the queue [QCT-6]. */
+  /** True if a heartbeat renews the session even if it waited too long in the queue [QCT-6]. */
   countsHeartbeat: (_isExpired: boolean): boolean => true,
 
   /** The offset that a broker must reach to be unfenced: its own registration [BRK-8]. */
@@ -60,15 +60,15 @@ export const QUORUM_CONTROLLER = {
 
   // --- partitions ---------------------------------------------------------------------------------
 
-  /** Whether a broker that is fenced leaves its ISRs [BRK-9]. */
+  /** True if a broker that is fenced leaves its ISRs [BRK-9]. */
   fencedLeavesIsr: (): boolean => true,
 
-  /** Whether a leader that is fenced is replaced at once [BRK-9]. */
+  /** True if a leader that is fenced is replaced at once [BRK-9]. */
   replacesFencedLeader: (): boolean => true,
 
-  /** Whether a replica may join an ISR [QCT-38]. */
-  mayJoinIsr: (isActive: boolean, hasFetchedInPresentLife: boolean): boolean =>
-    isActive && hasFetchedInPresentLife,
+  /** True if a replica may join an ISR [QCT-38]. */
+  mayJoinIsr: (isActive: boolean, hasCurrentBrokerEpoch: boolean): boolean =>
+    isActive && hasCurrentBrokerEpoch,
 
   /**
    * The error for a leader with a newer epoch than the controller knows, which means the controller
@@ -86,33 +86,33 @@ export const QUORUM_CONTROLLER = {
   /** Without ELR the last ISR member stays in the ISR and the partition has no leader [QCT-32]. */
   isrMayBeEmpty: (keepsEligible: boolean): boolean => keepsEligible,
 
-  /** Whether the ELR is cleared [ELR-3]. */
+  /** True if the ELR is cleared [ELR-3]. */
   needsNoEligible: (isr: number, minIsr: number): boolean => isr >= minIsr,
 
   /**
-   * Whether a broker outside the ISR is in the ELR, even if it is no longer a replica (known
+   * True if a broker outside the ISR is in the ELR, even if it is no longer a replica (known
    * weakness) [ELR-3].
    */
   isEligible: (mayLackRecords: boolean, _isReplica: boolean): boolean => !mayLackRecords,
 
-  /** Whether the last known leader is elected again, as the last resort [ELR-5]. */
+  /** True if the last known leader is elected again, as the last resort [ELR-5]. */
   mayLeadAgain: (mayLead: boolean): boolean => mayLead,
 
-  /** Whether a fault in an internal event makes the controller resign, as a fault in a request does. */
+  /** True if a fault in an internal event makes the controller resign, as a fault in a request does. */
   isDeposedByOwnFaults: (): boolean => true,
 
-  /** Whether a new controller starts fresh sessions for the unfenced brokers [BRK-11]. */
-  beginsSessionsAnew: (): boolean => true,
+  /** True if a new controller starts fresh sessions for the unfenced brokers [BRK-11]. */
+  restartsSessions: (): boolean => true,
 
   /** Where the next block of producer ids starts after one is allocated [QCT-18]. */
   nextProducerIdBlock: (start: number, length: number): number => start + length,
 
   // --- brokers applying metadata -----------------------------------------------------------------
 
-  /** Whether a starting broker deletes stray logs before it starts its replicas [MET-11]. */
+  /** True if a starting broker deletes stray logs before it starts its replicas [MET-11]. */
   removesStraysFirst: (): boolean => true,
 
-  /** Whether a broker removes a replica that was reassigned away [MET-5]. */
+  /** True if a broker removes a replica that was reassigned away [MET-5]. */
   givesUpReassigned: (): boolean => true,
 };
 

@@ -15,7 +15,7 @@ export type ElectionKind = "preferred" | "online" | "unclean";
 export interface ProposedChange {
   readonly partition: PartitionImage;
   readonly election: ElectionKind;
-  /** Whether a broker may lead. By default it must be unfenced and not shutting down. */
+  /** True if a broker may lead. By default it must be unfenced and not shutting down. */
   readonly mayLead: (broker: number) => boolean;
   /** Fields that are absent stay unchanged. */
   readonly isr?: readonly number[];

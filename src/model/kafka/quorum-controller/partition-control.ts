@@ -64,7 +64,7 @@ export class PartitionControl {
   }
 
   /**
-   * Whether a replica's log directory is online. Kafka also asks this of a former leader (known
+   * True if a replica's log directory is online. Kafka also asks this of a former leader (known
    * weakness) [ELR-10].
    */
   #isOnline(broker: number, { topicId, topic, partition, replicas }: PartitionImage): boolean {
@@ -295,12 +295,12 @@ export class PartitionControl {
       : ErrorCode.PREFERRED_LEADER_NOT_AVAILABLE;
   }
 
-  /** Whether any partition is not led by its preferred replica [QCT-16]. */
+  /** True if any partition is not led by its preferred replica [QCT-16]. */
   get isUnbalanced(): boolean {
     return this.#some(({ leader, replicas }) => leader !== replicas[0]);
   }
 
-  /** Whether some partition has no leader [QCT-17]. */
+  /** True if some partition has no leader [QCT-17]. */
   get isLeaderless(): boolean {
     return this.#some(({ leader }) => leader === NO_LEADER);
   }

@@ -101,7 +101,7 @@ export class TopicControl {
     if (isRefusal(lists)) return lists;
     const topicId = newTopicId(context.random);
     const partitions = this.#partitions(topicId, lists, 0);
-    if (partitions === null) return nobodyLives(topic.assignments.length > 0);
+    if (partitions === null) return noActiveBroker(topic.assignments.length > 0);
     const settings = configs.map(({ name: key, value }) => configRecord(name, key, value));
     return { topicId, records: [{ type: "Topic", name, topicId }, ...settings, ...partitions] };
   }
@@ -204,7 +204,9 @@ export class TopicControl {
       lists = this.#known(badAssignment(lists, factor) ?? lists);
     }
     if (isRefusal(lists)) return lists;
-    return this.#partitions(topicId, lists, partitions.length) ?? nobodyLives(assignments !== null);
+    return (
+      this.#partitions(topicId, lists, partitions.length) ?? noActiveBroker(assignments !== null)
+    );
   }
 
   // --- deletion ---------------------------------------------------------------------------------------
@@ -308,7 +310,7 @@ function configRecord(resourceName: string, name: string, value: string | null):
   return { type: "Config", resourceName, name, value };
 }
 
-function nobodyLives(isManual: boolean): Refusal {
+function noActiveBroker(isManual: boolean): Refusal {
   const errorCode = isManual
     ? ErrorCode.INVALID_REPLICA_ASSIGNMENT
     : ErrorCode.INVALID_REPLICATION_FACTOR;

@@ -3,7 +3,7 @@ import { MILLISECOND, SECOND, World } from "../../../sim/index.ts";
 import { ControllerLink } from "./controller-link.ts";
 import { listenForControllers } from "./controller-listener.ts";
 
-/** Whether the first request gets a response when each message takes 200 ms. */
+/** True if the first request gets a response when each message takes 200 ms. */
 function isAnswered(timeoutMs: number): boolean {
   const latency = { minimum: 200 * MILLISECOND, tail: 0 };
   const world = new World({ seed: "1", checked: true, latency });

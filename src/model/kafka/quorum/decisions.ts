@@ -12,25 +12,25 @@ export const QUORUM = {
   /** The election state that a node starts with [KRA-2]. */
   voteAtStart: (stored: QuorumVote | null): QuorumVote | null => stored,
 
-  /** Whether a restarted leader resigns its epoch [KRA-6]. */
+  /** True if a restarted leader resigns its epoch [KRA-6]. */
   resignsAtStart: (): boolean => true,
 
   /**
-   * Whether a follower keeps its vote, so that a losing candidate becomes a candidate again after a
+   * True if a follower keeps its vote, so that a losing candidate becomes a candidate again after a
    * restart.
    */
   followerKeepsVote: (): boolean => false,
 
   /**
-   * Whether the leader resends BeginQuorumEpoch to a voter, given whether that voter fetched
+   * True if the leader resends BeginQuorumEpoch to a voter, given whether that voter fetched
    * recently [KRA-15].
    */
   announcesTo: (_isFetching: boolean): boolean => true,
 
-  /** Whether a node runs a pre-vote first (KIP-996). */
-  asksBeforeStanding: (_voters: number): boolean => false,
+  /** True if a node runs a pre-vote first (KIP-996). */
+  usesPreVote: (_voters: number): boolean => false,
 
-  /** Whether a resigned leader becomes a candidate after its timeout, instead of unattached. */
+  /** True if a resigned leader becomes a candidate after its timeout, instead of unattached. */
   standsAfterResigning: (isVoter: boolean): boolean => isVoter,
 
   /**
@@ -39,14 +39,14 @@ export const QUORUM = {
    */
   pauseAfterLoss,
 
-  /** Whether a node that has no leader may stand for election. */
+  /** True if a node that has no leader may stand for election. */
   mayStand: (isVoter: boolean, _isController: boolean): boolean => isVoter,
 
-  /** Whether a leader needs fetches from a majority to remain leader [KRA-16]. */
+  /** True if a leader needs fetches from a majority to remain leader [KRA-16]. */
   needsMajority: (voters: number): boolean => voters > 1,
 
   /**
-   * Whether a node's controller becomes active. `isInformed` means it has replayed all earlier
+   * True if a node's controller becomes active. `isInformed` means it has replayed all earlier
    * commits [QCT-10].
    */
   mayBecomeActive: (role: QuorumRole, isInformed: boolean): boolean =>
@@ -55,31 +55,31 @@ export const QUORUM = {
   // --- replication --------------------------------------------------------------------------------
 
   /**
-   * Whether parked fetches complete when the high watermark advances. If not, followers learn it up
+   * True if parked fetches complete when the high watermark advances. If not, followers learn it up
    * to 500 ms later (known weakness) [MET-2].
    */
   tellsCommitted: (): boolean => false,
 
-  /** Whether an observer tries any voter after its fetch timeout expires [KRA-22]. */
-  observerLooksAround: (): boolean => true,
+  /** True if an observer tries any voter after its fetch timeout expires [KRA-22]. */
+  observerTriesOtherVoters: (): boolean => true,
 
-  /** Whether the leader counts itself toward the commit majority [KRA-28]. */
+  /** True if the leader counts itself toward the commit majority [KRA-28]. */
   countsItself: (isVoter: boolean): boolean => isVoter,
 
   /** Nothing commits until a record after this offset does [KRA-19]. */
   commitsBehind: (epochStart: number): number => epochStart,
 
-  /** Whether a controller flushes what it has fetched before it fetches on [KRA-3]. */
+  /** True if a controller flushes what it has fetched before it fetches on [KRA-3]. */
   flushesFetched: (_isVoter: boolean): boolean => true,
 
   /** The high watermark that a follower or observer adopts [KRA-20]. */
   committedOf: (ofLeader: number, _logEnd: number, _isController: boolean): number => ofLeader,
 
   /**
-   * Whether a follower may truncate to `to`. It never truncates records that it knows are committed
+   * True if a follower may truncate to `to`. It never truncates records that it knows are committed
    * [KRA-21].
    */
-  mayCut: (to: number, committed: number): boolean => to >= committed,
+  mayTruncate: (to: number, committed: number): boolean => to >= committed,
 };
 
 export type QuorumDecisions = typeof QUORUM;

@@ -4,11 +4,11 @@ import { ErrorCode } from "../../../protocol/errors.ts";
 import type {
   BeginQuorumEpochRequest,
   EndQuorumEpochRequest,
-  QuorumAnswer,
+  QuorumResponse,
   VoteRequest,
   VoteResponse,
 } from "../../protocol/quorum-messages.ts";
-import type { Peers, Worth } from "./peers.ts";
+import type { Peers, ResponseOutcome } from "./peers.ts";
 import type { Candidacy, QuorumState, Role } from "./quorum-state.ts";
 import type { VoteCast } from "./steps.ts";
 import { WallTimer } from "./wall-timer.ts";
@@ -63,7 +63,7 @@ export class Elections {
       ...this.#quorum.directoryOf(voter),
       preVote: role.name === "prospective",
     });
-    const open = (voter: number) => !role.ballot.hasAnswered(voter);
+    const open = (voter: number) => !role.ballot.hasResponded(voter);
     const left = this.#each(open, now, (voter) =>
       this.#peers.ask(voter, "Vote", asks(voter), (answer) => this.#voted(voter, answer)),
     );
@@ -113,9 +113,9 @@ export class Elections {
       now,
       (voter) =>
         this.#peers.ask(voter, "EndQuorumEpoch", request, (answer) => {
-          const worth = this.#heard(answer);
+          const outcome = this.#heard(answer);
           if (answer.errorCode === ErrorCode.NONE) reported.add(voter);
-          return worth;
+          return outcome;
         }),
     );
     return Math.min(left, asked);
@@ -139,7 +139,7 @@ export class Elections {
    * Handles the epoch and leader in any response. Returns null if the caller should process the
    * rest [KRA-13].
    */
-  takeIn({ errorCode, leaderId, leaderEpoch }: QuorumAnswer): Worth | null {
+  takeIn({ errorCode, leaderId, leaderEpoch }: QuorumResponse): ResponseOutcome | null {
     const { epoch, leaderId: known } = this.#quorum;
     if (leaderEpoch < epoch || errorCode === ErrorCode.UNKNOWN_LEADER_EPOCH) return "nothing new";
     const fenced =
@@ -157,12 +157,12 @@ export class Elections {
     return null;
   }
 
-  #heard(answer: QuorumAnswer): Worth {
+  #heard(answer: QuorumResponse): ResponseOutcome {
     return this.takeIn(answer) ?? "served";
   }
 
   /** A late vote still counts, even if the election seemed lost or the ballot was restarted. */
-  #voted(voter: number, answer: VoteResponse): Worth {
+  #voted(voter: number, answer: VoteResponse): ResponseOutcome {
     const known = this.takeIn(answer);
     if (known !== null) return known;
     const { role } = this.#quorum;
@@ -219,7 +219,7 @@ export class Elections {
     });
   }
 
-  begin(request: BeginQuorumEpochRequest): QuorumAnswer {
+  begin(request: BeginQuorumEpochRequest): QuorumResponse {
     const { leaderId, leaderEpoch } = request;
     const quorum = this.#quorum;
     if (leaderEpoch < quorum.epoch) return quorum.answer(ErrorCode.FENCED_LEADER_EPOCH);
@@ -231,7 +231,7 @@ export class Elections {
    * The most caught-up successor starts an election immediately, and the others follow in order
    * [KRA-17].
    */
-  end({ leaderId, leaderEpoch, preferredSuccessors }: EndQuorumEpochRequest): QuorumAnswer {
+  end({ leaderId, leaderEpoch, preferredSuccessors }: EndQuorumEpochRequest): QuorumResponse {
     const quorum = this.#quorum;
     if (leaderEpoch < quorum.epoch) return quorum.answer(ErrorCode.FENCED_LEADER_EPOCH);
     quorum.learn(leaderEpoch, leaderId);

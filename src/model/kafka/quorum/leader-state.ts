@@ -110,7 +110,7 @@ export class LeaderState {
    * Records a voter's fetch, and resets the check-quorum timer once a majority has fetched
    * [KRA-16].
    */
-  heardOf(voter: number, now: number): void {
+  recordFetch(voter: number, now: number): void {
     if (voter === this.#self || !this.ends.has(voter)) return;
     this.#heard.add(voter);
     // The leader counts itself if it is a voter.

@@ -22,7 +22,7 @@ export interface Voter {
 const REPETITION_PAUSE = 50;
 
 /** The outcome of handling a response. */
-export type Worth = "served" | "nothing new" | "failed";
+export type ResponseOutcome = "served" | "nothing new" | "failed";
 
 type Link = Pick<ControllerLink, "ask">;
 
@@ -68,7 +68,7 @@ export class Peers {
     this.#pauses.clear();
   }
 
-  /** Whether any request is in flight. */
+  /** True if any request is in flight. */
   get waits(): boolean {
     return this.#asked.size > 0;
   }
@@ -79,7 +79,7 @@ export class Peers {
     return Math.max(0, (this.#pauses.get(voter)?.until ?? now) - now);
   }
 
-  /** Whether the voter is in backoff after a failure. */
+  /** True if the voter is in backoff after a failure. */
   hasFailed(voter: number, now: number): boolean {
     const pause = this.#pauses.get(voter);
     return pause?.failed === true && pause.until > now;
@@ -89,7 +89,7 @@ export class Peers {
     voter: number,
     api: A,
     body: ControllerRequestBody[A],
-    answered: (body: ControllerResponseBody[A]) => Worth,
+    answered: (body: ControllerResponseBody[A]) => ResponseOutcome,
   ): void {
     const { context, enter, requestTimeoutMs, retryBackoffMs, transport } = this.#options;
     const generation = this.#generation;
@@ -98,9 +98,9 @@ export class Peers {
       enter(() => {
         if (generation !== this.#generation) return;
         this.#asked.delete(voter);
-        const worth = answer === null ? "failed" : answered(answer);
-        if (worth === "served" || generation !== this.#generation) return;
-        const failed = worth === "failed";
+        const outcome = answer === null ? "failed" : answered(answer);
+        if (outcome === "served" || generation !== this.#generation) return;
+        const failed = outcome === "failed";
         const until =
           context.wallMillis() + (failed ? retryBackoffMs : transport.repetitionPauseMs);
         this.#pauses.set(voter, { until, failed });

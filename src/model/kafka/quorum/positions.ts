@@ -26,7 +26,7 @@ function endOf(epoch: number, log: Ends): EpochEndOffset {
   return { ...end, epoch: oldest.epoch };
 }
 
-/** Whether a follower whose log ends at `offset` in `epoch` needs a snapshot [KRA-18]. */
+/** True if a follower whose log ends at `offset` in `epoch` needs a snapshot [KRA-18]. */
 export function needsSnapshot(offset: number, epoch: number, leader: Ends): boolean {
   const { startOffset, oldest } = leader;
   if (oldest === null) return false;

@@ -7,7 +7,7 @@
 
 import type { EpochEndOffset } from "../../../protocol/messages/data.ts";
 import type { Cell, ProcessContext } from "../../../sim/index.ts";
-import type { QuorumAnswer } from "../../protocol/quorum-messages.ts";
+import type { QuorumResponse } from "../../protocol/quorum-messages.ts";
 import type { BrokerConfig } from "../config.ts";
 import type { QuorumDecisions } from "./decisions.ts";
 import { formatted } from "./formatting.ts";
@@ -125,7 +125,7 @@ export class QuorumState {
     return { voterDirectoryId: known.voterDirectoryId };
   }
 
-  /** Whether a request is addressed to this node and its current directory. */
+  /** True if a request is addressed to this node and its current directory. */
   isMeant({
     voterId,
     voterDirectoryId = this.directoryId,
@@ -157,7 +157,7 @@ export class QuorumState {
     return { role: role.name, votedFor, leaderId, hasFetched, logEnd };
   }
 
-  answer(errorCode: number): QuorumAnswer {
+  answer(errorCode: number): QuorumResponse {
     return { errorCode, leaderId: this.leaderId, leaderEpoch: this.epoch };
   }
 
@@ -251,7 +251,7 @@ export class QuorumState {
   standForElection(): void {
     const { role } = this;
     const attempt = role.name === "candidate" || role.name === "prospective" ? role.attempt + 1 : 1;
-    const asksFirst = this.options.decisions.asksBeforeStanding(this.voterIds.length);
+    const asksFirst = this.options.decisions.usesPreVote(this.voterIds.length);
     if (asksFirst && role.name !== "prospective") this.#stand("prospective", this.epoch, attempt);
     else this.#stand("candidate", this.epoch + 1, attempt);
   }

@@ -329,8 +329,8 @@ export class RaftNode {
   #roleChanged(): void {
     const { role, epoch, leaderId, options } = this.#quorum;
     this.#peers.forget();
-    if (role.name === "follower" || role.name === "resigned") this.#replication.leadsNoMore();
-    if (role.name !== "leader") this.#voterChanges.leadsNoMore();
+    if (role.name === "follower" || role.name === "resigned") this.#replication.onLeadershipLost();
+    if (role.name !== "leader") this.#voterChanges.onLeadershipLost();
     if (role.name === "leader") {
       this.#replication.lead(role.state);
       const { voterIds: voters, log } = this.#quorum;

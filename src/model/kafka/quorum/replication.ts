@@ -11,7 +11,7 @@ import type {
 import type { Elections } from "./elections.ts";
 import type { LeaderState } from "./leader-state.ts";
 import { ParkedFetches } from "./parked-fetches.ts";
-import type { Peers, Worth } from "./peers.ts";
+import type { Peers, ResponseOutcome } from "./peers.ts";
 import { cutAt, divergence, needsSnapshot } from "./positions.ts";
 import type { QuorumState, Role } from "./quorum-state.ts";
 import type { MetadataBatchWritten, MetadataCommitLearned } from "./steps.ts";
@@ -54,7 +54,7 @@ export class Replication {
   }
 
   /** Fails parked fetches. Not called when the leader steps down because of a Vote request [KRA-11]. */
-  leadsNoMore(): void {
+  onLeadershipLost(): void {
     this.#parked.release((_request, respond) =>
       respond(this.#refuse(ErrorCode.NOT_LEADER_OR_FOLLOWER)),
     );
@@ -152,7 +152,7 @@ export class Replication {
     if (replicaId >= 0) state.fetchedBy(replicaId, fetchOffset, log.endOffset, this.#quorum.now);
     if (replicaId !== options.id && log.voters.has(replicaId, replicaDirectoryId)) {
       state.ends.set(replicaId, fetchOffset);
-      state.heardOf(replicaId, this.#quorum.now);
+      state.recordFetch(replicaId, this.#quorum.now);
       this.#advance(state);
     } else if (replicaDirectoryId !== "") {
       const { now } = this.#quorum;
@@ -178,7 +178,7 @@ export class Replication {
     const snapshot = log.snapshots.find(endOffset, epoch);
     const { replicaId, replicaDirectoryId = "" } = request;
     const isVoter = log.voters.has(replicaId, replicaDirectoryId);
-    if (snapshot !== null && isVoter) role.state.heardOf(replicaId, now);
+    if (snapshot !== null && isVoter) role.state.recordFetch(replicaId, now);
     const errorCode = snapshot === null ? ErrorCode.SNAPSHOT_NOT_FOUND : ErrorCode.NONE;
     return { ...this.#quorum.answer(errorCode), snapshot };
   }
@@ -203,7 +203,7 @@ export class Replication {
   /** An observer tries any voter when the leader is unknown or unreachable [KRA-22]. */
   followAsObserver(role: Role, now: number): number {
     if (this.#peers.waits) return Number.POSITIVE_INFINITY;
-    const looksAround = this.#quorum.options.decisions.observerLooksAround();
+    const looksAround = this.#quorum.options.decisions.observerTriesOtherVoters();
     if (role.name === "follower" && !(looksAround && role.fetch.isExpired(now))) {
       if (this.#peers.freeIn(role.leader, now) === 0) {
         this.#fetch(role.leader);
@@ -247,7 +247,7 @@ export class Replication {
     this.#peers.ask(voter, "FetchMetadata", request, (answer) => this.#answered(answer));
   }
 
-  #answered(answer: FetchMetadataResponse): Worth {
+  #answered(answer: FetchMetadataResponse): ResponseOutcome {
     const known = this.#elections.takeIn(answer);
     if (known !== null) return known;
     const { role } = this.#quorum;
@@ -263,7 +263,7 @@ export class Replication {
   }
 
   /** Replaces the whole log with the fetched snapshot [KRA-25]. */
-  #loaded(answer: FetchSnapshotResponse): Worth {
+  #loaded(answer: FetchSnapshotResponse): ResponseOutcome {
     const known = this.#elections.takeIn(answer);
     if (known !== null) return known;
     const { role, log, self, now } = this.#quorum;
@@ -332,7 +332,7 @@ export class Replication {
   #cut(to: number): void {
     const { log, options } = this.#quorum;
     const from = log.endOffset;
-    if (!options.decisions.mayCut(to, this.#known)) {
+    if (!options.decisions.mayTruncate(to, this.#known)) {
       this.#quorum.halt(`it would cut its log to ${to}, below its high watermark ${this.#known}`);
       return;
     }

@@ -170,7 +170,7 @@ export class VoterChanges {
     if (!quorum.isVoter) quorum.resign();
   }
 
-  leadsNoMore(): void {
+  onLeadershipLost(): void {
     this.#end(refusal(ErrorCode.NOT_LEADER_OR_FOLLOWER, "This node is no longer the leader."));
   }
 }

@@ -19,7 +19,7 @@ export interface Voting {
   readonly votedFor: number;
   /** This epoch's leader, or -1 if unknown. */
   readonly leaderId: number;
-  /** Whether a follower's leader has responded to a fetch. */
+  /** True if a follower's leader has responded to a fetch. */
   readonly hasFetched: boolean;
   readonly logEnd: LogEnd;
 }
@@ -82,7 +82,7 @@ export class Ballot {
     } else if (!this.granted.has(voter)) this.refused.add(voter);
   }
 
-  hasAnswered(voter: number): boolean {
+  hasResponded(voter: number): boolean {
     return this.granted.has(voter) || this.refused.has(voter);
   }
 

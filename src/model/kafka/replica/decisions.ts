@@ -39,17 +39,17 @@ export const REPLICA = {
   leaderEpochError,
   isNewerLeaderEpoch,
 
-  /** Whether a partition state may replace the known one [CTL-36]. */
+  /** True if a partition state may replace the known one [CTL-36]. */
   acceptsPartitionEpoch: (offered: number, known: number): boolean => offered >= known,
 
-  /** Whether a StopReplica request is stale [CTL-36.4]. */
+  /** True if a StopReplica request is stale [CTL-36.4]. */
   isOutdatedStop: (leaderEpoch: number, known: number): boolean => leaderEpoch < known,
 
-  /** Whether a leader infers from an epoch jump that another broker led in between [C-1h]. */
+  /** True if a leader infers from an epoch jump that another broker led in between [C-1h]. */
   missedElection: (_leaderEpoch: number, _current: number): boolean => false,
 
   /**
-   * Whether a leader applies a state of its own epoch. Even a known state cancels its pending
+   * True if a leader applies a state of its own epoch. Even a known state cancels its pending
    * proposal (known weakness) [MET-6].
    */
   isNews: (isNewer: boolean, isProposing: boolean): boolean => isNewer || isProposing,
@@ -64,10 +64,10 @@ export const REPLICA = {
   /** How many in-sync replicas a write with acks=all needs [REP-32.2]. */
   minIsr: effectiveMinIsr,
 
-  /** Whether a batch rejected for too few replicas still updates the producer state. */
+  /** True if a batch rejected for too few replicas still updates the producer state. */
   remembersRefused: (): boolean => false,
 
-  /** Whether the response waits for the high watermark [REP-33]. */
+  /** True if the response waits for the high watermark [REP-33]. */
   awaitsCommit: (acks: number): boolean => acks === -1,
 
   /** The error for a write that times out waiting for the high watermark [REP-33]. */
@@ -76,7 +76,7 @@ export const REPLICA = {
   /** The error for a waiting write when its leader is deposed [REP-34]. */
   errorOfDeposed: (): number => ErrorCode.NOT_LEADER_OR_FOLLOWER,
 
-  /** Whether a leader verifies a transaction with the coordinator before opening it [TXN-50]. */
+  /** True if a leader verifies a transaction with the coordinator before opening it [TXN-50]. */
   verifiesTransactions: (configured: boolean): boolean => configured,
 
   // --- high watermark and ISR ---------------------------------------------------------------------
@@ -93,16 +93,16 @@ export const REPLICA = {
   membersToRemove,
   mayJoin,
 
-  /** Whether a caught-up replica may join the ISR, given whether its broker is alive [REP-53]. */
+  /** True if a caught-up replica may join the ISR, given whether its broker is alive [REP-53]. */
   isEligible: (isAlive: boolean): boolean => isAlive,
 
   /** While a shrink is pending, the leader still waits for the whole old ISR [REP-2]. */
   maximalIsrWhileShrinking: (isr: readonly number[], _remaining: readonly number[]) => isr,
 
-  /** Whether a leader retries an ISR proposal that got no response [ISR-6]. */
+  /** True if a leader retries an ISR proposal that got no response [ISR-6]. */
   repeatsProposals: (): boolean => true,
 
-  /** Whether a leader applies the ISR in the controller's response [ISR-6]. */
+  /** True if a leader applies the ISR in the controller's response [ISR-6]. */
   appliesIsr: (
     isAwaited: boolean,
     answer: { readonly leaderEpoch: number; readonly partitionEpoch: number },
@@ -115,7 +115,7 @@ export const REPLICA = {
   /** Whether to recompute the high watermark after an ISR change, since no further fetch may arrive. */
   advancesAfterIsrChange: (): boolean => true,
 
-  /** Whether high watermarks are checkpointed periodically [REP-100]. */
+  /** True if high watermarks are checkpointed periodically [REP-100]. */
   checkpointsHighWatermarks: (): boolean => true,
 
   // --- fetches ------------------------------------------------------------------------------------
@@ -128,7 +128,7 @@ export const REPLICA = {
   refuseUnassigned: (currentLeaderEpoch: number): number =>
     currentLeaderEpoch >= 0 ? ErrorCode.UNKNOWN_LEADER_EPOCH : ErrorCode.NOT_LEADER_OR_FOLLOWER,
 
-  /** Whether the offset of a follower's fetch counts as its progress [REP-50, REP-64]. */
+  /** True if the offset of a follower's fetch counts as its progress [REP-50, REP-64]. */
   countsFetch: (isSound: boolean): boolean => isSound,
 
   /** The log end that the leader assumes for a follower that fetches at `fetchOffset`. */
@@ -141,35 +141,35 @@ export const REPLICA = {
   /** The aborted transactions listed for a read_committed consumer [TXN-41]. */
   abortedAmong,
 
-  /** Whether fetches are incremental (KIP-227) [REP-67]. */
+  /** True if fetches are incremental (KIP-227) [REP-67]. */
   usesFetchSessions: (): boolean => true,
 
   // --- following ----------------------------------------------------------------------------------
 
   truncation: (): Truncation => "onFetch",
 
-  /** Whether a fetcher continues with its other partitions when one fails [REP-83]. */
+  /** True if a fetcher continues with its other partitions when one fails [REP-83]. */
   followsOthers: (): boolean => true,
   truncationPoint,
 
-  /** Whether a follower sends its leader epoch with each fetch (KIP-320) [REP-83]. */
+  /** True if a follower sends its leader epoch with each fetch (KIP-320) [REP-83]. */
   sendsLeaderEpoch: (): boolean => true,
 
-  /** Whether a response in flight is discarded when a replica stops following [REP-81]. */
+  /** True if a response in flight is discarded when a replica stops following [REP-81]. */
   forgetsFetches: (): boolean => true,
 
   /**
    * Whether to apply the response to a fetch sent in epoch `requested` (-1 for none) [REP-81,
    * REP-91].
    */
-  isOfPresentEpoch: (requested: number, leaderEpoch: number): boolean =>
+  isOfCurrentEpoch: (requested: number, leaderEpoch: number): boolean =>
     requested < 0 || requested === leaderEpoch,
 
   /** A follower adopts its leader's high watermark [REP-41]. */
   highWatermarkOfFollower: (ofLeader: number, _logEndOffset: number): number => ofLeader,
 
   /**
-   * Whether a follower whose offset is out of range drops its log without querying the leader
+   * True if a follower whose offset is out of range drops its log without querying the leader
    * [REP-88].
    */
   dropsLogOutOfRange: (): boolean => false,

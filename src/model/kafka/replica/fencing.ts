@@ -10,7 +10,7 @@ export function leaderEpochError(requested: number, current: number): number {
   return requested < current ? ErrorCode.FENCED_LEADER_EPOCH : ErrorCode.UNKNOWN_LEADER_EPOCH;
 }
 
-/** Whether a LeaderAndIsr has a newer leader epoch than the replica [CTL-36.3]. */
+/** True if a LeaderAndIsr has a newer leader epoch than the replica [CTL-36.3]. */
 export function isNewerLeaderEpoch(leaderEpoch: number, current: number): boolean {
   return leaderEpoch > current;
 }

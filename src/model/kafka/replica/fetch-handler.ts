@@ -145,7 +145,7 @@ export class FetchHandler implements FetchCompletion {
     const { replicaId } = request.replicaState;
     this.#bytes = 0;
     this.#urgent = false;
-    this.#isOutdated = this.#options.metadata.isFormerLife(
+    this.#isOutdated = this.#options.metadata.isEarlierIncarnation(
       replicaId,
       request.replicaState.replicaEpoch,
     );
@@ -269,12 +269,12 @@ export class FetchHandler implements FetchCompletion {
   #build(session: FetchSession): FetchResponse {
     const first = session.epoch === INITIAL_EPOCH;
     if (first) this.#sessions.admit(session, this.#options.context.now());
-    let responses: TopicAnswers[] | null = null;
+    let responses: TopicResponses[] | null = null;
     const { due, dueCount } = session;
-    let group = null as TopicAnswers | null;
+    let group = null as TopicResponses | null;
     for (let i = 0; i < dueCount; i++) {
       const read = due[i] as SessionPartition;
-      if (!first && !read.hasNews) continue;
+      if (!first && !read.hasChanges) continue;
       const { topic } = read;
       const answer = this.#answerOf(read, session);
       if (group?.topic !== topic) group = groupOf(responses, topic);
@@ -291,7 +291,7 @@ export class FetchHandler implements FetchCompletion {
   #answerOf(read: SessionPartition, session: FetchSession): FetchPartitionResponse {
     const { errorCode, highWatermark, records, asked, topic } = read;
     if (records.length === 0 && errorCode === 0 && read.diverging === null) {
-      return emptyAnswer(read, asked.partition);
+      return emptyResponse(read, asked.partition);
     }
     const committed = session.isolationLevel === READ_COMMITTED && records.length > 0;
     if (!session.isFollower && records.length > 0) {
@@ -335,22 +335,22 @@ export class FetchHandler implements FetchCompletion {
   }
 }
 
-interface TopicAnswers {
+interface TopicResponses {
   readonly topic: string;
   readonly partitions: FetchPartitionResponse[];
 }
 
-function groupOf(groups: readonly TopicAnswers[] | null, topic: string): TopicAnswers | null {
+function groupOf(groups: readonly TopicResponses[] | null, topic: string): TopicResponses | null {
   if (groups !== null) for (const group of groups) if (group.topic === topic) return group;
   return null;
 }
 
 /** Reuses the same object while the offsets are unchanged, because half of all responses are empty. */
-function emptyAnswer(read: SessionPartition, partitionIndex: number): FetchPartitionResponse {
+function emptyResponse(read: SessionPartition, partitionIndex: number): FetchPartitionResponse {
   const partition = read.partition as Partition;
   const { highWatermark, logStartOffset } = read;
   const { lastStableOffset } = partition.log;
-  const last = partition.emptyAnswer;
+  const last = partition.emptyResponse;
   if (
     last?.highWatermark === highWatermark &&
     last.logStartOffset === logStartOffset &&
@@ -358,7 +358,7 @@ function emptyAnswer(read: SessionPartition, partitionIndex: number): FetchParti
   ) {
     return last;
   }
-  partition.emptyAnswer = {
+  partition.emptyResponse = {
     partitionIndex,
     errorCode: ErrorCode.NONE,
     highWatermark,
@@ -369,5 +369,5 @@ function emptyAnswer(read: SessionPartition, partitionIndex: number): FetchParti
     abortedTransactions: null,
     records: NO_BATCHES,
   };
-  return partition.emptyAnswer;
+  return partition.emptyResponse;
 }

@@ -37,7 +37,7 @@ export class SessionPartition {
   partition: Partition | undefined = undefined;
   /** `partition` belongs to a different topic with the same name. */
   isOfOtherTopic = false;
-  /** Whether the next fetch must read this partition. */
+  /** True if the next fetch must read this partition. */
   due = false;
   /** The last reported offsets; -1 forces them to be reported again. */
   toldHighWatermark = -1;
@@ -76,8 +76,8 @@ export class SessionPartition {
     partition?.waiters.addFetch(this, isFollower);
   }
 
-  /** Whether the last read has anything new for the fetcher. */
-  get hasNews(): boolean {
+  /** True if the last read has anything new for the fetcher. */
+  get hasChanges(): boolean {
     return (
       this.records.length > 0 ||
       this.errorCode !== 0 ||
@@ -123,7 +123,7 @@ export class FetchSession {
   readonly isFollower: boolean;
   /** From the last request; 1 is read_committed. */
   isolationLevel = 0;
-  /** Whether the request asked for a session. */
+  /** True if the request asked for a session. */
   readonly wanted: boolean;
   /** Broker time in microseconds. */
   readonly createdAt: number;

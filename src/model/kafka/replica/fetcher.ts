@@ -90,7 +90,7 @@ export class ReplicaFetcher implements FollowerOperations {
       states = [];
       this.#byTopic.set(partition.topic, states);
     }
-    if (this.#busy) state.awaitAnswer(this.#session.sent(partition.topic, partition.index));
+    if (this.#busy) state.awaitResponse(this.#session.sent(partition.topic, partition.index));
     states[partition.index] = state;
     this.#states.add(state);
     partition.waiters.ownFetch = state;
@@ -292,7 +292,7 @@ export class ReplicaFetcher implements FollowerOperations {
   /** True unless the partition was re-added or truncated while its fetch was in flight [REP-81]. */
   #awaits(state: FollowerState): boolean {
     if (state.requestedOffset !== state.fetchOffset) return false;
-    return this.options.decisions.isOfPresentEpoch(state.requestedEpoch, state.leaderEpoch);
+    return this.options.decisions.isOfCurrentEpoch(state.requestedEpoch, state.leaderEpoch);
   }
 
   #afterAnswer(outOfRange: readonly FollowerState[] | null): void {

@@ -12,7 +12,7 @@ export interface FollowerOperations {
   readonly options: ReplicaManagerOptions;
   /** Includes `state` in the next request. */
   list(state: FollowerState): void;
-  /** Whether `state` is still followed. Check this after every wait. */
+  /** True if `state` is still followed. Check this after every wait. */
   follows(state: FollowerState): boolean;
   /** Backs off from fetching the partition. `errorCode` is the leader's error, if any. */
   delay(state: FollowerState, errorCode?: number): void;
@@ -49,7 +49,7 @@ export class FollowerState {
   requestedEpoch = -1;
   /** The error in the last response, or 0. */
   refusedWith = 0;
-  /** Whether the fetcher will examine it for its next request. */
+  /** True if the fetcher will examine it for its next request. */
   listed = false;
   /** This fetcher no longer follows the partition. */
   removed = false;
@@ -79,7 +79,7 @@ export class FollowerState {
    * The partition was re-added while the fetch `sent` is in flight. Its response applies if the
    * epoch is the same [REP-81, REP-91].
    */
-  awaitAnswer(sent: FetchPartition | null): void {
+  awaitResponse(sent: FetchPartition | null): void {
     if (this.truncating || sent === null) return;
     this.requestedOffset = sent.fetchOffset;
     this.requestedEpoch = sent.currentLeaderEpoch;

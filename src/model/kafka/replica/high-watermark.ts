@@ -8,7 +8,7 @@ export interface HighWatermarkQuestion {
   /** Same unit as the times in `replicas`. */
   readonly now: number;
   readonly lagTimeMax: number;
-  /** Whether a replica outside the maximal ISR may join: alive in the metadata cache. */
+  /** True if a replica outside the maximal ISR may join: alive in the metadata cache. */
   isEligible(replica: Readonly<ReplicaProgress>): boolean;
 }
 

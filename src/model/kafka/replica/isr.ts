@@ -105,7 +105,7 @@ export function membersToRemove(
   });
 }
 
-/** Whether a replica outside the ISR has caught up enough to join. Does not check liveness [REP-53]. */
+/** True if a replica outside the ISR has caught up enough to join. Does not check liveness [REP-53]. */
 export function mayJoin(
   replica: Readonly<ReplicaProgress>,
   highWatermark: number,

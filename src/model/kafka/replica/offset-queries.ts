@@ -97,21 +97,21 @@ export class OffsetQueries {
   }
 }
 
-interface OffsetAnswer extends TracedOffset {
+interface OffsetResponse extends TracedOffset {
   readonly errorCode: number;
   readonly timestamp: number;
   readonly offset: number;
   readonly leaderEpoch: number;
 }
 
-function failure(errorCode: number): OffsetAnswer {
+function failure(errorCode: number): OffsetResponse {
   return { errorCode, timestamp: -1, offset: -1, leaderEpoch: -1 };
 }
 
 /** Followers see the whole log. Consumers are limited by their isolation level [CON-11]. */
 type Reader = "follower" | "uncommitted" | "committed";
 
-function listOffset(partition: Partition, timestamp: number, reader: Reader): OffsetAnswer {
+function listOffset(partition: Partition, timestamp: number, reader: Reader): OffsetResponse {
   const { log } = partition;
   const fromFollower = reader === "follower";
   // End offsets must not go backward while a new leader's high watermark is unconfirmed.
@@ -140,7 +140,7 @@ function offsetAnswer(
   timestamp: number,
   leaderEpoch: number,
   hashed: boolean,
-): OffsetAnswer {
+): OffsetResponse {
   const answer = { errorCode: ErrorCode.NONE, timestamp, offset, leaderEpoch };
   return hashed ? { ...answer, prefixHash: log.prefixHashAt(offset) } : answer;
 }

@@ -12,7 +12,7 @@ describe("the table of hosted partitions", () => {
       isAlive: () => true,
       isKnown: () => true,
       mayJoin: () => true,
-      isFormerLife: () => false,
+      isEarlierIncarnation: () => false,
       hasBrokerEpochs: false,
       removals: 0,
       contains: () => false,

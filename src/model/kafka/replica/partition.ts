@@ -12,7 +12,7 @@ import type { LeaderAndIsrPartitionState } from "../../../protocol/messages/cont
 import type { FetchPartitionResponse } from "../../../protocol/messages/data.ts";
 import type { RecordBatch } from "../../../protocol/records.ts";
 import type { TopicConfig } from "../config.ts";
-import type { IsrAnswer, IsrProposal } from "../contracts.ts";
+import type { IsrProposal, IsrResponse } from "../contracts.ts";
 import type { AppendOutcome } from "../log/append-outcome.ts";
 import type { Appender } from "../log/appender.ts";
 import type { Log } from "../log/log.ts";
@@ -61,7 +61,7 @@ export class Partition implements HighWatermarkQuestion {
   /** The metadata cache's `removals` count when the partition was last found there; -1 if never. */
   listedSince = -1;
   /** The last empty fetch response. Messages are immutable, so it can be shared. */
-  emptyAnswer: FetchPartitionResponse | null = null;
+  emptyResponse: FetchPartitionResponse | null = null;
   /** The current time, for computing the high watermark. */
   now = 0;
 
@@ -351,7 +351,7 @@ export class Partition implements HighWatermarkQuestion {
   }
 
   /** Handles the controller's response by applying, dropping or resending the proposal [ISR-6]. */
-  #answered(pending: PendingIsr, answer: IsrAnswer): void {
+  #answered(pending: PendingIsr, answer: IsrResponse): void {
     if (this.deleted || this.offline) return;
     const isAwaited = this.pending === pending;
     if (answer.errorCode === ErrorCode.NONE) {
@@ -378,7 +378,7 @@ export class Partition implements HighWatermarkQuestion {
     }
   }
 
-  #committed(answer: Pick<IsrAnswer, "isr" | "partitionEpoch">): void {
+  #committed(answer: Pick<IsrResponse, "isr" | "partitionEpoch">): void {
     this.partitionEpoch = answer.partitionEpoch;
     this.#setIsr(answer.isr, null);
     this.log.state({

@@ -14,7 +14,7 @@ export interface TruncationPoint {
 }
 
 /** The leader's response; -1 means undefined. */
-export interface EpochAnswer {
+export interface EpochResponse {
   readonly epoch: number;
   readonly endOffset: number;
 }
@@ -24,7 +24,7 @@ export interface EpochAnswer {
  * know the epoch. It is the log end with truncation on fetch, otherwise the high watermark.
  */
 export function truncationPoint(
-  answer: EpochAnswer,
+  answer: EpochResponse,
   entries: readonly EpochEntry[],
   logEndOffset: number,
   fallback: number,

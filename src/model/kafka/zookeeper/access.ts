@@ -85,7 +85,7 @@ export class ZooKeeperAccess {
   readonly #context: ProcessContext;
   readonly #options: ZooKeeperAccessOptions;
   #session: ZooKeeperClient;
-  /** Whether unfinished requests are retried in the next session. */
+  /** True if unfinished requests are retried in the next session. */
   carriesOver = false;
   #inFlight = 0;
   readonly #waiting: Completion<void>[] = [];

@@ -2,11 +2,11 @@
 import { MILLISECOND, SECOND } from "../../../sim/index.ts";
 import { ZkCode } from "../txn.ts";
 import { Ensemble, type EnsembleOptions, type TestClient } from "./ensemble.ts";
-import { Ghost } from "./ghost.ts";
+import { HistoryChecker } from "./ghost.ts";
 
 export interface ChaosResult {
   readonly ensemble: Ensemble;
-  readonly ghost: Ghost;
+  readonly ghost: HistoryChecker;
   readonly clients: readonly TestClient[];
   /** The paths of acknowledged writes. */
   readonly acknowledged: readonly string[];
@@ -16,7 +16,7 @@ export interface ChaosResult {
 
 export function chaos(options: EnsembleOptions, faults = 12): ChaosResult {
   const ensemble = new Ensemble({ record: false, ...options, start: false });
-  const ghost = new Ghost(ensemble.world);
+  const ghost = new HistoryChecker(ensemble.world);
   const { world, servers } = ensemble;
   const random = world.random.stream("test/chaos");
   for (const node of servers) {
@@ -63,14 +63,14 @@ export function chaos(options: EnsembleOptions, faults = 12): ChaosResult {
   return { ensemble, ghost, clients, acknowledged, progressed };
 }
 
-function start(ensemble: Ensemble, ghost: Ghost, id: number): void {
+function start(ensemble: Ensemble, ghost: HistoryChecker, id: number): void {
   const node = ensemble.servers[id];
   if (node === undefined || node.running) return;
   ghost.restarted(id + 1);
   ensemble.world.start(node);
 }
 
-function oneFault(ensemble: Ensemble, ghost: Ghost, undo: (() => void)[]): void {
+function oneFault(ensemble: Ensemble, ghost: HistoryChecker, undo: (() => void)[]): void {
   const { world, servers } = ensemble;
   const random = world.random.stream("test/chaos");
   const node = random.pick(servers);

@@ -12,7 +12,7 @@ interface Committed {
   readonly prefixHash: number;
 }
 
-export class Ghost {
+export class HistoryChecker {
   readonly violations: string[] = [];
   /** The committed history, by index - 1. */
   readonly committed: Committed[] = [];

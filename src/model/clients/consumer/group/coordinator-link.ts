@@ -97,7 +97,7 @@ export class CoordinatorLink {
     }
   }
 
-  /** Whether the current or next lookup finds a coordinator. */
+  /** True if the current or next lookup finds a coordinator. */
   *lookUp(): Flow<boolean> {
     if (this.fatal !== null) return false;
     const answered = new Completion<boolean>();

@@ -73,7 +73,7 @@ export class GroupClient {
     this.#starts = new Starts(parts, this.#link, this.committer);
   }
 
-  /** Whether records are withheld because their partitions are about to be revoked [GRP-80]. */
+  /** True if records are withheld because their partitions are about to be revoked [GRP-80]. */
   get withholds(): boolean {
     return this.#lastCommit !== null && !this.#cooperative;
   }
@@ -174,9 +174,9 @@ export class GroupClient {
 
   /** Retries a failed join unless the error is fatal [GRP-86]. */
   #failed(errorCode: number): void {
-    const { joinsAgain, preparesAnew } = this.#parts.decisions;
+    const { joinsAgain, revokesAgain } = this.#parts.decisions;
     this.#state.rejoinNeeded = joinsAgain() || errorCode === ErrorCode.MEMBER_ID_REQUIRED;
-    if (!preparesAnew()) this.#state.prepared = true;
+    if (!revokesAgain()) this.#state.prepared = true;
     switch (errorCode) {
       case ErrorCode.UNKNOWN_MEMBER_ID:
       case ErrorCode.ILLEGAL_GENERATION:
@@ -218,7 +218,7 @@ export class GroupClient {
       if (owned.length > 0) yield* this.#giveUp(owned, true);
       return true;
     }
-    if (!this.#parts.decisions.givesUpBeforeJoining()) return true;
+    if (!this.#parts.decisions.revokesBeforeJoining()) return true;
     const leaving = owned.filter(
       ({ topic }) => !this.#cooperative || !this.#topics.includes(topic),
     );

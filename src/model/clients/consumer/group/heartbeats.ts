@@ -123,7 +123,8 @@ export class Heartbeats {
       this.#inFlight = false;
       const errorCode = response?.errorCode ?? ErrorCode.NETWORK_EXCEPTION;
       // Ignore a response for an earlier generation.
-      const isPresent = asked === this.#state.generation || !this.#decisions.knowsFormerAnswers();
+      const isPresent =
+        asked === this.#state.generation || !this.#decisions.ignoresStaleResponses();
       this.#answered(errorCode, isPresent);
       this.#run();
     });
@@ -143,7 +144,7 @@ export class Heartbeats {
       case ErrorCode.UNKNOWN_MEMBER_ID:
         if (!unchanged) return;
         state.reset(errorCode === ErrorCode.UNKNOWN_MEMBER_ID);
-        state.rejoinNeeded = this.#decisions.joinsWhenExpelled();
+        state.rejoinNeeded = this.#decisions.rejoinsWhenRemoved();
         return;
       case ErrorCode.FENCED_INSTANCE_ID:
         if (!unchanged) return;

@@ -59,7 +59,7 @@ export class Topics {
     return this.#current().includes(topic);
   }
 
-  /** Whether the subscription has changed since the last JoinGroup [GRP-85]. */
+  /** True if the subscription has changed since the last JoinGroup [GRP-85]. */
   get changed(): boolean {
     if (this.#joined === null) return false;
     const current = this.#current();

@@ -40,7 +40,7 @@ const SOON = 20 * MILLISECOND;
 export interface RequestsOwner {
   /** Schedules another `progress` at this time. */
   wakeAt(time: Micros): void;
-  /** Whether the coordinator is rediscovered. */
+  /** True if the coordinator is rediscovered. */
   readonly looksForCoordinator: () => boolean;
   /** Called when coordinator discovery fails permanently. */
   refused(errorCode: number): void;

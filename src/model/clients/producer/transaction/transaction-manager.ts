@@ -34,7 +34,7 @@ export interface TransactionOptions {
   readonly backoffMs: number;
   readonly decisions: ProducerDecisions;
   wakeAt(time: Micros): void;
-  /** Whether any batch is queued or in flight. */
+  /** True if any batch is queued or in flight. */
   hasIncomplete(): boolean;
   /** Fails the unsent batches of a transaction that cannot commit. */
   dropUnsent(code: string): void;

@@ -11,7 +11,7 @@ import { ProducerIdentity } from "../producer-id.ts";
 
 /** The part of the transaction manager that the sequence rules need. */
 export interface SequencedTransaction {
-  /** Whether the partition has been added to the transaction. */
+  /** True if the partition has been added to the transaction. */
   mayDrain(topic: string, partition: number): boolean;
   /** A batch failed or its sequence is unresolved. */
   batchFailed(code: string): void;

@@ -87,7 +87,7 @@ export class KRaftApis {
   ): void {
     const refused = resources.flatMap(({ resourceType, resourceName }) => {
       const isBroker = resourceType === BROKER_RESOURCE;
-      const errorMessage = isBroker ? this.#settings.strangeResource(resourceName) : null;
+      const errorMessage = isBroker ? this.#settings.wrongResourceError(resourceName) : null;
       const errorCode = ErrorCode.INVALID_REQUEST;
       return errorMessage === null ? [] : [{ errorCode, errorMessage, resourceType, resourceName }];
     });

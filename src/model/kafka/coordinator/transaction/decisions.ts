@@ -9,41 +9,41 @@ import type { TransactionRecord } from "./transaction-state.ts";
 const ALL = -1;
 
 export const TRANSACTIONS = {
-  /** Whether InitProducerId aborts the producer's open transaction [TXN-12]. */
-  abortsFormerLife: (): boolean => true,
+  /** True if InitProducerId aborts the producer's open transaction [TXN-12]. */
+  abortsOnInit: (): boolean => true,
 
   /** The error for EndTxn from a fenced producer [TXN-20]. */
   errorOfFencedEnd: (): number => ErrorCode.PRODUCER_FENCED,
   acksOfDecision: (): number => ALL,
 
-  /** Whether a failed log write clears the pending transition [TXN-4]. */
+  /** True if a failed log write clears the pending transition [TXN-4]. */
   freesAfterFailure: (): boolean => true,
 
-  /** Whether timed-out transactions are aborted [TXN-30]. */
+  /** True if timed-out transactions are aborted [TXN-30]. */
   abortsOverdue: (): boolean => true,
 
   // --- markers ------------------------------------------------------------------------------------
 
   acksOfMarker: (): number => ALL,
 
-  /** Whether this error code means that the marker was written [TXN-22]. */
+  /** True if this error code means that the marker was written [TXN-22]. */
   isMarked: (errorCode: number): boolean => errorCode === ErrorCode.NONE,
 
-  /** Whether the marker is retried after this error code [TXN-22]. */
+  /** True if the marker is retried after this error code [TXN-22]. */
   repeatsMarker: (_errorCode: number): boolean => true,
 
-  /** Whether markers for deleted partitions are skipped [TXN-22]. */
+  /** True if markers for deleted partitions are skipped [TXN-22]. */
   dropsDeleted: (): boolean => true,
 
   // --- a new coordinator --------------------------------------------------------------------------
 
-  /** Whether a broker reloads a partition that it coordinated before [TXN-32]. */
+  /** True if a broker reloads a partition that it coordinated before [TXN-32]. */
   loadsAgain: (): boolean => true,
 
   /** The state loaded from a transactional id's newest record [TXN-32]. */
   takenOver: (record: TransactionRecord): TransactionRecord => record,
 
-  /** Whether it sends the markers of prepared transactions [TXN-32]. */
+  /** True if it sends the markers of prepared transactions [TXN-32]. */
   resumesDecisions: (): boolean => true,
 };
 

@@ -67,7 +67,7 @@ export class ProducerEpochs {
     const expected = producerId === NO_PRODUCER_ID ? null : { producerId, producerEpoch };
     const refused = admission(transaction, expected);
     if (refused !== ErrorCode.NONE) answer(refusal(refused));
-    else if (transaction.is("Ongoing") && this.#parts.decisions.abortsFormerLife()) {
+    else if (transaction.is("Ongoing") && this.#parts.decisions.abortsOnInit()) {
       // The client retries and then gets an epoch above the fencing epoch.
       this.#ending.fence(home, transaction, (errorCode) => {
         const none = errorCode === ErrorCode.NONE;

@@ -50,7 +50,7 @@ export class TransactionTable {
     return this.owned.get(partition) ?? ErrorCode.NOT_COORDINATOR;
   }
 
-  /** Whether this broker still coordinates the transaction in this epoch. */
+  /** True if this broker still coordinates the transaction in this epoch. */
   still(transaction: Transaction, epoch: number): boolean {
     const home = this.home(transaction.id);
     if (typeof home === "number" || home.epoch !== epoch) return false;

@@ -22,7 +22,7 @@ import {
 import { KAFKA_SERVICE } from "../../../protocol/service.ts";
 import { replacedBy } from "../../../variants/registry.ts";
 import { type BrokerConfig, brokerConfig, type TopicOverrides, topicConfig } from "../../config.ts";
-import type { IsrAnswer, IsrProposal } from "../../contracts.ts";
+import type { IsrProposal, IsrResponse } from "../../contracts.ts";
 import { LogManager } from "../../log/log-manager.ts";
 import { InterBrokerChannel } from "../../network/broker-channel.ts";
 import type { KafkaObservation } from "../../observations.ts";
@@ -73,7 +73,7 @@ export class TestCluster {
   /** The controller's error code for a proposal; null sends no response. */
   approve: (broker: number, proposal: IsrProposal) => number | null = () => ErrorCode.NONE;
   /** Proposals that got no response. */
-  readonly unanswered: { proposal: IsrProposal; answered: (answer: IsrAnswer) => void }[] = [];
+  readonly unanswered: { proposal: IsrProposal; answered: (answer: IsrResponse) => void }[] = [];
   readonly #options: ClusterOptions;
   readonly config: BrokerConfig;
 
@@ -120,7 +120,7 @@ export class TestCluster {
         isAlive: (broker) => this.alive.has(broker),
         isKnown: (broker) => this.alive.has(broker),
         mayJoin: (broker) => this.alive.has(broker),
-        isFormerLife: () => false,
+        isEarlierIncarnation: () => false,
         hasBrokerEpochs: false,
         removals: 0,
         contains: (topic, partition) => topic === "t" && this.truth[partition] !== undefined,
@@ -143,7 +143,11 @@ export class TestCluster {
     return { shutdown: () => manager.shutdown(() => context.exit()) };
   }
 
-  #propose(broker: number, proposal: IsrProposal, answered: (answer: IsrAnswer) => void): boolean {
+  #propose(
+    broker: number,
+    proposal: IsrProposal,
+    answered: (answer: IsrResponse) => void,
+  ): boolean {
     const errorCode = this.approve(broker, proposal);
     if (errorCode === null) {
       this.unanswered.push({ proposal, answered });
@@ -156,7 +160,7 @@ export class TestCluster {
   /** Commits a proposal, or rejects it with an error. */
   answer(
     proposal: IsrProposal,
-    answered: (answer: IsrAnswer) => void,
+    answered: (answer: IsrResponse) => void,
     errorCode: number = ErrorCode.NONE,
   ): void {
     const truth = this.truth[proposal.partition] as Truth;
