@@ -14,8 +14,8 @@ import type { Micros, NodeObservation, Observers } from "../sim/index.ts";
 import { watchAdministration } from "./administration-goals.ts";
 import { GOALS, type GoalName } from "./goal-descriptions.ts";
 import { watchGroupGoals } from "./group-goals.ts";
-import type { KafkaGhost } from "./invariants/kafka-ghost.ts";
-import { isRealLoss, type PartitionGhost } from "./invariants/partition-ghost.ts";
+import type { KafkaGhost } from "./invariants/kafka-shadow.ts";
+import { isRealLoss, type PartitionGhost } from "./invariants/partition-shadow.ts";
 
 export { GOALS, type GoalName } from "./goal-descriptions.ts";
 

@@ -10,6 +10,7 @@ import { VARIANT_IDS, VARIANTS, type VariantId } from "../model/variants/registr
 import { resolveScenario } from "../scenario/scenario.ts";
 import { formatTool } from "../ui/report/terminal/setup-lines.ts";
 import { fitted, grouped, plural, wall } from "../ui/report/terminal/text.ts";
+import { detectionPage, killTableJson, ROW_HEAD, rowLine } from "../validate/mutation/format.ts";
 import {
   geometricMean,
   isCaught,
@@ -19,7 +20,6 @@ import {
   tierMedian,
 } from "../validate/mutation/kill-table.ts";
 import { createHuntRunner } from "../validate/mutation/runner.ts";
-import { detectionPage, killTableJson, ROW_HEAD, rowLine } from "../validate/mutation/words.ts";
 import { ExitCode } from "./exit-code.ts";
 import type { Io } from "./io.ts";
 import { jsonLine } from "./json.ts";

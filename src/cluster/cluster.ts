@@ -11,7 +11,7 @@ import {
   type ClusterFacts,
   type InvariantSet,
 } from "../checks/invariants/index.ts";
-import { KafkaGhost } from "../checks/invariants/kafka-ghost.ts";
+import { KafkaGhost } from "../checks/invariants/kafka-shadow.ts";
 import { Waivers } from "../checks/waivers/waivers.ts";
 import type { ClusterAddresses } from "../model/clients/api.ts";
 import type { BrokerConfig } from "../model/kafka/config.ts";

@@ -3,8 +3,8 @@
  * of a trial no broker should host a partition that is not assigned to it [MET-5].
  */
 import { SECOND } from "../../sim/index.ts";
-import { QuietPeriod } from "./calm.ts";
 import type { CheckContext, Invariants } from "./invariant.ts";
+import { QuietPeriod } from "./quiet-period.ts";
 
 export const ASSIGNED_REPLICAS: Invariants = {
   guarantees: {

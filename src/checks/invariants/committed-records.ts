@@ -9,7 +9,7 @@ import type { ProduceAnswered, ReplicaStopped } from "../../model/kafka/observat
 import type { Micros } from "../../sim/index.ts";
 import { batchOf, type Loss, lostValue } from "./committed-log.ts";
 import type { Check, CheckContext, Invariants } from "./invariant.ts";
-import { isRealLoss, type PartitionGhost } from "./partition-ghost.ts";
+import { isRealLoss, type PartitionGhost } from "./partition-shadow.ts";
 import { KEPT_COPIES, NO_DATA_LOSS } from "./premises.ts";
 
 export const COMMITTED_RECORDS: Invariants = {

@@ -15,8 +15,8 @@ import type {
 import type { RecordBatch } from "../../protocol/records.ts";
 import { type Micros, type Observers, SECOND } from "../../sim/index.ts";
 import type { CheckContext, Invariants } from "./invariant.ts";
-import type { KafkaGhost } from "./kafka-ghost.ts";
-import type { ReplicaGhost } from "./partition-ghost.ts";
+import type { KafkaGhost } from "./kafka-shadow.ts";
+import type { ReplicaGhost } from "./partition-shadow.ts";
 import { ALWAYS } from "./premises.ts";
 import { commits, markerAfter, transactionOf } from "./transactions.ts";
 

@@ -15,7 +15,7 @@ import type {
 import type { OffsetsServed } from "../../model/kafka/coordinator/observations.ts";
 import type { BecameLeader, LogCleaned } from "../../model/kafka/observations.ts";
 import type { CheckContext, Invariants } from "./invariant.ts";
-import type { PartitionGhost } from "./partition-ghost.ts";
+import type { PartitionGhost } from "./partition-shadow.ts";
 
 export const CONSUMER_POSITIONS: Invariants = {
   guarantees: {

@@ -7,7 +7,7 @@ import type {
   TransactionsLoaded,
 } from "../../model/kafka/coordinator/transaction/observations.ts";
 import type { Micros, Observers } from "../../sim/index.ts";
-import type { PartitionGhost } from "./partition-ghost.ts";
+import type { PartitionGhost } from "./partition-shadow.ts";
 
 /** Reports loads, except late ones by a deposed coordinator. */
 export function onTransactionsLoaded(

@@ -5,7 +5,7 @@ import type { RecordBatch } from "../../protocol/records.ts";
 import type { Micros } from "../../sim/index.ts";
 import { onTransactionChanged, onTransactionsLoaded } from "./coordinator-terms.ts";
 import type { Check, CheckContext, Invariants } from "./invariant.ts";
-import { beginsTopic, type PartitionGhost } from "./partition-ghost.ts";
+import { beginsTopic, type PartitionGhost } from "./partition-shadow.ts";
 import { commits, transactionOf } from "./transactions.ts";
 
 /** A commit or abort decision, and the partitions that still lack its marker. */

@@ -10,7 +10,7 @@ import type {
   RecordSent,
 } from "../../model/clients/observations.ts";
 import type { CheckContext, Invariants } from "./invariant.ts";
-import type { PartitionGhost } from "./partition-ghost.ts";
+import type { PartitionGhost } from "./partition-shadow.ts";
 
 export const FIRST_SEQUENCES: Invariants = {
   guarantees: {

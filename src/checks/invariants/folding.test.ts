@@ -4,7 +4,7 @@ import { PartitionView } from "../../observe/state/partition-view.ts";
 import { newBatch, type RecordBatch, stampBatch } from "../../protocol/records.ts";
 import { BatchArchive } from "./batch-archive.ts";
 import { FOLDED_AT_ONCE, foldDeleted } from "./folding.ts";
-import { PartitionGhost } from "./partition-ghost.ts";
+import { PartitionGhost } from "./partition-shadow.ts";
 import { endOf, ReplicaLog } from "./replica-log.ts";
 import { SequenceStack } from "./sequence-stack.ts";
 import { markerAfter } from "./transactions.ts";

@@ -6,7 +6,7 @@
  * archived range is restored first, so no check's result changes.
  */
 import { BatchArchive } from "./batch-archive.ts";
-import type { PartitionGhost } from "./partition-ghost.ts";
+import type { PartitionGhost } from "./partition-shadow.ts";
 
 /** The minimum number of batches to archive at once. */
 export const FOLDED_AT_ONCE = 1024;

@@ -8,7 +8,7 @@ import type { LogAppended } from "../../model/kafka/observations.ts";
 import type { RecordBatch } from "../../protocol/records.ts";
 import { isIn, onTransactionChanged, onTransactionsLoaded } from "./coordinator-terms.ts";
 import type { CheckContext, Invariants } from "./invariant.ts";
-import type { PartitionGhost } from "./partition-ghost.ts";
+import type { PartitionGhost } from "./partition-shadow.ts";
 
 type Known = Pick<TransactionChanged, "topics"> & { readonly state: TransactionChanged["to"] };
 

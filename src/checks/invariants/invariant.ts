@@ -10,8 +10,8 @@ import type { Finding } from "../finding.ts";
 import type { StreamsSeen } from "../stream-account.ts";
 import type { TransfersSeen } from "../transfer-account.ts";
 import type { ClusterFacts } from "./facts.ts";
-import type { KafkaGhost } from "./kafka-ghost.ts";
-import type { PartitionGhost } from "./partition-ghost.ts";
+import type { KafkaGhost } from "./kafka-shadow.ts";
+import type { PartitionGhost } from "./partition-shadow.ts";
 
 /** One invariant, or several that share their listeners. `index.ts` lists them. */
 export interface Invariants {

@@ -10,7 +10,7 @@
 import type { BecameLeader, IsrProposed } from "../../model/kafka/observations.ts";
 import type { Micros } from "../../sim/index.ts";
 import type { CheckContext, Invariants } from "./invariant.ts";
-import { beginsTopic, type PartitionGhost, type StateWrite } from "./partition-ghost.ts";
+import { beginsTopic, type PartitionGhost, type StateWrite } from "./partition-shadow.ts";
 
 /** A broker's latest term as leader. */
 interface Term {

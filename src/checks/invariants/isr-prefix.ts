@@ -9,7 +9,7 @@
 import type { HighWatermarkMoved, LogTruncated } from "../../model/kafka/observations.ts";
 import { type Micros, formatTime as time } from "../../sim/index.ts";
 import type { Check, CheckContext, Invariants } from "./invariant.ts";
-import type { PartitionGhost, ReplicaGhost } from "./partition-ghost.ts";
+import type { PartitionGhost, ReplicaGhost } from "./partition-shadow.ts";
 import { NO_DATA_LOSS } from "./premises.ts";
 import type { ReplicaLog } from "./replica-log.ts";
 

@@ -6,7 +6,7 @@ import type { BecameLeader, IsrProposed } from "../../model/kafka/observations.t
 import { isElectable } from "../../observe/state/partition-view.ts";
 import type { Micros } from "../../sim/index.ts";
 import type { CheckContext, Invariants } from "./invariant.ts";
-import { beginsTopic, type PartitionGhost } from "./partition-ghost.ts";
+import { beginsTopic, type PartitionGhost } from "./partition-shadow.ts";
 import { ALWAYS } from "./premises.ts";
 
 const NO_LEADER = -1;

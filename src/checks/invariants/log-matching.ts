@@ -14,7 +14,7 @@ import type { RecordBatch } from "../../protocol/records.ts";
 import type { Micros } from "../../sim/index.ts";
 import type { Check, CheckContext, Invariants } from "./invariant.ts";
 import { differsInDeletedOnly } from "./log-starts.ts";
-import type { PartitionGhost, ReplicaGhost } from "./partition-ghost.ts";
+import type { PartitionGhost, ReplicaGhost } from "./partition-shadow.ts";
 import { ALWAYS } from "./premises.ts";
 import { endOf } from "./replica-log.ts";
 

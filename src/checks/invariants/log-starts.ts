@@ -6,7 +6,7 @@
  * below its log start [EPO-4]. Once the follower's own log start passes them, its log is compared
  * from that offset.
  */
-import type { PartitionGhost, ReplicaGhost } from "./partition-ghost.ts";
+import type { PartitionGhost, ReplicaGhost } from "./partition-shadow.ts";
 import type { ReplicaLog } from "./replica-log.ts";
 
 /** Records that a replica's log now starts at `offset`. */

@@ -1,6 +1,6 @@
 /** Maps a KRaft controller to the node name that faults use. */
 import { brokerName, controllerName } from "../../observe/state/roles.ts";
-import type { KafkaGhost } from "./kafka-ghost.ts";
+import type { KafkaGhost } from "./kafka-shadow.ts";
 
 /** Returns `ctl1`, or `b1` if the controller runs in a broker's process [KRA-35]. */
 export function machineOf({ nodes, view }: KafkaGhost, controller: number): string {

@@ -3,7 +3,7 @@ import type { ProduceAnswered } from "../../model/kafka/observations.ts";
 import type { RecordBatch } from "../../protocol/records.ts";
 import type { Micros } from "../../sim/index.ts";
 import type { Loss } from "./committed-log.ts";
-import type { PartitionGhost, ReplicaGhost } from "./partition-ghost.ts";
+import type { PartitionGhost, ReplicaGhost } from "./partition-shadow.ts";
 import { endOf, type ReplicaLog } from "./replica-log.ts";
 
 /**

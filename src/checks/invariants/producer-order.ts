@@ -13,7 +13,7 @@ import type {
 } from "../../model/clients/observations.ts";
 import type { Micros } from "../../sim/index.ts";
 import type { Check, CheckContext, Invariants } from "./invariant.ts";
-import type { PartitionGhost } from "./partition-ghost.ts";
+import type { PartitionGhost } from "./partition-shadow.ts";
 
 const PENDING = -1;
 /** Failed, acknowledged without an offset, or ambiguous. */

@@ -10,7 +10,7 @@ import type { LogAppended, LogLoaded, LogTruncated } from "../../model/kafka/obs
 import type { RecordBatch } from "../../protocol/records.ts";
 import type { Micros } from "../../sim/index.ts";
 import type { Check, CheckContext, Invariants } from "./invariant.ts";
-import type { PartitionGhost } from "./partition-ghost.ts";
+import type { PartitionGhost } from "./partition-shadow.ts";
 import { endOf } from "./replica-log.ts";
 
 /** Sequences wrap from 2^31 - 1 to 0. */

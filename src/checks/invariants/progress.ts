@@ -15,8 +15,8 @@ import type {
 import { type Micros, formatTime as time } from "../../sim/index.ts";
 import type { TopicFacts } from "./facts.ts";
 import type { Check, CheckContext, Invariants } from "./invariant.ts";
-import { beginsTopic, type PartitionGhost, type StateWrite } from "./partition-ghost.ts";
-import { Exemptions } from "./soundness.ts";
+import { beginsTopic, type PartitionGhost, type StateWrite } from "./partition-shadow.ts";
+import { ServerHealth } from "./server-health.ts";
 import { ControlPlane, nth } from "./undisturbed-control-plane.ts";
 
 /** The progress of one partition. A time is infinite if there is nothing to wait for. */
@@ -57,7 +57,7 @@ export const PROGRESS: Invariants = {
 class Progress {
   readonly #context: CheckContext;
   readonly #check: Check;
-  readonly #sound: Exemptions;
+  readonly #sound: ServerHealth;
   readonly #controlPlane: ControlPlane;
   readonly #places = new Map<PartitionGhost, PartitionProgress>();
 
@@ -65,7 +65,7 @@ class Progress {
     const { kafka, observers, facts } = context;
     this.#context = context;
     this.#check = context.check("WritesProceed");
-    this.#sound = new Exemptions(observers, kafka, facts.patience.delay);
+    this.#sound = new ServerHealth(observers, kafka, facts.patience.delay);
     this.#controlPlane = new ControlPlane(context, this.#sound);
     this.#sound.onChange = (at) => {
       for (const place of this.#places.values()) this.#judge(place, at);

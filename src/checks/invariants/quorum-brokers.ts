@@ -15,7 +15,7 @@ import type {
 import { MILLISECOND, type Micros, SECOND, formatTime as time } from "../../sim/index.ts";
 import type { CheckContext, Invariants } from "./invariant.ts";
 import { machineOf } from "./machines.ts";
-import { Exemptions } from "./soundness.ts";
+import { ServerHealth } from "./server-health.ts";
 
 type Of<K extends KafkaObservation["kind"]> = Extract<KafkaObservation, { kind: K }>;
 
@@ -53,7 +53,7 @@ function watchComingAndGoing(context: CheckContext): void {
 function watchComing({ observers, kafka, facts, check }: CheckContext): void {
   const { quorum } = kafka.view;
   const comeAndGo = check("BrokersComeAndGo");
-  const sound = new Exemptions(observers, kafka, facts.patience.delay);
+  const sound = new ServerHealth(observers, kafka, facts.patience.delay);
   const { heartbeat, session } = facts.patience;
   const outside = new Map<number, Outside>();
   /** When the current controller became active. */

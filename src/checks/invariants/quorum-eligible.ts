@@ -7,7 +7,7 @@
 import type { LogLoaded } from "../../model/kafka/observations.ts";
 import type { Micros } from "../../sim/index.ts";
 import type { CheckContext, Invariants } from "./invariant.ts";
-import type { PartitionGhost, PartitionState } from "./partition-ghost.ts";
+import type { PartitionGhost, PartitionState } from "./partition-shadow.ts";
 
 export const ELIGIBLE: Invariants = {
   guarantees: {

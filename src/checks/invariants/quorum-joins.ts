@@ -8,7 +8,7 @@
 import type { IsrProposed } from "../../model/kafka/observations.ts";
 import { type Micros, formatTime as time } from "../../sim/index.ts";
 import type { CheckContext, Invariants } from "./invariant.ts";
-import type { PartitionGhost } from "./partition-ghost.ts";
+import type { PartitionGhost } from "./partition-shadow.ts";
 import { CONTROLLERS_SYNCED } from "./premises.ts";
 
 export const JOINS: Invariants = {

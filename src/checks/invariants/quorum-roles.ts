@@ -9,7 +9,7 @@ import type { KafkaObservation, LogDirectoryFailed } from "../../model/kafka/obs
 import type { MetadataApplied } from "../../model/kafka/quorum/observations.ts";
 import { type Micros, SECOND } from "../../sim/index.ts";
 import type { CheckContext, Invariants } from "./invariant.ts";
-import type { PartitionGhost } from "./partition-ghost.ts";
+import type { PartitionGhost } from "./partition-shadow.ts";
 
 type BrokerRegistered = Extract<KafkaObservation, { kind: "BrokerRegistered" }>;
 

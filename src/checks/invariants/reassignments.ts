@@ -10,7 +10,7 @@
 import type { ReassignmentCompleted, ReassignmentStarted } from "../../model/kafka/observations.ts";
 import type { Micros } from "../../sim/index.ts";
 import type { CheckContext, Invariants } from "./invariant.ts";
-import type { PartitionGhost } from "./partition-ghost.ts";
+import type { PartitionGhost } from "./partition-shadow.ts";
 import { ALWAYS } from "./premises.ts";
 
 export const REASSIGNMENTS: Invariants = {

@@ -10,9 +10,9 @@ import type {
   ReplicaStopped,
 } from "../../model/kafka/observations.ts";
 import { type Micros, SECOND, formatTime as time } from "../../sim/index.ts";
-import { QuietPeriod } from "./calm.ts";
 import type { CheckContext, Invariants } from "./invariant.ts";
-import type { PartitionGhost } from "./partition-ghost.ts";
+import type { PartitionGhost } from "./partition-shadow.ts";
+import { QuietPeriod } from "./quiet-period.ts";
 
 type Kafka<K extends KafkaObservation["kind"]> = Extract<KafkaObservation, { kind: K }>;
 

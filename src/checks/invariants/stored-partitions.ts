@@ -5,7 +5,7 @@
 import type { Leadership, ReplicaAssignment } from "../../model/kafka/zookeeper/znodes.ts";
 import type { ClusterView, Commit, PartitionView } from "../../observe/state/cluster-view.ts";
 import { CommittedLog } from "./committed-log.ts";
-import type { PartitionGhost, StateWrite } from "./partition-ghost.ts";
+import type { PartitionGhost, StateWrite } from "./partition-shadow.ts";
 
 export type StateListener = (partition: PartitionGhost, write: StateWrite) => void;
 

@@ -4,7 +4,7 @@
  * reported.
  */
 import type { CheckContext, Invariants } from "./invariant.ts";
-import { beginsTopic } from "./partition-ghost.ts";
+import { beginsTopic } from "./partition-shadow.ts";
 import { NO_DATA_LOSS } from "./premises.ts";
 import { StreamEffects } from "./stream-effects.ts";
 import { StreamLedger } from "./stream-ledger.ts";

@@ -4,7 +4,7 @@
  */
 import type { LogAppended } from "../../model/kafka/observations.ts";
 import type { CheckContext, Invariants } from "./invariant.ts";
-import { beginsTopic, type PartitionGhost } from "./partition-ghost.ts";
+import { beginsTopic, type PartitionGhost } from "./partition-shadow.ts";
 import { NO_DATA_LOSS } from "./premises.ts";
 import { commits, markerAfter } from "./transactions.ts";
 import { TransferEffects } from "./transfer-effects.ts";

@@ -4,7 +4,7 @@ import type { FetchServed, LogAppended } from "../../model/kafka/observations.ts
 import type { readMarker as ReadMarker } from "../../model/protocol/transaction-marker.ts";
 import type { RecordBatch } from "../../protocol/records.ts";
 import type { CheckContext, Invariants } from "./invariant.ts";
-import type { PartitionGhost } from "./partition-ghost.ts";
+import type { PartitionGhost } from "./partition-shadow.ts";
 import { NO_DATA_LOSS } from "./premises.ts";
 import { endOf, type ReplicaLog } from "./replica-log.ts";
 

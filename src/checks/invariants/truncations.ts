@@ -7,7 +7,7 @@
  */
 import type { BecameLeader, LogTruncated } from "../../model/kafka/observations.ts";
 import type { CheckContext, Invariants } from "./invariant.ts";
-import { beginsTopic, type PartitionGhost } from "./partition-ghost.ts";
+import { beginsTopic, type PartitionGhost } from "./partition-shadow.ts";
 import { ALWAYS } from "./premises.ts";
 
 export const TRUNCATIONS: Invariants = {

@@ -11,9 +11,9 @@ import { brokerName } from "../../observe/state/roles.ts";
 import { type Micros, SECOND } from "../../sim/index.ts";
 import type { ClusterFacts } from "./facts.ts";
 import type { CheckContext } from "./invariant.ts";
-import type { KafkaGhost } from "./kafka-ghost.ts";
+import type { KafkaGhost } from "./kafka-shadow.ts";
 import { machineOf } from "./machines.ts";
-import type { Exemptions } from "./soundness.ts";
+import type { ServerHealth } from "./server-health.ts";
 
 type Kafka<K extends KafkaObservation["kind"]> = Extract<KafkaObservation, { kind: K }>;
 type Keeper<K extends ZooKeeperObservation["kind"]> = Extract<ZooKeeperObservation, { kind: K }>;
@@ -24,7 +24,7 @@ const ASKED_AT_ONCE = 10;
 
 export class ControlPlane {
   readonly #kafka: KafkaGhost;
-  readonly #sound: Exemptions;
+  readonly #sound: ServerHealth;
   readonly #facts: ClusterFacts;
   /** Since when each broker may lead and be in an ISR; absent means from the start. */
   readonly #admitted = new Map<number, Micros>();
@@ -33,7 +33,7 @@ export class ControlPlane {
   #controller: number | null = null;
   #ensembleSince: Micros = NEVER;
 
-  constructor({ kafka, observers, facts }: CheckContext, sound: Exemptions) {
+  constructor({ kafka, observers, facts }: CheckContext, sound: ServerHealth) {
     this.#kafka = kafka;
     this.#sound = sound;
     this.#facts = facts;

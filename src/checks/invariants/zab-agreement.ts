@@ -7,9 +7,9 @@
  */
 import type { ZooKeeperObservation } from "../../model/zookeeper/observations.ts";
 import { type Micros, SECOND, formatTime as time } from "../../sim/index.ts";
-import { QuietPeriod } from "./calm.ts";
 import type { CheckContext, Invariants } from "./invariant.ts";
 import { SERVERS_SYNCED } from "./premises.ts";
+import { QuietPeriod } from "./quiet-period.ts";
 import { zxidText } from "./zab.ts";
 
 type Of<K extends ZooKeeperObservation["kind"]> = Extract<ZooKeeperObservation, { kind: K }>;

@@ -1,5 +1,5 @@
 /** Compares the logs of a partition's replicas, to tell whether the cause of a waiver is still in effect. */
-import type { PartitionGhost } from "../invariants/partition-ghost.ts";
+import type { PartitionGhost } from "../invariants/partition-shadow.ts";
 
 /** True if all replicas are in the ISR, have the committed records, and hold a prefix of the leader's log. */
 export function isInSync(partition: PartitionGhost): boolean {

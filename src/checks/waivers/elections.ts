@@ -2,8 +2,8 @@
 import { isElectable } from "../../observe/state/partition-view.ts";
 import { type Micros, type Observers, formatTime as time } from "../../sim/index.ts";
 import type { ClusterFacts } from "../invariants/facts.ts";
-import type { KafkaGhost } from "../invariants/kafka-ghost.ts";
-import type { PartitionGhost, StateWrite } from "../invariants/partition-ghost.ts";
+import type { KafkaGhost } from "../invariants/kafka-shadow.ts";
+import type { PartitionGhost, StateWrite } from "../invariants/partition-shadow.ts";
 import { LACKS } from "./groups-of-checks.ts";
 import type { Ledger } from "./ledger.ts";
 

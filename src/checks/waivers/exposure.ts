@@ -8,8 +8,8 @@
 import type { RecordAcknowledged, RecordSent } from "../../model/clients/observations.ts";
 import { MILLISECOND, type Micros, type Observers } from "../../sim/index.ts";
 import type { Finding } from "../finding.ts";
-import type { KafkaGhost } from "../invariants/kafka-ghost.ts";
-import type { PartitionGhost } from "../invariants/partition-ghost.ts";
+import type { KafkaGhost } from "../invariants/kafka-shadow.ts";
+import type { PartitionGhost } from "../invariants/partition-shadow.ts";
 import type { Ledger, Waiver } from "./ledger.ts";
 
 /** `exempt` of `total` samples would have been waived. Counts, so that a campaign can add them up. */

@@ -13,7 +13,7 @@ import {
   onTransactionsLoaded,
 } from "../invariants/coordinator-terms.ts";
 import { openBatches } from "../invariants/hanging-transactions.ts";
-import type { KafkaGhost } from "../invariants/kafka-ghost.ts";
+import type { KafkaGhost } from "../invariants/kafka-shadow.ts";
 import type { Ledger } from "./ledger.ts";
 
 const TRANSACTIONS_TOPIC: typeof TransactionsTopic = "__transaction_state";

@@ -8,8 +8,8 @@ import type { KafkaObservation, LogLoaded } from "../../model/kafka/observations
 import { NO_LEADER } from "../../protocol/constants.ts";
 import { type Micros, type Observers, formatTime as time } from "../../sim/index.ts";
 import type { ClusterFacts } from "../invariants/facts.ts";
-import type { KafkaGhost } from "../invariants/kafka-ghost.ts";
-import type { PartitionGhost } from "../invariants/partition-ghost.ts";
+import type { KafkaGhost } from "../invariants/kafka-shadow.ts";
+import type { PartitionGhost } from "../invariants/partition-shadow.ts";
 import type { Disks } from "./disks.ts";
 import type { Ledger, Waiver } from "./ledger.ts";
 

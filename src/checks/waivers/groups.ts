@@ -9,8 +9,8 @@ import type {
   RebalanceBegan,
 } from "../../model/kafka/coordinator/observations.ts";
 import { type Observers, formatTime as time } from "../../sim/index.ts";
-import type { KafkaGhost } from "../invariants/kafka-ghost.ts";
-import { beginsTopic } from "../invariants/partition-ghost.ts";
+import type { KafkaGhost } from "../invariants/kafka-shadow.ts";
+import { beginsTopic } from "../invariants/partition-shadow.ts";
 import type { Ledger, Waiver } from "./ledger.ts";
 
 interface Generation {

@@ -7,8 +7,8 @@
 import type { Micros } from "../../sim/index.ts";
 import type { Finding } from "../finding.ts";
 import type { ClusterFacts } from "../invariants/facts.ts";
-import type { KafkaGhost } from "../invariants/kafka-ghost.ts";
-import { beginsTopic, type PartitionGhost } from "../invariants/partition-ghost.ts";
+import type { KafkaGhost } from "../invariants/kafka-shadow.ts";
+import { beginsTopic, type PartitionGhost } from "../invariants/partition-shadow.ts";
 import { aspectOf, OF_WHOLE_HISTORY } from "./groups-of-checks.ts";
 import { type BugName, hasBug } from "./known-bugs.ts";
 import { WAIVERS, type WaiverId, type WaiverRow } from "./table.ts";

@@ -6,8 +6,8 @@ import type { BecameLeader, LogAppended, LogLoaded } from "../../model/kafka/obs
 import { type Micros, type Observers, formatTime as time } from "../../sim/index.ts";
 import { type Loss, lostValue } from "../invariants/committed-log.ts";
 import type { ClusterFacts } from "../invariants/facts.ts";
-import type { KafkaGhost } from "../invariants/kafka-ghost.ts";
-import type { PartitionGhost } from "../invariants/partition-ghost.ts";
+import type { KafkaGhost } from "../invariants/kafka-shadow.ts";
+import type { PartitionGhost } from "../invariants/partition-shadow.ts";
 import { endOf } from "../invariants/replica-log.ts";
 import { GONE, MISSED, REWRITTEN, SKIPS } from "./groups-of-checks.ts";
 import type { Ledger, Waiver } from "./ledger.ts";

@@ -9,7 +9,7 @@
 import type { MetadataApplied, MetadataLoaded } from "../../model/kafka/quorum/observations.ts";
 import type { ForgottenMetadata } from "../../observe/state/quorum-view.ts";
 import { type Micros, type Observers, formatTime as time } from "../../sim/index.ts";
-import type { KafkaGhost } from "../invariants/kafka-ghost.ts";
+import type { KafkaGhost } from "../invariants/kafka-shadow.ts";
 import { machineOf } from "../invariants/machines.ts";
 import type { Disks } from "./disks.ts";
 import { isInSync } from "./divergence.ts";

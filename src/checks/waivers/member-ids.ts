@@ -6,7 +6,7 @@
 import type { InstanceFenced } from "../../model/clients/observations.ts";
 import type { GenerationBegan, GroupAssigned } from "../../model/kafka/coordinator/observations.ts";
 import type { Observers } from "../../sim/index.ts";
-import type { KafkaGhost } from "../invariants/kafka-ghost.ts";
+import type { KafkaGhost } from "../invariants/kafka-shadow.ts";
 import type { Ledger } from "./ledger.ts";
 
 export function watchMemberIds(observers: Observers, ghost: KafkaGhost, ledger: Ledger): void {

@@ -12,8 +12,8 @@ import type {
   ReplicaStopped,
 } from "../../model/kafka/observations.ts";
 import { type Micros, type Observers, formatTime as time } from "../../sim/index.ts";
-import type { KafkaGhost } from "../invariants/kafka-ghost.ts";
-import type { PartitionGhost, StateWrite } from "../invariants/partition-ghost.ts";
+import type { KafkaGhost } from "../invariants/kafka-shadow.ts";
+import type { PartitionGhost, StateWrite } from "../invariants/partition-shadow.ts";
 import { STALLED } from "./groups-of-checks.ts";
 import { type Ledger, topicCreatedAt, type Waiver } from "./ledger.ts";
 import { WAIVERS } from "./table.ts";

@@ -9,8 +9,8 @@ import type {
   OffsetsServed,
 } from "../../model/kafka/coordinator/observations.ts";
 import type { Micros, Observers } from "../../sim/index.ts";
-import type { KafkaGhost } from "../invariants/kafka-ghost.ts";
-import type { PartitionGhost } from "../invariants/partition-ghost.ts";
+import type { KafkaGhost } from "../invariants/kafka-shadow.ts";
+import type { PartitionGhost } from "../invariants/partition-shadow.ts";
 
 interface Committed {
   readonly offset: number;

@@ -8,8 +8,8 @@ import { type Micros, type Observers, formatTime as time } from "../../sim/index
 import type { Finding } from "../finding.ts";
 import { lostValue } from "../invariants/committed-log.ts";
 import type { ClusterFacts, ProducerFacts } from "../invariants/facts.ts";
-import type { KafkaGhost } from "../invariants/kafka-ghost.ts";
-import type { PartitionGhost, StateWrite } from "../invariants/partition-ghost.ts";
+import type { KafkaGhost } from "../invariants/kafka-shadow.ts";
+import type { PartitionGhost, StateWrite } from "../invariants/partition-shadow.ts";
 import type { FaultFact } from "./disks.ts";
 import { type Ledger, topicCreatedAt } from "./ledger.ts";
 import { METADATA_AGE, Renumberings } from "./renumberings.ts";

@@ -13,8 +13,8 @@ import {
   formatTime as time,
 } from "../../sim/index.ts";
 import type { ClusterFacts } from "../invariants/facts.ts";
-import type { KafkaGhost } from "../invariants/kafka-ghost.ts";
-import type { PartitionGhost } from "../invariants/partition-ghost.ts";
+import type { KafkaGhost } from "../invariants/kafka-shadow.ts";
+import type { PartitionGhost } from "../invariants/partition-shadow.ts";
 import type { Disks } from "./disks.ts";
 import { watchFormerReplicas } from "./former-replicas.ts";
 import type { Ledger, Waiver } from "./ledger.ts";

@@ -11,8 +11,8 @@ import type { OffsetsCommittedByTransaction } from "../../model/kafka/coordinato
 import type { BecameLeader, LogCleaned, LogStartMoved } from "../../model/kafka/observations.ts";
 import { type Micros, type Observers, formatTime as time } from "../../sim/index.ts";
 import type { Finding } from "../finding.ts";
-import type { KafkaGhost } from "../invariants/kafka-ghost.ts";
-import type { PartitionGhost, ReplicaGhost } from "../invariants/partition-ghost.ts";
+import type { KafkaGhost } from "../invariants/kafka-shadow.ts";
+import type { PartitionGhost, ReplicaGhost } from "../invariants/partition-shadow.ts";
 import { REPEATS } from "./groups-of-checks.ts";
 import { type Ledger, topicCreatedAt } from "./ledger.ts";
 import { Positions } from "./positions.ts";

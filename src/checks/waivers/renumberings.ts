@@ -9,8 +9,8 @@ import type { ProducerIdAssigned, RecordSent } from "../../model/clients/observa
 import type { LogAppended, ProduceAnswered } from "../../model/kafka/observations.ts";
 import type { RecordBatch } from "../../protocol/records.ts";
 import { type Micros, type Observers, SECOND, formatTime as time } from "../../sim/index.ts";
-import type { KafkaGhost } from "../invariants/kafka-ghost.ts";
-import type { PartitionGhost } from "../invariants/partition-ghost.ts";
+import type { KafkaGhost } from "../invariants/kafka-shadow.ts";
+import type { PartitionGhost } from "../invariants/partition-shadow.ts";
 
 /** How long a client may keep writing to a stale leader [CLI-4]. */
 export const METADATA_AGE = 60 * SECOND;

@@ -12,8 +12,8 @@ import type {
 } from "../../model/kafka/observations.ts";
 import { type Micros, type Observers, SECOND, formatTime as time } from "../../sim/index.ts";
 import type { ClusterFacts, TopicFacts } from "../invariants/facts.ts";
-import type { KafkaGhost } from "../invariants/kafka-ghost.ts";
-import type { PartitionGhost, Shortening, StateWrite } from "../invariants/partition-ghost.ts";
+import type { KafkaGhost } from "../invariants/kafka-shadow.ts";
+import type { PartitionGhost, Shortening, StateWrite } from "../invariants/partition-shadow.ts";
 import type { Disks } from "./disks.ts";
 import { hasDivergedReplica, isInSync } from "./divergence.ts";
 import { Flushes } from "./flushes.ts";

@@ -4,8 +4,8 @@
  */
 import type { LogLoaded } from "../../model/kafka/observations.ts";
 import { type Observers, formatTime as time } from "../../sim/index.ts";
-import type { KafkaGhost } from "../invariants/kafka-ghost.ts";
-import type { ReplicaGhost } from "../invariants/partition-ghost.ts";
+import type { KafkaGhost } from "../invariants/kafka-shadow.ts";
+import type { ReplicaGhost } from "../invariants/partition-shadow.ts";
 import type { FaultFact } from "./disks.ts";
 import type { Ledger, Waiver } from "./ledger.ts";
 

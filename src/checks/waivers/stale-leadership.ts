@@ -6,7 +6,7 @@
  */
 import type { BecameLeader, KafkaObservation } from "../../model/kafka/observations.ts";
 import { type Observers, formatTime as time } from "../../sim/index.ts";
-import type { KafkaGhost } from "../invariants/kafka-ghost.ts";
+import type { KafkaGhost } from "../invariants/kafka-shadow.ts";
 import { hasDivergedReplica } from "./divergence.ts";
 import { LACKS, LOGS_DIFFER } from "./groups-of-checks.ts";
 import type { Ledger } from "./ledger.ts";

@@ -18,8 +18,8 @@ import type {
 } from "../../model/kafka/observations.ts";
 import type { ZooKeeperObservation } from "../../model/zookeeper/observations.ts";
 import { type Micros, type Observers, formatTime as time } from "../../sim/index.ts";
-import type { KafkaGhost } from "../invariants/kafka-ghost.ts";
-import type { PartitionGhost } from "../invariants/partition-ghost.ts";
+import type { KafkaGhost } from "../invariants/kafka-shadow.ts";
+import type { PartitionGhost } from "../invariants/partition-shadow.ts";
 import type { Ledger, Waiver } from "./ledger.ts";
 import type { WaiverId } from "./table.ts";
 

@@ -6,7 +6,7 @@
 import type { BecameLeader, KafkaObservation } from "../../model/kafka/observations.ts";
 import { type Observers, formatTime as time } from "../../sim/index.ts";
 import type { ClusterFacts } from "../invariants/facts.ts";
-import type { KafkaGhost } from "../invariants/kafka-ghost.ts";
+import type { KafkaGhost } from "../invariants/kafka-shadow.ts";
 import type { Ledger, Waiver } from "./ledger.ts";
 
 type Of<K extends KafkaObservation["kind"]> = Extract<KafkaObservation, { kind: K }>;

@@ -7,7 +7,7 @@
 import type { Micros, Observers } from "../../sim/index.ts";
 import type { Finding } from "../finding.ts";
 import type { ClusterFacts } from "../invariants/facts.ts";
-import type { KafkaGhost } from "../invariants/kafka-ghost.ts";
+import type { KafkaGhost } from "../invariants/kafka-shadow.ts";
 import { watchClocks } from "./clocks.ts";
 import { Disks } from "./disks.ts";
 import { watchElections } from "./elections.ts";

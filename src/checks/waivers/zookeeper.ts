@@ -5,7 +5,7 @@
  */
 import type { ZooKeeperObservation } from "../../model/zookeeper/observations.ts";
 import { type Micros, type Observers, formatTime as time } from "../../sim/index.ts";
-import type { KafkaGhost } from "../invariants/kafka-ghost.ts";
+import type { KafkaGhost } from "../invariants/kafka-shadow.ts";
 import type { Disks } from "./disks.ts";
 import { ENSEMBLE } from "./groups-of-checks.ts";
 import type { Ledger } from "./ledger.ts";

@@ -39,7 +39,7 @@ import {
   SET_WATCHES_CXID,
 } from "./client-messages.ts";
 import { ClientWatchers, type WatchKind } from "./client-watchers.ts";
-import { emitObservation } from "./state-fact.ts";
+import { emitObservation } from "./emit-observation.ts";
 import type { ZkWatchFired, ZkWatchSet } from "./steps.ts";
 import { ZkCode, type Zxid } from "./txn.ts";
 

@@ -11,10 +11,10 @@
 import type { Cell, ProcessContext } from "../../sim/index.ts";
 import type { ZooKeeperConfig } from "./config.ts";
 import { type ChangeListener, DataTree, type TxnResult } from "./data-tree.ts";
+import { emitObservation } from "./emit-observation.ts";
 import type { ZooKeeperObservation } from "./observations.ts";
 import type { QuorumMessage } from "./quorum-messages.ts";
 import type { Snapshot } from "./snapshot.ts";
-import { emitObservation } from "./state-fact.ts";
 import type { ServerState, ZkEpochStored, ZkMessageStep } from "./steps.ts";
 import type { CommittedHistory } from "./synchronization.ts";
 import type { Zxid } from "./txn.ts";

@@ -8,12 +8,12 @@
 
 import { type Connection, MILLISECOND, type Micros, type Timer } from "../../sim/index.ts";
 import { isQuorum } from "./decisions.ts";
+import { emitObservation } from "./emit-observation.ts";
 import { LearnerHandler, type LearnerMaster } from "./learner-handler.ts";
 import { RequestPreparation } from "./preparation.ts";
 import { QUORUM_SERVICE, type QuorumMessage, type WriteRequest } from "./quorum-messages.ts";
 import type { QuorumPeer, Role } from "./quorum-peer.ts";
 import { SessionTracker } from "./sessions.ts";
-import { emitObservation } from "./state-fact.ts";
 import type { ZkCommitting, ZkTxnPrepared } from "./steps.ts";
 import { makeZxid, type Zxid } from "./txn.ts";
 import { makeRecord, type TxnRecord } from "./txn-record.ts";

@@ -6,7 +6,7 @@ import type {
 } from "../../../model/kafka/coordinator/steps.ts";
 import type { Bytes, RecordBatch } from "../../../protocol/records.ts";
 import type { CheckContext, Invariants } from "../invariant.ts";
-import type { ReplicaGhost } from "../partition-ghost.ts";
+import type { ReplicaGhost } from "../partition-shadow.ts";
 import { commits } from "../transactions.ts";
 import { replicaOf, replicaRule, stepRule } from "./step-rule.ts";
 

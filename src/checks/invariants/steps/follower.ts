@@ -13,7 +13,7 @@ import type {
   ReplicaStep,
 } from "../../../model/kafka/steps.ts";
 import type { CheckContext, Invariants } from "../invariant.ts";
-import type { ReplicaGhost } from "../partition-ghost.ts";
+import type { ReplicaGhost } from "../partition-shadow.ts";
 import { epochEnd, replicaOf, replicaRule, stepRule, trackStaleResponses } from "./step-rule.ts";
 
 export const FOLLOWER_STEPS: Invariants = {

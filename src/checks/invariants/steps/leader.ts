@@ -22,7 +22,7 @@ import type {
 } from "../../../model/kafka/steps.ts";
 import { ErrorCode } from "../../../protocol/errors.ts";
 import type { CheckContext, Invariants } from "../invariant.ts";
-import type { ReplicaGhost } from "../partition-ghost.ts";
+import type { ReplicaGhost } from "../partition-shadow.ts";
 import { haveSameMembers, list, replicaOf, replicaRule, stepRule } from "./step-rule.ts";
 
 export const LEADER_STEPS: Invariants = {

@@ -7,7 +7,7 @@ import type { LogAppended, LogStartMoved } from "../../../model/kafka/observatio
 import type { LogInspected, ProducerEntry } from "../../../model/kafka/steps.ts";
 import type { RecordBatch } from "../../../protocol/records.ts";
 import type { CheckContext, Invariants } from "../invariant.ts";
-import type { ReplicaGhost } from "../partition-ghost.ts";
+import type { ReplicaGhost } from "../partition-shadow.ts";
 import { lastSequenceOf } from "../producer-sequence.ts";
 import { endOf } from "../replica-log.ts";
 import { commits } from "../transactions.ts";

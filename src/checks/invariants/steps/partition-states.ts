@@ -7,7 +7,7 @@ import type {
   IsrProposed,
 } from "../../../model/kafka/observations.ts";
 import type { CheckContext, Invariants } from "../invariant.ts";
-import { beginsTopic, type PartitionGhost, type PartitionState } from "../partition-ghost.ts";
+import { beginsTopic, type PartitionGhost, type PartitionState } from "../partition-shadow.ts";
 import { evaluate, haveSameMembers, list, replicaRule, stepRule } from "./step-rule.ts";
 
 export const METADATA_KEPT = "ZooKeeper or the metadata quorum has lost nothing that it committed";

@@ -6,7 +6,7 @@ import type {
   OffsetListed,
 } from "../../../model/kafka/steps.ts";
 import type { CheckContext, Invariants } from "../invariant.ts";
-import type { ReplicaGhost } from "../partition-ghost.ts";
+import type { ReplicaGhost } from "../partition-shadow.ts";
 import { epochEnd, replicaOf, replicaRule, stepRule } from "./step-rule.ts";
 
 export const SERVED_OFFSETS: Invariants = {

@@ -4,8 +4,8 @@ import type { EpochEnd, FetchResponseApplied, ReplicaStep } from "../../../model
 import type { Micros } from "../../../sim/index.ts";
 import type { Guarantee } from "../../catalogue-entry.ts";
 import type { Check, CheckContext } from "../invariant.ts";
-import type { KafkaGhost } from "../kafka-ghost.ts";
-import type { ReplicaGhost } from "../partition-ghost.ts";
+import type { KafkaGhost } from "../kafka-shadow.ts";
+import type { ReplicaGhost } from "../partition-shadow.ts";
 import { ALWAYS } from "../premises.ts";
 
 export function stepRule(description: string, source: string, promisedWhen = ALWAYS): Guarantee {

@@ -6,7 +6,7 @@ import type {
 } from "../../../model/kafka/controller/steps.ts";
 import type { KafkaObservation } from "../../../model/kafka/observations.ts";
 import type { CheckContext, Invariants } from "../invariant.ts";
-import type { PartitionGhost, StateWrite } from "../partition-ghost.ts";
+import type { PartitionGhost, StateWrite } from "../partition-shadow.ts";
 import { METADATA_KEPT, trackMetadata, wasCommitted } from "./partition-states.ts";
 import { evaluate, haveSameMembers, list, stepRule } from "./step-rule.ts";
 

@@ -24,7 +24,7 @@ import type { GroupDecisions } from "./decisions.ts";
 import { GroupCleanup } from "./group-cleanup.ts";
 import type { Caller } from "./group-member.ts";
 import { type CoordinatorParts, GroupTable } from "./group-table.ts";
-import { MemberResponses } from "./member-answers.ts";
+import { MemberResponses } from "./member-responses.ts";
 import { Membership } from "./membership.ts";
 import { OffsetRequests } from "./offset-requests.ts";
 import { OffsetsTopic } from "./offsets-topic.ts";

@@ -21,7 +21,7 @@ import type { ReplicaManagerOptions } from "./environment.ts";
 import type { HighWatermarkQuestion } from "./high-watermark.ts";
 import { newReplicaProgress, noteFetch, type ReplicaProgress } from "./isr.ts";
 import { reportStep, reportWrite } from "./replica-steps.ts";
-import { followerFact, leaderFact } from "./role-facts.ts";
+import { followerFact, leaderFact } from "./role-observations.ts";
 import { PartitionWaiters, type WaiterQueue } from "./waiters.ts";
 
 /** A change of the ISR that was proposed and is not committed [ISR-7]. */

@@ -2,7 +2,7 @@
 import { MILLISECOND, SECOND } from "../../../sim/index.ts";
 import { ZkCode } from "../txn.ts";
 import { Ensemble, type EnsembleOptions, type TestClient } from "./ensemble.ts";
-import { HistoryChecker } from "./ghost.ts";
+import { HistoryChecker } from "./history-checker.ts";
 
 export interface ChaosResult {
   readonly ensemble: Ensemble;

@@ -15,7 +15,7 @@ import type {
 } from "../../model/kafka/observations.ts";
 import { MILLISECOND, type Micros, type Observers, formatTime as time } from "../../sim/index.ts";
 import type { CheckContext, Invariants } from "./invariant.ts";
-import type { PartitionGhost, ReplicaGhost } from "./partition-ghost.ts";
+import type { PartitionGhost, ReplicaGhost } from "./partition-shadow.ts";
 import { NO_DATA_LOSS } from "./premises.ts";
 
 type DirectoryFailed = Extract<KafkaObservation, { kind: "LogDirectoryFailed" }>;

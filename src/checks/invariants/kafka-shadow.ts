@@ -26,7 +26,7 @@ import { CommittedLog, type Loss } from "./committed-log.ts";
 import { foldDeleted } from "./folding.ts";
 import { noteDeleted, noteLogStart } from "./log-starts.ts";
 import { isDeposed, orphans } from "./orphans.ts";
-import { PartitionGhost } from "./partition-ghost.ts";
+import { PartitionGhost } from "./partition-shadow.ts";
 import { type StateListener, StoredPartitions } from "./stored-partitions.ts";
 
 type Of<K extends KafkaObservation["kind"]> = Extract<KafkaObservation, { kind: K }>;

@@ -8,7 +8,7 @@
 
 import { controllerName } from "../../observe/state/roles.ts";
 import { type Micros, type NodeObservation, type Observers, SECOND } from "../../sim/index.ts";
-import type { KafkaGhost } from "./kafka-ghost.ts";
+import type { KafkaGhost } from "./kafka-shadow.ts";
 
 /** Repeats the fault injector's type, which the checks' layer may not import. */
 interface FaultFact {
@@ -59,7 +59,7 @@ interface Slowness {
   until: Micros;
 }
 
-export class Exemptions {
+export class ServerHealth {
   readonly #ghost: KafkaGhost;
   readonly #healths = new Map<string, NodeHealth>();
   readonly #tolerable: Micros;

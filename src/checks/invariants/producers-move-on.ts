@@ -5,9 +5,9 @@
 import type { RecordSent } from "../../model/clients/observations.ts";
 import type { ProduceAnswered } from "../../model/kafka/observations.ts";
 import { type Micros, SECOND, formatTime as time } from "../../sim/index.ts";
-import { QuietPeriod } from "./calm.ts";
 import type { CheckContext, Invariants } from "./invariant.ts";
-import type { PartitionGhost } from "./partition-ghost.ts";
+import type { PartitionGhost } from "./partition-shadow.ts";
+import { QuietPeriod } from "./quiet-period.ts";
 
 /** Kafka's error code. */
 const NOT_LEADER_OR_FOLLOWER = 6;
