@@ -66,8 +66,8 @@ export class Disks {
   }
 
   /**
-   * Why a broker has fewer records than before its restart, or null if no failure explains it. If
-   * every record is flushed, power loss explains it only on a disk that ignored fsync [C-11].
+   * Why a broker has fewer records than before its restart, or null if no failure explains it.
+   * Power loss explains the loss of a flushed record only on a disk that ignored fsync [C-11].
    */
   ofBroker(broker: number, node: number, loss: Shortening, wasFlushed: boolean): string | null {
     const wipe = this.#wiped(`b${broker}`, loss.since);

@@ -68,7 +68,7 @@ export class Flushes {
       this.#topics.set(topic, replicas);
     }
     if (replicas === null) return null;
-    const key = broker * 2 ** 20 + partition;
+    const key = broker * 1_000_000 + partition;
     let progress = replicas.get(key);
     if (progress === undefined) {
       progress = { flushed: 0, fetchedAt: Number.POSITIVE_INFINITY };

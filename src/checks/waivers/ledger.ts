@@ -57,6 +57,7 @@ interface Offsets {
 interface Scattered {
   readonly partition: PartitionGhost;
   readonly offsets: { has(offset: number): boolean };
+  readonly brokers?: readonly number[];
 }
 
 /**

@@ -67,12 +67,13 @@ export class LostMetadata {
         this.#closeIfRecovered(at);
       },
     );
-    // Leader epochs of such a partition are reused, so its logs can diverge at any later time.
+    // Leader epochs of such a partition are reused, so records of those epochs stay at risk.
     ghost.onStateWritten((partition, { undoes, at }) => {
       const cause = undoes === null ? undefined : this.#clusterWide.findLast(isInEffect);
       if (cause === undefined) return;
       const { because } = cause.extent;
-      ledger.open("quorum-lost-metadata", { at, because, partition, checks: UNFOUNDED });
+      const epochs = undoes?.leaderEpoch ?? 0;
+      ledger.open("quorum-lost-metadata", { at, because, partition, epochs, checks: UNFOUNDED });
     });
   }
 

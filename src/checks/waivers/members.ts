@@ -213,7 +213,13 @@ function watchEmptiedLogs(observers: Observers, ghost: KafkaGhost, ledger: Ledge
     const because =
       `broker ${o.broker} had deleted its whole log of ${partition.name}, up to offset ${had}, and continued at ${from} at ` +
       `${time(at)} without fetching the earlier records`;
-    ledger.open("restarted-log", { at, because, partition, to: from, brokers: [o.broker] });
+    // A record that the replica had fetched before it deleted it is not affected.
+    const has = (offset: number): boolean => {
+      if (offset >= from) return false;
+      const batch = partition.committed.log.batchAt(offset);
+      return batch === null || !partition.replica(o.broker).log.has(batch);
+    };
+    ledger.open("restarted-log", { at, because, partition, offsets: { has }, brokers: [o.broker] });
   };
   observers.on<LogStartMoved>("LogStartMoved", (o, _node, at) => {
     const own = madeIn(starts, ghost.partition(o.topic, o.partition), () => new Map());

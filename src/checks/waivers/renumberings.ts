@@ -29,7 +29,7 @@ interface Cause {
   readonly description: string;
 }
 
-/** An idempotent producer that has bumped its epoch. Each of its partitions moves to the new epoch separately. */
+/** A producer that has bumped its epoch. Each of its partitions moves to the new one separately. */
 interface Bumped {
   /** When it last did. */
   at: Micros;

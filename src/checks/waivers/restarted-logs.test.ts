@@ -9,7 +9,7 @@ describe("a replica that had deleted its whole log, past its new leader's log en
     const stream = new Stream().committed("a", "b", "c");
     const start = { kind: "LogStartMoved", broker: 3, ...PLACE } as const;
     stream.state({ ...start, logStartOffset: deletedUpTo, reason: "retention" });
-    stream.state({ ...start, logStartOffset: 2, reason: "truncation" });
+    stream.truncate(3, 2, "reset").state({ ...start, logStartOffset: 2, reason: "truncation" });
     const said = { description: "it has the records", observed: "broker 3 lacks them" };
     const finding = { check, at: stream.at, ...said, ...PLACE, offset };
     const of = (...brokers: number[]) => stream.clauseOf({ ...finding, brokers });

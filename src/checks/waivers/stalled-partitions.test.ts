@@ -57,7 +57,8 @@ describe("a failure to converge is waived", () => {
 
   it("if a follower's records and leader epochs were all deleted [C-47, EPO-4]", () => {
     const story = (logStartOffset: number) => {
-      const stream = new Stream().committed("a", "b", "c");
+      const stream = new Stream().committed("a").write(2, "other").write(1, "b").write(1, "c");
+      stream.fetch(3, 1).commit(1, 3);
       const start = { kind: "LogStartMoved", broker: 2, topic: "orders", partition: 0 } as const;
       stream.state({ ...start, logStartOffset, reason: "retention" }).kill(2);
       const stuck = gaveUp(stream.restart(2, 2).follow(2, 1, 0), 2);

@@ -219,8 +219,14 @@ export const REPLICATION_PREMISES: PremiseCases<typeof REPLICATION_WAIVERS> = {
       stall(assigned(assigned(cluster(), [1, 2, 4], {}, true), [1, 2, 3], {}, !premise)),
   },
   "restarted-log": {
-    "retention had emptied the log": (premise) =>
-      loss(retention(cluster(), 3, premise ? 2 : 1).follow(3, 1, 1), 3, 1),
+    "retention had emptied the log": (premise) => {
+      const stream = cluster().write(3, "other").write(1, "c").commit(1, 3);
+      return loss(retention(stream, 3, premise ? 3 : 1).follow(3, 1, 1), 3, 2);
+    },
+    "the replica never had the record": (premise) => {
+      const stream = cluster().write(3, "other").write(1, "c").commit(1, 3);
+      return loss(retention(stream, 3, 3).follow(3, 1, 1), 3, premise ? 2 : 1);
+    },
   },
   "late-isr-write": {
     "the deleted topic's leader proposed that ISR": (premise) => {
