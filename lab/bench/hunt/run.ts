@@ -65,6 +65,7 @@ function trial({ root, node }: Build, words: readonly string[], cwd: string) {
 }
 
 function hunt(build: Build, variant: string, first: number): Hunt {
+  // The store is relative to the working directory. A new one has no remembered seeds to try first.
   const folder = mkdtempSync(join(tmpdir(), "hunt-"));
   const seeds = `${first}..${first + MOST_SEEDS - 1}`;
   const words = ["campaign", "swarm", "--variant", variant, "--seeds", seeds, "--json"];

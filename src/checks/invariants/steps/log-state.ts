@@ -139,6 +139,8 @@ function producerProblem(
     return `has ${mismatch} for producer ${producerId}, which contradicts its last batch at offset ${batch.baseOffset}`;
   }
   if (step.logStartOffset > 0 || batches.length < replica.log.batches.length) return null;
+  // A restart can move the log start offset back to batches that the shadow state has dropped.
+  if (replica.log.start > 0) return null;
   const unknown = step.producers.find(({ producerId }) => !lastBatches.has(producerId));
   return unknown === undefined ? null : `has state but no batch for producer ${unknown.producerId}`;
 }

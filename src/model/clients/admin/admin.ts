@@ -98,9 +98,11 @@ class KafkaAdmin implements Admin {
     }
   }
 
-  *describeTopics(names: readonly string[]): Flow<readonly TopicDescription[]> {
+  *describeTopics(
+    names: readonly string[],
+    deadline = this.#transport.deadline(),
+  ): Flow<readonly TopicDescription[]> {
     const transport = this.#transport;
-    const deadline = transport.deadline();
     const body = { topics: names.map((name) => ({ name })), allowAutoTopicCreation: false };
     for (let attempt = 0; ; attempt++) {
       const response: MetadataResponse | null = yield* transport.call(
@@ -328,7 +330,7 @@ class KafkaAdmin implements Admin {
     const transport = this.#transport;
     const deadline = transport.deadline();
     for (let attempt = 0; ; attempt++) {
-      const [described] = yield* this.describeTopics([topic]);
+      const [described] = yield* this.describeTopics([topic], deadline);
       const found = described?.partitions.find((one) => one.partition === partition);
       let errorCode: number = ErrorCode.LEADER_NOT_AVAILABLE;
       if (found !== undefined && found.leader >= 0) {
