@@ -149,7 +149,7 @@ function linesAround(title: string, measured: MeasuredCells, table: Table.Table)
     `  ok: not in ${plural(measured.seeds, "seed")}. C-4 1/3: lost under clause C-4, as the third seed shows.`,
     table.toString(),
     ...clausesOf(measured).map(([clause, words]) => `  ${clause.padEnd(6)}${words}`),
-    "  More: docs/promises.md. With --json each cell has its command.",
+    "  More: docs/guarantees.md. With --json each cell has its command.",
   ];
 }
 
