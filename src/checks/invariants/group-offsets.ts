@@ -130,7 +130,7 @@ class CommittedOffsets {
       return;
     }
     this.#kept.evaluated++;
-    // Of two equal commits in flight, Kafka 3.9 keeps the first [GRP-51].
+    // Kafka 3.9 keeps the first of two equal commits in flight [GRP-51].
     if (o.appendedAt >= expected.appendedAt || o.offset === expected.offset) return;
     const got = o.offset < 0 ? "no offset" : `offset ${o.offset}`;
     const observed =

@@ -21,7 +21,7 @@ export interface Invariants {
   watch(context: CheckContext): void;
 }
 
-/** What a finding refers to. */
+/** The subject of a finding. */
 export interface Subject {
   readonly partition?: PartitionGhost;
   readonly offset?: number;

@@ -92,7 +92,7 @@ export class KafkaGhost {
   }
 
   /**
-   * Called when committed records go missing. `isRealLoss` says whether a leader took over without
+   * Called when committed records go missing. `isRealLoss` is true if a leader took over without
    * them.
    */
   onLoss(listener: LossListener): void {

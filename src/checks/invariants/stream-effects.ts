@@ -12,7 +12,7 @@ const EPISODES_LISTED = 20;
 
 type Fate = StreamEpisode["fate"];
 
-/** What is wrong with a record. */
+/** A problem with a record. */
 type Flawed = Exclude<Fate, "again">;
 
 /** A record that did not take effect exactly once. */
@@ -44,7 +44,7 @@ export class StreamEffects {
   readonly flaws: Flaw[] = [];
 
   /**
-   * `whole` says whether the results were read to the end. If not, missing records cannot be
+   * `whole` is true if the results were read to the end. If not, missing records cannot be
    * identified.
    */
   constructor(ledger: StreamLedger, whole: boolean) {

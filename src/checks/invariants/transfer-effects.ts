@@ -15,7 +15,7 @@ export class TransferEffects {
   readonly #whole: boolean;
 
   /**
-   * `whole` says whether the accounts were read to the end. If not, missing transfers cannot be
+   * `whole` is true if the accounts were read to the end. If not, missing transfers cannot be
    * identified.
    */
   constructor(ledger: TransferLedger, whole: boolean) {

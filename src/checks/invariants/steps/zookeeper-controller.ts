@@ -1,4 +1,4 @@
-/** Step rules for the ZooKeeper-based controller: what it sends to brokers and whom it elects. */
+/** Step rules for the ZooKeeper-based controller: what it sends to brokers and which leaders it elects. */
 import type {
   BrokerChangeHandled,
   ControlRequestDequeued,
@@ -147,7 +147,7 @@ function rolesProblem(
   return problem;
 }
 
-/** A new controller tells every live replica its role, because its predecessor may not have [CTL-10]. */
+/** A new controller sends every live replica its role, because its predecessor may not have [CTL-10]. */
 function watchTakeovers(
   { observers, check }: CheckContext,
   terms: Terms,
