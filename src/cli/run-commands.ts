@@ -204,7 +204,7 @@ export function registerRunning({ command, end, io }: Registrar): void {
   ofScenario(
     command("shrink <file-or-scenario>", "minimize a failing trial", [
       "trial shrink store/latest/failure.json",
-      "trial shrink swarm --seed 2 --variant unclean-election-always",
+      "trial shrink swarm --seed 6 --variant unclean-election-always",
       "trial shrink jepsen-2013 --seed 1 --clause C-8 --json",
     ]),
   )
