@@ -156,6 +156,14 @@ export const CLIENTS_VARIANTS = {
     needs: ["kill"],
     replaces: { consumer: { isWithinEpoch: (position, endOffset) => position < endOffset } },
   },
+  "truncation-goes-unnoticed": {
+    description: "A consumer keeps its position although the new leader's log diverges before it",
+    source: "KAFKA-7747 [CON-5]",
+    caughtBy: ["TruncationIsNoticed"],
+    tier: 2,
+    needs: ["kill"],
+    replaces: { consumer: { isWithinEpoch: () => true } },
+  },
   "reset-skips-a-record": {
     description: "A consumer whose position was deleted skips the first record after its reset",
     source: "[CON-1]",

@@ -17,7 +17,6 @@ const NOT_YET_CAUGHT: readonly string[] = [
   "last-commit-awaited",
   "former-answer-expels",
   "consumer-takes-outdated-answer",
-  "zookeeper-epoch-before-history",
 ];
 
 describe("the registry of variants", () => {

@@ -206,7 +206,7 @@ export const ZOOKEEPER_VARIANTS = {
   "zookeeper-epoch-before-history": {
     description: "A follower stores the leader's epoch before the leader's history is on disk",
     source: "ZOOKEEPER-4643",
-    caughtBy: [],
+    caughtBy: ["ZabDurableBeforeAck"],
     tier: 3,
     needs: ["power-off"],
     replaces: { zookeeper: { adoptsEpochFirst: () => true } },

@@ -4,6 +4,7 @@
  */
 
 import type { Invariants } from "../invariant.ts";
+import { CONSUMER_STEPS } from "./consumer.ts";
 import { CONTROL_FENCING_STEPS } from "./control-fencing.ts";
 import { COORDINATOR_LOG_STEPS } from "./coordinator-logs.ts";
 import { FOLLOWER_STEPS } from "./follower.ts";
@@ -36,4 +37,5 @@ export const STEP_RULES: readonly Invariants[] = [
   GROUP_COORDINATOR_STEPS,
   COORDINATOR_LOG_STEPS,
   TRANSACTION_COORDINATOR_STEPS,
+  CONSUMER_STEPS,
 ];

@@ -14,8 +14,8 @@ import { evaluate, replicaOf, replicaRule, stepRule } from "./step-rule.ts";
 export const TRANSACTION_COORDINATOR_STEPS: Invariants = {
   guarantees: {
     TransactionsFenced: stepRule(
-      "Transactional requests and writes succeed only in the current epoch and as the logged state allows, and an abort that the producer did not request bumps its epoch.",
-      "[TXN-11], [TXN-12], [TXN-15], [TXN-20], [TXN-24], [TXN-30], KAFKA-6119",
+      "Transactional requests and writes succeed only in the current epoch and as the logged state allows, and an abort that the producer did not request bumps its epoch once.",
+      "[TXN-11], [TXN-12], [TXN-15], [TXN-20], [TXN-24], [TXN-30], KAFKA-6119, KAFKA-9666",
     ),
   },
   watch(context) {
@@ -63,6 +63,7 @@ function transitionProblem(known: Known, next: TransactionChanged): string | nul
   if (known.state !== "Ongoing" || !(isDecision || next.to === "Ongoing")) return null;
   if (!containsAll(next.topics, known.topics)) return "and dropped partitions of the transaction";
   if (!isDecision) return null;
+  if (next.producerEpoch > known.producerEpoch + 1) return "and bumped its epoch more than once";
   const committed = next.to === "PrepareCommit";
   if (!committed && next.producerEpoch > known.producerEpoch) return null;
   const isRequested = known.endRequests.some(

@@ -1,6 +1,7 @@
 /** Step rules for the ZooKeeper-based controller: what it sends to brokers and which leaders it elects. */
 import type {
   BrokerChangeHandled,
+  ControllerDeposed,
   ControlRequestDequeued,
   ControlRequestQueued,
 } from "../../../model/kafka/controller/steps.ts";
@@ -15,7 +16,7 @@ type Of<K extends KafkaObservation["kind"]> = Extract<KafkaObservation, { kind: 
 export const ZOOKEEPER_CONTROLLER_STEPS: Invariants = {
   guarantees: {
     ControllerSendsCurrentState: stepRule(
-      "A controller sends requests only in its own term, with committed state that is not older than its election, until each is answered.",
+      "A controller sends requests only in its own term, with committed state that is not older than its election, until each is answered, and resigns when deposed.",
       "[CTL-6], [CTL-10], [CTL-30], [CTL-32], KAFKA-849, KAFKA-4447",
       METADATA_KEPT,
     ),
@@ -93,6 +94,14 @@ function trackTerms({ observers, kafka }: CheckContext): Terms {
 
 function watchRequests(context: CheckContext, terms: Terms, isKnown: () => boolean): void {
   const rule = context.check("ControllerSendsCurrentState");
+  context.observers.onStep<ControllerDeposed>("ControllerDeposed", (_step, node, at) => {
+    const term = terms.get(node);
+    const problem =
+      term === undefined
+        ? null
+        : `broker ${term.broker} learned that its term as controller of epoch ${term.epoch} is over, but did not resign`;
+    evaluate(rule, at, problem);
+  });
   context.observers.onStep<ControlRequestQueued>("ControlRequestQueued", (step, node, at) => {
     const { controllerId, controllerEpoch, brokerEpoch } = step.body;
     const term = terms.get(node);

@@ -15,6 +15,7 @@ import { brokerError, LogTruncationError } from "../errors.ts";
 import type { MetadataUpdater } from "../network/metadata-updater.ts";
 import type { NetworkClient } from "../network/network-client.ts";
 import { observe } from "../observe.ts";
+import type { PositionValidated } from "../steps.ts";
 import type { ConsumerDecisions } from "./decisions.ts";
 import { type ResetStrategy, resetPolicy, timestampOf } from "./reset-strategy.ts";
 import { type AssignedPartition, Phase } from "./subscription.ts";
@@ -58,6 +59,7 @@ export class PositionKeeper {
         if (answer === undefined) throw new Error("incomplete OffsetForLeaderEpoch response");
         if (answer.errorCode === ErrorCode.NONE) {
           this.#validated(assigned, answer.leaderEpoch, answer.endOffset);
+          this.#reportValidation(assigned, answer.endOffset);
         } else this.#failed(assigned, answer.errorCode);
       }),
   };
@@ -236,6 +238,18 @@ export class PositionKeeper {
       to: offset,
     });
     assigned.seek(this.#decisions.positionAfterReset(offset, assigned.position));
+  }
+
+  #reportValidation(assigned: AssignedPartition, endOffset: number): void {
+    const { topic, partition, phase, position } = assigned;
+    this.#context.observeStep<PositionValidated>({
+      kind: "PositionValidated",
+      consumer: this.#clientId,
+      topic,
+      partition,
+      endOffset,
+      resumesAt: phase === Phase.Fetching ? position : null,
+    });
   }
 
   /** If the log has diverged from the consumed records, rewinds to the divergence point [CON-5]. */

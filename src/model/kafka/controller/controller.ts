@@ -40,6 +40,7 @@ import { type ElectionOutcome, electReplicas } from "./replica-elections.ts";
 import { ReplicaStateMachine } from "./replica-state-machine.ts";
 import { RequestBatch } from "./request-batch.ts";
 import type { ControllerRuntime } from "./runtime.ts";
+import type { ControllerDeposed } from "./steps.ts";
 import { TopicChanges } from "./topic-changes.ts";
 import { TopicDeletion } from "./topic-deletion.ts";
 
@@ -327,7 +328,9 @@ export class Controller {
   #activate(id: number): void {
     const wasActive = this.isActive;
     this.#activeId = id;
-    if (wasActive && !this.isActive) this.#resign();
+    if (!wasActive || this.isActive) return;
+    this.#resign();
+    this.#process.observeStep<ControllerDeposed>({ kind: "ControllerDeposed" });
   }
 
   /** Tries to get elected if there is no controller, and takes over on success [CTL-3]. */

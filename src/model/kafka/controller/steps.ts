@@ -20,6 +20,11 @@ export interface ControlRequestDequeued {
   readonly hasResponse: boolean;
 }
 
+/** The active controller learned that it is no longer the controller. */
+export interface ControllerDeposed {
+  readonly kind: "ControllerDeposed";
+}
+
 /** A broker checked the epochs of a request from a controller. */
 export interface ControlRequestFenced {
   readonly kind: "ControlRequestFenced";
