@@ -60,8 +60,6 @@ function linesOfClasses(value: object, text: string): number {
 export const TOO_LONG: readonly string[] = [
   // src/validate/model-checker
   "src/validate/model-checker/kraft/partition.ts stepsOf",
-  // src/campaign
-  "src/campaign/expect-trial.ts expectTrial",
   // src/cli
   "src/cli/validate-commands.ts registerJudging",
   "src/cli/inspect-commands.ts registerLooking",
