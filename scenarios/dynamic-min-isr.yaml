@@ -2,8 +2,8 @@ name: dynamic-min-isr
 description: >-
   An operator lowers min.insync.replicas during an outage. With two followers down, a topic with
   min.insync.replicas=2 rejects acks=all writes. Lowering it to 1 resumes writes immediately, with
-  the durability of a single replica. It is raised again too early, and writes are rejected until a
-  follower returns (C-5, ZK-42).
+  the durability of a single replica (C-2). It is raised again too early, and writes are rejected
+  until a follower returns (ZK-42).
 timeouts: fast
 duration: 50s
 topics:

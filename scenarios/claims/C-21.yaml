@@ -1,7 +1,7 @@
 # npx trial run scenarios/claims/C-21.yaml --seed 4
 name: c-21
 description: >-
-  A new leader starts with a lower high watermark than its predecessor (C-20).
+  A new leader starts with a lower high watermark than its predecessor (C-21).
 timeouts: fast
 duration: 30s
 topics:

@@ -88,7 +88,7 @@ describe("histories", () => {
     );
     const silent = '{"timestamp":15,"name":"records_consumed","count":1,"partitions":[]}';
     expect(() => read(silent)).toThrow("run kafka-verifiable-consumer with --verbose");
-    expect(() => read(producer, writeHistory(OPS))).toThrow("1.txt: a whole history");
+    expect(() => read(producer, writeHistory(OPS))).toThrow("1.txt: is a whole history");
   });
 
   test("numbers count as their text, and a poll may leave its records out", () => {
@@ -115,7 +115,7 @@ describe("text", () => {
 
   test("another encoding is named with its line", () => {
     expect(() => decodeText(Buffer.from("a\nb\nZ\xfcrich", "latin1"), "x.yaml")).toThrow(
-      "x.yaml:3: expected UTF-8, found the byte 0xfc, as Windows-1252 and Latin-1 have it",
+      "x.yaml:3: expected UTF-8, found the byte 0xfc, which suggests Windows-1252 or Latin-1",
     );
   });
 });

@@ -18,7 +18,7 @@ test("partitions and records are counted", () => {
   );
   expect(() => refuseTooLarge(wide, "large.yaml", MEGABYTES_200)).toThrow(
     "large.yaml: topics: 10,000 partitions on 300 brokers need more than 1.7 GB of memory, and Node " +
-      "may use 0.3 GB. Take fewer, or allow more: NODE_OPTIONS=--max-old-space-size=2700",
+      "may use 0.3 GB. Reduce the scenario, or raise the limit: NODE_OPTIONS=--max-old-space-size=2700",
   );
   const long = scenarioOf(
     "duration: 10h\ntopics: [{ name: orders }]\nproducers: [{ count: 10, rate: 1000 }]\n",

@@ -132,14 +132,14 @@ const COMMANDS: readonly (readonly [line: string, message: string])[] = [
     "--seeds 9..1: the range is reversed: expected the smaller seed first, as in 1..9",
   ],
   ["campaign --seeds one", "--seeds one: expected a range of whole numbers such as 1..1000"],
-  ["campaign --seeds 1..", "--seeds 1..: a range without end needs --budget"],
+  ["campaign --seeds 1..", "--seeds 1..: an open range needs --budget"],
   ["campaign --budget 5", "--budget 5: expected a duration such as 60s or 10m"],
   ["campaign --workers 100000", "--workers 100000: expected at most"],
   ["serve --port 0,0,0,0", "--port 0,0,0,0: more ports than brokers (3)"],
-  ["serve --port 0 --sasl-port 0", "--sasl-port: needs a --user"],
-  ["serve --port 0 --control-port 70000", "port 70000: the last port is 65535"],
-  ["campaign --workers two", "--workers two: expected a whole number from 0"],
-  ["campaign --bail 0", "--bail 0: expected a whole number from 1"],
+  ["serve --port 0 --sasl-port 0", "--sasl-port: needs at least one --user"],
+  ["serve --port 0 --control-port 70000", "port 70000: expected at most 65535"],
+  ["campaign --workers two", "--workers two: expected a whole number, at least 0"],
+  ["campaign --bail 0", "--bail 0: expected a whole number, at least 1"],
   ["run helthy", 'no scenario "helthy". Did you mean "healthy"? A path must end in .yaml.'],
   ["run jepsen", 'no scenario "jepsen". Did you mean "jepsen-2013"? A path must end in .yaml.'],
   ["run ./missing.yaml", "./missing.yaml: no such scenario file"],
@@ -156,7 +156,7 @@ const COMMANDS: readonly (readonly [line: string, message: string])[] = [
   ["run healthy --sed 3", "unknown option '--sed'\n(Did you mean one of --seed, --set?)"],
   ["rnu healthy", "unknown command 'rnu'\n(Did you mean run?)"],
   ["run", "missing required argument 'scenario'"],
-  ["list gaols", 'nothing to list by the name "gaols". Did you mean "goals"?'],
+  ["list gaols", 'no list is named "gaols". Did you mean "goals"?'],
   ["replay missing.json", "missing.json: no such failure file"],
 ];
 
@@ -164,7 +164,8 @@ describe("commands", () => {
   test.each(COMMANDS)("trial %s", async (line, message) => {
     const { code, out, err } = await folder.trial(...line.split(" "));
     expect({ code, out }).toEqual({ code: 64, out: "" });
-    expect(err.startsWith(`error: ${message}`)).toBe(true);
+    const expected = `error: ${message}`;
+    expect(err.slice(0, expected.length)).toBe(expected);
   });
 
   test("with --json the complaint is an object on stdout too", async () => {

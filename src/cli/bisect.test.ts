@@ -41,7 +41,7 @@ test("names the first commit that shows it, past one that cannot be built", asyn
   const { code, out } = await folder.trial(...BISECT, "--good", "HEAD~6", ...prepare);
   expect(code).toBe(0);
   expect(out).toMatch(/cannot be built {8,}change 3/);
-  expect(out).toMatch(/^FIRST WITH \w+\n {2}[0-9a-f]{40} change 4$/m);
+  expect(out).toMatch(/^FIRST COMMIT THAT FAILS \w+\n {2}[0-9a-f]{40} change 4$/m);
   expect(git("worktree", "list").trim().split("\n")).toHaveLength(1);
 });
 
@@ -55,7 +55,7 @@ test("says when the bad end is quiet, and what git says of a wrong revision", as
     "--prepare",
     ":",
   );
-  expect([quiet.code, quiet.out]).toEqual([2, expect.stringContaining("does not show")]);
+  expect([quiet.code, quiet.out]).toEqual([2, expect.stringContaining("does not fail")]);
   const wrong = await folder.trial(...BISECT, "--good", "v9");
   expect([wrong.code, wrong.err]).toEqual([64, expect.stringContaining("v9")]);
 });

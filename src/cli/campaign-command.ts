@@ -24,9 +24,9 @@ import { ExitCode } from "./exit-code.ts";
 import type { Io } from "./io.ts";
 import { jsonLine } from "./json.ts";
 import { readCount, readWorkers } from "./options.ts";
+import { type Output, outputOf, warnAboutStore } from "./output.ts";
 import { Progress } from "./progress.ts";
 import { forRealCode, type RealOptions, realCode, realWords } from "./real-option.ts";
-import { type Output, outputOf, warnAboutStore } from "./output.ts";
 
 export interface CampaignCommandOptions extends PlanOptions, RealOptions {
   /** Rerun the model's losses on real Kafka. */
@@ -87,7 +87,8 @@ export async function campaignCommandLine(
   const { real = null } = plan.header;
   const kafka =
     session.confirmation === null ? real : (realCode({ ...options, real: true }, io) ?? real);
-  if (kafka !== null && options.runs !== false) await provide(kafka, real !== null && options.queue !== undefined, io);
+  if (kafka !== null && options.runs !== false)
+    await provide(kafka, real !== null && options.queue !== undefined, io);
   if (resumed !== null) {
     readJournalTrials(resumed.path, resumed.shown, (trial, at) => count(session, trial, at));
   }
@@ -302,6 +303,7 @@ const SCENARIOS_NAMED = 3;
 function titleOf({ plan, options }: Session): string {
   const { scenarios, range, variant, overrides, shard, resumed, header } = plan;
   const names = scenarios.map(({ name }) => name);
+  const done = scenarios.reduce((sum, one) => sum + (one.done?.seeds.size ?? 0), 0);
   const build = resumed?.header.tool.build ?? TOOL.build;
   return [
     names.length > SCENARIOS_NAMED ? plural(names.length, "scenario") : names.join(", "),
@@ -310,7 +312,7 @@ function titleOf({ plan, options }: Session): string {
     variant === null ? "" : `planted bug ${variant}`,
     header.real === undefined ? "" : `real Kafka ${header.real}`,
     overrideWords(overrides).join(" "),
-    resumed === null || options.runs === false ? "" : `resumed from ${resumed.shown}`,
+    resumed === null || options.runs === false ? "" : `resumed after ${plural(done, "trial")}`,
     build === TOOL.build ? "" : `started by build ${build}`,
   ]
     .filter((part) => part !== "")

@@ -197,8 +197,8 @@ function load(
   return scenarios;
 }
 
-/** What a campaign that goes on has from its journal, and may not be given anew. */
-const OF_THE_JOURNAL = ["seeds", "shard", "variant", "set", "config", "brief", "failOn"] as const;
+/** Options that a resumed campaign takes from its journal. */
+const FIXED_OPTIONS = ["seeds", "shard", "variant", "set", "config", "brief", "failOn"] as const;
 
 function resumedPlan(
   names: readonly string[],
@@ -206,17 +206,17 @@ function resumedPlan(
   store: Store,
   io: Io,
 ): CampaignPlan {
-  for (const name of OF_THE_JOURNAL) {
+  for (const name of FIXED_OPTIONS) {
     const given = options[name];
     if (given === undefined || (Array.isArray(given) && given.length === 0)) continue;
     const flag = name === "failOn" ? "fail-on" : name;
-    throw new UsageError(`--${flag}: a campaign that goes on has its own; leave it out`);
+    throw new UsageError(`--${flag}: cannot be changed when resuming a campaign`);
   }
   const { resume } = options;
   const path =
     typeof resume === "string" ? resolve(io.cwd, resume) : unfinishedJournal(store.journals);
   if (path === null) {
-    throw new UsageError("--resume: no campaign in store/campaigns was cut short");
+    throw new UsageError("--resume: there is no unfinished campaign in store/campaigns");
   }
   const shown = typeof resume === "string" ? resume : relative(io.cwd, path);
   const header = readJournalHeader(path, shown);
@@ -286,20 +286,20 @@ function doneOf(done: CampaignScenario["done"]): Pick<CampaignScenario, "done"> 
   return done === undefined ? {} : { done };
 }
 
-/** What was found in another scenario says nothing about this one. */
+/** Rejects added, missing or changed scenarios, to which the results so far would not apply. */
 function checkSame(loaded: readonly LoadedScenario[], header: WrittenHeader, shown: string): void {
   const missing = header.scenarios.filter((name) => !loaded.some((one) => one.name === name));
   if (missing.length > 0) {
     throw new UsageError(
-      `--resume ${shown}: the campaign is about ${missing.join(", ")}, too: name every scenario file of it`,
+      `--resume ${shown}: the campaign also includes ${missing.join(", ")}; name all of its scenario files, or none`,
     );
   }
   for (const { name, source } of loaded) {
     const at = header.scenarios.indexOf(name);
-    if (at < 0) throw new UsageError(`--resume ${shown}: the campaign is not about ${name}`);
+    if (at < 0) throw new UsageError(`--resume ${shown}: the campaign does not include ${name}`);
     if (!hasChanged(source, header, at)) continue;
     throw new UsageError(
-      `--resume ${shown}: ${source.file} has changed since, and what was found is of the old one. Start again.`,
+      `--resume ${shown}: ${source.file} has changed since the campaign started. Start a new campaign.`,
     );
   }
 }

@@ -32,7 +32,8 @@ test("a closed range runs every seed once, journals it, and prints one object", 
     verified: 1,
     stopped: "seeds",
   });
-  expect(err.startsWith("SEEDS 1..3   kafka-trial ")).toBe(true);
+  expect(err).toMatch(/^PASSED {2}no guarantee was violated in 3 trials/);
+  expect(err).toContain("  Campaign     small; seeds 1..3\n");
   const campaigns = join(folder.path, "store/campaigns");
   const [name] = readdirSync(campaigns);
   const lines = readFileSync(join(campaigns, name as string), "utf8")
@@ -54,7 +55,7 @@ test("failures leave files, come first in the next campaign, and set the exit co
   const second = await folder.trial(...line.split(" "), "8");
   const seeds = (JSON.parse(second.out) as { failures: { seed: string }[] }).failures;
   expect(seeds.map(({ seed }) => seed)).toContain("7");
-  expect(second.err).toMatch(/1 known failing seed ran first: 0 hold now/);
+  expect(second.err).toMatch(/Reran +1 previously failing seed, of which 1 failed again/);
 });
 
 test("an interrupt gives the partial summary and exit code 130", async () => {
@@ -63,7 +64,7 @@ test("an interrupt gives the partial summary and exit code 130", async () => {
   setTimeout(() => folder.interrupt(), 300);
   const { code, out } = await running;
   expect(code).toBe(130);
-  expect(out).toMatch(/^ {2}interrupted$/m);
+  expect(out).toMatch(/^ {2}Warning +the campaign was interrupted$/m);
 });
 
 test("settings hold in every trial, and in the commands that reproduce one", async () => {
@@ -73,10 +74,15 @@ test("settings hold in every trial, and in the commands that reproduce one", asy
     "campaign ./small.yaml --seeds 1 --workers 0 --set duration=1s --config server.properties";
   const { code, out } = await folder.trial(...line.split(" "));
   expect(code).toBe(0);
-  expect(out).toMatch(/^ {2}with --config server.properties --set duration=1s$/m);
-  expect(out).toMatch(
-    /campaign .\/small.yaml --config server.properties --set duration=1s --budget/,
+  const settings = "--config server.properties --set duration=1s";
+  expect(out).toContain(`small; seeds 1; ${settings}\n`);
+  expect(out).toMatch(/^ {2}Records +(19|20|21) acknowledged/m);
+  folder.write(
+    "small.yaml",
+    `${SMALL}faults: [{ power-off: b1, unsynced: lost, at: 900ms, for: 1s }]`,
   );
+  const lossy = await folder.trial(...line.split(" "));
+  expect(lossy.out).toContain(`Reproduce    npx trial run ./small.yaml --seed 1 ${settings}\n`);
   const bad = await folder.trial(
     ..."campaign ./small.yaml --seeds 1 --set durration=1s".split(" "),
   );
@@ -88,7 +94,7 @@ test("a pattern names shipped scenarios or files; without a match the nearest is
     folder.write(`${name}.yaml`, SMALL.replace("small", name));
   }
   const { out } = await folder.trial(..."campaign ./a-*.yaml --seeds 1 --workers 0".split(" "));
-  expect(out).toMatch(/^ {2}2 scenarios: a-1, a-2$/m);
+  expect(out).toMatch(/^ {2}Campaign +a-1, a-2; seeds 1$/m);
   const shipped = await folder.trial("campaign", "jepson*", "--seeds", "1");
   expect(shipped).toMatchObject({
     code: 64,
@@ -114,15 +120,15 @@ test("a killed campaign goes on from its journal, and ends as if nothing had hap
   cutShort(join(folder.path, "store/campaigns", name as string), 2);
   const rest = await folder.trial(..."campaign --resume --workers 0 --json".split(" "));
   expect(rest.code).toBe(0);
-  expect(rest.err).toMatch(/2 of 6 trials done before, no failures/);
+  expect(rest.err).toMatch(/seeds 1\.\.6;.* resumed after 2 trials/);
   const [before, after] = [whole, rest].map(({ out }) => JSON.parse(out));
-  for (const field of ["trials", "held", "events", "outcome", "goals", "verified"]) {
+  for (const field of ["trials", "held", "statuses", "events", "outcome", "goals", "verified"]) {
     expect(after[field], field).toEqual(before[field]);
   }
   const again = await folder.trial("campaign", "--resume");
   expect(again).toMatchObject({
     code: 64,
-    err: expect.stringMatching(/no campaign .* was cut short/),
+    err: expect.stringMatching(/no unfinished campaign/),
   });
   const given = await folder.trial(
     "campaign",
@@ -149,7 +155,7 @@ test("a journal of build 3677d361 goes on; a changed scenario does not", async (
   const { code, out, err } = await folder.trial(...line);
   expect(code).toBe(0);
   expect(JSON.parse(out)).toMatchObject({ trials: 3, held: 3 });
-  expect(err).toMatch(/1 of 3 trials done before, no failures; begun by build 3677d3617/);
+  expect(err.replace(/\s+/g, " ")).toContain("resumed after 1 trial; started by build 3677d3617");
 
   await folder.trial(..."campaign ./small.yaml --seeds 1..2 --workers 0".split(" "));
   const newest = readdirSync(join(folder.path, "store/campaigns")).sort().at(-1) as string;

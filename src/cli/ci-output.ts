@@ -10,12 +10,12 @@ import {
   unexpected,
 } from "../trial/outcome/requirements.ts";
 import type { TrialResult } from "../trial/result.ts";
+import { STATUS_LABELS } from "../trial/status.ts";
 import { COMMAND } from "../ui/report/terminal/safe-output.ts";
-import { type Paint, plural } from "../ui/report/terminal/text.ts";
+import { type Paint, plural, screenWidth, wrap } from "../ui/report/terminal/text.ts";
 import { UsageError } from "../util/usage-error.ts";
 import type { Io } from "./io.ts";
-
-import { STATUS_LABELS } from "../trial/status.ts";
+import type { Printer } from "./output.ts";
 
 /** Parses repeated or comma-separated `--fail-on` values. Throws UsageError. */
 export function readFailOn(values: readonly string[] = []): FailOn[] {
@@ -100,9 +100,6 @@ export function reportFailures(
   const more = failed.length - ANNOTATIONS;
   if (more > 0) say([`${COMMAND}::notice title=kafka-trial::${plural(more, "more trial")} failed`]);
 }
-
-import type { Printer } from "./output.ts";
-import { screenWidth, wrap } from "../ui/report/terminal/text.ts";
 
 /** GitHub shows at most this many annotations of each level per step. */
 const ANNOTATIONS = 10;

@@ -60,6 +60,8 @@ describe("trial claims", () => {
   it("--matrix says what its clauses mean", async () => {
     const { out } = await folder.trial("claims", "--matrix");
     expect(out).toContain("\n  C-8   a replica outside the ISR was elected\n");
+    expect(out).toMatch(/^ {2}ok {4}no acknowledged record was lost in \d+ seeds$/m);
+    expect(out).toMatch(/│C-4 +│/);
   });
 
   it("--matrix shows what was measured, with the command of each cell that lost", async () => {
@@ -98,9 +100,9 @@ describe("trial claims", () => {
     [["claims", "C-1", "--matrix"], "--matrix: takes no claims"],
     [["claims", "--kafka", "2.8"], "--kafka 2.8: expected 3.9 or newer"],
     [["claims", "--kafka", "4.9"], "unknown Kafka release"],
-    [["claims", "--matrix", "--kafka", "4.1"], "nothing was measured yet; expected --seeds"],
-    [["claims", "--seeds", "x"], "--seeds x: expected a whole number from 1"],
-    [["claims", "--workers", "-1"], "--workers -1: expected a whole number from 0"],
+    [["claims", "--matrix", "--kafka", "4.1"], "no stored measurements; add --seeds"],
+    [["claims", "--seeds", "x"], "--seeds x: expected a whole number, at least 1"],
+    [["claims", "--workers", "-1"], "--workers -1: expected a whole number, at least 0"],
   ])("%s: 64", async (args, words) => {
     const { code, err } = await folder.trial(...args);
     expect(code).toBe(64);
@@ -113,7 +115,7 @@ describe("trial explore", () => {
     const { code, out } = await folder.trial("explore", "Kip320");
     expect(code).toBe(0);
     expect(out).toContain("5,973 distinct states");
-    expect(out).toMatch(/strongIsr \(.*\) holds in all\s+of them/);
+    expect(out).toMatch(/strongIsr \([^)]*\) holds in all\s+of them/);
   });
 
   it("shows what a known-wrong behaviour does to the quorum of KRaft", async () => {
@@ -137,13 +139,16 @@ describe("trial explore", () => {
     [["explore", "--sizes", "3,2"], "--sizes 3,2: expected replicas"],
     [["explore", "--by", "me"], "--by me: expected model or module"],
     [["explore", "Quorum", "--sizes", "3,2"], "--sizes 3,2: Quorum expects controllers (1 to 3)"],
-    [["explore", "Quorum", "--by", "module"], "Quorum: not there by module, only by model"],
+    [
+      ["explore", "Quorum", "--by", "module"],
+      "Quorum: not available with --by module; use --by model",
+    ],
     [["explore", "Quorum", "--variant", "voter-votes"], 'Did you mean "voter-votes-twice"?'],
     [["explore", "Quorum", "--property", "x"], "--property x: Quorum has oneLeaderPerEpoch"],
-    [["explore", "--variant", "voter-votes-twice"], "Kip320 has none, only Quorum"],
+    [["explore", "--variant", "voter-votes-twice"], "Kip320 has no variants; only Quorum"],
     [
       ["explore", "TRUNC_TO_HW", "--by", "model"],
-      "TRUNC_TO_HW: not there by model, only by module",
+      "TRUNC_TO_HW: not available with --by model; use --by module",
     ],
   ])("%s: 64", async (args, words) => {
     const { code, err } = await folder.trial(...args);

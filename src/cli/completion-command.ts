@@ -51,7 +51,7 @@ function knownWords(cwd: string): Words {
     check: names("invariants"),
     clause: names("clauses"),
     log: ["short", "full"],
-    "fail-on": ["loss", "duplicate", "reorder", "skip", "reprocessed", "unavailable"],
+    "fail-on": ["known-bug", "loss", "duplicate", "reorder", "skip", "reprocessed", "unavailable"],
     search: SEARCH_NAMES,
     by: ["model", "module"],
     mode: MODES,

@@ -12,6 +12,7 @@ test.each([
   ["trial run --se", "--seed --set"],
   ["trial run swarm --variant no-trunc", "no-truncation"],
   ["trial run swarm --config ser", ""],
+  ["trial run --fail-on k", "known-bug"],
   ["trial list go", "goals"],
 ])("bash: %s", async (line, expected) => {
   const { out } = await folder.trial("completion", "bash");
@@ -25,7 +26,12 @@ test.each(["zsh", "fish"])(
   async (shell) => {
     const { code, out } = await folder.trial("completion", shell);
     expect(code).toBe(0);
-    for (const word of ["campaign", "resume", "go on with a campaign", "jepsen-2013-safe"]) {
+    for (const word of [
+      "campaign",
+      "resume",
+      "continue an interrupted campaign",
+      "jepsen-2013-safe",
+    ]) {
       expect(out).toContain(word);
     }
   },

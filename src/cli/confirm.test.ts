@@ -31,16 +31,16 @@ test("each reason for a loss is tried once, under the first seed that has it", a
     },
     close: async () => {},
   };
-  const said: string[] = [];
+  const printed: string[] = [];
   const origin = { scenarios: [{ name: "mine", source }], overrides, code: "4.0.0" };
-  await confirmation.run(runner, origin, (lines) => said.push(...lines));
+  await confirmation.run(runner, origin, (lines) => printed.push(...lines));
   expect(tried).toEqual(["2", "3"]);
-  expect(said).toEqual([
+  expect(printed).toEqual([
     "",
-    "2 reasons for losses in the model, on Kafka's own code:",
-    "  C-8          lost there, too, for the same reason",
+    "Rerunning 2 causes of loss on real Kafka:",
+    "  C-8          confirmed: real Kafka lost records for the same reason",
     "  npx trial run ./mine.yaml --seed 2 --kafka 4.0 --real",
-    "  K-31         not lost there",
+    "  K-31         not reproduced on real Kafka",
     "  npx trial run ./mine.yaml --seed 3 --kafka 4.0 --real",
   ]);
 });

@@ -39,7 +39,7 @@ test("an unwritable store does not change the verdict, and shrink then prints it
   const { code, out, err } = await other.trial(...VIOLATED.split(" "));
   expect(code).toBe(1);
   expect(out).toMatch(/^VIOLATED/m);
-  expect(err).toMatch(/^warning: not everything was kept in store/m);
+  expect(err).toMatch(/^warning: not everything was saved in store/m);
   const line = "campaign jepsen-2013 --variant acknowledge-before-commit --seeds 7 --workers 0";
   const campaign = await other.trial(...line.split(" "));
   expect(campaign).toMatchObject({ code: 1, out: expect.stringMatching(/1 violated/) });
@@ -53,7 +53,7 @@ test("an unwritable store does not change the verdict, and shrink then prints it
 test("Ctrl-C stops the checking of claims", async () => {
   const { code, out } = await folder.interrupted("claims", "--seeds", "1", "--workers", "0");
   expect(code).toBe(130);
-  expect(out).toMatch(/^\d+ claims not judged: interrupted$/m);
+  expect(out).toMatch(/^\d+ claims not checked: interrupted$/m);
 });
 
 test("a served cluster warns if its recording cannot be stored", async () => {
@@ -62,7 +62,7 @@ test("a served cluster warns if its recording cannot be stored", async () => {
   const { code, err } = await other.interrupted("serve", "--port", "0", "--control-port", "0");
   other.remove();
   expect(code).toBe(0);
-  expect(err).toMatch(/^warning: not everything was kept in store/m);
+  expect(err).toMatch(/^warning: not everything was saved in store/m);
 });
 
 test("a folder named .env next to a settings file is ignored", async () => {

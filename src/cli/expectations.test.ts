@@ -1,4 +1,6 @@
 /** What `expect:` says in a file decides about the exit code; what became of the records is told first. */
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
 import { TestFolder } from "./testing/captured.ts";
 
@@ -25,7 +27,7 @@ expect: { verdict: held, outside: [] }
   const campaign = ["campaign", "acks.yaml", "--seeds", "1..4", "--workers", "0"];
   const demanded = await folder.trial(...campaign);
   expect(demanded.code).toBe(1);
-  expect(demanded.out).toMatch(/^\d+ acknowledged records? lost, in \d of 4 trials/m);
+  expect(demanded.out).toMatch(/^EXPECTED .*\d+ acknowledged records?\s+lost\s+in\s+\d\s+trials?/m);
   folder.write("acks.yaml", file.replace(/expect: .*\n/, ""));
   expect((await folder.trial(...campaign)).code).toBe(0);
   expect((await folder.trial(...campaign, "--fail-on", "loss")).code).toBe(1);
@@ -45,10 +47,10 @@ ${SMALL}`,
   );
   const { code, out } = await folder.trial("run", "held.yaml", "--seed", "1");
   expect(code).toBe(1);
-  expect(out).toMatch(/^Nothing lost/);
-  expect(out.trimEnd().split("\n").slice(-2)).toEqual([
-    "FAILED  expected verdict violated, and it is held",
-    "FAILED  expected C-8 outside of what Kafka promises, and nothing showed",
+  expect(out.split("\n").slice(0, 3)).toEqual([
+    "FAILED  expected verdict violated, got held",
+    "FAILED  expected a finding waived under C-8, got none",
+    expect.stringMatching(/^PASSED {2}\d+ acknowledged records, none lost/),
   ]);
 });
 
@@ -68,6 +70,26 @@ ${SMALL.replace("3 }", "3, config: { min.insync.replicas: 1, unclean.leader.elec
   );
   const { code, out } = await folder.trial("run", "lossy.yaml", "--seed", "1");
   expect(code).toBe(1);
-  expect(out).toMatch(/^\d{3} acknowledged records lost: Kafka allows it here \(C-8\)/);
-  expect(out).toMatch(/^FAILED {2}expected nothing outside of what Kafka promises, and C-8/m);
+  expect(out).toMatch(/^EXPECTED {2}\d{3} of [\d,]+ acknowledged records were lost/m);
+  expect(out).toMatch(/^ {2}Cause +unclean-election\s\(C-8\)/m);
+  expect(out).toMatch(/^FAILED {2}expected no waived findings, got C-8/);
+});
+
+test.each([
+  ["run", "--seed", "1"],
+  ["campaign", "--seeds", "1", "--workers", "0"],
+])("%s: a known bug exits with 0, or with 1 under --fail-on known-bug", async (name, ...rest) => {
+  const scenario = join(import.meta.dirname, "../../scenarios/claims/K-31-rebuilt.yaml");
+  const argv = [name, scenario, ...rest, "--junit", "junit.xml"];
+  const junit = () => readFileSync(join(folder.path, "junit.xml"), "utf8");
+  expect(await folder.trial(...argv)).toMatchObject({
+    code: 0,
+    out: expect.stringMatching(/^KNOWN KAFKA BUG /),
+  });
+  expect(junit()).toMatch(/failures="0".*<property name="status" value="known-bug"\/>/s);
+  expect(await folder.trial(...argv, "--fail-on", "known-bug")).toMatchObject({
+    code: 1,
+    out: expect.stringMatching(/^FAILED .*known Kafka bug: former-replica-eligible/),
+  });
+  expect(junit()).toContain('type="known-bug"');
 });

@@ -12,14 +12,14 @@ describe("explain", () => {
     const { code, out, err } = await folder.trial("explain", ...RUN, "--record", "orders-0@300");
     expect({ code, err }).toEqual({ code: 0, err: "" });
     expect(out).toMatch(
-      /^orders-0@300: 2 records were there, the first lost, the second on b1, b2, b3$/m,
+      /^orders-0@300: 2 records had this offset: the first lost, the second on b1, b2,\s+b3$/m,
     );
-    expect(out).toMatch(/^FIRST LIFE {2}p1:k\d:\d+$/m);
+    expect(out).toMatch(/^FIRST RECORD {2}p1:k\d:\d+$/m);
     expect(out).toMatch(
-      /b\d +cuts it off, in leader epoch 1: log truncated from \d+ to \d+\s+\(divergence\)/,
+      /b\d +truncates it, in leader epoch 1: log truncated from \d+ to\s+\d+\s+\(divergence\)/,
     );
     expect(out).toMatch(/fate +LOST: committed and acknowledged/);
-    expect(out).toMatch(/^SECOND LIFE/m);
+    expect(out).toMatch(/^SECOND RECORD/m);
   });
 
   test("--group: generations with their reasons, who read what, how long nobody did", async () => {
@@ -41,7 +41,7 @@ describe("explain", () => {
     const run = ["coordinator-failover", "--seed", "1", "--set", "duration=9s"];
     const { out } = await folder.trial("explain", ...run, "--record", "orders-0@5");
     expect(out).toMatch(/s {2}c\d +processes it: group billing, generation 1$/m);
-    expect(out).toMatch(/s {2}c\d +commits an offset behind it: group billing goes on at \d+/m);
+    expect(out).toMatch(/s {2}c\d +commits an offset past it: group billing now resumes at \d+/m);
   });
 
   test("--at: the lone leader, the broken path, and what waits", async () => {
@@ -50,10 +50,10 @@ describe("explain", () => {
     expect(out).toMatch(/^AT 12\.300000s {3}chaos$/m);
     expect(out).toMatch(/faults +partition b\d for 12s/);
     expect(out).toMatch(/orders-0 +led by (b\d); ISR \1$/m);
-    expect(out).toMatch(/in flight .*Fetch\.request, not answered for [\d.]+ ms/);
+    expect(out).toMatch(/in flight .*Fetch\.request, no response for [\d.]+ ms/);
     expect(out).toMatch(/clients +could write and read$/m);
     const down = await folder.trial("explain", ...RUN, "--at", "18.3s");
-    expect(down.out).toMatch(/clients +p1 could not write orders-0 for 1\.\ds, from 17/);
+    expect(down.out).toMatch(/clients +p1 could not write orders-0 for 1\.\ds(, from | \()17/);
     expect(down.out.replace(/\s+/g, " ")).toMatch(/: b\d, the leader, was down/);
   });
 
@@ -74,26 +74,32 @@ describe("explain", () => {
   test("a code that is clause and claim is explained as both; any case will do", async () => {
     const { code, out } = await folder.trial("explain", "c-46");
     expect(code).toBe(0);
-    expect(out).toMatch(/^log-replaced {2}clause: .*\n {2}the log was replaced under a consumer/m);
-    expect(out).toMatch(/^C-46 {2}claim: .*\n {2}A consumer notices when the log is truncated/m);
+    expect(out).toMatch(
+      /^log-replaced {2}waiver: .*\n {2}records that a consumer had read were truncated/m,
+    );
+    expect(out).toMatch(
+      /^C-46 {2}a common claim .*\n {2}A consumer notices when the log is truncated/m,
+    );
   });
 
   test("a setting: what it does, whose it is, and its default in each release", async () => {
     const { out } = await folder.trial("explain", "linger.ms");
-    expect(out).toMatch(/^linger.ms {2}setting of Kafka\n {2}how long a producer waits/);
+    expect(out).toMatch(/^linger.ms {2}Kafka setting\n {2}how long a producer waits/);
     expect(out).toMatch(/belongs to {5}producers\n {2}default {8}5; up to 3.9: 0\n/);
     const both = await folder.trial("explain", "session.timeout.ms");
     expect(both.out).toMatch(/default {8}45000; up to 2.8: 10000\n/);
   });
 
   test.each([
-    ["REP-41", "rule of Kafka"],
+    ["REP-41", "Kafka protocol rule"],
     ["record sent again", "goal"],
     ["lost-write", "invariant"],
     ["kill", "fault"],
     ["no-truncation", "variant"],
-    ["NOT_ENOUGH_REPLICAS", "error code of Kafka"],
+    ["NOT_ENOUGH_REPLICAS", "Kafka error code"],
     ["ISR", "word"],
+    ["failed sends", "word"],
+    ["known-bug", "status"],
     ["jepsen-2013", "scenario"],
   ])("%s is a name: %s", async (name, kind) => {
     const { code, out } = await folder.trial("explain", ...name.split(" "));
@@ -102,11 +108,8 @@ describe("explain", () => {
   });
 
   test.each([
-    [
-      ["no-trunkation"],
-      'error: nothing has the name "no-trunkation". Did you mean "no-truncation"?\n',
-    ],
-    [["blubber"], 'error: nothing has the name "blubber". See: trial list.\n'],
+    [["no-trunkation"], 'error: unknown name "no-trunkation". Did you mean "no-truncation"?\n'],
+    [["blubber"], 'error: unknown name "blubber". See: trial list.\n'],
     [[...RUN], "error: expected --record orders-0@17, --at 12.3s or --group NAME\n"],
     [
       ["coordinator-failover", "--seed", "1", "--group", "biling"],
@@ -114,7 +117,7 @@ describe("explain", () => {
     ],
     [
       [...RUN, "--group", "billing"],
-      'error: --group billing: no group "billing". This scenario: no consumer has one.\n',
+      'error: --group billing: no group "billing". In this scenario, no consumer has a group.\n',
     ],
     [
       [...RUN, "--at", "noon"],

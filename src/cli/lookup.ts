@@ -11,7 +11,7 @@ import { jsonLine } from "./json.ts";
 import { type Item, NAMED } from "./names.ts";
 
 /** The fields to print, with their labels. */
-const TOLD: { readonly [field: string]: string } = {
+const FIELD_LABELS: { readonly [field: string]: string } = {
   clause: "clause",
   waiverKind: "kind",
   versions: "versions",
@@ -58,10 +58,19 @@ const NEXT: { readonly [section: string]: (name: string) => string } = {
   words: (name) => (name in SEEN_IN ? `npx trial play ${SEEN_IN[name]}` : "docs/start.md"),
 };
 
-export function lookUp(word: string, options: { readonly json?: boolean }, io: Io): ExitCode {
-  const known = Object.entries(NAMED).flatMap(([section, items]) =>
-    items(io.cwd).map((item) => ({ section, item })),
+interface Entry {
+  readonly section: string;
+  readonly item: Item;
+}
+
+/** Returns everything that has a name. This is slow, because it parses every shipped scenario. */
+export function allEntries(cwd: string): Entry[] {
+  return Object.entries(NAMED).flatMap(([section, items]) =>
+    items(cwd).map((item) => ({ section, item })),
   );
+}
+
+export function entriesNamed(word: string, known: readonly Entry[]): Entry[] {
   // Accept `high-watermark` for "high watermark", so that no quotes are needed.
   const plain = (name: string) => name.toLowerCase().replaceAll("-", " ");
   const wanted = plain(presentWaiver(word));
@@ -69,7 +78,12 @@ export function lookUp(word: string, options: { readonly json?: boolean }, io: I
     known.filter(({ item }) => namesOf(item).some((name) => is(plain(name))));
   const exact = named((name) => name === wanted);
   // Fall back to the last word, so that `epoch` finds every kind of epoch.
-  const found = exact.length > 0 ? exact : named((name) => name.endsWith(` ${wanted}`));
+  return exact.length > 0 ? exact : named((name) => name.endsWith(` ${wanted}`));
+}
+
+export function lookUp(word: string, options: { readonly json?: boolean }, io: Io): ExitCode {
+  const known = allEntries(io.cwd);
+  const found = entriesNamed(word, known);
   if (found.length === 0) {
     const near = nearest(word, [...new Set(known.flatMap(({ item }) => namesOf(item)))]);
     const hint = near === null ? "See: trial list." : `Did you mean "${near}"?`;
@@ -84,15 +98,17 @@ export function lookUp(word: string, options: { readonly json?: boolean }, io: I
   const blocks = found.map(({ section, item }) => [
     `${colours.bold(item.name)}  ${KINDS[section] ?? singular(section)}`,
     `  ${wrap(item.description, screenWidth(), 2)}`,
-    ...Object.entries(TOLD).flatMap(([field, label]) => fieldLines(label, item[field], item.name)),
+    ...Object.entries(FIELD_LABELS).flatMap(([field, label]) =>
+      fieldLines(label, item[field], item.name),
+    ),
     `  ${"see".padEnd(15)}${colours.cyan(NEXT[section]?.(item.name) ?? "")}`,
   ]);
   io.out(`${blocks.map((lines) => lines.join("\n")).join("\n\n")}\n`);
   return ExitCode.HELD;
 }
 
-function namesOf({ name, clause }: Item): string[] {
-  return typeof clause === "string" && clause !== name ? [name, clause] : [name];
+function namesOf({ name, clause, label }: Item): string[] {
+  return [...new Set([name, clause, label])].filter((alias) => typeof alias === "string");
 }
 
 function fieldLines(label: string, value: unknown, name: string): string[] {

@@ -40,9 +40,9 @@ export async function showMatrix(
   io: Io,
 ): Promise<ExitCode> {
   const say = printerOf(io, options.json === true);
-  const kept = readMeasured();
+  const stored = readMeasured();
   const { kafka } = options;
-  let matrix = kept.matrices[kafka];
+  let matrix = stored.matrices[kafka];
   if (seeds !== null) {
     const cells = MATRIX_ROWS.flatMap(cellsOf);
     const { value, interrupted } = await conducted(workers, null, io, (search) =>
@@ -51,7 +51,7 @@ export async function showMatrix(
     if (interrupted) return ExitCode.INTERRUPTED;
     matrix = { build: TOOL.build, seeds, cells: value };
     if (options.write === true)
-      writeMeasured({ ...kept, matrices: { ...kept.matrices, [kafka]: matrix } });
+      writeMeasured({ ...stored, matrices: { ...stored.matrices, [kafka]: matrix } });
   }
   checkMeasured(matrix, `--matrix --kafka ${kafka}`);
   say(matrixLines(matrix, kafka, paint(io.colour && options.json !== true)));
@@ -89,8 +89,8 @@ export async function showPlanes(
   io: Io,
 ): Promise<ExitCode> {
   const say = printerOf(io, options.json === true);
-  const kept = readMeasured();
-  let { planes } = kept;
+  const stored = readMeasured();
+  let { planes } = stored;
   const cells = PLANE_ROWS.flatMap(planeCellsOf);
   if (seeds !== null) {
     const { value, interrupted } = await conducted(workers, null, io, (search) =>
@@ -98,7 +98,7 @@ export async function showPlanes(
     );
     if (interrupted) return ExitCode.INTERRUPTED;
     planes = { build: TOOL.build, seeds, cells: value };
-    if (options.write === true) writeMeasured({ ...kept, planes });
+    if (options.write === true) writeMeasured({ ...stored, planes });
   }
   checkMeasured(planes, "--planes");
   say(planesLines(planes, paint(io.colour && options.json !== true)));
@@ -139,17 +139,18 @@ function tableOf(head: string[]): Table.Table {
 }
 
 function painted(cell: MeasuredCell | undefined, colours: Paint): string {
-  const words = cellWords(cell).replace(", 1 of ", " 1/");
-  return words === "ok" ? colours.green("ok") : colours.yellow(words);
+  const text = cellWords(cell).replace(/, 1 of \d+/, "");
+  return text === "ok" ? colours.green("ok") : colours.yellow(text);
 }
 
 function linesAround(title: string, measured: MeasuredCells, table: Table.Table): string[] {
   return [
     title,
-    `  ok: not in ${plural(measured.seeds, "seed")}. C-4 1/3: lost under clause C-4, as the third seed shows.`,
     table.toString(),
-    ...clausesOf(measured).map(([clause, words]) => `  ${clause.padEnd(6)}${words}`),
-    "  More: docs/guarantees.md. With --json each cell has its command.",
+    `  ${"ok".padEnd(6)}no acknowledged record was lost in ${plural(measured.seeds, "seed")}`,
+    "  A code means that records were lost, and gives the reason:",
+    ...clausesOf(measured).map(([clause, reason]) => `  ${clause.padEnd(6)}${reason}`),
+    "  --json has the seed and command for each loss. See docs/guarantees.md.",
   ];
 }
 

@@ -10,11 +10,11 @@ import { VARIANTS } from "../model/variants/registry.ts";
 import { ErrorCode, isRetriable } from "../protocol/errors.ts";
 import type { ScenarioFile } from "../scenario/scenario-file.ts";
 import { OBSERVATION_KINDS } from "../trial/observation-kinds.ts";
-import { STATUS_DESCRIPTIONS, STATUSES } from "../trial/status.ts";
+import { STATUS_DESCRIPTIONS, STATUS_LABELS, STATUSES } from "../trial/status.ts";
 import en from "../ui/playground/texts/en.json" with { type: "json" };
 import { CLAIMS } from "../validate/claims/catalogue.ts";
 import { WORKLOADS } from "../workloads/catalogue.ts";
-import { GLOSSARY } from "./glossary.ts";
+import { GLOSSARY, ROW_LABELS } from "./glossary.ts";
 import { kafkaSettings } from "./setting-names.ts";
 
 export interface Item {
@@ -80,7 +80,12 @@ export const LISTED: { readonly [section: string]: Section } = {
     ]),
   invariants: () => catalogue("always").concat(catalogue("eventually")),
   goals: () => catalogue("sometimes"),
-  statuses: () => STATUSES.map((name) => ({ name, description: STATUS_DESCRIPTIONS[name] })),
+  statuses: () =>
+    STATUSES.map((name) => ({
+      name,
+      label: STATUS_LABELS[name],
+      description: STATUS_DESCRIPTIONS[name],
+    })),
   bugs: () => KNOWN_BUGS.map(({ summary, ...bug }) => ({ ...bug, description: summary })),
   observations: () =>
     OBSERVATION_KINDS.map((name) => ({
@@ -126,7 +131,7 @@ export const NAMED: { readonly [section: string]: Section } = {
       description: `Kafka's error code ${code}${isRetriable(code) ? ", retriable" : ""}`,
     })),
   words: () =>
-    Object.entries({ ...en.words, ...GLOSSARY }).map(([name, description]) => ({
+    Object.entries({ ...en.words, ...GLOSSARY, ...ROW_LABELS }).map(([name, description]) => ({
       name,
       description,
     })),

@@ -32,25 +32,27 @@ checks: [${join(folder.path, "booked.cjs")}]
 });
 
 test("the first line of a campaign and of a trial says what it found", async () => {
-  expect(campaign).toMatch(/^booked failed in \d of 6 trials: the order of k\d was never booked$/m);
+  expect(campaign).toMatch(
+    /^VIOLATED {2}booked failed in \d of 6 trials: the order of k\d was never booked$/m,
+  );
   const { out } = await folder.trial("replay", "store/latest/failure.json");
-  expect(out).toMatch(/^the order of k\d was never booked \(booked\): nothing lost; /m);
+  expect(out).toMatch(/^VIOLATED {2}booked: the order of k\d was never booked$/m);
 });
 
 test("how often it shows, and the command that makes sure that it is gone", async () => {
   const line = "odds store/latest/failure.json --seeds 1..12 --workers 0";
   const { code, out } = await folder.trial(...line.split(" "));
   expect(code).toBe(0);
-  expect(out).toMatch(/^SHOWS in \d+ of 12 seeds: with 95 % certainty it shows in \d+ to \d+ %/);
+  expect(out).toMatch(/^FAILS in \d+ of 12 seeds: with 95 % confidence it occurs in \d+ to \d+ %/);
   const [, file] = /npx trial campaign (\S+) --seeds 1\.\.\d+$/m.exec(out) ?? [];
   const again = await folder.trial("campaign", `${file}`, "--seeds", "1..6", "--workers", "0");
-  expect(/^booked .*/m.exec(again.out)?.[0]).toBe(/^booked .*/m.exec(campaign)?.[0]);
+  expect(again.out.split("\n")[0]).toBe(campaign.split("\n")[0]);
 });
 
 test("of a journal: how likely another hour finds something new", async () => {
   const journal = /Journal +(\S+)/.exec(campaign)?.[1] ?? "";
   const { out } = await folder.trial("odds", journal);
-  expect(out).toMatch(/^Another hour finds a new kind of failure or exception with a chance of /);
+  expect(out).toMatch(/^The chance that another hour finds a new kind of failure .*\s+[\d.]+ %/);
   expect(out).toMatch(/6 trials found 1 kind, 0 of them only once/);
 });
 

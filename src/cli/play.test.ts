@@ -25,7 +25,7 @@ describe("play", () => {
     );
     const { code, err } = await folder.trial("play", "acks-al");
     expect(code).toBe(64);
-    expect(err).toContain('no question "acks-al". Did you mean "acks-all"?');
+    expect(err).toContain('no lesson "acks-al". Did you mean "acks-all"?');
   });
 
   test("explain knows the words that learners ask for, and where to see them", async () => {

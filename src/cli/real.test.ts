@@ -11,7 +11,7 @@ afterAll(() => folder.remove());
 const REFUSED: readonly (readonly [line: string, message: string])[] = [
   [
     "run healthy --real ./nowhere",
-    "--real ./nowhere: there is no such folder. Without one it runs a release",
+    "--real ./nowhere: no such folder. Omit the folder to run a Kafka release",
   ],
   [
     "run healthy --real ./empty",
@@ -24,23 +24,23 @@ const REFUSED: readonly (readonly [line: string, message: string])[] = [
   ["run healthy --real --mode zookeeper --kafka 4.4", "--mode"],
   [
     "run healthy --real --variant no-truncation",
-    "--variant no-truncation: changes the model; --real runs Kafka's own code",
+    "--variant no-truncation: changes the model, so it cannot run on real Kafka",
   ],
-  ["run healthy --logs there", "--logs there: only with --real, which leaves such files"],
-  ["campaign healthy --seeds 1..2 --real --confirm", "--confirm: tries on Kafka's own code"],
+  ["run healthy --logs there", "--logs there: needs --real, because the model writes no files"],
+  [
+    "campaign healthy --seeds 1..2 --real --confirm",
+    "--confirm: reruns the model's losses on real Kafka",
+  ],
   [
     "campaign healthy --seeds 1..2 --real --with acks=1,all",
-    "--with: settings side by side run in the model, without --real",
+    "--with: a comparison of settings runs on the model only, without --real",
   ],
   [
     "campaign healthy --seeds 1..2 --real ./empty --queue redis://127.0.0.1:1",
-    "--queue: workers fetch a release of Kafka, and have no ",
+    "--queue: workers download a Kafka release and cannot use ",
   ],
-  [
-    "explain healthy --at 1s --seed 1 --real ./nowhere",
-    "--real ./nowhere: there is no such folder",
-  ],
-  ["view healthy --seed 1 --real ./nowhere", "--real ./nowhere: there is no such folder"],
+  ["explain healthy --at 1s --seed 1 --real ./nowhere", "--real ./nowhere: no such folder"],
+  ["view healthy --seed 1 --real ./nowhere", "--real ./nowhere: no such folder"],
 ];
 
 describe("what cannot be", () => {
@@ -48,7 +48,8 @@ describe("what cannot be", () => {
 
   test.each(REFUSED)("trial %s", async (line, message) => {
     const { code, out, err } = await folder.trial(...line.split(" "));
-    expect(err.startsWith(`error: ${message}`)).toBe(true);
+    const expected = `error: ${message}`;
+    expect(err.slice(0, expected.length)).toBe(expected);
     expect({ code, out }).toEqual({ code: 64, out: "" });
   });
 });
@@ -76,7 +77,9 @@ describe("a failure file of Kafka's own code", () => {
     "trial %s says what to do instead",
     async (line) => {
       const { code, err } = await folder.trial(...line.split(" "));
-      expect(err).toContain("real.json: ran on Kafka's own code, where this would take hours");
+      expect(err).toContain(
+        "real.json: this trial ran on real Kafka, where this command would take hours",
+      );
       expect(code).toBe(64);
     },
   );

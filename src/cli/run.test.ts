@@ -2,6 +2,7 @@
 import { existsSync, readlinkSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
+import { LISTED } from "./names.ts";
 import { TestFolder } from "./testing/captured.ts";
 
 const folder = new TestFolder();
@@ -14,15 +15,13 @@ describe("run", () => {
     const { code, out, err } = await folder.trial("run", "healthy", "--seed", "7", ...SHORT);
     expect({ code, err }).toEqual({ code: 0, err: "" });
     expect(out).toMatch(
-      /^Nothing lost: [\d,]+ acknowledged records, each there once and in order\n/,
+      /^PASSED {2}[\d,]+ acknowledged records, none lost, duplicated or reordered\n/,
     );
-    expect(out).toMatch(/^SEED 7 {3}kafka-trial /m);
+    expect(out).toMatch(/^ {2}Scenario +healthy, seed 7$/m);
     const set = "--set duration=5s";
-    expect(out.trimEnd().split("\n").slice(-4)).toEqual([
-      `  Reproduce  npx trial run healthy --seed 7 ${set}`,
-      `  Verify     npx trial run healthy --seed 7 ${set} --verify`,
-      `  Log        npx trial run healthy --seed 7 ${set} --log short`,
-      `  Details    npx trial run healthy --seed 7 ${set} --verbose`,
+    expect(out.trimEnd().split("\n").slice(-2)).toEqual([
+      `  Reproduce    npx trial run healthy --seed 7 ${set}`,
+      `  Details      npx trial run healthy --seed 7 ${set} --verbose`,
     ]);
   });
 
@@ -30,19 +29,31 @@ describe("run", () => {
     const run = ["run", "swarm", "--seed", "44", "--set", "duration=10s"];
     const { out } = await folder.trial(...run);
     const lines = out.split("\n");
-    expect(lines.length).toBeLessThan(66);
+    expect(lines.length).toBeLessThan(36);
     expect(Math.max(...lines.map((line) => line.length))).toBeLessThanOrEqual(80);
-    expect(out).toMatch(/ producers: rate=\d+ /);
     const { out: long } = await folder.trial(...run, "--verbose");
-    expect(long).toMatch(/ producers\[0\]\.rate=\d+ /);
-    expect(long).toMatch(/^ {2}goals {8}\d+: \w+/m);
+    expect(long).toMatch(/ producers\[0\]\.rate=\d+\s/);
+    expect(long).toMatch(/^ {2}Goals {8}\w+/m);
+    expect(long).toMatch(/^ {2}Tool +kafka-trial \d/m);
+    expect(long).toContain(`  Verify       npx trial ${run.join(" ")} --verify\n`);
+    expect(long).toContain(`  Log          npx trial ${run.join(" ")} --log short\n`);
     expect(long).not.toContain("  Details ");
     expect(long.split("\n").length).toBeGreaterThan(80);
   });
 
   test("faults that were drawn as a list are shown once, within the screen", async () => {
-    const { out } = await folder.trial("run", "swarm", "--seed", "42", "--set", "duration=10s");
-    expect(out.match(/zk-server\s+joins/g)).toHaveLength(1);
+    const faults = "[{ pause: b1, at: 1s, for: 123ms }, { pause: b2, at: 1s, for: 1s }]";
+    folder.write(
+      "picked.yaml",
+      `name: picked
+description: The seed picks the faults.
+duration: 3s
+topics: [{ name: orders }]
+producers: [{ rate: 10 }]
+faults: { pick: [${faults}] }`,
+    );
+    const { out } = await folder.trial("run", "picked.yaml", "--seed", "1", "--verbose");
+    expect(out.match(/for"?: ?"?123/g)).toHaveLength(1);
     expect(Math.max(...out.split("\n").map((line) => line.length))).toBeLessThanOrEqual(80);
   });
 
@@ -56,7 +67,7 @@ describe("run", () => {
         ...SHORT,
         "--json",
       );
-      expect(err).toMatch(/^SEED a word /m);
+      expect(err).toMatch(/^ {2}Scenario +healthy, seed a word$/m);
       return JSON.parse(out) as { readonly [key: string]: unknown };
     };
     const first = await run();
@@ -74,13 +85,13 @@ describe("run", () => {
 
   test("a seed that is not given is drawn and printed", async () => {
     const { out } = await folder.trial("run", "healthy", ...SHORT);
-    expect(out).toMatch(/^SEED \d+ \(drawn\) {3}kafka-trial /m);
+    expect(out).toMatch(/^ {2}Scenario +healthy, seed \d+$/m);
   });
 
   test("--verify: two runs, the same to the last event", async () => {
     const { code, out } = await folder.trial("run", "leader-crash", "--seed", "3", "--verify");
     expect(code).toBe(0);
-    expect(out).toMatch(/^SAME {2}two runs, [\d,]+ events, one fingerprint$/m);
+    expect(out).toMatch(/^ {2}Verified +two runs of [\d,]+ events were identical$/m);
   });
 
   test("--log short: aligned lines with a column per server", async () => {
@@ -105,18 +116,18 @@ describe("a trial that does not hold", () => {
       ..."run jepsen-2013 --seed 7 --variant acknowledge-before-commit".split(" "),
     );
     expect(code).toBe(1);
-    expect(out).toMatch(/^FAIL {2}\S+ {2}at \d+\.\d{6}s/m);
-    expect(out).toMatch(/^ {2}must hold /m);
-    expect(out).toMatch(/^ {2}observed /m);
+    expect(out).toMatch(/^VIOLATED {2}\S+ failed at \d+\.\d{3}s/);
+    expect(out).toMatch(/^ {2}Guarantee /m);
+    expect(out).toMatch(/^ {2}Observed /m);
     const file = "store/jepsen-2013/7+acknowledge-before-commit/failure.json";
-    expect(out).toContain(`  Replay     npx trial replay ${file}`);
+    expect(out).toContain(`  Replay       npx trial replay ${file}`);
     expect(existsSync(join(folder.path, file))).toBe(true);
     expect(readlinkSync(join(folder.path, "store/latest"))).toBe(
       "jepsen-2013/7+acknowledge-before-commit",
     );
     const again = await folder.trial("replay", "store/latest/failure.json");
     expect(again.out).toContain(
-      "  Details    npx trial replay store/latest/failure.json --verbose\n",
+      "  Details      npx trial replay store/latest/failure.json --verbose\n",
     );
     const replay = await folder.trial("replay", "store/latest/failure.json", "--json");
     expect(replay.code).toBe(1);
@@ -158,15 +169,15 @@ describe("list and schema", () => {
       const { code, out } = await folder.trial("list", section);
       expect(code).toBe(0);
       const [title, ...lines] = out.trimEnd().split("\n");
-      expect(title).toBe(section);
+      expect(title?.split(":")[0]).toBe(section);
       expect(lines.length).toBeGreaterThan(1);
     },
   );
 
   test("list alone has the names of everything", async () => {
     const { out } = await folder.trial("list");
-    expect(out).toMatch(/^scenarios \(\d+\)\n {2}acks-0, acks-1-loss, /);
-    expect(out).toContain("\nvariants (");
+    expect(out).toMatch(/^scenarios: brokers and clients\n {2}acks-0 +Records sent/);
+    for (const section of Object.keys(LISTED)) expect(out).toContain(section);
     expect(out.split("\n").length).toBeLessThan(160);
   });
 

@@ -144,7 +144,7 @@ function nothingWords(found: Found, argument: string, options: ShrinkCommandOpti
   const had = seen.size === 0 ? "nothing" : [...seen].join(", ");
   if (check === undefined && clause === undefined) {
     const why = found.verdict === "unknown" ? `inconclusive (${found.why})` : found.verdict;
-    return `${argument}: the trial is ${why}, with no findings: nothing to shrink`;
+    return `${argument}: the verdict is ${why}, with no findings: nothing to shrink`;
   }
   const asked = [check, clause].filter((word) => word !== undefined).join(" under ");
   return `${argument}: no finding for ${asked}; the trial has ${had}`;

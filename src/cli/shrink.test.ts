@@ -74,7 +74,7 @@ describe("shrink", () => {
 
     const replay = await folder.trial("replay", object.file);
     expect(replay.code).toBe(1);
-    expect(replay.out).toContain("REPLAY  the same to the last event");
+    expect(replay.out).toContain("Replayed     identical to the recording");
 
     const run = ["run", object.scenarioFile, "--seed", object.seed];
     expect((await folder.trial(...run, ...VARIANT)).code).toBe(1);
@@ -98,11 +98,11 @@ describe("shrink", () => {
       "C-8",
     );
     expect(code).toBe(0);
-    expect(out).toMatch(/^It needs 2 faults: partition b\d for .*; kill b\d for /);
-    expect(out).toMatch(/^SHRUNK .*\(outside, C-8\)$/m);
+    expect(out).toMatch(/^The failure needs 2 faults: partition b\d for .*; kill b\d for /);
+    expect(out).toMatch(/^SHRUNK .*\(waived, C-8\)$/m);
     expect(out).toMatch(/necessary .*partition/);
     expect(out).toMatch(/FAULT: kill b\d/);
-    expect(out).toMatch(/outside {2}C-8: unclean election is enabled/);
+    expect(out).toMatch(/waived {2}C-8: broker \d was not in the ISR/);
   });
 
   test("2 and a sentence when nothing was found", async () => {
@@ -115,9 +115,7 @@ describe("shrink", () => {
       "duration=5s",
     );
     expect(code).toBe(2);
-    expect(err).toBe(
-      "healthy: the verdict is held, and no check found anything: nothing to shrink\n",
-    );
+    expect(err).toBe("healthy: the verdict is held, with no findings: nothing to shrink\n");
   });
 
   test.each([
@@ -136,7 +134,7 @@ describe("shrink", () => {
     [["shrink", "none.json"], "error: none.json: no such failure file\n"],
     [
       ["shrink", "some.json", "--seed", "2"],
-      "error: --seed: a failure file has its own; give it with a scenario only\n",
+      "error: --seed: only applies to a scenario; a failure file already specifies it\n",
     ],
   ])("64 for %j", async (argv, message) => {
     const { code, err } = await folder.trial(...argv);

@@ -58,13 +58,16 @@ test("every combination runs, over fields of the scenario as well, and writes a 
 test.each([
   ["acks", "--with acks: expected key=value,value, as in replica.lag.time.max.ms=10000,30000"],
   ["acks=1,,all", "--with acks=1,,all: expected key=value,value"],
-  ["acks=1,all,1", "--with acks=1,all,1: 1 is there twice"],
+  ["acks=1,all,1", "--with acks=1,all,1: 1 is listed twice"],
   [`brokers=${[...Array(25).keys()].join()}`, "--with: 25 combinations: expected at most 24"],
   [
     "replicationFacto=3",
     '--with: replicationFacto: unknown key. Did you mean "replicationFactor"?',
   ],
-  ["replicationFactor=3,5", "--with: replicationFactor: replication factor 5 above the 3 brokers"],
+  [
+    "replicationFactor=3,5",
+    "--with: replicationFactor: replication factor 5 exceeds the number of brokers (3)",
+  ],
   ["count=3", 'Did you mean "producers[*].count" or "consumers[*].count"?'],
 ])("%s: refused before anything runs", async (value, message) => {
   folder.write("crash.yaml", CRASH);
@@ -79,6 +82,6 @@ test.each([
 test("needs whole trials: what is compared is what becomes of the data", async () => {
   const line = "campaign leader-crash --with acks=1,all --verdict-only";
   const { code, err } = await folder.trial(...line.split(" "));
-  expect(err).toContain("--verdict-only: settings side by side (--with) need whole trials");
+  expect(err).toContain("--verdict-only: a comparison of settings (--with) needs complete trials");
   expect(code).toBe(64);
 });

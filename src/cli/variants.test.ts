@@ -52,7 +52,7 @@ describe("trial variants", () => {
   it.each([
     [["--id", "no-trunction"], 'no variant "no-trunction". Did you mean "no-truncation"?'],
     [["--search", "bliss"], 'no such search. Did you mean "blind"?'],
-    [["--bases", "0"], "--bases 0: expected a whole number from 1"],
+    [["--bases", "0"], "--bases 0: expected a whole number, at least 1"],
     [["--scenario", "swam"], 'no scenario "swam". Did you mean "swarm"?'],
     [["--budget", "soon"], "--budget soon: expected a duration"],
   ])("refuses %j", async (words, complaint) => {

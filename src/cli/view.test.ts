@@ -26,9 +26,9 @@ describe("trial view", () => {
     const { code, out, err } = await folder.trial("view", "leader-crash", "--seed", "1");
     expect(code).toBe(ExitCode.HELD);
     expect(out).toBe("leader-crash-1.html\n");
-    expect(err).toContain("HELD  scenario=leader-crash  seed=1");
+    expect(err).toMatch(/^PASSED .*^ {2}leader-crash, seed 1$/ms);
     const html = readFileSync(join(folder.path, "leader-crash-1.html"), "utf8");
-    expect(html).toContain("<title>held · leader-crash · seed 1</title>");
+    expect(html).toContain("<title>PASSED · leader-crash · seed 1</title>");
     expect(html).not.toContain('id="recording"></script>');
   });
 
@@ -59,8 +59,8 @@ describe("trial view", () => {
     [["view", "leader-crash"], "needs --seed"],
     [["view", "leader-cash", "--seed", "1"], 'Did you mean "leader-crash"'],
     [["view", "none.json"], "no such failure file"],
-    [["view", "failure.json", "--seed", "1"], "says it itself"],
-    [["view", "failure.json", "--compare", "2"], "expected a failure file beside"],
+    [["view", "failure.json", "--seed", "1"], "already specifies it"],
+    [["view", "failure.json", "--compare", "2"], "expected a second failure file"],
     [["view", "leader-crash", "--seed", "1", "--out", "no/such/folder.html"], "cannot be written"],
     [["view", "leader-crash", "--seed", "1", "--set", "x"], "expected key=value"],
   ])("%j: %s", async (words, message) => {

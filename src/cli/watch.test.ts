@@ -1,4 +1,4 @@
-/** `run --watch`: a change runs the scenario again under the same seed; a mistake is said and waits for the next. */
+/** Tests `run --watch`: each change reruns the same seed, and an error does not end the watch. */
 import { afterAll, expect, test, vi } from "vitest";
 import { TestFolder } from "./testing/captured.ts";
 
@@ -14,7 +14,7 @@ producers: [{ rate: 20 }]
 `;
 
 const hasRun = (times: number) =>
-  vi.waitUntil(() => folder.said.split("watching: ").length > times, { timeout: 60_000 });
+  vi.waitUntil(() => folder.said.split("watching for changes").length > times, { timeout: 60_000 });
 
 test("runs at once, again after each change, and ends with Ctrl-C", async () => {
   folder.write("small.yaml", SMALL);
@@ -27,9 +27,9 @@ test("runs at once, again after each change, and ends with Ctrl-C", async () => 
   folder.interrupt();
   const { code, out, err } = await running;
   expect(code).toBe(130);
-  const runs = [...out.matchAll(/^HELD {2}scenario=small {2}seed=(\d+)$/gm)];
+  const runs = [...out.matchAll(/^ {2}Scenario +small, seed (\d+)$/gm)];
   expect(runs.length).toBe(2);
   expect(new Set(runs.map(([, seed]) => seed)).size).toBe(1);
   expect(err).toMatch(/^error: small.yaml:6: producers\[0\]\.rat: unknown field\./m);
-  expect(err.match(/^watching: /gm)?.length).toBe(3);
+  expect(err.match(/^watching for changes/gm)?.length).toBe(3);
 });

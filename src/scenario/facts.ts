@@ -5,6 +5,7 @@ import { PRODUCER_DEFAULTS, type ProducerConfig } from "../model/clients/config.
 import { type BrokerConfig, brokerConfig, topicConfig } from "../model/kafka/config.ts";
 import { MILLISECOND, parseDuration } from "../sim/index.ts";
 import { nameOfModule } from "./apps-schema.ts";
+import { brokerIds } from "./broker-ids.ts";
 import { patienceOf } from "./patience.ts";
 import type { ParsedScenario as Scenario } from "./scenario-schema.ts";
 import { changelogOf } from "./streams.ts";
@@ -139,10 +140,10 @@ function weakest(
 
 /** Returns every broker's effective configuration, plus one for each `reconfigure` operation. */
 function brokerConfigs(scenario: Scenario): BrokerConfig[] {
-  const { brokers, brokerConfig: own } = scenario.cluster;
+  const { brokerConfig: own } = scenario.cluster;
   const config = { ...TIMEOUTS[scenario.timeouts].broker, ...scenario.cluster.config };
-  const each = Array.from({ length: brokers }, (_, i) =>
-    brokerConfig({ ...config, ...own[String(i + 1)] } as Partial<BrokerConfig>),
+  const each = brokerIds(scenario.cluster).map((id) =>
+    brokerConfig({ ...config, ...own[String(id)] } as Partial<BrokerConfig>),
   );
   const changed = scenario.admin.flatMap(({ reconfigure, set }) =>
     reconfigure === undefined

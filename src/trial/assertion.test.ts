@@ -33,7 +33,11 @@ test("a failed assertion ends the trial with its sentence", () => {
   const { verdict, violations } = run(null);
   expect(verdict).toBe("violated");
   expect(violations).toMatchObject([
-    { check: "protocol-assertion", description: "one is two", observed: "b1 found it otherwise" },
+    {
+      check: "protocol-assertion",
+      description: "one is two",
+      observed: "b1 reached a state in which this is false",
+    },
   ]);
 });
 

@@ -18,7 +18,7 @@ function measure(module: string, count: number, batch: number, seconds = SECONDS
 description: Speed of applications.
 duration: ${seconds}s
 topics: [{ name: orders, partitions: 3 }]
-apps: [{ module: bench/apps/${module}, count: ${count}, load: true, env: { BATCH: ${batch} } }]`;
+apps: [{ module: lab/bench/apps/${module}, count: ${count}, load: true, env: { BATCH: ${batch} } }]`;
   const file = parseSource({ argument: "apps", file: "apps.yaml", text });
   const scenario = resolveScenario(file, "1");
   let best = 0;

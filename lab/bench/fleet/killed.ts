@@ -20,7 +20,7 @@ const LOOK_MS = 100;
 
 export async function killed(folder: string): Promise<number> {
   const file = join(folder, "short.yaml");
-  copyFileSync("bench/fleet/short.yaml", file);
+  copyFileSync("lab/bench/fleet/short.yaml", file);
   const words = ["campaign", file, "--seeds", `1..${TRIALS}`, "--variant", VARIANT];
   const alone = join(folder, "alone");
   const fleet = join(folder, "fleet");

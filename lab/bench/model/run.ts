@@ -17,7 +17,13 @@ import { resolveScenario } from "../../../src/scenario/scenario.ts";
 import { parseScenarioFile } from "../../../src/scenario/scenario-file.ts";
 import { runTrial } from "../../../src/trial/trial.ts";
 
-const FILE = join(process.cwd(), "bench", "model", process.env["SCENARIO"] ?? "standard.yaml");
+const FILE = join(
+  process.cwd(),
+  "lab",
+  "bench",
+  "model",
+  process.env["SCENARIO"] ?? "standard.yaml",
+);
 const ROUNDS = Number(process.env["ROUNDS"] ?? 3);
 const SEEDS = Number(process.env["SEEDS"] ?? 7);
 const FLAGS = ["--interrupt-budget=400000", "--no-parallel-scavenge", "--max-semi-space-size=64"];

@@ -11,7 +11,8 @@ import { createRequire } from "node:module";
 import { fileURLToPath } from "node:url";
 
 const folder =
-  process.env.PHOLD_PEERS ?? fileURLToPath(new URL("../../node_modules/.phold", import.meta.url));
+  process.env.PHOLD_PEERS ??
+  fileURLToPath(new URL("../../../node_modules/.phold", import.meta.url));
 const require = createRequire(`${folder}/package.json`);
 
 const [variant, tableFile, ...numbers] = process.argv.slice(2);

@@ -46,7 +46,7 @@ const MANY = 3_000_000;
 const FEW = 300_000;
 const MILLION = 1_000_000;
 
-const here = join(process.cwd(), "bench", "phold");
+const here = join(process.cwd(), "lab", "bench", "phold");
 const { values: options } = parseArgs({
   options: { rounds: { type: "string", default: "5" }, only: { type: "string", default: "" } },
 });
@@ -120,7 +120,7 @@ async function implementations(): Promise<{ plain: Implementation[]; cancel: Imp
     add(cancel, "C++ priority_queue of std::function, lazily", phold, ["function-cancel"]);
   }
 
-  const optimized = process.env["NS3_OPTIMIZED"] ?? join(here, "../../node_modules/.phold/ns-3");
+  const optimized = process.env["NS3_OPTIMIZED"] ?? join(here, "../../../node_modules/.phold/ns-3");
   const library = join(optimized, "lib");
   const builds: [string, string | null][] = [
     ["Debian's build", compile("ns3.cpp", "ns3-debian", ["-lns3-core"])],
@@ -157,7 +157,7 @@ async function implementations(): Promise<{ plain: Implementation[]; cancel: Imp
     add(plain, "SimPy 3, processes", python, [script, "processes"], FEW, 10_000);
   }
 
-  const peers = process.env["PHOLD_PEERS"] ?? join(here, "../../node_modules/.phold");
+  const peers = process.env["PHOLD_PEERS"] ?? join(here, "../../../node_modules/.phold");
   for (const [name, packageName, mostPending] of [
     ["simjs", "simjs", MILLION],
     ["fake-timers", "@sinonjs/fake-timers", 10_000],

@@ -1,11 +1,11 @@
 #!/bin/sh
-# Installs the peers that bench/phold/run.ts compares with (Debian; needs root for apt):
+# Installs the peers that lab/bench/phold/run.ts compares with (Debian; needs root for apt):
 #   setup.sh                   g++, ns-3 (Debian's build, with logging on), SimPy 3, npm peers
 #   setup.sh --ns3-optimized   also builds ns-3's core optimized, from Debian's source package
 # Everything that is not a system package goes to node_modules/.phold of the project.
 set -eu
 cd "$(dirname "$0")"
-peers=../../node_modules/.phold
+peers=../../../node_modules/.phold
 mkdir -p "$peers"
 
 apt-get update

@@ -25,7 +25,7 @@ const CASES = [
   { name: "typical failure", file: "scenarios/jepsen-2013.yaml", set: [] },
   {
     name: "million events",
-    file: "bench/model/standard.yaml",
+    file: "lab/bench/model/standard.yaml",
     set: [{ key: "duration", value: process.env["DURATION"] ?? "1100s" }],
   },
 ];

@@ -1,11 +1,12 @@
-/** Outcomes of short trials whose right answer is known beforehand. */
+/** Tests the outcomes of short trials whose correct result is known in advance. */
 import { describe, expect, test } from "vitest";
 import { resolveScenario } from "../../scenario/scenario.ts";
 import { parseScenarioFile } from "../../scenario/scenario-file.ts";
+import { lossesOf } from "../losses.ts";
 import type { TrialResult } from "../result.ts";
 import { groupedOutages, outageWords } from "../summary/format-outcome.ts";
+import { headlineOf } from "../summary/headline.ts";
 import { runTrial } from "../trial.ts";
-import { headlineOf } from "./headline.ts";
 
 function trial(text: string, seed = "1"): TrialResult {
   const whole = `name: case\ndescription: A case.\ntimeouts: fast\n${text}`;
@@ -17,7 +18,7 @@ function outages(result: TrialResult): string[] {
 }
 
 describe("records", () => {
-  test("an unclean election loses what the old leader had acknowledged alone", () => {
+  test("an unclean election loses the records that only the old leader had", () => {
     const result = trial(`duration: 16s
 cluster: { config: { feature.alterPartition: false } }
 topics: [{ name: orders, config: { unclean.leader.election.enable: true } }]
@@ -39,12 +40,14 @@ faults:
     expect(lost).toBeGreaterThan(50);
     expect(lost).toBe(sent.filter((value) => !stored.has(value)).length);
     expect(partitions).toMatchObject([{ partition: "orders-0", lost }]);
-    const { text, more, tone } = headlineOf(result);
-    expect({ text, tone }).toEqual({ text: `${lost} acknowledged records lost`, tone: "bad" });
-    expect(more).toMatch(/^Kafka allows it here \(C-8\); /);
+    expect(headlineOf(result)).toBe(
+      `${lost} of ${sent.length} acknowledged records were lost (acks=all, min.insync.replicas=1)`,
+    );
+    expect(result.status).toBe("expected");
+    expect(lossesOf(result)).toMatchObject([{ cause: "unclean-election", records: lost }]);
   });
 
-  test("what retention deletes is not lost", () => {
+  test("records that retention deletes do not count as lost", () => {
     const { outcome } = trial(`duration: 10s
 cluster: { config: { log.initial.task.delay.ms: 500, log.retention.check.interval.ms: 1000 } }
 topics: [{ name: orders, config: { segment.bytes: 1000, retention.bytes: 2000 } }]
@@ -55,29 +58,27 @@ producers: [{ rate: 50 }, { rate: 10, config: { acks: 0 } }]`);
 });
 
 describe("outages", () => {
-  test("writes are refused while the ISR is too small, and wait while a leader is missing", () => {
+  test("writes wait for dead ISR members, and are rejected once the ISR is too small", () => {
     const result = trial(`duration: 20s
 topics: [{ name: orders, replicas: [[1, 2, 3]], config: { min.insync.replicas: 2 } }]
 producers: [{ rate: 10 }]
 faults:
   - { kill: "b2, b3", at: 2s, for: 14s }`);
     const [first] = outages(result);
-    expect(first).toMatch(
-      /^p1 could not write orders-0 for 1\d\.\ds, from \d\.\d+s to 1\d\.\d+s: /,
-    );
+    expect(first).toMatch(/^p1 could not write orders-0 for 1\d\.\ds \(\d\.\d+s to 1\d\.\d+s\): /);
     expect(first).toContain("b2, b3, in the ISR, were down");
-    expect(first).toContain("NOT_ENOUGH_REPLICAS: ISR 1 of 2");
+    expect(first).toContain("NOT_ENOUGH_REPLICAS: 1 replica in sync, 2 required");
     const { available, longestOutage } = result.outcome;
     expect(available.writes).toBeCloseTo(1 - longestOutage / 20e6, 1);
   });
 
-  test("a consumer without a position, and one that knows dead brokers only", () => {
+  test("a consumer cannot read without a position, or if it only knows dead brokers", () => {
     const none = trial(`duration: 5s
 topics: [{ name: orders }]
 producers: [{ rate: 10 }]
 consumers: [{ config: { auto.offset.reset: none } }]`);
     expect(outages(none)).toEqual([
-      expect.stringMatching(/^c1 read nothing of orders-0 .*: NO_OFFSET_FOR_PARTITION: /),
+      expect.stringMatching(/^c1 could not read orders-0 .*: NO_OFFSET_FOR_PARTITION: /),
     ]);
     expect(none.outcome.available).toMatchObject({ writes: 1 });
     const dead = trial(`duration: 60s
@@ -88,11 +89,11 @@ faults:
   - { kill: "b2, b3", at: 2s, for: 10s }
   - { kill: b1, at: 25s, for: 30s }`);
     expect(outages(dead)[0]).toMatch(
-      /^c1 read nothing of orders-0 .*c1 knew only b1, which was down/,
+      /^c1 could not read orders-0 .*c1 knew only b1, which was down/,
     );
   });
 
-  test("a client that is down itself says nothing of the cluster", () => {
+  test("a client that is down does not count as an outage", () => {
     const { outcome } = trial(`duration: 10s
 topics: [{ name: orders }]
 producers: [{ rate: 10 }]
@@ -104,7 +105,7 @@ faults:
     expect(outcome.available).toEqual({ writes: 1, reads: 1 });
   });
 
-  test("a group reads nothing while the member that has a partition stands still", () => {
+  test("a group cannot read a partition while its owner is paused", () => {
     const result = trial(`duration: 25s
 topics: [{ name: orders, partitions: 2 }]
 producers: [{ rate: 10 }]
@@ -112,14 +113,14 @@ consumers: [{ count: 2, group: billing, processing: 20ms }]
 faults: [{ pause: c1, at: 5s, for: 15s }]`);
     const [first, ...others] = outages(result);
     expect(first).toMatch(
-      /^billing read nothing of orders-\d for \d\.\ds, from .*c1, which had it, was frozen/,
+      /^billing could not read orders-\d for \d\.\ds \(.*its owner c1 was paused/,
     );
     expect(others).toEqual([]);
     expect(result.outcome.available.reads).toBeLessThan(0.95);
     expect(result.outcome.skipped).toBe(0);
   });
 
-  test("a member that is slow at its work keeps nobody from reading", () => {
+  test("slow processing does not count as an outage", () => {
     const { outcome } = trial(`duration: 15s
 topics: [{ name: orders }]
 producers: [{ rate: 40 }]

@@ -8,7 +8,7 @@ const LAG = { records: 1001, partition: "orders-0", client: "billing", at: 9e6 }
 
 test.each([
   ["loss", { lost: 503 }, "503 acknowledged records lost"],
-  ["loss", { unreadable: 1 }, "1 record acknowledged and not readable at the end"],
+  ["loss", { unreadable: 1 }, "1 record acknowledged but unreadable at the end"],
   ["duplicate", { duplicated: 2 }, "2 records duplicated"],
   ["reorder", { outOfOrder: 2 }, "2 records out of order"],
   ["skip", { skipped: 1 }, "1 record skipped by a consumer"],
@@ -16,19 +16,26 @@ test.each([
   ["unavailable>30s", { longestOutage: 31e6 }, "clients could not write or read for 31.0s"],
   ["unavailable>30s", { longestOutage: 30e6 }, null],
   ["loss", { duplicated: 2 }, null],
-  ["reprocessed>0", { reprocessed: 1 }, "records processed again 1 time"],
+  ["reprocessed>0", { reprocessed: 1 }, "1 record reprocessed"],
   ["reprocessed", { reprocessed: 0 }, null],
   ["reprocessed>100", { reprocessed: 100 }, null],
   ["lag>1000", { lag: LAG }, "billing was 1,001 records behind in orders-0 at 9.000s"],
   ["lag > 1001", { lag: LAG }, null],
   ["lag>0", { lag: null }, null],
-])("--fail-on %s with %j", (text, changes, words) => {
+])("--fail-on %s with %j", (text, changes, message) => {
   const failOn = parseFailOn(text);
   if (failOn === null) throw new Error(text);
-  expect(brokenBy(failOn, { ...FINE, ...changes })).toBe(words);
+  expect(brokenBy(failOn, { outside: [], outcome: { ...FINE, ...changes } })).toBe(message);
 });
 
-test("what is no form", () => {
+test("--fail-on known-bug ignores findings that are waived by design", () => {
+  const brokenWith = (finding: object) =>
+    brokenBy({ of: "known-bug" }, { outside: [finding as OutsideFinding], outcome: FINE });
+  expect(brokenWith({ bug: { name: "stale-isr" } })).toBe("known Kafka bug: stale-isr");
+  expect(brokenWith({ waiver: "acks-1" })).toBeNull();
+});
+
+test("malformed conditions are rejected", () => {
   for (const text of [
     "losses",
     "",
@@ -44,7 +51,7 @@ test("what is no form", () => {
   }
 });
 
-test("only written fields of expect count; named clauses must show, others may, [] allows none", () => {
+test("expect checks only its given fields: listed clauses must occur, others may, and [] allows none", () => {
   const seen = (...clauses: string[]) => ({
     verdict: "held" as const,
     why: null,
@@ -53,12 +60,12 @@ test("only written fields of expect count; named clauses must show, others may, 
   expect(unexpected({}, seen("C-8"))).toEqual([]);
   expect(unexpected({ verdict: "held", outside: ["C-8"] }, seen("C-8", "C-46"))).toEqual([]);
   expect(unexpected({ verdict: "violated" }, seen())).toEqual([
-    "expected verdict violated, and it is held",
+    "expected verdict violated, got held",
   ]);
   expect(unexpected({ outside: ["C-8"] }, seen("C-4"))).toEqual([
-    "expected C-8 outside of what Kafka promises, and C-4 showed",
+    "expected a finding waived under C-8, got C-4",
   ]);
   expect(unexpected({ outside: [] }, seen("C-8"))).toEqual([
-    "expected nothing outside of what Kafka promises, and C-8 showed",
+    "expected no waived findings, got C-8",
   ]);
 });

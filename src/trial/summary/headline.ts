@@ -51,7 +51,11 @@ export function headlineOf(result: SummaryInput): string {
       : `${violation.check} failed at ${formatTime(violation.at)}`;
     return joined([failed, lossPhrase(result)]);
   }
-  if (status === "inconclusive") return shortened(result.why ?? "the trial was not completed");
+  if (status === "inconclusive") {
+    const allFailed = outcome.acknowledged === 0 && outcome.refused + outcome.indeterminate > 0;
+    const why = shortened(result.why ?? "the trial was not completed");
+    return joined([why, allFailed ? "no send was acknowledged" : ""]);
+  }
   const [loss, others] = [lossPhrase(result), otherDamage(result)];
   const waived = mainWaivedFinding(result);
   if (waived !== undefined && isStall(waived)) {

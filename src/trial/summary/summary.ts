@@ -94,7 +94,7 @@ function violationRows({ violations }: SummaryInput, limits: Limits): SummaryRow
 /** The headline only has room for the start of a long reason, such as a stack trace. */
 function reasonLines(result: SummaryInput): string[] {
   const { why } = result;
-  return why === null || why === headlineOf(result) ? [] : why.split("\n").slice(0, 3);
+  return why === null || headlineOf(result).startsWith(why) ? [] : why.split("\n").slice(0, 3);
 }
 
 function causeRows(result: SummaryInput, limits: Limits): SummaryRow[] {

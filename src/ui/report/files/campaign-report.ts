@@ -1,9 +1,10 @@
 /** The data for a campaign's HTML report. */
-import type { Status, StatusCounts } from "../../../trial/status.ts";
+
 import { shellWord } from "../../../campaign/shell-word.ts";
 import type { CampaignSummary, FailureEntry, FailureNeeds } from "../../../campaign/summary.ts";
 import type { TrialSummary } from "../../../campaign/task.ts";
 import type { ToolVersion } from "../../../trial/failure-file.ts";
+import type { Status, StatusCounts } from "../../../trial/status.ts";
 import { type CampaignOutcome, campaignOutcome } from "../campaign-outcome.ts";
 
 export interface CampaignTrial {
@@ -12,20 +13,19 @@ export interface CampaignTrial {
   readonly status: Status;
   readonly checks: readonly string[];
   readonly events: number;
-  /** Milliseconds since the campaign began. */
+  /** Milliseconds since the campaign started. */
   readonly at: number;
 }
 
 export interface CampaignReport {
   readonly tool: ToolVersion;
-  /** Range of seeds and variant. */
+  /** Describes the scenarios, seeds and options. */
   readonly title: string;
   readonly totals: {
     readonly events: number;
     readonly virtualMs: number;
     readonly wallMs: number;
   };
-  /** What became of the data. */
   readonly outcome: CampaignOutcome;
   readonly scenarios: readonly {
     readonly name: string;
@@ -35,21 +35,24 @@ export interface CampaignReport {
     readonly statuses: StatusCounts;
   }[];
   readonly trials: readonly CampaignTrial[];
-  /** One entry for each kind. */
+  /** One entry per scenario and check. */
   readonly failures: readonly {
     readonly scenario: string;
-    /** The check, or what else went wrong. */
+    /** The violated check, or the kind of failure if there is none. */
     readonly what: string;
     readonly description: string | null;
-    /** In the first trial. */
+    /** What the first trial observed. */
     readonly observed: string;
     readonly needs: FailureNeeds | null;
     readonly trials: readonly {
       readonly seed: string;
-      /** The trial's report, from the page of the campaign; null: not written. */
+      /** Path of the trial's report, relative to the campaign's page. Null if none was written. */
       readonly link: string | null;
     }[];
-    /** Writes the report of the first trial; null: it has one, or there is no failure file. */
+    /**
+     * The command that writes the first trial's report. Null if the report exists or there is no
+     * failure file.
+     */
     readonly command: string | null;
   }[];
   readonly goals: readonly (readonly [name: string, trials: number])[];
@@ -63,7 +66,7 @@ export interface CampaignReport {
   }[];
 }
 
-/** One trial as it came in, `at` milliseconds after the begin. */
+/** Summarizes a trial that finished `at` milliseconds after the campaign started. */
 export function campaignTrial(trial: TrialSummary, at: number): CampaignTrial {
   const { scenario, seed, status, violations, events } = trial;
   const checks = [...new Set(violations.map(({ check }) => check))];
@@ -75,7 +78,7 @@ export interface CampaignReportInput {
   readonly title: string;
   readonly summary: CampaignSummary;
   readonly trials: readonly CampaignTrial[];
-  /** Path of a failure's report from the page, by path of its failure file. */
+  /** Maps the path of each failure file to its report, relative to the campaign's page. */
   readonly links: ReadonlyMap<string, string>;
 }
 

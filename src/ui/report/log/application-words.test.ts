@@ -1,4 +1,4 @@
-/** What a story tells of applications. */
+/** Tests how narratives describe applications. */
 import { expect, test } from "vitest";
 import type { Observation } from "../../../sim/index.ts";
 import { ownWords } from "./application-words.ts";
@@ -6,17 +6,17 @@ import { ownWords } from "./application-words.ts";
 const told = (fact: object) => ownWords(fact as Observation, "shop1");
 const printed = (text: string) => told({ kind: "ApplicationPrinted", text, stream: "err" });
 
-test("a call whose answer gets lost is told with what was asked", () => {
+test("an outgoing call shows its request, and whether the response was lost", () => {
   const fact = { kind: "OutsideAsked", client: "shop1", what: "POST https://pay.example/charges" };
   expect(told({ ...fact, body: '{"order":7}', lost: true })).toBe(
-    'shop1 calls POST https://pay.example/charges {"order":7}: done, but the answer gets lost',
+    'shop1 calls POST https://pay.example/charges {"order":7}: done, but the response is lost',
   );
   expect(told({ ...fact, body: "", lost: false })).toBe(
     "shop1 calls POST https://pay.example/charges: done",
   );
 });
 
-test("the frames of a stack are left out, as are a library's lines", () => {
+test("stack frames and library log lines are omitted", () => {
   expect(printed("Error: no money")).toBe("shop1 prints: Error: no money");
   expect(printed("    at pay (/app/service.js:14:12)")).toBeNull();
   expect(printed("    at /app/service.js:14:12")).toBeNull();

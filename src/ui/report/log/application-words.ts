@@ -1,4 +1,4 @@
-/** What applications print, and how they end, in a few words. */
+/** Formats the output and the exits of applications. */
 
 import type { ApplicationObservation } from "../../../apps/host/application-machine.ts";
 import type { OutsideAsked } from "../../../apps/host/neighbors/http-outside.ts";
@@ -8,7 +8,7 @@ const LONGEST = 240;
 // biome-ignore lint/suspicious/noControlCharactersInRegex: colour codes begin with ESC
 const COLOUR = /\u001b\[[\d;]*m/g;
 
-/** A line of kafkajs's own log: JSON, of which people want the message. */
+/** A JSON log line from kafkajs. */
 interface LibraryLine {
   readonly level: string;
   readonly logger: string;
@@ -34,7 +34,7 @@ function libraryWords(text: string): string {
   }
 }
 
-/** Mark and words, or null where nothing is to be told. */
+/** Returns the mark and text for the short log, or null if the observation gets no line. */
 export function applicationWords(
   observation: Observation,
 ): readonly [mark: string, description: string] | null {
@@ -52,14 +52,14 @@ export function applicationWords(
 const STACK_FRAME = /^\s+at .+:\d+\)?$/;
 
 /**
- * For stories, which tell what an application says itself and not what its library does, and what it has done
- * outside.
+ * Formats an application's own output, failures and outgoing calls for a narrative. Omits library
+ * logs and stack frames.
  */
 export function ownWords(observation: Observation, name: string): string | null {
   const fact = observation as ApplicationObservation | OutsideAsked;
   if (fact.kind === "OutsideAsked") {
     const asked = `${fact.client} calls ${fact.what} ${printedWords(fact.body)}`.trimEnd();
-    return `${asked}: done${fact.lost ? ", but the answer gets lost" : ""}`;
+    return `${asked}: done${fact.lost ? ", but the response is lost" : ""}`;
   }
   if (fact.kind === "ApplicationPrinted") {
     const isOfOthers = isLibraryLine(fact.text) || STACK_FRAME.test(fact.text);

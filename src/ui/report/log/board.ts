@@ -1,11 +1,14 @@
 /**
- * The columns of the short log: what every server says of itself, in a cell each.
+ * The columns of the short log. Each cell shows one server's own view of its state.
  *
- * ZooKeeper, and controllers of KRaft: `?` looking, `\` following, `.` the same without a vote, `/3` leading
- * epoch 3. Broker: `~` not
- * registered, `.` registered,
- * `*` controller, then the number of partitions it leads; in lines about one partition `/` leader or `\`
- * follower with its log end offset and high watermark. `#` down, `X` without power, `=` paused.
+ * ZooKeeper servers and KRaft controllers: `?` looking for a leader, `\` following, `.` following
+ * without a vote, `/3` leading epoch 3.
+ *
+ * Brokers: `~` not registered, `.` registered, `*` controller, followed by the number of partitions
+ * led. On a line about one partition, `/` (leader) or `\` (follower) is followed by the log end
+ * offset and the high watermark.
+ *
+ * Any server: `#` down, `X` powered off, `=` paused.
  */
 import type { KafkaObservation } from "../../../model/kafka/observations.ts";
 import type { ZooKeeperObservation } from "../../../model/zookeeper/observations.ts";
@@ -28,7 +31,7 @@ export interface TopicPartition {
 
 const DEAD: { readonly [life: string]: string } = { down: "#", "no power": "X", paused: "=" };
 
-/** Who keeps the metadata, under the name that it has as that: a controller may be a broker, too. */
+/** A ZooKeeper server or KRaft controller. A combined node appears under its controller name. */
 export interface Keeper {
   readonly id: number;
   readonly name: string;
@@ -36,10 +39,10 @@ export interface Keeper {
 }
 
 export class Board {
-  /** ZooKeeper servers or controllers, then brokers, in the order of their ids. */
+  /** Both lists are sorted by ID. */
   readonly keepers: readonly Keeper[];
   readonly brokers: readonly SimNode[];
-  /** Behind the trial's own: a transition is told by what was before it. */
+  /** Lags behind the trial's view, because describing a transition needs the state before it. */
   readonly view: ClusterView;
   readonly #observers = new Observers();
 
@@ -54,7 +57,7 @@ export class Board {
     this.#observers.emit(observation, node, at);
   }
 
-  /** What a broker has of a partition; undefined before it has anything. */
+  /** Returns a broker's replica of a partition, or undefined if it has none yet. */
   replica(broker: SimNode, { topic, partition }: TopicPartition): ReplicaView | undefined {
     return this.view.partition(topic, partition).replicas[idOf(broker)];
   }
@@ -75,7 +78,7 @@ export class Board {
     return hasVote ? "\\" : ".";
   }
 
-  /** Without a partition: the number of partitions that the broker leads. */
+  /** If `partition` is null, the cell shows how many partitions the broker leads. */
   brokerCell(node: SimNode, partition: TopicPartition | null): string {
     const mark = this.brokerMark(node);
     if (partition === null) return `${mark}${this.view.ledBy(idOf(node)) || ""}`;
@@ -96,7 +99,7 @@ export class Board {
   }
 }
 
-/** Of `b3` and `zk3`. */
+/** Returns the number in a name such as `b3` or `zk3`. */
 function idOf({ name }: Keeper): number {
   return Number(/\d+$/.exec(name)?.[0]);
 }

@@ -1,4 +1,4 @@
-/** The full log: every observation of every node as one readable line. */
+/** The full log, which prints every observation as one line. */
 import type { Fault } from "../../../faults/plan.ts";
 import { formatFault } from "../../../faults/written.ts";
 import { formatZxid, type Txn } from "../../../model/zookeeper/txn.ts";
@@ -9,7 +9,7 @@ import { logTime, type Phased } from "./short-log.ts";
 const KIND_WIDTH = 20;
 const TEXT_MAX = 120;
 
-/** Listens to the world of the trial from now on. */
+/** Logs all of the trial's observations from now on. */
 export function attachFullLog(trial: Phased, write: (line: string) => void): void {
   let phases = 0;
   trial.world.observers.onAny((observation, node, at) => {
@@ -21,14 +21,14 @@ export function attachFullLog(trial: Phased, write: (line: string) => void): voi
   });
 }
 
-/** `BecameLeader         orders-0 leaderEpoch=1 isr=1,2 ...`. */
+/** For example `BecameLeader orders-0 leaderEpoch=1 isr=1,2 ...`. */
 export function formatObservation(observation: Observation): string {
   const parts: string[] = [];
   const fields = observation as unknown as { readonly [name: string]: unknown };
   if (typeof fields["topic"] === "string") parts.push(`${fields["topic"]}-${fields["partition"]}`);
   for (const [name, value] of Object.entries(fields)) {
     if (name === "kind" || name === "topic" || name === "partition") continue;
-    // Whose fact it is says the column of the node.
+    // The node column already shows these.
     if (name === "broker" || name === "server") continue;
     parts.push(formatField(name, value));
   }

@@ -1,4 +1,4 @@
-/** What happens to consumer groups, in a few words each: for the log. */
+/** Formats consumer group events for the log. */
 import type { ClientObservation } from "../../../model/clients/observations.ts";
 import type { GroupObservation } from "../../../model/kafka/coordinator/observations.ts";
 import { errorName } from "../../../protocol/errors.ts";
@@ -8,7 +8,7 @@ interface TopicPartition {
   readonly partition: number;
 }
 
-/** `orders-0..3, payments-1`. */
+/** For example `orders-0..3 payments-1`. */
 export function partitionWords(partitions: readonly TopicPartition[]): string {
   const topics = new Map<string, number[]>();
   for (const { topic, partition } of partitions) {
@@ -25,7 +25,7 @@ export function partitionWords(partitions: readonly TopicPartition[]): string {
     .join(" ");
 }
 
-/** null: nothing that changes a group, or nothing worth a line. */
+/** Returns null if the observation is not a notable change to a group. */
 export function groupWords(fact: GroupObservation | ClientObservation): string | null {
   switch (fact.kind) {
     case "CoordinatorLoaded":
@@ -47,18 +47,18 @@ export function groupWords(fact: GroupObservation | ClientObservation): string |
       return `${fact.group}: ${shares.join("; ")}`;
     }
     case "MemberRemoved":
-      return `${fact.group}: ${fact.member.clientId} is out, ${fact.reason}`;
+      return `${fact.group}: ${fact.member.clientId} is removed, ${fact.reason}`;
     case "OffsetCommitAnswered": {
       if (fact.errorCode === 0) return null;
       const what = `${fact.topic}-${fact.partition} at ${fact.offset}`;
-      return `${fact.group}: commit of ${fact.client} refused, ${what}: ${errorName(fact.errorCode)}`;
+      return `${fact.group}: commit by ${fact.client} rejected, ${what}: ${errorName(fact.errorCode)}`;
     }
     case "OffsetsRemoved": {
       const what = `${fact.topic}-${fact.partition}, ${fact.offset}`;
       return `${fact.group}: committed offset of ${what}, is gone: ${fact.reason}`;
     }
     case "PollIntervalExceeded":
-      return `leaves ${fact.group}: no poll for max.poll.interval.ms, ${fact.maxPollIntervalMs}`;
+      return `leaves ${fact.group}: no poll within max.poll.interval.ms (${fact.maxPollIntervalMs})`;
     case "InstanceFenced":
       return `is fenced: another member of ${fact.group} has the group.instance.id ${fact.groupInstanceId}`;
     case "AssignmentChanged":

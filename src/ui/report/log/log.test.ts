@@ -1,4 +1,4 @@
-/** Lines of the logs, from observations made by hand on a world that does nothing. */
+/** Tests the log lines, with hand-built observations on an idle world. */
 import { describe, expect, test } from "vitest";
 import { type Observation, World } from "../../../sim/index.ts";
 import { formatObservation } from "./full-log.ts";
@@ -24,7 +24,7 @@ function shortLog() {
 }
 
 describe("short log", () => {
-  test("a leader is lost and found, one column per server", () => {
+  test("a leader change is shown with one column per server", () => {
     const { say, phases, lines } = shortLog();
     for (const name of ["zk1", "zk2", "b1", "b2"])
       say(0, name, { kind: "NodeStarted", incarnation: 1 });
@@ -94,7 +94,7 @@ describe("short log", () => {
     `);
   });
 
-  test("an ISR that is the same is no transition", () => {
+  test("an unchanged ISR is not a transition", () => {
     const { say, lines } = shortLog();
     const before = lines();
     say(1, "b1", {
@@ -111,12 +111,12 @@ describe("short log", () => {
   test("the legend explains every mark", () => {
     expect(legend().join("\n")).toMatchInlineSnapshot(`
       "marks
-        ^  started                #  killed or ended        X  power lost
+        ^  started                #  killed or exited       X  power lost
         =  paused                 >  resumed                ?  looks for a leader
         /  leads                  \\  follows                *  controller
         R  registered             E  session expired        <  log truncated
         +  ISR grew               -  ISR shrank             g  consumer group
-        !  fault begins           ;  fault ends             "  application prints
+        !  fault starts           ;  fault ends             "  application prints
         o  anything else
       zk    ?  looking   \\  following   /3  leading epoch 3
             #  down      X  no power    =   paused

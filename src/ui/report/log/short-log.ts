@@ -1,6 +1,6 @@
 /**
- * The short log: one aligned line per state transition, with a column per server, made to be read by
- * eye. Time, the node that it happens to, a mark, the columns, then what happened in words.
+ * The short log, which prints one aligned line per state transition: the time, the node, a mark,
+ * one column per server, and a description.
  */
 import type { Observation, World } from "../../../sim/index.ts";
 import { Board } from "./board.ts";
@@ -9,7 +9,7 @@ import { MARKS, transitionOf } from "./transition.ts";
 const BROKER_WIDTH = 12;
 const LEGEND_WIDTH = 26;
 
-/** Phases that the trial has finished, in order; the log draws a line at each. */
+/** A trial and the phases that it has finished, in order. The log prints a separator after each. */
 export interface Phased {
   readonly world: World;
   readonly phases: readonly { readonly name: string }[];
@@ -21,7 +21,7 @@ export class ShortLog {
   readonly #write: (line: string) => void;
   #phases = 0;
 
-  /** Listens to the world of the trial from now on; nothing may have started yet. */
+  /** Subscribes to the trial's observations. Call this before any node starts. */
   constructor(trial: Phased, write: (line: string) => void) {
     this.#trial = trial;
     this.#board = new Board(trial.world);
@@ -32,12 +32,12 @@ export class ShortLog {
     trial.world.observers.onAny((observation, node, at) => this.#observe(observation, node, at));
   }
 
-  /** Room for a name such as `zk1` or `ctl1`. */
+  /** Wide enough for a name such as `zk1` or `ctl1`. */
   get #keeperWidth(): number {
     return 1 + Math.max(0, ...this.#board.keepers.map(({ name }) => name.length));
   }
 
-  /** Applications have longer names than others. */
+  /** Application names can be longer than server names. */
   get #nameWidth(): number {
     const { world } = this.#trial;
     const own = ["application", "load", "service"].flatMap((group) =>
@@ -82,14 +82,14 @@ export class ShortLog {
   }
 }
 
-/** Seconds with six digits, right-aligned: `   12.482031`. */
+/** Formats right-aligned seconds with six decimals, such as `12.482031`. */
 export function logTime(at: number): string {
   const whole = Math.floor(at / 1_000_000);
   const fraction = String(at - whole * 1_000_000).padStart(6, "0");
   return `${String(whole).padStart(4)}.${fraction}`;
 }
 
-/** Explains marks and cells. `keepers`: who keeps the metadata, as their columns are called. */
+/** Explains the marks and cells. The argument is the prefix of the metadata servers' columns. */
 export function legend(keepers: "zk" | "ctl" = "zk"): string[] {
   const lines = ["marks"];
   const texts = MARKS.map(([mark, description]) => `${mark}  ${description}`);

@@ -1,7 +1,7 @@
 /**
- * Which observations are state transitions, and how one is told in a few words.
+ * Selects and describes the observations that are state transitions.
  *
- * The short log prints these and nothing else; what happens per record is in its columns.
+ * The short log prints only these. Per-record changes show up in its columns instead.
  */
 import type { FaultObservation } from "../../../faults/observations.ts";
 import type { ClientObservation } from "../../../model/clients/observations.ts";
@@ -20,14 +20,14 @@ export interface Transition {
   /** One character, explained in the legend. */
   readonly mark: string;
   readonly description: string;
-  /** What it is about, if it is about one. */
+  /** The affected partition, if there is one. */
   readonly partition: TopicPartition | null;
 }
 
 /** What each mark means, for the legend. */
 export const MARKS: readonly (readonly [mark: string, description: string])[] = [
   ["^", "started"],
-  ["#", "killed or ended"],
+  ["#", "killed or exited"],
   ["X", "power lost"],
   ["=", "paused"],
   [">", "resumed"],
@@ -41,7 +41,7 @@ export const MARKS: readonly (readonly [mark: string, description: string])[] = 
   ["+", "ISR grew"],
   ["-", "ISR shrank"],
   ["g", "consumer group"],
-  ["!", "fault begins"],
+  ["!", "fault starts"],
   [";", "fault ends"],
   ['"', "application prints"],
   ["o", "anything else"],
@@ -51,7 +51,7 @@ function plain(mark: string, description: string): Transition {
   return { mark, description, partition: null };
 }
 
-/** The transition, or null; call it before the board takes the observation in. */
+/** Returns null if the observation is not a transition. Call this before updating the board. */
 export function transitionOf(observation: Observation, { view }: Board): Transition | null {
   const fact = observation as Known | FaultObservation | ClientObservation;
   switch (fact.kind) {
@@ -60,14 +60,16 @@ export function transitionOf(observation: Observation, { view }: Board): Transit
     case "NodeKilled":
       return plain("#", "killed");
     case "NodeExited":
-      return plain("#", "ended by itself");
+      return plain("#", "exited");
     case "NodeStopping":
-      return plain("o", "told to stop");
+      return plain("o", "shutting down");
     case "NodePoweredOff": {
       const lost = fact.losses.length;
       return plain(
         "X",
-        lost === 0 ? "power lost" : `power lost, and with it data of ${lost} files`,
+        lost === 0
+          ? "power lost"
+          : `power lost; ${lost} ${lost === 1 ? "file" : "files"} lost data`,
       );
     }
     case "NodePaused":
@@ -95,7 +97,7 @@ export function transitionOf(observation: Observation, { view }: Board): Transit
       if (group !== null) return plain("g", group);
       const words = describeQuorumEvent(observation) ?? applicationWords(observation);
       if (words !== null) return plain(...words);
-      // Partitions of offsets by the dozen: their groups are what matters.
+      // Skip the many partitions of internal topics. Their group events are more useful.
       if ("topic" in fact && isInternal(fact.topic as string)) return null;
       return keeperTransition(fact as Known) ?? brokerTransition(fact as Known, view);
     }
@@ -113,11 +115,11 @@ function keeperTransition(fact: Known): Transition | null {
       return plain("<", `transaction log truncated to ${formatZxid(fact.to)}`);
     case "ZkSnapshotInstalled":
       if (fact.source === "disk") return null;
-      return plain("o", `snapshot of the leader at ${formatZxid(fact.zxid)}`);
+      return plain("o", `installs the leader's snapshot at ${formatZxid(fact.zxid)}`);
     case "ZkSessionExpiring":
       return plain(
         "E",
-        `expires session 0x${fact.session.toString(16)}, untouched for ${fact.sinceTouchMs} ms`,
+        `expires session 0x${fact.session.toString(16)}, idle for ${fact.sinceTouchMs} ms`,
       );
     case "ZkClientState":
       return fact.state === "expired" ? plain("E", "learns that its session has expired") : null;
@@ -131,30 +133,30 @@ function brokerTransition(fact: Known, view: ClusterView): Transition | null {
     case "BrokerRegistered":
       return plain("R", `registered, broker epoch ${fact.brokerEpoch}`);
     case "BrokerStopped":
-      return plain("o", "stopped in good order");
+      return plain("o", "shut down gracefully");
     case "ControllerElected":
       return plain("*", `controller of epoch ${fact.controllerEpoch}`);
     case "ControllerResigned":
       return plain("o", `no longer controller (epoch ${fact.controllerEpoch})`);
     case "ReassignmentStarted": {
       if (fact.addingReplicas.length === 0 && fact.removingReplicas.length === 0) {
-        const words = fact.replaces ? "reassignment is cancelled, back to" : "replicas reordered:";
+        const words = fact.replaces ? "reassignment canceled, back to" : "replicas reordered:";
         return ofPartition("o", fact, `${words} ${fact.replicas.join(",")}`);
       }
-      const words = fact.replaces ? "other target" : "reassignment begins";
+      const words = fact.replaces ? "reassignment replaced" : "reassignment starts";
       const moved = `adding ${fact.addingReplicas.join(",")} removing ${fact.removingReplicas.join(",")}`;
       return ofPartition("o", fact, `${words}: ${fact.replicas.join(",")}, ${moved}`);
     }
     case "ReassignmentCompleted":
       return ofPartition("o", fact, `reassigned to ${fact.replicas.join(",")}`);
     case "TopicDeletionStarted":
-      return plain("o", `deletion of ${fact.topic} begins`);
+      return plain("o", `deletion of ${fact.topic} starts`);
     case "TopicDeletionIneligible":
       return plain("o", `deletion of ${fact.topic} waits: ${fact.reason}`);
     case "TopicDeleted":
       return plain("o", `${fact.topic} is deleted`);
     case "ControlledShutdownServed":
-      return plain("o", `moved leadership off b${fact.stopping}; ${fact.remaining} stay with it`);
+      return plain("o", `moved leadership off b${fact.stopping}; it still leads ${fact.remaining}`);
     case "LogLoaded":
       if (fact.droppedBatches === 0) return null;
       return ofPartition("<", fact, `recovery dropped ${fact.droppedBatches} batches`);

@@ -1,6 +1,6 @@
-/** Integers that are written as differences, so that JSON of them is short and compresses well. */
+/** Delta encoding for integer columns, which keeps their JSON short and easy to compress. */
 
-/** Collects integers; `values` is what goes into the recording. */
+/** Collects integers. `values` holds the deltas that go into the recording. */
 export class DeltaColumn {
   readonly values: number[] = [];
   #last = 0;
@@ -11,7 +11,7 @@ export class DeltaColumn {
   }
 }
 
-/** The integers themselves again. */
+/** Decodes a delta column. */
 export function fromDeltas(deltas: readonly number[]): Float64Array {
   const values = new Float64Array(deltas.length);
   let last = 0;
@@ -19,12 +19,12 @@ export function fromDeltas(deltas: readonly number[]): Float64Array {
   return values;
 }
 
-/** Numbers texts in the order in which they come. */
+/** Interns strings, numbering them in order of first use. */
 export class StringTable {
   readonly strings: string[] = [];
   readonly #positions = new Map<string, number>();
 
-  /** -1 for null. */
+  /** Returns the string's index, or -1 for null. */
   position(text: string | null): number {
     if (text === null) return -1;
     let position = this.#positions.get(text);

@@ -1,10 +1,13 @@
 /**
- * A recording: what a report holds of one trial, as plain data that is small in JSON.
+ * The format of a recording: the data about one trial that a report embeds as compact JSON.
  *
- * Three levels. Facts: every state transition, in full. Columns: what happens per record (appends, high
- * watermarks, sends, polls), as arrays of integers. Window: every message and every observation around
- * the moment that matters, with Kafka's field names; another window is recorded by running the trial
- * again. Types only. Times are virtual microseconds; in columns they are differences to the one before.
+ * It has three levels of detail:
+ * - Facts hold every state transition in full.
+ * - Columns hold per-record events (appends, high watermarks, sends, polls) as integer arrays.
+ * - The window holds every message and observation around the focus, with Kafka's field names.
+ *   Recording a different window means running the trial again.
+ *
+ * Times are virtual microseconds. In columns, they are delta-encoded.
  */
 import type { Fault } from "../../../faults/plan.ts";
 import type { Txn } from "../../../model/zookeeper/txn.ts";
@@ -18,31 +21,33 @@ export interface Recording {
   readonly trial: RecordedTrial;
   readonly summary: Summary;
   readonly overrides: readonly Override[];
-  /** The scenario file as written, before draws and overrides; null: only the resolved one is known. */
+  /**
+   * The scenario file as written, before random choices and overrides. Null if only the resolved
+   * scenario is known.
+   */
   readonly source: ScenarioSource | null;
   readonly commands: readonly (readonly [label: string, command: string])[];
-  /** The clause's or claim's own words, by check and by clause. */
   readonly nodes: readonly RecordedNode[];
-  /** `orders-0`, sorted by topic and number. */
+  /** Names such as `orders-0`, sorted by topic and number. */
   readonly partitions: readonly string[];
   readonly focus: Moment;
-  /** Moments worth a jump: what led to the finding, in order of time. */
+  /** The events around the finding that the page can jump to, in time order. */
   readonly moments: readonly Moment[];
   readonly faults: readonly RecordedFault[];
   readonly facts: readonly RecordedFact[];
-  /** Values of records, errors; columns hold positions in it. */
+  /** Record values and error names. Columns refer to them by index. */
   readonly strings: readonly string[];
   readonly batches: BatchColumns;
   readonly log: LogColumns;
   readonly sends: SendColumns;
   readonly polls: PollColumns;
-  /** Absent where no group committed anything. */
+  /** Absent if no group committed an offset. */
   readonly commits?: CommitColumns;
   readonly zookeeper: RecordedZooKeeper;
   readonly window: RecordedWindow;
 }
 
-/** Plain values of a scenario file. */
+/** The parsed contents of a scenario file. */
 export interface ScenarioSource {
   readonly [field: string]: unknown;
 }
@@ -53,7 +58,7 @@ export type RecordedTrial = Omit<TrialResult, "history">;
 export interface RecordedNode {
   readonly name: string;
   readonly group: string;
-  /** What else its process is. */
+  /** The node's second role, if it is both a broker and a controller. */
   readonly also?: { readonly name: string; readonly group: string };
 }
 
@@ -67,11 +72,11 @@ export interface RecordedFault {
   readonly description: string;
   readonly targets: readonly string[];
   readonly from: number;
-  /** null: an instant, or until the end of the trial. */
+  /** Null if the fault was instantaneous or lasted until the end of the trial. */
   readonly to: number | null;
 }
 
-/** One observation in full: [at, node, observation, mark and words when it is a transition]. */
+/** One observation in full. Only transitions have a mark and a description. */
 export type RecordedFact = readonly [
   at: number,
   node: number,
@@ -80,20 +85,23 @@ export type RecordedFact = readonly [
   description?: string,
 ];
 
-/** Batches as leaders stamped them; all replicas that append one share its number. */
+/** Batches as their leaders wrote them. Every replica that appends a batch refers to the same row. */
 export interface BatchColumns {
   readonly partition: readonly number[];
   readonly baseOffset: readonly number[];
   readonly epoch: readonly number[];
   readonly count: readonly number[];
-  /** Position in `strings` of each record's value, all batches in a row; -1: null. Differences. */
+  /**
+   * Each record's value as an index into `strings`, or -1 for null. Concatenated over all batches,
+   * and delta-encoded.
+   */
   readonly values: readonly number[];
 }
 
-/** What `code` says in the log columns. */
+/** The values of `LogColumns.change`. */
 export const LogChange = { Append: 0, HighWatermark: 1, Truncate: 2, Load: 3 } as const;
 
-/** Changes of replicas' logs, in the order in which they happened. */
+/** Changes to the replicas' logs, in time order. */
 export interface LogColumns {
   readonly at: readonly number[];
   /** node * number of partitions + partition. */
@@ -105,37 +113,37 @@ export interface LogColumns {
 
 export const SendOutcome = { Open: 0, Ok: 1, Fail: 2, Indeterminate: 3 } as const;
 
-/** One row per record that a producer sent, in the order of the first transmission. */
+/** One row per record that a producer sent, in order of first attempt. */
 export interface SendColumns {
   readonly at: readonly number[];
   readonly node: readonly number[];
   readonly partition: readonly number[];
   readonly value: readonly number[];
-  /** From the first transmission until the application learned; 0 while open. */
+  /** Time from the first attempt to the result, or 0 if there is no result yet. */
   readonly took: readonly number[];
   readonly outcome: readonly number[];
   readonly offset: readonly number[];
   readonly attempts: readonly number[];
-  /** Position in `strings`; -1: none. */
+  /** Index into `strings`, or -1 if there was no error. */
   readonly error: readonly number[];
 }
 
-/** One row per partition that a poll handed out. */
+/** One row per run of consecutive offsets that a poll returned. */
 export interface PollColumns {
   readonly at: readonly number[];
   readonly node: readonly number[];
   readonly partition: readonly number[];
   readonly first: readonly number[];
   readonly count: readonly number[];
-  /** As in batches, all rows in a row. */
+  /** Encoded like `BatchColumns.values`. */
   readonly values: readonly number[];
 }
 
-/** One row per partition whose offset a group has committed. */
+/** One row per partition in each offset commit. */
 export interface CommitColumns {
   readonly groups: readonly string[];
   readonly at: readonly number[];
-  /** Position in `groups`. */
+  /** Index into `groups`. */
   readonly group: readonly number[];
   readonly partition: readonly number[];
   readonly offset: readonly number[];
@@ -143,18 +151,18 @@ export interface CommitColumns {
 
 export interface RecordedZooKeeper {
   readonly txns: readonly (readonly [zxid: number, txn: Txn])[];
-  /** A server applied transactions up to this one. */
+  /** Each row says that, at this time, a server had applied all transactions up to `txn`. */
   readonly at: readonly number[];
   readonly node: readonly number[];
-  /** Position in `txns`; -1: it starts anew with nothing known. */
+  /** Index into `txns`, or -1 if the server starts from an empty state. */
   readonly txn: readonly number[];
 }
 
-/** Everything between two moments. */
+/** Every message and observation in a time range. */
 export interface RecordedWindow {
   readonly from: number;
   readonly to: number;
-  /** Names of message types; messages hold positions in it. */
+  /** Message type names. Messages refer to them by index. */
   readonly types: readonly string[];
   readonly messages: readonly RecordedMessage[];
   readonly observations: readonly (readonly [
@@ -167,12 +175,12 @@ export interface RecordedWindow {
 
 export type RecordedMessage = readonly [
   sentAt: number,
-  /** -1: it never arrived. */
+  /** -1 if the message never arrived. */
   arrivedAt: number,
   from: number,
   to: number,
   type: number,
-  /** Partitions that it is about. */
+  /** The partitions that the message mentions. */
   partitions: readonly number[],
   body: unknown,
 ];

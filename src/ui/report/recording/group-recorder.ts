@@ -1,4 +1,4 @@
-/** What groups committed, as columns: each acknowledged commit would be a fact of its own otherwise. */
+/** Records successful offset commits as columns, because there are too many to store as facts. */
 import type { OffsetCommitAnswered } from "../../../model/kafka/coordinator/observations.ts";
 import type { Observation } from "../../../sim/index.ts";
 import { DeltaColumn } from "./columns.ts";
@@ -16,7 +16,7 @@ export class GroupRecorder {
     this.#partitions = partitions;
   }
 
-  /** True for what is kept here, and need not be kept as a fact. */
+  /** Returns true if the observation was recorded here, so that it need not be stored as a fact. */
   took(observation: Observation, at: number): boolean {
     if (observation.kind !== "OffsetCommitAnswered") return false;
     const fact = observation as OffsetCommitAnswered;

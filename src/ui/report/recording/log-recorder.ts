@@ -1,4 +1,4 @@
-/** Records what happens per record: logs of replicas, sends and polls, as columns of integers. */
+/** Records per-record events as integer columns: log changes, sends and polls. */
 import type {
   RecordAcknowledged,
   RecordFailed,
@@ -65,10 +65,10 @@ export class LogRecorder {
     count: [] as number[],
     values: new DeltaColumn(),
   };
-  /** Rows of sends whose outcome is open, by what tells a record from others, and their times. */
+  /** The row and start time of each send that has no result yet, keyed by `keyOf`. */
   readonly #open = new Map<string, { readonly row: number; readonly at: number }>();
 
-  /** `partitions` are all names, such as `orders-0`. */
+  /** `partitions` lists the names of all partitions, such as `orders-0`. */
   constructor(observers: Observers, partitions: readonly string[]) {
     this.#partitions = partitions;
     partitions.forEach((name, i) => {
@@ -103,7 +103,7 @@ export class LogRecorder {
     observers.on<RecordsPolled>("RecordsPolled", (fact, node, at) => this.#polled(fact, node, at));
   }
 
-  /** -1: not one of the scenario's. */
+  /** Returns the partition's index, or -1 if the scenario does not define it. */
   partition({ topic, partition }: OfPartition): number {
     return this.#partitionNumbers.get(topic)?.[partition] ?? -1;
   }
@@ -162,7 +162,7 @@ export class LogRecorder {
     error: string | null,
   ): void {
     const open = this.#open.get(keyOf(fact));
-    // Failed before it was ever transmitted: no row to end.
+    // A record that failed before its first attempt has no row.
     if (open === undefined) return;
     const { row } = open;
     this.#open.delete(keyOf(fact));
@@ -172,7 +172,7 @@ export class LogRecorder {
     this.#sends.error[row] = this.strings.position(error);
   }
 
-  /** One row per run of offsets: compaction leaves gaps. */
+  /** Adds one row per run of consecutive offsets, because compaction leaves gaps. */
   #polled(fact: RecordsPolled, node: number, at: number): void {
     const { offsets, records } = fact;
     const { count } = this.#polls;

@@ -1,4 +1,4 @@
-/** What a recording holds is what happened: the same run, every append, every message of the window. */
+/** Tests that a recording matches the trial: the same run, every append, and the window's messages. */
 import { describe, expect, it } from "vitest";
 import { findScenario, parseSource } from "../../../campaign/library.ts";
 import type { LogAppended } from "../../../model/kafka/observations.ts";
@@ -19,16 +19,16 @@ const tool = { version: "0", build: "test" };
 describe("a recording", () => {
   const recording = recordTrial({ trial: trial(), tool, overrides: [], commands: [] });
 
-  it("does not change what it records", () => {
+  it("does not change the trial", () => {
     const { fingerprint } = runTrial(trial());
     expect(recording.trial.fingerprint).toBe(fingerprint);
   });
 
-  it("survives JSON", () => {
+  it("survives a JSON round trip", () => {
     expect(JSON.parse(JSON.stringify(recording))).toEqual(recording);
   });
 
-  it("holds every append, with its time, replica and records", () => {
+  it("contains every append, with its time, replica and records", () => {
     const appended: string[] = [];
     runTrial({
       ...trial(),
@@ -64,12 +64,12 @@ describe("a recording", () => {
     expect(recorded).toEqual(appended);
   });
 
-  it("holds as many acknowledged sends as the trial counts", () => {
+  it("contains as many acknowledged sends as the trial counts", () => {
     const ok = recording.sends.outcome.filter((outcome) => outcome === 1).length;
     expect(ok).toBe(recording.trial.counts.acknowledged);
   });
 
-  it("holds messages that arrive after they were sent, around the finding", () => {
+  it("contains the messages around the finding, each arriving after it was sent", () => {
     const { from, to, messages } = recording.window;
     expect(messages.length).toBeGreaterThan(500);
     expect(recording.focus.at).toBe(recording.trial.outside[0]?.at);
@@ -80,13 +80,13 @@ describe("a recording", () => {
     }
   });
 
-  it("names the moments that led to the finding, and what became of it", () => {
+  it("lists the events before and after the finding", () => {
     const words = recording.moments.map(({ description }) => description).join("; ");
     expect(words).toMatch(/with a shorter log/);
     expect(words).toMatch(/truncates orders-0 \d+ → \d+/);
   });
 
-  it("records another window when asked, in one run", () => {
+  it("records a given window in a single run", () => {
     const known = { at: 5_000_000, description: "the cursor" };
     const limits = { focus: 5_000_000, before: 1e6, after: 1e6, itemsBefore: 100, itemsAfter: 100 };
     const options = { trial: trial(), tool, overrides: [], commands: [], window: limits, known };
@@ -101,7 +101,7 @@ describe("a trace for Perfetto", () => {
   const recording = recordTrial({ trial: trial(), tool, overrides: [], commands: [] });
   const { traceEvents } = perfettoTrace(recording);
 
-  it("begins and ends every flow once, later than it began", () => {
+  it("starts and ends every flow once, in that order", () => {
     const begun = new Map(traceEvents.filter(({ ph }) => ph === "s").map((e) => [e["id"], e.ts]));
     const ended = traceEvents.filter(({ ph }) => ph === "f");
     expect(ended.length).toBe(begun.size);
@@ -110,7 +110,7 @@ describe("a trace for Perfetto", () => {
     }
   });
 
-  it("has slices with a time and a length, and a name for every process", () => {
+  it("gives every slice a time and a duration, and every process a name", () => {
     const named = new Set(
       traceEvents.filter(({ name }) => name === "process_name").map(({ pid }) => pid),
     );

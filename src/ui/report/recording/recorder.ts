@@ -1,8 +1,9 @@
 /**
  * Runs a trial and records it for a report.
  *
- * A trial is deterministic, so it is run twice: first to learn which moment matters, then to record all
- * of it with the messages around that moment. Platform-neutral: the same code records in the page.
+ * Because trials are deterministic, this runs twice: once to find the most relevant moment (the
+ * focus), and once to record everything, including the messages around the focus. The same code
+ * runs in the browser.
  */
 import type { FaultObservation } from "../../../faults/observations.ts";
 import type { BecameLeader, LogTruncated } from "../../../model/kafka/observations.ts";
@@ -12,10 +13,10 @@ import type { LeaderAndIsrRequest } from "../../../protocol/messages/control.ts"
 import type { Override } from "../../../scenario/overrides.ts";
 import type { MessageTap, Service } from "../../../sim/index.ts";
 import type { ToolVersion } from "../../../trial/failure-file.ts";
-import { isCustomCheck, mainFinding } from "../../../trial/summary/headline.ts";
-import { summarize } from "../../../trial/summary/summary.ts";
 import type { TrialResult } from "../../../trial/result.ts";
 import { faultWords } from "../../../trial/summary/format-fault.ts";
+import { isCustomCheck, mainFinding } from "../../../trial/summary/headline.ts";
+import { summarize } from "../../../trial/summary/summary.ts";
 import { runTrial, type Trial, type TrialOptions } from "../../../trial/trial.ts";
 import { Board } from "../log/board.ts";
 import { transitionOf } from "../log/transition.ts";
@@ -26,7 +27,7 @@ import { LogRecorder } from "./log-recorder.ts";
 import { USUAL_WINDOW, type WindowLimits } from "./window-limits.ts";
 import { WindowRecorder } from "./window-recorder.ts";
 
-/** Kinds that come per record or per transaction: columns hold them, not facts. */
+/** High-volume observation kinds, which are not stored as facts. */
 const PER_RECORD = new Set([
   "LogAppended",
   "HighWatermarkMoved",
@@ -42,22 +43,22 @@ const PER_RECORD = new Set([
   "ZkApplied",
   "ZkClientAnswer",
 ]);
-/** So many turning points are offered. */
+/** How many turning points to offer before and after the finding. */
 const MOMENTS_MAX = 4;
 const MOMENTS_AFTER = 3;
-/** So long after the finding, what becomes of the partition still belongs to it. */
+/** Events up to this long after the finding still count as related to it. */
 const AFTERMATH = 30_000_000;
 
 export interface RecordingOptions {
   readonly trial: TrialOptions;
   readonly tool: ToolVersion;
   readonly overrides: readonly Override[];
-  /** The scenario as written, so that the page can draw it again under another seed. */
+  /** The scenario as written, so that the page can resolve it with another seed. */
   readonly source?: ScenarioSource | null;
   readonly commands: readonly (readonly [label: string, command: string])[];
-  /** Instead of the moment that matters and the usual extent around it. */
+  /** Overrides the focus and the default size of the window. */
   readonly window?: WindowLimits;
-  /** The moment that matters, when it is known: saves the first of the two runs. */
+  /** The focus, if it is already known. This saves the first run. */
   readonly known?: Moment;
 }
 
@@ -87,7 +88,7 @@ export function recordTrial(options: RecordingOptions): Recording {
   };
 }
 
-/** The moment that matters, as far as a result tells it. */
+/** Returns the best focus that can be found from a result alone. */
 export function momentOfResult(result: TrialResult): Moment {
   return new Scout().judge(result).focus;
 }
@@ -106,11 +107,11 @@ function scout(options: TrialOptions): { focus: Moment; moments: Moment[] } {
 
 interface TurningPoint extends Moment {
   readonly partition: string;
-  /** Offsets from here on are concerned. */
+  /** The lowest affected offset. */
   readonly offset: number;
 }
 
-/** Looks for the moments that matter: where logs were cut and leaders elected behind others. */
+/** Finds turning points: log truncations and leader elections. */
 class Scout {
   readonly #points: TurningPoint[] = [];
 
@@ -150,7 +151,7 @@ class Scout {
       const chaos = result.phases.find(({ name }) => name === "chaos");
       const focus =
         fault === undefined
-          ? { at: chaos?.from ?? 0, description: "load begins" }
+          ? { at: chaos?.from ?? 0, description: "load starts" }
           : { at: fault.at, description: `first fault: ${faultWords(fault)}` };
       return { focus, moments: [focus] };
     }
@@ -158,7 +159,7 @@ class Scout {
     const partition =
       finding.topic === undefined ? null : `${finding.topic}-${finding.partition ?? 0}`;
     const offset = finding.offset ?? Number.POSITIVE_INFINITY;
-    // What an application makes of its records goes wrong when a fault strikes, not when a leader changes.
+    // A custom check tests an application, so faults explain its failure better than elections do.
     const about = isCustomCheck(finding)
       ? result.plan.faults
           .map((fault) => ({ at: fault.at, description: faultWords(fault) }))
@@ -175,7 +176,7 @@ class Scout {
       seen,
       ...later.slice(0, MOMENTS_AFTER).map(words),
     ];
-    // A checker sees the loss when all is over: what caused it is more telling.
+    // A checker only sees a loss at the end of the trial, so focus on the cause instead.
     const late = result.phases.find(({ name }) => name === "heal")?.from ?? result.virtualMicros;
     const cause = points[points.length - 1];
     const focus =
@@ -186,7 +187,7 @@ class Scout {
   }
 }
 
-/** Listens to one run and keeps what a report needs. */
+/** Subscribes to one run, and keeps what a report needs. */
 class TrialRecorder {
   readonly #trial: Trial;
   readonly #partitions: string[];
@@ -246,7 +247,10 @@ class TrialRecorder {
     this.#applied.txn.push(number);
   }
 
-  /** A server's state was replaced: by what it holds of the transactions known. */
+  /**
+   * Records that a server loaded a snapshot, as the last known transaction that the snapshot
+   * includes.
+   */
   #restore(observation: object, node: number, at: number): void {
     const { zxid } = observation as { zxid: number };
     let number = -1;
@@ -268,7 +272,10 @@ class TrialRecorder {
     if (open !== undefined) open.to = at;
   }
 
-  /** What a controller believes shows in what it tells: kept for the whole trial, it is rare. */
+  /**
+   * Records a LeaderAndIsr request, which reveals the controller's view. These are rare enough to
+   * keep all.
+   */
   #reported(to: number, node: number, request: LeaderAndIsrRequest): void {
     const partitions = request.topicStates.flatMap(({ topicName, partitionStates }) =>
       partitionStates.map(({ partitionIndex, leader, leaderEpoch, isr, partitionEpoch }) => ({
@@ -305,7 +312,7 @@ class TrialRecorder {
   }
 }
 
-/** Passes on, and picks out what controllers tell. */
+/** Forwards messages to the next tap, and reports LeaderAndIsr requests. */
 class ControllerTap implements MessageTap {
   readonly #next: MessageTap;
   readonly #reported: (to: number, from: number, request: LeaderAndIsrRequest) => void;

@@ -1,12 +1,12 @@
-/** How much is recorded around a moment. */
+/** The size of the window that is recorded around a moment. */
 
 export interface WindowLimits {
-  /** The moment that matters. */
+  /** The time on which the window is centered. */
   readonly focus: number;
-  /** Microseconds before and after it, at most. */
+  /** Maximum microseconds before and after the focus. */
   readonly before: number;
   readonly after: number;
-  /** Items before and after it, at most. */
+  /** Maximum number of messages and observations before and after the focus. */
   readonly itemsBefore: number;
   readonly itemsAfter: number;
 }

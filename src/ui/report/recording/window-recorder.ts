@@ -1,8 +1,9 @@
 /**
- * Records every message and observation around one moment: the last so many before it, some after.
+ * Records a bounded number of messages and observations before and after one moment.
  *
- * Keeps what the model states (immutable) and turns it into data only at the end. Messages are known
- * by identity: what a service sends twice as the same object arrives in the order of sending.
+ * The model's objects are immutable, so they are kept by reference and only converted to plain data
+ * at the end. Messages are matched by identity. If one object is sent twice, arrivals are matched
+ * in sending order.
  */
 import type { Frame } from "../../../model/protocol/frame.ts";
 import {
@@ -19,7 +20,7 @@ import type { WindowLimits } from "./window-limits.ts";
 class Item {
   readonly at: number;
   readonly node: number;
-  /** null: a message. */
+  /** Null if the item is a message. */
   readonly observation: Observation | null;
   readonly to: number;
   readonly service: Service<unknown> | null;
@@ -49,7 +50,7 @@ export class WindowRecorder implements MessageTap {
   #items: Item[] = [];
   #start = 0;
   #after = 0;
-  /** Messages of the window under way, by identity. */
+  /** The window's in-flight messages, by identity. */
   readonly #underWay = new Map<unknown, Item[]>();
 
   constructor(world: World, limits: WindowLimits) {
@@ -102,7 +103,7 @@ export class WindowRecorder implements MessageTap {
     this.#start = 0;
   }
 
-  /** `partitionOf` gives the number of a partition, -1 for one that is not recorded. */
+  /** `partitionOf` returns a partition's index, or -1 if it is not recorded. */
   window(partitionOf: (topic: string, partition: number) => number): RecordedWindow {
     const items = this.#items.slice(this.#start);
     const types: string[] = [];
@@ -137,12 +138,12 @@ export class WindowRecorder implements MessageTap {
   }
 }
 
-/** `Fetch.request`, `proposal`, `getData.request`, `notification`. */
+/** For example `Fetch.request`, `proposal` or `notification`. */
 function typeName(service: Service<unknown>, message: unknown): string {
   return service.typeOf(message);
 }
 
-/** Topics and partitions that a body of Kafka's protocol speaks of, wherever they are in it. */
+/** Finds all partitions that a Kafka request or response mentions, at any depth. */
 function findPartitions(
   body: unknown,
   partitionOf: (topic: string, partition: number) => number,
@@ -172,7 +173,7 @@ function findPartitions(
 const ITEMS_MAX = 40;
 const DEPTH_MAX = 9;
 
-/** Plain data for JSON; long lists are cut with a word about it. */
+/** Converts a value to plain data for JSON. Long lists are truncated, with a count of the rest. */
 function plain(value: unknown, depth: number): unknown {
   if (typeof value !== "object" || value === null) return value;
   if (depth > DEPTH_MAX) return "...";

@@ -1,10 +1,11 @@
 /** The tables on a campaign's screen: lost records by cause, and results by scenario. */
+import { stripVTControlCharacters } from "node:util";
 import Table from "cli-table3";
 import type { CampaignSummary, LossTotal } from "../../../campaign/summary.ts";
 import { worstStatus } from "../../../trial/status.ts";
 import { briefly } from "../../../trial/summary/format-outcome.ts";
 import { colored } from "./summary-lines.ts";
-import { grouped, NO_BORDERS, type Paint, plural } from "./text.ts";
+import { grouped, NO_BORDERS, type Paint, plural, screenWidth } from "./text.ts";
 
 function tableLines(
   columns: { readonly [head: string]: "left" | "right" },
@@ -39,7 +40,18 @@ export function lossTable(losses: readonly LossTotal[], limit: number, colors: P
     const records = rest.reduce((sum, loss) => sum + loss.records, 0);
     rows.push([grouped(records), "", plural(rest.length, "other cause"), ""]);
   }
-  return tableLines({ Lost: "right", Status: "left", Cause: "left", Example: "left" }, rows);
+  const columns = { Lost: "right", Status: "left", Cause: "left" } as const;
+  const wide = tableLines({ ...columns, Example: "left" }, rows);
+  if (wide.every((line) => stripVTControlCharacters(line).length <= screenWidth())) return wide;
+  // There is no room for a fourth column, so each example goes below its cause.
+  return tableLines(
+    columns,
+    rows.map(([records = "", status = "", ...rest]) => [
+      records,
+      status,
+      rest.join("\n  ").trimEnd(),
+    ]),
+  );
 }
 
 export function scenarioTable({ scenarios }: CampaignSummary, colors: Paint): string[] {

@@ -3,7 +3,7 @@ import type { Finding } from "../../../checks/finding.ts";
 import type { NemesisDraw } from "../../../faults/nemesis.ts";
 import { formatTime } from "../../../sim/index.ts";
 import type { ToolVersion } from "../../../trial/failure-file.ts";
-import type { OutsideFinding, TrialResult } from "../../../trial/result.ts";
+import type { TrialResult } from "../../../trial/result.ts";
 import { formatSkipped } from "../../../trial/summary/format-coverage.ts";
 import { availableWords, briefly, latencyWords } from "../../../trial/summary/format-outcome.ts";
 import { formatBug } from "../../../trial/summary/summary.ts";
@@ -33,7 +33,7 @@ export function detailLines(result: TrialResult, details: Details, colors: Paint
   const { coverage, scenario } = result;
   return [
     ...section("VIOLATIONS", violationLines(result, details.replicas, colors)),
-    ...section("WAIVED FINDINGS", waivedLines(result.outside, colors)),
+    ...section("WAIVED FINDINGS", waivedLines(result, colors)),
     ...section("STREAMS", streamLines(result.streams)),
     ...section("TRANSFERS", transferLines(result.transfers)),
     ...groupLines(result.groups ?? [], colors),
@@ -58,11 +58,15 @@ function groupBy<Item>(list: readonly Item[], keyOf: (item: Item) => string): [I
   return [...groups.values()];
 }
 
+function formatTotal({ findings }: TrialResult, check: string): string {
+  const count = findings[check] ?? 1;
+  return count > 1 ? ` (${grouped(count)} findings)` : "";
+}
+
 function violationLines(result: TrialResult, replicas: readonly string[], colors: Paint): string[] {
   return groupBy<Finding>(result.violations, ({ check }) => check).flatMap(
     ([first, ...others], i) => {
-      const count = result.findings[first.check] ?? 1;
-      const total = count > 1 ? ` (${grouped(count)} findings)` : "";
+      const total = formatTotal(result, first.check);
       const further = others.slice(0, FURTHER_FINDINGS);
       return [
         `  ${colors.red(first.check)} at ${formatTime(first.at, 6)}${total}`,
@@ -78,12 +82,17 @@ function violationLines(result: TrialResult, replicas: readonly string[], colors
   );
 }
 
-function waivedLines(outside: readonly OutsideFinding[], colors: Paint): string[] {
+function waivedLines(result: TrialResult, colors: Paint): string[] {
+  const { outside, violations } = result;
+  const all: readonly Finding[] = [...violations, ...outside];
   return groupBy(outside, ({ waiver, bug }) => `${waiver} ${bug?.name}`).flatMap((findings) => {
     const { waiver, clause, bug, reason, because } = findings[0];
-    const checks = groupBy(findings, ({ check }) => check).map(
-      ([{ check, at, observed }]) => `${check} at ${formatTime(at)}: ${observed}`,
-    );
+    const checks = groupBy(findings, ({ check }) => check).map((same) => {
+      const { check, at, observed } = same[0];
+      // Totals are kept per check, so they only apply if this waiver covers every listed finding.
+      const coversAll = all.filter((one) => one.check === check).length === same.length;
+      return `${check} at ${formatTime(at)}${coversAll ? formatTotal(result, check) : ""}: ${observed}`;
+    });
     return [
       `  ${colors.yellow(waiver)} (${clause})`,
       bug === undefined

@@ -62,7 +62,7 @@ function timesWord(times: number): string {
 
 function lifeLines(life: Life, ordinal: string, colours: Paint): string[] {
   const { batch } = life;
-  const title = ordinal === "" ? "THE RECORD" : `${ordinal} LIFE`;
+  const title = ordinal === "" ? "THE RECORD" : `${ordinal} RECORD`;
   const what = life.isControl ? "a control record" : (life.value ?? "no value");
   const lines = [`${colours.bold(title)}  ${what}`];
   if (!life.isControl) {

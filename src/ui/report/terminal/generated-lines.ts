@@ -3,7 +3,9 @@ import type { Drawn } from "../../../scenario/draw.ts";
 import { field } from "./fields.ts";
 
 export function generatedLines(drawn: readonly Drawn[]): string[] {
-  if (drawn.length === 0) return [];
-  const settings = drawn.map(({ path, value }) => `${path}=${JSON.stringify(value)}`);
-  return [field("Generated", settings.join(" "))];
+  // Generated faults are listed with the plan.
+  const settings = drawn
+    .filter(({ path }) => path !== "faults")
+    .map(({ path, value }) => `${path}=${JSON.stringify(value)}`);
+  return settings.length === 0 ? [] : [field("Generated", settings.join(" "))];
 }

@@ -1,4 +1,4 @@
-/** Stories of real trials: in order, about one partition, from the begin of the load to the finding. */
+/** Tests the narrative of a real trial: one partition's events in order, up to the finding. */
 import { describe, expect, test } from "vitest";
 import { resolveScenario } from "../../../scenario/scenario.ts";
 import { parseScenarioFile } from "../../../scenario/scenario-file.ts";
@@ -22,7 +22,7 @@ faults:
   - { kill: b1, at: 3s, for: 2s }
 `;
 
-describe("the story of a loss [C-8]", () => {
+describe("the narrative of a loss [C-8]", () => {
   const scenario = resolveScenario(parseScenarioFile(TEXT, "lost.yaml"), "1");
   const trial = { scenario, seed: "1", variant: null };
   const finding = runTrial(trial).outside.find(
@@ -33,17 +33,17 @@ describe("the story of a loss [C-8]", () => {
   const lines = storyLines({ trial, finding, clause, because });
   const text = lines.join("\n");
 
-  test("tells sending, the lone commit, the acknowledgement, the crash, the election, in order", () => {
+  test("lists the send, the commit, the acknowledgment, the crash and the election in order", () => {
     const marks = [
       'p1 sends "p1:k1:0"',
       'b1 appends "p1:k1:0" at offset 0 in epoch 0',
-      "the ISR is b1 now",
+      "the ISR is now b1",
       "b1 commits offset 0",
-      "p1 is told that",
+      "p1 receives the acknowledgment",
       "FAULT: kill b1 for 2s",
-      "b2 leads from epoch",
-      "the claim",
-      "outside  C-8: unclean election is enabled",
+      "b2 becomes leader in epoch",
+      "guarantee",
+      "waived  C-8: broker 2 was not in the ISR",
     ];
     let at = -1;
     for (const mark of marks) {
@@ -53,7 +53,7 @@ describe("the story of a loss [C-8]", () => {
     }
   });
 
-  test("times do not go back, and nothing is told twice", () => {
+  test("times never decrease, and no event appears twice", () => {
     const times = [...text.matchAll(/^ +([\d.]+)s {2}\S/gm)].map((match) => Number(match[1]));
     expect(times).toEqual([...times].sort((a, b) => a - b));
     const reported = lines.filter((line) => /^ +[\d.]+s/.test(line));

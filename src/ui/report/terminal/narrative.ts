@@ -129,7 +129,7 @@ function reasonLines({ trial, finding, clause, because }: StoryOptions): string[
     line("seen", `${formatTime(finding.at)}: ${finding.observed}`),
   ];
   if (clause !== null) {
-    lines.push(line("outside", `${clause}: ${because ?? "Kafka does not guarantee this here"}`));
+    lines.push(line("waived", `${clause}: ${because ?? "Kafka does not guarantee this here"}`));
   } else {
     if (variant != null) {
       const description = VARIANTS[variant as VariantId]?.description ?? "";
