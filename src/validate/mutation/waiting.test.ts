@@ -10,9 +10,9 @@ const SHOWN = {
   "member-gives-up-joining": 1_000_003,
   "expelled-member-does-not-return": 1_000_029,
   "coordinator-looked-for-once": 1_000_003,
-  "static-member-not-stored": 1_000_017,
+  "static-member-not-stored": 18,
   "failed-transition-stays-pending": 1_000_003,
-  "transactions-loaded-once": 1_000_002,
+  "transactions-loaded-once": 15,
   "refused-marker-forgotten": 1_000_002,
   "lost-fetch-awaited": 1_000_014,
   "dead-broker-unnoticed-at-failover": 1_000_092,
@@ -61,6 +61,8 @@ nemesis: { kinds: [latency], intensity: low }
 `;
   const trial = { scenario: resolveScenario(parseScenarioFile(text, "a.yaml"), "1"), seed: "1" };
   const { violations } = runTrial({ ...trial, variant: "aborted-offsets-stay-pending" });
-  expect(violations[0]?.observed).toMatch(/^s\d cannot read in-\d: UNSTABLE_OFFSET_COMMIT/);
+  expect(violations[0]?.observed).toMatch(
+    /^s\d still cannot read in-\d after \S+: UNSTABLE_OFFSET_COMMIT/,
+  );
   expect(runTrial(trial).violations).toEqual([]);
 });

@@ -68,7 +68,8 @@ class Metadata {
     const { replicas = before.replicas, isr = before.isr, leader = before.leader } = record;
     this.#partitions.set(key, { replicas, isr, leader });
     const name = `partition ${record.partitionId} of topic ${record.topicId}`;
-    // Canceling a reassignment can remove the whole ISR. The first replica then replaces it, even if fenced [ELR-10].
+    // Canceling a reassignment can remove the whole ISR. The first replica then replaces it, even if
+    // fenced [ELR-10].
     const isReset = !before.isr.some((id) => replicas.includes(id));
     const chosen = isReset ? [] : isr.filter((id) => !before.isr.includes(id));
     if (leader >= 0 && leader !== before.leader) chosen.push(leader);
