@@ -38,6 +38,8 @@ class Metadata {
   readonly #partitions = new Map<string, Partition>();
   /** The highest metadata offset in the heartbeats of each broker epoch. */
   readonly reported = new Map<number, number>();
+  /** The broker that the current batch unfences, or -1. */
+  unfenced = -1;
 
   /** Applies a record. Returns undefined if no rule covers it, and null if it obeys the rules. */
   apply(record: MetadataRecord, offset: number): string | null | undefined {
@@ -52,6 +54,7 @@ class Metadata {
       if (broker?.brokerEpoch !== brokerEpoch) {
         return `the controller changed the registration of broker ${brokerId} in stale broker epoch ${brokerEpoch}`;
       }
+      if (fenced === false) this.unfenced = brokerId;
       broker.fenced = fenced ?? broker.fenced;
       broker.inControlledShutdown = record.inControlledShutdown ?? broker.inControlledShutdown;
       const applied = this.reported.get(brokerEpoch) ?? -1;
@@ -76,6 +79,8 @@ class Metadata {
     for (const id of chosen) {
       const broker = this.brokers.get(id);
       if (broker !== undefined && !broker.fenced && !broker.inControlledShutdown) continue;
+      // A delayed heartbeat can unfence a broker after its shutdown, and unfencing elects it [BRK-8].
+      if (id === this.unfenced) continue;
       const state =
         broker === undefined ? "unregistered" : broker.fenced ? "fenced" : "shutting down";
       return `broker ${id} ${id === leader ? "was elected leader" : "joined the ISR"} of ${name} while ${state}`;
@@ -111,6 +116,7 @@ function watchDecisions({ observers, kafka, check }: CheckContext): void {
     evaluate(rule, at, problem);
   });
   kafka.view.quorum.onCommitted(({ baseOffset, records }, at) => {
+    metadata.unfenced = -1;
     for (const [i, record] of records.entries()) {
       const problem = metadata.apply(record, baseOffset + i);
       if (problem !== undefined && isModel && isIntact) evaluate(rule, at, problem);
