@@ -14,7 +14,7 @@ const VARIANT = "acknowledge-before-commit";
 const SCENARIO = "jepsen-2013";
 const SEED = "7";
 
-export async function singCanary(runner: BatchRunner, cwd: string): Promise<Canary> {
+export async function runCanary(runner: BatchRunner, cwd: string): Promise<Canary> {
   const seeds = [{ seed: SEED, verify: false, known: false }];
   const source = findScenario(SCENARIO, cwd);
   const trials = { scenario: 0, source, variant: VARIANT, seeds, verdictOnly: true };

@@ -3,7 +3,7 @@ import { appendFileSync, existsSync, statSync, writeFileSync } from "node:fs";
 import { basename, resolve } from "node:path";
 import { UsageError } from "../util/usage-error.ts";
 import { readJournalHeader, readJournalTrials, type WrittenHeader } from "./journal.ts";
-import { parseShard, shardWords } from "./shard.ts";
+import { formatShard, parseShard } from "./shard.ts";
 import { eachLine } from "./text-file.ts";
 
 export interface Merged {
@@ -55,7 +55,7 @@ export function mergeJournals(names: readonly string[], cwd: string, path: strin
   }
   const given = new Set(parts.map((part) => part.header.shard));
   const of = shard === undefined || shard === null ? 0 : parseShard(shard).of;
-  const all = Array.from({ length: of }, (_, i) => shardWords({ number: i + 1, of }));
+  const all = Array.from({ length: of }, (_, i) => formatShard({ number: i + 1, of }));
   return { missing: all.filter((one) => !given.has(one)), header };
 }
 

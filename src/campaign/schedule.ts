@@ -27,7 +27,7 @@ export interface CampaignScenario {
 /** Target duration of a batch: long enough to amortize messaging, short enough for smooth progress. */
 const BATCH_MS = 20;
 /** Target duration of a batch for remote workers, where messaging costs more. */
-export const FAR_BATCH_MS = 500;
+export const REMOTE_BATCH_MS = 500;
 const BATCH_SEEDS_MAX = 200;
 /** Estimated duration of a trial before any has run. */
 const FIRST_GUESS_MS = 50;

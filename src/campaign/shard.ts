@@ -15,7 +15,7 @@ export function parseShard(text: string): Shard {
   throw new UsageError(`--shard ${text}: expected a shard such as 3/10, from 1/10 to 10/10`);
 }
 
-export function shardWords({ number, of }: Shard): string {
+export function formatShard({ number, of }: Shard): string {
   return `${number}/${of}`;
 }
 

@@ -18,7 +18,7 @@ export interface Cut {
 }
 
 /** Returns null if the failure cannot be shrunk. */
-export function cutDown({ failure, budgetMs }: CutTask): Cut | null {
+export function shrinkFailure({ failure, budgetMs }: CutTask): Cut | null {
   const { scenario, drawn, seed, variant, plan, violations, inputs } = parseFailureFile(
     failure,
     "",

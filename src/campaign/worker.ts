@@ -4,7 +4,7 @@ import { ScenarioError } from "../scenario/scenario-error.ts";
 import type { TrialOptions } from "../trial/trial.ts";
 import { type HuntResult, type HuntTask, hunt } from "./hunt.ts";
 import { runBatch } from "./run-batch.ts";
-import { type Cut, type CutTask, cutDown } from "./shrink-job.ts";
+import { type Cut, type CutTask, shrinkFailure } from "./shrink-job.ts";
 import type { Batch, TrialSummary } from "./task.ts";
 
 /** Errors lose their class when they cross threads, so an invalid file is returned as data. */
@@ -32,7 +32,7 @@ export default function work(
 ): WorkerAnswer | HuntResult | Cut | null | Promise<WorkerAnswer | Installation> {
   if ("install" in job) return install(job.install);
   if ("hunt" in job) return hunt(job.hunt);
-  if ("cut" in job) return cutDown(job.cut);
+  if ("cut" in job) return shrinkFailure(job.cut);
   return job.real === undefined ? answer(job) : onRealCode(job, job.real);
 }
 

@@ -6,7 +6,7 @@ import { inlineRunner } from "../campaign/runners.ts";
 import { Store } from "../campaign/store.ts";
 import { CampaignSummary } from "../campaign/summary.ts";
 import type { TrialSummary } from "../campaign/task.ts";
-import { Attendants } from "./background-jobs.ts";
+import { BackgroundJobs } from "./background-jobs.ts";
 import { TestFolder } from "./testing/captured.ts";
 
 const folder = new TestFolder();
@@ -25,7 +25,7 @@ async function campaign() {
       return { needs, scenario: "name: small\n", seed: "4" };
     },
   };
-  const attendants = new Attendants(runner, summary, store, { cwd: folder.path } as never);
+  const attendants = new BackgroundJobs(runner, summary, store, { cwd: folder.path } as never);
   for (const seed of ["1", "2"]) {
     const violations = [{ check: "LogMatching", at: 0, description: "", observed: "" }];
     const failureFile = JSON.stringify({ seed });

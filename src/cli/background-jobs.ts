@@ -1,7 +1,7 @@
 /** Background jobs that share a campaign's workers: the canary, and shrinking new kinds of failures. */
 import { existsSync, readFileSync } from "node:fs";
 import { dirname, join, relative, resolve } from "node:path";
-import { singCanary } from "../campaign/canary.ts";
+import { runCanary } from "../campaign/canary.ts";
 import { NEEDS_FILE, type Needs } from "../campaign/known-failures.ts";
 import type { Store } from "../campaign/store.ts";
 import type { CampaignSummary } from "../campaign/summary.ts";
@@ -22,7 +22,7 @@ interface KeptNeeds extends Needs {
   readonly build: string;
 }
 
-export class Attendants {
+export class BackgroundJobs {
   readonly #runner: BatchRunner;
   readonly #summary: CampaignSummary;
   readonly #store: Store;
@@ -39,7 +39,7 @@ export class Attendants {
 
   startCanary(): void {
     const { cwd } = this.#io;
-    const song = singCanary(this.#runner, cwd).then((canary) => {
+    const song = runCanary(this.#runner, cwd).then((canary) => {
       this.#summary.canary = canary;
     });
     this.#work.push(song);

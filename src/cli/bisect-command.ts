@@ -59,7 +59,7 @@ export async function bisectCommandLine(
       ],
       options,
     });
-    const words = shown === null ? "cannot be built" : shown ? `${check}` : "quiet";
+    const words = shown === null ? "cannot be built" : shown ? `${check}` : "passes";
     io.out(`  ${commit.id.slice(0, 9)}  ${words.padEnd(24)}  ${commit.subject}\n`);
     return shown;
   };
@@ -120,16 +120,16 @@ function between(git: ReturnType<typeof gitOf>, { good, bad }: BisectOptions): C
 
 /** Binary search, given that the last commit fails. Commits that cannot be built are skipped. */
 function search(commits: readonly Commit[], test: (commit: Commit) => boolean | null): Commit {
-  let [quiet, shows] = [-1, commits.length - 1];
+  let [good, shows] = [-1, commits.length - 1];
   const broken = new Set<number>();
   while (true) {
-    const left = commits.map((_, i) => i).filter((i) => i > quiet && i < shows && !broken.has(i));
+    const left = commits.map((_, i) => i).filter((i) => i > good && i < shows && !broken.has(i));
     const middle = left[Math.floor(left.length / 2)];
     if (middle === undefined) return commits[shows] as Commit;
     const shown = test(commits[middle] as Commit);
     if (shown === null) broken.add(middle);
     else if (shown) shows = middle;
-    else quiet = middle;
+    else good = middle;
   }
 }
 

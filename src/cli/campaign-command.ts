@@ -3,21 +3,26 @@ import { availableParallelism } from "node:os";
 import { Campaign } from "../campaign/campaign.ts";
 import { type JournalTrial, readJournalTrials } from "../campaign/journal.ts";
 import { createRunner, realRunner } from "../campaign/runners.ts";
-import { FAR_BATCH_MS, Schedule } from "../campaign/schedule.ts";
-import { shardWords } from "../campaign/shard.ts";
+import { REMOTE_BATCH_MS, Schedule } from "../campaign/schedule.ts";
+import { formatShard } from "../campaign/shard.ts";
 import { Store } from "../campaign/store.ts";
 import { CampaignSummary } from "../campaign/summary.ts";
 import { type BatchRunner, isFailure, type TrialSummary } from "../campaign/task.ts";
 import { TOOL } from "../campaign/version.ts";
 import { type CampaignTrial, campaignTrial } from "../ui/report/files/campaign-report.ts";
 import { campaignJson } from "../ui/report/files/json.ts";
-import { commandLines, overrideWords } from "../ui/report/terminal/commands.ts";
+import { commandLines, overrideArguments } from "../ui/report/terminal/commands.ts";
 import { settingLines } from "../ui/report/terminal/setting-lines.ts";
 import { plural, screenWidth, wrap } from "../ui/report/terminal/text.ts";
 import { UsageError } from "../util/usage-error.ts";
-import { Attendants } from "./background-jobs.ts";
-import { type CampaignPlan, type PlanOptions, planCampaign, rangeWords } from "./campaign-plan.ts";
-import { CampaignDemands } from "./campaign-requirements.ts";
+import { BackgroundJobs } from "./background-jobs.ts";
+import {
+  type CampaignPlan,
+  formatSeedRange,
+  type PlanOptions,
+  planCampaign,
+} from "./campaign-plan.ts";
+import { CampaignRequirements } from "./campaign-requirements.ts";
 import { failedLines, readFailOn, reportFailures } from "./ci-output.ts";
 import { Confirmation } from "./confirm.ts";
 import { ExitCode } from "./exit-code.ts";
@@ -26,7 +31,7 @@ import { jsonLine } from "./json.ts";
 import { readCount, readWorkers } from "./options.ts";
 import { type Output, outputOf, warnAboutStore } from "./output.ts";
 import { Progress } from "./progress.ts";
-import { forRealCode, type RealOptions, realCode, realWords } from "./real-option.ts";
+import { forRealCode, type RealOptions, realCode, realOverrides } from "./real-option.ts";
 
 export interface CampaignCommandOptions extends PlanOptions, RealOptions {
   /** Rerun the model's losses on real Kafka. */
@@ -56,7 +61,7 @@ interface Session {
   readonly options: CampaignCommandOptions;
   readonly store: Store;
   readonly summary: CampaignSummary;
-  readonly demands: CampaignDemands;
+  readonly requirements: CampaignRequirements;
   readonly confirmation: Confirmation | null;
   /** Only collected for `--report`. */
   readonly trials: CampaignTrial[];
@@ -80,7 +85,7 @@ export async function campaignCommandLine(
     options,
     store,
     summary: new CampaignSummary(scenarios),
-    demands: new CampaignDemands(readFailOn(plan.failOn), scenarios, variant),
+    requirements: new CampaignRequirements(readFailOn(plan.failOn), scenarios, variant),
     confirmation: options.confirm === true ? new Confirmation() : null,
     trials: [],
   };
@@ -94,13 +99,13 @@ export async function campaignCommandLine(
   }
   const journal = await runTrials(session, limits, io);
   await print(session, journal, kafka, outputOf(options, io));
-  return exitCodeOf(session.summary, session.demands);
+  return exitCodeOf(session.summary, session.requirements);
 }
 
 function count(session: Session, { trial, file }: JournalTrial, elapsedMs: number): void {
   if (session.options.report !== undefined) session.trials.push(campaignTrial(trial, elapsedMs));
   session.summary.add(trial, file);
-  session.demands.add(trial);
+  session.requirements.add(trial);
   session.confirmation?.add(trial);
 }
 
@@ -114,7 +119,7 @@ async function runTrials(
   const { scenarios, range, variant, shard, budgetMs, resumed } = plan;
   const { real = null } = plan.header;
   const { queue, runs = true, verdictOnly = false } = options;
-  const batchMs = queue === undefined ? {} : { batchMs: FAR_BATCH_MS };
+  const batchMs = queue === undefined ? {} : { batchMs: REMOTE_BATCH_MS };
   const schedule = new Schedule(scenarios, range, variant, {
     shard,
     verdictOnly,
@@ -128,13 +133,13 @@ async function runTrials(
   if (io.terminal && runs) io.err(`${wrap(`Running ${title}`, screenWidth(), 2)}\n\n`);
   const threads = runs ? Math.min(workers, schedule.total ?? workers) : 0;
   const runner = await (queue !== undefined
-    ? farRunner(queue, io)
+    ? remoteRunner(queue, io)
     : real !== null
       ? realRunner(threads)
       : createRunner(threads, { waits: bail === 1, isWatched: io.terminal }));
   const journal = resumed?.shown ?? store.beginJournal(plan.header, new Date());
   if (resumed !== null) store.continueJournal(resumed.path, new Date());
-  const jobs = new Attendants(runner, summary, store, io);
+  const jobs = new BackgroundJobs(runner, summary, store, io);
   const isUnmodifiedModel = variant === null && real === null;
   if (runs && isUnmodifiedModel) jobs.startCanary();
   const onTrial = (trial: TrialSummary) => {
@@ -192,15 +197,15 @@ async function print(
   kafka: string | null,
   output: Output,
 ): Promise<void> {
-  const { plan, options, summary, demands, confirmation } = session;
+  const { plan, options, summary, requirements, confirmation } = session;
   const { scenarios, variant, overrides } = plan;
   const { io, say, colors, verbose } = output;
   const { campaignLines } = await import("../ui/report/terminal/campaign-screen.ts");
-  const failures = demands.broken();
+  const failures = requirements.broken();
   const screen = {
     summary,
     variant,
-    overrides: [...overrides, ...realWords(plan.header.real)],
+    overrides: [...overrides, ...realOverrides(plan.header.real)],
     argumentOf: (name: string) =>
       scenarios.find((one) => one.name === name)?.source.argument ?? name,
     title: titleOf(session),
@@ -215,7 +220,7 @@ async function print(
       .run(runner, { scenarios, overrides, code: kafka }, say)
       .finally(() => runner.close());
   }
-  reportFailures(demands.cases, options.junit, say, io);
+  reportFailures(requirements.cases, options.junit, say, io);
   const report = (await pageWriter(session, journal, io))(false);
   if (report !== null) say(commandLines([["Report", report]]));
   if (options.json === true) {
@@ -243,9 +248,9 @@ function settingsOf(options: CampaignCommandOptions, io: Io): PlanOptions {
   return { ...forRealCode(options), code: realCode(options, io) };
 }
 
-/** Installs Kafka, unless remote workers (`isFar`) will each install it. Throws UsageError. */
-async function provide(code: string, isFar: boolean, io: Io): Promise<void> {
-  if (!isFar) await (await import("./real-setup.ts")).installReal(code, io);
+/** Installs Kafka, unless remote workers (`isRemote`) will each install it. Throws UsageError. */
+async function provide(code: string, isRemote: boolean, io: Io): Promise<void> {
+  if (!isRemote) await (await import("./real-setup.ts")).installReal(code, io);
   else if (code.includes("/")) {
     throw new UsageError(
       `--queue: workers download a Kafka release and cannot use ${code}. Use --shard instead`,
@@ -254,7 +259,7 @@ async function provide(code: string, isFar: boolean, io: Io): Promise<void> {
 }
 
 /** Imported on demand, because the queue's libraries are slow to load. */
-async function farRunner(url: string, io: Io): Promise<BatchRunner> {
+async function remoteRunner(url: string, io: Io): Promise<BatchRunner> {
   const { queueRunner } = await import("../campaign/queue.ts");
   const runner = await queueRunner(url, io.err);
   if (runner.threads === 0)
@@ -307,11 +312,11 @@ function titleOf({ plan, options }: Session): string {
   const build = resumed?.header.tool.build ?? TOOL.build;
   return [
     names.length > SCENARIOS_NAMED ? plural(names.length, "scenario") : names.join(", "),
-    `seeds ${rangeWords(range)}`,
-    shard === null ? "" : `shard ${shardWords(shard)}`,
+    `seeds ${formatSeedRange(range)}`,
+    shard === null ? "" : `shard ${formatShard(shard)}`,
     variant === null ? "" : `planted bug ${variant}`,
     header.real === undefined ? "" : `real Kafka ${header.real}`,
-    overrideWords(overrides).join(" "),
+    overrideArguments(overrides).join(" "),
     resumed === null || options.runs === false ? "" : `resumed after ${plural(done, "trial")}`,
     build === TOOL.build ? "" : `started by build ${build}`,
   ]
@@ -319,13 +324,13 @@ function titleOf({ plan, options }: Session): string {
     .join("; ");
 }
 
-export function exitCodeOf(summary: CampaignSummary, demands: CampaignDemands): ExitCode {
+export function exitCodeOf(summary: CampaignSummary, requirements: CampaignRequirements): ExitCode {
   if (summary.end?.reason === "interrupted") return ExitCode.INTERRUPTED;
   if (summary.errors > 0 || summary.canary?.caught === false) return ExitCode.INTERNAL;
   if (summary.nondeterministic > 0) return ExitCode.NOT_DETERMINISTIC;
-  if (demands.broken().length > 0) return ExitCode.VIOLATED;
-  if (summary.violated > demands.expected("violated")) return ExitCode.VIOLATED;
-  return summary.unknown > demands.expected("unknown") || summary.trials === 0
+  if (requirements.broken().length > 0) return ExitCode.VIOLATED;
+  if (summary.violated > requirements.expected("violated")) return ExitCode.VIOLATED;
+  return summary.unknown > requirements.expected("unknown") || summary.trials === 0
     ? ExitCode.UNKNOWN
     : ExitCode.HELD;
 }

@@ -18,7 +18,7 @@ import { costOf, inOrderOfWorth, loadWithin } from "../campaign/quick-campaign.t
 import { contentDigest, hasChanged, textDigest } from "../campaign/scenario-digest.ts";
 import type { CampaignScenario } from "../campaign/schedule.ts";
 import { parseSeedRange, type SeedRange } from "../campaign/seeds.ts";
-import { parseShard, type Shard, shardWords } from "../campaign/shard.ts";
+import { formatShard, parseShard, type Shard } from "../campaign/shard.ts";
 import type { Store } from "../campaign/store.ts";
 import type { Override } from "../scenario/overrides.ts";
 import { type Expected, resolveScenario } from "../scenario/scenario.ts";
@@ -132,7 +132,7 @@ function loadFor(sources: readonly ScenarioSource[], budgetMs: number | null): O
 function headerOf(plan: Omit<CampaignPlan, "header" | "resumed">): JournalHeader {
   const { scenarios, range, variant, overrides, failOn, budgetMs, shard } = plan;
   return {
-    seeds: rangeWords(range),
+    seeds: formatSeedRange(range),
     variant,
     scenarios: scenarios.map(({ name }) => name),
     arguments: scenarios.map(({ source }) => source.argument),
@@ -142,11 +142,11 @@ function headerOf(plan: Omit<CampaignPlan, "header" | "resumed">): JournalHeader
     overrides,
     failOn,
     budgetMs,
-    ...(shard === null ? {} : { shard: shardWords(shard) }),
+    ...(shard === null ? {} : { shard: formatShard(shard) }),
   };
 }
 
-export function rangeWords({ from, to }: SeedRange): string {
+export function formatSeedRange({ from, to }: SeedRange): string {
   if (to === Number.POSITIVE_INFINITY) return `${from}..`;
   return from === to ? String(from) : `${from}..${to}`;
 }

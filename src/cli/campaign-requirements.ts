@@ -10,11 +10,10 @@ import type { Expected } from "../scenario/scenario.ts";
 import { brokenBy, type FailOn, unexpected } from "../trial/outcome/requirements.ts";
 import type { Verdict } from "../trial/result.ts";
 import { runCommand } from "../ui/report/terminal/commands.ts";
+import { plural } from "../util/numbers.ts";
 import type { Case } from "./ci-output.ts";
 
-import { plural } from "../util/numbers.ts";
-
-interface DemandingScenario {
+interface ScenarioRequirements {
   readonly name: string;
   readonly source: ScenarioSource;
   readonly expected: Expected;
@@ -34,18 +33,18 @@ function describeBriefly(trial: TrialSummary): string {
   return [...losses, ...waived, ...trial.warnings].join("; ");
 }
 
-export class CampaignDemands {
+export class CampaignRequirements {
   readonly #cases: { readonly scenario: number; readonly seed: string; readonly case: Case }[] = [];
   readonly #variant: string | null;
   readonly #failOn: readonly FailOn[];
-  readonly #scenarios: readonly DemandingScenario[];
+  readonly #scenarios: readonly ScenarioRequirements[];
   /** The clauses that occurred, by scenario. */
   readonly #clauses = new Map<string, Set<string>>();
   readonly #asExpected = new Map<Verdict, number>();
 
   constructor(
     failOn: readonly FailOn[],
-    scenarios: readonly DemandingScenario[],
+    scenarios: readonly ScenarioRequirements[],
     variant: string | null,
   ) {
     this.#failOn = failOn;
@@ -64,9 +63,9 @@ export class CampaignDemands {
   add(trial: TrialSummary): void {
     const { scenario, seed, verdict, wallMs } = trial;
     const position = this.#scenarios.findIndex(({ name }) => name === scenario);
-    const demanding = this.#scenarios[position];
-    if (demanding === undefined) return;
-    const { expected, source, overrides = [] } = demanding;
+    const required = this.#scenarios[position];
+    if (required === undefined) return;
+    const { expected, source, overrides = [] } = required;
     const clauses = this.#clauses.get(scenario) ?? new Set();
     this.#clauses.set(scenario, clauses);
     for (const { clause } of trial.outside) clauses.add(clause);

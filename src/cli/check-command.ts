@@ -59,7 +59,7 @@ export function checkCommandLine(
   const wallMs = { read: Math.round(read - from), check: Math.round(io.now() - read) };
   const json = options.json === true;
   const say = json ? io.err : io.out;
-  say(`${screen(file, ops, verdict, paint(io.colour && !json)).join("\n")}\n`);
+  say(`${screen(file, ops, verdict, paint(io.color && !json)).join("\n")}\n`);
   if (json) io.out(jsonLine(asJson(file, verdict, wallMs)));
   if (verdict.valid === "unknown") return ExitCode.UNKNOWN;
   return verdict.valid ? ExitCode.HELD : ExitCode.VIOLATED;
@@ -105,16 +105,16 @@ function screen(
   file: string,
   ops: readonly Op[],
   verdict: HistoryVerdict,
-  colours: Paint,
+  colors: Paint,
 ): string[] {
   const { statistics, valid, anomalies } = verdict;
   const { sent } = statistics;
   const word =
     valid === "unknown"
-      ? colours.yellow("UNKNOWN")
+      ? colors.yellow("UNKNOWN")
       : valid
-        ? colours.green("HELD")
-        : colours.red(colours.bold("VIOLATED"));
+        ? colors.green("HELD")
+        : colors.red(colors.bold("VIOLATED"));
   const lines = [
     `${file}: ${plural(statistics.ops, "op")}, ${plural(statistics.keys, "key")}, ` +
       `${grouped(sent.ok)} acknowledged, ${grouped(sent.info)} indeterminate and ` +
@@ -122,7 +122,7 @@ function screen(
     "",
   ];
   const byIndex = new Map(ops.map((op) => [op.index, op]));
-  for (const anomaly of anomalies) lines.push(...anomalyLines(anomaly, byIndex, colours));
+  for (const anomaly of anomalies) lines.push(...anomalyLines(anomaly, byIndex, colors));
   const because = valid === false ? "" : `  ${verdict.reason}`;
   lines.push(`${word}${because}`);
   return lines;
@@ -131,17 +131,17 @@ function screen(
 function anomalyLines(
   anomaly: JudgedAnomaly,
   byIndex: ReadonlyMap<number, Op>,
-  colours: Paint,
+  colors: Paint,
 ): string[] {
   const { name, allowed, count, description } = anomaly;
-  const title = allowed === null ? colours.red(colours.bold(name)) : colours.dim(name);
+  const title = allowed === null ? colors.red(colors.bold(name)) : colors.dim(name);
   const lines = [`${title}  ${plural(count, "case")}${allowed === null ? "" : ` (${allowed})`}`];
   lines.push(`  must hold  ${description}`);
   for (const finding of anomaly.findings.slice(0, allowed === null ? SHOWN : 1)) {
     lines.push(`  observed   ${wrap(finding.observed, screenWidth(), INDENT)}`);
     for (const index of finding.ops.slice(0, OPS_SHOWN)) {
       const op = byIndex.get(index);
-      if (op !== undefined) lines.push(`${" ".repeat(INDENT)}${colours.dim(shorten(writeOp(op)))}`);
+      if (op !== undefined) lines.push(`${" ".repeat(INDENT)}${colors.dim(shorten(writeOp(op)))}`);
     }
   }
   lines.push("");

@@ -9,7 +9,7 @@ const io: Io = {
   out: () => {},
   err: () => {},
   terminal: false,
-  colour: false,
+  color: false,
   github: "/repository",
   cwd: "/repository/kafka",
   onInterrupt: () => () => {},

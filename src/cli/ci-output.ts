@@ -30,7 +30,7 @@ export function readFailOn(values: readonly string[] = []): FailOn[] {
 }
 
 /** Describes each `--fail-on` condition and `expect:` field that the trial fails. */
-export function demandsBroken(
+export function unmetRequirements(
   failOn: readonly FailOn[],
   expected: Expected,
   result: TrialResult,

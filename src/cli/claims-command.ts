@@ -107,9 +107,9 @@ async function trialOfClaims(
   const { value: judged, interrupted } = await conducted(workers, seeds * searches, io, (search) =>
     judgeClaims(claims, measured, { seeds, kafka, ...search }),
   );
-  const colours = paint(io.colour && options.json !== true);
+  const colors = paint(io.color && options.json !== true);
   const compared = readCompared(packageRoot());
-  for (const one of judged) say(claimLines(one, compared, colours));
+  for (const one of judged) say(claimLines(one, compared, colors));
   if (judged.length < claims.length) {
     say([`${plural(claims.length - judged.length, "claim")} not checked: interrupted`]);
   }
@@ -139,33 +139,33 @@ function exitCodeOf(judged: readonly JudgedClaim[]): ExitCode {
   return judged.some(({ verdict }) => verdict === "not shown") ? ExitCode.UNKNOWN : ExitCode.HELD;
 }
 
-function verdictWords(verdict: ClaimVerdict, colours: Paint): string {
+function formatVerdict(verdict: ClaimVerdict, colors: Paint): string {
   switch (verdict) {
     case "holds":
     case "holds with exceptions":
-      return colours.green(verdict);
+      return colors.green(verdict);
     case "false":
-      return colours.yellow("false in general");
+      return colors.yellow("false in general");
     case "counterexample":
-      return colours.red("COUNTEREXAMPLE");
+      return colors.red("COUNTEREXAMPLE");
     case "not shown":
-      return colours.red("not shown");
+      return colors.red("not shown");
     case "not tried":
-      return colours.yellow("not tried");
+      return colors.yellow("not tried");
   }
 }
 
-function claimLines(judged: JudgedClaim, compared: AllCompared, colours: Paint): string[] {
+function claimLines(judged: JudgedClaim, compared: AllCompared, colors: Paint): string[] {
   const { claim, verdict, searches, exhibits, explored, errors } = judged;
   const lines = [
-    `${colours.bold(claim.id.padEnd(6))}${wrap(claim.description, screenWidth(), 6)}`,
-    `      ${verdictWords(verdict, colours)}`,
+    `${colors.bold(claim.id.padEnd(6))}${wrap(claim.description, screenWidth(), 6)}`,
+    `      ${formatVerdict(verdict, colors)}`,
     `      ${wrap(claim.fact, screenWidth(), 6)}`,
   ];
   for (const { search, trials, counterexample, outcome } of searches) {
     const found =
       counterexample === null
-        ? `${plural(trials, "seed")}, no counterexample; ${outcomeWords(outcome)}`
+        ? `${plural(trials, "seed")}, no counterexample; ${formatOutcome(outcome)}`
         : `seed ${counterexample.seed}: ${counterexample.observed}`;
     lines.push(
       `      - ${wrap(`${search.under} (${search.set?.["kafka"]}): ${found}`, screenWidth() - 4, 8)}`,
@@ -176,26 +176,26 @@ function claimLines(judged: JudgedClaim, compared: AllCompared, colours: Paint):
   }
   for (const { exhibit, scenario, seed, kafka, observed } of exhibits) {
     const words =
-      observed === null ? colours.red(`${exhibit.description}: NOT SHOWN by`) : exhibit.description;
+      observed === null ? colors.red(`${exhibit.description}: NOT SHOWN by`) : exhibit.description;
     lines.push(`      ${exhibit.clause.padEnd(6)}${wrap(words, screenWidth(), 12)}`);
     const on = kafka === null ? "" : ` --kafka ${kafka}`;
-    lines.push(`            ${colours.cyan(`npx trial run ${scenario} --seed ${seed}${on}`)}`);
+    lines.push(`            ${colors.cyan(`npx trial run ${scenario} --seed ${seed}${on}`)}`);
     const seen = seenOnKafka(basename(exhibit.file, ".yaml"), compared);
     if (seen === null) continue;
     const { versions, command } = seen;
-    lines.push(`            seen on Kafka ${versions}: ${colours.cyan(command)}`);
+    lines.push(`            seen on Kafka ${versions}: ${colors.cyan(command)}`);
   }
   for (const { explored: one, steps } of explored) {
     const found = steps === null ? "no violation in any state" : `violated after ${steps} steps`;
     const words = `explored ${one.protocol}: ${found}: ${one.description}`;
     lines.push(`      ${wrap(words, screenWidth(), 8)}`);
   }
-  for (const error of errors) lines.push(`      ${colours.red(`internal error: ${error}`)}`);
+  for (const error of errors) lines.push(`      ${colors.red(`internal error: ${error}`)}`);
   return [...lines, ""];
 }
 
 /** Summarizes the effect on the data, since a claim can hold even when records are lost. */
-function outcomeWords({ lost, duplicated, longestOutage }: OutcomeSummary): string {
+function formatOutcome({ lost, duplicated, longestOutage }: OutcomeSummary): string {
   return [
     lost === 0 ? "nothing lost" : `${plural(lost, "acknowledged record")} lost`,
     duplicated === 0 ? "" : `${grouped(duplicated)} duplicated`,

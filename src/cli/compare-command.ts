@@ -106,7 +106,7 @@ async function compareOn(
     return scripts.map((script) => {
       const comparison = compareStory(script, { version, code, logs, say });
       if (options.write === true) keep(comparison);
-      print(format(comparison, io.colour));
+      print(format(comparison, io.color));
       return comparison;
     });
   } catch (error) {
@@ -165,14 +165,14 @@ function scriptOf({ name, text }: StoryFile, version: KafkaVersion): Script {
   }
 }
 
-function format(comparison: Comparison, colour: boolean): string {
+function format(comparison: Comparison, color: boolean): string {
   const { story, kafka, lines, differences, modelOnly, seconds } = comparison;
-  const colours = paint(colour);
+  const colors = paint(color);
   const text: string[] = [];
   for (const { line, command, simulated, real } of differences) {
     text.push(`  line ${line}: ${command}`);
-    for (const one of simulated) text.push(colours.red(`    simulated  ${one}`));
-    for (const one of real) text.push(colours.green(`    real       ${one}`));
+    for (const one of simulated) text.push(colors.red(`    simulated  ${one}`));
+    for (const one of real) text.push(colors.green(`    real       ${one}`));
   }
   for (const { line, command, why } of modelOnly) {
     text.push(`  line ${line}: ${command}`, `    only in the model: ${why}`);

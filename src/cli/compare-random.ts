@@ -60,7 +60,7 @@ export async function compareRandomly(options: RandomOptions, io: Io): Promise<E
       const seconds = Math.round((io.now() - began) / 1000);
       const comparison = { subject: subject.name, kafka: release, seed, ...outcome, seconds };
       comparisons.push(comparison);
-      (json ? io.err : io.out)(format(comparison, io.colour));
+      (json ? io.err : io.out)(format(comparison, io.color));
     }
   } catch (error) {
     if (isInterrupted) return ExitCode.INTERRUPTED;
@@ -111,9 +111,9 @@ function asData({ known, found, ...comparison }: Comparison) {
   };
 }
 
-function format(comparison: Comparison, colour: boolean): string {
+function format(comparison: Comparison, color: boolean): string {
   const { subject, kafka, agreed, known, found, seconds } = comparison;
-  const text = found.map((one) => story(one, colour));
+  const text = found.map((one) => story(one, color));
   for (const { difference, runs } of known) {
     text.push(`  known, ended ${runs} ${runs === 1 ? "run" : "runs"}: ${difference.why}`);
   }
@@ -123,8 +123,8 @@ function format(comparison: Comparison, colour: boolean): string {
 }
 
 /** The steps, then what each side says of the last one. */
-function story({ difference, story: steps, after, runs }: Found, colour: boolean): string {
-  const colours = paint(colour);
+function story({ difference, story: steps, after, runs }: Found, color: boolean): string {
+  const colors = paint(color);
   const { setup, before, model, kafka, fields } = difference;
   const lines = [`  after ${grouped(after)} steps, in ${plural(runs, "run")}:`];
   lines.push(`    ${spell({ kind: "run", ...setup })}`);
@@ -134,7 +134,7 @@ function story({ difference, story: steps, after, runs }: Found, colour: boolean
   }
   if (fields.length > 0) lines.push(`  differs: ${fields.join(", ")}`);
   lines.push(`  before  ${before}`);
-  lines.push(colours.red(`  model   ${model.answer}  ${model.state}`));
-  lines.push(colours.green(`  Kafka   ${kafka.answer}  ${kafka.state.slice(0, 1500)}`));
+  lines.push(colors.red(`  model   ${model.answer}  ${model.state}`));
+  lines.push(colors.green(`  Kafka   ${kafka.answer}  ${kafka.state.slice(0, 1500)}`));
   return lines.join("\n");
 }

@@ -22,7 +22,7 @@ export function completionCommandLine(shell: string, program: Command, io: Io): 
   if (known === undefined) {
     throw new UsageError(`no completion for "${shell}".${suggestion(shell, SHELLS)}`);
   }
-  const words = knownWords(io.cwd);
+  const words = completionNames(io.cwd);
   const commands = program.commands.map((command) => completed(command, words));
   io.out(completionScript(known, commands));
   return ExitCode.HELD;
@@ -31,7 +31,7 @@ export function completionCommandLine(shell: string, program: Command, io: Io): 
 type Words = { readonly [of: string]: readonly string[] | undefined };
 
 /** Returns the possible values, by argument or option name. */
-function knownWords(cwd: string): Words {
+function completionNames(cwd: string): Words {
   const names = (section: string) =>
     (NAMED[section]?.(cwd) ?? []).map(({ name }) => name).filter((name) => !/\s/.test(name));
   const scenarios = names("scenarios");

@@ -4,11 +4,11 @@ import { TOOL } from "../campaign/version.ts";
 import type { Scenario } from "../scenario/scenario.ts";
 import { formatTime, type Micros, parseDuration } from "../sim/index.ts";
 import { type Biography, biographyOf, type RecordName } from "../trial/biography/biography.ts";
-import { type GroupLife, groupLifeOf } from "../trial/biography/group-life.ts";
+import { type GroupTimeline, groupTimelineOf } from "../trial/biography/group-timeline.ts";
 import { type Moment, momentOf } from "../trial/biography/moment.ts";
 import type { TrialOptions } from "../trial/trial.ts";
 import { biographyLines, momentLines } from "../ui/report/terminal/explain-lines.ts";
-import { groupLifeLines } from "../ui/report/terminal/generation-lines.ts";
+import { groupTimelineLines } from "../ui/report/terminal/generation-lines.ts";
 import { grouped, paint } from "../ui/report/terminal/text.ts";
 import { nearest } from "../util/nearest.ts";
 import { UsageError } from "../util/usage-error.ts";
@@ -17,8 +17,8 @@ import type { Io } from "./io.ts";
 import { jsonLine } from "./json.ts";
 import { lookUp } from "./lookup.ts";
 import { readTrialArgument } from "./named-trial.ts";
-import type { RealOptions } from "./real-option.ts";
 import { printerOf } from "./output.ts";
+import type { RealOptions } from "./real-option.ts";
 
 export interface ExplainOptions extends RealOptions {
   readonly record?: string;
@@ -50,7 +50,7 @@ export async function explainCommandLine(
   if (groupName !== undefined) checkGroup(groupName, scenario);
   const biography = record === null ? null : biographyOf(trial, record);
   if (biography !== null) checkWritten(biography, recordName as string);
-  const group = groupName === undefined ? null : groupLifeOf(trial, groupName);
+  const group = groupName === undefined ? null : groupTimelineOf(trial, groupName);
   const moment = at === null ? null : momentOf(trial, at);
   tell(trial, { biography, group, moment }, options, io);
   return ExitCode.HELD;
@@ -58,7 +58,7 @@ export async function explainCommandLine(
 
 interface Told {
   readonly biography: Biography | null;
-  readonly group: GroupLife | null;
+  readonly group: GroupTimeline | null;
   readonly moment: Moment | null;
 }
 
@@ -69,12 +69,12 @@ function tell(
   io: Io,
 ): void {
   const json = options.json === true;
-  const colours = paint(io.colour && !json);
+  const colors = paint(io.color && !json);
   const say = printerOf(io, json);
   const parts = [
-    ...(biography === null ? [] : [biographyLines(biography, colours)]),
-    ...(group === null ? [] : [groupLifeLines(group, colours)]),
-    ...(moment === null ? [] : [momentLines(moment, colours)]),
+    ...(biography === null ? [] : [biographyLines(biography, colors)]),
+    ...(group === null ? [] : [groupTimelineLines(group, colors)]),
+    ...(moment === null ? [] : [momentLines(moment, colors)]),
   ];
   say(parts.flatMap((lines, i) => (i === 0 ? lines : ["", ...lines])));
   if (!json) return;

@@ -10,7 +10,7 @@ export interface Io {
   readonly err: (text: string) => void;
   /** True if stderr is a terminal, where progress is updated in place. */
   readonly terminal: boolean;
-  readonly colour: boolean;
+  readonly color: boolean;
   /** In a GitHub workflow, the folder that annotation paths are relative to. */
   readonly github?: string;
   readonly cwd: string;
@@ -30,7 +30,7 @@ export function processIo(): Io {
     err: (text) => stderr.write(leaving(text, isGitHub)),
     data: (text) => stdout.write(text),
     terminal: stderr.isTTY === true,
-    colour: forced || (!plain && stdout.isTTY === true),
+    color: forced || (!plain && stdout.isTTY === true),
     ...(isGitHub ? { github: env["GITHUB_WORKSPACE"] ?? "." } : {}),
     cwd: process.cwd(),
     onInterrupt: (listener) => {

@@ -28,7 +28,7 @@ export function listCommandLine(
   } else if (options.json === true) {
     io.out(jsonLine(section === undefined ? found : found[section]));
   } else {
-    const colors = paint(io.colour);
+    const colors = paint(io.color);
     const lines =
       section === undefined
         ? overviewLines(found, colors)

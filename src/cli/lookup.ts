@@ -94,14 +94,14 @@ export function lookUp(word: string, options: { readonly json?: boolean }, io: I
     io.out(jsonLine(items));
     return ExitCode.HELD;
   }
-  const colours = paint(io.colour);
+  const colors = paint(io.color);
   const blocks = found.map(({ section, item }) => [
-    `${colours.bold(item.name)}  ${KINDS[section] ?? singular(section)}`,
+    `${colors.bold(item.name)}  ${KINDS[section] ?? singular(section)}`,
     `  ${wrap(item.description, screenWidth(), 2)}`,
     ...Object.entries(FIELD_LABELS).flatMap(([field, label]) =>
       fieldLines(label, item[field], item.name),
     ),
-    `  ${"see".padEnd(15)}${colours.cyan(NEXT[section]?.(item.name) ?? "")}`,
+    `  ${"see".padEnd(15)}${colors.cyan(NEXT[section]?.(item.name) ?? "")}`,
   ]);
   io.out(`${blocks.map((lines) => lines.join("\n")).join("\n\n")}\n`);
   return ExitCode.HELD;

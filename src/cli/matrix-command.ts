@@ -54,7 +54,7 @@ export async function showMatrix(
       writeMeasured({ ...stored, matrices: { ...stored.matrices, [kafka]: matrix } });
   }
   checkMeasured(matrix, `--matrix --kafka ${kafka}`);
-  say(matrixLines(matrix, kafka, paint(io.colour && options.json !== true)));
+  say(matrixLines(matrix, kafka, paint(io.color && options.json !== true)));
   if (options.json === true) {
     const cells = MATRIX_ROWS.flatMap(cellsOf).map((cell) => ({
       ...cell,
@@ -67,11 +67,11 @@ export async function showMatrix(
   return exitCodeOf(matrix);
 }
 
-function matrixLines(matrix: MeasuredCells, kafka: string, colours: Paint): string[] {
+function matrixLines(matrix: MeasuredCells, kafka: string, colors: Paint): string[] {
   const failures = FAILURES.map(({ words }) => words.replace(/ (?=\w+$)/, "\n"));
   const table = tableOf(["acks", "RF", "min\nISR", "unclean", ...failures]);
   for (const row of MATRIX_ROWS) {
-    const cells = cellsOf(row).map((cell) => painted(matrix.cells[cellName(cell)], colours));
+    const cells = cellsOf(row).map((cell) => painted(matrix.cells[cellName(cell)], colors));
     const { acks, replicationFactor, minInsyncReplicas } = row;
     table.push([acks, replicationFactor, minInsyncReplicas, electionWords(row), ...cells]);
   }
@@ -101,7 +101,7 @@ export async function showPlanes(
     if (options.write === true) writeMeasured({ ...stored, planes });
   }
   checkMeasured(planes, "--planes");
-  say(planesLines(planes, paint(io.colour && options.json !== true)));
+  say(planesLines(planes, paint(io.color && options.json !== true)));
   if (options.json === true) {
     const found = cells.map((cell) => {
       const { name, set: _, ...settings } = cell;
@@ -113,11 +113,11 @@ export async function showPlanes(
   return exitCodeOf(planes);
 }
 
-function planesLines(planes: Measured["planes"], colours: Paint): string[] {
+function planesLines(planes: Measured["planes"], colors: Paint): string[] {
   const heads = PLANES.map(({ short }) => short);
   const table = tableOf(["acks", "min\nISR", "unclean", "failure", ...heads]);
   for (const row of PLANE_ROWS) {
-    const cells = planeCellsOf(row).map(({ name }) => painted(planes.cells[name], colours));
+    const cells = planeCellsOf(row).map(({ name }) => painted(planes.cells[name], colors));
     table.push([row.acks, row.minInsyncReplicas, electionWords(row), row.words, ...cells]);
   }
   const title = `DURABILITY BY CONTROL PLANE  with three replicas   build ${planes.build}`;
@@ -138,9 +138,9 @@ function tableOf(head: string[]): Table.Table {
   return new Table({ head, style });
 }
 
-function painted(cell: MeasuredCell | undefined, colours: Paint): string {
+function painted(cell: MeasuredCell | undefined, colors: Paint): string {
   const text = cellWords(cell).replace(/, 1 of \d+/, "");
-  return text === "ok" ? colours.green("ok") : colours.yellow(text);
+  return text === "ok" ? colors.green("ok") : colors.yellow(text);
 }
 
 function linesAround(title: string, measured: MeasuredCells, table: Table.Table): string[] {

@@ -52,8 +52,8 @@ export function readFailureArgument(
 export async function trialOfFile(file: FailureFile, io: Io): Promise<TrialOptions> {
   const trial = recordedTrial(file);
   if (file.real === undefined) return trial;
-  const { realGround } = await import("./real-setup.ts");
-  return { ...trial, ...(await realGround(file.real, io)) };
+  const { realBackend } = await import("./real-setup.ts");
+  return { ...trial, ...(await realBackend(file.real, io)) };
 }
 
 /**
@@ -71,8 +71,8 @@ export async function readTrialArgument(
   const code = realCode(options, io);
   if (code === null) return readScenarioArgument(argument, options, which, io);
   const trial = readScenarioArgument(argument, forRealCode(options), which, io);
-  const { realGround } = await import("./real-setup.ts");
-  return { ...trial, ...(await realGround(code, io)) };
+  const { realBackend } = await import("./real-setup.ts");
+  return { ...trial, ...(await realBackend(code, io)) };
 }
 
 /**

@@ -146,12 +146,12 @@ function often(low: number, high: number): string {
 function lines(subject: Subject, rate: Rate, wallMs: number, io: Io): string[] {
   const { argument, variant, overrides, check } = subject;
   const { shown, seeds, low, high } = rate;
-  const colours = paint(io.colour);
+  const colors = paint(io.color);
   const about = `  ${check}, ${argument}${variant === null ? "" : `, variant ${variant}`}`;
   if (shown === 0) {
     const most = `with 95 % confidence it occurs in fewer than ${often(0, high)}`;
     return [
-      wrap(`${colours.bold("NOT SEEN")} in ${plural(seeds, "seed")}: ${most}`, screenWidth(), 2),
+      wrap(`${colors.bold("NOT SEEN")} in ${plural(seeds, "seed")}: ${most}`, screenWidth(), 2),
       about,
     ];
   }
@@ -160,7 +160,7 @@ function lines(subject: Subject, rate: Rate, wallMs: number, io: Io): string[] {
   const command = runCommand({ scenario: argument, seed: "1", variant: null, overrides });
   return [
     wrap(
-      `${colours.bold("FAILS")} in ${shown} of ${plural(seeds, "seed")}: ${between}`,
+      `${colors.bold("FAILS")} in ${shown} of ${plural(seeds, "seed")}: ${between}`,
       screenWidth(),
       2,
     ),
@@ -184,7 +184,7 @@ function ofJournal(
   say: (lines: readonly string[]) => void,
   io: Io,
 ): ExitCode {
-  const colours = paint(io.colour);
+  const colors = paint(io.color);
   const path = resolve(io.cwd, argument);
   readJournalHeader(path, argument, "");
   const kinds = new Map<string, number>();
@@ -205,14 +205,14 @@ function ofJournal(
   if (kinds.size === 0) {
     const rest = `any failure occurs in fewer than ${often(0, rateOf(0, trials).high)}`;
     const words = `Nothing was found in ${plural(trials, "trial")}: with 95 % confidence ${rest}`;
-    say([colours.bold(wrap(words, screenWidth(), 2))]);
+    say([colors.bold(wrap(words, screenWidth(), 2))]);
     return ExitCode.HELD;
   }
   const percent = `${(chance * 100).toFixed(chance < 0.1 ? 1 : 0)} %`;
   const news = `The chance that another hour finds a new kind of failure or waived finding is ${percent}`;
   const sofar = `${plural(trials, "trial")} found ${plural(kinds.size, "kind")}, ${once} of them only once`;
   say([
-    colours.bold(wrap(news, screenWidth(), 2)),
+    colors.bold(wrap(news, screenWidth(), 2)),
     `  ${wrap(`${sofar}; at this pace an hour is ${plural(nextHour, "trial")}`, screenWidth(), 2)}`,
   ]);
   return ExitCode.HELD;

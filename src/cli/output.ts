@@ -25,7 +25,7 @@ export function outputOf(
   io: Io,
 ): Output {
   const { json = false, verbose = false } = options;
-  return { io, say: printerOf(io, json), colors: paint(io.colour && !json), verbose };
+  return { io, say: printerOf(io, json), colors: paint(io.color && !json), verbose };
 }
 
 /** A result still counts if it could not be saved, so this is only a warning. */

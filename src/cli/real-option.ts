@@ -50,7 +50,7 @@ export function fixable<Result>(action: () => Result): Result {
 }
 
 /** Returns the override that puts `--real` into printed commands. */
-export function realWords(code: string | null | undefined): Override[] {
+export function realOverrides(code: string | null | undefined): Override[] {
   if (code === null || code === undefined) return [];
   return [{ key: "real", value: code.includes("/") ? code : "" }];
 }

@@ -19,7 +19,7 @@ export async function installReal(code: string, io: Pick<Io, "err">): Promise<In
 }
 
 /** Returns the trial options for real Kafka. `logs` is a folder for keeping the servers' files. */
-export async function realGround(
+export async function realBackend(
   code: string,
   io: Pick<Io, "err">,
   logs: string | null = null,

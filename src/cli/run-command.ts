@@ -21,14 +21,14 @@ import {
   trialCommands,
 } from "../ui/report/terminal/commands.ts";
 import { UsageError } from "../util/usage-error.ts";
-import { demandsBroken, failedLines, readFailOn, reportFailures } from "./ci-output.ts";
+import { failedLines, readFailOn, reportFailures, unmetRequirements } from "./ci-output.ts";
 import { type Executed, execute, exitCodeOf, printResult } from "./execute.ts";
 import { ExitCode } from "./exit-code.ts";
 import type { Io } from "./io.ts";
 import { jsonLine } from "./json.ts";
 import { readLog, readSeed, readVariant } from "./options.ts";
 import { type Output, outputOf, warnAboutStore } from "./output.ts";
-import { forRealCode, type RealOptions, realCode, realWords } from "./real-option.ts";
+import { forRealCode, type RealOptions, realCode, realOverrides } from "./real-option.ts";
 import { readSettingsOptions, type SettingsOptions } from "./settings-option.ts";
 
 export interface RunOptions extends SettingsOptions, RealOptions {
@@ -101,10 +101,10 @@ async function parse(argument: string, options: RunOptions, io: Io): Promise<Run
   refuseTooLarge(scenario.scenario, source.file);
   const logs = options.logs === undefined ? null : resolve(io.cwd, options.logs);
   const backend =
-    real === null ? {} : await (await import("./real-setup.ts")).realGround(real, io, logs);
+    real === null ? {} : await (await import("./real-setup.ts")).realBackend(real, io, logs);
   return {
     trial: { scenario, seed, variant, ...backend },
-    name: { scenario: argument, seed, variant, overrides: [...overrides, ...realWords(real)] },
+    name: { scenario: argument, seed, variant, overrides: [...overrides, ...realOverrides(real)] },
     overrides,
     scenarioFile: source.file,
     log,
@@ -124,7 +124,7 @@ async function print(
   const file = writeFailureFile(result, request.overrides, options.out, io);
   const commands = trialCommands(name, file);
   const { expected = {} } = trial.scenario;
-  const failures = demandsBroken(request.failOn, expected, result);
+  const failures = unmetRequirements(request.failOn, expected, result);
   say(failedLines(failures, colors));
   printResult(executed, trial, commands, output);
   // The result is on the screen before any of these writes can fail.

@@ -78,7 +78,7 @@ export async function serveCommandLine(
     throw error;
   });
   const say = (lines: readonly string[]) => io.out(`${lines.join("\n")}\n`);
-  const colours = paint(io.colour);
+  const colors = paint(io.color);
   const address = control.address() as { readonly port: number };
 
   say([
@@ -86,8 +86,8 @@ export async function serveCommandLine(
     ...setupLines({ resolved, seed, variant, real: null }, false),
     ...planLines(resolved.scenario, cluster.trial.nemesis),
     "",
-    `${colours.green("READY")}  after ${Math.round(io.now() - from)} ms; press Ctrl-C to stop and run the checks`,
-    field("Bootstrap", colours.bold(cluster.bootstrapServers)),
+    `${colors.green("READY")}  after ${Math.round(io.now() - from)} ms; press Ctrl-C to stop and run the checks`,
+    field("Bootstrap", colors.bold(cluster.bootstrapServers)),
     ...(accounts.length === 0
       ? []
       : [field("Login", "SASL_PLAINTEXT with PLAIN, SCRAM-SHA-256 or SCRAM-SHA-512")]),
@@ -104,7 +104,7 @@ export async function serveCommandLine(
   control.close();
   const result = await cluster.finish();
   const recorded = record(cluster, result, overrides, io);
-  say(["", ...runLines({ result, resolved, details: null }, colours)]);
+  say(["", ...runLines({ result, resolved, details: null }, colors)]);
   if (recorded !== null) say(["", ...commandLines([["Replay", replayCommand(recorded)]])]);
   return result.verdict === "violated" ? ExitCode.VIOLATED : ExitCode.HELD;
 }

@@ -41,7 +41,7 @@ export function kafkaSettings(): Setting[] {
     );
     const defaults = new Map<string, string[]>();
     for (const owner of owners) {
-      const words = defaultWords(name, owner);
+      const words = formatDefault(name, owner);
       defaults.set(words, [...(defaults.get(words) ?? []), owner]);
     }
     const several = defaults.size > 1;
@@ -57,7 +57,7 @@ export function kafkaSettings(): Setting[] {
 }
 
 /** Formats a default across releases, as in `5; up to 3.9: 0`. */
-function defaultWords(setting: string, owner: string): string {
+function formatDefault(setting: string, owner: string): string {
   const words: string[] = [];
   let newer: unknown;
   for (const release of KAFKA_RELEASES) {

@@ -20,7 +20,7 @@ import { runCommand } from "../ui/report/terminal/commands.ts";
 import { storyLines } from "../ui/report/terminal/narrative.ts";
 import { ESCAPE } from "../ui/report/terminal/safe-output.ts";
 import {
-  progressWords,
+  formatProgress,
   type Shrunk,
   shrinkJson,
   shrinkLines,
@@ -57,12 +57,12 @@ export async function shrinkCommandLine(
   options: ShrinkCommandOptions,
   io: Io,
 ): Promise<ExitCode> {
-  checkWords(options);
+  validateFilters(options);
   const budgetMs = readBudget(options.budget) ?? DEFAULT_BUDGET_MS;
   const say = printerOf(io, options.json === true);
   const { input, found } = readInput(argument, options, io);
   const target = targetOf(found, options);
-  if (target === null) return nothing(nothingWords(found, argument, options), options, io);
+  if (target === null) return nothing(formatNothingFound(found, argument, options), options, io);
   let shrinker: Shrinker;
   try {
     shrinker = new Shrinker({ ...input, target });
@@ -73,15 +73,15 @@ export async function shrinkCommandLine(
   const { interrupted, wallMs } = await search(shrinker, budgetMs, io);
   const result = shrinker.result();
   const shrunk = writeFiles(result, argument, io);
-  const colours = paint(io.colour && options.json !== true);
-  say(shrinkLines({ ...shrunk, result, original: input.scenario.scenario }, colours));
+  const colors = paint(io.color && options.json !== true);
+  say(shrinkLines({ ...shrunk, result, original: input.scenario.scenario }, colors));
   if (options.json === true) {
     io.out(jsonLine({ ...shrinkJson(result, shrunk), wallMs: Math.round(wallMs), tool: TOOL }));
   }
   return interrupted ? ExitCode.INTERRUPTED : ExitCode.HELD;
 }
 
-function checkWords({ check, clause }: ShrinkCommandOptions): void {
+function validateFilters({ check, clause }: ShrinkCommandOptions): void {
   if (clause !== undefined && !/^C-\d+[a-z]?$/.test(clause) && waiversOf(clause).length === 0) {
     const near = nearest(clause, Object.keys(WAIVERS));
     const hint = near === null ? "See: trial list clauses" : `Did you mean "${near}"?`;
@@ -136,7 +136,7 @@ function targetOf(found: Found, { check, clause }: ShrinkCommandOptions): Shrink
   return outside === undefined ? null : { check: outside.check, clause: outside.clause };
 }
 
-function nothingWords(found: Found, argument: string, options: ShrinkCommandOptions): string {
+function formatNothingFound(found: Found, argument: string, options: ShrinkCommandOptions): string {
   const { check, clause } = options;
   const seen = new Set<string>();
   for (const finding of found.violations) seen.add(finding.check);
@@ -172,10 +172,10 @@ async function search(
   while (more && !interrupted && io.now() - began < budgetMs) {
     const turn = io.now();
     while (more && io.now() - turn < TURN_MS) more = shrinker.step();
-    show(progressWords(shrinker.progress), !more);
+    show(formatProgress(shrinker.progress), !more);
     await new Promise<void>((resume) => setImmediate(resume));
   }
-  show(progressWords(shrinker.progress), true);
+  show(formatProgress(shrinker.progress), true);
   forget();
   return { interrupted, wallMs: io.now() - began };
 }

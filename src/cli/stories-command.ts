@@ -75,7 +75,7 @@ function runOnRelease(
 
 function runOne(story: StoryFile, options: StoriesOptions, io: Io): StoryReport {
   const say = options.json === true ? io.err : io.out;
-  const colours = paint(io.colour);
+  const colors = paint(io.color);
   try {
     const { differences, text, blocks, undeclared } = runStory(story.text);
     const title = storyTitle(parseStory(story.text));
@@ -86,8 +86,8 @@ function runOne(story: StoryFile, options: StoriesOptions, io: Io): StoryReport 
       writeFileSync(story.path, text);
       say(`${story.name.padEnd(NAME_WIDTH)}rewritten\n`);
     } else {
-      say(`${colours.red(story.name)}\n`);
-      for (const difference of differences) say(formatDifference(difference, colours));
+      say(`${colors.red(story.name)}\n`);
+      for (const difference of differences) say(formatDifference(difference, colors));
     }
     if (undeclared.length > 0) io.err(formatUndeclared(story.name, undeclared));
     return { name: story.name, title, blocks, differences, undeclared };
@@ -116,11 +116,11 @@ function proseFitted(text: string): string {
 
 function formatDifference(
   { line, expected, got }: StoryDifference,
-  colours: ReturnType<typeof paint>,
+  colors: ReturnType<typeof paint>,
 ): string {
   const lines = [`  line ${line}:`];
-  for (const text of expected) if (!got.includes(text)) lines.push(colours.red(`    - ${text}`));
-  for (const text of got) if (!expected.includes(text)) lines.push(colours.green(`    + ${text}`));
+  for (const text of expected) if (!got.includes(text)) lines.push(colors.red(`    - ${text}`));
+  for (const text of got) if (!expected.includes(text)) lines.push(colors.green(`    + ${text}`));
   if (lines.length === 1) lines.push("    the same lines, but in a different order or repeated");
   return `${lines.join("\n")}\n`;
 }

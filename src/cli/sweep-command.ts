@@ -15,27 +15,27 @@ import type { Override } from "../scenario/overrides.ts";
 import { resolveScenario } from "../scenario/scenario.ts";
 import { ScenarioError } from "../scenario/scenario-error.ts";
 import type { ScenarioFile } from "../scenario/scenario-file.ts";
-import { campaignJson } from "../ui/report/files/json.ts";
-import { sweepTables } from "../ui/report/sweep-table.ts";
 import { formatCoverage } from "../trial/summary/format-coverage.ts";
 import { campaignOutcome } from "../ui/report/campaign-outcome.ts";
+import { campaignJson } from "../ui/report/files/json.ts";
+import { sweepTables } from "../ui/report/sweep-table.ts";
+import { commandLines, overrideArguments } from "../ui/report/terminal/commands.ts";
 import { field } from "../ui/report/terminal/fields.ts";
-import { headlineLine } from "../ui/report/terminal/summary-lines.ts";
-import { commandLines, overrideWords } from "../ui/report/terminal/commands.ts";
 import { settingLines } from "../ui/report/terminal/setting-lines.ts";
+import { headlineLine } from "../ui/report/terminal/summary-lines.ts";
 import { sweepFailureLines, sweepLines } from "../ui/report/terminal/sweep-lines.ts";
 import { paint } from "../ui/report/terminal/text.ts";
 import { UsageError } from "../util/usage-error.ts";
 import { type CampaignCommandOptions, conduct, exitCodeOf } from "./campaign-command.ts";
-import { type CampaignPlan, planCampaign, rangeWords } from "./campaign-plan.ts";
-import { CampaignDemands } from "./campaign-requirements.ts";
+import { type CampaignPlan, formatSeedRange, planCampaign } from "./campaign-plan.ts";
+import { CampaignRequirements } from "./campaign-requirements.ts";
 import { failedLines, readFailOn, reportFailures } from "./ci-output.ts";
 import type { ExitCode } from "./exit-code.ts";
 import type { Io } from "./io.ts";
 import { jsonLine } from "./json.ts";
 import { readCount, readWorkers } from "./options.ts";
-import { Progress } from "./progress.ts";
 import { printerOf, warnAboutStore } from "./output.ts";
+import { Progress } from "./progress.ts";
 import { readWith } from "./with-option.ts";
 
 export async function sweepCommandLine(
@@ -58,13 +58,13 @@ export async function sweepCommandLine(
   const { range, variant, budgetMs } = plan;
   const alternatives = alternativesOf(plan, combinations);
   const say = printerOf(io, options.json === true);
-  const colours = paint(io.colour && options.json !== true);
-  const given = [...overrideWords(plan.overrides), ...values.map((value) => `--with ${value}`)];
+  const colors = paint(io.color && options.json !== true);
+  const given = [...overrideArguments(plan.overrides), ...values.map((value) => `--with ${value}`)];
   const scenarios = plan.scenarios.map(({ name }) => name).join(", ");
-  const title = `${scenarios} ${given.join(" ")}, seeds ${rangeWords(range)}`;
+  const title = `${scenarios} ${given.join(" ")}, seeds ${formatSeedRange(range)}`;
   const summary = new CampaignSummary(alternatives);
   const sums = new SweepSums(alternatives);
-  const demands = new CampaignDemands(failOn, alternatives, variant);
+  const requirements = new CampaignRequirements(failOn, alternatives, variant);
   const scenarioOf = (name: string) => alternatives.find((one) => one.name === name)?.scenario;
   const onTrial = (trial: TrialSummary) => {
     const { failureFile: text, seed, scenario: name } = trial;
@@ -72,7 +72,7 @@ export async function sweepCommandLine(
     const file = text === null ? null : store.writeFailure(scenario, seed, variant, text);
     summary.add(trial, file);
     sums.add(trial);
-    demands.add(trial);
+    requirements.add(trial);
   };
   const schedule = new SweepSchedule(alternatives, range, variant);
   const runner = namedRunner(await createRunner(workers), alternatives);
@@ -89,21 +89,21 @@ export async function sweepCommandLine(
   await conduct(campaign, summary, progress, runner, io);
   warnAboutStore(store, io);
   const tables = sweepTables(alternatives, sums, variant);
-  const failures = demands.broken();
-  say(failedLines(failures, colours));
-  say([headlineLine(campaignOutcome(summary), colours), ...sweepFailureLines(summary, colours)]);
-  for (const table of tables) say(sweepLines(table, colours));
+  const failures = requirements.broken();
+  say(failedLines(failures, colors));
+  say([headlineLine(campaignOutcome(summary), colors), ...sweepFailureLines(summary, colors)]);
+  for (const table of tables) say(sweepLines(table, colors));
   say([
     "",
     ...settingLines(plan.notes),
     field("Campaign", title),
     field("Checked", formatCoverage(summary.coverage.coverage())),
   ]);
-  reportFailures(demands.cases, options.junit, say, io);
+  reportFailures(requirements.cases, options.junit, say, io);
   let report: string | null = null;
   if (options.report !== undefined) {
     const { writeSweepReport } = await import("./report-option.ts");
-    report = writeSweepReport(options.report, { title: rangeWords(range), tables }, io);
+    report = writeSweepReport(options.report, { title: formatSeedRange(range), tables }, io);
     say(commandLines([["Report", report]]));
   }
   if (options.json === true) {
@@ -114,7 +114,7 @@ export async function sweepCommandLine(
     };
     io.out(jsonLine(report === null ? json : { ...json, report }));
   }
-  return exitCodeOf(summary, demands);
+  return exitCodeOf(summary, requirements);
 }
 
 /** Validates every combination before anything runs. Throws ScenarioError. */

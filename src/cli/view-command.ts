@@ -7,20 +7,19 @@ import { TOOL } from "../campaign/version.ts";
 import type { Override } from "../scenario/overrides.ts";
 import { resolveScenario } from "../scenario/scenario.ts";
 import { recordedTrial } from "../serve/server/recorded-trial.ts";
-import { headlineLine } from "../ui/report/terminal/summary-lines.ts";
-import { paint } from "../ui/report/terminal/text.ts";
 import type { TrialResult } from "../trial/result.ts";
 import type { TrialOptions } from "../trial/trial.ts";
 import { reportHtml, writeReport } from "../ui/report/files/html-report.ts";
 import type { Moment, Recording, ScenarioSource } from "../ui/report/recording/format.ts";
 import { momentOfResult, recordTrial } from "../ui/report/recording/recorder.ts";
 import { replayCommands, type TrialName, trialCommands } from "../ui/report/terminal/commands.ts";
-import { grouped, plural } from "../ui/report/terminal/text.ts";
+import { headlineLine } from "../ui/report/terminal/summary-lines.ts";
+import { grouped, paint, plural } from "../ui/report/terminal/text.ts";
 import { UsageError } from "../util/usage-error.ts";
 import { ExitCode } from "./exit-code.ts";
 import type { Io } from "./io.ts";
 import { readSeed, readVariant } from "./options.ts";
-import { forRealCode, type RealOptions, realCode, realWords } from "./real-option.ts";
+import { forRealCode, type RealOptions, realCode, realOverrides } from "./real-option.ts";
 import { readSettingsOptions } from "./settings-option.ts";
 
 export interface ViewOptions extends RealOptions {
@@ -93,8 +92,8 @@ export async function viewCommandLine(
 async function onItsCode(viewed: Viewed, io: Io): Promise<Viewed> {
   const { code, options } = viewed;
   if (code === undefined) return viewed;
-  const { realGround } = await import("./real-setup.ts");
-  return { ...viewed, options: { ...options, ...(await realGround(code, io)) } };
+  const { realBackend } = await import("./real-setup.ts");
+  return { ...viewed, options: { ...options, ...(await realBackend(code, io)) } };
 }
 
 /** Resolves a failure file, or a scenario with a seed. */
@@ -113,7 +112,7 @@ function find(argument: string, options: ViewOptions, io: Io): Viewed {
     scenario: argument,
     seed,
     variant,
-    overrides: [...readSettingsOptions(options, io.cwd).overrides, ...realWords(code)],
+    overrides: [...readSettingsOptions(options, io.cwd).overrides, ...realOverrides(code)],
   };
   const file = parseSource(source);
   return {
@@ -139,7 +138,7 @@ function fromFailure(path: string, options: ViewOptions, io: Io): Viewed {
   }
   const file = readFailureFile(path, io.cwd);
   const { seed, variant, scenario, real } = file;
-  const overrides = [...file.overrides, ...realWords(real)];
+  const overrides = [...file.overrides, ...realOverrides(real)];
   const shipped = shippedScenarios().includes(scenario.name);
   const name = { scenario: scenario.name, seed, variant, overrides };
   return {
@@ -170,7 +169,7 @@ export function failureReport(path: string, io: Io): string | null {
 }
 
 function reportTitle({ trial }: Recording): string {
-  return `${trial.status} ·  ${trial.scenario.name} · seed ${trial.seed}`;
+  return `${trial.status} · ${trial.scenario.name} · seed ${trial.seed}`;
 }
 
 /** Returns the HTML report for a trial that has just run. */

@@ -28,7 +28,7 @@ describe("trial view", () => {
     expect(out).toBe("leader-crash-1.html\n");
     expect(err).toMatch(/^PASSED .*^ {2}leader-crash, seed 1$/ms);
     const html = readFileSync(join(folder.path, "leader-crash-1.html"), "utf8");
-    expect(html).toContain("<title>PASSED · leader-crash · seed 1</title>");
+    expect(html).toContain("<title>passed · leader-crash · seed 1</title>");
     expect(html).not.toContain('id="recording"></script>');
   });
 

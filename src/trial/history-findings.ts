@@ -17,7 +17,7 @@ import type { HistoryTable } from "../observe/history/table.ts";
 import type { Micros } from "../sim/index.ts";
 import { withoutStrangers } from "./external-records.ts";
 import type { TrialPhase } from "./result.ts";
-import { partitionOfKey, type TopicLives, topicOfKey } from "./topic-incarnations.ts";
+import { partitionOfKey, type TopicIncarnations, topicOfKey } from "./topic-incarnations.ts";
 
 type FindingScope = Pick<Finding, "topic" | "partition" | "life">;
 
@@ -42,7 +42,7 @@ interface JudgedTrial {
 export function historyFindings(
   history: HistoryTable,
   { facts, phases, options }: JudgedTrial,
-  lives: TopicLives | null = null,
+  lives: TopicIncarnations | null = null,
 ): HistoryFindings {
   const ops = options.outside === undefined ? history : withoutStrangers(history);
   if (ops.length === 0) {

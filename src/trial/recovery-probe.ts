@@ -23,7 +23,7 @@ import type { ClientParts } from "./clients.ts";
 /** Long enough for one send to exceed `delivery.timeout.ms` (2 minutes) and for a second attempt. */
 const PATIENCE = 250 * SECOND;
 
-export interface LastWordsParts extends ClientParts {
+export interface RecoveryProbeParts extends ClientParts {
   readonly facts: ClusterFacts;
   readonly liveness: Liveness;
   /** Runs a function on the admin node. */
@@ -31,7 +31,7 @@ export interface LastWordsParts extends ClientParts {
 }
 
 /** Returns one finding for each operation that a client could not complete. */
-export function lastWords(parts: LastWordsParts, isStopped: () => boolean): Finding[] {
+export function probeRecovery(parts: RecoveryProbeParts, isStopped: () => boolean): Finding[] {
   const { cluster, scenario, facts, liveness, words, replaced, run } = parts;
   const { world } = cluster;
   const all = liveness.partitions();
@@ -121,7 +121,7 @@ function unfulfilled({ who, what, place, error, waitsFor }: Wish, at: Micros): F
  * record.
  */
 function awaitReaders(
-  { cluster, scenario, words, liveness, recorder }: LastWordsParts,
+  { cluster, scenario, words, liveness, recorder }: RecoveryProbeParts,
   places: readonly TopicPartition[],
 ): (place: TopicPartition, offset: number) => void {
   const nameOf = (group: string, at: TopicPartition) => `${group} ${at.topic}-${at.partition}`;
@@ -183,7 +183,7 @@ function homeOf(transactionalId: string, { cluster }: Scenario): TopicPartition 
  * Topics that the probe must not write to, because an extra record would be counted as a transfer
  * or as stream input.
  */
-function accountedFor({ scenario, load, facts }: LastWordsParts): ReadonlySet<string | null> {
+function accountedFor({ scenario, load, facts }: RecoveryProbeParts): ReadonlySet<string | null> {
   const { from = null, to = null, changelog = null } = facts.streams ?? {};
   const transfers =
     scenario.transfers === undefined ? null : (scenario.transfers.topic ?? load[0]?.name ?? null);

@@ -5,7 +5,7 @@ import type { Op } from "../observe/history/history.ts";
 import { resolveScenario } from "../scenario/scenario.ts";
 import { parseScenarioFile } from "../scenario/scenario-file.ts";
 import { type Observation, Observers } from "../sim/index.ts";
-import { TopicLives, topicOfKey } from "./topic-incarnations.ts";
+import { TopicIncarnations, topicOfKey } from "./topic-incarnations.ts";
 import { runTrial } from "./trial.ts";
 
 const RECREATED = `
@@ -56,7 +56,7 @@ test("a key names its topic, whichever life it is of", () => {
 
 test("a key tells when there was its topic, if one of its name was deleted", () => {
   const observers = new Observers();
-  const lives = new TopicLives(observers);
+  const lives = new TopicIncarnations(observers);
   const leads = (topic: string, topicId: string, at: number) => {
     const o = { kind: "BecameLeader", broker: 1, topic, partition: 0, topicId };
     observers.emit(o as unknown as Observation, 1, at);

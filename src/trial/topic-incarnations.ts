@@ -50,7 +50,7 @@ export function partitionOfKey(key: string): number {
   return Number(key.slice(key.lastIndexOf("-") + 1));
 }
 
-export class TopicLives {
+export class TopicIncarnations {
   readonly #topics = new Map<string, Topic>();
 
   constructor(observers: Observers) {
@@ -134,7 +134,7 @@ export class TopicLives {
 }
 
 /** The location of a value in one incarnation. */
-interface OffsetInLife {
+interface OffsetInIncarnation {
   readonly life: Life;
   readonly offset: number;
 }
@@ -149,7 +149,7 @@ class Attribution {
   /** Keyed by the original history key. */
   readonly #topicOf = new Map<string, Topic>();
   /** Locations by original key and value, in chronological order. */
-  readonly #places = new Map<string, Map<string, OffsetInLife[]>>();
+  readonly #places = new Map<string, Map<string, OffsetInIncarnation[]>>();
   /** Acknowledged offsets by original key and value. */
   readonly #acknowledged = new Map<string, Map<string, number>>();
   readonly #deletions: Deletion[] = [];
@@ -182,7 +182,7 @@ class Attribution {
     for (let partition = 0; partition < partitions; partition++) {
       const key = `${topic.name}-${partition}`;
       this.#topicOf.set(key, topic);
-      const places = new Map<string, OffsetInLife[]>();
+      const places = new Map<string, OffsetInIncarnation[]>();
       this.#places.set(key, places);
       for (const life of topic.lives) {
         for (const { baseOffset, records } of life.appended[partition] ?? []) {
@@ -233,10 +233,10 @@ class Attribution {
     this.#add({
       ...op,
       value: op.value.map((part) => this.#microOp(part, op, elsewhere)),
-      ...(keys === undefined ? {} : { keys: this.#allLives(keys) }),
+      ...(keys === undefined ? {} : { keys: this.#allIncarnations(keys) }),
       ...(rebalanceLog === undefined
         ? {}
-        : { rebalanceLog: rebalanceLog.map((moved) => this.#allLives(moved)) }),
+        : { rebalanceLog: rebalanceLog.map((moved) => this.#allIncarnations(moved)) }),
     });
     // A retry also stored the record in another incarnation, without the client knowing.
     for (const part of elsewhere) {
@@ -288,7 +288,7 @@ class Attribution {
     return topic.lives.findLast(({ bornAt }) => bornAt <= at) ?? topic.lives[0] ?? null;
   }
 
-  #allLives(keys: readonly string[]): string[] {
+  #allIncarnations(keys: readonly string[]): string[] {
     return keys.flatMap((key) => {
       const lives = this.#topicOf.get(key)?.lives ?? [];
       return lives.length === 0 ? [key] : lives.map((life) => renamed(key, life));

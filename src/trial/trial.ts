@@ -58,12 +58,12 @@ import { ClusterWatch } from "./outcome/cluster-watch.ts";
 import type { Outcome } from "./outcome/outcome.ts";
 import { outcomeOf } from "./outcome/tally.ts";
 import type { OutsideClients } from "./outside-clients.ts";
-import { lastWords, stalledStreams } from "./recovery-probe.ts";
+import { probeRecovery, stalledStreams } from "./recovery-probe.ts";
 import type { TrialPhase, TrialResult, Verdict } from "./result.ts";
 import { statusOf } from "./status.ts";
 import { finishStreams } from "./streams.ts";
 import { timelineOf } from "./summary/timeline.ts";
-import { TopicLives } from "./topic-incarnations.ts";
+import { TopicIncarnations } from "./topic-incarnations.ts";
 import { unfiredFaults, writtenFaults } from "./warnings.ts";
 
 /** Booting normally takes a few virtual seconds. If it takes longer than this, the trial is inconclusive. */
@@ -134,7 +134,7 @@ export class Trial {
   readonly #applications: Applications;
   readonly #outsideClients: OutsideClients | null;
   /** Null if no topic can be deleted in this trial. */
-  readonly #lives: TopicLives | null;
+  readonly #lives: TopicIncarnations | null;
   #attributed: HistoryTable | null = null;
   #why: string | null = null;
   /** When the load started, or -1 before that. */
@@ -170,7 +170,7 @@ export class Trial {
     this.liveness = new Liveness(world.nodes, this.view, this.recorder);
     const mayDelete =
       options.own !== undefined || scenario.admin.some((one) => one["delete-topic"] !== undefined);
-    this.#lives = mayDelete ? new TopicLives(world.observers) : null;
+    this.#lives = mayDelete ? new TopicIncarnations(world.observers) : null;
     this.injector = new FaultInjector(world, this.roles);
     const parts = {
       cluster: this.cluster,
@@ -385,7 +385,7 @@ export class Trial {
       recorder.closed = true;
       liveness.groups?.settle();
       const parts = { ...this.#clients, facts, liveness, run: this.#admin.then };
-      for (const finding of lastWords(parts, isStopped)) this.#report(finding);
+      for (const finding of probeRecovery(parts, isStopped)) this.#report(finding);
     }
     this.#phase("final reads", from);
   }

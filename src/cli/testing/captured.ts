@@ -47,7 +47,7 @@ export class TestFolder {
         this.said = err;
       },
       terminal: false,
-      colour: false,
+      color: false,
       cwd: this.path,
       onInterrupt: (listener) => {
         this.#interrupt = listener;

@@ -3,7 +3,7 @@ import { describe, expect, test } from "vitest";
 import { resolveScenario } from "../../scenario/scenario.ts";
 import { parseScenarioFile } from "../../scenario/scenario-file.ts";
 import { runTrial, type Trial, type TrialOptions } from "../trial.ts";
-import { biographyOf, type LifeEventKind } from "./biography.ts";
+import { biographyOf, type RecordEventKind } from "./biography.ts";
 import { momentOf } from "./moment.ts";
 
 /**
@@ -66,7 +66,7 @@ describe("a record that survives", () => {
   });
 
   test("is sent, appended, copied, committed, acknowledged, exposed and polled, in that order", () => {
-    const order: LifeEventKind[] = ["sent", "appended", "copied", "committed", "acknowledged"];
+    const order: RecordEventKind[] = ["sent", "appended", "copied", "committed", "acknowledged"];
     const kinds = lives[0]?.events.map(({ kind }) => kind) ?? [];
     expect(kinds.filter((kind) => order.includes(kind)).slice(0, 5)).toEqual(order);
     expect(kinds).toContain("exposed");

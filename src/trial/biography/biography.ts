@@ -22,7 +22,7 @@ export interface RecordName {
   readonly offset: number;
 }
 
-export type LifeEventKind =
+export type RecordEventKind =
   | "sent"
   | "resent"
   | "appended"
@@ -41,8 +41,8 @@ export type LifeEventKind =
   | "deleted"
   | "appended-elsewhere";
 
-export interface LifeEvent {
-  readonly kind: LifeEventKind;
+export interface RecordEvent {
+  readonly kind: RecordEventKind;
   readonly at: Micros;
   /** The name of the node where the event happened. */
   readonly node: string;
@@ -70,7 +70,7 @@ export interface Life {
     readonly baseSequence: number;
   };
   /** In chronological order. */
-  readonly events: readonly LifeEvent[];
+  readonly events: readonly RecordEvent[];
   /** Brokers that have it at the end of the trial. */
   readonly heldBy: readonly string[];
   readonly committed: boolean;
@@ -132,7 +132,7 @@ interface Draft {
   readonly id: string;
   readonly batch: RecordBatch;
   readonly place: number;
-  readonly events: LifeEvent[];
+  readonly events: RecordEvent[];
   readonly holders: Set<string>;
   /** Nodes that served it and consumers that polled it, so that each is reported once. */
   readonly shown: Set<string>;
@@ -147,7 +147,7 @@ class Biographer {
   /** The life that each broker currently holds at the offset. */
   readonly #held = new Map<string, Draft>();
   /** For each value in this partition, the client events and the offsets where leaders wrote it. */
-  readonly #values = new Map<string, LifeEvent[]>();
+  readonly #values = new Map<string, RecordEvent[]>();
   #logEnd = 0;
 
   constructor(observers: Observers, record: RecordName, node: (id: number) => SimNode) {
@@ -229,7 +229,7 @@ class Biographer {
     observers: Observers,
     ours: (fact: { readonly topic: string; readonly partition: number }) => boolean,
   ): void {
-    const said = (value: string | null, event: LifeEvent) => {
+    const said = (value: string | null, event: RecordEvent) => {
       if (value === null) return;
       const events = this.#values.get(value);
       if (events === undefined) this.#values.set(value, [event]);
@@ -285,7 +285,7 @@ class Biographer {
         const value = batch.records[i]?.value ?? null;
         if (value === null || from + i === offset) continue;
         const detail = `at offset ${from + i}`;
-        const event: LifeEvent = {
+        const event: RecordEvent = {
           kind: "appended-elsewhere",
           at,
           node: name,
@@ -302,7 +302,7 @@ class Biographer {
     const id = `${batch.partitionLeaderEpoch} ${from} ${batch.crc}`;
     let life = this.#lives.get(id);
     if (life === undefined) {
-      const events: LifeEvent[] = [];
+      const events: RecordEvent[] = [];
       const sets = { holders: new Set<string>(), shown: new Set<string>() };
       life = { id, batch, place, events, ...sets, committed: false, deleted: false };
       this.#lives.set(id, life);
@@ -316,7 +316,7 @@ class Biographer {
     this.#held.set(name, life);
   }
 
-  #gone(name: string, event: Omit<LifeEvent, "node">): void {
+  #gone(name: string, event: Omit<RecordEvent, "node">): void {
     const life = this.#held.get(name);
     if (life === undefined) return;
     this.#held.delete(name);
@@ -372,7 +372,7 @@ class Biographer {
 }
 
 /** Orders simultaneous events so that causes precede effects. */
-const RANK: { readonly [K in LifeEventKind]: number } = {
+const RANK: { readonly [K in RecordEventKind]: number } = {
   sent: 0,
   resent: 1,
   appended: 2,

@@ -10,7 +10,7 @@ import type {
 } from "../../model/clients/observations.ts";
 import type { OffsetCommitAnswered } from "../../model/kafka/coordinator/observations.ts";
 import { formatTime, MILLISECOND, type Micros, type Observers } from "../../sim/index.ts";
-import { windowWords } from "../summary/format-streams.ts";
+import { formatWindow } from "../summary/format-streams.ts";
 
 export interface ReaderEvent {
   readonly kind: "processed" | "counted" | "too-late" | "offset-committed";
@@ -58,5 +58,5 @@ export function watchGroupReaders(
 }
 
 function inWindow({ key, window }: Pick<RecordTooLate, "key" | "window">): string {
-  return `the count of ${windowWords({ key, ...window })}`;
+  return `the count of ${formatWindow({ key, ...window })}`;
 }

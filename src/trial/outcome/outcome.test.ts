@@ -4,7 +4,7 @@ import { resolveScenario } from "../../scenario/scenario.ts";
 import { parseScenarioFile } from "../../scenario/scenario-file.ts";
 import { lossesOf } from "../losses.ts";
 import type { TrialResult } from "../result.ts";
-import { groupedOutages, outageWords } from "../summary/format-outcome.ts";
+import { formatOutage, groupedOutages } from "../summary/format-outcome.ts";
 import { headlineOf } from "../summary/headline.ts";
 import { runTrial } from "../trial.ts";
 
@@ -14,7 +14,7 @@ function trial(text: string, seed = "1"): TrialResult {
 }
 
 function outages(result: TrialResult): string[] {
-  return groupedOutages(result.outcome).map(outageWords);
+  return groupedOutages(result.outcome).map(formatOutage);
 }
 
 describe("records", () => {

@@ -28,7 +28,7 @@ interface Gap {
 type Count = "lost" | "unreadable" | "duplicated" | "outOfOrder" | "skipped";
 type Counts = { -readonly [K in keyof PartitionOutcome]: PartitionOutcome[K] };
 
-export class RecordFates {
+export class RecordOutcomes {
   readonly #ops: HistoryTable;
   /** Position of the send in the history. This and the following arrays are indexed by value. */
   readonly #sentAt: Int32Array;

@@ -10,7 +10,7 @@ import type { Refusals } from "./cluster-watch.ts";
 import { Lags } from "./lags.ts";
 import { Latencies } from "./latencies.ts";
 import { OUTAGE_FROM, type Outage, type Outcome } from "./outcome.ts";
-import { RecordFates } from "./records.ts";
+import { RecordOutcomes } from "./records.ts";
 import { type Stalled, StalledClients } from "./stalled-clients.ts";
 
 export interface TallyParts extends Pick<Circumstances, "watch" | "faults" | "facts" | "recorder"> {
@@ -46,7 +46,7 @@ export function outcomeOf(parts: TallyParts): Outcome {
 class Tally {
   readonly #parts: TallyParts;
   readonly #ops: HistoryTable;
-  readonly #fates: RecordFates;
+  readonly #fates: RecordOutcomes;
   readonly #stalled: StalledClients;
   /** Group names, in scenario order. */
   readonly #groups: readonly string[];
@@ -70,7 +70,7 @@ class Tally {
     const { clients } = parts.recorder;
     this.#parts = parts;
     this.#ops = ops;
-    this.#fates = new RecordFates(ops);
+    this.#fates = new RecordOutcomes(ops);
     this.#groups = [...new Set(clients.flatMap(({ group }) => group ?? []))];
     this.#readers = [...clients.map(({ name }) => name), ...this.#groups];
     const names = { clients: this.#readers, partitions: ops.keys };

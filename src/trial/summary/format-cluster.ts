@@ -2,7 +2,11 @@
 import type { Scenario } from "../../scenario/scenario.ts";
 import { plural } from "../../ui/report/terminal/text.ts";
 
-export function controlPlaneWords({ zookeeper, controllers, voters }: Scenario["cluster"]): string {
+export function formatControlPlane({
+  zookeeper,
+  controllers,
+  voters,
+}: Scenario["cluster"]): string {
   if (controllers !== undefined) {
     const all = plural(controllers, "controller");
     return voters === undefined ? all : `${all} (${plural(voters, "voter")})`;

@@ -3,7 +3,7 @@ import type { Fault } from "../../faults/plan.ts";
 import { toWritten } from "../../faults/written.ts";
 import { formatTime } from "../../sim/index.ts";
 
-export function faultWords(fault: Fault): string {
+export function describeFault(fault: Fault): string {
   // A recorded plan uses this target for a fault that matched no node.
   if (fault.target === "none") return `${fault.kind}: the target matched no node`;
   const { at: _at, [fault.kind]: target, for: duration, ...rest } = toWritten(fault);

@@ -94,24 +94,24 @@ export function groupedOutages({ outages }: Pick<Outcome, "outages">): OutageGro
 }
 
 /** For example `p1 could not write orders-0 for 2.6s (6.418s to 9.005s): b1, the leader, was down`. */
-export function outageWords({ of, from, to, causes, partitions, clients }: OutageGroup): string {
+export function formatOutage({ of, from, to, causes, partitions, clients }: OutageGroup): string {
   const verb = of === "writes" ? "could not write" : "could not read";
   const upTo = clients.length + partitions.length > 2 ? "up to " : "";
   const span = `for ${upTo}${briefly(to - from)} (${formatTime(from)} to ${formatTime(to)})`;
   const who = `${listed(clients, "clients")} ${verb} ${listed(partitions, "partitions")}`;
-  return `${who} ${span}: ${causesWords(causes)}`;
+  return `${who} ${span}: ${formatCauses(causes)}`;
 }
 
 /** Lists the causes in order. If there are many, lists the longest with their total time. */
-function causesWords(causes: Outage["causes"]): string {
+function formatCauses(causes: Outage["causes"]): string {
   const [only] = causes;
-  if (only !== undefined && causes.length === 1) return causeWords(only);
+  if (only !== undefined && causes.length === 1) return formatCause(only);
   if (causes.length <= CAUSES_IN_ORDER) {
-    return causes.map((cause) => `from ${formatTime(cause.from)} ${causeWords(cause)}`).join("; ");
+    return causes.map((cause) => `from ${formatTime(cause.from)} ${formatCause(cause)}`).join("; ");
   }
   const lasted = new Map<string, Micros>();
   for (const cause of causes) {
-    const words = causeWords(cause);
+    const words = formatCause(cause);
     lasted.set(words, (lasted.get(words) ?? 0) + cause.to - cause.from);
   }
   const longest = [...lasted].sort(([, a], [, b]) => b - a).slice(0, CAUSES_IN_ORDER);
@@ -120,13 +120,13 @@ function causesWords(causes: Outage["causes"]): string {
 
 const CAUSES_IN_ORDER = 2;
 
-export function causeWords({ error, reason }: Pick<Outage["causes"][number], "error" | "reason">) {
+export function formatCause({ error, reason }: Pick<Outage["causes"][number], "error" | "reason">) {
   if (error === null) return reason;
   return reason === "" ? error : `${error}: ${reason}`;
 }
 
 /** For example `writes 89.5%, reads 100% of the time`. */
-export function availableWords({ available }: Pick<Outcome, "available">): string {
+export function formatAvailability({ available }: Pick<Outcome, "available">): string {
   const shares = [
     available.writes === null ? "" : `writes ${percent(available.writes)}`,
     available.reads === null ? "" : `reads ${percent(available.reads)}`,
@@ -134,7 +134,7 @@ export function availableWords({ available }: Pick<Outcome, "available">): strin
   return shares.length === 0 ? "" : `${shares.join(", ")} of the time`;
 }
 
-export function latencyWords({ latency }: Pick<Outcome, "latency">): string {
+export function formatLatency({ latency }: Pick<Outcome, "latency">): string {
   const { p50, p99, max } = latency;
   return `p50 ${briefly(p50)}, p99 ${briefly(p99)}, max ${briefly(max)}, from send to acknowledgment`;
 }

@@ -16,7 +16,7 @@ export function streamFlaws(account: StreamAccount | undefined): string[] {
 }
 
 /** Summarizes the application's output in one line. */
-export function accountWords(account: StreamAccount): string {
+export function formatStreamAccount(account: StreamAccount): string {
   const { from, to, results, records, wrongCount, window, exactlyOnce, again } = account;
   const but = again === 0 ? "" : `, with ${plural(again, "record")} reprocessed`;
   const how = exactlyOnce ? `exactly once${but}` : "at least once";
@@ -31,11 +31,11 @@ export function accountWords(account: StreamAccount): string {
 }
 
 /** `k4, 5s to 10s: 56 instead of 42`. */
-export function wrongWords({ shows, right, ...window }: WrongWindow): string {
-  return `${windowWords(window)}: ${shows === null ? "nothing" : grouped(shows)} instead of ${grouped(right)}`;
+export function formatWrongWindow({ shows, right, ...window }: WrongWindow): string {
+  return `${formatWindow(window)}: ${shows === null ? "nothing" : grouped(shows)} instead of ${grouped(right)}`;
 }
 
-export function windowWords({ key, from, to }: NonNullable<RecordEffect["window"]>): string {
+export function formatWindow({ key, from, to }: NonNullable<RecordEffect["window"]>): string {
   const time = (at: number) => formatDuration(at * MILLISECOND);
   return `${key}, ${from === 0 ? "0s" : time(from)} to ${time(to)}`;
 }

@@ -15,7 +15,7 @@ export function transferFlaws(account: TransferAccount | undefined): string[] {
 }
 
 /** Summarizes the transfers in one line. */
-export function transferAccountWords(account: TransferAccount): string {
+export function formatTransferAccount(account: TransferAccount): string {
   const { transfers, once, half, twice, sum, topic } = account;
   const made = `${grouped(once)} of ${plural(transfers, "transfer")} in ${topic} took effect once`;
   if (sum === null) return `${made}, as far as ${topic} could be read`;
@@ -33,6 +33,6 @@ const FATES = {
 } as const;
 
 /** `transfer t1.17 never took effect: aborted on purpose`. */
-export function transferWords({ transfer, fate, description }: TransferEffect): string {
+export function formatTransfer({ transfer, fate, description }: TransferEffect): string {
   return `transfer ${transfer} ${FATES[fate]}${description === "" ? "" : `: ${description}`}`;
 }

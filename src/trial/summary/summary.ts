@@ -9,9 +9,9 @@ import type { PartitionOutcome } from "../outcome/outcome.ts";
 import type { OutsideFinding } from "../result.ts";
 import { STATUS_LABELS, type Status } from "../status.ts";
 import { formatCoverage } from "./format-coverage.ts";
-import { formatLateMember, formatTwins, groupedOutages, outageWords } from "./format-outcome.ts";
-import { accountWords } from "./format-streams.ts";
-import { transferAccountWords } from "./format-transfers.ts";
+import { formatLateMember, formatOutage, formatTwins, groupedOutages } from "./format-outcome.ts";
+import { formatStreamAccount } from "./format-streams.ts";
+import { formatTransferAccount } from "./format-transfers.ts";
 import {
   headlineOf,
   isCustomCheck,
@@ -151,8 +151,11 @@ function effectRows(result: SummaryInput, limits: Limits): SummaryRow[] {
     outcome.indeterminate === 0 ? [] : `${grouped(outcome.indeterminate)} with an unknown result`,
   ].flat();
   return [
-    { label: "Streams", lines: streams === undefined ? [] : [accountWords(streams)] },
-    { label: "Transfers", lines: transfers === undefined ? [] : [transferAccountWords(transfers)] },
+    { label: "Streams", lines: streams === undefined ? [] : [formatStreamAccount(streams)] },
+    {
+      label: "Transfers",
+      lines: transfers === undefined ? [] : [formatTransferAccount(transfers)],
+    },
     {
       label: "Reprocessed",
       lines:
@@ -171,7 +174,7 @@ function effectRows(result: SummaryInput, limits: Limits): SummaryRow[] {
     {
       label: "Outage",
       lines: [
-        ...outages.slice(0, limits.outages).map(outageWords),
+        ...outages.slice(0, limits.outages).map(formatOutage),
         ...(shorter > 0 ? [`and ${plural(shorter, "other outage")}`] : []),
       ],
     },

@@ -5,7 +5,7 @@ import { plural } from "../../util/numbers.ts";
 import type { ClusterWatch } from "../outcome/cluster-watch.ts";
 import type { TimelineEvent, TrialResult } from "../result.ts";
 import { firedFaults } from "../warnings.ts";
-import { faultWords } from "./format-fault.ts";
+import { describeFault } from "./format-fault.ts";
 import { mainFinding } from "./headline.ts";
 
 type TimelineInput = Pick<
@@ -17,7 +17,7 @@ export function timelineOf(result: TimelineInput, watch: ClusterWatch): Timeline
   const loadFrom = result.phases[0]?.to ?? 0;
   const faults = mergeSimultaneous(firedFaults(result)).map((fault) => ({
     at: fault.at,
-    description: faultWords(fault),
+    description: describeFault(fault),
   }));
   const partition = affectedPartition(result);
   const elections = partition === undefined ? [] : electionsOf(partition, watch);
@@ -46,7 +46,7 @@ function electionsOf(partition: string, watch: ClusterWatch): TimelineEvent[] {
 /** Combines the same fault on several nodes into one entry, such as `kill zk1, zk2 for 300ms`. */
 function mergeSimultaneous(faults: readonly Fault[]): Fault[] {
   const merged: Fault[] = [];
-  const withoutTarget = (fault: Fault) => faultWords({ ...fault, target: "" });
+  const withoutTarget = (fault: Fault) => describeFault({ ...fault, target: "" });
   for (const fault of faults) {
     const previous = merged.at(-1);
     if (previous?.at === fault.at && withoutTarget(previous) === withoutTarget(fault)) {

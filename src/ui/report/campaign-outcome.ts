@@ -4,11 +4,11 @@ import type { KnownBug } from "../../checks/waivers/known-bugs.ts";
 import { STATUSES, type Status } from "../../trial/status.ts";
 import { formatCoverage } from "../../trial/summary/format-coverage.ts";
 import {
-  availableWords,
   briefly,
   damagePhrases,
+  formatAvailability,
+  formatLatency,
   joined,
-  latencyWords,
   shortened,
 } from "../../trial/summary/format-outcome.ts";
 import { isCustomCheck } from "../../trial/summary/headline.ts";
@@ -116,9 +116,9 @@ function rowsOf(summary: CampaignSummary): SummaryRow[] {
     { label: "Failed sends", lines: [failedSends.join(", ")] },
     {
       label: "Available",
-      lines: hasRecords ? [joined([availableWords(sum), outagePhrase(summary)])] : [],
+      lines: hasRecords ? [joined([formatAvailability(sum), outagePhrase(summary)])] : [],
     },
-    { label: "Latency", lines: sum.latency.count === 0 ? [] : [latencyWords(sum)] },
+    { label: "Latency", lines: sum.latency.count === 0 ? [] : [formatLatency(sum)] },
     { label: "Checked", lines: summary.trials === 0 ? [] : [checked] },
   ];
 }

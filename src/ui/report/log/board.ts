@@ -32,7 +32,7 @@ export interface TopicPartition {
 const DEAD: { readonly [life: string]: string } = { down: "#", "no power": "X", paused: "=" };
 
 /** A ZooKeeper server or KRaft controller. A combined node appears under its controller name. */
-export interface Keeper {
+export interface MetadataServer {
   readonly id: number;
   readonly name: string;
   readonly group: string;
@@ -40,15 +40,20 @@ export interface Keeper {
 
 export class Board {
   /** Both lists are sorted by ID. */
-  readonly keepers: readonly Keeper[];
+  readonly metadataServers: readonly MetadataServer[];
   readonly brokers: readonly SimNode[];
   /** Lags behind the trial's view, because describing a transition needs the state before it. */
   readonly view: ClusterView;
   readonly #observers = new Observers();
 
   constructor(world: World) {
-    const keepers = [...world.nodesOf("zookeeper"), ...world.nodesOf("controller")];
-    this.keepers = keepers.map(({ id, name, group, also }) => ({ id, name, group, ...also }));
+    const metadataServers = [...world.nodesOf("zookeeper"), ...world.nodesOf("controller")];
+    this.metadataServers = metadataServers.map(({ id, name, group, also }) => ({
+      id,
+      name,
+      group,
+      ...also,
+    }));
     this.brokers = world.nodesOf("broker");
     this.view = new ClusterView(this.#observers);
   }
@@ -62,7 +67,7 @@ export class Board {
     return this.view.partition(topic, partition).replicas[idOf(broker)];
   }
 
-  keeperCell(node: Keeper): string {
+  metadataServerCell(node: MetadataServer): string {
     const dead = this.#deadMark(node);
     if (dead !== undefined) return dead;
     if (node.group === "controller") return this.#controllerCell(node);
@@ -71,7 +76,7 @@ export class Board {
     return state === "LEADING" ? `/${epoch}` : "\\";
   }
 
-  #controllerCell(node: Keeper): string {
+  #controllerCell(node: MetadataServer): string {
     const { role, epoch, hasVote } = this.view.quorum.voter(controllerId(idOf(node)));
     if (role === "leader") return `/${epoch}`;
     if (role !== "follower") return "?";
@@ -94,12 +99,12 @@ export class Board {
     return this.#deadMark(node) ?? alive;
   }
 
-  #deadMark(node: Keeper): string | undefined {
+  #deadMark(node: MetadataServer): string | undefined {
     return DEAD[this.view.lives[node.id] ?? "down"];
   }
 }
 
 /** Returns the number in a name such as `b3` or `zk3`. */
-function idOf({ name }: Keeper): number {
+function idOf({ name }: MetadataServer): number {
   return Number(/\d+$/.exec(name)?.[0]);
 }

@@ -26,15 +26,15 @@ export class ShortLog {
     this.#trial = trial;
     this.#board = new Board(trial.world);
     this.#write = write;
-    const keepers = this.#board.keepers[0]?.group === "controller" ? "ctl" : "zk";
-    for (const line of legend(keepers)) write(line);
+    const metadataServers = this.#board.metadataServers[0]?.group === "controller" ? "ctl" : "zk";
+    for (const line of legend(metadataServers)) write(line);
     write(this.#header());
     trial.world.observers.onAny((observation, node, at) => this.#observe(observation, node, at));
   }
 
   /** Wide enough for a name such as `zk1` or `ctl1`. */
-  get #keeperWidth(): number {
-    return 1 + Math.max(0, ...this.#board.keepers.map(({ name }) => name.length));
+  get #metadataServerWidth(): number {
+    return 1 + Math.max(0, ...this.#board.metadataServers.map(({ name }) => name.length));
   }
 
   /** Application names can be longer than server names. */
@@ -47,8 +47,8 @@ export class ShortLog {
   }
 
   #header(): string {
-    const { keepers, brokers } = this.#board;
-    const zk = keepers.map(({ name }) => name.padEnd(this.#keeperWidth)).join("");
+    const { metadataServers, brokers } = this.#board;
+    const zk = metadataServers.map(({ name }) => name.padEnd(this.#metadataServerWidth)).join("");
     const b = brokers.map(({ name }) => name.padEnd(BROKER_WIDTH)).join("");
     const node = "node".padEnd(this.#nameWidth);
     return `${"seconds".padStart(11)} ${node}   ${zk}| ${b}|`;
@@ -62,8 +62,8 @@ export class ShortLog {
     this.#phaseLines();
     const { mark, description, partition } = transition;
     let cells = "";
-    for (const server of board.keepers) {
-      cells += board.keeperCell(server).padEnd(this.#keeperWidth);
+    for (const server of board.metadataServers) {
+      cells += board.metadataServerCell(server).padEnd(this.#metadataServerWidth);
     }
     cells += "| ";
     for (const server of board.brokers) {
@@ -90,7 +90,7 @@ export function logTime(at: number): string {
 }
 
 /** Explains the marks and cells. The argument is the prefix of the metadata servers' columns. */
-export function legend(keepers: "zk" | "ctl" = "zk"): string[] {
+export function legend(metadataServers: "zk" | "ctl" = "zk"): string[] {
   const lines = ["marks"];
   const texts = MARKS.map(([mark, description]) => `${mark}  ${description}`);
   for (let i = 0; i < texts.length; i += 3) {
@@ -103,9 +103,9 @@ export function legend(keepers: "zk" | "ctl" = "zk"): string[] {
     );
   }
   lines.push(
-    `${keepers.padEnd(5)} ?  looking   \\  following   /3  leading epoch 3`,
+    `${metadataServers.padEnd(5)} ?  looking   \\  following   /3  leading epoch 3`,
     "      #  down      X  no power    =   paused",
-    ...(keepers === "ctl" ? ["      .  following without a vote"] : []),
+    ...(metadataServers === "ctl" ? ["      .  following without a vote"] : []),
     "b     ~  not registered   .  registered   *  controller   .2  leads 2 partitions",
     "      in lines about one partition:",
     "      ./17:15  its leader (\\ a follower), log end 17, high watermark 15",

@@ -11,10 +11,10 @@ import { formatZxid } from "../../../model/zookeeper/txn.ts";
 import type { ClusterView } from "../../../observe/state/cluster-view.ts";
 import { describeQuorumEvent } from "../../../observe/state/describe-quorum-event.ts";
 import type { Observation } from "../../../sim/index.ts";
-import { faultWords } from "../../../trial/summary/format-fault.ts";
-import { applicationWords } from "./application-words.ts";
+import { describeFault } from "../../../trial/summary/format-fault.ts";
+import { describeApplicationEvent } from "./application-events.ts";
 import type { Board, Known, TopicPartition } from "./board.ts";
-import { groupWords } from "./group-words.ts";
+import { describeGroupEvent } from "./group-events.ts";
 
 export interface Transition {
   /** One character, explained in the legend. */
@@ -77,7 +77,7 @@ export function transitionOf(observation: Observation, { view }: Board): Transit
     case "NodeResumed":
       return plain(">", "resumed");
     case "FaultStarted":
-      return plain("!", faultWords(fact.fault));
+      return plain("!", describeFault(fact.fault));
     case "FaultEnded":
       return plain(";", `${fact.fault.kind} of ${fact.targets.join(", ")} ends`);
     case "TruncationDetected": {
@@ -93,18 +93,18 @@ export function transitionOf(observation: Observation, { view }: Board): Transit
             `${fact.consumer} reset to ${fact.strategy}: ${fact.from} -> ${fact.to}`,
           );
     default: {
-      const group = groupWords(fact as GroupObservation | ClientObservation);
+      const group = describeGroupEvent(fact as GroupObservation | ClientObservation);
       if (group !== null) return plain("g", group);
-      const words = describeQuorumEvent(observation) ?? applicationWords(observation);
+      const words = describeQuorumEvent(observation) ?? describeApplicationEvent(observation);
       if (words !== null) return plain(...words);
       // Skip the many partitions of internal topics. Their group events are more useful.
       if ("topic" in fact && isInternal(fact.topic as string)) return null;
-      return keeperTransition(fact as Known) ?? brokerTransition(fact as Known, view);
+      return zooKeeperTransition(fact as Known) ?? brokerTransition(fact as Known, view);
     }
   }
 }
 
-function keeperTransition(fact: Known): Transition | null {
+function zooKeeperTransition(fact: Known): Transition | null {
   switch (fact.kind) {
     case "ZkStateChanged":
       if (fact.state === "LOOKING") return plain("?", "looks for a leader");

@@ -6,7 +6,7 @@ import type {
 } from "../../../model/kafka/coordinator/observations.ts";
 import { watchGroupReading } from "../../../observe/state/group-reading.ts";
 import { Observers } from "../../../sim/index.ts";
-import { partitionWords } from "../log/group-words.ts";
+import { formatPartitions } from "../log/group-events.ts";
 import { fromDeltas } from "../recording/columns.ts";
 import { lastAtOrBefore } from "./replica-log.ts";
 import type { PartitionLane, Segment, Timeline } from "./timeline.ts";
@@ -70,7 +70,7 @@ export function groupLanes(timeline: Timeline): GroupLane[] {
       member = { name: consumer, reads: [] };
       lane.members.push(member);
     }
-    const label = own.size === 0 ? "" : partitionWords([...own.values()]);
+    const label = own.size === 0 ? "" : formatPartitions([...own.values()]);
     goOn(member.reads, { from: at, to: end, tone: "", label });
     const { readers } = partitionOf(timeline, lane, name) ?? { readers: [] };
     // Who gives up what another has already taken over ends nothing.

@@ -1,6 +1,6 @@
 /** When clients could not write or read: bars over all, and bands in the lanes of partitions and clients. */
 import type { Outage } from "../../../trial/outcome/outcome.ts";
-import { causeWords, groupedOutages } from "../../../trial/summary/format-outcome.ts";
+import { formatCause, groupedOutages } from "../../../trial/summary/format-outcome.ts";
 import type { Canvas } from "./canvas.ts";
 import type { FaultBar, Timeline } from "./timeline.ts";
 
@@ -9,7 +9,7 @@ export function outageBars({ recording }: Timeline): FaultBar[] {
   return groupedOutages(recording.trial.outcome)
     .map(({ of, from, to, causes, partitions, clients }) => {
       const who = `${clients.join(", ")}: no ${of} ${of === "writes" ? "to" : "from"}`;
-      const why = causes.map(causeWords).join(", then ");
+      const why = causes.map(formatCause).join(", then ");
       const label = `${who} ${partitions.join(", ")}: ${why}`;
       return { from, to, tone: of, label, instant: false };
     })
@@ -40,7 +40,7 @@ export function outageWordsAt(timeline: Timeline, of: OutagesOf, at: number): st
         "client" in of
           ? `${verb} ${outage.of === "writes" ? "to " : "of "}${outage.partition}`
           : `${outage.client} ${verb}`;
-      return cause === undefined ? who : `${who}: ${causeWords(cause)}`;
+      return cause === undefined ? who : `${who}: ${formatCause(cause)}`;
     });
   return words.length === 0 ? "" : `; ${[...new Set(words)].join("; ")}`;
 }

@@ -3,7 +3,7 @@
 import type { Difference } from "../../../trial/verify.ts";
 import { connectWorker, type Port } from "../../shared/worker-port.ts";
 import type { RecordedWindow, Recording } from "../recording/format.ts";
-import { USUAL_WINDOW } from "../recording/window-limits.ts";
+import { DEFAULT_WINDOW } from "../recording/window-limits.ts";
 import type { SimulationAnswer, SimulationInput, SimulationRequest } from "./simulator.ts";
 
 type Asked<T> = T extends unknown ? Omit<T, "id"> : never;
@@ -48,7 +48,7 @@ export async function simulate(input: SimulationInput): Promise<Recording> {
 
 /** The messages around a moment. */
 export async function simulateWindow(input: SimulationInput, at: number): Promise<RecordedWindow> {
-  const limits = { ...USUAL_WINDOW, focus: at };
+  const limits = { ...DEFAULT_WINDOW, focus: at };
   const focus = { at, description: "the cursor" };
   const answer = await simulator.ask({ ask: "window", input, limits, focus });
   return "recording" in answer ? answer.recording.window : failed(answer);

@@ -14,7 +14,7 @@ import type { Override } from "../../../scenario/overrides.ts";
 import type { MessageTap, Service } from "../../../sim/index.ts";
 import type { ToolVersion } from "../../../trial/failure-file.ts";
 import type { TrialResult } from "../../../trial/result.ts";
-import { faultWords } from "../../../trial/summary/format-fault.ts";
+import { describeFault } from "../../../trial/summary/format-fault.ts";
 import { isCustomCheck, mainFinding } from "../../../trial/summary/headline.ts";
 import { summarize } from "../../../trial/summary/summary.ts";
 import { runTrial, type Trial, type TrialOptions } from "../../../trial/trial.ts";
@@ -24,7 +24,7 @@ import { DeltaColumn } from "./columns.ts";
 import type { Moment, RecordedFact, RecordedFault, Recording, ScenarioSource } from "./format.ts";
 import { GroupRecorder } from "./group-recorder.ts";
 import { LogRecorder } from "./log-recorder.ts";
-import { USUAL_WINDOW, type WindowLimits } from "./window-limits.ts";
+import { DEFAULT_WINDOW, type WindowLimits } from "./window-limits.ts";
 import { WindowRecorder } from "./window-recorder.ts";
 
 /** High-volume observation kinds, which are not stored as facts. */
@@ -65,7 +65,7 @@ export interface RecordingOptions {
 export function recordTrial(options: RecordingOptions): Recording {
   const { focus, moments } =
     options.known === undefined ? scout(options.trial) : { focus: options.known, moments: [] };
-  const limits = options.window ?? { ...USUAL_WINDOW, focus: focus.at };
+  const limits = options.window ?? { ...DEFAULT_WINDOW, focus: focus.at };
   let recorder: TrialRecorder | undefined;
   const { onWorld: _onWorld, ...rest } = options.trial;
   const result = runTrial({
@@ -152,7 +152,7 @@ class Scout {
       const focus =
         fault === undefined
           ? { at: chaos?.from ?? 0, description: "load starts" }
-          : { at: fault.at, description: `first fault: ${faultWords(fault)}` };
+          : { at: fault.at, description: `first fault: ${describeFault(fault)}` };
       return { focus, moments: [focus] };
     }
     const seen: Moment = { at: finding.at, description: `${finding.check} is seen` };
@@ -162,7 +162,7 @@ class Scout {
     // A custom check tests an application, so faults explain its failure better than elections do.
     const about = isCustomCheck(finding)
       ? result.plan.faults
-          .map((fault) => ({ at: fault.at, description: faultWords(fault) }))
+          .map((fault) => ({ at: fault.at, description: describeFault(fault) }))
           .sort((a, b) => a.at - b.at)
       : this.#points.filter(
           (point) =>
@@ -265,7 +265,7 @@ class TrialRecorder {
   #fault(observation: FaultObservation, at: number): void {
     const { fault, targets } = observation;
     if (observation.kind === "FaultStarted") {
-      this.#faults.push({ fault, description: faultWords(fault), targets, from: at, to: null });
+      this.#faults.push({ fault, description: describeFault(fault), targets, from: at, to: null });
       return;
     }
     const open = this.#faults.find((one) => one.fault === fault && one.to === null);

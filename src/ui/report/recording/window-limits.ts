@@ -11,7 +11,7 @@ export interface WindowLimits {
   readonly itemsAfter: number;
 }
 
-export const USUAL_WINDOW: Omit<WindowLimits, "focus"> = {
+export const DEFAULT_WINDOW: Omit<WindowLimits, "focus"> = {
   before: 6_000_000,
   after: 3_000_000,
   itemsBefore: 6000,

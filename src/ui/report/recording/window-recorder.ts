@@ -51,7 +51,7 @@ export class WindowRecorder implements MessageTap {
   #start = 0;
   #after = 0;
   /** The window's in-flight messages, by identity. */
-  readonly #underWay = new Map<unknown, Item[]>();
+  readonly #inFlight = new Map<unknown, Item[]>();
 
   constructor(world: World, limits: WindowLimits) {
     this.#world = world;
@@ -68,19 +68,19 @@ export class WindowRecorder implements MessageTap {
     if (!this.#takes(now) || from === to || isControlPacket(message)) return;
     const item = new Item(now, from, null, to, service, message);
     this.#add(item);
-    const waiting = this.#underWay.get(message);
-    if (waiting === undefined) this.#underWay.set(message, [item]);
+    const waiting = this.#inFlight.get(message);
+    if (waiting === undefined) this.#inFlight.set(message, [item]);
     else waiting.push(item);
   }
 
   arrived(from: number, to: number, _service: Service<unknown>, message: unknown): void {
-    const waiting = this.#underWay.get(message);
+    const waiting = this.#inFlight.get(message);
     if (waiting === undefined) return;
     const index = waiting.findIndex((item) => item.node === from && item.to === to);
     if (index < 0) return;
     (waiting[index] as Item).arrivedAt = this.#world.now;
     waiting.splice(index, 1);
-    if (waiting.length === 0) this.#underWay.delete(message);
+    if (waiting.length === 0) this.#inFlight.delete(message);
   }
 
   #takes(at: number): boolean {
@@ -97,7 +97,7 @@ export class WindowRecorder implements MessageTap {
     }
     if (this.#items.length - this.#start <= itemsBefore) return;
     const dropped = this.#items[this.#start++] as Item;
-    if (dropped.message !== null && dropped.arrivedAt < 0) this.#underWay.delete(dropped.message);
+    if (dropped.message !== null && dropped.arrivedAt < 0) this.#inFlight.delete(dropped.message);
     if (this.#start < itemsBefore) return;
     this.#items = this.#items.slice(this.#start);
     this.#start = 0;

@@ -15,7 +15,7 @@ export interface TrialName {
 
 export function runCommand(trial: TrialName): string {
   const words = ["npx trial run", shellWord(trial.scenario), "--seed", shellWord(trial.seed)];
-  words.push(...overrideWords(trial.overrides));
+  words.push(...overrideArguments(trial.overrides));
   if (trial.variant !== null) words.push("--variant", trial.variant);
   return words.join(" ");
 }
@@ -24,7 +24,7 @@ export function runCommand(trial: TrialName): string {
 const ON_THEIR_OWN = ["mode", "real", "kafka"];
 
 /** A settings file appears once as `--config`, however many overrides came from it. */
-export function overrideWords(overrides: readonly Override[]): string[] {
+export function overrideArguments(overrides: readonly Override[]): string[] {
   const files = new Set(overrides.flatMap(({ from }) => from ?? []));
   const single = overrides.filter(({ from }) => from === undefined);
   return [

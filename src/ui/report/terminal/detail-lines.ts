@@ -5,7 +5,11 @@ import { formatTime } from "../../../sim/index.ts";
 import type { ToolVersion } from "../../../trial/failure-file.ts";
 import type { TrialResult } from "../../../trial/result.ts";
 import { formatSkipped } from "../../../trial/summary/format-coverage.ts";
-import { availableWords, briefly, latencyWords } from "../../../trial/summary/format-outcome.ts";
+import {
+  briefly,
+  formatAvailability,
+  formatLatency,
+} from "../../../trial/summary/format-outcome.ts";
 import { formatBug } from "../../../trial/summary/summary.ts";
 import { field, items, together } from "./fields.ts";
 import { groupLines } from "./group-lines.ts";
@@ -113,7 +117,7 @@ function statisticsLines(result: TrialResult, { wallMs, tool }: Details): string
   const { acknowledged, failed, indeterminate, polled } = counts;
   const failover =
     outcome.failover.count === 0 ? "" : `; longest failover ${briefly(outcome.failover.longest)}`;
-  const available = availableWords(outcome);
+  const available = formatAvailability(outcome);
   return [
     field("Verdict", result.verdict),
     field("Phases", spans.join(", ")),
@@ -122,7 +126,7 @@ function statisticsLines(result: TrialResult, { wallMs, tool }: Details): string
       `${grouped(acknowledged)} acknowledged, ${grouped(failed)} failed, ${grouped(indeterminate)} indeterminate; ${grouped(polled)} polled`,
     ),
     ...(available === "" ? [] : [field("Available", `${available}${failover}`)]),
-    ...(outcome.latency.count === 0 ? [] : [field("Latency", latencyWords(outcome))]),
+    ...(outcome.latency.count === 0 ? [] : [field("Latency", formatLatency(outcome))]),
     ...(http === undefined || http.requests.length + http.calls.length === 0
       ? []
       : [field("HTTP", formatHttp(http))]),

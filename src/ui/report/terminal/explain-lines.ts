@@ -1,13 +1,13 @@
 /** Formats the output of `trial explain --record` and `trial explain --at`. */
 import type { RecordEffect } from "../../../checks/stream-account.ts";
 import { formatTime } from "../../../sim/index.ts";
-import type { Biography, Life, LifeEvent } from "../../../trial/biography/biography.ts";
+import type { Biography, Life, RecordEvent } from "../../../trial/biography/biography.ts";
 import type { InFlight } from "../../../trial/biography/in-flight.ts";
 import type { Moment, PartitionMoment } from "../../../trial/biography/moment.ts";
-import { faultWords } from "../../../trial/summary/format-fault.ts";
-import { groupedOutages, outageWords } from "../../../trial/summary/format-outcome.ts";
-import { windowWords } from "../../../trial/summary/format-streams.ts";
-import { transferWords } from "../../../trial/summary/format-transfers.ts";
+import { describeFault } from "../../../trial/summary/format-fault.ts";
+import { formatOutage, groupedOutages } from "../../../trial/summary/format-outcome.ts";
+import { formatWindow } from "../../../trial/summary/format-streams.ts";
+import { formatTransfer } from "../../../trial/summary/format-transfers.ts";
 import { field, INDENT, items } from "./fields.ts";
 import { type Paint, plural, screenWidth, wrap } from "./text.ts";
 
@@ -16,26 +16,26 @@ const ORDINALS = ["FIRST", "SECOND", "THIRD", "FOURTH", "FIFTH", "SIXTH", "SEVEN
 
 // --- a record --------------------------------------------------------------------------------------
 
-export function biographyLines(biography: Biography, colours: Paint): string[] {
+export function biographyLines(biography: Biography, colors: Paint): string[] {
   const { record, lives } = biography;
   const name = `${record.topic}-${record.partition}@${record.offset}`;
-  const lines = wrap(`${name}: ${livesWords(lives)}`, screenWidth(), 2)
+  const lines = wrap(`${name}: ${formatRecords(lives)}`, screenWidth(), 2)
     .split("\n")
-    .map((line) => colours.bold(line));
+    .map((line) => colors.bold(line));
   lives.forEach((life, i) => {
     lines.push(
       "",
-      ...lifeLines(life, lives.length === 1 ? "" : (ORDINALS[i] ?? `${i + 1}.`), colours),
+      ...lifeLines(life, lives.length === 1 ? "" : (ORDINALS[i] ?? `${i + 1}.`), colors),
     );
   });
   const { effect, transfer } = biography;
-  if (effect !== undefined) lines.push(...effectLines(effect, colours));
-  if (transfer !== undefined) lines.push("", field("result", transferWords(transfer)));
+  if (effect !== undefined) lines.push(...effectLines(effect, colors));
+  if (transfer !== undefined) lines.push("", field("result", formatTransfer(transfer)));
   return lines;
 }
 
 /** Summarizes what happened to each record that occupied the offset. */
-function livesWords(lives: readonly Life[]): string {
+function formatRecords(lives: readonly Life[]): string {
   const ends = lives.map(({ fate, heldBy }) => {
     if (fate === "lost") return "lost";
     return heldBy.length === 0 ? "removed without breaking a guarantee" : `on ${heldBy.join(", ")}`;
@@ -45,14 +45,14 @@ function livesWords(lives: readonly Life[]): string {
   return `${ends.length} records had this offset: ${reported.join(", ")}`;
 }
 
-function effectLines(effect: RecordEffect, colours: Paint): string[] {
+function effectLines(effect: RecordEffect, colors: Paint): string[] {
   const { times, processed, window, description } = effect;
-  const where = window === null ? "results" : `the count of ${windowWords(window)}`;
+  const where = window === null ? "results" : `the count of ${formatWindow(window)}`;
   const often = times === 0 ? "not at all" : timesWord(times);
   const tries = processed > times ? `, and was processed ${timesWord(processed)}` : "";
   const words = `it is in ${where} ${often}${tries}`;
   if (description === null) return ["", field("result", words)];
-  const reported = times === 1 ? words : colours.yellow(words);
+  const reported = times === 1 ? words : colors.yellow(words);
   return ["", field("result", `${reported}: ${description}`)];
 }
 
@@ -60,11 +60,11 @@ function timesWord(times: number): string {
   return ["never", "once", "twice"][times] ?? `${times} times`;
 }
 
-function lifeLines(life: Life, ordinal: string, colours: Paint): string[] {
+function lifeLines(life: Life, ordinal: string, colors: Paint): string[] {
   const { batch } = life;
   const title = ordinal === "" ? "THE RECORD" : `${ordinal} RECORD`;
   const what = life.isControl ? "a control record" : (life.value ?? "no value");
-  const lines = [`${colours.bold(title)}  ${what}`];
+  const lines = [`${colors.bold(title)}  ${what}`];
   if (!life.isControl) {
     const key = life.key === null ? "no key" : `key ${life.key}`;
     lines.push(field("sent by", `${life.producer ?? "an unknown producer"}, ${key}`));
@@ -79,16 +79,16 @@ function lifeLines(life: Life, ordinal: string, colours: Paint): string[] {
       : `producer id ${batch.producerId}, epoch ${batch.producerEpoch}, sequence ${batch.baseSequence}`;
   lines.push(field("batch", `${place}; leader epoch ${life.leaderEpoch}; ${sequence}`));
   for (const event of life.events) lines.push(eventLine(event));
-  lines.push(field("fate", fateWords(life, colours)));
+  lines.push(field("fate", formatFate(life, colors)));
   return lines;
 }
 
-function eventLine(event: LifeEvent): string {
+function eventLine(event: RecordEvent): string {
   const time = formatTime(event.at, 6).padStart(14);
-  return `${time}  ${`${event.node} `.padEnd(6)}${wrap(eventWords(event), screenWidth(), 22)}`;
+  return `${time}  ${`${event.node} `.padEnd(6)}${wrap(formatEvent(event), screenWidth(), 22)}`;
 }
 
-function eventWords({ kind, leaderEpoch, detail }: LifeEvent): string {
+function formatEvent({ kind, leaderEpoch, detail }: RecordEvent): string {
   const more = detail === "" ? "" : `: ${detail}`;
   switch (kind) {
     case "sent":
@@ -128,7 +128,7 @@ function eventWords({ kind, leaderEpoch, detail }: LifeEvent): string {
   }
 }
 
-function fateWords(life: Life, colours: Paint): string {
+function formatFate(life: Life, colors: Paint): string {
   const { fate, heldBy, committed, acknowledged } = life;
   const promises = [
     ...(committed ? ["committed"] : []),
@@ -142,7 +142,7 @@ function fateWords(life: Life, colours: Paint): string {
     case "deleted":
       return `${state}; deleted from the log; finally ${where}`;
     case "lost":
-      return `${colours.red("LOST")}: ${state}, but finally ${where}; the last leader does not have it`;
+      return `${colors.red("LOST")}: ${state}, but finally ${where}; the last leader does not have it`;
     default:
       return `${state}; finally ${where}, which breaks no guarantee`;
   }
@@ -150,16 +150,16 @@ function fateWords(life: Life, colours: Paint): string {
 
 // --- a moment --------------------------------------------------------------------------------------
 
-export function momentLines(moment: Moment, colours: Paint): string[] {
-  const lines = [`${colours.bold(`AT ${formatTime(moment.at, 6)}`)}   ${moment.phase}`];
+export function momentLines(moment: Moment, colors: Paint): string[] {
+  const lines = [`${colors.bold(`AT ${formatTime(moment.at, 6)}`)}   ${moment.phase}`];
   lines.push(field("controller", moment.controller ?? "nobody"));
   if (moment.nodes.some(({ name }) => /^zk\d+$/.test(name))) {
     lines.push(field("ZooKeeper", `${moment.zooKeeperLeader ?? "no server"} is the leader`));
   }
-  lines.push(field("nodes", nodeWords(moment)));
+  lines.push(field("nodes", formatNodes(moment)));
   moment.faults.forEach(({ fault, since }, i) => {
     const from = `since ${formatTime(since)}`;
-    lines.push(field(i === 0 ? "faults" : "", `${faultWords(fault)}, ${from}`));
+    lines.push(field(i === 0 ? "faults" : "", `${describeFault(fault)}, ${from}`));
   });
   if (moment.faults.length === 0) lines.push(field("faults", "none active"));
   lines.push(...unavailableLines(moment));
@@ -174,10 +174,10 @@ function unavailableLines({ unavailable, phase }: Moment): string[] {
     return phase === "chaos" ? [field("clients", "could write and read")] : [];
   }
   const groups = groupedOutages({ outages: unavailable });
-  return items("clients", groups.map(outageWords));
+  return items("clients", groups.map(formatOutage));
 }
 
-function nodeWords({ nodes }: Moment): string {
+function formatNodes({ nodes }: Moment): string {
   const odd = nodes.filter(({ state }) => state !== "running");
   const running = nodes.length - odd.length;
   const words = odd.map(({ name, state }) => `${name} ${state}`);
@@ -208,14 +208,14 @@ function partitionLines(partition: PartitionMoment): string[] {
 function inFlightLines({ inFlight, at }: Moment): string[] {
   if (inFlight.length === 0) return [field("in flight", "nothing")];
   const lines = inFlight.slice(0, IN_FLIGHT_LISTED).map((packet, i) => {
-    return field(i === 0 ? "in flight" : "", packetWords(packet, at));
+    return field(i === 0 ? "in flight" : "", formatPacket(packet, at));
   });
   const more = inFlight.length - IN_FLIGHT_LISTED;
   if (more > 0) lines.push(field("", `... and ${plural(more, "more packet")}`));
   return lines;
 }
 
-function packetWords({ from, to, type, state, sentAt, arrivesAt }: InFlight, at: number): string {
+function formatPacket({ from, to, type, state, sentAt, arrivesAt }: InFlight, at: number): string {
   const path = `${from} -> ${to}`.padEnd(12);
   if (state === "moving") {
     return `${path} ${type}, in the network, arrives ${formatTime(arrivesAt, 6)}`;

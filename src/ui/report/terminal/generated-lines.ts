@@ -6,6 +6,7 @@ export function generatedLines(drawn: readonly Drawn[]): string[] {
   // Generated faults are listed with the plan.
   const settings = drawn
     .filter(({ path }) => path !== "faults")
-    .map(({ path, value }) => `${path}=${JSON.stringify(value)}`);
+    // The spaces let a long object wrap.
+    .map(({ path, value }) => `${path}=${JSON.stringify(value).replaceAll(',"', ', "')}`);
   return settings.length === 0 ? [] : [field("Generated", settings.join(" "))];
 }

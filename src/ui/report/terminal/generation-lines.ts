@@ -1,8 +1,8 @@
 /** Formats the output of `trial explain --group`: a consumer group's generations. */
 import type { RebalanceReason } from "../../../model/kafka/coordinator/observations.ts";
 import { formatDuration, formatTime, MILLISECOND } from "../../../sim/index.ts";
-import type { GroupGeneration, GroupLife } from "../../../trial/biography/group-life.ts";
-import { partitionWords } from "../log/group-words.ts";
+import type { GroupGeneration, GroupTimeline } from "../../../trial/biography/group-timeline.ts";
+import { formatPartitions } from "../log/group-events.ts";
 import { field, items } from "./fields.ts";
 import { elapsed, grouped, type Paint, plural } from "./text.ts";
 
@@ -18,13 +18,13 @@ const REASONS: { readonly [K in RebalanceReason]: (client: string) => string } =
   "above group.max.size": () => "the group was larger than group.max.size",
 };
 
-export function groupLifeLines(life: GroupLife, colours: Paint): string[] {
+export function groupTimelineLines(life: GroupTimeline, colors: Paint): string[] {
   const { group, generations, coordinators, forgotten } = life;
   const count = plural(generations.length, "generation");
-  const lines = [`${colours.bold(`GROUP ${group}`)}   ${count}`];
+  const lines = [`${colors.bold(`GROUP ${group}`)}   ${count}`];
   const brokers = coordinators.map(({ broker, at }) => `${broker} from ${formatTime(at)}`);
   if (brokers.length > 0) lines.push(field("coordinator", brokers.join(", ")));
-  const idle = idleWords(life);
+  const idle = formatIdle(life);
   lines.push(...items("unread", idle.length === 0 ? ["never, after the first assignment"] : idle));
   lines.push(
     ...items(
@@ -34,18 +34,18 @@ export function groupLifeLines(life: GroupLife, colours: Paint): string[] {
       }),
     ),
   );
-  for (const generation of generations) lines.push("", ...generationLines(generation, colours));
+  for (const generation of generations) lines.push("", ...generationLines(generation, colors));
   return lines;
 }
 
-function lateWords(maxPollIntervalMs: number): string {
+function formatLatePoll(maxPollIntervalMs: number): string {
   return `did not poll within its max.poll.interval.ms, ${formatDuration(maxPollIntervalMs * MILLISECOND)}`;
 }
 
 const SHOWN = 8;
 
 /** Returns one line per partition, starting with the one that was unread the longest. */
-function idleWords({ unread, endedAt }: GroupLife): string[] {
+function formatIdle({ unread, endedAt }: GroupTimeline): string[] {
   const partitions = new Map<string, { total: number; longest: number; words: string }>();
   for (const { topic, partition, from, to } of unread) {
     const name = `${topic}-${partition}`;
@@ -68,16 +68,16 @@ function idleWords({ unread, endedAt }: GroupLife): string[] {
   return lines;
 }
 
-function generationLines(of: GroupGeneration, colours: Paint): string[] {
+function generationLines(of: GroupGeneration, colors: Paint): string[] {
   const { generation, calledAt, beganAt, assignedAt, endedAt, client, removed, members } = of;
   const until = endedAt === null ? "to the end" : `to ${formatTime(endedAt)}`;
-  const title = colours.bold(`GENERATION ${generation}`);
+  const title = colors.bold(`GENERATION ${generation}`);
   const lines = [`${title}   ${formatTime(beganAt)} ${until}`];
   const who = client ?? "a member";
   const why =
     of.maxPollIntervalMs === null
       ? REASONS[of.reason](who)
-      : `${who} ${lateWords(of.maxPollIntervalMs)}`;
+      : `${who} ${formatLatePoll(of.maxPollIntervalMs)}`;
   lines.push(field("because", `${why}, at ${formatTime(calledAt)}`));
   if (members.length === 0) lines.push(field("members", "none: the group is empty"));
   else {
@@ -98,14 +98,14 @@ function generationLines(of: GroupGeneration, colours: Paint): string[] {
         return `${one.topic}-${one.partition}@${offsets}`;
       });
     const words = [
-      `${instance === null ? "" : "static; "}${leads ? "leads; " : ""}reads ${partitionWords(partitions)}`,
+      `${instance === null ? "" : "static; "}${leads ? "leads; " : ""}reads ${formatPartitions(partitions)}`,
       ranges.length === 0 ? "processed nothing" : `processed ${ranges.join(", ")}`,
       ...(refusedCommits === 0 ? [] : [`${plural(refusedCommits, "commit")} rejected`]),
     ];
     lines.push(...items(member.client, [words.join("; ")]));
   }
   const out = removed.map(({ client: gone, at, reason, maxPollIntervalMs: limit }) => {
-    return `${gone} at ${formatTime(at)}: ${limit === null ? reason : lateWords(limit)}`;
+    return `${gone} at ${formatTime(at)}: ${limit === null ? reason : formatLatePoll(limit)}`;
   });
   lines.push(...items("out", out));
   return lines;

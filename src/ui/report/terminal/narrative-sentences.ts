@@ -10,8 +10,8 @@ import { formatZxid } from "../../../model/zookeeper/txn.ts";
 import { errorName } from "../../../protocol/errors.ts";
 import type { RecordBatch } from "../../../protocol/records.ts";
 import type { NodeObservation, Observation } from "../../../sim/index.ts";
-import { faultWords } from "../../../trial/summary/format-fault.ts";
-import { ownWords } from "../log/application-words.ts";
+import { describeFault } from "../../../trial/summary/format-fault.ts";
+import { narrateApplicationEvent } from "../log/application-events.ts";
 
 /** The subject of a narrative. */
 export interface Focus {
@@ -44,7 +44,7 @@ type Fact =
   | ZooKeeperObservation
   | NodeObservation;
 
-export class StoryWords {
+export class Narrator {
   readonly #focus: Focus;
   readonly #nameOf: (node: number) => string;
   /** Node names by ZooKeeper session. */
@@ -94,7 +94,7 @@ export class StoryWords {
   #ofNode(fact: Fact, name: string): string | null {
     switch (fact.kind) {
       case "FaultStarted":
-        return `FAULT: ${faultWords(fact.fault)}`;
+        return `FAULT: ${describeFault(fact.fault)}`;
       case "FaultEnded":
         return `FAULT ends: ${fact.fault.kind} of ${fact.targets.join(", ")}`;
       case "NodeStarted":
@@ -118,7 +118,7 @@ export class StoryWords {
         return `ZooKeeper leader ${name} expires the session of ${owner} (${silent})`;
       }
       default:
-        return ownWords(fact, name);
+        return narrateApplicationEvent(fact, name);
     }
   }
 

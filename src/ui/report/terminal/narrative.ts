@@ -9,7 +9,7 @@ import type { Finding } from "../../../checks/finding.ts";
 import { VARIANTS, type VariantId } from "../../../model/variants/registry.ts";
 import { formatTime } from "../../../sim/index.ts";
 import { Trial, type TrialOptions } from "../../../trial/trial.ts";
-import { offsets, type Sentence, StoryWords } from "./narrative-sentences.ts";
+import { Narrator, offsets, type Sentence } from "./narrative-sentences.ts";
 import { screenWidth, wrap } from "./text.ts";
 
 const INDENT = 13;
@@ -62,7 +62,7 @@ function watch({ trial, finding, clause }: StoryOptions): readonly Line[] {
       found.check === finding.check && under === clause && found.at >= finding.at,
     onWorld(current) {
       const { world } = current;
-      const words = new StoryWords(focus, (node) => (node < 0 ? "?" : world.node(node).name));
+      const words = new Narrator(focus, (node) => (node < 0 ? "?" : world.node(node).name));
       world.observers.onAny((observation, node, at) => {
         const sentence = words.sentence(observation, node);
         if (sentence === null || at > finding.at) return;

@@ -55,8 +55,8 @@ function draw(board: Board, finding: Finding, last: ReadonlyMap<number, Last>): 
   };
   if (topic === undefined || partition === undefined) {
     if (!finding.check.startsWith("Z")) return [];
-    return board.keepers.map(
-      (node) => `  ${node.name.padEnd(5)}${board.keeperCell(node).padEnd(5)}${about(node)}`,
+    return board.metadataServers.map(
+      (node) => `  ${node.name.padEnd(5)}${board.metadataServerCell(node).padEnd(5)}${about(node)}`,
     );
   }
   const name = `${topic}-${partition}`;

@@ -3,10 +3,10 @@ import { expect, test } from "vitest";
 import { COMMAND, ESCAPE, leaving } from "./safe-output.ts";
 import { paint } from "./text.ts";
 
-test("controls in users' text are shown, our own colours are obeyed", () => {
-  const colours = paint(true);
+test("controls in users' text are shown, our own colors are obeyed", () => {
+  const colors = paint(true);
   const description = "\x1b]0;title\x07 and \x1b[31mred\x9b2J";
-  const line = `${colours.bold(`${colours.green("HELD")} ${description}`)}\t${description}\r\n`;
+  const line = `${colors.bold(`${colors.green("HELD")} ${description}`)}\t${description}\r\n`;
   const shown = "\\u001b]0;title\\u0007 and \\u001b[31mred\\u009b2J";
   expect(leaving(line)).toBe(`\x1b[1m\x1b[32mHELD\x1b[39m ${shown}\x1b[22m\t${shown}\r\n`);
   expect(leaving(`${ESCAPE}[K`)).toBe("\x1b[K");

@@ -2,7 +2,7 @@
 import { kafkaWords } from "../../../scenario/kafka-release.ts";
 import type { ResolvedScenario, Scenario } from "../../../scenario/scenario.ts";
 import type { ToolVersion } from "../../../trial/failure-file.ts";
-import { controlPlaneWords } from "../../../trial/summary/format-cluster.ts";
+import { formatControlPlane } from "../../../trial/summary/format-cluster.ts";
 import { field, together } from "./fields.ts";
 import { generatedLines } from "./generated-lines.ts";
 import { plural } from "./text.ts";
@@ -37,7 +37,7 @@ function formatCluster(scenario: Scenario, real: string | null): string {
   const names = topics.map(({ name, partitions, replicationFactor }) =>
     together(`${name} (${partitions} x RF ${replicationFactor})`),
   );
-  const nodes = [together(backend), controlPlaneWords(cluster), plural(cluster.brokers, "broker")];
+  const nodes = [together(backend), formatControlPlane(cluster), plural(cluster.brokers, "broker")];
   const parts = [
     nodes.join(", "),
     names.join(", "),

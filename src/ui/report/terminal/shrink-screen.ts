@@ -6,8 +6,8 @@ import { formatFault } from "../../../faults/schema.ts";
 import type { Scenario } from "../../../scenario/scenario.ts";
 import { formatTime } from "../../../sim/index.ts";
 import type { ShrinkProgress, ShrinkResult } from "../../../trial/shrink/shrink.ts";
-import { controlPlaneWords } from "../../../trial/summary/format-cluster.ts";
-import { faultWords } from "../../../trial/summary/format-fault.ts";
+import { formatControlPlane } from "../../../trial/summary/format-cluster.ts";
+import { describeFault } from "../../../trial/summary/format-fault.ts";
 import { commandLines } from "./commands.ts";
 import { field } from "./fields.ts";
 import { grouped, type Paint, plural, screenWidth, wrap } from "./text.ts";
@@ -31,7 +31,7 @@ export interface Shrunk {
 }
 
 /** `41 -> 6 faults, 63 attempts`. */
-export function progressWords({ faultsBefore, faultsNow, attempts }: ShrinkProgress): string {
+export function formatProgress({ faultsBefore, faultsNow, attempts }: ShrinkProgress): string {
   return `${faultsBefore} -> ${plural(faultsNow, "fault")}, ${plural(attempts, "attempt")}`;
 }
 
@@ -40,32 +40,32 @@ export interface ShrinkScreen extends Shrunk {
   readonly original: Scenario;
 }
 
-export function shrinkLines(screen: ShrinkScreen, colours: Paint): string[] {
+export function shrinkLines(screen: ShrinkScreen, colors: Paint): string[] {
   const { result, original, story } = screen;
   const { target, finding } = result;
   const what = target.clause === null ? target.check : `${target.check} (waived, ${target.clause})`;
   const lines = [
-    colours.bold(wrap(neededWords(result), screenWidth(), 2)),
-    `${colours.bold(colours.red("SHRUNK"))}  ${colours.bold(what)}`,
+    colors.bold(wrap(formatNeeded(result), screenWidth(), 2)),
+    `${colors.bold(colors.red("SHRUNK"))}  ${colors.bold(what)}`,
     field("observed", `${formatTime(finding.at)}: ${finding.observed}`),
     field("faults", `${result.faultsBefore} -> ${result.faultsAfter}`),
     field(
       "operations",
       `${grouped(result.opsBefore)} -> ${grouped(result.opsAfter)} (sends and polls)`,
     ),
-    field("cluster", `${clusterWords(original)} -> ${clusterWords(result.scenario)}`),
+    field("cluster", `${formatCluster(original)} -> ${formatCluster(result.scenario)}`),
     field("attempts", `${grouped(result.attempts)}, ${grouped(result.events)} events`),
     ...faultLines(result),
-    field("other seeds", otherSeedWords(result)),
+    field("other seeds", formatOtherSeeds(result)),
   ];
   if (!result.complete) {
     lines.push(field("note", "the time budget ran out, so a smaller trial may exist"));
   }
-  lines.push("", colours.bold("STORY"), ...story, "");
+  lines.push("", colors.bold("STORY"), ...story, "");
   const { file, scenarioFile, command } = screen;
   if (scenarioFile === null) {
     // Print the scenario, so that a full disk does not lose the result.
-    return [...lines, colours.bold("SCENARIO  (could not be saved)"), screen.text];
+    return [...lines, colors.bold("SCENARIO  (could not be saved)"), screen.text];
   }
   const replay: [string, string][] =
     file === null ? [] : [["Replay", `npx trial replay ${shellWord(file)}`]];
@@ -74,10 +74,10 @@ export function shrinkLines(screen: ShrinkScreen, colours: Paint): string[] {
 }
 
 /** The headline: the faults that the failure needs. */
-function neededWords({ complete, necessary, plan }: ShrinkResult): string {
+function formatNeeded({ complete, necessary, plan }: ShrinkResult): string {
   const faults = complete ? necessary : plan.faults;
   if (faults.length === 0) return "The failure needs no faults";
-  const words = faults.slice(0, FAULTS_TOLD).map(faultWords).join("; ");
+  const words = faults.slice(0, FAULTS_TOLD).map(describeFault).join("; ");
   const more = faults.length > FAULTS_TOLD ? `; and ${faults.length - FAULTS_TOLD} more` : "";
   const verb = complete ? "The failure needs" : "The failure needs at most";
   return `${verb} ${plural(faults.length, "fault")}: ${words}${more}`;
@@ -91,29 +91,29 @@ function faultLines({ necessary, plan, irrelevant, complete }: ShrinkResult): st
     lines.push(field(i === 0 ? label : "", formatFault(fault)));
   });
   if (kept.length === 0) lines.push(field(label, "no faults"));
-  if (irrelevant.length > 0) lines.push(field("irrelevant", kindWords(irrelevant)));
+  if (irrelevant.length > 0) lines.push(field("irrelevant", formatKinds(irrelevant)));
   return lines;
 }
 
 /** `3 kill, 12 partition`. */
-function kindWords(faults: readonly Fault[]): string {
+function formatKinds(faults: readonly Fault[]): string {
   const counts = new Map<string, number>();
   for (const { kind } of faults) counts.set(kind, (counts.get(kind) ?? 0) + 1);
   const kinds = [...counts.keys()].sort();
   return kinds.map((kind) => `${counts.get(kind)} ${kind}`).join(", ");
 }
 
-function clusterWords({ cluster, topics }: Scenario): string {
+function formatCluster({ cluster, topics }: Scenario): string {
   let partitions = 0;
   for (const topic of topics) partitions += topic.partitions;
   return [
     plural(cluster.brokers, "broker"),
-    controlPlaneWords(cluster),
+    formatControlPlane(cluster),
     plural(partitions, "partition"),
   ].join(", ");
 }
 
-function otherSeedWords({ otherSeeds, seed }: ShrinkResult): string {
+function formatOtherSeeds({ otherSeeds, seed }: ShrinkResult): string {
   const { tried, failed } = otherSeeds;
   const others = `also fails with ${failed} of ${tried} other seeds (same faults, different latencies)`;
   return `seed ${seed}; ${others}`;

@@ -1,6 +1,6 @@
 /** Lists a stream application's wrong results, and the input records that it mishandled. */
 import type { StreamAccount, StreamEpisode } from "../../../checks/stream-account.ts";
-import { wrongWords } from "../../../trial/summary/format-streams.ts";
+import { formatWrongWindow } from "../../../trial/summary/format-streams.ts";
 import { items } from "./fields.ts";
 import { plural } from "./text.ts";
 
@@ -12,7 +12,7 @@ export function streamLines(account: StreamAccount | undefined): string[] {
   const unlisted = wrongCount - wrong.length;
   const rest = unlisted > 0 ? [`and ${plural(unlisted, "other count")}`] : [];
   return [
-    ...items("Wrong", [...wrong.map(wrongWords), ...rest]),
+    ...items("Wrong", [...wrong.map(formatWrongWindow), ...rest]),
     ...Object.entries(LABELS).flatMap(([kind, label]) =>
       items(label, episodes.filter(({ fate }) => fate === kind).map(formatEpisode)),
     ),

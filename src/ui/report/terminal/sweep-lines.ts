@@ -8,28 +8,28 @@ const GAP = 2;
 /** Maximum number of commands to print. */
 const COMMANDS_MAX = 3;
 
-export function sweepLines(table: SweepTable, colours: Paint): string[] {
+export function sweepLines(table: SweepTable, colors: Paint): string[] {
   const { scenario, headline, columns, seeds } = table;
-  if (seeds === 0) return ["", colours.yellow(`${scenario}: no seed ran under all settings`)];
+  if (seeds === 0) return ["", colors.yellow(`${scenario}: no seed ran under all settings`)];
   const losses = columns.flatMap(({ command }) => command ?? []).slice(0, COMMANDS_MAX);
   return [
     "",
     ...wrap(headline, screenWidth(), 2)
       .split("\n")
-      .map((line) => colours.bold(line)),
+      .map((line) => colors.bold(line)),
     `  ${scenario}: the same ${plural(seeds, "seed")} with each setting`,
-    ...blocksOf(table).flatMap((block) => ["", ...blockLines(table, block, colours)]),
+    ...blocksOf(table).flatMap((block) => ["", ...blockLines(table, block, colors)]),
     ...(losses.length === 0 ? [] : ["", ...commandLines(losses.map((line) => ["A loss", line]))]),
   ];
 }
 
 /** Lists the violated and inconclusive trials under any setting. */
-export function sweepFailureLines(summary: CampaignSummary, colours: Paint): string[] {
+export function sweepFailureLines(summary: CampaignSummary, colors: Paint): string[] {
   const failures = summary.sortedFailures();
   const reported = failures
     .slice(0, COMMANDS_MAX)
     .flatMap(({ scenario, seed, kind, check, observed, file }) => [
-      `${colours.red(check ?? kind)}  ${scenario}, seed ${seed}`,
+      `${colors.red(check ?? kind)}  ${scenario}, seed ${seed}`,
       `  ${wrap(observed, screenWidth(), 2)}`,
       ...(file === null ? [] : commandLines([["Replay", replayCommand(file)]])),
     ]);
@@ -65,32 +65,32 @@ function columnWidth({ columns, rows }: SweepTable, i: number): number {
   return Math.max(...[...values, ...cells].map(({ length }) => length));
 }
 
-function blockLines(table: SweepTable, block: readonly number[], colours: Paint): string[] {
+function blockLines(table: SweepTable, block: readonly number[], colors: Paint): string[] {
   const { keys, columns, rows } = table;
   const width = labelWidth(table);
-  const line = (label: string, cells: readonly string[], colour: (i: number) => Colour) => {
+  const line = (label: string, cells: readonly string[], color: (i: number) => Color) => {
     const padded = cells.map((cell, i) => {
       const at = block[i] as number;
-      return " ".repeat(GAP) + colour(at)(cell.padStart(columnWidth(table, at)));
+      return " ".repeat(GAP) + color(at)(cell.padStart(columnWidth(table, at)));
     });
     return `  ${label.padEnd(width)}${padded.join("")}`.trimEnd();
   };
   return [
     ...keys.map((key, k) => {
       const values = block.map((i) => columns[i]?.values[k] ?? "");
-      return line(key, values, () => colours.bold);
+      return line(key, values, () => colors.bold);
     }),
     ...rows.map((row) => {
       const words = block.map((i) => row.cells[i]?.words ?? "");
-      return line(row.name, words, (i) => colourOf(row, i, colours));
+      return line(row.name, words, (i) => colorOf(row, i, colors));
     }),
   ];
 }
 
-type Colour = (text: string) => string;
+type Color = (text: string) => string;
 
 /** Colors the best and worst values of a row. */
-function colourOf({ cells }: SweepRow, i: number, { green, red }: Paint): Colour {
+function colorOf({ cells }: SweepRow, i: number, { green, red }: Paint): Color {
   const amounts = cells.map(({ amount }) => amount);
   const [least, most] = [Math.min(...amounts), Math.max(...amounts)];
   const amount = amounts[i];

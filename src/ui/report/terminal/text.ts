@@ -9,14 +9,14 @@ export { grouped, plural } from "../../../util/numbers.ts";
 /** Color functions. They return their input unchanged when color is off. */
 export type Paint = ReturnType<typeof createColors>;
 
-export function paint(colour: boolean): Paint {
-  const colours = createColors(colour);
-  if (!colour) return colours;
+export function paint(color: boolean): Paint {
+  const colors = createColors(color);
+  if (!color) return colors;
   // Picocolors handles nesting by searching for real escape codes, so convert our placeholder back
   // and forth.
   const own = (style: (text: string) => string) => (text: string | number | null | undefined) =>
     style(visible(String(text)).replaceAll(ESCAPE, "\x1b")).replaceAll("\x1b", ESCAPE);
-  const entries = Object.entries(colours).map(([name, style]) => {
+  const entries = Object.entries(colors).map(([name, style]) => {
     return [name, typeof style === "function" ? own(style) : style];
   });
   return Object.fromEntries(entries) as Paint;

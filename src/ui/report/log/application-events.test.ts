@@ -1,9 +1,9 @@
 /** Tests how narratives describe applications. */
 import { expect, test } from "vitest";
 import type { Observation } from "../../../sim/index.ts";
-import { ownWords } from "./application-words.ts";
+import { narrateApplicationEvent } from "./application-events.ts";
 
-const told = (fact: object) => ownWords(fact as Observation, "shop1");
+const told = (fact: object) => narrateApplicationEvent(fact as Observation, "shop1");
 const printed = (text: string) => told({ kind: "ApplicationPrinted", text, stream: "err" });
 
 test("an outgoing call shows its request, and whether the response was lost", () => {

@@ -66,7 +66,7 @@ export interface GroupGeneration {
   }[];
 }
 
-export interface GroupLife {
+export interface GroupTimeline {
   readonly group: string;
   readonly generations: readonly GroupGeneration[];
   /** Every broker that became the group's coordinator. */
@@ -89,7 +89,7 @@ export interface GroupLife {
 }
 
 /** Runs the trial to completion. Model errors propagate. */
-export function groupLifeOf(options: TrialOptions, group: string): GroupLife {
+export function groupTimelineOf(options: TrialOptions, group: string): GroupTimeline {
   const found: { watch?: GroupWatch } = {};
   const trial = new Trial({
     ...options,
@@ -128,9 +128,9 @@ export class GroupWatch {
   readonly #generations: Draft[] = [];
   /** By generation number, which can repeat if a coordinator lost the end of its log. */
   readonly #newest = new Map<number, Draft>();
-  readonly #coordinators: GroupLife["coordinators"][number][] = [];
+  readonly #coordinators: GroupTimeline["coordinators"][number][] = [];
   readonly #unread: (TopicPartition & { readonly from: Micros; to: Micros | null })[] = [];
-  readonly #forgotten: GroupLife["forgotten"][number][] = [];
+  readonly #forgotten: GroupTimeline["forgotten"][number][] = [];
   #call: {
     readonly at: Micros;
     readonly reason: RebalanceReason;
@@ -261,7 +261,7 @@ export class GroupWatch {
   }
 
   /** Returns the history up to `endedAt`. */
-  finish(endedAt: Micros): GroupLife {
+  finish(endedAt: Micros): GroupTimeline {
     const until = (at: Micros | null) => (at === null || at >= endedAt ? null : at);
     const generations = this.#generations
       .filter(({ beganAt }) => beganAt < endedAt)

@@ -9,7 +9,7 @@ interface TopicPartition {
 }
 
 /** For example `orders-0..3 payments-1`. */
-export function partitionWords(partitions: readonly TopicPartition[]): string {
+export function formatPartitions(partitions: readonly TopicPartition[]): string {
   const topics = new Map<string, number[]>();
   for (const { topic, partition } of partitions) {
     topics.set(topic, [...(topics.get(topic) ?? []), partition]);
@@ -26,7 +26,7 @@ export function partitionWords(partitions: readonly TopicPartition[]): string {
 }
 
 /** Returns null if the observation is not a notable change to a group. */
-export function groupWords(fact: GroupObservation | ClientObservation): string | null {
+export function describeGroupEvent(fact: GroupObservation | ClientObservation): string | null {
   switch (fact.kind) {
     case "CoordinatorLoaded":
       return fact.groups.length === 0 ? null : `coordinates ${fact.groups.join(", ")}`;
@@ -42,7 +42,7 @@ export function groupWords(fact: GroupObservation | ClientObservation): string |
     }
     case "GroupAssigned": {
       const shares = fact.members.map(
-        ({ clientId, partitions }) => `${clientId} ${partitionWords(partitions ?? [])}`,
+        ({ clientId, partitions }) => `${clientId} ${formatPartitions(partitions ?? [])}`,
       );
       return `${fact.group}: ${shares.join("; ")}`;
     }
@@ -63,7 +63,7 @@ export function groupWords(fact: GroupObservation | ClientObservation): string |
       return `is fenced: another member of ${fact.group} has the group.instance.id ${fact.groupInstanceId}`;
     case "AssignmentChanged":
       if (fact.partitions.length === 0 || fact.change === "assigned") return null;
-      return `${fact.change === "lost" ? "has lost" : "gives up"} ${partitionWords(fact.partitions)}`;
+      return `${fact.change === "lost" ? "has lost" : "gives up"} ${formatPartitions(fact.partitions)}`;
     default:
       return null;
   }

@@ -5,8 +5,8 @@ import type { OutsideAsked } from "../../../apps/host/neighbors/http-outside.ts"
 import type { Observation } from "../../../sim/index.ts";
 
 const LONGEST = 240;
-// biome-ignore lint/suspicious/noControlCharactersInRegex: colour codes begin with ESC
-const COLOUR = /\u001b\[[\d;]*m/g;
+// biome-ignore lint/suspicious/noControlCharactersInRegex: color codes begin with ESC
+const COLOR = /\u001b\[[\d;]*m/g;
 
 /** A JSON log line from kafkajs. */
 interface LibraryLine {
@@ -20,12 +20,12 @@ function isLibraryLine(text: string): boolean {
   return text.startsWith('{"level":"') && text.includes('"logger":"kafkajs"');
 }
 
-export function printedWords(text: string): string {
-  const whole = isLibraryLine(text) ? libraryWords(text) : text.replace(COLOUR, "");
+export function formatPrinted(text: string): string {
+  const whole = isLibraryLine(text) ? formatLibraryLine(text) : text.replace(COLOR, "");
   return whole.length > LONGEST ? `${whole.slice(0, LONGEST - 3)}...` : whole;
 }
 
-function libraryWords(text: string): string {
+function formatLibraryLine(text: string): string {
   try {
     const { level, logger, message, error } = JSON.parse(text) as LibraryLine;
     return `${logger} ${level}: ${message}${error === undefined ? "" : `: ${error}`}`;
@@ -35,13 +35,13 @@ function libraryWords(text: string): string {
 }
 
 /** Returns the mark and text for the short log, or null if the observation gets no line. */
-export function applicationWords(
+export function describeApplicationEvent(
   observation: Observation,
 ): readonly [mark: string, description: string] | null {
   const fact = observation as ApplicationObservation;
   switch (fact.kind) {
     case "ApplicationPrinted":
-      return ['"', printedWords(fact.text)];
+      return ['"', formatPrinted(fact.text)];
     case "ApplicationExited":
       return ["#", `exits with ${fact.code}${fact.reason === null ? "" : `: ${fact.reason}`}`];
     default:
@@ -55,15 +55,15 @@ const STACK_FRAME = /^\s+at .+:\d+\)?$/;
  * Formats an application's own output, failures and outgoing calls for a narrative. Omits library
  * logs and stack frames.
  */
-export function ownWords(observation: Observation, name: string): string | null {
+export function narrateApplicationEvent(observation: Observation, name: string): string | null {
   const fact = observation as ApplicationObservation | OutsideAsked;
   if (fact.kind === "OutsideAsked") {
-    const asked = `${fact.client} calls ${fact.what} ${printedWords(fact.body)}`.trimEnd();
+    const asked = `${fact.client} calls ${fact.what} ${formatPrinted(fact.body)}`.trimEnd();
     return `${asked}: done${fact.lost ? ", but the response is lost" : ""}`;
   }
   if (fact.kind === "ApplicationPrinted") {
     const isOfOthers = isLibraryLine(fact.text) || STACK_FRAME.test(fact.text);
-    return isOfOthers ? null : `${name} prints: ${printedWords(fact.text)}`;
+    return isOfOthers ? null : `${name} prints: ${formatPrinted(fact.text)}`;
   }
   if (fact.kind !== "ApplicationExited" || fact.reason === null) return null;
   return `${name} exits with ${fact.code}: ${fact.reason}`;
