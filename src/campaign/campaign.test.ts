@@ -1,4 +1,4 @@
-/** The engine over runners that fail in every way they can. */
+/** Tests the campaign engine with runners that fail in every possible way. */
 import { setTimeout as sleep } from "node:timers/promises";
 import { describe, expect, test } from "vitest";
 import { UsageError } from "../util/usage-error.ts";
@@ -83,23 +83,23 @@ describe("a closed range", () => {
     expect(seedsOf(verified)).toEqual([2, 52, 102]);
   });
 
-  test("on Kafka's own code each batch is one trial, and names the release", () => {
+  test("on real Kafka, each batch has one trial and names the release", () => {
     const options = { real: "4.4.0", batchMs: 500 };
     const schedule = new Schedule([scenario("one")], { from: 1, to: 20 }, null, options);
     expect(schedule.next()).toMatchObject({ real: "4.4.0", seeds: [{ seed: "1" }] });
   });
 
-  test("batches grow until they are worth a message", async () => {
+  test("batches grow until they outweigh the cost of a message", async () => {
     const { campaign, runner } = campaignOf({ to: 500, concurrency: 1, run: hold() });
     await campaign.run();
     expect(runner.batches[0]?.seeds.length).toBe(1);
-    // 2 ms each: about ten make the 20 ms of a batch.
+    // Each trial takes 2 ms, so about ten fill a 20 ms batch.
     expect(Math.max(...runner.batches.map(({ seeds }) => seeds.length))).toBe(10);
   });
 });
 
 describe("failures are never lost", () => {
-  test("a worker that dies: its batch is run again seed by seed", async () => {
+  test("the batch of a crashed worker is rerun one seed at a time", async () => {
     const { campaign, trials } = campaignOf({
       to: 40,
       run: async (batch) => {
@@ -115,7 +115,7 @@ describe("failures are never lost", () => {
     ]);
   });
 
-  test("results of trials under way when the budget ends still count", async () => {
+  test("trials that are still running when the budget ends are counted", async () => {
     const { campaign, trials } = campaignOf({
       budgetMs: 20,
       to: Number.POSITIVE_INFINITY,
@@ -142,7 +142,7 @@ describe("failures are never lost", () => {
 });
 
 describe("stopping", () => {
-  test("--bail stops after so many failures", async () => {
+  test("--bail stops after the given number of failures", async () => {
     const { campaign, trials } = campaignOf({
       to: 1000,
       concurrency: 1,
@@ -155,7 +155,7 @@ describe("stopping", () => {
     expect(trials.length).toBeLessThan(30);
   });
 
-  test("an interrupt ends it with what there is", async () => {
+  test("an interrupt ends the campaign with the results so far", async () => {
     const { campaign, trials } = campaignOf({
       to: Number.POSITIVE_INFINITY,
       run: async (batch) => {
@@ -168,7 +168,7 @@ describe("stopping", () => {
     expect(trials.length).toBeGreaterThan(0);
   });
 
-  test("a scenario that cannot be used for some seed ends it with the complaint", async () => {
+  test("a scenario that is invalid for some seed ends the campaign with that error", async () => {
     const { campaign } = campaignOf({
       run: async () => {
         throw new UsageError("one.yaml:3: topics[0]: no");

@@ -1,4 +1,4 @@
-/** Histories of others, and text as people's editors save it. */
+/** Tests reading histories from other tools, and text in the encodings that editors use. */
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -50,11 +50,11 @@ const OPS: readonly Op[] = [
 ];
 
 describe("histories", () => {
-  test("what is written as EDN is read back", () => {
+  test("a history survives a round trip through EDN", () => {
     expect(read(writeEdnHistory(OPS))).toEqual(OPS);
   });
 
-  test("as Jepsen has them: numbers, record tags, a nemesis, one vector", () => {
+  test("reads Jepsen's format: numbers, record tags, nemesis ops and an enclosing vector", () => {
     const text = `[#jepsen.history.Op{:index 0, :time 1000000, :process 0, :type :invoke, :f :txn, :value [[:send 7 100] [:poll]]}
       {:index 1, :time 1500000, :process :nemesis, :type :info, :f :start-partition, :value nil}
       {:index 2, :time 2000000, :process 0, :type :info, :f :txn, :value [[:send 7 [nil 100]] [:poll]], :error [:timeout "x"]}]`;
@@ -68,7 +68,7 @@ describe("histories", () => {
     ]);
   });
 
-  test("of Kafka's verifiable clients, each in its file", () => {
+  test("merges the logs of Kafka's verifiable clients", () => {
     const producer = `{"timestamp":10,"name":"startup_complete"}
 {"timestamp":12,"name":"producer_send_success","key":null,"value":"0","topic":"t","partition":0,"offset":0}
 {"timestamp":20,"name":"producer_send_error","key":null,"value":"1","topic":"t","partition":0,"message":"expired"}`;
@@ -91,7 +91,7 @@ describe("histories", () => {
     expect(() => read(producer, writeHistory(OPS))).toThrow("1.txt: is a whole history");
   });
 
-  test("numbers count as their text, and a poll may leave its records out", () => {
+  test("numbers are read as strings, and a poll may omit its records", () => {
     const lines = `{"index":0,"process":0,"type":"ok","f":"txn","time":1,"value":[{"f":"send","key":7,"value":100},{"f":"poll"}]}`;
     expect(read(lines)[0]?.value).toEqual([
       { f: "send", key: "7", value: "100", offset: null },
@@ -113,7 +113,7 @@ describe("text", () => {
     expect(decodeText(bytes, "x")).toBe("Zürich");
   });
 
-  test("another encoding is named with its line", () => {
+  test("an unsupported encoding is reported with its line", () => {
     expect(() => decodeText(Buffer.from("a\nb\nZ\xfcrich", "latin1"), "x.yaml")).toThrow(
       "x.yaml:3: expected UTF-8, found the byte 0xfc, which suggests Windows-1252 or Latin-1",
     );

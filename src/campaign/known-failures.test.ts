@@ -1,4 +1,4 @@
-/** Which failures of before run first. */
+/** Tests which earlier failures a campaign reruns first. */
 import { mkdirSync, mkdtempSync, rmSync, utimesSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -8,7 +8,7 @@ import { knownFailures, NEEDS_FILE, noteQuiet } from "./known-failures.ts";
 const root = mkdtempSync(join(tmpdir(), "known-"));
 afterAll(() => rmSync(root, { recursive: true }));
 
-/** `age`: seconds since it was written. */
+/** `age` is the number of seconds since the file was written. */
 function fail(seed: string, check: string, age: number, faults?: readonly string[]): void {
   const folder = join(root, "swarm", seed);
   mkdirSync(folder, { recursive: true });
@@ -22,14 +22,14 @@ function fail(seed: string, check: string, age: number, faults?: readonly string
 
 const known = () => knownFailures(root, "swarm", null, []);
 
-test("of each kind a few, the newest first; what is quiet for long runs no more", () => {
+test("reruns the newest few of each kind, and drops seeds that keep passing", () => {
   for (let i = 1; i <= 5; i++) fail(`${i}`, "Convergence", i);
   fail("6", "Convergence", 6, ["kill"]);
   fail("7", "lost-write", 7);
   expect(known()).toEqual(["1", "2", "3", "6", "7"]);
   for (let i = 0; i < 10; i++) noteQuiet(root, "swarm", "7", null, 1_900_000_000_000 + i);
   expect(known()).toEqual(["1", "2", "3", "6"]);
-  // It has failed again: its file is new.
+  // The seed has failed again, so its file is newer.
   fail("7", "lost-write", -60);
   expect(known()).toEqual(["7", "1", "2", "3", "6"]);
 });

@@ -1,4 +1,4 @@
-/** What does not fit into the memory is refused with its size; what is shipped fits everywhere. */
+/** Tests that oversized scenarios are rejected with an estimate, and that the shipped ones fit. */
 import { expect, test } from "vitest";
 import { resolveScenario } from "../scenario/scenario.ts";
 import { parseScenarioFile } from "../scenario/scenario-file.ts";

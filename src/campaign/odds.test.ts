@@ -1,9 +1,9 @@
-/** Intervals against published ones, and what they mean. */
+/** Tests confidence intervals against published values, and the estimates that are based on them. */
 import { expect, test } from "vitest";
 import { chanceOfNews, quietSeeds, rateOf } from "./odds.ts";
 
 test.each([
-  // Of tables of exact binomial limits.
+  // These values come from tables of exact binomial limits.
   [0, 10, 0, 0.3085],
   [1, 10, 0.0025, 0.445],
   [5, 10, 0.1871, 0.8129],
@@ -15,17 +15,17 @@ test.each([
   expect(rate.high).toBeCloseTo(high, 3);
 });
 
-test("many trials cost no precision", () => {
+test("stays precise with many trials", () => {
   const { low, high } = rateOf(50, 1_000_000);
   expect([low * 1e6, high * 1e6].map(Math.round)).toEqual([37, 66]);
 });
 
-test("a bug of every hundredth seed is gone with 95 % after some 300 quiet ones", () => {
+test("ruling out a 1 in 100 bug with 95 % confidence takes about 300 passing seeds", () => {
   expect(quietSeeds(0.01, 0.95)).toBe(299);
   expect(quietSeeds(1, 0.99)).toBe(1);
 });
 
-test("what was seen once tells how much is still unseen", () => {
+test("the number of kinds seen only once estimates how many are still unseen", () => {
   expect(chanceOfNews([40, 12, 7], 1_000, 1_000)).toBe(0);
   expect(chanceOfNews([40, 1, 1], 1_000, 1_000)).toBeCloseTo(0.865, 2);
   expect(chanceOfNews([], 1_000, 100)).toBeCloseTo(0.26, 2);

@@ -1,4 +1,7 @@
-/** A campaign over a queue, whose workers are killed while they compute: the same verdicts, each once. */
+/**
+ * Tests a campaign over a queue. Even if workers are killed, each trial is reported once, with the
+ * same verdict.
+ */
 import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
 import { mkdtempSync, rmSync, symlinkSync } from "node:fs";
@@ -81,7 +84,7 @@ async function campaign(
 
 const TRIALS = 40;
 
-// `npm run bench -- fleet` does the same with 10,000 trials and the commands of the product.
+// `npm run bench -- fleet` does the same with 10,000 trials, through the CLI.
 test.skipIf(REDIS === undefined)(
   "workers that are killed lose no verdict and double none",
   async () => {
@@ -92,40 +95,37 @@ test.skipIf(REDIS === undefined)(
     );
     expect(workers.killed).toBeGreaterThanOrEqual(2);
     expect(far).toEqual(await campaign(inlineRunner()));
-    // One that is told to stop leaves nothing open behind it.
+    // A worker that shuts down gracefully leaves no open handles.
     const [last] = await workers.survivors();
     last?.kill("SIGTERM");
     expect(await once(last as ChildProcess, "exit")).toEqual([0, null]);
   },
 );
 
-test.skipIf(REDIS === undefined)(
-  "a server that has forgotten everything gets the batches again",
-  async () => {
-    let own = await startRedis(folder);
-    let restarting: Promise<void> | null = null;
-    const worker = spawn(process.execPath, ["worker.mjs", own.url], {
-      cwd: folder,
-      stdio: ["ignore", "pipe", "inherit"],
-    });
-    children.add(worker);
-    await said(worker, "ready");
-    const far = await campaign(await queueRunner(own.url), (results) => {
-      if (results < 8) return;
-      restarting ??= (async () => {
-        await own.stop();
-        own = await startRedis(folder, own.port);
-      })();
-    });
-    await restarting;
-    worker.kill("SIGKILL");
-    await own.stop();
-    expect(restarting).not.toBeNull();
-    expect(far).toEqual(await campaign(inlineRunner()));
-  },
-);
+test.skipIf(REDIS === undefined)("finishes after the server loses all of its jobs", async () => {
+  let own = await startRedis(folder);
+  let restarting: Promise<void> | null = null;
+  const worker = spawn(process.execPath, ["worker.mjs", own.url], {
+    cwd: folder,
+    stdio: ["ignore", "pipe", "inherit"],
+  });
+  children.add(worker);
+  await said(worker, "ready");
+  const far = await campaign(await queueRunner(own.url), (results) => {
+    if (results < 8) return;
+    restarting ??= (async () => {
+      await own.stop();
+      own = await startRedis(folder, own.port);
+    })();
+  });
+  await restarting;
+  worker.kill("SIGKILL");
+  await own.stop();
+  expect(restarting).not.toBeNull();
+  expect(far).toEqual(await campaign(inlineRunner()));
+});
 
-test("an address where nothing answers is told at once", async () => {
+test("an unreachable server is reported immediately", async () => {
   const port = await freePort();
   await expect(connect(`redis://127.0.0.1:${port}`)).rejects.toThrow(
     "no Redis or Valkey answers there",

@@ -1,8 +1,8 @@
-/** How a short campaign shares its time. */
+/** Tests how a short campaign divides its time. */
 import { expect, test } from "vitest";
 import { inOrderOfWorth, loadWithin } from "./quick-campaign.ts";
 
-test("the most telling come first, then the cheap ones", () => {
+test("the most informative scenarios come first, then the cheap ones", () => {
   const all = [
     { name: "rebalance-storm", cost: 900 },
     { name: "healthy", cost: 20 },

@@ -1,4 +1,4 @@
-/** Trials in this thread, on others, and those of which only the verdict is wanted. */
+/** Tests running trials on the main thread, on worker threads, and in verdict-only mode. */
 import { expect, test } from "vitest";
 import { findScenario } from "./library.ts";
 import { beginningRunner, inlineRunner } from "./runners.ts";
@@ -12,7 +12,7 @@ const batch = (variant: string | null, seed: string): Batch => ({
   seeds: [{ seed, verify: true, known: false }],
 });
 
-test("where only the verdict is wanted, the first violation ends the trial", async () => {
+test("in verdict-only mode, the first violation ends the trial", async () => {
   const runner = inlineRunner();
   const bug = batch("acknowledge-before-commit", "7");
   const [whole] = await runner.run(bug);
@@ -24,7 +24,7 @@ test("where only the verdict is wanted, the first violation ends the trial", asy
   expect([short?.outcome, short?.failureFile]).toEqual([null, null]);
 });
 
-test("a trial that holds is the same to the last event", async () => {
+test("a passing trial has the same events in verdict-only mode", async () => {
   const runner = inlineRunner();
   const [whole] = await runner.run(batch(null, "7"));
   const [short] = await runner.run({ ...batch(null, "7"), verdictOnly: true });
@@ -32,7 +32,7 @@ test("a trial that holds is the same to the last event", async () => {
   expect(whole).toMatchObject(same);
 });
 
-test("a thread is started for what takes long, once", async () => {
+test("slow work starts a worker thread, and only one", async () => {
   let [spentMs, started] = [0, 0];
   const other = new FakeRunner(1, async ({ seeds }) => seeds.map((task) => fakeTrial("x", task)));
   const start = async () => {

@@ -1,10 +1,10 @@
-/** Parts of a campaign: together all of it, and nothing twice. */
+/** Tests that shards cover a campaign without overlapping. */
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { Schedule } from "./schedule.ts";
 import { countInShard, isInShard, parseShard } from "./shard.ts";
 
-test("every place is in one part, and is counted there", () => {
+test("every position belongs to exactly one shard, which counts it", () => {
   const parts = fc.tuple(fc.integer({ min: 1, max: 9 }), fc.nat(40), fc.nat(60));
   fc.assert(
     fc.property(parts, ([of, first, count]) => {
@@ -20,11 +20,11 @@ test("every place is in one part, and is counted there", () => {
   );
 });
 
-test.each(["0/3", "4/3", "3", "a/b"])("%s is no part", (text) => {
+test.each(["0/3", "4/3", "3", "a/b"])("%s is not a valid shard", (text) => {
   expect(() => parseShard(text)).toThrow("such as 3/10");
 });
 
-test("machines that know other failures still run every seed once", () => {
+test("machines with different known failures still run every seed once", () => {
   const stores = [["2", "5", "a"], ["5"], []];
   const seeds = stores.flatMap((knownSeeds, i) => {
     const source = { argument: "x", file: "x", text: "" };

@@ -1,4 +1,4 @@
-/** Files of the store, in a folder of its own. */
+/** Tests the store's files, in a temporary folder. */
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import {
@@ -24,21 +24,21 @@ describe("failure files", () => {
   const text = (seed: string, variant: string | null, overrides: unknown[] = []) =>
     JSON.stringify({ seed, variant, overrides });
 
-  test("store/<scenario>/<seed>/failure.json, and store/latest points there", () => {
+  test("are written to store/<scenario>/<seed>/failure.json, and linked from store/latest", () => {
     const path = store.writeFailure("swarm", "42", null, text("42", null));
     expect(path).toBe(join("store", "swarm", "42", "failure.json"));
     expect(readFileSync(join(cwd, path as string), "utf8")).toBe(text("42", null));
     expect(readlinkSync(join(cwd, "store/latest"))).toBe(join("swarm", "42"));
   });
 
-  test("the same seed with other settings has a folder of its own", () => {
+  test("the same seed with different settings gets its own folder", () => {
     const of = (rate: number) => JSON.stringify({ seed: "7", scenario: { producers: [{ rate }] } });
     const folders = [1, 2, 1].map((rate) => store.writeFailure("settings", "7", null, of(rate)));
     const [first, other] = ["7", "7.2"].map((name) => join("store/settings", name, "failure.json"));
     expect(folders).toEqual([first, other, first]);
   });
 
-  test("a store that cannot be written is a warning", () => {
+  test("an unwritable store causes only a warning", () => {
     writeFileSync(join(cwd, "file"), "");
     const blocked = new Store(join(cwd, "file"));
     expect(blocked.writeFailure("a", "1", null, "{}")).toBeNull();
@@ -49,7 +49,7 @@ describe("failure files", () => {
     expect(blocked.problem).toMatch(/ENOTDIR/);
   });
 
-  test("known seeds: of the same variant, without overrides; damaged files are passed over", () => {
+  test("known seeds must match the variant and overrides, and damaged files are skipped", () => {
     store.writeFailure("swarm", "x/y", null, text("x/y", null));
     store.writeFailure("swarm", "43", "no-truncation", text("43", "no-truncation"));
     store.writeFailure("swarm", "44", null, text("44", null, [{ key: "a", value: "b" }]));
@@ -66,14 +66,14 @@ describe("journals", () => {
   const header = { seeds: "1..9", variant: null, scenarios: ["healthy"] };
   const begin = (time: string) => new Store(cwd).beginJournal(header, new Date(time)) as string;
 
-  test("the newest one is the last, also after the clock was set back", () => {
+  test("the newest journal sorts last, even if the clock was set back", () => {
     const first = begin("2026-01-01T10:00:00Z");
     const second = begin("2026-01-01T09:00:00Z");
     expect([first, second].sort()).toEqual([first, second]);
     expect(unfinishedJournal(join(cwd, "store/campaigns"))).toBe(join(cwd, second));
   });
 
-  test("one that another process still writes is left alone", async () => {
+  test("a journal that another process is still writing is left alone", async () => {
     const path = join(cwd, begin("2026-01-02T00:00:00Z"));
     const other = spawn("sleep", ["60"]);
     await once(other, "spawn");
@@ -100,7 +100,7 @@ describe("folder names", () => {
     ["6c06fc6", "no-truncation", "6c06fc6+no-truncation"],
   ])("%s %s", (seed, variant, name) => expect(folderName(seed, variant)).toBe(name));
 
-  test("no seed leads out of the store, and none meets another", () => {
+  test("no seed escapes the store or collides with another", () => {
     const seeds = ["..", ".", "a/b", "a b", "a_b", "../../x", "é", "è", "x".repeat(300)];
     const names = seeds.map((seed) => folderName(seed, null));
     expect(new Set(names).size).toBe(seeds.length);

@@ -1,4 +1,4 @@
-/** Worker threads over a freshly built worker: the same results as in this thread. */
+/** Tests that a freshly built worker gives the same results as the main thread. */
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -43,7 +43,7 @@ function batch(scenario: string, seeds: readonly string[], text?: string): Batch
 }
 
 describe("worker threads", () => {
-  test("fingerprints, verdicts and goals are those of the main thread", async () => {
+  test("fingerprints, verdicts and goals match those of the main thread", async () => {
     for (const scenario of ["leader-crash", "swarm"]) {
       const seeds = ["1", "2", "some text"];
       const there = await runner.run(batch(scenario, seeds));
@@ -60,7 +60,7 @@ describe("worker threads", () => {
     }
   });
 
-  test("a bad file comes back as a complaint with its place", async () => {
+  test("an invalid file is reported as an error with its location", async () => {
     const bad = "name: bad\ndescription: x\ntopics:\n  - name: orders\n    replicationFactor: 4";
     await expect(runner.run(batch("healthy", ["1"], bad))).rejects.toThrow(
       "bad.yaml:5: topics[0].replicationFactor: replication factor 4 above the 3 brokers",

@@ -1,4 +1,4 @@
-/** What campaigns find out about their failures, beside their trials. */
+/** Tests the shrinking that a campaign does in the background. */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
@@ -12,7 +12,10 @@ import { TestFolder } from "./testing/captured.ts";
 const folder = new TestFolder();
 afterAll(() => folder.remove());
 
-/** Two trials that fail by the same check; returns which were cut down, and what the screen can tell. */
+/**
+ * Reports two trials that fail the same check. Returns which were shrunk, and what the screen would
+ * show.
+ */
 async function campaign() {
   const store = new Store(folder.path);
   const summary = new CampaignSummary([{ name: "small", expectedOutside: [] }]);
@@ -37,7 +40,7 @@ async function campaign() {
   return { cuts, needs: [...summary.needs] };
 }
 
-test("each known failure is cut down once, one of a kind in each campaign", async () => {
+test("each failure is shrunk at most once, and a campaign shrinks one of each kind", async () => {
   const needs = (seed: string) => [
     `store/small/${seed}/failure.json`,
     { faults: ["kill"], command: `npx trial run store/small/${seed}/scenario.yaml --seed 4` },

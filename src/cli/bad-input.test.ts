@@ -1,4 +1,7 @@
-/** Bad input ends with exit code 64 and one sentence: place, expectation, nearest valid word. */
+/**
+ * Tests that bad input exits with 64 and one message: the location, what was expected, and a
+ * suggestion.
+ */
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { TestFolder } from "./testing/captured.ts";
 
@@ -108,7 +111,7 @@ describe("scenario files", () => {
     expect({ code, out, err }).toEqual({ code: 64, out: "", err: `error: ${message}\n` });
   });
 
-  test("of a file of one's own its name is not enough", async () => {
+  test("a local file must be given with its extension", async () => {
     folder.write("mine.yaml", `${HEAD}topics:\n  - name: orders`);
     const { err } = await folder.trial("run", "mine");
     expect(err).toBe(
@@ -116,7 +119,7 @@ describe("scenario files", () => {
     );
   });
 
-  test("a campaign says the same before anything runs", async () => {
+  test("a campaign reports the same error before anything runs", async () => {
     folder.write("bad.yaml", `${HEAD}topics:\n  - name: orders\n    replicationFactor: 4`);
     const { code, err } = await folder.trial("campaign", "./bad.yaml", "--seeds", "1..2");
     expect(code).toBe(64);
@@ -168,7 +171,7 @@ describe("commands", () => {
     expect(err.slice(0, expected.length)).toBe(expected);
   });
 
-  test("with --json the complaint is an object on stdout too", async () => {
+  test("with --json, the error is also printed as an object on stdout", async () => {
     const { code, out } = await folder.trial("run", "helthy", "--json");
     expect(code).toBe(64);
     expect(JSON.parse(out).error.message).toMatch(/^no scenario "helthy"/);
@@ -204,7 +207,7 @@ describe("failure files", () => {
       complaint("expected a failure file of kafka-trial, found something that is not JSON"),
     );
   });
-  test("cut off", async () => {
+  test("truncated", async () => {
     expect(await replayed(JSON.stringify(good).slice(0, 500))).toEqual(
       complaint("expected a failure file of kafka-trial, found JSON that ends in the middle"),
     );
@@ -216,7 +219,7 @@ describe("failure files", () => {
       ),
     );
   });
-  test("of another format version", async () => {
+  test("with a different format version", async () => {
     expect(await replayed(JSON.stringify({ ...good, formatVersion: 9 }))).toEqual(
       complaint("formatVersion: expected 1, found 9: written by another version of kafka-trial"),
     );

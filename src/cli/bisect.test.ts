@@ -1,4 +1,4 @@
-/** The search over commits, in a small repository whose command says what each commit shows. */
+/** Tests `trial bisect` in a small repository, where a fake command reports each commit's result. */
 import { execFileSync } from "node:child_process";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { TestFolder } from "./testing/captured.ts";
@@ -7,7 +7,7 @@ const folder = new TestFolder();
 afterAll(() => folder.remove());
 
 const CHECK = "NoAcknowledgedWriteLost";
-/** Answers a replay as the trial of its commit does: an old build may have no such file, or fail. */
+/** Stands in for `trial`. It reports a failure only at commits whose state file says "bad". */
 const PROGRAM = `import { readFileSync } from "node:fs";
 const state = readFileSync("state", "utf8").trim();
 const failures = state === "bad" && process.argv[2] === "campaign" ? [{ check: "${CHECK}" }] : [];
@@ -36,7 +36,7 @@ beforeAll(async () => {
 
 const BISECT = ["bisect", "store/latest/failure.json", "--trial", "node trial.mjs"];
 
-test("names the first commit that shows it, past one that cannot be built", async () => {
+test("finds the first failing commit, skipping one that cannot be built", async () => {
   const prepare = ["--prepare", "! grep -q broken state"];
   const { code, out } = await folder.trial(...BISECT, "--good", "HEAD~6", ...prepare);
   expect(code).toBe(0);
@@ -45,7 +45,7 @@ test("names the first commit that shows it, past one that cannot be built", asyn
   expect(git("worktree", "list").trim().split("\n")).toHaveLength(1);
 });
 
-test("says when the bad end is quiet, and what git says of a wrong revision", async () => {
+test("reports a bad revision that does not fail, and git's error for an unknown revision", async () => {
   const quiet = await folder.trial(
     ...BISECT,
     "--good",

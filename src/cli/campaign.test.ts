@@ -1,4 +1,7 @@
-/** `campaign` in this thread over real trials. Worker threads are tried where the build is. */
+/**
+ * Tests `campaign` with real trials on the main thread. Worker threads are tested with the built
+ * program.
+ */
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, expect, test } from "vitest";
@@ -43,7 +46,7 @@ test("a closed range runs every seed once, journals it, and prints one object", 
   expect(kinds).toEqual(["campaign", "trial", "trial", "trial", "end"]);
 });
 
-test("failures leave files, come first in the next campaign, and set the exit code", async () => {
+test("failures are stored, rerun first by the next campaign, and set the exit code", async () => {
   const line =
     "campaign jepsen-2013 --variant acknowledge-before-commit --workers 0 --json --seeds";
   const first = await folder.trial(...line.split(" "), "7");
@@ -67,7 +70,7 @@ test("an interrupt gives the partial summary and exit code 130", async () => {
   expect(out).toMatch(/^ {2}Warning +the campaign was interrupted$/m);
 });
 
-test("settings hold in every trial, and in the commands that reproduce one", async () => {
+test("settings apply to every trial, and appear in the command that reproduces one", async () => {
   folder.write("small.yaml", SMALL);
   folder.write("server.properties", "num.partitions=3\n");
   const line =
@@ -89,7 +92,7 @@ test("settings hold in every trial, and in the commands that reproduce one", asy
   expect(bad).toMatchObject({ code: 64, err: expect.stringMatching(/Did you mean "duration"/) });
 });
 
-test("a pattern names shipped scenarios or files; without a match the nearest is named", async () => {
+test("a pattern matches shipped scenarios or files, and a miss suggests the nearest name", async () => {
   for (const name of ["a-1", "a-2", "b"]) {
     folder.write(`${name}.yaml`, SMALL.replace("small", name));
   }
@@ -102,7 +105,7 @@ test("a pattern names shipped scenarios or files; without a match the nearest is
   });
 });
 
-/** What `kill -9` leaves: no end, and the last line cut off. */
+/** Simulates `kill -9`: the journal has no end record, and its last line is truncated. */
 function cutShort(journal: string, trials: number): void {
   const lines = readFileSync(journal, "utf8").split("\n");
   writeFileSync(
@@ -111,7 +114,7 @@ function cutShort(journal: string, trials: number): void {
   );
 }
 
-test("a killed campaign goes on from its journal, and ends as if nothing had happened", async () => {
+test("a killed campaign resumes from its journal, with the same final result", async () => {
   folder.write("small.yaml", SMALL);
   const whole = await folder.trial(
     ..."campaign ./small.yaml --seeds 1..6 --workers 0 --set duration=1s --json".split(" "),
@@ -140,7 +143,7 @@ test("a killed campaign goes on from its journal, and ends as if nothing had hap
   expect(given).toMatchObject({ code: 64, err: expect.stringMatching(/^error: --seeds/) });
 });
 
-test("a journal of build 3677d361 goes on; a changed scenario does not", async () => {
+test("a journal from build 3677d361 can be resumed, but a changed scenario cannot", async () => {
   folder.write("small.yaml", SMALL);
   mkdirSync(join(folder.path, "store/campaigns"), { recursive: true });
   const tool = { version: "0.1.0", build: "3677d3617" };

@@ -11,14 +11,14 @@ beforeEach(() => {
 afterEach(() => folder.remove());
 
 describe("trial check", () => {
-  it("judges the history that a run wrote: held, and damaged by hand: violated", async () => {
+  it("passes the history of a run, and fails it after tampering", async () => {
     const run = ["run", "healthy", "--seed", "1", "--history", "h.ndjson"];
     expect((await folder.trial(...run)).code).toBe(ExitCode.HELD);
     const good = await folder.trial("check", "h.ndjson", "--json");
     expect(good.code).toBe(ExitCode.HELD);
     expect(JSON.parse(good.out)).toMatchObject({ verdict: "held", anomalies: [] });
 
-    // A poll that leaves a record out: nobody has seen it, and later ones were read.
+    // Remove a record from the polls, so that nobody saw it although later ones were read.
     const lines = readFileSync(join(folder.path, "h.ndjson"), "utf8").trim().split("\n");
     const damaged = lines.map((line) => {
       const op = JSON.parse(line);
@@ -48,7 +48,7 @@ describe("trial check", () => {
     expect((await folder.trial("check", "h.edn")).code).toBe(ExitCode.HELD);
   });
 
-  it("judges transactions, and adds on request what Kafka allows", async () => {
+  it("checks transactions, and on request also reports anomalies that Kafka allows", async () => {
     const op = (index: number, process: number, type: string, value: readonly object[]) =>
       JSON.stringify({ index, process, type, f: "txn", time: index, value });
     const send = (key: string, value: string, offset?: number) => ({
@@ -58,7 +58,7 @@ describe("trial check", () => {
       offset,
     });
     const poll = { f: "poll", records: [{ key: "x", offset: 0, value: "a" }] };
-    // Polled between the two sends of the first one, which the place of c proves.
+    // The offset of c proves that it was polled between the first transaction's two sends.
     const lines = [
       op(0, 0, "invoke", [send("x", "a"), send("y", "b")]),
       op(1, 1, "ok", [poll]),
@@ -89,7 +89,7 @@ describe("trial check", () => {
     expect(await anomalies("--no-transactions")).toEqual(["held", "unseen"]);
   });
 
-  it("says what is wrong with a file or a word [exit 64]", async () => {
+  it("exits with 64 for an invalid file or argument", async () => {
     folder.write("broken.ndjson", '{"index":0,"process":1,"type":"ok","f":"sendd","time":1}\n');
     const broken = await folder.trial("check", "broken.ndjson");
     expect(broken).toMatchObject({ code: ExitCode.USAGE });

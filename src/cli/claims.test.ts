@@ -5,7 +5,7 @@ const folder = new TestFolder();
 afterAll(() => folder.remove());
 
 describe("trial claims", () => {
-  it("says what holds, and how an exception is seen", async () => {
+  it("shows whether a claim holds, and the command for a counterexample", async () => {
     const { code, out } = await folder.trial("claims", "c-2", "--seeds", "1", "--workers", "0");
     expect(code).toBe(0);
     expect(out).toContain("acks=all means that all replicas have the record.");
@@ -28,7 +28,7 @@ describe("trial claims", () => {
     ]);
   });
 
-  it("tells of the newest Kafka, and of older ones only what it does not show", async () => {
+  it("uses the newest Kafka, and older releases only for what the newest cannot show", async () => {
     const args = [
       "claims",
       "C-12",
@@ -111,14 +111,14 @@ describe("trial claims", () => {
 });
 
 describe("trial explore", () => {
-  it("counts states, by the model's decisions", async () => {
+  it("counts the states that the model's decisions reach", async () => {
     const { code, out } = await folder.trial("explore", "Kip320");
     expect(code).toBe(0);
     expect(out).toContain("5,973 distinct states");
     expect(out).toMatch(/strongIsr \([^)]*\) holds in all\s+of them/);
   });
 
-  it("shows what a known-wrong behaviour does to the quorum of KRaft", async () => {
+  it("shows how a planted bug breaks the KRaft quorum", async () => {
     const wrong = ["--variant", "voter-votes-twice", "--property", "oneLeaderPerEpoch"];
     const { code, out } = await folder.trial("explore", "Quorum", ...wrong);
     expect(code).toBe(1);
@@ -126,7 +126,7 @@ describe("trial explore", () => {
     expect(out).toMatch(/ 6 {2}ctl\d leads epoch 1/);
   });
 
-  it("tells the shortest violation step by step, and ends with 1", async () => {
+  it("prints the shortest violation step by step, and exits with 1", async () => {
     const { code, out } = await folder.trial("explore", "KafkaTruncateToHighWatermark", "--json");
     expect(code).toBe(1);
     const [{ states, violations }] = JSON.parse(out).protocols;

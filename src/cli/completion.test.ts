@@ -1,4 +1,7 @@
-/** `trial completion`: bash completes from the script alone; the others have the same words. */
+/**
+ * Tests `trial completion`. The bash script is executed, and the others are checked for the same
+ * names.
+ */
 import { execFileSync } from "node:child_process";
 import { afterAll, expect, test } from "vitest";
 import { TestFolder } from "./testing/captured.ts";
@@ -21,23 +24,20 @@ test.each([
   expect(execFileSync("bash", ["-c", script], { encoding: "utf8" })).toBe(`${expected}\n`);
 });
 
-test.each(["zsh", "fish"])(
-  "%s has commands, options with their meaning, and names",
-  async (shell) => {
-    const { code, out } = await folder.trial("completion", shell);
-    expect(code).toBe(0);
-    for (const word of [
-      "campaign",
-      "resume",
-      "continue an interrupted campaign",
-      "jepsen-2013-safe",
-    ]) {
-      expect(out).toContain(word);
-    }
-  },
-);
+test.each(["zsh", "fish"])("%s has commands, described options, and names", async (shell) => {
+  const { code, out } = await folder.trial("completion", shell);
+  expect(code).toBe(0);
+  for (const word of [
+    "campaign",
+    "resume",
+    "continue an interrupted campaign",
+    "jepsen-2013-safe",
+  ]) {
+    expect(out).toContain(word);
+  }
+});
 
-test("another shell: 64", async () => {
+test("an unknown shell exits with 64", async () => {
   const { code, err } = await folder.trial("completion", "bsh");
   expect({ code, err }).toEqual({
     code: 64,

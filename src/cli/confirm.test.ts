@@ -1,4 +1,7 @@
-/** `campaign --confirm` without a JVM: what is tried on Kafka's own code, and what is said of it. */
+/**
+ * Tests `campaign --confirm` without a JVM: which trials are rerun on real Kafka, and what is
+ * printed.
+ */
 import { expect, test } from "vitest";
 import type { BatchRunner, TrialSummary } from "../campaign/task.ts";
 import { Confirmation } from "./confirm.ts";
@@ -16,7 +19,7 @@ function trial(seed: string, ...clauses: readonly string[]): TrialSummary {
   return { scenario: "mine", seed, verdict: "held", violations: [], outside } as never;
 }
 
-test("each reason for a loss is tried once, under the first seed that has it", async () => {
+test("each cause of loss is rerun once, with the first seed that had it", async () => {
   const confirmation = new Confirmation();
   for (const one of [trial("1"), trial("2", "C-8"), trial("3", "C-8", "K-31")]) {
     confirmation.add(one);

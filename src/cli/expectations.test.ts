@@ -1,4 +1,4 @@
-/** What `expect:` says in a file decides about the exit code; what became of the records is told first. */
+/** Tests how `expect:` and `--fail-on` decide the exit code. */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
@@ -12,7 +12,7 @@ timeouts: fast
 topics: [{ name: orders, replicationFactor: 3 }]
 `;
 
-test("no loss expected: acks=1 and an orderly stop of the leader lose one under some seed", async () => {
+test("a loss with acks=1 fails a campaign only if expect: or --fail-on forbids it", async () => {
   const file = `name: settings-under-test
 description: acks=1 and an orderly stop of the leader
 duration: 5s
@@ -33,7 +33,7 @@ expect: { verdict: held, outside: [] }
   expect((await folder.trial(...campaign, "--fail-on", "loss")).code).toBe(1);
 });
 
-test("a held trial fails where a violation and a clause were expected, and says both", async () => {
+test("a passing trial fails if a violation and a clause were expected, and reports both", async () => {
   folder.write(
     "held.yaml",
     `name: held
@@ -54,7 +54,7 @@ ${SMALL}`,
   ]);
 });
 
-test("records lost by an unclean election are the first line, and fail where none may be", async () => {
+test("a loss after an unclean election is the headline, and fails if no waiver is allowed", async () => {
   folder.write(
     "lossy.yaml",
     `name: lossy

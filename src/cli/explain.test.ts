@@ -1,4 +1,4 @@
-/** `explain`: names and codes; over a real loss the lives of an offset, a moment, JSON; bad input. */
+/** Tests `trial explain` for names, records, groups and moments, with JSON output and bad input. */
 import { afterAll, describe, expect, test } from "vitest";
 import { TestFolder } from "./testing/captured.ts";
 
@@ -8,7 +8,7 @@ afterAll(() => folder.remove());
 const RUN = ["jepsen-2013", "--seed", "1"];
 
 describe("explain", () => {
-  test("--record: the lost record, and the one that took its place", async () => {
+  test("--record shows a lost record and the one that replaced it", async () => {
     const { code, out, err } = await folder.trial("explain", ...RUN, "--record", "orders-0@300");
     expect({ code, err }).toEqual({ code: 0, err: "" });
     expect(out).toMatch(
@@ -22,7 +22,7 @@ describe("explain", () => {
     expect(out).toMatch(/^SECOND RECORD/m);
   });
 
-  test("--group: generations with their reasons, who read what, how long nobody did", async () => {
+  test("--group shows the generations with their causes and assignments", async () => {
     const run = ["coordinator-failover", "--seed", "1", "--set", "duration=14s"];
     const { code, out, err } = await folder.trial("explain", ...run, "--group", "billing");
     expect({ code, err }).toEqual({ code: 0, err: "" });
@@ -37,14 +37,14 @@ describe("explain", () => {
     expect(group.generations.at(-1)?.members).toHaveLength(2);
   });
 
-  test("--record: who processed it in a group, and when its offset was committed", async () => {
+  test("--record shows which member processed the record, and when its offset was committed", async () => {
     const run = ["coordinator-failover", "--seed", "1", "--set", "duration=9s"];
     const { out } = await folder.trial("explain", ...run, "--record", "orders-0@5");
     expect(out).toMatch(/s {2}c\d +processes it: group billing, generation 1$/m);
     expect(out).toMatch(/s {2}c\d +commits an offset past it: group billing now resumes at \d+/m);
   });
 
-  test("--at: the lone leader, the broken path, and what waits", async () => {
+  test("--at shows the isolated leader, the active fault and the pending requests", async () => {
     const { code, out } = await folder.trial("explain", ...RUN, "--at", "12.3s");
     expect(code).toBe(0);
     expect(out).toMatch(/^AT 12\.300000s {3}chaos$/m);
@@ -57,7 +57,7 @@ describe("explain", () => {
     expect(down.out.replace(/\s+/g, " ")).toMatch(/: b\d, the leader, was down/);
   });
 
-  test("--json: both in one object; a failure file does as well as a scenario", async () => {
+  test("--json has both in one object, and a failure file gives the same result", async () => {
     await folder.trial("run", ...RUN, "--out", "lost.json");
     const asked = ["--record", "orders-0@300", "--at", "12.3s", "--json"];
     const { out } = await folder.trial("explain", ...RUN, ...asked);
@@ -71,7 +71,7 @@ describe("explain", () => {
     expect(object.moment.phase).toBe("chaos");
   });
 
-  test("a code that is clause and claim is explained as both; any case will do", async () => {
+  test("a code is matched in any case, and explained as both a waiver and a claim", async () => {
     const { code, out } = await folder.trial("explain", "c-46");
     expect(code).toBe(0);
     expect(out).toMatch(
@@ -82,7 +82,7 @@ describe("explain", () => {
     );
   });
 
-  test("a setting: what it does, whose it is, and its default in each release", async () => {
+  test("a setting is shown with its purpose, its owner and its default in each release", async () => {
     const { out } = await folder.trial("explain", "linger.ms");
     expect(out).toMatch(/^linger.ms {2}Kafka setting\n {2}how long a producer waits/);
     expect(out).toMatch(/belongs to {5}producers\n {2}default {8}5; up to 3.9: 0\n/);
@@ -135,12 +135,12 @@ describe("explain", () => {
       ["healthy", "--at", "3s"],
       "error: --seed: a scenario needs the seed of the run, as in --seed 42\n",
     ],
-  ])("64 for %j", async (argv, message) => {
+  ])("exits with 64 for %j", async (argv, message) => {
     const { code, err } = await folder.trial("explain", ...argv);
     expect({ code, err }).toEqual({ code: 64, err: message });
   });
 
-  test("64 for an offset that was never written, with the last one", async () => {
+  test("exits with 64 for an offset that was never written, and names the last offset", async () => {
     const { code, err } = await folder.trial("explain", ...RUN, "--record", "orders-0@999999");
     expect(code).toBe(64);
     expect(err).toMatch(/no replica of orders-0 ever had this offset; its last offset is [\d,]+ /);

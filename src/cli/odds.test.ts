@@ -1,4 +1,4 @@
-/** A check of the user's own, from a campaign to the odds that what it found is gone. */
+/** Tests `trial odds` on the failure of a custom check. */
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { TestFolder } from "./testing/captured.ts";
@@ -31,7 +31,7 @@ checks: [${join(folder.path, "booked.cjs")}]
     .out;
 });
 
-test("the first line of a campaign and of a trial says what it found", async () => {
+test("the headlines of a campaign and of a trial show the custom check's message", async () => {
   expect(campaign).toMatch(
     /^VIOLATED {2}booked failed in \d of 6 trials: the order of k\d was never booked$/m,
   );
@@ -39,7 +39,7 @@ test("the first line of a campaign and of a trial says what it found", async () 
   expect(out).toMatch(/^VIOLATED {2}booked: the order of k\d was never booked$/m);
 });
 
-test("how often it shows, and the command that makes sure that it is gone", async () => {
+test("prints the failure rate, and a command that confirms a fix", async () => {
   const line = "odds store/latest/failure.json --seeds 1..12 --workers 0";
   const { code, out } = await folder.trial(...line.split(" "));
   expect(code).toBe(0);
@@ -49,14 +49,14 @@ test("how often it shows, and the command that makes sure that it is gone", asyn
   expect(again.out.split("\n")[0]).toBe(campaign.split("\n")[0]);
 });
 
-test("of a journal: how likely another hour finds something new", async () => {
+test("for a journal, estimates the chance that another hour finds something new", async () => {
   const journal = /Journal +(\S+)/.exec(campaign)?.[1] ?? "";
   const { out } = await folder.trial("odds", journal);
   expect(out).toMatch(/^The chance that another hour finds a new kind of failure .*\s+[\d.]+ %/);
   expect(out).toMatch(/6 trials found 1 kind, 0 of them only once/);
 });
 
-test("Ctrl-C is told, and does not end in 0", async () => {
+test("Ctrl-C is reported, and exits with 130", async () => {
   const line = "odds store/latest/failure.json --seeds 1..5000 --workers 0";
   const { code, out } = await folder.interrupted(...line.split(" "));
   expect(code).toBe(130);

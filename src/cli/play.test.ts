@@ -1,4 +1,4 @@
-/** `play`: the page, the question it begins with, the list, and bad input. */
+/** Tests `trial play`: the page, its first lesson, the list of lessons, and bad input. */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
@@ -9,7 +9,7 @@ const folder = new TestFolder();
 afterAll(() => folder.remove());
 
 describe("play", () => {
-  test("writes a page that begins with the question", async () => {
+  test("writes a page that starts with the given lesson", async () => {
     folder.write("page.html", '<html lang="en"></html>');
     process.env["KAFKA_TRIAL_PLAY_PAGE"] = join(folder.path, "page.html");
     const { code, out } = await folder.trial("play", "second-broker", "--out", "lab.html");
@@ -19,7 +19,7 @@ describe("play", () => {
     expect(page).toContain('data-open="q=second-broker" lang="en">');
   });
 
-  test("lists its questions, and knows the nearest", async () => {
+  test("lists the lessons, and suggests the nearest name", async () => {
     expect((await folder.trial("play", "--list")).out).toMatch(
       /^acks-all +What does acks=all wait for\?$/m,
     );
@@ -28,7 +28,7 @@ describe("play", () => {
     expect(err).toContain('no lesson "acks-al". Did you mean "acks-all"?');
   });
 
-  test("explain knows the words that learners ask for, and where to see them", async () => {
+  test("explain defines beginners' terms, and points to a lesson", async () => {
     const known = NAMED["words"]?.(folder.path).map(({ name }) => name);
     const asked = ["acks", "acks=all", "offset", "key", "controller", "ZooKeeper", "rebalance"];
     expect(known).toEqual(

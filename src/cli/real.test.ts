@@ -1,4 +1,4 @@
-/** `--real` as far as it needs no JVM: what it refuses, and what becomes of its failure files. */
+/** Tests the parts of `--real` that need no JVM: invalid options and failure files. */
 import { mkdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
@@ -43,7 +43,7 @@ const REFUSED: readonly (readonly [line: string, message: string])[] = [
   ["view healthy --seed 1 --real ./nowhere", "--real ./nowhere: no such folder"],
 ];
 
-describe("what cannot be", () => {
+describe("invalid options", () => {
   beforeAll(() => mkdirSync(join(folder.path, "empty")));
 
   test.each(REFUSED)("trial %s", async (line, message) => {
@@ -54,7 +54,7 @@ describe("what cannot be", () => {
   });
 });
 
-describe("a failure file of Kafka's own code", () => {
+describe("a failure file from real Kafka", () => {
   let text: string;
   beforeAll(async () => {
     const short = ["--seed", "7", "--set", "duration=2s"];
@@ -65,7 +65,7 @@ describe("a failure file of Kafka's own code", () => {
   });
 
   test.each(["replay real.json", "explain real.json --at 1s", "view real.json"])(
-    "trial %s never runs the model in its place",
+    "trial %s never falls back to the model",
     async (line) => {
       const { code, err } = await folder.trial(...line.split(" "));
       expect(err).toContain("error: /nowhere/libs: expected a folder with Kafka's jars");
@@ -84,7 +84,7 @@ describe("a failure file of Kafka's own code", () => {
     },
   );
 
-  test("lies beside the model's of the same seed, and is no reason to try that seed first", () => {
+  test("is stored next to the model's file for that seed, and does not make it a known seed", () => {
     const store = new Store(folder.path);
     const model = store.writeFailure("healthy", "7", null, text.replace(/,"real":[^}]*/, ""));
     const real = store.writeFailure("healthy", "7", null, text);

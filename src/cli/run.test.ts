@@ -1,4 +1,4 @@
-/** `run`, `replay`, `list` and `schema` over real trials, kept short. */
+/** Tests `run`, `replay`, `list` and `schema` with short real trials. */
 import { existsSync, readlinkSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
@@ -11,7 +11,7 @@ afterAll(() => folder.remove());
 const SHORT = ["--set", "duration=5s"];
 
 describe("run", () => {
-  test("prints the answer first, then the seed, the commands last; 0 for held", async () => {
+  test("prints the status, the seed and the commands, and exits with 0 for a pass", async () => {
     const { code, out, err } = await folder.trial("run", "healthy", "--seed", "7", ...SHORT);
     expect({ code, err }).toEqual({ code: 0, err: "" });
     expect(out).toMatch(
@@ -25,7 +25,7 @@ describe("run", () => {
     ]);
   });
 
-  test("a trial with many draws and faults fits on a screen; --verbose has them all", async () => {
+  test("a generated trial with many faults fits on one screen, and --verbose shows everything", async () => {
     const run = ["run", "swarm", "--seed", "44", "--set", "duration=10s"];
     const { out } = await folder.trial(...run);
     const lines = out.split("\n");
@@ -41,7 +41,7 @@ describe("run", () => {
     expect(long.split("\n").length).toBeGreaterThan(80);
   });
 
-  test("faults that were drawn as a list are shown once, within the screen", async () => {
+  test("--verbose shows a generated list of faults once, within 80 columns", async () => {
     const faults = "[{ pause: b1, at: 1s, for: 123ms }, { pause: b2, at: 1s, for: 1s }]";
     folder.write(
       "picked.yaml",
@@ -57,7 +57,7 @@ faults: { pick: [${faults}] }`,
     expect(Math.max(...out.split("\n").map((line) => line.length))).toBeLessThanOrEqual(80);
   });
 
-  test("--json: one object on stdout, text on stderr, the same fingerprint again", async () => {
+  test("--json prints one object to stdout and the text to stderr, with a stable fingerprint", async () => {
     const run = async () => {
       const { out, err } = await folder.trial(
         "run",
@@ -83,12 +83,12 @@ faults: { pick: [${faults}] }`,
     expect((await run())["fingerprint"]).toBe(first["fingerprint"]);
   });
 
-  test("a seed that is not given is drawn and printed", async () => {
+  test("without --seed, a random seed is chosen and printed", async () => {
     const { out } = await folder.trial("run", "healthy", ...SHORT);
     expect(out).toMatch(/^ {2}Scenario +healthy, seed \d+$/m);
   });
 
-  test("--verify: two runs, the same to the last event", async () => {
+  test("--verify runs twice and reports identical events", async () => {
     const { code, out } = await folder.trial("run", "leader-crash", "--seed", "3", "--verify");
     expect(code).toBe(0);
     expect(out).toMatch(/^ {2}Verified +two runs of [\d,]+ events were identical$/m);
@@ -110,8 +110,8 @@ faults: { pick: [${faults}] }`,
   });
 });
 
-describe("a trial that does not hold", () => {
-  test("exit 1, what must hold and what was observed, a failure file that replays to the same event", async () => {
+describe("a trial with findings", () => {
+  test("a violation exits with 1, shows the guarantee, and writes a failure file that replays exactly", async () => {
     const { code, out } = await folder.trial(
       ..."run jepsen-2013 --seed 7 --variant acknowledge-before-commit".split(" "),
     );
@@ -137,7 +137,7 @@ describe("a trial that does not hold", () => {
     });
   });
 
-  test("losses outside the guarantee are told with clause and reason", async () => {
+  test("waived losses are reported with their clause and evidence", async () => {
     const { out } = await folder.trial("run", "jepsen-2013", "--seed", "7", "--json");
     const { outside } = JSON.parse(out) as { outside: { clause: string; because: string }[] };
     const loss = outside.find(({ clause }) => clause === "C-8");
@@ -146,7 +146,7 @@ describe("a trial that does not hold", () => {
 });
 
 describe("list and schema", () => {
-  test("list scenarios has the eight shipped ones", async () => {
+  test("list scenarios includes the basic shipped scenarios", async () => {
     const { out } = await folder.trial("list", "scenarios", "--json");
     const names = (JSON.parse(out) as { name: string }[]).map(({ name }) => name);
     expect(names).toEqual(
@@ -174,7 +174,7 @@ describe("list and schema", () => {
     },
   );
 
-  test("list alone has the names of everything", async () => {
+  test("list without a section shows the scenarios and names every section", async () => {
     const { out } = await folder.trial("list");
     expect(out).toMatch(/^scenarios: brokers and clients\n {2}acks-0 +Records sent/);
     for (const section of Object.keys(LISTED)) expect(out).toContain(section);
@@ -185,13 +185,13 @@ describe("list and schema", () => {
     const { out } = await folder.trial("schema");
     const schema = JSON.parse(out);
     expect(schema).toMatchObject({ type: "object" });
-    // In faults, too, a value may be left to the seed.
+    // Values in faults can be random too.
     const [{ properties }] = schema.properties.faults.items.anyOf;
     const forms = properties.at.anyOf.flatMap(
       (form: { required?: string[] }) => form.required ?? [],
     );
     expect(forms).toEqual(["pick", "between"]);
-    // An editor sees the ranges of settings.
+    // The schema includes the ranges of settings, for editors.
     const { config } = schema.properties.topics.items.properties;
     const [segmentBytes] = config.properties["segment.bytes"].anyOf;
     expect(segmentBytes).toEqual({ type: "integer", minimum: 14, maximum: 2_147_483_647 });

@@ -1,4 +1,4 @@
-/** `shrink` over a real failure: the files it leaves, its JSON, and what it says to bad input. */
+/** Tests `trial shrink` on a real failure: its files, its JSON, and bad input. */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
@@ -7,7 +7,7 @@ import { TestFolder } from "./testing/captured.ts";
 const folder = new TestFolder();
 afterAll(() => folder.remove());
 
-/** A leader cut off, then killed; and five faults that have nothing to do with it. */
+/** A leader is partitioned and then killed. The other five faults are irrelevant. */
 const NOISY = `name: noisy
 description: A leader alone acknowledges and dies.
 timeouts: fast
@@ -51,7 +51,7 @@ interface ShrinkObject {
 }
 
 describe("shrink", () => {
-  test("a scenario that fails: a small failure file and a scenario file that both fail", async () => {
+  test("writes a small failure file and a scenario file, and both still fail", async () => {
     const { code, out, err } = await folder.trial(
       "shrink",
       "noisy.yaml",
@@ -78,7 +78,7 @@ describe("shrink", () => {
 
     const run = ["run", object.scenarioFile, "--seed", object.seed];
     expect((await folder.trial(...run, ...VARIANT)).code).toBe(1);
-    // As a regression: without the variant it does not fail (unknown where no record is left).
+    // It works as a regression test: without the variant, it passes or is inconclusive.
     expect((await folder.trial(...run)).code).not.toBe(1);
     const text = readFileSync(join(folder.path, object.scenarioFile), "utf8");
     expect(text).toMatch(/^ {2}- \{ [a-z-]+: [a-z0-9, ]+, at: /m);
@@ -88,7 +88,7 @@ describe("shrink", () => {
     expect(smaller.faultsAfter).toBeLessThanOrEqual(object.faultsAfter);
   });
 
-  test("a finding outside of the guarantee by its clause, told for people [C-8]", async () => {
+  test("shrinks a waived finding by its clause, and prints a narrative [C-8]", async () => {
     const { code, out } = await folder.trial(
       "shrink",
       "jepsen-2013",
@@ -105,7 +105,7 @@ describe("shrink", () => {
     expect(out).toMatch(/waived {2}C-8: broker \d was not in the ISR/);
   });
 
-  test("2 and a sentence when nothing was found", async () => {
+  test("exits with 2 if there is nothing to shrink", async () => {
     const { code, err } = await folder.trial(
       "shrink",
       "healthy",
@@ -136,7 +136,7 @@ describe("shrink", () => {
       ["shrink", "some.json", "--seed", "2"],
       "error: --seed: only applies to a scenario; a failure file already specifies it\n",
     ],
-  ])("64 for %j", async (argv, message) => {
+  ])("exits with 64 for %j", async (argv, message) => {
     const { code, err } = await folder.trial(...argv);
     expect({ code, err }).toEqual({ code: 64, err: message });
   });

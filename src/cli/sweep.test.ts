@@ -1,4 +1,7 @@
-/** `campaign --with`: the same seeds under several settings, as a table, as JSON and as a page. */
+/**
+ * Tests `campaign --with`, which runs the same seeds with several settings: the table, JSON and
+ * page.
+ */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, expect, test } from "vitest";
@@ -22,7 +25,7 @@ faults:
   - { kill: leader(orders-0), at: 1900ms, for: 2s }
 `;
 
-test("tells which setting loses records, and how to see it", async () => {
+test("shows which setting loses records, and how to reproduce that", async () => {
   folder.write("crash.yaml", CRASH);
   const line = "campaign ./crash.yaml --seeds 1..2 --workers 0 --with acks=1,all";
   const { code, out } = await folder.trial(...line.split(" "), "--fail-on", "loss");
@@ -34,7 +37,7 @@ test("tells which setting loses records, and how to see it", async () => {
   expect(Math.max(...out.split("\n").map(({ length }) => length))).toBeLessThanOrEqual(80);
 });
 
-test("every combination runs, over fields of the scenario as well, and writes a page", async () => {
+test("runs every combination, including scenario fields, and writes a page", async () => {
   folder.write("crash.yaml", CRASH);
   const line =
     "campaign ./crash.yaml --seeds 1 --workers 0 --json --report page.html " +
@@ -69,7 +72,7 @@ test.each([
     "--with: replicationFactor: replication factor 5 exceeds the number of brokers (3)",
   ],
   ["count=3", 'Did you mean "producers[*].count" or "consumers[*].count"?'],
-])("%s: refused before anything runs", async (value, message) => {
+])("%s is rejected before anything runs", async (value, message) => {
   folder.write("crash.yaml", CRASH);
   const { code, err, out } = await folder.trial(
     ..."campaign ./crash.yaml --workers 0 --with".split(" "),
@@ -79,7 +82,7 @@ test.each([
   expect([code, out]).toEqual([64, ""]);
 });
 
-test("needs whole trials: what is compared is what becomes of the data", async () => {
+test("rejects --verdict-only, because it compares the outcomes of complete trials", async () => {
   const line = "campaign leader-crash --with acks=1,all --verdict-only";
   const { code, err } = await folder.trial(...line.split(" "));
   expect(err).toContain("--verdict-only: a comparison of settings (--with) needs complete trials");

@@ -1,4 +1,4 @@
-/** `trial variants` on few and quick ones: the table, its JSON, its exit codes, its complaints. */
+/** Tests `trial variants` on a few quick variants: its table, JSON, exit codes and errors. */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
@@ -8,7 +8,7 @@ const folder = new TestFolder();
 const variants = (...words: string[]) => folder.trial("variants", "--workers", "0", ...words);
 
 describe("trial variants", () => {
-  it("tells what was caught by which check, and that the unmodified model was silent", async () => {
+  it("reports which check caught a variant, and that the unmodified model passed", async () => {
     const { code, out } = await variants(
       "--id",
       "expose-uncommitted",
@@ -32,14 +32,14 @@ describe("trial variants", () => {
     expect(table.silent).toBe(true);
   });
 
-  it("ends with 2 when a variant got away", async () => {
+  it("exits with 2 if a variant is not caught", async () => {
     const words = ["--id", "newer-broker-epoch-refused", "--seeds", "1", "--bases", "1"];
     const { code, out } = await variants(...words);
     expect(code).toBe(2);
     expect(out).toContain("0 of 1 caught");
   });
 
-  it("writes a page and keeps what people wrote into it", async () => {
+  it("writes a page and keeps its handwritten part", async () => {
     folder.write("page.md", "old\n<!-- by hand from here on -->\nours\n");
     const words = ["--id", "consumer-skips", "--bases", "1", "--write", "page.md"];
     expect((await variants(...words)).code).toBe(0);
@@ -55,7 +55,7 @@ describe("trial variants", () => {
     [["--bases", "0"], "--bases 0: expected a whole number, at least 1"],
     [["--scenario", "swam"], 'no scenario "swam". Did you mean "swarm"?'],
     [["--budget", "soon"], "--budget soon: expected a duration"],
-  ])("refuses %j", async (words, complaint) => {
+  ])("rejects %j", async (words, complaint) => {
     const { code, err } = await variants(...words);
     expect(code).toBe(64);
     expect(err).toContain(complaint);

@@ -1,4 +1,4 @@
-/** `trial view` on the command line: what it writes where, and what it says to bad input. */
+/** Tests `trial view`: the files that it writes, and bad input. */
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
@@ -7,7 +7,7 @@ import { TestFolder } from "./testing/captured.ts";
 
 const folder = new TestFolder();
 
-// A page with nothing but its places: the real one is tested in a browser.
+// A template with only the data slots. The real page is tested in a browser.
 beforeAll(() => {
   const places = ["recording", "recording-other", "campaign", "simulator"];
   const slots = places.map((id) => `<script type="text/plain" id="${id}"></script>`);
@@ -22,7 +22,7 @@ afterAll(() => {
 });
 
 describe("trial view", () => {
-  it("writes a scenario under a seed, and prints the path", async () => {
+  it("writes the report for a scenario and seed, and prints its path", async () => {
     const { code, out, err } = await folder.trial("view", "leader-crash", "--seed", "1");
     expect(code).toBe(ExitCode.HELD);
     expect(out).toBe("leader-crash-1.html\n");
@@ -32,7 +32,7 @@ describe("trial view", () => {
     expect(html).not.toContain('id="recording"></script>');
   });
 
-  it("writes a failure file's trial, with one object for programs", async () => {
+  it("writes the report for a failure file, and prints JSON", async () => {
     await folder.trial("run", "leader-crash", "--seed", "2", "--out", "failure.json");
     const words = ["view", "failure.json", "--out", "it.html", "--json"];
     const { code, out } = await folder.trial(...words);
@@ -43,13 +43,13 @@ describe("trial view", () => {
     expect(object.fingerprint).toBe((file as { fingerprint: string }).fingerprint);
   });
 
-  it("writes beside the run: --report", async () => {
+  it("run --report writes the report too", async () => {
     const { out } = await folder.trial("run", "leader-crash", "--seed", "3", "--report");
     expect(out).toContain("leader-crash-3.html");
     expect(existsSync(join(folder.path, "leader-crash-3.html"))).toBe(true);
   });
 
-  it("writes a trace that programs can read: --perfetto", async () => {
+  it("--perfetto writes a trace", async () => {
     await folder.trial("view", "leader-crash", "--seed", "1", "--perfetto", "--out", "t.json");
     const trace = JSON.parse(readFileSync(join(folder.path, "t.json"), "utf8"));
     expect((trace as { traceEvents: unknown[] }).traceEvents.length).toBeGreaterThan(100);

@@ -1,4 +1,4 @@
-/** Every screen fits a terminal of 80 columns. Whole are only commands to paste, and the rows of a log. */
+/** Tests that every screen fits in 80 columns. Only commands to paste and log rows may be wider. */
 import { afterAll, expect, test } from "vitest";
 import { LISTED } from "./names.ts";
 import { TestFolder } from "./testing/captured.ts";

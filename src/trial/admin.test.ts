@@ -1,4 +1,4 @@
-/** Operators in scenarios: what a file may say, what is drawn, how it is judged. */
+/** Tests operator actions in scenarios: parsing, generated maintenance, and checking. */
 import { describe, expect, test } from "vitest";
 import { resolveScenario } from "../scenario/scenario.ts";
 import { parseScenarioFile } from "../scenario/scenario-file.ts";
@@ -54,7 +54,7 @@ describe("admin: in a file", () => {
 describe("maintenance", () => {
   const text = "maintenance:\n  operations: [3, 3]\n";
 
-  test("is drawn from the seed, becomes explicit, and shifts nothing else", () => {
+  test("is generated from the seed, becomes explicit, and changes no other random choice", () => {
     const one = resolve(text, "7");
     expect(resolve(text, "7")).toEqual(one);
     expect(one.scenario.maintenance).toBeUndefined();
@@ -64,7 +64,7 @@ describe("maintenance", () => {
     expect(one.scenario).toMatchObject(rest);
   });
 
-  test("creates a deleted topic again while there is load", () => {
+  test("recreates a deleted topic while the load is running", () => {
     let created = 0;
     for (let seed = 0; seed < 30; seed++) {
       const late = "maintenance: { operations: [3, 3], kinds: [recreate] }\n";
@@ -77,7 +77,7 @@ describe("maintenance", () => {
     expect(created).toBe(90);
   });
 
-  test("every seed is a valid scenario, and a failure file keeps what was drawn", () => {
+  test("every seed gives a valid scenario, and a failure file keeps the generated actions", () => {
     for (let seed = 0; seed < 30; seed++) resolve(text, String(seed));
     const resolved = resolve(text, "3");
     const result = runTrial({ scenario: resolved, seed: "3" });
@@ -87,7 +87,7 @@ describe("maintenance", () => {
   });
 });
 
-describe("a trial with operators", () => {
+describe("a trial with operator actions", () => {
   test("waits for a deletion, a reassignment and new partitions, and reads those [CTL-75] [CTL-84]", () => {
     const scenario = resolve(`
 admin:

@@ -1,4 +1,7 @@
-/** What a process takes for granted and finds otherwise is a violation, and no crash of the trial. */
+/**
+ * Tests that a failed assertion in the model is reported as a violation instead of crashing the
+ * trial.
+ */
 import { expect, test } from "vitest";
 import { brokerConfig } from "../model/kafka/config.ts";
 import { KAFKA } from "../model/kafka/decisions.ts";
@@ -29,7 +32,7 @@ function run(variant: string | null) {
   });
 }
 
-test("a failed assertion ends the trial with its sentence", () => {
+test("a failed assertion ends the trial with its message", () => {
   const { verdict, violations } = run(null);
   expect(verdict).toBe("violated");
   expect(violations).toMatchObject([
@@ -41,11 +44,11 @@ test("a failed assertion ends the trial with its sentence", () => {
   ]);
 });
 
-test("who is wrong on purpose asserts nothing", () => {
+test("assertions are disabled when a bug is planted", () => {
   expect(run("minimum-isr-ignored").verdict).toBe("held");
 });
 
-test("settings of another release replace decisions, and a variant lies on top of them", () => {
+test("an older release's settings replace decisions, and a variant overrides both", () => {
   const old = brokerConfig({ "feature.effectiveMinIsrCapped": false });
   const minIsr = (config = brokerConfig(), variant: string | null = null) =>
     kafkaDecisions(config, replacedBy(variant)).replica.minIsr(3, 2);

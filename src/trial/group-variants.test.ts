@@ -1,4 +1,7 @@
-/** Each variant of consumer groups is caught by its check, in a small cluster with the right bad luck. */
+/**
+ * Tests that each consumer group variant is caught by its check, in a small cluster with targeted
+ * faults.
+ */
 import { expect, it } from "vitest";
 import { VARIANTS, type VariantId } from "../model/variants/registry.ts";
 import { resolveScenario } from "../scenario/scenario.ts";

@@ -1,4 +1,7 @@
-/** What becomes of a cluster in KRaft mode when brokers come and go, and a bug that the swarm meets rarely. */
+/**
+ * Tests a KRaft cluster whose brokers stop and restart, including bugs that the swarm rarely
+ * reaches.
+ */
 import { describe, expect, it } from "vitest";
 import type { KafkaObservation } from "../model/kafka/observations.ts";
 import type { MetadataCommitted } from "../model/kafka/quorum/observations.ts";
@@ -55,8 +58,8 @@ function changesOf(reported: readonly Told[], topic: string): { at: number; chan
   });
 }
 
-describe("a broker of KRaft", () => {
-  it("that was killed is refused until its former session has ended [BRK-5]", () => {
+describe("a KRaft broker", () => {
+  it("cannot register after a kill until its previous session has ended [BRK-5]", () => {
     const { reported, caught } = play(`
 duration: 20s
 topics: [{ name: orders }]
@@ -72,7 +75,7 @@ faults: [{ kill: b1, at: 3s, for: 1800ms }]
     expect(caught).toEqual([]);
   });
 
-  it("that stops in good order gives up at once what only it can lead [BRK-13]", () => {
+  it("immediately gives up partitions that only it can lead when it shuts down gracefully [BRK-13]", () => {
     const { reported } = play(`
 timeouts: fast
 duration: 12s
@@ -95,7 +98,7 @@ faults: [{ stop: b1, at: 3s, for: 4s }]
     expect(own?.at).toBeLessThan(stops?.at ?? 0);
   });
 
-  it("that returns first after an outage of all leads on as if nothing had been [BRK-11]", () => {
+  it("keeps its leadership if it is the first to return after a full outage [BRK-11]", () => {
     const { reported } = play(`
 timeouts: fast
 duration: 20s
@@ -107,14 +110,14 @@ faults:
   - { kill: b2, at: 3s, for: 12s }
   - { kill: b3, at: 3s, for: 8s }
 `);
-    // Nobody was heard of, so nobody was fenced: its partition is in the same leader epoch.
+    // No heartbeats arrived and no broker was fenced, so the partition keeps its leader epoch.
     expect(changesOf(reported, "own")).toEqual([]);
     const [first] = changesOf(reported, "shared");
     const [, registered = 0] = timesOf(reported, "BrokerRegistered", 3);
     expect(first?.at).toBeGreaterThan(registered - 0.1);
   });
 
-  it("joins no ISR by what its former process had fetched (KIP-903, KAFKA-14617)", () => {
+  it("does not join an ISR based on its previous incarnation's fetches (KIP-903, KAFKA-14617)", () => {
     const story = `
 timeouts: fast
 duration: 12s
@@ -129,7 +132,7 @@ faults:
     expect(play(story, "isr-joins-in-any-life").caught).toContain("JoinsInPresentLife");
   });
 
-  it("that is elected in the place of a leader that had proposed it joins no ISR by that [QCT-33]", () => {
+  it("does not join an ISR through a proposal by the leader that it replaced [QCT-33]", () => {
     const { reported, caught } = play(`
 timeouts: fast
 duration: 12s
@@ -150,7 +153,7 @@ faults:
     expect([proposals.some(({ at }) => at < elected), caught]).toEqual([true, []]);
   });
 
-  it("stays while it is heard of, however much its controller has to do (KAFKA-15019)", () => {
+  it("is not fenced while it sends heartbeats, however busy the controller is (KAFKA-15019)", () => {
     const story = `
 timeouts: fast
 duration: 12s
@@ -163,7 +166,7 @@ faults: [{ slow: controller, at: 2s, for: 8s, by: 60ms }]
     expect(play(story, "expired-heartbeats-do-not-count").caught).toEqual(["BrokersComeAndGo"]);
   });
 
-  it("that starts without one of its disks makes no replica anew that may lie there (KAFKA-16234)", () => {
+  it("does not recreate a replica that may be on an offline disk (KAFKA-16234)", () => {
     const story = `
 timeouts: fast
 duration: 14s
@@ -180,7 +183,7 @@ faults:
   });
 });
 
-it("an operator whose topic was created by a request that was sent on twice goes on [K-5]", () => {
+it("an operator continues after its CreateTopics request was forwarded twice [K-5]", () => {
   const { reported, caught } = play(`
 timeouts: fast
 duration: 12s

@@ -1,4 +1,7 @@
-/** Clusters in KRaft mode: what a file may say, what controllers and brokers do, what the checks catch. */
+/**
+ * Tests KRaft mode: scenario fields, the behavior of controllers and brokers, and what the checks
+ * catch.
+ */
 import { readFileSync } from "node:fs";
 import { describe, expect, it, test } from "vitest";
 import type { KafkaObservation } from "../model/kafka/observations.ts";
@@ -14,7 +17,7 @@ topics: [{ name: orders, partitions: 2, config: { min.insync.replicas: 2 } }]
 producers: [{ rate: 20 }]
 `;
 
-/** Under seeds that draw the control plane: who has KRaft. */
+/** Returns which seeds choose KRaft when the control plane is random. */
 function drawn(variant: string | null, mode?: string): readonly boolean[] {
   const text = `name: t\ndescription: A test.\nmode: { pick: [zookeeper, kraft] }\n${REST}`;
   const asked = mode === undefined ? [] : [{ key: "mode", value: mode }];
@@ -30,7 +33,7 @@ function resolve(cluster: string, faults = "", mode?: string, others = "") {
   return resolveScenario(file, "1", mode === undefined ? [] : [{ key: "mode", value: mode }]);
 }
 
-/** The trial, and of its observations what `tell` makes words of. */
+/** Runs a trial, and collects the observations that the callback formats. */
 function run(
   faults: string,
   tell: (fact: KafkaObservation) => string | null,
@@ -68,7 +71,7 @@ describe("cluster: in a file", () => {
     expect(() => resolve(cluster)).toThrow(message);
   });
 
-  it("has another control plane by --mode, and faults strike it", () => {
+  it("--mode switches the control plane, and faults target the new one", () => {
     const asked = resolve("{ zookeeper: 5 }", "{ kill: zk-leader, at: 1s, for: 1s }", "kraft");
     expect(asked.scenario.cluster.controllers).toBe(5);
     expect(asked.scenario.faults).toMatchObject([{ target: "controller-leader" }]);
@@ -78,7 +81,7 @@ describe("cluster: in a file", () => {
 });
 
 describe("mode: in a file", () => {
-  it("may be left to the seed, but for --mode and for variants of one of them", () => {
+  it("may be random, unless --mode or a variant requires one control plane", () => {
     expect(drawn(null)).toHaveLength(2);
     expect(drawn("no-truncation")).toHaveLength(2);
     expect(drawn("voter-votes-twice")).toEqual([true]);
@@ -87,7 +90,7 @@ describe("mode: in a file", () => {
     expect(drawn("bounce-not-detected", "kraft")).toEqual([true]);
   });
 
-  it("is refused with its line when it is neither", () => {
+  it("an unknown value is rejected with its line", () => {
     const file = parseScenarioFile(`name: t\ndescription: A test.\nmode: craft\n${REST}`, "t.yaml");
     expect(() => resolveScenario(file, "1")).toThrow(/t\.yaml:3.*mode/);
   });
@@ -109,7 +112,7 @@ describe("controllers and brokers", () => {
     expect(description.slice(-2)).toEqual(["fences b1", "unfences b1"]);
   });
 
-  it("elects nobody without a majority of controllers, until it is back", () => {
+  it("elects no leader until a majority of controllers is back", () => {
     const { result, reported } = run(
       "{ kill: majority(controllers), at: 2s, for: 8s }, { kill: leader(orders-0), at: 4s, for: 1s }",
       ({ kind }) => {
@@ -121,7 +124,7 @@ describe("controllers and brokers", () => {
   });
 });
 
-it("goes on with a snapshot of the metadata where all else is gone [KRA-25]", () => {
+it("recovers from a metadata snapshot when the rest of the log is gone [KRA-25]", () => {
   const cluster = `{ controllers: 3, brokers: 3, config: {
     metadata.log.max.record.bytes.between.snapshots: 1000, auto.create.topics.enable: false } }`;
   const faults =
@@ -160,7 +163,7 @@ it("replaces a voter while records flow [KRA-28]", () => {
   ]);
 });
 
-it("may have controllers in the brokers' processes, which end together [KRA-35]", () => {
+it("runs combined nodes, whose controller and broker stop together [KRA-35]", () => {
   const cluster = "{ controllers: 3, brokers: 4, combined: true }";
   const ended: string[] = [];
   const result = runTrial({
@@ -209,7 +212,7 @@ describe("variants", () => {
   });
 });
 
-it("elects eligible replicas, who have all that is committed; without them the last in sync leads with less", () => {
+it("elects eligible replicas, which have every committed record; without ELR the last ISR member leads with fewer", () => {
   const path = new URL("../../scenarios/claims/last-power-loss.yaml", import.meta.url);
   const file = parseScenarioFile(readFileSync(path, "utf8"), "last-power-loss.yaml");
   const lostUnder = (eligible: string) => {
@@ -257,8 +260,8 @@ it("setting min.insync.replicas empties the lists of eligible leader replicas [E
   expect(lists).toEqual(["2", ""]);
 });
 
-describe("min.insync.replicas in the files of brokers", () => {
-  /** Each broker comes back with 3; then one is away for ten seconds. */
+describe("min.insync.replicas in static broker configuration", () => {
+  /** Each broker restarts with the value 3. Then one is down for ten seconds. */
   const asked = (kafka: string) => {
     const settings = "min.insync.replicas: 3";
     const admin = [1, 2, 3].map(
@@ -272,14 +275,14 @@ admin: [${admin}]\nfaults: [${restarts}, { kill: b3, at: 30s, for: 12s }]\n`;
     return runTrial({ scenario, seed: "1" });
   };
 
-  it("counts in Kafka 4.0; since 4.1 the cluster has that of its first controller [ELR-9]", () => {
+  it("applies in Kafka 4.0; since 4.1 the cluster uses its first controller's value [ELR-9]", () => {
     const [before, since] = ["4.0", "4.1"].map((kafka) => asked(kafka).outcome.longestOutage);
     expect(before).toBeGreaterThan(8 * SECOND);
     expect(since).toBeLessThan(5 * SECOND);
   });
 });
 
-it("stops a broker that can tell no controller of a failed disk, with what is on its good one [BRK-14]", () => {
+it("stops a broker that cannot report a failed disk, including the replicas on its good disk [BRK-14]", () => {
   const stopped = (patienceMs: number) => {
     const config = `{ log.dirs: "data1,data2", log.dir.failure.timeout.ms: ${patienceMs} }`;
     const scenario = resolve(

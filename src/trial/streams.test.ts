@@ -1,4 +1,7 @@
-/** Stream applications in whole trials: what they count while members die, and what is refused. */
+/**
+ * Tests stream applications in complete trials: their counts when instances die, and invalid
+ * scenarios.
+ */
 import { expect, it } from "vitest";
 import { resolveScenario } from "../scenario/scenario.ts";
 import { parseScenarioFile } from "../scenario/scenario-file.ts";
@@ -18,7 +21,7 @@ function trial(streams: string, more = "faults: [{ kill: s1, at: 4s, for: 5s }]"
   return { scenario, seed: "1" };
 }
 
-it("exactly once, each record counts once, whoever dies", () => {
+it("with exactly-once, each record is counted once, whichever node dies", () => {
   const { verdict, streams, scenario } = runTrial(trial("window: 3s"));
   expect(verdict).toBe("held");
   expect(streams).toMatchObject({ records: 480, twice: 0, missed: 0, late: 0, wrongCount: 0 });
@@ -29,7 +32,7 @@ it("exactly once, each record counts once, whoever dies", () => {
   });
 });
 
-it("at least once, some count twice, and each says so", () => {
+it("with at-least-once, some records are counted twice, and each is reported", () => {
   const config = "{ processing.guarantee: at_least_once, commit.interval.ms: 3000 }";
   const options = trial(`window: 3s, config: ${config}`);
   const { verdict, streams } = runTrial(options);
@@ -50,13 +53,13 @@ it.each([
   ["window: 5", "streams.window", "a duration"],
   ["config: { processing.guarantee: exactly_once }", "processing.guarantee", "exactly_once_v2"],
   ["config: { commit.interval: 5 }", "streams.config", "commit.interval.ms"],
-])("refuses %s", (streams, field, expected) => {
+])("rejects %s", (streams, field, expected) => {
   const refusal = () => trial(streams);
   expect(refusal).toThrow(field);
   expect(refusal).toThrow(expected);
 });
 
-it("a changelog of one's own needs a partition for each that is counted", () => {
+it("a user-defined changelog needs one partition per input partition", () => {
   const lines = [
     "name: clicks\ndescription: s",
     "topics: [{ name: clicks, partitions: 2 }, { name: counts }, { name: streams-counts-changelog }]",

@@ -1,4 +1,4 @@
-/** Deleted topics in the history: which life an op acted on, and what of it is judged. */
+/** Tests deleted topics in the history: which incarnation an op belongs to, and how it is checked. */
 import { describe, expect, test } from "vitest";
 import { checkHistory } from "../checks/checkers/index.ts";
 import type { Op } from "../observe/history/history.ts";
@@ -50,11 +50,11 @@ function polled(history: readonly Op[]): Map<string, number[]> {
   return offsets;
 }
 
-test("a key names its topic, whichever life it is of", () => {
+test("a key identifies its topic in every incarnation", () => {
   expect(["orders-0", "orders@2-0", "a-b-12"].map(topicOfKey)).toEqual(["orders", "orders", "a-b"]);
 });
 
-test("a key tells when there was its topic, if one of its name was deleted", () => {
+test("a key identifies the incarnation if a topic with that name was deleted", () => {
   const observers = new Observers();
   const lives = new TopicIncarnations(observers);
   const leads = (topic: string, topicId: string, at: number) => {
@@ -71,17 +71,17 @@ test("a key tells when there was its topic, if one of its name was deleted", () 
   expect(lives.lifeOf("orders-0")).toEqual({ from: 10, until: 19 });
   expect(lives.lifeOf("orders@2-0")).toEqual({ from: 20, until: null });
   expect(lives.lifeOf("payments-0")).toBe(null);
-  // Its controller died before it could tell of the deletion.
+  // The controller died before it could report the deletion.
   leads("payments", "Q", 30);
   expect(lives.lifeOf("payments-0")).toEqual({ from: 11, until: 29 });
 });
 
 describe("a topic that is deleted and created again [CTL-76, C-28]", () => {
-  test.each([true, false])("is two, and each is judged; auto.create.topics.enable=%s", (auto) => {
+  test.each([true, false])("is checked as two topics; auto.create.topics.enable=%s", (auto) => {
     const { verdict, history } = recreated(auto);
     expect(verdict).toBe("held");
     const offsets = polled(history);
-    // What the broker creates by itself has one partition.
+    // An automatically created topic has one partition.
     const second = auto ? ["orders@2-0"] : ["orders@2-0", "orders@2-1"];
     expect([...offsets.keys()].sort()).toEqual(["orders-0", "orders-1", ...second]);
     for (const list of offsets.values()) expect(Math.min(...list)).toBe(0);
@@ -93,7 +93,7 @@ describe("a topic that is deleted and created again [CTL-76, C-28]", () => {
     expect(deletions[0]?.keys).toEqual(["orders-0", "orders-1"]);
   });
 
-  test("its history is judged by itself as in the trial", () => {
+  test("checking the history alone gives the same result as the trial", () => {
     const { history } = recreated(false);
     expect(checkHistory(history, { subVia: ["assign"] }).valid).toBe(true);
     const merged = history.map((op) => ({
@@ -110,7 +110,7 @@ describe("a topic that is deleted and created again [CTL-76, C-28]", () => {
     expect(checkHistory(merged, { subVia: ["assign"] }).valid).toBe(false);
   });
 
-  test("a loss in the second life is found", () => {
+  test("a loss in the second incarnation is found", () => {
     const { history } = recreated(false);
     const lost = history.findLast(({ type, f }) => type === "ok" && f === "send")?.value[0];
     const value = lost?.f === "send" ? lost.value : "";

@@ -1,4 +1,4 @@
-/** What the history of a trial tells of its transactions, and what Jepsen's checks see in it. */
+/** Tests how transactions appear in a trial's history, and what Jepsen's checks find there. */
 import { expect, it } from "vitest";
 import { checkHistory } from "../checks/checkers/index.ts";
 import type { VariantId } from "../model/variants/registry.ts";
@@ -13,7 +13,7 @@ function run(load: string, variant?: VariantId) {
     "cluster: { config: { transaction.state.log.num.partitions: 1 } }",
     "topics: [{ name: accounts, partitions: 2 }, { name: results }]",
     load,
-    // The second one polls what is aborted, too, and the first one does not skip it.
+    // The second variant also polls aborted records, and the first does not skip them.
     "consumers: [{ config: { isolation.level: read_committed } }, {}]",
   ];
   const scenario = resolveScenario(parseScenarioFile(lines.join("\n"), "transactions.yaml"), "1");
@@ -25,7 +25,7 @@ function run(load: string, variant?: VariantId) {
   });
 }
 
-it("a round of a stream application is one op: what it polled, and what it sent for that", () => {
+it("each round of a stream application is one op, with its polls and its sends", () => {
   const { history, verdict } = run(
     "producers: [{ rate: 40, topics: [accounts] }]\n" +
       "streams: { count: 2, from: accounts, to: results }",

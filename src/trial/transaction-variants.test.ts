@@ -1,4 +1,4 @@
-/** Each variant of transactions is caught by its checks, while money moves between accounts. */
+/** Tests that each transaction variant is caught by its checks, using the transfers workload. */
 import { expect, it } from "vitest";
 import { VARIANTS, type VariantId } from "../model/variants/registry.ts";
 import { resolveScenario } from "../scenario/scenario.ts";
@@ -8,11 +8,11 @@ import { runTrial } from "./trial.ts";
 interface Story {
   readonly variant: VariantId;
   readonly faults?: string;
-  /** Of the topic. */
+  /** The topic's configuration. */
   readonly more?: string;
-  /** Instead of transfers. */
+  /** A workload to use instead of transfers. */
   readonly load?: string;
-  /** Of the clients that move money. */
+  /** The configuration of the transfer clients. */
   readonly config?: string;
 }
 

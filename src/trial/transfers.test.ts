@@ -1,11 +1,11 @@
-/** Transfers in a whole trial: what a client does not know, the trial tells. */
+/** Tests transfers in a complete trial, which resolves the results that clients could not know. */
 import { expect, it } from "vitest";
 import { resolveScenario } from "../scenario/scenario.ts";
 import { parseScenarioFile } from "../scenario/scenario-file.ts";
 import { biographyOf } from "./biography/biography.ts";
 import { runTrial, type TrialOptions } from "./trial.ts";
 
-/** Clients spend their time in the middle of a transfer: there they die, and stand still. */
+/** Clients spend most of their time inside a transfer, so kills and pauses hit them there. */
 const LINES = `
 name: transfers
 description: s
@@ -26,7 +26,7 @@ const options: TrialOptions = {
   seed: "1",
 };
 
-it("each transfer took effect once or never, and each of those in doubt says why", () => {
+it("each transfer took effect at most once, and each one in doubt has a reason", () => {
   const { verdict, transfers: account, outcome, history } = runTrial(options);
   if (account === undefined) throw new Error("nothing was told");
   expect(verdict).toBe("held");
@@ -42,7 +42,8 @@ it("each transfer took effect once or never, and each of those in doubt says why
     "never: t2 got PRODUCER_FENCED at -, before it could commit; " +
       "it was aborted at -, when its transaction.timeout.ms expired",
   ]);
-  // What is aborted was not refused, and who waits for the end of a transaction is told whose it is.
+  // Aborted records do not count as rejected, and a blocked reader's outage names the open
+  // transaction.
   expect([outcome.refused, outcome.indeterminate]).toEqual([0, 0]);
   const reasons = outcome.outages.flatMap(({ of, causes }) =>
     of === "reads" ? causes.map(({ reason }) => reason) : [],
@@ -59,7 +60,7 @@ it("each transfer took effect once or never, and each of those in doubt says why
   expect(biographyOf(options, record).transfer).toMatchObject({ transfer: doubted, fate: "once" });
 });
 
-it("a late record hangs for ever where no leader asks for its transaction, and nowhere else", () => {
+it("a late record leaves a hanging transaction only if leaders do not verify transactions", () => {
   const late = (asks: boolean) => {
     const lines = `
 name: late

@@ -1,10 +1,10 @@
-/** Two runs are compared event by event; a difference planted on purpose is found at its event. */
+/** Tests that comparing two runs finds a planted difference at the right event. */
 import { describe, expect, test } from "vitest";
 import { World } from "../sim/index.ts";
 import type { TrialResult } from "./result.ts";
 import { verifyRuns } from "./verify.ts";
 
-/** A world in which one machine ticks `ticks` times; `wobble` shifts one tick of one run. */
+/** A world in which one machine ticks `ticks` times. `wobble` delays one tick in one run. */
 function ticking(ticks: (run: number) => number, wobble: (run: number, tick: number) => number) {
   let runs = 0;
   return (onWorld: (world: World) => void): TrialResult => {
@@ -32,7 +32,7 @@ function ticking(ticks: (run: number) => number, wobble: (run: number, tick: num
 const none = () => 0;
 
 describe("verify", () => {
-  test("the same twice", () => {
+  test("identical runs have no difference", () => {
     const run = ticking(() => 200, none);
     expect(verifyRuns(run).difference).toBeNull();
   });
@@ -46,7 +46,7 @@ describe("verify", () => {
     });
   });
 
-  test("a second run that is shorter", () => {
+  test("detects a second run that is shorter", () => {
     const { difference } = verifyRuns(ticking((run) => (run === 2 ? 5 : 9), none));
     expect(difference).toEqual({
       event: 6,
@@ -55,7 +55,7 @@ describe("verify", () => {
     });
   });
 
-  test("a second run that is longer", () => {
+  test("detects a second run that is longer", () => {
     const { difference } = verifyRuns(ticking((run) => (run === 2 ? 9 : 5), none));
     expect(difference).toEqual({
       event: 6,

@@ -2,7 +2,7 @@ import fc from "fast-check";
 import { expect, test } from "vitest";
 import { Latencies } from "./latencies.ts";
 
-test("percentiles are exact to 4 %, and those of parts add up to those of the whole", () => {
+test("percentiles are accurate to 4 %, and merged histograms match the whole", () => {
   const duration = fc.integer({ min: 0, max: 2 ** 31 - 1 });
   fc.assert(
     fc.property(fc.array(duration, { minLength: 1 }), fc.array(duration), (first, second) => {

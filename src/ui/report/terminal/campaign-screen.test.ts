@@ -106,7 +106,47 @@ function lossColumn(text: string): number[] {
 }
 
 test("failures come first, then known bugs, losses, totals and commands", () => {
-  expect(screen(mixedSummary())).toMatchInlineSnapshot();
+  expect(screen(mixedSummary())).toMatchInlineSnapshot(`
+    "VIOLATED  2 of 11 trials violated a guarantee; 87 acknowledged records lost in 3
+              trials
+
+      Warning      not finished: swarm seed 11
+
+      LogMatching: 2 trials of swarm, first with seed 8
+        Guarantee  Logs match.
+        Observed   b1 and b2 differ at 4
+        Replay     npx trial replay store/swarm/8/failure.json
+      internal error: 1 trial of swarm, first with seed 10
+        Reason     internal error: no
+        Replay     npx trial run ./swarm.yaml --seed 10
+
+      Known bugs   former-replica-eligible (Kafka 4.1 to 4.4): 1 trial, such as
+                     swarm seed 7
+
+      Lost  Status     Cause                    Example
+         7  known-bug  former-replica-eligible  swarm seed 7
+        80  expected   unclean-election         jepsen-2013 seed 3
+
+      Scenario     Status    Trials  Lost  Outage    p99
+      healthy      passed         5     -       -  2.0ms
+      jepsen-2013  expected       2    80    2.5s  2.0ms
+      swarm        violated       4     7    2.5s  2.0ms
+
+      Campaign     seeds 1..
+      Trials       2 violated, 1 inconclusive, 1 with a known bug, 2 with expected
+                   damage, 5 passed (1 internal error)
+      Records      800 acknowledged: 87 lost
+      Available    writes 100%, reads 100% of the time; longest outage 2.5s
+      Latency      p50 2.0ms, p99 2.0ms, max 2.0ms, from send to acknowledgment
+      Checked      not recorded
+      Time         11 trials simulated 22.000s in 1.00 s
+      Self-test    1 trial repeated identically
+      Reran        1 previously failing seed, of which 1 failed again
+
+      Reproduce    npx trial run ./swarm.yaml --seed 8
+      Shrink       npx trial shrink store/swarm/8/failure.json
+      Journal      store/campaigns/x.ndjson"
+  `);
 });
 
 test("--verbose adds the waivers, the expected clauses that never occurred, and the goals", () => {
@@ -140,7 +180,31 @@ test("a large campaign fits on one screen, and its losses still add up", () => {
     summary.add(fakeTrial(name, { seed: "1234567890" }, changes), null);
   });
   const text = screen(summary);
-  expect(text).toMatchInlineSnapshot();
+  expect(text).toMatchInlineSnapshot(`
+    "EXPECTED  no guarantee was violated in 60 trials; 1,020 acknowledged records
+              lost in 30 trials, as these settings and faults allow
+
+      Warning      1 scenario did not run
+
+      Lost  Status    Cause           Example
+       136  expected  cause-0         scenario-1 seed 1234567890
+       136  expected  cause-2         scenario-3 seed 1234567890
+       136  expected  cause-4         scenario-5 seed 1234567890
+       102  expected  cause-10        scenario-11 seed 1234567890
+       102  expected  cause-12        scenario-13 seed 1234567890
+       408            4 other causes
+
+      Campaign     seeds 1..
+      Trials       30 with expected damage, 30 passed
+      Records      6,000 acknowledged: 1,020 lost
+      Available    writes 100%, reads 100% of the time; longest outage 2.5s
+      Latency      p50 2.0ms, p99 2.0ms, max 2.0ms, from send to acknowledgment
+      Checked      not recorded
+      Time         60 trials simulated 2m 0s in 0.0 ms
+
+      Reproduce    npx trial run scenario-1 --seed 1234567890
+      Journal      store/campaigns/x.ndjson"
+  `);
   expect(text.split("\n").length).toBeLessThan(25);
   expect(sum(lossColumn(text))).toBe(30 * 34);
   expect(lossColumn(screen(summary, true))).toHaveLength(9);
@@ -164,7 +228,15 @@ test("warnings are counted by trial, most frequent first, and name the lowest se
   add("10", "kill never fired", "kill never fired", "x");
   add("9", "kill never fired", "y", "z");
   summary.end = { reason: "interrupted", unfinished: [{ scenario: "a", seed: "11" }], wallMs: 1 };
-  expect(screen(summary).split("\n\n")[1]).toMatchInlineSnapshot();
+  expect(screen(summary).split("\n\n")[1]).toMatchInlineSnapshot(`
+    "  Warning      the campaign was interrupted
+                   1 scenario did not run
+                   not finished: a seed 11
+                   kill never fired (2 trials, such as a seed 9)
+                   x (1 trial, such as a seed 10)
+                   y (1 trial, such as a seed 9)
+                   and 1 other warning (see --verbose)"
+  `);
   expect(screen(summary, true)).toContain("z (1 trial, such as a seed 9)");
 });
 

@@ -105,17 +105,50 @@ function screen(changes: Partial<TrialResult>, details: Details | null = null): 
 
 describe("each status", () => {
   test("a pass says how much was checked", () => {
-    expect(screen({})).toMatchInlineSnapshot();
+    expect(screen({})).toMatchInlineSnapshot(`
+      "PASSED  100 acknowledged records, none lost, duplicated or reordered
+
+        Timeline     11.000s  kill b1 for 5s
+        Checked      2 of 3 checks; share of the run that was exempt: loss 23%
+        Scenario     leader-flap, seed 8831
+        Cluster      Kafka 3.9 (model), 3 ZooKeeper servers, 3 brokers;
+                     orders (2 x RF 3)
+        Fingerprint  00112233445566ff"
+    `);
   });
 
   test("a violation shows the first finding in full, and names the other checks", () => {
     const violations = [VIOLATION, { ...VIOLATION, at: 13e6 }, { ...VIOLATION, check: "unseen" }];
-    expect(screen({ verdict: "violated", violations })).toMatchInlineSnapshot();
+    expect(screen({ verdict: "violated", violations })).toMatchInlineSnapshot(`
+      "VIOLATED  NoCommittedRecordLost failed at 12.482s
+
+        Guarantee    A record below the high watermark survives every later leader.
+        Observed     offset 17 of orders-0 was "v17" (hw 18, epoch 3); b2 leads epoch
+                     4 without it
+        Also failed  unseen
+        Timeline     11.000s  kill b1 for 5s
+        Checked      2 of 3 checks; share of the run that was exempt: loss 23%
+        Scenario     leader-flap, seed 8831
+        Cluster      Kafka 3.9 (model), 3 ZooKeeper servers, 3 brokers;
+                     orders (2 x RF 3)
+        Fingerprint  00112233445566ff"
+    `);
   });
 
   test("an expected loss shows its cause and the evidence", () => {
     const outcome = fakeOutcome({ lost: 4 });
-    expect(screen({ outside: [LOSS], outcome })).toMatchInlineSnapshot();
+    expect(screen({ outside: [LOSS], outcome })).toMatchInlineSnapshot(`
+      "EXPECTED  4 of 100 acknowledged records were lost (acks=all)
+
+        Cause        unclean-election (C-8): unclean leader election is enabled
+        Evidence     b2 was elected outside of the ISR at 15.2s
+        Timeline     11.000s  kill b1 for 5s
+        Checked      2 of 3 checks; share of the run that was exempt: loss 23%
+        Scenario     leader-flap, seed 8831
+        Cluster      Kafka 3.9 (model), 3 ZooKeeper servers, 3 brokers;
+                     orders (2 x RF 3)
+        Fingerprint  00112233445566ff"
+    `);
   });
 
   test("a known bug shows its name, the affected versions and the report", () => {
@@ -123,12 +156,35 @@ describe("each status", () => {
       LOSS,
       { ...LOSS, kind: "known-bug" as const, reason: "b2 was empty", bug: BUG },
     ];
-    expect(screen({ outside, outcome: fakeOutcome({ lost: 4 }) })).toMatchInlineSnapshot();
+    expect(screen({ outside, outcome: fakeOutcome({ lost: 4 }) })).toMatchInlineSnapshot(`
+      "KNOWN KAFKA BUG  4 of 100 acknowledged records were lost (acks=all)
+
+        Cause        former-replica-eligible (Kafka 4.1 to 4.4): b2 was empty
+        Evidence     b2 was elected outside of the ISR at 15.2s
+        Bug report   docs/finds/lost-partition.md
+        Also waived  unclean-election (C-8)
+        Timeline     11.000s  kill b1 for 5s
+        Checked      2 of 3 checks; share of the run that was exempt: loss 23%
+        Scenario     leader-flap, seed 8831
+        Cluster      Kafka 3.9 (model), 3 ZooKeeper servers, 3 brokers;
+                     orders (2 x RF 3)
+        Fingerprint  00112233445566ff"
+    `);
   });
 
   test("an inconclusive trial gives the reason, and still lists its waivers", () => {
     const why = "limit reached: maxEvents = 50000001";
-    expect(screen({ verdict: "unknown", why, outside: [LOSS] })).toMatchInlineSnapshot();
+    expect(screen({ verdict: "unknown", why, outside: [LOSS] })).toMatchInlineSnapshot(`
+      "INCONCLUSIVE  limit reached: maxEvents = 50000001
+
+        Waived       unclean-election (C-8)
+        Timeline     11.000s  kill b1 for 5s
+        Checked      2 of 3 checks; share of the run that was exempt: loss 23%
+        Scenario     leader-flap, seed 8831
+        Cluster      Kafka 3.9 (model), 3 ZooKeeper servers, 3 brokers;
+                     orders (2 x RF 3)
+        Fingerprint  00112233445566ff"
+    `);
   });
 });
 
@@ -164,7 +220,47 @@ describe("--verbose", () => {
   test("adds further findings, the replicas, the checks and the statistics", () => {
     const violations = [VIOLATION, { ...VIOLATION, at: 12_500_000, observed: "offset 18 too" }];
     const findings = { NoCommittedRecordLost: 31 };
-    expect(screen({ verdict: "violated", violations, findings }, VERBOSE)).toMatchInlineSnapshot();
+    expect(screen({ verdict: "violated", violations, findings }, VERBOSE)).toMatchInlineSnapshot(`
+      "VIOLATED  NoCommittedRecordLost failed at 12.482s
+
+        Guarantee    A record below the high watermark survives every later leader.
+        Observed     offset 17 of orders-0 was "v17" (hw 18, epoch 3); b2 leads epoch
+                     4 without it
+        Timeline     11.000s  kill b1 for 5s
+        Checked      2 of 3 checks; share of the run that was exempt: loss 23%
+        Scenario     leader-flap, seed 8831. The leader of orders-0 is killed and
+                     restarted.
+        Cluster      Kafka 3.9 (model), 3 ZooKeeper servers, 3 brokers;
+                     orders (2 x RF 3)
+        Generated    cluster.brokers=3
+        Fingerprint  00112233445566ff
+
+      VIOLATIONS
+        NoCommittedRecordLost at 12.482031s (31 findings)
+          Guarantee  A record below the high watermark survives every later leader.
+          Observed   offset 17 of orders-0 was "v17" (hw 18, epoch 3); b2 leads epoch
+                     4 without it
+          Also       12.500s offset 18 too
+
+        b1  ! leader    LEO 18     HW 18     e3
+
+
+      CHECKS
+        Evaluated    NoCommittedRecordLost, lost-write
+        Skipped      the trial ended early: Convergence
+
+      RUN
+        Faults       { kill: leader(orders-0), at: 10s, for: 5s }
+        Verdict      violated
+        Phases       boot 0.000s..1.000s, chaos 1.000s..61.000s,
+                     final reads 61.000s..62.000s
+        Records      100 acknowledged, 3 failed, 7 indeterminate; 6,001 polled
+        Available    writes 100% of the time
+        Latency      p50 2.0ms, p99 2.0ms, max 2.0ms, from send to acknowledgment
+        Goals        leader changed
+        Speed        41,170 events, 62.000s simulated in 62 ms, 1,000x real time
+        Tool         kafka-trial 0.1.0 (abc)"
+    `);
   });
 
   test("groups findings by check, in whatever order they arrived", () => {
@@ -183,7 +279,16 @@ describe("--verbose", () => {
   test("shows the first waived finding of each check, with the check's total", () => {
     const outside = [LOSS, { ...LOSS, observed: "another one" }, { ...LOSS, check: "unseen" }];
     const text = screen({ outside, findings: { "lost-write": 90, unseen: 1 } }, VERBOSE);
-    expect(/WAIVED FINDINGS.*?(?=\n\n)/s.exec(text)?.[0]).toMatchInlineSnapshot();
+    expect(/WAIVED FINDINGS.*?(?=\n\n)/s.exec(text)?.[0]).toMatchInlineSnapshot(`
+      "WAIVED FINDINGS
+        unclean-election (C-8)
+          By design  unclean leader election is enabled
+          Evidence   b2 was elected outside of the ISR at 15.2s
+          Findings   lost-write at 20.000s (90 findings): orders-0: p1:k1:5 was
+                       acknowledged and never read
+                     unseen at 20.000s: orders-0: p1:k1:5 was acknowledged and never
+                       read"
+    `);
   });
 
   test("does not credit one waiver with findings that may belong to another", () => {

@@ -1,9 +1,9 @@
-/** What users write is read, not obeyed: by terminals and by GitHub's runner. */
+/** Tests that user text cannot control a terminal or GitHub's runner. */
 import { expect, test } from "vitest";
 import { COMMAND, ESCAPE, leaving } from "./safe-output.ts";
 import { paint } from "./text.ts";
 
-test("controls in users' text are shown, our own colors are obeyed", () => {
+test("control characters in user text are made visible, while our own colors still work", () => {
   const colors = paint(true);
   const description = "\x1b]0;title\x07 and \x1b[31mred\x9b2J";
   const line = `${colors.bold(`${colors.green("HELD")} ${description}`)}\t${description}\r\n`;
@@ -12,7 +12,7 @@ test("controls in users' text are shown, our own colors are obeyed", () => {
   expect(leaving(`${ESCAPE}[K`)).toBe("\x1b[K");
 });
 
-test("lines of users' text are no commands to a runner, ours are", () => {
+test("user text cannot issue workflow commands, but we can", () => {
   const text = "  ::add-mask::secret\n##[error]x\na ::notice::b\n";
   expect(leaving(text)).toBe(text);
   expect(leaving(text, true)).toBe("  :\u200b:add-mask::secret\n#\u200b#[error]x\na ::notice::b\n");

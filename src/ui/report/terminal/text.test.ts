@@ -1,4 +1,4 @@
-/** Small tools for text. */
+/** Tests the text helpers. */
 import { describe, expect, test } from "vitest";
 import { shellWord } from "../../../campaign/shell-word.ts";
 import { runCommand } from "./commands.ts";
