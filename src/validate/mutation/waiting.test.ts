@@ -2,6 +2,7 @@
 import { expect, it } from "vitest";
 import { findScenario, parseSource } from "../../campaign/library.ts";
 import { VARIANTS, type VariantId } from "../../model/variants/registry.ts";
+import type { Override } from "../../scenario/overrides.ts";
 import { resolveScenario } from "../../scenario/scenario.ts";
 import { parseScenarioFile } from "../../scenario/scenario-file.ts";
 import { runTrial } from "../../trial/trial.ts";
@@ -31,12 +32,25 @@ const SHOWN = {
 /** Unrelated model changes can shift the seed, so try a range. */
 const SEEDS = 60;
 
+/** The swarm rarely catches this variant. Its seed was found with every kind of fault enabled. */
+const SETTINGS: { readonly [variant: string]: readonly Override[] } = {
+  "overdue-transactions-stay-open": [
+    { key: "log.flush.interval.messages", value: "9223372036854775807" },
+    {
+      key: "nemesis.kinds",
+      value:
+        "kill, stop, power-off, pause, fast-restart, partition, clog, latency, loss, reset, session-expiry, " +
+        "delay-messages, slow-disk, clock-offset, clock-drift, clock-jump, lying-fsync",
+    },
+  ],
+};
+
 it.each(Object.entries(SHOWN))("%s is caught, from seed %i on", (variant, first) => {
   const file = parseSource(findScenario("swarm", process.cwd()));
   const { caughtBy } = VARIANTS[variant as keyof typeof SHOWN];
   const isCaught = (number: number) => {
     const seed = String(number);
-    const scenario = resolveScenario(file, seed, [], [], variant);
+    const scenario = resolveScenario(file, seed, SETTINGS[variant] ?? [], [], variant);
     const { violations } = runTrial({ scenario, seed, variant });
     if (!caughtBy.some((by) => violations.some(({ check }) => check === by))) return false;
     expect(runTrial({ scenario, seed }).violations).toEqual([]);
