@@ -22,9 +22,8 @@ test("committed offsets survive the failure of coordinators and members", () => 
 });
 
 test("a consumer that commits before processing does skip records when it crashes", () => {
-  const commitsFirst = workload.map((clients) => ({
-    ...clients,
-    consumers: [{ group: "billing", commit: "before", processing: "500ms" }],
+  const commitsFirst = workloads({ producers: 1, rate: 20 }).map((clients) => ({ ...clients, 
+    consumers: [{ group: "billing", commit: "before", processing: "60ms" }],
   }));
   const crashes = faultPlans({ kinds: ["kill"], targets: ["c1"], triggers: false });
   const found = counterexample({ faults: crashes, workload: commitsFirst }, keepsOffsets);

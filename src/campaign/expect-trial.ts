@@ -122,12 +122,7 @@ export function expectTrial(
 ): TrialExpectation {
   const trials = new TestTrials(scenario, options);
   const avoids = (condition: FailOn, expected: string) =>
-    trials.every(expected, (result) => {
-      if (result.verdict === "unknown") return "the trial is inconclusive";
-      return result.outcome.acknowledged === 0
-        ? "no record was written"
-        : brokenBy(condition, result);
-    });
+    trials.every(expected, (result) => unlessAvoided(condition, result));
   return withCallerStack({
     toHold: () => trials.every("every seed to hold", unlessHeld),
     toPass: () =>
@@ -151,6 +146,11 @@ export function expectTrial(
     toViolate: (check) => findViolation(trials, check),
     toBeOutside: (clause) => findWaived(trials, clause),
   });
+}
+
+function unlessAvoided(condition: FailOn, result: TrialResult): string | null {
+  if (result.verdict === "unknown") return "the trial is inconclusive";
+  return result.outcome.acknowledged === 0 ? "no record was written" : brokenBy(condition, result);
 }
 
 function unlessHeld({ verdict, status }: TrialResult): string | null {

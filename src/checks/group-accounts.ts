@@ -195,25 +195,12 @@ class Account {
     if (at - since.from >= longest) this.#idle.set(member, { ...since, to: at });
   }
 
-  finish(at: Micros): GroupAccount {
-    for (const member of [...this.#idleSince.keys()]) this.busy(member, at);
-    let processed = 0;
-    const repeats: Episode[] = [];
+  /** Returns the offset ranges that the group moved past without processing them. */
+  gaps(): Episode[] {
     const gaps: Episode[] = [];
-    for (const {
-      topic,
-      partition,
-      doneBy,
-      first,
-      starts,
-      repeats: own,
-    } of this.partitions.values()) {
-      repeats.push(...own.map((one) => ({ topic, partition, ...one })));
+    for (const { topic, partition, doneBy, first, starts } of this.partitions.values()) {
       for (let offset = first; offset < doneBy.length; offset++) {
-        if (doneBy[offset] !== undefined) {
-          processed++;
-          continue;
-        }
+        if (doneBy[offset] !== undefined) continue;
         const from = offset;
         while (doneBy[offset + 1] === undefined) offset++;
         // Attribute the gap to the member that started reading after it.
@@ -221,6 +208,20 @@ class Account {
         const description =
           start?.description ?? "these offsets hold no records, or the records were deleted first";
         gaps.push({ topic, partition, from, to: offset, description });
+      }
+    }
+    return gaps;
+  }
+
+  finish(at: Micros): GroupAccount {
+    for (const member of [...this.#idleSince.keys()]) this.busy(member, at);
+    let processed = 0;
+    const repeats: Episode[] = [];
+    const gaps = this.gaps();
+    for (const { topic, partition, doneBy, first, repeats: own } of this.partitions.values()) {
+      repeats.push(...own.map((one) => ({ topic, partition, ...one })));
+      for (let offset = first; offset < doneBy.length; offset++) {
+        if (doneBy[offset] !== undefined) processed++;
       }
     }
     const size = ({ from, to }: Episode) => to - from + 1;
@@ -349,6 +350,11 @@ export class GroupAccounts {
   /** The number of reprocessed records across all groups. */
   get again(): number {
     return [...this.#accounts.values()].reduce((sum, { again }) => sum + again, 0);
+  }
+
+  /** Returns the offset ranges that any group moved past without processing them. */
+  gaps(): Episode[] {
+    return [...this.#accounts.values()].flatMap((account) => account.gaps());
   }
 
   finish(at: Micros): readonly GroupAccount[] {

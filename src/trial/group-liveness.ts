@@ -2,7 +2,7 @@
  * Liveness of consumer groups: after healing, each group must be stable, with every partition
  * assigned to a running member.
  */
-import { type GroupAccount, GroupAccounts } from "../checks/group-accounts.ts";
+import { type Episode, type GroupAccount, GroupAccounts } from "../checks/group-accounts.ts";
 import type { Liveness, Pending } from "../cluster/liveness.ts";
 import type { TopicPartition } from "../model/clients/api.ts";
 import { CONSUMER_DEFAULTS, type ConsumerConfig } from "../model/clients/config.ts";
@@ -128,6 +128,10 @@ class GroupLiveness {
   /** How many times a record was reprocessed. */
   get again(): number {
     return this.#accounts.again;
+  }
+
+  gaps(): readonly Episode[] {
+    return this.#accounts.gaps();
   }
 
   /** Returns the client that believes it owns the partition in this group, or null. */

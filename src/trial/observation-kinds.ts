@@ -1,4 +1,4 @@
-/** The observations that custom checks can subscribe to. A misspelled kind is an error, not a silent check. */
+/** The observations that custom checks can subscribe to. A misspelled kind is an error. */
 import type { ApplicationRecordObservation } from "../apps/host/application-history.ts";
 import type { ApplicationObservation } from "../apps/host/application-machine.ts";
 import type { FaultObservation } from "../faults/observations.ts";

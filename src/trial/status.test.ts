@@ -142,3 +142,14 @@ test("custom checks can subscribe to every observation that trials emit", () => 
   expect(kinds.size).toBeGreaterThan(60);
   expect([...kinds].filter((kind) => !OBSERVATION_KINDS.includes(kind))).toEqual([]);
 });
+
+test("records that a group fetched but never processed count as skipped", () => {
+  const { status, outcome, groups } = run("at-most-once");
+  expect(status).toBe("expected");
+  expect(outcome.skipped).toBeGreaterThan(0);
+  expect(outcome.skipped).toBe(groups[0].skipped);
+});
+
+test("records that were too late for their window are not a pass", () => {
+  expect(run("clicks-too-late").status).toBe("expected");
+});

@@ -2,6 +2,7 @@
  * The status of a trial or campaign: its result in one word. It refines the verdict `held` into three
  * cases, because a run that lost records to a known Kafka bug must not look like a pass.
  */
+import type { StreamAccount } from "../checks/stream-account.ts";
 import type { KnownBug } from "../checks/waivers/known-bugs.ts";
 import type { Outcome } from "./outcome/outcome.ts";
 
@@ -44,6 +45,7 @@ interface StatusInput {
   readonly outside: readonly Waived[];
   /** Null if the trial ended before the final reads. */
   readonly outcome: Outcome | null;
+  readonly streams?: Pick<StreamAccount, "missed" | "late">;
 }
 
 export function statusOf(trial: StatusInput): Status {
@@ -51,7 +53,8 @@ export function statusOf(trial: StatusInput): Status {
   if (trial.verdict === "unknown") return "inconclusive";
   if (knownBugsOf(trial).length > 0) return "known-bug";
   const isWaived = trial.outside.some((finding) => trial.outcome === null || !isGap(finding));
-  return isWaived || isDamaged(trial.outcome) ? "expected" : "passed";
+  const uncounted = (trial.streams?.missed ?? 0) + (trial.streams?.late ?? 0);
+  return isWaived || uncounted > 0 || isDamaged(trial.outcome) ? "expected" : "passed";
 }
 
 /**

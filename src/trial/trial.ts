@@ -439,7 +439,8 @@ export class Trial {
     if (this.#outcome === null) {
       const twice = accountsOf(this.effects).streams?.twice ?? 0;
       const reprocessed = twice + (this.liveness.groups?.again ?? 0);
-      const parts = { ops, recorder, phases, watch, faults, facts, final, reprocessed };
+      const groupGaps = this.liveness.groups?.gaps() ?? [];
+      const parts = { ops, recorder, phases, watch, faults, facts, final, reprocessed, groupGaps };
       this.#outcome = outcomeOf(parts);
     }
     return this.#outcome;
@@ -482,6 +483,7 @@ export class Trial {
     const { violations } = this.#found;
     const outside = bySignificance(this.#found.outside);
     const watch = this.#watch;
+    const accounts = accountsOf(this.effects);
     return {
       scenario,
       seed: options.seed,
@@ -489,7 +491,12 @@ export class Trial {
       drawn: options.scenario.drawn,
       get status() {
         // The outcome is computed on demand, and only a trial that held needs it here.
-        return statusOf({ verdict, outside, outcome: verdict === "held" ? outcome() : null });
+        return statusOf({
+          verdict,
+          outside,
+          ...accounts,
+          outcome: verdict === "held" ? outcome() : null,
+        });
       },
       verdict,
       coverage: this.#finalCoverage(),
@@ -512,7 +519,7 @@ export class Trial {
       counts: recorder.counts(),
       ...(this.#applications.http === null ? {} : { http: this.#applications.http }),
       ...this.liveness.groups?.outcome(),
-      ...accountsOf(this.effects),
+      ...accounts,
       get outcome() {
         return outcome();
       },

@@ -18,7 +18,7 @@ export interface Outcome {
   readonly duplicated: number;
   /** Records stored after a record that the same producer sent later to the same partition. */
   readonly outOfOrder: number;
-  /** Records that a consumer passed without reading. */
+  /** Records that a consumer passed without reading, or that a group never processed. */
   readonly skipped: number;
   /** How many times a group or a non-transactional stream application processed a record again. */
   readonly reprocessed: number;

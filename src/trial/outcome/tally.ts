@@ -1,4 +1,6 @@
 /** Computes a trial's outcome in one pass over its history: record counts, outages and latencies. */
+
+import type { Episode } from "../../checks/group-accounts.ts";
 import { FunctionCode, type HistoryTable, Type } from "../../observe/history/table.ts";
 import type { Micros } from "../../sim/index.ts";
 import type { ClientProcesses } from "../../workloads/history-recorder.ts";
@@ -18,6 +20,8 @@ export interface TallyParts extends Pick<Circumstances, "watch" | "faults" | "fa
   readonly phases: readonly TrialPhase[];
   readonly final: Pick<FinalReads, "hasRead">;
   readonly reprocessed: number;
+  /** Offsets that a group moved past without processing them, even if a member had fetched them. */
+  readonly groupGaps: readonly Episode[];
 }
 
 /**
@@ -85,6 +89,7 @@ class Tally {
     const { ops } = this.#parts;
     this.#shared();
     for (let position = 0; position < ops.length; position++) this.#take(position);
+    this.#addGroupGaps();
     const partitions = this.#fates.judge(this.#deletions(), this.#gone);
     const sum = (of: "lost" | "unreadable" | "duplicated" | "outOfOrder" | "skipped") =>
       partitions.reduce((total, one) => total + one[of], 0);
@@ -134,6 +139,16 @@ class Tally {
   }
 
   // --- one op -----------------------------------------------------------------------------------
+
+  #addGroupGaps(): void {
+    const { ops, groupGaps } = this.#parts;
+    for (const { topic, partition, from, to } of groupGaps) {
+      // A group's account does not distinguish the incarnations of a recreated topic.
+      if (ops.keys.some((key) => key.startsWith(`${topic}@`))) continue;
+      const key = ops.keys.indexOf(`${topic}-${partition}`);
+      if (key >= 0) this.#fates.passedOver(key, from, to + 1);
+    }
+  }
 
   #take(position: number): void {
     const ops = this.#ops;

@@ -1,6 +1,6 @@
 /** Describes a cluster's control plane. */
 import type { Scenario } from "../../scenario/scenario.ts";
-import { plural } from "../../ui/report/terminal/text.ts";
+import { plural } from "../../util/numbers.ts";
 
 export function formatControlPlane({
   zookeeper,

@@ -2,6 +2,7 @@
  * A trial's result as a headline and labeled rows of plain text, worst news first. The terminal, the HTML
  * report, JUnit output and test failures all show this one summary.
  */
+import type { Episode } from "../../checks/group-accounts.ts";
 import type { KnownBug } from "../../checks/waivers/known-bugs.ts";
 import { formatTime } from "../../sim/index.ts";
 import { grouped, plural } from "../../util/numbers.ts";
@@ -143,9 +144,11 @@ function effectRows(result: SummaryInput, limits: Limits): SummaryRow[] {
   const { outcome, streams, transfers, groups = [] } = result;
   const outages = groupedOutages(outcome);
   const shorter = outages.length - limits.outages;
-  const [repeat] = groups
-    .flatMap(({ repeats }) => repeats)
-    .sort((a, b) => b.to - b.from - (a.to - a.from));
+  const largest = (episodes: readonly Episode[]) =>
+    [...episodes]
+      .sort((a, b) => b.to - b.from - (a.to - a.from))
+      .slice(0, 1)
+      .map(({ topic, partition, description }) => `${topic}-${partition}: ${description}`);
   const failedSends = [
     outcome.refused === 0 ? [] : `${grouped(outcome.refused)} rejected`,
     outcome.indeterminate === 0 ? [] : `${grouped(outcome.indeterminate)} with an unknown result`,
@@ -156,10 +159,10 @@ function effectRows(result: SummaryInput, limits: Limits): SummaryRow[] {
       label: "Transfers",
       lines: transfers === undefined ? [] : [formatTransferAccount(transfers)],
     },
+    { label: "Reprocessed", lines: largest(groups.flatMap(({ repeats }) => repeats)) },
     {
-      label: "Reprocessed",
-      lines:
-        repeat === undefined ? [] : [`${repeat.topic}-${repeat.partition}: ${repeat.description}`],
+      label: "Skipped",
+      lines: outcome.skipped === 0 ? [] : largest(groups.flatMap(({ gaps }) => gaps)),
     },
     {
       label: "Group",
