@@ -4,6 +4,7 @@ import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { Live } from "../engine/live.ts";
 import { actsFor, actsOf, readStory } from "../state/story.ts";
+import { why } from "../state/why.ts";
 import { LANGUAGES } from "../texts/languages.ts";
 import { SEEN_IN } from "./glossary.ts";
 import { LESSONS, lessonNamed } from "./lessons.ts";
@@ -21,6 +22,15 @@ describe("lessons", () => {
     expect(printed.flatMap(({ lines }) => lines).join()).toMatch(
       /^(requested|(init|begin|commit|abort): done|,)*$/,
     );
+  });
+
+  it("end by naming the acknowledged records that were lost, and only those", () => {
+    const endings = LESSONS.flatMap((lesson) => {
+      const { course } = playLesson(lesson).at(-1);
+      const { name, value } = why(course, course.now, 2);
+      return name === "lost" ? [`${lesson.id}: ${value}`] : [];
+    });
+    expect(endings).toEqual(["unclean-election: d", "acks-1: d"]);
   });
 
   it("cover every glossary term", () => {

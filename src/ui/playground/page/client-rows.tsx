@@ -2,7 +2,7 @@
 import { useState } from "preact/hooks";
 import type { Group, Member } from "../engine/tape.ts";
 import { nextValue, sendCommand } from "../state/acts.ts";
-import type { Outcome, RecordOnBoard } from "../state/course.ts";
+import { isLost, type Outcome, type RecordOnBoard } from "../state/course.ts";
 import { lagOf } from "../state/why.ts";
 import { Wire } from "./broker-row.tsx";
 import { formatSpan, type Sight, useShared } from "./context.ts";
@@ -47,7 +47,7 @@ export function ProducerRow({ sight: { side, frame, t } }: { readonly sight: Sig
       <ul class="what chips">
         {sent.length === 0 ? <li class="soft">{ui.nothingSent}</li> : null}
         {sent.map((one) => (
-          <SentChip key={one.word} sent={one} t={t} />
+          <SentChip key={one.word} sent={one} t={t} lost={isLost(one, frame)} />
         ))}
       </ul>
     </section>
@@ -59,15 +59,17 @@ const LOOKS = { waiting: "warn", failed: "bad", acknowledged: "good" } as const;
 function SentChip({
   sent: { word, outcome, at },
   t,
+  lost,
 }: {
   readonly sent: RecordOnBoard;
+  readonly lost: boolean;
   readonly t: number;
 }) {
   const { ui } = useShared().texts;
   const waits = outcome.is === "waiting" ? t - at : 0;
   return (
-    <li class={`chip ${LOOKS[outcome.is]}`}>
-      <b>{word}</b> {outcomeLabel(outcome, ui)}
+    <li class={`chip ${lost ? "bad" : LOOKS[outcome.is]}`}>
+      <b>{word}</b> {lost ? ui.lost : outcomeLabel(outcome, ui)}
       {waits > 500_000 ? `, ${formatSpan(Math.floor(waits / 1_000_000) * 1_000_000)}` : ""}
     </li>
   );

@@ -115,6 +115,17 @@ export function replicaOn(partition: Partition, broker: number): Replica | null 
   return partition.replicas.find((replica) => replica.broker === broker) ?? null;
 }
 
+/** True if the record was acknowledged, and the partition's current leader does not have it. */
+export function isLost({ word, partition: name, outcome }: RecordOnBoard, frame: Frame): boolean {
+  if (outcome.is !== "acknowledged" || outcome.offset < 0) return false;
+  const partition = frame.partitions.find((one) => `${one.topic}-${one.partition}` === name);
+  const leader = partition === undefined ? null : replicaOn(partition, partition.leader);
+  if (leader?.role !== "leader") return false;
+  if (outcome.offset >= leader.end) return true;
+  // An offset without an entry was deleted or compacted, or is no longer shown.
+  return leader.log.some(([offset, value]) => offset === outcome.offset && value !== word);
+}
+
 export function brokersOf(frame: Frame): number[] {
   return Object.keys(frame.lives)
     .filter((name) => /^b\d+$/.test(name))

@@ -3,7 +3,7 @@
  * This module returns a sentence name and its values. The wording is in the text files.
  */
 import type { Frame, Group, Partition, Replica } from "../engine/tape.ts";
-import { brokersOf, type Course, type RecordOnBoard, replicaOn } from "./course.ts";
+import { brokersOf, type Course, isLost, type RecordOnBoard, replicaOn } from "./course.ts";
 
 export interface Sentence {
   /** The key under `description` in the text files. */
@@ -51,8 +51,15 @@ function sentenceOf(course: Course, t: number, min: number): Sentence {
     (first === undefined ? null : ofRecord(first, course, t, scene)) ??
     ofCluster(scene) ??
     ofGroups(frame) ??
-    atRest(scene)
+    withLosses(atRest(scene), course.sentAt(t), frame)
   );
+}
+
+/** An idle cluster must not look fine if it has lost acknowledged records. */
+function withLosses(sentence: Sentence, sent: readonly RecordOnBoard[], frame: Frame): Sentence {
+  const lost = sent.filter((record) => isLost(record, frame)).map(({ word }) => word);
+  if (lost.length === 0 || sentence.rests !== true) return sentence;
+  return { name: "lost", value: lost.join(", "), count: lost.length, rests: true };
 }
 
 /** Explains why a record has no response yet. */
