@@ -22,7 +22,8 @@ test("committed offsets survive the failure of coordinators and members", () => 
 });
 
 test("a consumer that commits before processing does skip records when it crashes", () => {
-  const commitsFirst = workloads({ producers: 1, rate: 20 }).map((clients) => ({ ...clients, 
+  const commitsFirst = workloads({ producers: 1, rate: 20 }).map((clients) => ({
+    ...clients,
     consumers: [{ group: "billing", commit: "before", processing: "60ms" }],
   }));
   const crashes = faultPlans({ kinds: ["kill"], targets: ["c1"], triggers: false });

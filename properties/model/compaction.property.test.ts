@@ -1,7 +1,7 @@
 /**
- * The log cleaner against a plain map [LOG-50..52, LOG-54..56, C-44]: whatever is written, committed, cut, cleaned
- * and crashed, the latest committed value of each key stays at its offset, nothing is invented, and
- * the running hash is that of a log that was never cleaned.
+ * Compares the log cleaner with a plain map [LOG-50..52, LOG-54..56, C-44]. Through any writes,
+ * truncations, cleanings and crashes, each key's latest committed value stays at its offset, no
+ * record is invented, and the running hash equals that of an uncleaned log.
  */
 import fc from "fast-check";
 import { expect, it } from "vitest";
@@ -45,7 +45,7 @@ function contentOf(world: LogWorld): Map<number, string> {
   }
 }
 
-it("keeps the latest committed value of each key, and hashes as a whole log [C-44, LOG-55]", () => {
+it("keeps each key's latest committed value, and hashes like an uncleaned log [C-44, LOG-55]", () => {
   const run = (steps: readonly Step[]) => {
     const cleaned = new LogWorld({ ...SMALL, "cleanup.policy": "compact" });
     const whole = new LogWorld(SMALL);

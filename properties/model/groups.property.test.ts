@@ -1,7 +1,4 @@
-/**
- * Consumer groups against plain models: what every assignor must give, how little the sticky ones may
- * move, and a coordinator that changes brokers against a table of what was committed.
- */
+/** Compares the assignors and the group coordinator with simple reference models. */
 import fc from "fast-check";
 import { expect, it } from "vitest";
 import type { GroupMember } from "../../src/model/clients/consumer/group/assignors.ts";
@@ -38,33 +35,36 @@ const subscriptions = fc.array(fc.subarray(TOPICS, { minLength: 1 }), {
   maxLength: 6,
 });
 
-/** Sizes that differ by one at most. */
+/** True if the assignments differ in size by at most one. */
 function balanced(shares: Shares): boolean {
   const sizes = [...shares.values()].map(({ length }) => length);
   return Math.max(...sizes) - Math.min(...sizes) <= 1;
 }
 
-it.each(STRATEGY_NAMES)("%s gives each partition that is read to one of its readers", (name) => {
-  fc.assert(
-    fc.property(counts, subscriptions, (partitions, topics) => {
-      const members = topics.map((own, i) => memberOf(i, own));
-      const shares = STRATEGIES[name].assign(partitions, members);
-      const given = [...shares].flatMap(([memberId, own]) => {
-        const reader = members.find((member) => member.memberId === memberId) as GroupMember;
-        for (const { topic } of own) expect(reader.subscription.topics).toContain(topic);
-        return own.map(nameOf);
-      });
-      const read = TOPICS.filter((topic) => topics.some((own) => own.includes(topic)));
-      const all = read.flatMap((topic) =>
-        Array.from({ length: partitions.get(topic) as number }, (_, i) => `${topic}-${i}`),
-      );
-      expect(given.sort()).toEqual(all.sort());
-    }),
-    SEED,
-  );
-});
+it.each(STRATEGY_NAMES)(
+  "%s assigns each subscribed partition to one of its subscribers",
+  (name) => {
+    fc.assert(
+      fc.property(counts, subscriptions, (partitions, topics) => {
+        const members = topics.map((own, i) => memberOf(i, own));
+        const shares = STRATEGIES[name].assign(partitions, members);
+        const given = [...shares].flatMap(([memberId, own]) => {
+          const reader = members.find((member) => member.memberId === memberId) as GroupMember;
+          for (const { topic } of own) expect(reader.subscription.topics).toContain(topic);
+          return own.map(nameOf);
+        });
+        const read = TOPICS.filter((topic) => topics.some((own) => own.includes(topic)));
+        const all = read.flatMap((topic) =>
+          Array.from({ length: partitions.get(topic) as number }, (_, i) => `${topic}-${i}`),
+        );
+        expect(given.sort()).toEqual(all.sort());
+      }),
+      SEED,
+    );
+  },
+);
 
-it("sticky: members come and go, the shares stay even, and only what has to move moves", () => {
+it("sticky stays balanced and moves as few partitions as possible when members change", () => {
   const changes = fc.array(fc.integer({ min: 1, max: 6 }), { minLength: 2, maxLength: 5 });
   fc.assert(
     fc.property(fc.integer({ min: 1, max: 20 }), changes, (partitions, sizes) => {
@@ -75,7 +75,7 @@ it("sticky: members come and go, the shares stay even, and only what has to move
         );
         const shares = STRATEGIES.sticky.assign(new Map([["t", partitions]]), members);
         expect(balanced(shares)).toBe(true);
-        // The best that anybody can do: full shares for those who had most.
+        // The optimum gives the largest assignments to the members that had the most.
         const had = members.map(({ subscription }) => subscription.ownedPartitions.length);
         const least = Math.floor(partitions / size);
         let larger = partitions % size;
@@ -97,7 +97,7 @@ it("sticky: members come and go, the shares stay even, and only what has to move
   );
 });
 
-it("cooperative sticky: nobody gets what another has, and two rounds are enough", () => {
+it("cooperative sticky never assigns an owned partition, and settles in two rounds", () => {
   const sizes = fc.tuple(fc.integer({ min: 1, max: 6 }), fc.integer({ min: 1, max: 6 }));
   fc.assert(
     fc.property(fc.integer({ min: 1, max: 20 }), sizes, (partitions, [before, after]) => {
@@ -113,7 +113,7 @@ it("cooperative sticky: nobody gets what another has, and two rounds are enough"
       const second = round(first, after, 1);
       for (const [memberId, own] of second) {
         for (const [other, had] of first) {
-          // Who is not a member any more has nothing.
+          // A member that has left owns nothing.
           if (other === memberId || !second.has(other)) continue;
           const names = had.map(nameOf);
           expect(own.map(nameOf).filter((name) => names.includes(name))).toEqual([]);
@@ -127,7 +127,7 @@ it("cooperative sticky: nobody gets what another has, and two rounds are enough"
   );
 });
 
-it("committed offsets are those of a table, whichever broker coordinates", () => {
+it("committed offsets survive coordinator failovers", () => {
   const commit = fc.record({ partition: fc.nat(3), offset: fc.nat(1000), old: fc.boolean() });
   const step = fc.oneof({ weight: 6, arbitrary: commit }, fc.constant("fail over" as const));
   fc.assert(

@@ -1,6 +1,6 @@
 /**
- * Kafka's arithmetic against plain models and known vectors:
- * the key hash, replica assignment, the leader-epoch cache.
+ * Compares the key hash, replica assignment and the leader epoch cache with reference models and
+ * known test vectors.
  */
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
@@ -15,7 +15,7 @@ import {
 
 const SEED = { seed: 20_261_122 };
 
-/** murmur2 as written down: arithmetic modulo 2^32 in integers of any size. */
+/** A literal implementation of murmur2, using big integers modulo 2^32. */
 function plainMurmur2(bytes: readonly number[]): number {
   const mask = 0xffffffffn;
   const m = 0x5bd1e995n;
@@ -103,7 +103,7 @@ describe("replica assignment [CTL-73]", () => {
     );
   });
 
-  it("gives added partitions what they would have had from the beginning, shift apart", () => {
+  it("assigns added partitions as if they had always existed, apart from the shift", () => {
     fc.assert(
       fc.property(input, (given) => {
         const count = given.brokers.length;
@@ -149,7 +149,7 @@ describe("leader-epoch cache [EPO-1..5], A.2", () => {
     fc.record({ cut: fc.nat(9) }),
   );
 
-  /** The plain model is the log itself: the epoch of each record. */
+  /** The reference model stores the epoch of each record. */
   function play(steps: readonly Step[]): { entries: readonly EpochEntry[]; epochs: number[] } {
     let entries: readonly EpochEntry[] = [];
     const epochs: number[] = [];
@@ -181,7 +181,7 @@ describe("leader-epoch cache [EPO-1..5], A.2", () => {
     );
   });
 
-  it("answers where an epoch ends as the log itself would", () => {
+  it("returns the same epoch end offsets as a scan of the log", () => {
     fc.assert(
       fc.property(
         fc.array(step, { maxLength: 30 }),

@@ -41,7 +41,7 @@ class Model {
     return hash;
   }
 
-  /** Boundaries of batches, both ends of the log included. */
+  /** Returns the batch boundaries, including both ends of the log. */
   get boundaries(): number[] {
     return [0, ...this.batches.map((b) => b.baseOffset + b.lastOffsetDelta + 1)];
   }
@@ -54,7 +54,7 @@ class Model {
 }
 
 describe("log against an array", () => {
-  it("end, reads, hashes and epochs agree through segments, cuts and restarts [LOG-11, LOG-20]", () => {
+  it("agrees on end offsets, reads, hashes and epochs across rolls, truncations and restarts [LOG-11, LOG-20]", () => {
     const run = (steps: readonly Step[]) => {
       // A segment holds two or three batches.
       const world = new LogWorld({ "segment.bytes": "250" });
@@ -101,7 +101,7 @@ describe("log against an array", () => {
 });
 
 describe("log", () => {
-  it("gives at least one batch, then no more than fits [REP-60]", () => {
+  it("returns at least one batch, and otherwise respects the size limit [REP-60]", () => {
     const world = new LogWorld();
     for (const text of ["a", "b", "c"]) world.log.appendAsLeader(letters(text), 0);
     const size = letters("a").sizeInBytes;
@@ -119,7 +119,7 @@ describe("log", () => {
     expect(world.read(1, 4)).toBe("bcd");
   });
 
-  it("refuses a follower's batch below the end, takes one above it [LOG-15]", () => {
+  it("rejects a replicated batch below the log end, and accepts one above it [LOG-15]", () => {
     const leader = new LogWorld();
     for (const text of ["a", "b", "c"]) leader.log.appendAsLeader(letters(text), 0);
     const [a, b, c] = leader.log.read(0, 3, 10_000, true) as RecordBatch[];
@@ -150,7 +150,7 @@ describe("log", () => {
     expect(world.log.read(0, 1, 1, true)![0]!.maxTimestamp).toBe(now);
   });
 
-  it("throws when the disk refuses, and is unchanged", () => {
+  it("throws and stays unchanged when a write fails", () => {
     const world = new LogWorld();
     world.log.appendAsLeader(letters("a"), 0);
     world.node.disk.full = true;
@@ -159,7 +159,7 @@ describe("log", () => {
     expect(world.log.logEndOffset).toBe(1);
   });
 
-  it("reports a rotten batch instead of serving it [REP-83]", () => {
+  it("reports a corrupt batch instead of serving it [REP-83]", () => {
     const world = new LogWorld();
     for (const text of ["a", "b", "c"]) world.log.appendAsLeader(letters(text), 0);
     world.log.segments[0]!.file.damage(1);
@@ -167,7 +167,7 @@ describe("log", () => {
     expect(world.read(2)).toBe("c");
   });
 
-  it("drops epochs that begin at the end when cut to the end [REP-87, A.3.4]", () => {
+  it("drops epochs that start at the truncation offset [REP-87, A.3.4]", () => {
     const world = new LogWorld();
     world.log.appendAsLeader(letters("a"), 0);
     world.log.epochs.assign(2, 1);
@@ -176,7 +176,7 @@ describe("log", () => {
     expect(world.facts.some(({ kind }) => kind === "LogTruncated")).toBe(false);
   });
 
-  it("lowers the high watermark when cut below it [REP-87]", () => {
+  it("lowers the high watermark when truncated below it [REP-87]", () => {
     const world = new LogWorld();
     for (const text of ["a", "b", "c"]) world.log.appendAsLeader(letters(text), 0);
     world.log.setHighWatermark(3, false, 0);

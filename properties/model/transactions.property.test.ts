@@ -1,7 +1,6 @@
 /**
- * Transactions against a plain model: a list of values per partition, to which each committed transaction
- * adds what it sent. At any step, before it or while its request is on its way, the coordinator, the leader of a
- * partition or the producer itself may die.
+ * Compares transactions with a reference model that appends each committed transaction's values to
+ * per-partition lists. The coordinator, a leader or the producer can crash at any step.
  */
 import fc from "fast-check";
 import { expect, it } from "vitest";
@@ -16,14 +15,17 @@ const PARTITIONS = 2;
 const ID = "x";
 
 interface Crash {
-  /** Of the steps of one transaction; later ones mean the last. */
+  /** The step within the transaction. A value past the end means the last step. */
   readonly step: number;
   readonly who: "coordinator" | "leader" | "producer" | "nobody";
-  /** Tenths of a millisecond from the request to the crash; null: before it. */
+  /**
+   * The delay from the request to the crash in tenths of a millisecond, or null to crash before the
+   * request.
+   */
   readonly after: number | null;
 }
 
-/** What is asked again: the first answer was lost, or somebody is not ready yet. */
+/** Retriable errors. */
 const PASSING: ReadonlySet<number> = new Set([
   ErrorCode.COORDINATOR_LOAD_IN_PROGRESS,
   ErrorCode.COORDINATOR_NOT_AVAILABLE,
@@ -36,7 +38,7 @@ const PASSING: ReadonlySet<number> = new Set([
   ErrorCode.NOT_ENOUGH_REPLICAS_AFTER_APPEND,
 ]);
 
-/** A producer as the protocol wants it: it repeats what may not have happened, with the same sequences. */
+/** A minimal transactional producer. It retries with the same sequence numbers. */
 class Application {
   readonly #cluster: TransactionCluster;
   readonly #sequences = new Map<number, number>();
@@ -44,7 +46,7 @@ class Application {
   #identity = { transactionalId: ID, producerId: -1, producerEpoch: -1 };
   #crash: Crash | null = null;
   #step = 0;
-  /** The producer died: what it had begun is over. */
+  /** True if the producer crashed during the current transaction. */
   #died = false;
 
   constructor(variant: VariantId | null, transactionVersion: number) {
@@ -53,7 +55,7 @@ class Application {
     this.#cluster = new TransactionCluster({ config, ...(variant === null ? {} : { variant }) });
   }
 
-  /** Whether the transaction counts. */
+  /** Returns true if the transaction committed. */
   run(records: readonly number[], commits: boolean, crash: Crash, name: string): boolean {
     this.#crash = crash;
     this.#step = 0;
@@ -68,19 +70,19 @@ class Application {
       if (this.#died) return this.#beginAnew();
     }
     this.#end(commits);
-    // Its decision was made, or nobody will hear of it.
+    // The coordinator has either decided already or never will.
     if (this.#died) return this.#beginAnew();
     return commits;
   }
 
-  /** A new life takes the id over, and ends what the former one had open [TXN-12]. */
+  /** A new incarnation takes over the transactional ID, which ends any open transaction [TXN-12]. */
   #beginAnew(): boolean {
     this.#crash = null;
     this.init();
     return false;
   }
 
-  /** Without a request: right after a crash connections are broken. */
+  /** Derived from observations, because connections are broken right after a crash. */
   get #coordinator(): number {
     const loaded = this.#cluster.of("TransactionsLoaded");
     return loaded.at(-1)?.broker ?? this.#cluster.coordinator;
@@ -105,7 +107,7 @@ class Application {
   }
 
   #add(partitions: readonly number[]): void {
-    // They join by their first record.
+    // In version 2, a partition joins the transaction with its first record.
     if (this.#transactionVersion === 2) return;
     const topics = [{ name: "t", partitions }];
     const transactions = [{ ...this.#identity, verifyOnly: false, transactionVersion: 0, topics }];
@@ -147,7 +149,7 @@ class Application {
     if (answer !== null && answer.producerId >= 0) this.#take(answer);
   }
 
-  /** null: the producer died. */
+  /** Returns null if the producer crashed. */
   #ask<A extends Parameters<TransactionCluster["ask"]>[1]>(
     broker: () => number,
     api: A,
@@ -175,7 +177,7 @@ class Application {
     throw new Error(`${api}: no success`);
   }
 
-  /** True if it was the producer. */
+  /** Returns true if the producer was the one that crashed. */
   #strike({ who }: Crash, asked: number): boolean {
     if (who === "nobody") return false;
     if (who === "producer") {
@@ -195,7 +197,7 @@ class Application {
     return false;
   }
 
-  /** When nothing is open or decided any more. */
+  /** Waits for all transactions to complete, then reads the committed values. */
   read(): (string | null)[][] {
     const cluster = this.#cluster;
     this.#crash = null;
@@ -233,7 +235,7 @@ function compare(variant: VariantId | null, transactionVersion = 0): void {
       for (const [i, { records, commits, crash: when }] of transactions.entries()) {
         const last = records.length + (transactionVersion === 2 ? 0 : 1);
         const step = Math.min(when.step, last);
-        // A producer that dies after its last request does not know what became of it.
+        // A producer that crashes after its last request cannot know the outcome.
         const after = step === last && when.who === "producer" ? null : when.after;
         const known = { ...when, step, after };
         if (!application.run(records, commits, known, `${i}`)) continue;
@@ -246,7 +248,7 @@ function compare(variant: VariantId | null, transactionVersion = 0): void {
 }
 
 it.each([0, 2])(
-  "readers of committed records get all of each committed transaction, and nothing else: version %i",
+  "read_committed returns exactly the committed transactions in version %i",
   (version) => {
     compare(null, version);
   },
@@ -256,6 +258,6 @@ it.each([
   "decided-commit-aborted-at-failover",
   "open-transaction-inherited",
   "aborted-transactions-not-rebuilt",
-] as const)("%s is noticed", (variant) => {
+] as const)("catches %s", (variant) => {
   expect(() => compare(variant)).toThrow("Property failed");
 });

@@ -1,9 +1,10 @@
 /**
- * Epoch-based truncation [REP-64, REP-86] over generated histories of leaders: a follower that fetches
- * until nothing diverges has cut exactly what differs from its leader (KIP-101, 279, 320).
+ * Tests epoch-based truncation on generated leader histories [REP-64, REP-86]. A follower that
+ * fetches until it no longer diverges must have removed exactly the records that its leader lacks
+ * (KIP-101, KIP-279, KIP-320).
  *
- * The histories are those that a partition can have: one leader per epoch, each starting from the log
- * it happens to have, followers that copy some of it, fast changes of leader in between.
+ * Each epoch has one leader, which starts from its own log. Followers copy only part of it before
+ * the next election.
  */
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
@@ -22,7 +23,10 @@ interface Replica {
 interface Term {
   readonly leader: number;
   readonly appends: number;
-  /** Records that each other replica copies in this term; null: it hears nothing of the term. */
+  /**
+   * How many records each other replica copies in this epoch, or null if it misses the epoch
+   * entirely.
+   */
   readonly copies: readonly (number | null)[];
 }
 
@@ -44,7 +48,7 @@ function commonPrefix(a: Replica, b: Replica): number {
   return length;
 }
 
-/** The follower's loop [REP-80..84]; returns how many rounds it took. */
+/** Runs the follower's fetch loop and returns the number of rounds [REP-80..84]. */
 function reconcile(follower: Replica, leader: Replica): number {
   for (let round = 0; round < 100; round++) {
     const last = follower.entries.at(-1)?.epoch ?? -1;

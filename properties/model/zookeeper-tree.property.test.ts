@@ -8,7 +8,7 @@ import { SessionTracker } from "../../src/model/zookeeper/sessions.ts";
 import { ZkCode } from "../../src/model/zookeeper/txn.ts";
 import { makeRecord, type TxnRecord } from "../../src/model/zookeeper/txn-record.ts";
 
-/** A plain model: one map, everything immediate, written without looking at the implementation. */
+/** A reference model of the tree: one map, with every change applied immediately. */
 class Model {
   nodes = new Map<string, { data: string; version: number; owner: number; created: number }>([
     ["/", { data: "", version: 0, owner: 0, created: 0 }],
@@ -100,7 +100,7 @@ const step = fc.oneof(
 );
 
 describe("preparation and data tree against a plain model [ZOP-2] [ZOP-3] [ZOP-4] [ZAB-30]", () => {
-  it("agree, with transactions outstanding, on two servers and through a snapshot", () => {
+  it("agree with outstanding transactions, on two servers and across a snapshot", () => {
     fc.assert(
       fc.property(
         fc.array(fc.tuple(step, fc.integer({ min: 0, max: 3 })), { maxLength: 40 }),

@@ -1,4 +1,4 @@
-/** Two runs side by side: their transitions aligned, by the longest common subsequence. */
+/** Aligns the state changes of two runs by their longest common subsequence. */
 import type { RecordedFact } from "../recording/format.ts";
 import type { Timeline } from "./timeline.ts";
 
@@ -9,14 +9,14 @@ export interface AlignedRow {
 
 export interface Alignment {
   readonly rows: readonly AlignedRow[];
-  /** Place of the first row that is not the same on both sides; -1: none. */
+  /** The index of the first row that differs, or -1. */
   readonly first: number;
 }
 
-/** Of each run, the first so many transitions are compared. */
+/** Only this many state changes of each run are compared. */
 const COMPARED_MAX = 1200;
 
-/** How a cluster boots says nothing, and its order differs with every seed. */
+/** Skips the boot phase, whose order differs with every seed. */
 function afterBoot({ recording, transitions }: Timeline): readonly RecordedFact[] {
   const booted = recording.trial.phases.find(({ name }) => name === "chaos")?.from ?? 0;
   return transitions.filter(([at]) => at >= booted).slice(0, COMPARED_MAX);
@@ -54,7 +54,7 @@ export function align(left: Timeline, right: Timeline): Alignment {
   return { rows, first: rows.findIndex((row) => row.left === null || row.right === null) };
 }
 
-/** Without numbers that differ between any two runs: sessions, and offsets of logs. */
+/** Leaves out session IDs and offsets, which differ between any two runs. */
 function key(timeline: Timeline, [, node, , mark, description]: RecordedFact): string {
   const words = (description ?? "").replace(/0x[0-9a-f]+/g, "#").replace(/\d+ -> \d+/g, "# -> #");
   return `${timeline.nodes[node]?.name} ${mark} ${words.replace(/ for \S+/, "").replace(/\d+ ms/, "# ms")}`;

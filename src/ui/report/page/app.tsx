@@ -1,4 +1,4 @@
-/** The page of one trial: verdict, lanes, what happens at the cursor, and tools to look closer. */
+/** The report for one trial: its result, the timeline, and the panels for a closer look. */
 import { useEffect, useMemo, useState } from "preact/hooks";
 import type { Recording } from "../recording/format.ts";
 import { CausePanel } from "./cause-panel.tsx";
@@ -34,7 +34,7 @@ const TABS = [
 type Tab = (typeof TABS)[number][0];
 
 export function App(props: AppProps) {
-  // What is shown: the file's own trial, or one that was run in the page.
+  // Either the trial stored in the file, or one that was run in the page.
   const [recording, setRecording] = useState(props.recording);
   const [other, setOther] = useState(props.other);
   const timeline = useMemo(() => new Timeline(recording), [recording]);
@@ -45,7 +45,7 @@ export function App(props: AppProps) {
     [timeline],
   );
   useEffect(() => view.changed(), [view, tab]);
-  // Asked for from far below: what it shows has to come into view, and to be heard.
+  // The request comes from further down the page, so scroll to the comparison and focus it.
   const [compared, setCompared] = useState<Recording | null>(null);
   useEffect(() => {
     if (compared === null) return;
@@ -64,9 +64,9 @@ export function App(props: AppProps) {
       <main>
         {changed && (
           <p class="guarantee warn" role="status">
-            This is a run of this page, not the one that the file was written for.{" "}
+            This run was made in the page. It is not the trial that the report was written for.{" "}
             <button type="button" onClick={() => setRecording(props.recording)}>
-              Back to that one
+              Back to the original
             </button>
           </p>
         )}
@@ -76,7 +76,7 @@ export function App(props: AppProps) {
           <Lanes
             id="lanes"
             key={recording.trial.fingerprint}
-            title="Lanes of the trial"
+            title="Timeline of the trial"
             timeline={timeline}
             view={view}
             partition={partition}
@@ -145,7 +145,10 @@ export function App(props: AppProps) {
   );
 }
 
-/** Two runs are to be compared; an address with changes is to be run; else what happened comes first. */
+/**
+ * Picks the initial tab: a comparison if there are two runs, a rerun if the URL has changes,
+ * otherwise the events.
+ */
 function firstTab({ recording, other }: AppProps): Tab {
   if (other !== null) return "compare";
   const changes = changesFromHash(location.hash, recording);

@@ -1,9 +1,9 @@
 /** A campaign's report: the summary, known bugs, losses, scenarios, failures and goals. */
 import { STATUSES, type StatusCounts, worstStatus } from "../../../trial/status.ts";
-import { BugLink, capitalized, SummaryRows } from "./summary.tsx";
 import { briefly } from "../../../trial/summary/format-outcome.ts";
 import type { CampaignReport, CampaignTrial } from "../files/campaign-report.ts";
 import { Badge, ThemeButton } from "./header.tsx";
+import { BugLink, capitalized, SummaryRows } from "./summary.tsx";
 import { Command } from "./verdict.tsx";
 import { grouped, plural } from "./words.ts";
 
@@ -227,7 +227,7 @@ function Seeds({
       <header>
         <h2>Seeds over time</h2>
         <span class="muted">
-          a mark per trial: when it ended, and its number of events, up to {grouped(most)}
+          one mark per trial, by end time and number of events (up to {grouped(most)})
         </span>
       </header>
       <svg
@@ -265,7 +265,7 @@ function Failures({ report }: Part) {
     <section class="panel">
       <header>
         <h2>Failures</h2>
-        <span class="muted">by what failed; a seed opens its report</span>
+        <span class="muted">grouped by check; click a seed to open its report</span>
       </header>
       <ul class="failures">
         {failures.map((failure) => (
@@ -276,7 +276,7 @@ function Failures({ report }: Part) {
   );
 }
 
-/** Of one kind of failure, so many seeds are named. */
+/** The most seeds that are listed for one kind of failure. */
 const SEEDS_SHOWN = 40;
 
 function Failure({ failure }: { readonly failure: CampaignReport["failures"][number] }) {
@@ -288,7 +288,7 @@ function Failure({ failure }: { readonly failure: CampaignReport["failures"][num
       </p>
       {description !== null && <p>{description}</p>}
       <p>
-        <span class="muted">Seen:</span> {observed}
+        <span class="muted">Observed:</span> {observed}
       </p>
       <p class="seeds">
         <span class="muted">{trials.length === 1 ? "Seed" : "Seeds"}</span>
@@ -307,7 +307,7 @@ function Failure({ failure }: { readonly failure: CampaignReport["failures"][num
       </p>
       {needs !== null && (
         <p>
-          <span class="muted">Needs:</span> {needs.faults.join(", ") || "no fault"}
+          <span class="muted">Required faults:</span> {needs.faults.join(", ") || "no fault"}
         </p>
       )}
       {(needs !== null || command !== null) && (
@@ -345,7 +345,7 @@ function Outside({ report }: Part) {
         <h2>Waived findings</h2>
         <span class="muted">number of trials per clause and scenario</span>
       </header>
-      {report.outside.length === 0 && <p class="note">Nothing.</p>}
+      {report.outside.length === 0 && <p class="note">None.</p>}
       <table>
         <tbody>
           {report.outside.map(({ scenario, clause, trials, seed, because }) => (

@@ -1,4 +1,4 @@
-/** What drawings draw on, and the span that they show. Types only. */
+/** Types shared by the code that draws on a canvas. */
 import type { Palette } from "./palette.ts";
 
 export interface Sight {
@@ -6,7 +6,7 @@ export interface Sight {
   readonly to: number;
   readonly cursor: number;
   readonly offset?: number | null;
-  /** The stretch that the messages show. */
+  /** The time range that the message diagram shows. */
   readonly detail?: { readonly from: number; readonly to: number };
 }
 
@@ -14,7 +14,7 @@ export interface Canvas {
   readonly context: CanvasRenderingContext2D;
   readonly width: number;
   readonly height: number;
-  /** Where the drawing begins, right of the labels. */
+  /** The x coordinate of the plot area, to the right of the labels. */
   readonly left: number;
   readonly palette: Palette;
 }

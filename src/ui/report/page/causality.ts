@@ -1,13 +1,13 @@
 /**
- * What can have led to a finding: its causal past, by Lamport's happened-before.
+ * Computes the causal past of a finding, using Lamport's happened-before relation.
  *
- * What a node did before is in the past of what it does later; a message's sending is in the past of its
- * arrival. Known within the window of messages; before it, everything counts as past.
+ * Messages are recorded only within a window. Everything before that window counts as part of the
+ * past.
  */
 import type { RecordedFact, RecordedWindow } from "../recording/format.ts";
 import type { Timeline } from "./timeline.ts";
 
-/** By node: what it did up to this time is in the past of the finding; -1: nothing. */
+/** Returns, for each node, the latest time that is in the finding's past, or -1. */
 export function causalPast(
   timeline: Timeline,
   window: RecordedWindow,
@@ -26,7 +26,7 @@ export function causalPast(
   return past;
 }
 
-/** The nodes at which the first finding was seen; ZooKeeper's servers for checks of ZooKeeper. */
+/** Returns the nodes involved in the first finding. For a ZooKeeper check, those are its servers. */
 export function nodesOfFinding(timeline: Timeline): number[] {
   const { violations, outside } = timeline.recording.trial;
   const finding = violations[0] ?? outside[0];
@@ -37,14 +37,17 @@ export function nodesOfFinding(timeline: Timeline): number[] {
   return timeline.nodes.filter(({ group }) => group === "broker").map(({ id }) => id);
 }
 
-/** Transitions that led there: faults, and what is about the partition or about who leads and decides. */
+/**
+ * Returns the relevant state changes in the causal past: faults, elections, and changes to the
+ * partition.
+ */
 export function causes(
   timeline: Timeline,
   past: readonly number[],
   partition: string,
 ): RecordedFact[] {
   const { phases } = timeline.recording.trial;
-  // How the cluster boots is the same in every trial.
+  // The boot phase is not interesting.
   const booted = phases.find(({ name }) => name === "chaos")?.from ?? 0;
   return timeline.transitions.filter(([at, node, fact]) => {
     if (at < booted && fact.kind !== "BecameLeader") return false;

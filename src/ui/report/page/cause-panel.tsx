@@ -1,4 +1,7 @@
-/** The transitions that led to the finding; the diagram dims what is not in its causal past. */
+/**
+ * Lists the state changes that led to the finding. The message diagram dims everything outside its
+ * causal past.
+ */
 import { useEffect, useMemo } from "preact/hooks";
 import { causalPast, causes, nodesOfFinding } from "./causality.ts";
 import type { Timeline } from "./timeline.ts";
@@ -6,7 +9,7 @@ import { useView } from "./use-view.ts";
 import type { ViewModel } from "./view-model.ts";
 import { seconds } from "./words.ts";
 
-/** The last so many; what lies further back seldom tells more. */
+/** Earlier steps are rarely useful. */
 const STEPS_MAX = 60;
 
 export function CausePanel({ timeline, view }: { timeline: Timeline; view: ViewModel }) {
@@ -28,10 +31,9 @@ export function CausePanel({ timeline, view }: { timeline: Timeline; view: ViewM
   return (
     <div class="cause">
       <p class="note">
-        What happened before, on the nodes it can have come from, up to {seconds(at, 3)}: faults,
-        elections, sessions, and what concerns {partition}. In the messages, all that cannot have
-        led there is dimmed.
-        {all.length > steps.length && ` The last ${steps.length} of ${all.length}.`}
+        Events that could have caused the finding, up to {seconds(at, 3)}: faults, elections,
+        sessions and changes to {partition}. Unrelated messages are dimmed in the diagram.
+        {all.length > steps.length && ` Showing the last ${steps.length} of ${all.length}.`}
       </p>
       <ol class="steps-list">
         {steps.map(([time, node, fact, mark, description], i) => (

@@ -1,8 +1,9 @@
 /**
- * What is changed before a trial is run again, and its form in the page's address.
+ * The changes for rerunning a trial, and their encoding in the URL, so that a link is a
+ * reproduction.
  *
- * `#trial=jepsen-2013&seed=1&off=0,2&move=1@5s&set=min.insync.replicas=2`: a link is a reproduction.
- * Faults are named by their place in the recorded plan.
+ * For example: `#trial=jepsen-2013&seed=1&off=0,2&move=1@5s&set=min.insync.replicas=2`. Faults are
+ * identified by their index in the recorded plan.
  */
 import type { Fault } from "../../../faults/plan.ts";
 import { formatDuration, parseDuration } from "../../../sim/time.ts";
@@ -11,10 +12,13 @@ import type { SimulationInput } from "./simulator.ts";
 
 export interface Changes {
   readonly seed: string;
-  /** Cluster and faults are drawn anew by the scenario instead of taken from the recorded trial. */
+  /**
+   * If true, the cluster and faults are generated from the scenario instead of copied from the
+   * recording.
+   */
   readonly anew: boolean;
   readonly off: readonly number[];
-  /** New times, by place in the plan. */
+  /** New start times, by index in the plan. */
   readonly moved: readonly (readonly [fault: number, at: number])[];
   readonly set: readonly { readonly key: string; readonly value: string }[];
 }
@@ -38,7 +42,7 @@ export function changesToHash(changes: Changes, { trial }: Recording): string {
   return `#${parts.toString()}`;
 }
 
-/** null: the address says nothing about changes, or is about another trial. */
+/** Returns null if the URL has no changes or refers to another trial. */
 export function changesFromHash(hash: string, recording: Recording): Changes | null {
   const parts = new URLSearchParams(hash.replace(/^#/, ""));
   if (parts.get("trial") !== recording.trial.scenario.name) return null;
@@ -61,7 +65,7 @@ export function changesFromHash(hash: string, recording: Recording): Changes | n
   };
 }
 
-/** What the simulator is asked for. */
+/** Builds the simulator's input. */
 export function inputOf(changes: Changes, recording: Recording): SimulationInput {
   const { trial, tool, overrides } = recording;
   const faults: Fault[] = [];

@@ -1,6 +1,6 @@
 /**
- * The state of the cluster at one moment, as tables of words: replicas, brokers' views, ZooKeeper,
- * controller. Two moments give tables of the same form, so that what differs can be marked.
+ * Describes the cluster at one time as tables of text. The tables have the same shape at every
+ * time, so that changed cells can be highlighted.
  */
 import type { Leadership } from "../../../model/kafka/zookeeper/znodes.ts";
 import { formatZxid } from "../../../model/zookeeper/txn.ts";
@@ -17,13 +17,16 @@ export interface StateTable {
   readonly rows: readonly { readonly name: string; readonly cells: readonly string[] }[];
 }
 
-/** What a controller told a broker last of a partition. */
+/** The latest partition state that a controller sent to a broker. */
 interface Told extends Leadership {
   readonly name: string;
   readonly by: number;
 }
 
-/** What the facts up to a moment say; log ends and high watermarks are in columns of their own. */
+/**
+ * The state derived from observations up to one time. Log end offsets and high watermarks are
+ * stored separately.
+ */
 interface Facts {
   readonly view: ClusterView;
   readonly partition: PartitionView;
@@ -70,8 +73,8 @@ function replicaTable(
 ): StateTable {
   return {
     title: "Replicas",
-    description: "what each broker has and believes",
-    columns: ["", "role", "LEO", "HW", "leader, epoch", "ISR it knows", "epoch cache"],
+    description: "each broker's own view",
+    columns: ["", "role", "LEO", "HW", "leader, epoch", "known ISR", "epoch cache"],
     rows: lane.replicas.map((replica) => {
       const node = timeline.nodes[replica.node] as LaneNode;
       const position = replica.position(at);
@@ -108,7 +111,7 @@ function controllerTable(
   const by = reported === null ? "" : `, by ${timeline.nodes[reported.by]?.name}`;
   return {
     title: "Controller",
-    description: "who acts as one, and what it told the brokers last",
+    description: "who acts as controller, and the latest state that it sent",
     columns: ["", "state"],
     rows: [
       row(
@@ -116,7 +119,7 @@ function controllerTable(
         holders.map((one) => `b${one.id} (epoch ${one.controllerEpoch})`).join(", "),
       ),
       row("registered", live.map(({ id }) => `b${id}`).join(", ")),
-      { name: `${name} as told`, cells: [`${stateWords(reported)}${by}`] },
+      { name: `${name} as sent`, cells: [`${stateWords(reported)}${by}`] },
       { name: `${name} as committed`, cells: [stateWords(committed(states, { at }))] },
     ],
   };
@@ -148,7 +151,7 @@ function quorumTable(timeline: Timeline, { view }: Facts): StateTable {
   const controllers = timeline.keepers.filter(({ group }) => group === "controller");
   return {
     title: "Controllers",
-    description: "what each takes itself for in the quorum",
+    description: "each controller's own view of its role",
     columns: ["", "role", "epoch", "leader"],
     rows: controllers.map(({ id, name }) => {
       const life = view.lives[id] ?? "down";
@@ -196,7 +199,7 @@ function keeperTable(
   };
 }
 
-/** One replica's records side by side with the others' at the same offsets. */
+/** The records of all replicas at the same offsets. */
 export interface LogCells {
   readonly offsets: readonly number[];
   readonly rows: readonly {
@@ -204,7 +207,7 @@ export interface LogCells {
     readonly cells: readonly {
       readonly text: string;
       readonly epoch: number;
-      /** Another replica has something else at this offset. */
+      /** True if another replica has a different record at this offset. */
       readonly differs: boolean;
       readonly committed: boolean;
     }[];

@@ -1,4 +1,4 @@
-/** Two runs side by side: verdicts, lanes over the same time, transitions aligned. */
+/** Compares two runs: their results, timelines and state changes. */
 import { useMemo, useState } from "preact/hooks";
 import type { Difference } from "../../../trial/verify.ts";
 import type { Recording } from "../recording/format.ts";
@@ -22,8 +22,8 @@ export function ComparePanel(props: ComparePanelProps) {
   if (props.other === null) {
     return (
       <p class="note">
-        Nothing to compare with yet. Run the trial again with changes and choose “side by side”, or
-        write the report with <code>npx trial view … --compare OTHER</code>.
+        There is nothing to compare yet. Rerun the trial with changes and choose “Compare with the
+        original”, or write the report with <code>npx trial view … --compare OTHER</code>.
       </p>
     );
   }
@@ -48,26 +48,26 @@ function Comparison({
       </h2>
       <Verdicts left={timeline.recording} right={other} />
       <EventDifference left={timeline.recording} right={other} />
-      <h3>The other run, over the same time</h3>
+      <h3>The other run</h3>
       <Lanes
         id="lanes-other"
-        title="Lanes of the other run"
+        title="Timeline of the other run"
         timeline={right}
         view={view}
         partition={partition}
         onPartition={onPartition}
       />
-      <h3>Transitions, aligned</h3>
+      <h3>State changes</h3>
       <p class="note">
         {alignment.first < 0
-          ? "Both runs go through the same transitions."
+          ? "Both runs have the same state changes."
           : `The first ${alignment.first} are the same; the first difference is marked.`}
       </p>
       <table class="aligned">
         <thead>
           <tr>
             <th scope="col">this run</th>
-            <th scope="col">the other</th>
+            <th scope="col">other run</th>
           </tr>
         </thead>
         <tbody>
@@ -140,7 +140,7 @@ function Verdicts({ left, right }: { left: Recording; right: Recording }) {
         <tr>
           <th scope="col" />
           <th scope="col">this run</th>
-          <th scope="col">the other</th>
+          <th scope="col">other run</th>
         </tr>
       </thead>
       <tbody>
@@ -156,12 +156,12 @@ function Verdicts({ left, right }: { left: Recording; right: Recording }) {
   );
 }
 
-/** Event by event: both are run again. */
+/** Finds the first event that differs, by running both trials again. */
 function EventDifference({ left, right }: { left: Recording; right: Recording }) {
   const [said, setSaid] = useState<Difference | null | string | undefined>(undefined);
   const find = async () => {
-    setSaid("runs both…");
-    // What was set is in the scenario already.
+    setSaid("Running both…");
+    // The scenario already includes the overrides.
     const input = (recording: Recording) => inputOf(noChanges(recording), recording);
     try {
       setSaid(await firstDifference(input(left), input(right)));
@@ -176,7 +176,7 @@ function EventDifference({ left, right }: { left: Recording; right: Recording })
       </button>
       <span id="difference" role="status">
         {typeof said === "string" && said}
-        {said === null && "They are the same to the last event."}
+        {said === null && "The runs are identical."}
         {typeof said === "object" && said !== null && (
           <>
             event {grouped(said.event)}: <code>{said.first.slice(0, 160)}</code> here,{" "}

@@ -1,4 +1,4 @@
-/** Draws the lanes of consumer groups: generations, members and what they read, partitions and their lag. */
+/** Draws consumer groups: generations, members, assignments and lag. */
 import type { ScaleLinear } from "d3-scale";
 import type { Canvas, Sight } from "./canvas.ts";
 import { drawRows } from "./draw-lanes.ts";
@@ -55,7 +55,7 @@ export function drawGroups(
     for (const row of rows) {
       drawRow(canvas, row, sight, x);
       if (row.kind !== "partition") continue;
-      // Also while a member has it, and waits for something.
+      // An outage can occur even while the partition is assigned.
       const of = { partition: row.label, group: row.group.group };
       drawOutages(canvas, timeline, of, row, x);
     }
@@ -99,7 +99,7 @@ function drawRow(canvas: Canvas, row: GroupRow, sight: Sight, x: Scale): void {
     drawLag(canvas, row, sight);
     const names = row.group.members.map(({ name }) => name);
     for (const segment of row.partition.readers) {
-      // What nobody reads is what one looks for.
+      // Highlight the periods without an owner.
       const nobody = segment.label === "";
       const colour = nobody ? palette.bad : epochColour(names.indexOf(segment.tone));
       bar(canvas, segment, row.y + row.height - 14, nobody ? 4 : 12, colour, x);
@@ -127,7 +127,7 @@ function bar(
   clippedText(context, segment.label, a + 4, y + height / 2 + 0.5, b - a - 6);
 }
 
-/** One look per pixel: the lag as an area, measured by the group's largest. */
+/** Draws the lag as an area with one sample per pixel, scaled to the group's maximum. */
 function drawLag(
   { context, palette, left, width }: Canvas,
   { y, height, group, partition }: Extract<GroupRow, { kind: "partition" }>,

@@ -1,8 +1,8 @@
 /**
- * Draws the lanes of a trial on a canvas.
+ * Draws the timeline of a trial on a canvas.
  *
- * What is finer than a pixel is drawn once per pixel: the cost of a frame depends on the width of the
- * drawing and not on the length of the trial.
+ * Detail finer than a pixel is drawn once per pixel, so the cost of a frame does not depend on the
+ * length of the trial.
  */
 import { type ScaleLinear, scaleLinear } from "d3-scale";
 import type { Canvas, Sight } from "./canvas.ts";
@@ -28,7 +28,7 @@ export function timeScale(canvas: Canvas, { from, to }: Sight): ScaleLinear<numb
   return scaleLinear([from, to], [canvas.left, canvas.width]);
 }
 
-/** A clear canvas with its axis, and rows that end where their labels begin. */
+/** Clears the canvas, then draws the axis and the rows. */
 export function drawRows(
   canvas: Canvas,
   timeline: Timeline,
@@ -108,7 +108,7 @@ function drawLabel(canvas: Canvas, row: Row): void {
   context.fillStyle = strong ? palette.text : palette.muted;
   const mark = row.kind === "partition" ? (row.open ? "▾ " : "▸ ") : "";
   const text = mark + row.label;
-  // Measured as in the plain font: the strong one is about a tenth wider.
+  // Widths are measured in the regular font, and bold is about a tenth wider.
   const room = (left - 14) / (strong ? 1.1 : 1);
   const width = textWidth(context, text);
   const letters = Math.floor((text.length * (room - 11)) / width);
@@ -119,7 +119,7 @@ function drawLabel(canvas: Canvas, row: Row): void {
   context.textAlign = "left";
 }
 
-/** How far the picked replicas' logs reach at the cursor, beside their lanes. */
+/** Labels the selected replicas with their offsets at the cursor. */
 export function drawReadings(canvas: Canvas, rows: readonly Row[], cursor: number): void {
   const { context, left, palette } = canvas;
   context.textAlign = "right";
@@ -175,7 +175,7 @@ function drawRow(canvas: Canvas, timeline: Timeline, row: Row, sight: Sight, x: 
   }
 }
 
-/** Words of short bars reach beyond their bars, as far as the next one. */
+/** The label of a short bar may extend beyond it, up to the next bar. */
 function drawBar(
   canvas: Canvas,
   bar: FaultBar,
@@ -263,13 +263,13 @@ function drawNode(canvas: Canvas, node: LaneNode, row: Box, x: Scale): void {
   for (const segment of node.cut) {
     const begin = Math.max(segment.from, x.invert(left));
     const other = x.invert(Math.max(left, x(segment.from)) + 50);
-    // The node's own words come first where both begin at one place.
+    // If both start at the same place, the node's own label wins.
     const free = !node.life.some(({ from, to }) => from < other && to > begin);
     hatch(canvas, segment, row, x, free);
   }
 }
 
-/** Slanted lines: told from colours also in print. */
+/** Hatching stays distinguishable in print. */
 function hatch(
   canvas: Canvas,
   segment: Segment,
@@ -315,7 +315,7 @@ function drawPartition(canvas: Canvas, lane: PartitionLane, row: Box, x: Scale, 
   });
 }
 
-/** Ticks per pixel: outcome by colour and by place, so that colour is not needed. */
+/** Draws at most one tick per pixel. Position encodes the outcome too, so color is not required. */
 function drawClient(canvas: Canvas, client: ClientLane, row: Box, x: Scale): void {
   const { palette } = canvas;
   drawNode(canvas, client.node, row, x);
@@ -374,7 +374,7 @@ function drawFindings(
   for (const { at } of violations) draw(at, palette.bad);
 }
 
-/** The stretch that the messages below show. */
+/** Marks the time range that the message diagram shows. */
 function drawDetail(canvas: Canvas, { from, to }: { from: number; to: number }, x: Scale): void {
   const { context, palette, left, width, height } = canvas;
   const a = Math.max(left, x(from));

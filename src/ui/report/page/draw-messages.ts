@@ -1,4 +1,4 @@
-/** Draws messages as arrows between nodes over time, and what nodes observe as marks on their lines. */
+/** Draws messages as arrows between nodes, and observations as marks on each node's line. */
 import type { Canvas } from "./canvas.ts";
 import { drawAxis, timeScale } from "./draw-lanes.ts";
 import { AXIS_HEIGHT } from "./lane-rows.ts";
@@ -10,10 +10,10 @@ import type { LaneNode, Timeline } from "./timeline.ts";
 import type { ViewModel } from "./view-model.ts";
 
 const LINE_HEIGHT = 38;
-/** Above so many arrows in sight, they become thin and lose their words. */
+/** With more visible arrows than this, they are drawn thin and without labels. */
 const SINGLE_MAX = 260;
 const WORDS_MAX = 26;
-/** Where along an arrow its words are: in turn, so that neighbours do not cover each other. */
+/** Labels cycle through these positions along their arrows, so that neighbors do not overlap. */
 const PLACES = [0.25, 0.45, 0.65];
 
 export function messagesHeight(nodes: readonly LaneNode[]): number {
@@ -43,11 +43,11 @@ export interface MessageDrawing {
   readonly timeline: Timeline;
   readonly view: ViewModel;
   readonly nodes: readonly LaneNode[];
-  /** Numbers of the messages that pass the filter, in the order of sending. */
+  /** Indexes of the messages that pass the filter, in send order. */
   readonly messages: readonly number[];
 }
 
-/** Numbers of the messages in sight. */
+/** Returns the indexes of the visible messages. */
 export function inSight({ view, messages }: MessageDrawing): number[] {
   const found: number[] = [];
   for (const number of messages) {
@@ -128,13 +128,13 @@ function drawLine({ context, left, width, palette }: Canvas, node: LaneNode, y: 
   }
 }
 
-/** True when an arrow belongs to the causal past that is shown, or none is. */
+/** True if the arrow is in the highlighted causal past, or if none is highlighted. */
 export function inPast(view: ViewModel, to: number, arrivedAt: number): boolean {
   const { past } = view;
   return past === null || (arrivedAt >= 0 && arrivedAt <= (past[to] ?? -1));
 }
 
-/** Arrows of one look: drawn with one stroke and one fill. */
+/** Arrows with the same style, which are drawn with a single stroke and fill. */
 interface Bundle {
   readonly colour: string;
   readonly alpha: number;
@@ -181,7 +181,7 @@ function drawArrows(
     if (!lost && (single || strong)) addHead(bundle.heads, a, y1, b, end);
     if (!(lost || strong || worded)) continue;
     const place = PLACES[number % PLACES.length] as number;
-    // Crosses, the picked arrow and words lie above all arrows.
+    // Crosses, labels and the selected arrow go on top.
     later.push(() => {
       context.strokeStyle = colour;
       context.fillStyle = colour;
@@ -224,7 +224,7 @@ function addHead(path: Path2D, x1: number, y1: number, x2: number, y2: number): 
   path.lineTo(x - HEAD_HALF_WIDTH * dy, y + HEAD_HALF_WIDTH * dx);
 }
 
-/** Where words are already: [left, top, right]. */
+/** The space taken by a label. */
 type Box = readonly [left: number, top: number, right: number];
 
 function drawCross(context: CanvasRenderingContext2D, x: number, y: number): void {
@@ -237,7 +237,7 @@ function drawCross(context: CanvasRenderingContext2D, x: number, y: number): voi
   context.stroke();
 }
 
-/** An arrow's name beside it; where other words are already, only that of the picked one. */
+/** Labels an arrow, unless the space is taken. The selected arrow is always labeled. */
 function drawWords(
   { context, palette }: Canvas,
   words: string,
@@ -266,7 +266,7 @@ function drawWords(
   context.fillText(words, x, y);
 }
 
-/** Transitions as dots, with their words where there is room. */
+/** Draws state changes as dots, labeled where there is room. */
 function drawMarks(
   canvas: Canvas,
   { timeline, view, nodes }: MessageDrawing,

@@ -1,4 +1,4 @@
-/** Draws one replica's log over time: an area by epoch, its high watermark, and where it was cut. */
+/** Draws one replica's log over time, with its epochs, high watermark and truncations. */
 import type { ScaleLinear } from "d3-scale";
 import type { Canvas, Sight } from "./canvas.ts";
 import { epochColour } from "./palette.ts";
@@ -8,7 +8,7 @@ import type { PartitionLane, Timeline } from "./timeline.ts";
 
 type Scale = ScaleLinear<number, number>;
 
-/** The log as an area over time: height is the offset, colour the epoch that wrote it. */
+/** Draws the log as an area whose height is the offset and whose color is the leader epoch. */
 export function drawReplica(
   canvas: Canvas,
   timeline: Timeline,
@@ -23,7 +23,7 @@ export function drawReplica(
   const bottom = row.y + row.height - 2;
   const [floor, ceiling] = offsetSpan(timeline, lane, sight);
   const perOffset = (bottom - top) / (ceiling - floor);
-  // Half pixels: a log that grows is drawn anew only when it has grown by one.
+  // Round to half pixels, so that small appends do not add steps to the path.
   const y = (offset: number) =>
     Math.round((bottom - Math.max(0, Math.min(ceiling, offset) - floor) * perOffset) * 2) / 2;
   let position = replica.position(sight.from);
@@ -34,7 +34,7 @@ export function drawReplica(
   const limit = Math.min(steps, (timeline.end - sight.from) / span);
   let runStart = left;
   let runPosition = position;
-  // One area per epoch, filled at once: steps are many, epochs are few.
+  // There are many steps but few epochs, so fill one path per epoch.
   const areas = new Map<number, Path2D>();
   const areaOf = (epoch: number): Path2D => {
     let area = areas.get(epoch);
@@ -104,7 +104,7 @@ export function drawReplica(
   }
 }
 
-/** The offsets that the replicas have in sight: the same for all, so that they compare. */
+/** Returns the visible offset range. All replicas share it, so that they can be compared. */
 function offsetSpan(_timeline: Timeline, lane: PartitionLane, sight: Sight): [number, number] {
   let low = Number.POSITIVE_INFINITY;
   let high = 1;
@@ -129,7 +129,7 @@ function offsetSpan(_timeline: Timeline, lane: PartitionLane, sight: Sight): [nu
     }
   }
   if (!Number.isFinite(low)) return [0, 1];
-  // Close by, a few records must show; far off, the whole log.
+  // Show a few records when zoomed in, and the whole log when zoomed out.
   const room = Math.max(6, (high - low) * 0.35);
   return [Math.max(0, Math.floor(low - room)), high];
 }

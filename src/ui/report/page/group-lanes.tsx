@@ -1,4 +1,4 @@
-/** Consumer groups beside the lanes of the cluster: the same span, the same cursor. */
+/** The timeline of consumer groups, which shares its range and cursor with the cluster's. */
 import { useMemo } from "preact/hooks";
 import { drawGroups, type GroupRow, groupRows } from "./draw-groups.ts";
 import { drawCursor, timeScale } from "./draw-lanes.ts";
@@ -19,7 +19,7 @@ export function GroupLanes({ timeline, view }: { timeline: Timeline; view: ViewM
         key={timeline.recording.trial.fingerprint}
         view={view}
         height={height}
-        label="Consumer groups: generations, members and what they read, lag of each partition."
+        label="Consumer groups: generations, assignments and the lag of each partition."
         draw={(canvas) => {
           drawGroups(canvas, timeline, rows, view);
           drawCursor(canvas, timeScale(canvas, view)(view.cursor));
@@ -32,9 +32,8 @@ export function GroupLanes({ timeline, view }: { timeline: Timeline; view: ViewM
         }}
       />
       <p class="note">
-        Groups: generations and rebalances; what each member reads; of each partition who reads it,
-        red where nobody does, and above it the lag: records that are committed in the log and not
-        by the group.
+        Each group shows its generations and rebalances, and each member its assignment. A partition
+        shows its owner, or red if it has none, with the lag above it.
       </p>
     </section>
   );
@@ -47,7 +46,7 @@ function labelAt(segments: readonly Segment[], at: number): string {
 function rowWords(row: GroupRow, at: number): string {
   switch (row.kind) {
     case "group":
-      return `${row.label}: ${labelAt(row.group.generations, at) || "not there yet"}`;
+      return `${row.label}: ${labelAt(row.group.generations, at) || "not created yet"}`;
     case "member":
       return `${row.label} reads ${labelAt(row.member.reads, at) || "nothing"}`;
     case "partition": {

@@ -1,4 +1,4 @@
-/** Lanes of a group out of a recording: who reads what, and how far behind a partition without reader falls. */
+/** Tests the group timeline that is derived from a recording. */
 import { expect, test } from "vitest";
 import { resolveScenario } from "../../../scenario/scenario.ts";
 import { parseScenarioFile } from "../../../scenario/scenario-file.ts";
@@ -18,7 +18,7 @@ consumers: [{ count: 2, group: billing, commit: after }]
 faults: [{ kill: c1, at: 6s, for: 30s }]
 `;
 
-test("a member dies: its partition has no reader and falls behind until the other one takes over", () => {
+test("when a member dies, its partition has no owner and lags until another member takes over", () => {
   const scenario = resolveScenario(parseScenarioFile(ONE_DIES, "one-dies.yaml"), "1");
   const tool = { version: "0", build: "test" };
   const recording = recordTrial({

@@ -1,4 +1,4 @@
-/** What consumer groups went through, out of a recording: generations, who read what, how far behind. */
+/** Derives the generations, assignments and lag of consumer groups from a recording. */
 import type {
   GenerationBegan,
   GroupAssigned,
@@ -13,9 +13,9 @@ import type { PartitionLane, Segment, Timeline } from "./timeline.ts";
 
 export interface GroupPartition {
   readonly lane: PartitionLane;
-  /** Labelled and toned by the consumer. */
+  /** Each segment is labeled with its consumer. */
   readonly readers: Segment[];
-  /** Acknowledged commits, in order of time. */
+  /** Acknowledged commits, in time order. */
   readonly at: number[];
   readonly offset: number[];
 }
@@ -26,11 +26,11 @@ export interface GroupLane {
   readonly generations: Segment[];
   readonly members: { readonly name: string; readonly reads: Segment[] }[];
   readonly partitions: GroupPartition[];
-  /** The largest lag of any partition, for a common measure. */
+  /** The largest lag of any partition, used as a common scale. */
   mostBehind: number;
 }
 
-/** Moments at which the largest lag is looked for. */
+/** The number of samples used to find the largest lag. */
 const SAMPLES = 400;
 
 export function groupLanes(timeline: Timeline): GroupLane[] {
@@ -73,7 +73,7 @@ export function groupLanes(timeline: Timeline): GroupLane[] {
     const label = own.size === 0 ? "" : formatPartitions([...own.values()]);
     goOn(member.reads, { from: at, to: end, tone: "", label });
     const { readers } = partitionOf(timeline, lane, name) ?? { readers: [] };
-    // Who gives up what another has already taken over ends nothing.
+    // Ignore a revocation if another member has already taken over.
     if (reads) goOn(readers, { from: at, to: end, tone: consumer, label: consumer });
     else if (readers.at(-1)?.tone === consumer) {
       goOn(readers, { from: at, to: end, tone: "", label: "" });
@@ -94,7 +94,7 @@ export function groupLanes(timeline: Timeline): GroupLane[] {
   return [...groups.values()];
 }
 
-/** The last segment ends where the next begins; one without extent was none. */
+/** Ends the last segment where the next one starts, and drops it if it is empty. */
 function goOn(segments: Segment[], next: Segment): void {
   const last = segments.at(-1);
   if (last !== undefined) {
@@ -108,7 +108,7 @@ function partitionOf(timeline: Timeline, group: GroupLane, name: string): GroupP
   const known = group.partitions.find(({ lane }) => lane.name === name);
   if (known !== undefined) return known;
   const lane = timeline.partitions.find((one) => one.name === name);
-  // Created later: there is no log of it in the recording.
+  // The partition was created later, so the recording has no log for it.
   if (lane === undefined) return null;
   const partition = { lane, readers: [], at: [], offset: [] };
   group.partitions.push(partition);
@@ -129,12 +129,15 @@ function addCommits(timeline: Timeline, laneOf: (group: string) => GroupLane): v
   }
 }
 
-/** The committed offset; null before the first commit. */
+/** Returns the committed offset, or null before the first commit. */
 export function committedAt({ at, offset }: GroupPartition, time: number): number | null {
   return offset[lastAtOrBefore(at, time)] ?? null;
 }
 
-/** Committed records that the group has not committed to have read; null before its first commit. */
+/**
+ * Returns the distance from the group's offset to the high watermark, or null before its first
+ * commit.
+ */
 export function lagAt(partition: GroupPartition, time: number): number | null {
   const committed = committedAt(partition, time);
   if (committed === null) return null;

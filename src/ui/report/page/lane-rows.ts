@@ -1,4 +1,4 @@
-/** Which lanes there are, where each is, and what a lane says at a moment. */
+/** Lays out the rows of the timeline, and describes each row at a given time. */
 import { outageBars, outageWordsAt } from "./outage-bars.ts";
 import type { ReplicaLog } from "./replica-log.ts";
 import {
@@ -30,11 +30,11 @@ const FAULT_HEIGHT = 17;
 const NODE_HEIGHT = 18;
 const REPLICA_HEIGHT = 46;
 
-/** From top to bottom; `partition` is the one whose replicas are shown. */
+/** Returns the rows from top to bottom, with the replicas of `partition`. */
 export function layoutRows(timeline: Timeline, partition: number): { rows: Row[]; height: number } {
   const rows: Row[] = [];
   let y = AXIS_HEIGHT;
-  // Each kind of row brings its own fields: the spread keeps them together.
+  // The spread preserves the fields that are specific to each kind of row.
   const add = (row: DistributiveOmit<Row, "y">) => {
     rows.push({ ...row, y } as Row);
     y += row.height;
@@ -44,7 +44,7 @@ export function layoutRows(timeline: Timeline, partition: number): { rows: Row[]
     const tracks = packed(bars[kind], timeline.end);
     if (tracks.length === 0) continue;
     const height = tracks.length * FAULT_HEIGHT + 4;
-    add({ kind, label: kind === "faults" ? "faults" : "clients wait", height, tracks });
+    add({ kind, label: kind === "faults" ? "faults" : "outages", height, tracks });
   }
   for (const node of timeline.keepers) {
     add({ kind: "node", label: node.name, height: NODE_HEIGHT, node });
@@ -71,10 +71,10 @@ export function layoutRows(timeline: Timeline, partition: number): { rows: Row[]
 
 type DistributiveOmit<T, K extends PropertyKey> = T extends unknown ? Omit<T, K> : never;
 
-/** Lines that faults may take. */
+/** The maximum number of lines for faults. */
 const TRACKS_MAX = 6;
 
-/** Bars that overlap get lines of their own; where they are many, words get less room. */
+/** Puts overlapping bars on separate lines. If there are many, labels get less room. */
 function packed(bars: readonly FaultBar[], end: number): FaultBar[][] {
   for (const share of [12, 40, 160]) {
     const tracks = packWith(bars, end / share);
@@ -96,7 +96,7 @@ function faultBars({ recording, end }: Timeline): FaultBar[] {
   });
 }
 
-/** Beyond the last line bars lie on each other. */
+/** Bars that fit on no line overlap on the last one. */
 function packWith(bars: readonly FaultBar[], space: number): FaultBar[][] {
   const tracks: FaultBar[][] = [];
   for (const bar of bars) {
@@ -119,13 +119,13 @@ function labelAt(segments: readonly Segment[], at: number): string | null {
   return null;
 }
 
-/** What a lane says at a moment, for the pointer and for screen readers. */
+/** Describes a row at a given time, for tooltips and screen readers. */
 export function rowWords(timeline: Timeline, row: Row, at: number): string {
   switch (row.kind) {
     case "outages":
     case "faults": {
       const active = row.tracks.flat().filter((bar) => at >= bar.from && at <= bar.to);
-      const none = row.kind === "faults" ? "no fault" : "all clients write and read";
+      const none = row.kind === "faults" ? "no fault" : "no outage";
       return active.map(({ label }) => label).join("; ") || none;
     }
     case "node": {

@@ -1,4 +1,4 @@
-/** The lanes of a trial: what every node, partition and client went through, over time. */
+/** The timeline of a trial, with a row for each node, partition and client. */
 import { useMemo } from "preact/hooks";
 import { drawCursor, drawLanes, drawReadings, timeScale } from "./draw-lanes.ts";
 import { layoutRows, type Row, rowWords } from "./lane-rows.ts";
@@ -50,7 +50,6 @@ export function Lanes({ timeline, view, partition, onPartition, id, title }: Lan
   );
 }
 
-/** What the drawing's signs mean. */
 export function Legend() {
   return (
     <ul class="legend" aria-label="Legend">
@@ -67,7 +66,7 @@ export function Legend() {
         <i class="sign cut" /> truncated
       </li>
       <li>
-        <i class="sign hatch" /> cut off
+        <i class="sign hatch" /> partitioned
       </li>
       <li>
         <i class="sign down" /> down

@@ -1,7 +1,4 @@
-/**
- * Latencies of several series as one picture: time on a logarithmic axis, and the share of what took no
- * longer on one that gives the slowest the room that they deserve.
- */
+/** Plots latency distributions. Both axes are logarithmic, which gives the tail room. */
 import type { Latency } from "../../../trial/outcome/outcome.ts";
 import { briefly } from "../../../trial/summary/format-outcome.ts";
 
@@ -16,7 +13,7 @@ const LEFT = 56;
 const RIGHT = 12;
 const TOP = 12;
 const BOTTOM = 28;
-/** Shares with a line of their own, up to the last that is drawn. */
+/** The percentiles that get a grid line. */
 const SHARES = [0, 0.5, 0.9, 0.99, 0.999] as const;
 const LAST_SHARE = 0.9995;
 const COLOURS = 8;
@@ -36,9 +33,7 @@ export function LatencyPlot({ series }: { readonly series: readonly Series[] }) 
     <section class="panel latency">
       <header>
         <h2>Latency</h2>
-        <span class="muted">
-          from send to acknowledgement: the share that took no longer; right is slower
-        </span>
+        <span class="muted">from send to acknowledgment, by percentile</span>
       </header>
       <svg viewBox={`0 0 ${WIDTH} ${HEIGHT}`} role="img" aria-label="Latency under each setting">
         {SHARES.map((share) => (
@@ -77,18 +72,18 @@ export function LatencyPlot({ series }: { readonly series: readonly Series[] }) 
   );
 }
 
-/** Beyond as many as there are colours, lines are dashed. */
+/** Lines are dashed once the colors run out. */
 function lineClass(i: number): string {
   return `line line-${i % COLOURS}${i >= COLOURS ? " dashed" : ""}`;
 }
 
-/** Each further nine takes as much room as the one before. */
+/** Each additional nine takes the same height. */
 function y(share: number): number {
   const nines = -Math.log10(1 - Math.min(share, LAST_SHARE));
   return HEIGHT - BOTTOM - (nines / -Math.log10(1 - LAST_SHARE)) * (HEIGHT - TOP - BOTTOM);
 }
 
-/** Steps up at each class: so many took no longer than this. */
+/** Builds the cumulative distribution as a step path. */
 function pathOf({ classes, count }: Latency, x: (micros: number) => number): string {
   let before = 0;
   let path = "";

@@ -1,4 +1,4 @@
-/** Entry of the page: reads what it carries and shows it. */
+/** The page's entry point, which reads the embedded data and renders it. */
 import { render } from "preact";
 import { readEmbedded } from "../../shared/embedded.ts";
 import type { CampaignReport } from "../files/campaign-report.ts";
@@ -29,10 +29,10 @@ async function start(): Promise<void> {
       root,
     );
   } else {
-    root.textContent = "This report carries no trial: write one with npx trial view.";
+    root.textContent = "This report contains no trial. Create one with npx trial view.";
   }
   requestAnimationFrame(() => {
-    // For the benchmark: from reading what is embedded to the first frame.
+    // For the benchmark: the time from reading the data to the first frame.
     document.documentElement.dataset["opened"] = String(Math.round(performance.now() - began));
   });
 }

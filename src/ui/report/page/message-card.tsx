@@ -1,4 +1,4 @@
-/** One message with Kafka's field names, as it was sent. */
+/** Shows one message as it was sent, with Kafka's field names. */
 import type { RecordedMessage } from "../recording/format.ts";
 import { messageWords } from "./message-filter.ts";
 import type { Timeline } from "./timeline.ts";
@@ -36,7 +36,7 @@ export function MessageCard({ timeline, view }: { timeline: Timeline; view: View
   );
 }
 
-/** YAML-like: a field per line, short values in one line. */
+/** Formats a value like YAML, with short values on one line. */
 export function fieldLines(value: unknown, indent: string): string[] {
   if (typeof value !== "object" || value === null) return [`${indent}${String(value)}`];
   const lines: string[] = [];

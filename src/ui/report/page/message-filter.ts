@@ -1,23 +1,23 @@
-/** Which messages of the window are shown, and how a message is told. */
+/** Filters and describes the recorded messages. */
 import type { RecordedMessage, RecordedWindow } from "../recording/format.ts";
 import type { Timeline } from "./timeline.ts";
 import { duration } from "./words.ts";
 
 export interface MessageFilter {
-  /** Empty: every type. */
+  /** Empty for all types. */
   readonly type: string;
-  /** -1: every partition, and messages about none. */
+  /** -1 for all messages, including those without a partition. */
   readonly partition: number;
   readonly heartbeats: boolean;
-  /** Node numbers that are folded away. */
+  /** The IDs of hidden nodes. */
   readonly hidden: ReadonlySet<number>;
 }
 
 const HEARTBEATS = new Set(["ping", "pong", "ping.request"]);
-/** The client's number of ZooKeeper's pings; replies carry it. */
+/** The request ID of ZooKeeper's pings and their responses. */
 const PING_CXID = -2;
 
-/** Numbers of the messages that pass, in the order of sending. */
+/** Returns the indexes of the matching messages, in send order. */
 export function filterMessages(window: RecordedWindow, filter: MessageFilter): number[] {
   const passing: number[] = [];
   window.messages.forEach((message, i) => {
@@ -37,7 +37,7 @@ function passes(window: RecordedWindow, message: RecordedMessage, filter: Messag
   return !(name === "reply" && (body as { cxid?: number }).cxid === PING_CXID);
 }
 
-/** One line: type, way and time on the way. */
+/** Describes a message's type, direction and transit time. */
 export function messageWords(
   timeline: Timeline,
   window: RecordedWindow,
@@ -45,12 +45,12 @@ export function messageWords(
 ): string {
   const [sentAt, arrivedAt, from, to, type] = message;
   const name = (id: number) => timeline.nodes[id]?.name ?? String(id);
-  const took = arrivedAt < 0 ? "never arrives" : `${duration(arrivedAt - sentAt)} on the way`;
+  const took = arrivedAt < 0 ? "never arrives" : `${duration(arrivedAt - sentAt)} in transit`;
   const about = message[5].map((p) => timeline.recording.partitions[p]).join(", ");
   return `${window.types[type]}  ${name(from)} → ${name(to)}${about === "" ? "" : `  ${about}`}  ${took}`;
 }
 
-/** Kinds of messages that share a colour. */
+/** Messages of one class share a color. */
 export type MessageClass = "produce" | "fetch" | "control" | "keeper" | "other";
 
 export function classOf(type: string): MessageClass {

@@ -1,4 +1,4 @@
-/** Who waited, for the lanes of a trial. */
+/** Tests the outage bars of the timeline. */
 import { expect, test } from "vitest";
 import type { Outage } from "../../../trial/outcome/outcome.ts";
 import { outageBars, outageWordsAt } from "./outage-bars.ts";
@@ -21,7 +21,7 @@ const OUTAGES: readonly Outage[] = [
 ];
 const timeline = { recording: { trial: { outcome: { outages: OUTAGES } } } } as unknown as Timeline;
 
-test("a bar for each, with all reasons, in order of time", () => {
+test("each outage gets a bar with all of its causes, in time order", () => {
   expect(outageBars(timeline)).toMatchObject([
     { from: 5, to: 25, label: "c1: no reads from orders-0: b1 was down" },
     {
@@ -32,7 +32,7 @@ test("a bar for each, with all reasons, in order of time", () => {
   ]);
 });
 
-test("at a moment, the reason of that moment", () => {
+test("the description at a given time has the cause at that time", () => {
   expect(outageWordsAt(timeline, { partition: "orders-0" }, 22)).toBe(
     "; p1 could not write: NOT_ENOUGH_REPLICAS: ISR 1 of 2; c1 read nothing: b1 was down",
   );

@@ -1,10 +1,13 @@
-/** When clients could not write or read: bars over all, and bands in the lanes of partitions and clients. */
+/** Shows outages as summary bars, and as bands in the rows of partitions and clients. */
 import type { Outage } from "../../../trial/outcome/outcome.ts";
 import { formatCause, groupedOutages } from "../../../trial/summary/format-outcome.ts";
 import type { Canvas } from "./canvas.ts";
 import type { FaultBar, Timeline } from "./timeline.ts";
 
-/** One for all clients and partitions that stood still together for the same reasons. */
+/**
+ * Returns one bar for each set of clients and partitions that stalled together for the same
+ * reasons.
+ */
 export function outageBars({ recording }: Timeline): FaultBar[] {
   return groupedOutages(recording.trial.outcome)
     .map(({ of, from, to, causes, partitions, clients }) => {
@@ -16,7 +19,7 @@ export function outageBars({ recording }: Timeline): FaultBar[] {
     .sort((a, b) => a.from - b.from);
 }
 
-/** Of one partition, one client, or one group at one partition. */
+/** Selects the outages of a partition, a client, or a group's partition. */
 export type OutagesOf =
   | { readonly partition: string; readonly group?: string }
   | { readonly client: string };
@@ -29,7 +32,7 @@ function outagesOf({ recording }: Timeline, of: OutagesOf): readonly Outage[] {
   );
 }
 
-/** `p1 could not write: b1, the leader, was down`, or nothing. */
+/** Returns a phrase such as `p1 could not write: b1, the leader, was down`, or an empty string. */
 export function outageWordsAt(timeline: Timeline, of: OutagesOf, at: number): string {
   const words = outagesOf(timeline, of)
     .filter(({ from, to }) => from <= at && at < to)
@@ -45,7 +48,7 @@ export function outageWordsAt(timeline: Timeline, of: OutagesOf, at: number): st
   return words.length === 0 ? "" : `; ${[...new Set(words)].join("; ")}`;
 }
 
-/** A line at the foot of a lane for as long as somebody waited. */
+/** Underlines a row for the duration of each outage. */
 export function drawOutages(
   { context, palette, left, width }: Canvas,
   timeline: Timeline,

@@ -1,6 +1,9 @@
-/** Colours of drawings, read from the style sheet so that light, dark and print have their own. */
+/**
+ * Reads the drawing colors from the style sheet, so that they follow the light, dark and print
+ * themes.
+ */
 
-/** Okabe and Ito's colours: told apart with every kind of colour blindness. */
+/** The Okabe-Ito palette, which works for all types of color blindness. */
 const EPOCH_COLOURS = ["#0072b2", "#e69f00", "#009e73", "#cc79a7", "#56b4e9", "#d55e00", "#b8a200"];
 
 export function epochColour(epoch: number): string {

@@ -10,7 +10,7 @@ interface Lane {
 
 const lane = (id: number, name: string, group: string): Lane => ({ id, name, group, role: [] });
 
-it("a controller in a broker's process has a lane of its own, and tells whether it has a vote", () => {
+it("a combined controller gets its own row, which shows if it is a voter", () => {
   const also = { name: "ctl1", group: "controller" };
   const nodes = [lane(0, "b1", "broker"), lane(1, "ctl2", "controller"), lane(2, "b2", "broker")];
   const recorded = nodes.map(({ name, group }, i) => ({ name, group, ...(i > 0 ? {} : { also }) }));

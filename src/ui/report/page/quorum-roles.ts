@@ -1,4 +1,4 @@
-/** Roles of KRaft's controllers on their lanes: who leads, who follows, and who of those has a vote. */
+/** Derives the roles of KRaft controllers over time. */
 import { controllerId } from "../../../observe/state/roles.ts";
 import type { RecordedFact, RecordedNode } from "../recording/format.ts";
 
@@ -10,8 +10,8 @@ interface Lane {
 }
 
 /**
- * Lanes of who keeps the metadata. A controller in a broker's process has one of its own: it is down when the
- * broker is, and has another role.
+ * Returns the rows for the quorum's nodes. A controller that shares a broker's process gets its own
+ * row.
  */
 export function keeperLanes<N extends Lane>(
   recorded: readonly RecordedNode[],
@@ -26,16 +26,16 @@ export function keeperLanes<N extends Lane>(
 
 interface Lanes<N extends Lane> {
   readonly nodes: readonly N[];
-  /** Ends what the node was before. */
+  /** Starts a role and ends the previous one. */
   readonly begin: (node: N, at: number, tone: string, label: string) => void;
   readonly finish: (node: N, at: number) => void;
-  /** What the node is now; "" for nothing. */
+  /** Returns the node's current role, or an empty string. */
   readonly labelOf: (node: N) => string;
 }
 
 export class QuorumRoles<N extends Lane> {
   readonly #lanes: Lanes<N>;
-  /** Where they may change. */
+  /** Only tracked in a dynamic quorum. */
   #voters: readonly number[] = [];
 
   constructor(lanes: Lanes<N>) {
@@ -63,7 +63,7 @@ export class QuorumRoles<N extends Lane> {
       if (node.group !== "controller") continue;
       const id = controllerId(Number(node.name.slice(3)));
       const now = voters.includes(id) ? "follower" : "observer";
-      // One that stays in the set may have another disk by now, and no vote.
+      // A node can keep its ID in the voter set but lose its vote, if its disk was replaced.
       const isSame = voters.includes(id) === before.includes(id) || labelOf(node) === now;
       if (!isSame && ["follower", "observer"].includes(labelOf(node))) {
         begin(node, at, "following", now);

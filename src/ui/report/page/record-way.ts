@@ -1,4 +1,4 @@
-/** The life of one offset: what was written there, by whom it is held, who read it, what became of it. */
+/** Traces one offset: the records written there, their replication, and who read them. */
 
 import { fromDeltas } from "../recording/columns.ts";
 import { LogChange, SendOutcome } from "../recording/format.ts";
@@ -8,12 +8,12 @@ export interface WayStep {
   readonly at: number;
   readonly node: string;
   readonly description: string;
-  /** Value of the record that the step is about; two values at one offset are two stories. */
+  /** The record's value. One offset can hold different values over time. */
   readonly value: string;
   readonly tone: "good" | "bad" | "plain";
 }
 
-/** In order of time. */
+/** Returns the steps in time order. */
 export function recordWay(timeline: Timeline, partition: number, offset: number): WayStep[] {
   const steps: WayStep[] = [];
   const values = new Set<number>();
@@ -56,8 +56,8 @@ export function recordWay(timeline: Timeline, partition: number, offset: number)
       holding.delete(node);
       const description =
         change === LogChange.Truncate
-          ? `truncates to ${amount}: gone here`
-          : `starts again without it, log ends at ${amount}`;
+          ? `truncates to ${amount}, which removes it`
+          : `restarts without it, and the log ends at ${amount}`;
       steps.push({ at: time, node: name(node), description, value: held.value, tone: "bad" });
     }
   }

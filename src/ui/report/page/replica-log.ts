@@ -1,25 +1,25 @@
 /**
- * One replica's log through the whole trial, as arrays that can be searched by time.
+ * One replica's log over the whole trial, as arrays sorted by time.
  *
- * Appended batches form chains (each entry knows the one before it), so that the log at any moment is one
- * number: its last entry. A truncation goes back along the chain; what it cuts off is kept for earlier
- * moments. Invariant: times are in ascending order.
+ * Each appended entry points to its predecessor, so the last entry identifies the log at any time.
+ * A truncation moves back along that chain, and the removed entries remain available for earlier
+ * times.
  */
 import { LogChange } from "../recording/format.ts";
 
-/** Batches of the recording, decoded. */
+/** The recording's batches, decoded. */
 export interface Batches {
   readonly partition: readonly number[];
   readonly baseOffset: Float64Array;
   readonly epoch: readonly number[];
   readonly count: readonly number[];
-  /** Where a batch's values begin in `values`. */
+  /** The index of each batch's first value in `values`. */
   readonly valueStart: Int32Array;
-  /** Positions in the table of strings; -1 is null. */
+  /** Indexes into the string table, or -1 for null. */
   readonly values: Float64Array;
 }
 
-/** Start of an epoch in a log, and the one before it. */
+/** The start of a leader epoch, linked to the previous one. */
 export interface EpochStart {
   readonly epoch: number;
   readonly startOffset: number;
@@ -33,14 +33,14 @@ export interface LogEntry {
 }
 
 export class ReplicaLog {
-  /** Node number. */
+  /** The node's ID. */
   readonly node: number;
   readonly partition: number;
   readonly at: number[] = [];
   readonly logEndOffset: number[] = [];
   readonly highWatermark: number[] = [];
   readonly last: (LogEntry | null)[] = [];
-  /** Positions where offsets were lost: truncations, and what a disk lost. */
+  /** Positions at which the log got shorter, through truncation or data loss. */
   readonly cuts: number[] = [];
   readonly #batches: Batches;
 
@@ -50,7 +50,7 @@ export class ReplicaLog {
     this.#batches = batches;
   }
 
-  /** The next change of the recording. */
+  /** Appends the next change. */
   push(at: number, change: number, value: number): void {
     const n = this.at.length;
     let end = n === 0 ? 0 : (this.logEndOffset[n - 1] as number);
@@ -83,12 +83,12 @@ export class ReplicaLog {
     this.last.push(last);
   }
 
-  /** Position of the state at a moment; -1 before the first. */
+  /** Returns the position for a time, or -1 before the first change. */
   position(at: number): number {
     return lastAtOrBefore(this.at, at);
   }
 
-  /** Epochs with their start offsets at a position, oldest first: the leader epoch cache. */
+  /** Returns the leader epoch cache at a position, oldest first. */
   epochsAt(position: number): { readonly epoch: number; readonly startOffset: number }[] {
     const epochs: { epoch: number; startOffset: number }[] = [];
     const last = this.last[position] ?? null;
@@ -96,7 +96,7 @@ export class ReplicaLog {
     return epochs.reverse();
   }
 
-  /** The batches that hold offsets from `from` up to the end, oldest first, at most `limit`. */
+  /** Returns up to `limit` batches from offset `from` on, oldest first. */
   batchesFrom(position: number, from: number, limit: number): number[] {
     const found: number[] = [];
     const { baseOffset, count } = this.#batches;
@@ -109,7 +109,7 @@ export class ReplicaLog {
   }
 }
 
-/** Index of the last element that is not above `value`; -1 when there is none. */
+/** Returns the index of the last element that is at most `value`, or -1. */
 export function lastAtOrBefore(sorted: ArrayLike<number>, value: number): number {
   let low = 0;
   let high = sorted.length;

@@ -1,4 +1,4 @@
-/** The simulator in the page: another seed, a fault off or elsewhere, a setting; the new verdict at once. */
+/** The panel for rerunning a trial with another seed, other settings or edited faults. */
 import { useEffect, useState } from "preact/hooks";
 import { parseDuration, SECOND } from "../../../sim/time.ts";
 import type { Recording } from "../recording/format.ts";
@@ -17,11 +17,11 @@ import { copyText } from "./verdict.tsx";
 import { grouped } from "./words.ts";
 
 export interface RunPanelProps {
-  /** What the file carries: changes are changes to it. */
+  /** The file's own trial, to which the changes apply. */
   readonly recording: Recording;
-  /** Shows a run instead of what the page opened with. */
+  /** Shows a new run in place of the original. */
   readonly onShow: (recording: Recording) => void;
-  /** Holds a run against it. */
+  /** Compares a new run with the original. */
   readonly onCompare: (recording: Recording) => void;
 }
 
@@ -35,7 +35,7 @@ export function RunPanel({ recording, onShow, onCompare }: RunPanelProps) {
   const change = (part: Partial<Changes>) => {
     const next = { ...changes, ...part };
     setChanges(next);
-    // What came out was of other settings.
+    // The previous result no longer matches the settings.
     setOutcome(null);
     setError(null);
     history.replaceState(null, "", changesToHash(next, recording));
@@ -62,7 +62,7 @@ export function RunPanel({ recording, onShow, onCompare }: RunPanelProps) {
   return (
     <div class="run">
       {trial.real !== undefined && (
-        <p class="note">This trial ran on Kafka's own code. What runs here is the model.</p>
+        <p class="note">This trial ran on real Kafka. Reruns in the page use the model.</p>
       )}
       <p class="filters">
         <label>
@@ -72,7 +72,7 @@ export function RunPanel({ recording, onShow, onCompare }: RunPanelProps) {
             value={changes.seed}
             size={12}
             onInput={({ currentTarget: { value } }) =>
-              // Another seed is another trial; only by wish one with this trial's cluster and faults.
+              // By default, a new seed also generates a new cluster and new faults.
               change({ seed: value, anew: value !== recording.trial.seed })
             }
           />
@@ -84,8 +84,8 @@ export function RunPanel({ recording, onShow, onCompare }: RunPanelProps) {
             onChange={() => change({ anew: !changes.anew })}
           />{" "}
           {recording.source === null
-            ? "plan the faults anew from the seed; the cluster stays as it was drawn"
-            : "draw cluster, settings and faults anew from the seed, as the scenario says"}
+            ? "generate new faults from the seed, and keep the cluster"
+            : "generate the cluster, settings and faults from the seed"}
         </label>
       </p>
       {!changes.anew && (
@@ -103,7 +103,7 @@ export function RunPanel({ recording, onShow, onCompare }: RunPanelProps) {
           Copy link
         </button>
         <span class="muted">
-          {grouped(trial.events)} events took the first run; the address says what is changed.
+          {grouped(trial.events)} events in the original run. The URL records your changes.
         </span>
       </p>
       {error !== null && (
@@ -127,7 +127,7 @@ interface PartProps {
   readonly recording: Recording;
   readonly changes: Changes;
   readonly change: (part: Partial<Changes>) => void;
-  /** Says why an input changes nothing. */
+  /** Reports an invalid input. */
   readonly fail: (words: string) => void;
 }
 
@@ -181,7 +181,7 @@ function FaultList({ recording, changes, change, fail }: PartProps) {
   );
 }
 
-/** As the rest of the page says times, and exact. */
+/** Formats a time without rounding. */
 function secondsText(at: number): string {
   return `${at / SECOND}s`;
 }
@@ -219,7 +219,7 @@ function Settings({ changes, change, fail }: Omit<PartProps, "recording">) {
             key={key}
             type="button"
             class="chip"
-            title="Take it back"
+            title="Remove"
             onClick={() => change({ set: changes.set.filter((one) => one.key !== key) })}
           >
             {key}={value} ×
@@ -247,7 +247,7 @@ function OutcomeCard({ outcome, recording, onShow, onCompare }: OutcomeProps) {
         <span class="mono" data-fingerprint={trial.fingerprint}>
           {trial.fingerprint}
         </span>
-        {same ? " — the same run, to the last event: the changes had no effect" : ""}
+        {same ? " (identical to the original run, so the changes had no effect)" : ""}
       </p>
       <SummaryRows rows={outcome.summary.rows.filter(({ label }) => label !== "Timeline")} />
       <p class="muted">
@@ -256,10 +256,10 @@ function OutcomeCard({ outcome, recording, onShow, onCompare }: OutcomeProps) {
       </p>
       <p class="filters">
         <button type="button" id="show-run" onClick={() => onShow(outcome)}>
-          Look at this run
+          Show this run
         </button>
         <button type="button" id="compare-run" onClick={() => onCompare(outcome)}>
-          Side by side with the first
+          Compare with the original
         </button>
       </p>
     </div>

@@ -1,4 +1,4 @@
-/** Search by text and by what follows what. */
+/** The search panel. */
 import { useMemo, useState } from "preact/hooks";
 import { type Found, parseQuery, search, searchItems } from "./search.ts";
 import type { Timeline } from "./timeline.ts";
@@ -29,7 +29,7 @@ export function SearchPanel({ timeline, view }: { timeline: Timeline; view: View
           type="search"
           id="search-text"
           aria-label="Search"
-          placeholder="words, at b1, from b1, to b2, not followed by … within 1s"
+          placeholder="text, at b1, from b1, to b2, not followed by … within 1s"
           value={text}
           onInput={({ currentTarget }) => setText(currentTarget.value)}
         />
@@ -46,7 +46,7 @@ export function SearchPanel({ timeline, view }: { timeline: Timeline; view: View
           (text.trim() === ""
             ? ""
             : `${found.length}${found.length === LIMIT ? " or more" : ""} found. `)}
-        Searched are the transitions of the whole trial, and every message and observation from{" "}
+        The search covers all state changes, and every message and observation from{" "}
         {seconds(window.from, 3)} to {seconds(window.to, 3)}.
       </p>
       <ol class="steps-list">

@@ -1,8 +1,8 @@
 /**
- * Search in what is recorded: by text, and by what follows what.
+ * Searches a recording by text and by sequence. `at`, `from` and `to` select nodes.
  *
- *     truncated                                     everything whose words hold it
- *     LeaderAndIsr.request to b2                    at, from and to name nodes
+ *     truncated
+ *     LeaderAndIsr.request to b2
  *     fetch.request from b3 not followed by fetch.response to b3 within 1s
  *     LeaderAndIsr.request followed by truncated within 500ms
  */
@@ -14,9 +14,9 @@ import type { Timeline } from "./timeline.ts";
 export interface Found {
   readonly at: number;
   readonly description: string;
-  /** Number of a message; null: an observation. */
+  /** The message's index, or null for an observation. */
   readonly message: number | null;
-  /** What followed it, when that was asked for. */
+  /** The match for `followed by`, if the query has one. */
   readonly follower: Found | null;
 }
 
@@ -39,13 +39,13 @@ interface Pattern {
 
 export interface Query {
   readonly first: Pattern;
-  /** null: nothing is asked about what follows. */
+  /** Null if the query has no `followed by`. */
   readonly follower: Pattern | null;
   readonly negated: boolean;
   readonly within: number;
 }
 
-/** The query, or what is wrong with it. */
+/** Returns the query, or an error message. */
 export function parseQuery(text: string): Query | string {
   const match =
     /^(.*?)\s+(not\s+)?followed\s+by\s+(.*?)(?:\s+within\s+(\S+(?:\s?[a-zµ]+)?))?$/i.exec(
@@ -86,7 +86,7 @@ function pattern(text: string): Pattern {
   return { words, ...place };
 }
 
-/** Everything that can be found, in order of time. */
+/** Returns all searchable items, in time order. */
 export function searchItems(timeline: Timeline, window: RecordedWindow): Item[] {
   const name = (id: number) => timeline.nodes[id]?.name ?? "";
   const items: Item[] = [];
@@ -133,7 +133,7 @@ export function searchItems(timeline: Timeline, window: RecordedWindow): Item[] 
   return items.sort((a, b) => a.at - b.at);
 }
 
-/** Transitions of the whole trial are listed once, not again for the window. */
+/** State changes are listed for the whole trial, so the window must not repeat them. */
 function isTransition(timeline: Timeline, at: number, node: number, kind: string): boolean {
   return timeline.transitionKeys.has(`${at} ${node} ${kind}`);
 }
@@ -161,7 +161,7 @@ export function search(items: readonly Item[], query: Query, limit: number): Fou
   return found;
 }
 
-/** The first that matches after an item and within a time of its end. */
+/** Returns the first match after an item, within the time limit. */
 function following(
   items: readonly Item[],
   index: number,

@@ -1,4 +1,4 @@
-/** Talks to the simulator that the report carries. */
+/** The page's interface to its embedded simulator. */
 
 import type { Difference } from "../../../trial/verify.ts";
 import { connectWorker, type Port } from "../../shared/worker-port.ts";
@@ -29,7 +29,7 @@ class Simulator {
       this.#waiting.delete(answer.id);
     };
     const port = await connectWorker<SimulationRequest, SimulationAnswer>("simulator", hear);
-    if (port === null) throw new Error("this report carries no simulator");
+    if (port === null) throw new Error("this report contains no simulator");
     return port;
   }
 }
@@ -37,16 +37,16 @@ class Simulator {
 const simulator = new Simulator();
 
 function failed(answer: SimulationAnswer): never {
-  throw new Error("error" in answer ? answer.error : "the simulator gave another answer");
+  throw new Error("error" in answer ? answer.error : "unexpected response from the simulator");
 }
 
-/** Runs a trial and records it. Throws an Error with words for people. */
+/** Runs and records a trial. Errors have a message that can be shown to the user. */
 export async function simulate(input: SimulationInput): Promise<Recording> {
   const answer = await simulator.ask({ ask: "record", input });
   return "recording" in answer ? answer.recording : failed(answer);
 }
 
-/** The messages around a moment. */
+/** Records the messages around a given time. */
 export async function simulateWindow(input: SimulationInput, at: number): Promise<RecordedWindow> {
   const limits = { ...DEFAULT_WINDOW, focus: at };
   const focus = { at, description: "the cursor" };
@@ -54,7 +54,7 @@ export async function simulateWindow(input: SimulationInput, at: number): Promis
   return "recording" in answer ? answer.recording.window : failed(answer);
 }
 
-/** The first event at which two trials differ; null: they are the same to the last. */
+/** Returns the first event at which two trials differ, or null if they are identical. */
 export async function firstDifference(
   input: SimulationInput,
   other: SimulationInput,

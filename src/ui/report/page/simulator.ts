@@ -1,7 +1,6 @@
 /**
- * The simulator in the page: runs trials in a web worker and hands back recordings.
- *
- * The very same core as the command line's: the same scenario, seed and plan give the same fingerprint.
+ * Runs trials in a web worker and returns their recordings. It uses the same core as the command
+ * line, so fingerprints match.
  */
 import type { FaultPlan } from "../../../faults/plan.ts";
 import type { Override } from "../../../scenario/overrides.ts";
@@ -20,11 +19,11 @@ export interface SimulationInput {
   readonly variant: string | null;
   readonly plan: FaultPlan | null;
   readonly tool: ToolVersion;
-  /** Everything that was set, for the record. */
+  /** All overrides, to be stored in the recording. */
   readonly overrides: readonly Override[];
-  /** What is to be set now. */
+  /** The overrides that still have to be applied. */
   readonly set: readonly Override[];
-  /** The scenario as written; null: what was drawn stays. */
+  /** The scenario's source, or null to keep the generated values. */
   readonly source: ScenarioSource | null;
 }
 
@@ -53,7 +52,7 @@ function optionsOf(input: SimulationInput): TrialOptions {
     lineOf: () => null,
   });
   if (plan === null && source !== null) {
-    // As the command line does it: the seed draws the cluster and the faults.
+    // As on the command line, the seed generates the cluster and the faults.
     const drawn = resolveScenario(fileOf(source), seed, overrides, [], variant ?? null);
     return { scenario: drawn, seed, variant, plan };
   }
@@ -70,7 +69,8 @@ function answer(request: SimulationRequest): SimulationAnswer {
     const other = optionsOf(request.other);
     let runs = 0;
     const { difference } = verifyRuns((onWorld) =>
-      // The second of three runs is the other trial; the third tells the first one's event.
+      // Of the three runs, the second is the other trial. The third recovers the first trial's
+      // event.
       runTrial({ ...(runs++ === 1 ? other : trial), onWorld: ({ world }) => onWorld(world) }),
     );
     return { id, difference };

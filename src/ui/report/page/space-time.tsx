@@ -1,4 +1,4 @@
-/** The space-time diagram: messages between nodes in the span, filtered, folded, picked. */
+/** The space-time diagram of messages between nodes. */
 import { useMemo, useState } from "preact/hooks";
 import type { Canvas } from "./canvas.ts";
 import { drawCursor, timeScale } from "./draw-lanes.ts";
@@ -20,7 +20,7 @@ import type { ViewModel } from "./view-model.ts";
 export interface SpaceTimeProps {
   readonly timeline: Timeline;
   readonly view: ViewModel;
-  /** Records the messages around the cursor; says how it goes. */
+  /** Records the messages around the cursor. */
   readonly onLoad: () => void;
   readonly loading: string | null;
 }
@@ -133,7 +133,7 @@ export function SpaceTime({ timeline, view, onLoad, loading }: SpaceTimeProps) {
         id="messages"
         view={view.detail}
         height={messagesHeight(nodes)}
-        label={`Messages between nodes, ${messages.length} in the recorded window. The list of events below says them in words.`}
+        label={`Messages between nodes, ${messages.length} in the recorded window. The event list below describes them.`}
         draw={(canvas) => {
           drawMessages(canvas, drawing);
           drawCursor(canvas, timeScale(canvas, view.detail)(view.cursor));
@@ -174,12 +174,12 @@ export function SpaceTime({ timeline, view, onLoad, loading }: SpaceTimeProps) {
         <span>✕ never arrived</span>
         {farOff(view) && (
           <button type="button" onClick={() => lookClose(timeline, view)}>
-            Look at the moment that matters
+            Zoom to the key event
           </button>
         )}
         {outOfWindow(view) && (
           <button type="button" id="load-window" disabled={loading !== null} onClick={onLoad}>
-            {loading ?? "Simulate again for the messages around the cursor"}
+            {loading ?? "Load the messages around the cursor"}
           </button>
         )}
       </p>
@@ -188,7 +188,7 @@ export function SpaceTime({ timeline, view, onLoad, loading }: SpaceTimeProps) {
   );
 }
 
-/** Nodes without a message in the window are folded away at first. */
+/** Nodes without messages in the window start out hidden. */
 function silent(timeline: Timeline, { window }: ViewModel): ReadonlySet<number> {
   const heard = new Set(window.messages.flatMap(([, , from, to]) => [from, to]));
   const unheard = timeline.nodes.filter(

@@ -1,4 +1,4 @@
-/** The state of the cluster at the cursor; what the last change changed is marked. */
+/** Shows the cluster's state at the cursor, and highlights the latest change. */
 import { type LogCells, logCells, type StateTable, stateAt } from "./cluster-state.ts";
 import { epochColour } from "./palette.ts";
 import { lastAtOrBefore } from "./replica-log.ts";
@@ -13,7 +13,7 @@ export interface StatePanelProps {
   readonly onOffset: (offset: number) => void;
 }
 
-/** Offsets side by side. */
+/** The number of offsets shown. */
 const CELLS = 7;
 
 export function StatePanel({ timeline, view, onOffset }: StatePanelProps) {
@@ -41,7 +41,7 @@ export function StatePanel({ timeline, view, onOffset }: StatePanelProps) {
       {tables.map((table, i) => (
         <Table key={table.title} table={table} before={earlier[i] as StateTable} />
       ))}
-      <p class="note">Marked: what the last change, at {seconds(before + 1)}, changed.</p>
+      <p class="note">Highlighted cells changed at {seconds(before + 1)}.</p>
     </section>
   );
 }
@@ -76,7 +76,7 @@ function Table({ table, before }: { readonly table: StateTable; readonly before:
             {row.cells.map((cell, c) => {
               const changed = before.rows[r]?.cells[c] !== cell;
               return (
-                // Cells have no identity but their column.
+                // A cell is identified by its column.
                 <td key={table.columns[c + 1]} class={changed ? "changed" : undefined}>
                   {cell}
                 </td>
@@ -99,7 +99,7 @@ function LogTable({ cells, onOffset, picked }: LogTableProps) {
   return (
     <table class="log">
       <caption>
-        <b>Logs</b> records by offset, coloured by leader epoch; ringed: replicas differ
+        <b>Logs</b> records by offset, colored by leader epoch, and outlined where replicas differ
       </caption>
       <thead>
         <tr>

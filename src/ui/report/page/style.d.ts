@@ -1,2 +1,2 @@
-/** Style sheets are taken in by the bundler. */
+/** Lets the bundler import style sheets. */
 declare module "*.css";

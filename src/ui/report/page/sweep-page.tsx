@@ -1,4 +1,4 @@
-/** The page of settings side by side: the answer, a table with bars, and how long acknowledgements took. */
+/** The report for `--with`: a comparison table and latency distributions. */
 import { plural } from "../../../util/numbers.ts";
 import type { SweepReport, SweepTable } from "../sweep-table.ts";
 import { ThemeButton } from "./header.tsx";
@@ -11,7 +11,7 @@ export function SweepPage({ report }: { readonly report: SweepReport }) {
   return (
     <>
       <header class="top">
-        <span class="name">settings side by side</span>
+        <span class="name">settings compared</span>
         <span class="seed">seeds {title}</span>
         <span class="brand">
           kafka-trial {tool.version} ({tool.build})
@@ -41,8 +41,8 @@ function Sweep({ table }: { readonly table: SweepTable }) {
       </p>
       <section class="panel">
         <header>
-          <h2>What became of the data</h2>
-          <span class="muted">less is better</span>
+          <h2>Results</h2>
+          <span class="muted">lower is better</span>
         </header>
         <div class="scroll">
           <table>
@@ -70,7 +70,7 @@ function Sweep({ table }: { readonly table: SweepTable }) {
       {named.some(({ command }) => command !== null) && (
         <section class="panel">
           <header>
-            <h2>See a loss</h2>
+            <h2>Reproduce a loss</h2>
           </header>
           <ul class="commands">
             {named.map(({ name, command }) =>
@@ -83,7 +83,7 @@ function Sweep({ table }: { readonly table: SweepTable }) {
   );
 }
 
-/** A measure under all settings, with bars as long as its amounts. */
+/** One table row, with a bar for each setting. */
 function Measured({ row: { name, cells } }: { readonly row: SweepTable["rows"][number] }) {
   const most = Math.max(...cells.map(({ amount }) => amount));
   return (

@@ -1,12 +1,12 @@
-/** Widths of words in the drawings' font, measured once: measuring is dear, and frames repeat words. */
+/** Caches text widths, because measuring is slow and frames repeat the same labels. */
 
 export const FONT = '11px system-ui, -apple-system, "Segoe UI", sans-serif';
-/** So many different words are remembered. */
+/** The size of the cache. */
 const WORDS_MAX = 5000;
 
 const widths = new Map<string, number>();
 
-/** Pixels that the words take in FONT, which must be the context's font. */
+/** Returns the width in pixels. The context's font must be FONT. */
 export function textWidth(context: CanvasRenderingContext2D, text: string): number {
   const known = widths.get(text);
   if (known !== undefined) return known;
@@ -16,7 +16,7 @@ export function textWidth(context: CanvasRenderingContext2D, text: string): numb
   return width;
 }
 
-/** Text that fits, cut at its end where it must be; nothing where hardly a letter would be seen. */
+/** Clips the text to fit, or returns an empty string if there is hardly any room. */
 export function clippedText(
   context: CanvasRenderingContext2D,
   text: string,

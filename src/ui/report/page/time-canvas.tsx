@@ -1,7 +1,7 @@
 /**
- * A drawing over time that can be panned and zoomed by mouse, wheel, keyboard and touch.
+ * A canvas with a time axis that supports panning and zooming by mouse, keyboard and touch.
  *
- * d3-zoom knows the gestures; the span itself is the view model's, so that all drawings move together.
+ * d3-zoom handles the gestures. The view model owns the range, so that all canvases move together.
  */
 import { select } from "d3-selection";
 import { type D3ZoomEvent, type ZoomBehavior, zoom, zoomIdentity } from "d3-zoom";
@@ -16,16 +16,15 @@ export interface TimeCanvasProps {
   readonly height: number;
   readonly label: string;
   readonly id: string;
-  /** Called in a frame; draws all of it. */
+  /** Redraws the whole canvas. */
   readonly draw: (canvas: Canvas) => void;
-  /** Pixels of the drawing; returns what the pointer is over, for the line below. */
+  /** Returns a description of what is under the pointer, for the status line. */
   readonly onPoint?: (x: number, y: number, canvas: Canvas) => string | null;
-  /** A click that was no drag; true when it was used up and must not move the cursor. */
+  /** Handles a click. Returns true to keep the cursor from moving. */
   readonly onClick?: (x: number, y: number, canvas: Canvas) => boolean;
   readonly children?: ComponentChildren;
 }
 
-/** Room for labels. */
 export function labelWidth(width: number): number {
   return width < 600 ? 78 : 104;
 }
@@ -42,7 +41,7 @@ export function TimeCanvas(props: TimeCanvasProps) {
     return () => stage.dispose();
   }, []);
 
-  // Drawn anew whenever the properties change; the view model's changes are the stage's business.
+  // Redraw when the properties change. The stage handles changes to the view model.
   useEffect(() => {
     latest.current.view.changed();
   });
@@ -86,7 +85,7 @@ export function TimeCanvas(props: TimeCanvasProps) {
   );
 }
 
-/** Arrow keys pan, + and - zoom, Home and End go to the ends, 0 shows all. */
+/** Arrow keys pan, + and - zoom, Home and End jump to the ends, and 0 shows everything. */
 function moveByKey(key: string, shift: boolean, view: Span): boolean {
   const step = shift ? 0.5 : 0.1;
   switch (key) {
@@ -119,13 +118,13 @@ function moveByKey(key: string, shift: boolean, view: Span): boolean {
 
 const stages = new WeakMap<Element, Stage>();
 
-/** Doublings for a turn of the wheel: half a one for a notch, small ones for fingers on a touchpad. */
+/** Converts a wheel event to a zoom exponent: 0.5 per notch, and less on a touchpad. */
 function zoomStep({ deltaY, deltaMode }: WheelEvent): number {
   const pixels = deltaMode === 0 ? deltaY : deltaY * 30;
   return -Math.max(-0.5, Math.min(0.5, pixels * 0.01));
 }
 
-/** One canvas with its size, its gestures and its place in the view model's frames. */
+/** Manages one canvas: its size, gestures and redraws. */
 class Stage {
   readonly #element: HTMLCanvasElement;
   readonly #props: () => TimeCanvasProps;
@@ -133,7 +132,7 @@ class Stage {
   readonly #release: () => void;
   readonly #resize: ResizeObserver;
   readonly #theme = matchMedia("(prefers-color-scheme: dark)");
-  // Paper is light, whatever the screen is.
+  // Print always uses the light theme.
   readonly #print = matchMedia("print");
   #palette = readPalette();
   readonly #repaint = () => {
@@ -170,8 +169,8 @@ class Stage {
   }
 
   /**
-   * The wheel scrolls the page, as everywhere. With Ctrl, which two fingers on a touchpad send too, it zooms;
-   * sideways, or with Shift, it pans. Other buttons are not ours.
+   * The plain wheel scrolls the page. With Ctrl, which a touchpad pinch also sends, it zooms. With
+   * Shift or sideways, it pans.
    */
   #isOurs(event: Event): boolean {
     if (event instanceof WheelEvent) {
@@ -202,7 +201,7 @@ class Stage {
     view.look(from * perPixel, from * perPixel + span);
   }
 
-  /** d3-zoom's own idea of the span, set to the view model's. */
+  /** Synchronizes d3-zoom with the view model's range. */
   #follow(): void {
     const { view } = this.#props();
     const left = labelWidth(this.#element.clientWidth);

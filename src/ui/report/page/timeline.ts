@@ -1,7 +1,4 @@
-/**
- * A recording made ready to be looked at: columns decoded, replicas' logs chained, states of nodes as
- * segments of time. Built once per recording; everything in it is searched by time afterwards.
- */
+/** A decoded recording, indexed by time for display. It is built once per recording. */
 import type { Leadership } from "../../../model/kafka/zookeeper/znodes.ts";
 import { KRaftMetadata } from "../../../observe/state/kraft-metadata.ts";
 import { QuorumView } from "../../../observe/state/quorum-view.ts";
@@ -12,10 +9,10 @@ import type { RecordedFact, Recording } from "../recording/format.ts";
 import { keeperLanes, QuorumRoles } from "./quorum-roles.ts";
 import { type Batches, lastAtOrBefore, ReplicaLog } from "./replica-log.ts";
 
-/** Groups of nodes; all others are clients. */
+/** The node groups that are not clients. */
 export const SERVERS: readonly string[] = ["zookeeper", "controller", "broker"];
 
-/** A state that lasts. */
+/** A state that lasts for a time range. */
 export interface Segment {
   readonly from: number;
   to: number;
@@ -23,7 +20,7 @@ export interface Segment {
   readonly label: string;
 }
 
-/** A fault or an outage, on a line that it shares with others. */
+/** A fault or an outage. Several can share a line. */
 export interface FaultBar extends Segment {
   readonly instant: boolean;
 }
@@ -32,15 +29,15 @@ export interface LaneNode {
   readonly id: number;
   readonly name: string;
   readonly group: string;
-  /** down, off, paused; nothing while it runs. */
+  /** When the node was down, powered off or paused. */
   readonly life: Segment[];
-  /** Cut off from others by a fault. */
+  /** When a fault partitioned the node from others. */
   readonly cut: Segment[];
   /** ZooKeeper's role, or the broker's registration. */
   readonly role: Segment[];
 }
 
-/** Something that was committed: when, and in which transaction of the recording. */
+/** A committed value, with its time and transaction. */
 export interface Committed<T> {
   readonly at: number;
   readonly txn: number;
@@ -50,10 +47,10 @@ export interface Committed<T> {
 export interface PartitionLane {
   readonly index: number;
   readonly name: string;
-  /** null: deleted. */
+  /** A null state means that the partition was deleted. */
   readonly states: Committed<Leadership | null>[];
   readonly replicas: ReplicaLog[];
-  /** By node: when it acted as leader, with its epoch. */
+  /** When each node acted as leader, with its epoch. */
   readonly leading: Map<number, Segment[]>;
 }
 
@@ -62,7 +59,7 @@ export interface Sends {
   readonly value: Float64Array;
 }
 
-/** Completions of one producer, by outcome, each sorted by time. */
+/** One producer's completed sends by outcome, sorted by time. */
 export interface ClientLane {
   readonly node: LaneNode;
   readonly ok: number[];
@@ -76,11 +73,11 @@ export class Timeline {
   /** Virtual microseconds. */
   readonly end: number;
   readonly nodes: readonly LaneNode[];
-  /** ZooKeeper servers or controllers, those in a broker's process too. */
+  /** ZooKeeper servers or KRaft controllers, including combined ones. */
   readonly keepers: readonly LaneNode[];
   readonly partitions: readonly PartitionLane[];
   readonly controller: Segment[] = [];
-  /** Broker ids, as committed; null between two controllers. */
+  /** The committed controller's broker ID, or null while there is none. */
   readonly controllers: Committed<number | null>[] = [];
   readonly clients: readonly ClientLane[];
   readonly batches: Batches;
@@ -89,9 +86,9 @@ export class Timeline {
   readonly pollValues: Float64Array;
   readonly transitions: readonly RecordedFact[];
   readonly transitionTimes: Float64Array;
-  /** `time node kind` of each. */
+  /** The key of each state change, as `time node kind`. */
   readonly transitionKeys: ReadonlySet<string>;
-  /** Times of all facts, ascending. */
+  /** The times of all observations, ascending. */
   readonly factTimes: Float64Array;
   readonly appliedAt: Float64Array;
 
@@ -133,12 +130,12 @@ export class Timeline {
     return position < 0 ? "null" : (this.recording.strings[position] ?? "?");
   }
 
-  /** Node number of a broker id. */
+  /** Returns the node for a broker ID. */
   broker(id: number): LaneNode | undefined {
     return this.nodes.find(({ name, group }) => group === "broker" && name === `b${id}`);
   }
 
-  /** The transition before or after a moment, of one node or of all; null at the end. */
+  /** Returns the previous or next state change, optionally of one node, or null if there is none. */
   transitionFrom(at: number, forward: boolean, node: number | null): RecordedFact | null {
     const { transitions } = this;
     let index = lastAtOrBefore(this.transitionTimes, forward ? at : at - 1);
@@ -286,13 +283,13 @@ export class Timeline {
       if (fault.kind !== "partition" && fault.kind !== "clog") continue;
       for (const target of targets) {
         const node = byName.get(target);
-        const label = fault.kind === "clog" ? "held up" : "cut off";
+        const label = fault.kind === "clog" ? "clogged" : "partitioned";
         node?.cut.push({ from, to: to ?? this.end, tone: "cut", label });
       }
     }
   }
 
-  /** Each transaction counts when the first server applies it. */
+  /** A transaction counts as committed when the first server applies it. */
   #walkTxns(): void {
     const { txns, txn: applied } = this.recording.zookeeper;
     let txn = 0;
@@ -311,7 +308,7 @@ export class Timeline {
     }
   }
 
-  /** KRaft: what quorum leaders stated as committed. */
+  /** Follows the metadata that KRaft leaders committed. */
   #walkMetadata(): void {
     const observers = new Observers();
     const none = () => {};
@@ -353,7 +350,7 @@ export class Timeline {
     for (let i = 0; i < polls.node.length; i++) {
       lane(polls.node[i] as number).polled.push(this.polls.at[i] as number);
     }
-    // Applications send and read with clients of their own: what shows of them is what struck them.
+    // Applications use their own clients, so their rows show only the faults that hit them.
     for (const { id, group, life, cut } of this.nodes) {
       const lasted = [...life, ...cut].some(({ from, to }) => to - from > this.end / 100);
       if (!SERVERS.includes(group) && lasted) lane(id);
@@ -366,7 +363,7 @@ export class Timeline {
   }
 }
 
-/** What was in force up to a time or a transaction; null: nothing. */
+/** Returns the value in force at a time or transaction, or null. */
 export function committed<T>(
   list: readonly Committed<T | null>[],
   until: { readonly at: number } | { readonly txn: number },

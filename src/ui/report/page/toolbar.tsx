@@ -1,4 +1,4 @@
-/** Steps through the trial and sets the span: everything also by keyboard. */
+/** The toolbar for stepping and zooming. Every button has a keyboard shortcut. */
 import { useEffect, useState } from "preact/hooks";
 import type { Timeline } from "./timeline.ts";
 import { useView } from "./use-view.ts";
@@ -29,12 +29,12 @@ export function Toolbar({ timeline, view }: ToolbarProps) {
   });
   const last = timeline.transitionFrom(view.cursor + 1, false, view.node);
   return (
-    <div class="toolbar" role="toolbar" aria-label="Steps and span">
+    <div class="toolbar" role="toolbar" aria-label="Step and zoom">
       <span class="group">
-        <button type="button" title="Transition before ( [ )" onClick={() => step(false, false)}>
+        <button type="button" title="Previous transition ( [ )" onClick={() => step(false, false)}>
           « transition
         </button>
-        <button type="button" title="Event before ( , )" onClick={() => step(false, true)}>
+        <button type="button" title="Previous event ( , )" onClick={() => step(false, true)}>
           ‹ event
         </button>
         <button type="button" title="Next event ( . )" onClick={() => step(true, true)}>
@@ -64,14 +64,14 @@ export function Toolbar({ timeline, view }: ToolbarProps) {
       <span class="group">
         <button
           type="button"
-          title="Closer ( + , or Ctrl and wheel )"
+          title="Zoom in ( + , or Ctrl and wheel )"
           onClick={() => view.zoom(0.5)}
         >
           +
         </button>
         <button
           type="button"
-          title="Further off ( - , or Ctrl and wheel )"
+          title="Zoom out ( - , or Ctrl and wheel )"
           onClick={() => view.zoom(2)}
         >
           −
@@ -81,7 +81,7 @@ export function Toolbar({ timeline, view }: ToolbarProps) {
         </button>
         <button
           type="button"
-          title="Lanes over the span of the messages"
+          title="Zoom to the range of the message diagram"
           onClick={() => view.look(view.detail.from, view.detail.to)}
         >
           close-up
@@ -98,10 +98,10 @@ export function Toolbar({ timeline, view }: ToolbarProps) {
   );
 }
 
-/** Milliseconds between two changes of the words while panning: each one costs the page a layout. */
+/** Limits label updates while panning, because each one causes a layout. In milliseconds. */
 const SPAN_EVERY = 150;
 
-/** What the lanes show, of how much. */
+/** Shows the visible time range. */
 function SpanWords({ view }: { readonly view: ViewModel }) {
   const [, redraw] = useState(0);
   useEffect(() => {
@@ -131,14 +131,14 @@ function SpanWords({ view }: { readonly view: ViewModel }) {
   );
 }
 
-/** The messages around the moment that matters, so close that single ones can be told apart. */
+/** Zooms in on the key event, far enough to show individual messages. */
 export function lookClose(timeline: Timeline, view: ViewModel): void {
   const { focus } = timeline.recording;
   view.detail.look(focus.at - 40_000, focus.at + 25_000);
   view.moveTo(focus.at);
 }
 
-/** To the next transition, or the next event of the window; of the chosen node or of all. */
+/** Moves to the next state change or event, optionally of the selected node. */
 export function stepFrom(
   timeline: Timeline,
   view: ViewModel,

@@ -1,8 +1,8 @@
-/** Renders a component anew when what it takes of the view model has changed. */
+/** Rerenders a component when its part of the view model changes. */
 import { useEffect, useState } from "preact/hooks";
 import type { ViewModel } from "./view-model.ts";
 
-/** `key` says, as text, what the component shows. */
+/** `key` returns a string that changes whenever the component's content does. */
 export function useView(view: ViewModel, key: () => string): void {
   const [, set] = useState(key);
   useEffect(() => view.subscribe(() => set(key())), [view]);

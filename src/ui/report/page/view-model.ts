@@ -1,16 +1,15 @@
 /**
- * What is looked at: the span of the lanes, the closer span of the messages, the cursor, what is picked.
+ * The report's view state: time ranges, cursor and selection.
  *
- * Outside of the components, because drawings follow it at every frame: they listen to it and draw,
- * without anything being rendered anew.
+ * It lives outside the components, so that canvases can redraw on every frame without a rerender.
  */
 import type { RecordedWindow } from "../recording/format.ts";
 
-/** A stretch of time that a drawing shows. */
+/** A visible time range. */
 export abstract class Span {
   from: number;
   to: number;
-  /** End of all time. */
+  /** The end of the trial. */
   readonly end: number;
 
   constructor(end: number, from: number, to: number) {
@@ -24,7 +23,7 @@ export abstract class Span {
   abstract changed(): void;
   abstract subscribe(listener: () => void): () => void;
 
-  /** Shows this stretch, as far as there is time. */
+  /** Shows this range, clamped to the trial. */
   look(from: number, to: number): void {
     const span = Math.min(this.end, Math.max(200, to - from));
     const start = Math.max(0, Math.min(this.end - span, from));
@@ -48,7 +47,7 @@ export abstract class Span {
   }
 }
 
-/** So much before and after the cursor is shown of the messages at first. */
+/** The initial range of the message diagram, around the cursor. */
 const BEFORE = 40_000;
 const AFTER = 25_000;
 const LONG = 150_000_000;
@@ -57,18 +56,18 @@ const MINUTE = 60_000_000;
 export class ViewModel extends Span {
   #cursor: number;
   partition: number;
-  /** Offset whose life is followed; null: none. */
+  /** The offset being traced, or null. */
   offset: number | null = null;
-  /** Message of the window that is picked, and the one under the pointer. */
+  /** The selected message and the hovered one. */
   message: number | null = null;
   hovered: number | null = null;
-  /** Node whose events are stepped through; null: all. */
+  /** The node to step through, or null for all nodes. */
   node: number | null = null;
-  /** Where each node's causal past of the finding ends; null: not shown. */
+  /** The end of each node's causal past, or null if it is not highlighted. */
   past: readonly number[] | null = null;
-  /** Messages and observations that are at hand. */
+  /** The loaded messages and observations. */
   window: RecordedWindow;
-  /** What the diagram of messages shows. */
+  /** The range of the message diagram. */
   readonly detail: Detail;
   readonly #listeners = new Set<() => void>();
   #scheduled = false;
@@ -80,7 +79,7 @@ export class ViewModel extends Span {
     this.window = window;
     this.detail = new Detail(this, end);
     this.detail.look(cursor - BEFORE, cursor + AFTER);
-    // Of a long trial, the minute that matters.
+    // A long trial opens on the minute around the key event.
     if (end > LONG) this.look(cursor - MINUTE, cursor + MINUTE / 2);
   }
 
@@ -88,7 +87,7 @@ export class ViewModel extends Span {
     return this.#cursor;
   }
 
-  /** Calls back once per frame in which something changed, until the returned function is called. */
+  /** Calls the listener once per frame with changes. Returns a function that unsubscribes. */
   subscribe(listener: () => void): () => void {
     this.#listeners.add(listener);
     return () => this.#listeners.delete(listener);
@@ -103,7 +102,7 @@ export class ViewModel extends Span {
     });
   }
 
-  /** Moves the cursor and, where it would be out of sight, the spans. */
+  /** Moves the cursor, and scrolls the ranges to keep it visible. */
   moveTo(at: number): void {
     this.#cursor = Math.max(0, Math.min(this.end, at));
     for (const span of [this, this.detail]) {
@@ -124,7 +123,7 @@ export class ViewModel extends Span {
   }
 }
 
-/** The span of the messages; shares everything else with the view model that it belongs to. */
+/** The range of the message diagram. Everything else is shared with its view model. */
 export class Detail extends Span {
   readonly #owner: ViewModel;
 

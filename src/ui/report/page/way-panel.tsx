@@ -1,4 +1,4 @@
-/** Choose an offset and see its life across replicas and clients. */
+/** The panel that traces one offset across replicas and clients. */
 import { useMemo } from "preact/hooks";
 import { recordWay } from "./record-way.ts";
 import type { Timeline } from "./timeline.ts";
@@ -51,7 +51,7 @@ export function WayPanel({ timeline, view }: { timeline: Timeline; view: ViewMod
           </thead>
           <tbody>
             {steps.map((step, i) => (
-              // The same may happen twice at one time: the place is the identity.
+              // Identical steps can occur at the same time, so use the index as the key.
               <tr key={i} class={step.at <= view.cursor ? "" : "later"}>
                 <td>
                   <button type="button" class="link" onClick={() => view.moveTo(step.at)}>

@@ -1,16 +1,13 @@
-/** Times and numbers as the page writes them. */
+/** Formats times and numbers for the page. */
 export { grouped, plural } from "../../../util/numbers.ts";
 
-/**
- * Seconds with as many digits as the span of sight makes sensible. Cut off and not rounded, as on the
- * command line: a moment has one name.
- */
+/** Formats a time in seconds. It truncates instead of rounding, to match the command line. */
 export function seconds(micros: number, digits = 6): string {
   const whole = Math.floor(micros / 10 ** (6 - digits));
   return `${(whole / 10 ** digits).toFixed(digits)} s`;
 }
 
-/** Digits after the point that tell pixels apart in a span of so many microseconds. */
+/** Returns the number of decimals needed to distinguish pixels in a range of microseconds. */
 export function digitsFor(span: number): number {
   if (span > 20e6) return 1;
   if (span > 2e6) return 2;

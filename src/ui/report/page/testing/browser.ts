@@ -1,4 +1,4 @@
-/** Finds a browser for tests and benchmarks of the page, and opens reports in it. */
+/** Finds and launches a browser for the page's tests and benchmarks. */
 import { existsSync } from "node:fs";
 import { type Browser, chromium } from "playwright-core";
 
@@ -17,7 +17,7 @@ export const INSTALL =
   "no browser for the tests of the reports: install Chromium (Debian, Ubuntu: apt-get install chromium) " +
   "or name one in KAFKA_TRIAL_BROWSER";
 
-/** Path of a browser; null when there is none. */
+/** Returns the path of a browser, or null. */
 export function findBrowser(): string | null {
   const named = process.env["KAFKA_TRIAL_BROWSER"];
   if (named !== undefined && named !== "") return existsSync(named) ? named : null;
