@@ -2,7 +2,10 @@
  * Accumulates a campaign's results. Example trials are chosen by scenario and seed rather than by arrival,
  * so the summary does not depend on the order in which workers finish.
  */
+
+import { GOALS } from "../checks/goal-descriptions.ts";
 import type { KnownBug } from "../checks/waivers/known-bugs.ts";
+import { waiversOf } from "../checks/waivers/table.ts";
 import type { Loss } from "../trial/losses.ts";
 import {
   knownBugsOf,
@@ -11,11 +14,9 @@ import {
   type StatusCounts,
   worstStatus,
 } from "../trial/status.ts";
-import { CoverageSum } from "./coverage-sum.ts";
-import { GOALS } from "../checks/goal-descriptions.ts";
-import { waiversOf } from "../checks/waivers/table.ts";
 import type { CampaignEnd } from "./campaign.ts";
 import type { Canary } from "./canary.ts";
+import { CoverageSum } from "./coverage-sum.ts";
 import { OutcomeSum } from "./outcome-sum.ts";
 import { isFailure, isNondeterministic, type TrialSummary } from "./task.ts";
 

@@ -5,14 +5,13 @@
  */
 import type { GroupAccount } from "../checks/group-accounts.ts";
 import type { Override } from "../scenario/overrides.ts";
-import type { Outcome } from "../trial/outcome/outcome.ts";
-import type { OutsideFinding, ReportedFinding, Verdict } from "../trial/result.ts";
-import type { ScenarioSource } from "./library.ts";
-import type { Cut, CutTask } from "./shrink-job.ts";
-
 import type { Coverage } from "../trial/coverage.ts";
 import type { Loss } from "../trial/losses.ts";
+import type { Outcome } from "../trial/outcome/outcome.ts";
+import type { OutsideFinding, ReportedFinding, Verdict } from "../trial/result.ts";
 import type { Status } from "../trial/status.ts";
+import type { ScenarioSource } from "./library.ts";
+import type { Cut, CutTask } from "./shrink-job.ts";
 
 export interface SeedTask {
   readonly seed: string;

@@ -1,5 +1,5 @@
 /** Registers `trial kafka`, which passes its arguments to a Kafka tool, and `trial rest`. */
-import { type Registrar } from "./registrar.ts";
+import type { Registrar } from "./registrar.ts";
 import type { RestCommandOptions } from "./rest-command.ts";
 
 export function registerKafkaTools({ command, end, io }: Registrar): void {

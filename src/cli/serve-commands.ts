@@ -1,11 +1,11 @@
 /** Registers the commands that serve a cluster to real clients. */
 import {
+  CONFIG_HELP,
   KAFKA_HELP,
   MODE_HELP,
   type Registrar,
   repeated,
   SET_HELP,
-  CONFIG_HELP,
   VARIANT_HELP,
 } from "./registrar.ts";
 import type { FaultCommandOptions, ServeCommandOptions } from "./serve-command.ts";

@@ -156,7 +156,7 @@ export class FaultInjector {
     const faults = this.applied.map(({ fault }) => fault);
     const pending = this.#due.filter(({ fault }) => fault !== null).sort(earlierFirst);
     for (const { fault } of pending) faults.push(fault as Fault);
-        faults.push(...this.#dropped, ...this.#expansions);
+    faults.push(...this.#dropped, ...this.#expansions);
     return { faults };
   }
 
@@ -208,7 +208,8 @@ export class FaultInjector {
       for (const explicit of makeExplicit(fault, finder)) this.#enact(explicit, origin);
       return;
     }
-        if (series.every(({ at }) => at > this.#world.now)) this.#expansions.push({ ...fault, target: "none" });
+    if (series.every(({ at }) => at > this.#world.now))
+      this.#expansions.push({ ...fault, target: "none" });
     for (const single of series) {
       if (single.at <= this.#world.now) this.#begin(single, origin);
       else this.#enter({ time: single.at, order: this.#order++, fault: single, active: null });

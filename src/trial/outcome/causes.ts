@@ -243,7 +243,8 @@ function leaderless(isr: readonly number[], at: Micros, watch: ClusterWatch): st
   if (isr.length === 0) return "no leader: the ISR was empty";
   const running = isr.filter((id) => watch.machineAt(brokerName(id), at) === "running");
   const state = watch.isRegistered(running[0] ?? -1, at) ? "not elected yet" : "not registered";
-  if (running.length > 0) return `no leader: ${was(running, state, ", in the ISR, was running but")}`;
+  if (running.length > 0)
+    return `no leader: ${was(running, state, ", in the ISR, was running but")}`;
   return `no leader: ${was(isr, "down", ", the last in the ISR,")}`;
 }
 

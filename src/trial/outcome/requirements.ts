@@ -1,10 +1,10 @@
 /** The user's requirements for a trial, from `expect:` in the scenario and from `--fail-on`. */
 import type { Expected } from "../../scenario/scenario.ts";
 import { formatTime, type Micros, parseDuration } from "../../sim/index.ts";
-import type { TrialResult } from "../result.ts";
 import { plural } from "../../util/numbers.ts";
-import { briefly } from "../summary/format-outcome.ts";
+import type { TrialResult } from "../result.ts";
 import { knownBugsOf } from "../status.ts";
+import { briefly } from "../summary/format-outcome.ts";
 import type { Outcome } from "./outcome.ts";
 
 /** A condition that fails the run. */

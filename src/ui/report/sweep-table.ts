@@ -3,8 +3,8 @@ import type { OutcomeSummary } from "../../campaign/outcome-sum.ts";
 import type { Alternative, SweepSums } from "../../campaign/sweep.ts";
 import type { ToolVersion } from "../../trial/failure-file.ts";
 import type { Latency } from "../../trial/outcome/outcome.ts";
-import { grouped, plural } from "../../util/numbers.ts";
 import { briefly } from "../../trial/summary/format-outcome.ts";
+import { grouped, plural } from "../../util/numbers.ts";
 import { runCommand } from "./terminal/commands.ts";
 
 /** The data for the comparison page. */

@@ -4,10 +4,9 @@ import type { CampaignSummary } from "../../../campaign/summary.ts";
 import { planToJson } from "../../../faults/schema.ts";
 import type { ToolVersion } from "../../../trial/failure-file.ts";
 import type { TrialResult } from "../../../trial/result.ts";
-import type { Difference } from "../../../trial/verify.ts";
-
 import { knownBugsOf, worstStatus } from "../../../trial/status.ts";
 import { headlineOf } from "../../../trial/summary/headline.ts";
+import type { Difference } from "../../../trial/verify.ts";
 import { campaignOutcome } from "../campaign-outcome.ts";
 
 export interface RunExtras {
