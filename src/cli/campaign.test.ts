@@ -101,7 +101,7 @@ test("a pattern matches shipped scenarios or files, and a miss suggests the near
   const shipped = await folder.trial("campaign", "jepson*", "--seeds", "1");
   expect(shipped).toMatchObject({
     code: 64,
-    err: 'error: no scenario matches "jepson*". The nearest is "jepsen-2013".\n',
+    err: 'error: no scenario matches "jepson*". Did you mean "jepsen-2013"?\n',
   });
 });
 

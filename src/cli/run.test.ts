@@ -141,7 +141,7 @@ describe("a trial with findings", () => {
     const { out } = await folder.trial("run", "jepsen-2013", "--seed", "7", "--json");
     const { outside } = JSON.parse(out) as { outside: { clause: string; because: string }[] };
     const loss = outside.find(({ clause }) => clause === "C-8");
-    expect(loss?.because).toMatch(/unclean election is enabled/);
+    expect(loss?.because).toMatch(/unclean election was enabled/);
   });
 });
 
