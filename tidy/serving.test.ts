@@ -84,6 +84,6 @@ test("a served cluster handles faults, command-line tools and HTTP requests, and
   }
   expect(await rest.end("SIGTERM")).toBe(0);
   expect(await cluster.end("SIGINT")).toBe(0);
-  await cluster.reported(/^HELD/m);
+  await cluster.reported(/^PASSED/m);
   await cluster.reported(/Replay +npx trial replay \S+/);
 });

@@ -46,7 +46,7 @@ test("an unwritable store does not change the verdict, and shrink then prints it
   const shrink = `shrink${VIOLATED.slice(3)} --budget 1s`;
   const shrunk = await other.trial(...shrink.split(" "));
   expect(shrunk.code).toBe(0);
-  expect(shrunk.out).toMatch(/^SCENARIO {2}could not be kept, so here it is\n[\s\S]*^name: /m);
+  expect(shrunk.out).toMatch(/^SCENARIO {2}\(could not be saved\)\n[\s\S]*^name: /m);
   other.remove();
 });
 

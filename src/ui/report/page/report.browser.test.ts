@@ -93,6 +93,13 @@ describe.runIf(present)("the report of a trial", () => {
   const text = (page: Page, selector: string) => page.locator(selector).innerText();
   const cursor = async (page: Page) => parseFloat(await text(page, ".now .time"));
 
+  /** Moves the cursor of bad.html to the later finding at which the replicas' logs differ. */
+  async function goToDivergence(page: Page): Promise<void> {
+    await page.click(".further summary");
+    await page.locator(".evidence", { hasText: "LogMatching" }).first().locator(".at").click();
+    await page.waitForSelector(".cell.differs");
+  }
+
   it("settings side by side: the answer, a table, and a line of latencies for each", async () => {
     const page = await open("sweep.html");
     expect(await text(page, "h1")).toMatch(/^Nothing lost under any of these settings/);
@@ -101,32 +108,36 @@ describe.runIf(present)("the report of a trial", () => {
     expect(await text(page, ".latency .legend")).toMatch(/acks=1\s+acks=all/);
   });
 
-  it("opens at the violation and says what was broken, with the commands to paste", async () => {
+  it("opens at the violation and shows the guarantee, with the commands to paste", async () => {
     const page = await open("bad.html");
     expect(await text(page, ".badge")).toBe("VIOLATED");
-    expect(await text(page, "h1")).toContain("equal up to it");
-    expect(await text(page, ".guarantee")).toContain("Inside the guarantee");
-    const at = parseFloat(await text(page, ".claim > .evidence .at"));
+    const [, time = ""] =
+      /^FollowerReconcilesFirst failed at (\S+)s/.exec(await text(page, "h1")) ?? [];
+    expect(await text(page, ".claim .summary")).toMatch(
+      /Guarantee\s+\S.*\s+Observed\s+.*divergence/,
+    );
+    const at = parseFloat(time);
     expect(await cursor(page)).toBeCloseTo(at, 2);
     expect(await text(page, ".commands")).toContain(
       "npx trial run jepsen-2013 --seed 1 --variant no-truncation",
     );
-    // The logs of the replicas differ where the evidence says so.
+    await goToDivergence(page);
     expect(await page.locator(".cell.differs").count()).toBeGreaterThan(3);
     await page.close();
   });
 
-  it("says under which clause a loss is outside the guarantee", async () => {
+  it("names the waiver of an expected loss", async () => {
     const page = await open("outside.html");
-    expect(await text(page, ".guarantee")).toContain("Outside the guarantee, C-8");
+    expect(await text(page, ".badge")).toBe("EXPECTED");
+    expect(await text(page, ".claim .summary")).toMatch(/Cause\s+unclean-election\s\(C-8\)/);
     await page.close();
   });
 
-  it("tells what a check of one's own found first, and that Kafka has no part in it", async () => {
+  it("leads with a custom check's message, and does not blame a Kafka guarantee", async () => {
     const page = await open("own.html");
-    expect(await text(page, ".claim > .evidence")).toContain("o1 was never sent");
-    expect(await text(page, ".guarantee")).toContain("A check of your own.");
-    expect(await text(page, ".guarantee + .answer")).toContain("Nothing lost");
+    expect(await text(page, "h1")).toContain("o1 was never sent");
+    expect(await text(page, ".claim .summary")).toContain("Your check");
+    expect(await text(page, ".claim")).not.toMatch(/Guarantee|Lost|were lost/);
     await page.close();
   });
 
@@ -200,6 +211,7 @@ describe.runIf(present)("the report of a trial", () => {
 
   it("steps by transition and by event, of one node or of all, and shows the state there", async () => {
     const page = await open("bad.html");
+    await goToDivergence(page);
     const start = await cursor(page);
     await page.click("text=« transition");
     await page.waitForFunction(
@@ -236,6 +248,7 @@ describe.runIf(present)("the report of a trial", () => {
 
   it("tells a record's way, and that two records were at one offset", async () => {
     const page = await open("bad.html");
+    await goToDivergence(page);
     await page.click(".offset >> text=250");
     expect(await text(page, ".way")).toContain("different records were at this offset");
     expect(await text(page, ".steps")).toContain("acknowledged, offset 250");
@@ -250,7 +263,7 @@ describe.runIf(present)("the report of a trial", () => {
     const page = await open("bad.html");
     await page.click("#tab-cause");
     const words = await text(page, ".steps-list");
-    for (const cause of ["partition b", "killed", "leads epoch 1", "finding"]) {
+    for (const cause of ["partition b", "kill b", "leads epoch 1", "finding"]) {
       expect(words).toContain(cause);
     }
     await page.close();
@@ -298,7 +311,7 @@ describe.runIf(present)("the report of a trial", () => {
       return shown !== null && shown.getAttribute("data-fingerprint") !== old;
     }, fingerprint);
     // Never cut off, the leader shrinks no ISR: nothing is lost.
-    expect(await text(page, "#outcome .answer")).toContain("Nothing lost");
+    expect(await text(page, "#outcome")).toMatch(/none (of .* was )?lost/);
     await page.fill("#run-set", "min.insync.replica=2");
     await page.click("#run-set-add");
     await page.click("#run-again");
@@ -394,18 +407,20 @@ describe.runIf(present)("the report of a trial", () => {
     const { err } = await folder.trial("campaign", "jepsen-2013", ...words, "--report", "all.html");
     expect(err).not.toContain("error");
     const page = await open("all.html");
-    expect(await text(page, "h1")).toContain("2 of 2 trials violated a claim");
-    expect(await text(page, ".failures")).toMatch(/LogMatching in jepsen-2013, 2 trials/);
+    expect(await text(page, "h1")).toContain("2 of 2 trials violated a guarantee");
+    expect(await text(page, ".failures")).toMatch(
+      /FollowerReconcilesFirst in jepsen-2013, 2 trials/,
+    );
     await page.getByRole("link", { name: "Report of seed 2" }).click();
     await page.waitForFunction(() => /LogMatching/.test(document.body.textContent ?? ""));
     expect(await text(page, ".badge")).toBe("VIOLATED");
     await page.close();
   });
 
-  it("says what is wrong with a page that carries nothing", async () => {
+  it("says what is wrong with a page that contains no trial", async () => {
     writeFileSync(join(folder.path, "empty.html"), readFileSync(join(pages, "report.html")));
     const page = await open("empty.html");
-    expect(await text(page, "#root")).toContain("carries no trial");
+    expect(await text(page, "#root")).toContain("contains no trial");
     await page.close();
   });
 });
