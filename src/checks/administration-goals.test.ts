@@ -8,7 +8,7 @@ const PLACE = { topic: "orders", partition: 0 } as const;
 
 function track() {
   const stream = new Stream();
-  const goals = new GoalTracker(stream.observers, stream.invariants.ghost);
+  const goals = new GoalTracker(stream.observers, stream.invariants.shadow);
   /** Returns the goals newly reached by `act`, in the order of GOALS. */
   const newGoals = (act: () => unknown): GoalName[] => {
     const before = goals.reached().map(({ name }) => name);

@@ -9,8 +9,8 @@ import type { ClientObservation } from "../model/clients/observations.ts";
 import type { KafkaObservation, ReassignmentStarted } from "../model/kafka/observations.ts";
 import type { Micros, NodeObservation, Observers } from "../sim/index.ts";
 import type { GoalName } from "./goal-descriptions.ts";
-import type { KafkaGhost } from "./invariants/kafka-shadow.ts";
-import type { PartitionGhost } from "./invariants/partition-shadow.ts";
+import type { KafkaShadow } from "./invariants/kafka-shadow.ts";
+import type { PartitionShadow } from "./invariants/partition-shadow.ts";
 
 export type Reach = (name: GoalName, at: Micros) => void;
 
@@ -27,15 +27,15 @@ interface AdminEnded {
   readonly error: string | null;
 }
 
-export function watchAdministration(observers: Observers, ghost: KafkaGhost, reach: Reach): void {
-  watchReassignments(observers, ghost, reach);
-  watchTopics(observers, ghost, reach);
-  watchElectionsAndSettings(observers, ghost, reach);
-  watchLastReplicas(ghost, reach);
-  watchLogs(observers, ghost, reach);
+export function watchAdministration(observers: Observers, shadow: KafkaShadow, reach: Reach): void {
+  watchReassignments(observers, shadow, reach);
+  watchTopics(observers, shadow, reach);
+  watchElectionsAndSettings(observers, shadow, reach);
+  watchLastReplicas(shadow, reach);
+  watchLogs(observers, shadow, reach);
 }
 
-function watchReassignments(observers: Observers, ghost: KafkaGhost, reach: Reach): void {
+function watchReassignments(observers: Observers, shadow: KafkaShadow, reach: Reach): void {
   /** The ongoing reassignments, by partition. */
   const running = new Map<string, ReassignmentStarted>();
   observers.on<ReassignmentStarted>("ReassignmentStarted", (o, _node, at) => {
@@ -59,7 +59,7 @@ function watchReassignments(observers: Observers, ghost: KafkaGhost, reach: Reac
   });
   const down = (_o: NodeObservation, node: number, at: Micros) => {
     for (const { addingReplicas } of running.values()) {
-      if (addingReplicas.some((id) => ghost.nodes.get(id) === node)) {
+      if (addingReplicas.some((id) => shadow.nodes.get(id) === node)) {
         reach("added replica failed during its reassignment", at);
       }
     }
@@ -67,7 +67,7 @@ function watchReassignments(observers: Observers, ghost: KafkaGhost, reach: Reac
   for (const kind of ["NodeKilled", "NodePoweredOff"] as const) observers.on(kind, down);
 }
 
-function watchTopics(observers: Observers, ghost: KafkaGhost, reach: Reach): void {
+function watchTopics(observers: Observers, shadow: KafkaShadow, reach: Reach): void {
   observers.on<Of<"TopicDeletionIneligible">>("TopicDeletionIneligible", (o, _node, at) => {
     if (o.reason === "offline replica") reach("topic deletion waited for a broker", at);
   });
@@ -77,14 +77,14 @@ function watchTopics(observers: Observers, ghost: KafkaGhost, reach: Reach): voi
     if (known !== undefined && known !== o.topicId) reach("deleted topic was created again", at);
     ids.set(o.topic, o.topicId);
   });
-  ghost.onStateWritten((partition, { before, at }) => {
+  shadow.onStateWritten((partition, { before, at }) => {
     if (before !== null || partition.partition === 0) return;
-    const first = ghost.partition(partition.topic, 0);
+    const first = shadow.partition(partition.topic, 0);
     if (first.committed.end > 0) reach("partitions added under load", at);
   });
 }
 
-function watchElectionsAndSettings(observers: Observers, ghost: KafkaGhost, reach: Reach): void {
+function watchElectionsAndSettings(observers: Observers, shadow: KafkaShadow, reach: Reach): void {
   /** Brokers whose new configuration takes effect at their next start. */
   const reconfigured = new Set<number>();
   observers.on<AdminEnded>("AdminEnded", ({ operation, error }, _node, at) => {
@@ -107,7 +107,7 @@ function watchElectionsAndSettings(observers: Observers, ghost: KafkaGhost, reac
   });
   observers.on<Of<"TopicConfigApplied">>("TopicConfigApplied", (o, _node, at) => {
     reach("topic settings changed at run time", at);
-    for (const partition of ghost.partitions) {
+    for (const partition of shadow.partitions) {
       const { topic, state } = partition;
       if (topic !== o.topic || state === null || state.leader < 0) continue;
       if (state.isr.length < o.minInsyncReplicas) {
@@ -115,14 +115,14 @@ function watchElectionsAndSettings(observers: Observers, ghost: KafkaGhost, reac
       }
     }
   });
-  ghost.onStateWritten((_partition, { byController, at }) => {
+  shadow.onStateWritten((_partition, { byController, at }) => {
     if (!byController) reach("leader wrote its ISR itself", at);
   });
 }
 
 /** Watches single-member ISRs as their last replica fails and returns [CTL-51]. */
-function watchLastReplicas(ghost: KafkaGhost, reach: Reach): void {
-  ghost.onStateWritten((_partition, { state, previous, at }) => {
+function watchLastReplicas(shadow: KafkaShadow, reach: Reach): void {
+  shadow.onStateWritten((_partition, { state, previous, at }) => {
     if (previous === null || previous.isr.length !== 1 || state.isr.length !== 1) return;
     if (previous.leader >= 0 && state.leader === -1) reach("last replica of the ISR failed", at);
     const back = previous.leader === -1 && state.leader === previous.isr[0];
@@ -130,25 +130,25 @@ function watchLastReplicas(ghost: KafkaGhost, reach: Reach): void {
   });
 }
 
-function watchLogs(observers: Observers, ghost: KafkaGhost, reach: Reach): void {
+function watchLogs(observers: Observers, shadow: KafkaShadow, reach: Reach): void {
   observers.on<Of<"LogStartMoved">>("LogStartMoved", (o, _node, at) => {
     const { reason } = o;
     if (reason !== "retention" && reason !== "deleteRecords") return;
-    const partition = ghost.partition(o.topic, o.partition);
+    const partition = shadow.partition(o.topic, o.partition);
     if (partition.newestLeader?.broker !== o.broker) return;
     if (!isBehind(partition, o.logStartOffset)) return;
     if (reason === "retention") reach("retention passed a follower", at);
     else reach("records were deleted that a follower lacked", at);
   });
   observers.on<Of<"LogLoaded">>("LogLoaded", (o, _node, at) => {
-    const { shortenings } = ghost.partition(o.topic, o.partition).replica(o.broker);
+    const { shortenings } = shadow.partition(o.topic, o.partition).replica(o.broker);
     const last = shortenings[shortenings.length - 1];
     const lost = last?.kind === "lost" && last.at === at;
     if (lost && o.logEndOffset === 0) reach("broker came back with an empty log", at);
   });
   observers.on<Of<"LogDirectoryFailed">>("LogDirectoryFailed", (o, _node, at) => {
     if (o.remaining === 0) reach("broker lost its last log directory", at);
-    else if (ghost.partitions.some(({ state }) => state?.leader === o.broker)) {
+    else if (shadow.partitions.some(({ state }) => state?.leader === o.broker)) {
       reach("leader lost one of its log directories", at);
     }
   });
@@ -161,7 +161,7 @@ function watchLogs(observers: Observers, ghost: KafkaGhost, reach: Reach): void 
 }
 
 /** True if an assigned replica has not yet replicated all of the deleted records. */
-function isBehind(partition: PartitionGhost, logStartOffset: number): boolean {
+function isBehind(partition: PartitionShadow, logStartOffset: number): boolean {
   return (partition.assigned ?? []).some((broker) => {
     const replica = partition.replicas[broker];
     return replica !== undefined && replica.log.end < logStartOffset;

@@ -40,7 +40,7 @@ describe("the catalogue", () => {
 describe("goals", () => {
   const track = () => {
     const stream = new Stream();
-    return { stream, goals: new GoalTracker(stream.observers, stream.invariants.ghost) };
+    return { stream, goals: new GoalTracker(stream.observers, stream.invariants.shadow) };
   };
   const names = (goals: GoalTracker) => goals.reached().map(({ name }) => name);
 

@@ -14,8 +14,8 @@ import type { Micros, NodeObservation, Observers } from "../sim/index.ts";
 import { watchAdministration } from "./administration-goals.ts";
 import { GOALS, type GoalName } from "./goal-descriptions.ts";
 import { watchGroupGoals } from "./group-goals.ts";
-import type { KafkaGhost } from "./invariants/kafka-shadow.ts";
-import { isRealLoss, type PartitionGhost } from "./invariants/partition-shadow.ts";
+import type { KafkaShadow } from "./invariants/kafka-shadow.ts";
+import { isRealLoss, type PartitionShadow } from "./invariants/partition-shadow.ts";
 
 export { GOALS, type GoalName } from "./goal-descriptions.ts";
 
@@ -33,16 +33,16 @@ export class GoalTracker {
    * The shadow state must belong to the attached invariants, which have to subscribe before this
    * does.
    */
-  constructor(observers: Observers, ghost: KafkaGhost) {
-    this.#watchElections(ghost);
-    this.#watchReplicas(observers, ghost);
-    this.#watchProduce(observers, ghost);
+  constructor(observers: Observers, shadow: KafkaShadow) {
+    this.#watchElections(shadow);
+    this.#watchReplicas(observers, shadow);
+    this.#watchProduce(observers, shadow);
     this.#watchControllers(observers);
     this.#watchZooKeeper(observers);
     this.#watchClients(observers);
     this.#watchNodes(observers);
     const reach = (name: GoalName, at: Micros) => this.#reach(name, at);
-    watchAdministration(observers, ghost, reach);
+    watchAdministration(observers, shadow, reach);
     watchGroupGoals(observers, reach);
   }
 
@@ -65,8 +65,8 @@ export class GoalTracker {
     if (!this.#reached.has(name)) this.#reached.set(name, at);
   }
 
-  #watchElections(ghost: KafkaGhost): void {
-    ghost.onStateWritten((partition, { state, previous, at }) => {
+  #watchElections(shadow: KafkaShadow): void {
+    shadow.onStateWritten((partition, { state, previous, at }) => {
       if (previous === null) return;
       const { isr } = state;
       if (state.leader === -1) this.#reach("partition went offline", at);
@@ -87,14 +87,14 @@ export class GoalTracker {
         this.#reach("leader epoch raised under the same leader", at);
       }
     });
-    ghost.onLoss((partition, loss) => {
+    shadow.onLoss((partition, loss) => {
       if (isRealLoss(partition, loss)) this.#reach("committed record lost", loss.at);
     });
   }
 
-  #watchReplicas(observers: Observers, ghost: KafkaGhost): void {
+  #watchReplicas(observers: Observers, shadow: KafkaShadow): void {
     observers.on<Of<"BecameLeader">>("BecameLeader", (o, _node, at) => {
-      const { committed } = ghost.partition(o.topic, o.partition);
+      const { committed } = shadow.partition(o.topic, o.partition);
       if (o.highWatermark < committed.highWatermark) {
         this.#reach("high watermark of a new leader was behind", at);
       }
@@ -106,7 +106,7 @@ export class GoalTracker {
     });
     observers.on<Of<"LogLoaded">>("LogLoaded", (o, _node, at) => {
       if (o.droppedBatches > 0) this.#reach("log recovery dropped batches", at);
-      const { shortenings } = ghost.partition(o.topic, o.partition).replica(o.broker);
+      const { shortenings } = shadow.partition(o.topic, o.partition).replica(o.broker);
       const last = shortenings[shortenings.length - 1];
       if (last?.kind === "lost" && last.at === at) this.#reach("broker came back with less", at);
     });
@@ -118,7 +118,7 @@ export class GoalTracker {
         if (o.batch.cleaned !== null) this.#reach("follower copied a compacted log", at);
         return;
       }
-      const { state } = ghost.partition(o.topic, o.partition);
+      const { state } = shadow.partition(o.topic, o.partition);
       if (state !== null && o.leaderEpoch < state.leaderEpoch && state.leader !== o.broker) {
         this.#reach("zombie leader appended", at);
       }
@@ -130,14 +130,14 @@ export class GoalTracker {
       this.#reach("retention deleted records", at);
     });
     observers.on<Of<"IsrProposed">>("IsrProposed", (o, _node, at) => {
-      const { state } = ghost.partition(o.topic, o.partition);
+      const { state } = shadow.partition(o.topic, o.partition);
       if (state !== null && o.partitionEpoch < state.version) {
         this.#reach("ISR proposed on an old partition epoch", at);
       }
     });
   }
 
-  #watchProduce(observers: Observers, ghost: KafkaGhost): void {
+  #watchProduce(observers: Observers, shadow: KafkaShadow): void {
     observers.on<Of<"ProduceAnswered">>("ProduceAnswered", (o, _node, at) => {
       if (o.errorCode === NOT_ENOUGH_REPLICAS) {
         this.#reach("produce refused with NOT_ENOUGH_REPLICAS", at);
@@ -147,7 +147,7 @@ export class GoalTracker {
         this.#reach("produce timed out at the broker", at);
       } else if (o.errorCode === 0 && o.acks === -1 && o.baseOffset >= 0) {
         // A second acknowledgment for the same batch means that a retry was deduplicated [PID-2].
-        const partition = ghost.partition(o.topic, o.partition);
+        const partition = shadow.partition(o.topic, o.partition);
         const batch = partition.replica(o.broker).log.batchAt(o.baseOffset);
         if (batch === null || batch.producerId < 0) return;
         if (this.#answered(partition, o.baseOffset)) {
@@ -156,7 +156,7 @@ export class GoalTracker {
       }
     });
     observers.on<Of<"FetchServed">>("FetchServed", (o, _node, at) => {
-      const { state } = ghost.partition(o.topic, o.partition);
+      const { state } = shadow.partition(o.topic, o.partition);
       if (o.isLeader && state !== null && o.leaderEpoch < state.leaderEpoch) {
         if (state.leader !== o.broker) this.#reach("zombie leader served a read", at);
       }
@@ -164,8 +164,8 @@ export class GoalTracker {
   }
 
   /** Recently acknowledged base offsets by partition; enough to see a retry. */
-  readonly #recent = new Map<PartitionGhost, number[]>();
-  #answered(partition: PartitionGhost, baseOffset: number): boolean {
+  readonly #recent = new Map<PartitionShadow, number[]>();
+  #answered(partition: PartitionShadow, baseOffset: number): boolean {
     let recent = this.#recent.get(partition);
     if (recent === undefined) {
       recent = [];

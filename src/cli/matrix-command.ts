@@ -13,7 +13,7 @@ import {
   measureLosses,
   measureMatrix,
 } from "../validate/claims/matrix.ts";
-import { cellWords, clausesOf, electionWords } from "../validate/claims/matrix-labels.ts";
+import { cellLabel, clausesOf, electionLabel } from "../validate/claims/matrix-labels.ts";
 import {
   type Measured,
   type MeasuredCell,
@@ -73,7 +73,7 @@ function matrixLines(matrix: MeasuredCells, kafka: string, colors: Paint): strin
   for (const row of MATRIX_ROWS) {
     const cells = cellsOf(row).map((cell) => painted(matrix.cells[cellName(cell)], colors));
     const { acks, replicationFactor, minInsyncReplicas } = row;
-    table.push([acks, replicationFactor, minInsyncReplicas, electionWords(row), ...cells]);
+    table.push([acks, replicationFactor, minInsyncReplicas, electionLabel(row), ...cells]);
   }
   const title = `DURABILITY  does Kafka ${kafka} lose an acknowledged record?   build ${matrix.build}`;
   return linesAround(title, matrix, table);
@@ -118,7 +118,7 @@ function planesLines(planes: Measured["planes"], colors: Paint): string[] {
   const table = tableOf(["acks", "min\nISR", "unclean", "failure", ...heads]);
   for (const row of PLANE_ROWS) {
     const cells = planeCellsOf(row).map(({ name }) => painted(planes.cells[name], colors));
-    table.push([row.acks, row.minInsyncReplicas, electionWords(row), row.words, ...cells]);
+    table.push([row.acks, row.minInsyncReplicas, electionLabel(row), row.words, ...cells]);
   }
   const title = `DURABILITY BY CONTROL PLANE  with three replicas   build ${planes.build}`;
   return linesAround(title, planes, table);
@@ -139,7 +139,7 @@ function tableOf(head: string[]): Table.Table {
 }
 
 function painted(cell: MeasuredCell | undefined, colors: Paint): string {
-  const text = cellWords(cell).replace(/, 1 of \d+/, "");
+  const text = cellLabel(cell).replace(/, 1 of \d+/, "");
   return text === "ok" ? colors.green("ok") : colors.yellow(text);
 }
 

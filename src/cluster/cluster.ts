@@ -11,7 +11,7 @@ import {
   type ClusterFacts,
   type InvariantSet,
 } from "../checks/invariants/index.ts";
-import { KafkaGhost } from "../checks/invariants/kafka-shadow.ts";
+import { KafkaShadow } from "../checks/invariants/kafka-shadow.ts";
 import { Waivers } from "../checks/waivers/waivers.ts";
 import type { ClusterAddresses } from "../model/clients/api.ts";
 import type { BrokerConfig } from "../model/kafka/config.ts";
@@ -89,7 +89,7 @@ export class Cluster implements ClusterBackend {
     this.view = new ClusterView(observers);
     this.roles = new Roles(this.world, this.view);
     if (checks === undefined) return;
-    const shadow = new KafkaGhost(observers, this.view);
+    const shadow = new KafkaShadow(observers, this.view);
     this.waivers = new Waivers(observers, checks.facts, shadow);
     const report = (finding: Finding) => {
       if (this.unjudged?.includes(finding.check) !== true) checks.report(finding);

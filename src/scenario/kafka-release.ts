@@ -253,7 +253,7 @@ export function clientDefaults(
 }
 
 /** Formats a release as `Kafka 4.4` or `Kafka 4.4, upgraded from 3.9`. The default is 3.9. */
-export function kafkaWords(kafka: KafkaField | undefined): string {
+export function formatKafkaRelease(kafka: KafkaField | undefined): string {
   if (kafka === undefined) return "Kafka 3.9";
   if (typeof kafka === "string") return `Kafka ${kafka}`;
   return `Kafka ${kafka.version}, upgraded from ${kafka.from}`;

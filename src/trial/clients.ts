@@ -33,7 +33,7 @@ import {
 import { adminWorkload } from "../workloads/admin.ts";
 import { consumeWorkload } from "../workloads/consume.ts";
 import { consumeInGroup } from "../workloads/consume-in-group.ts";
-import type { LastWords } from "../workloads/final-writes.ts";
+import type { FinalWrites } from "../workloads/final-writes.ts";
 import type { HistoryRecorder } from "../workloads/history-recorder.ts";
 import { OpenSends, produceWorkload, type Schedule } from "../workloads/produce.ts";
 import type { Members } from "./group-liveness.ts";
@@ -50,7 +50,7 @@ export interface ClientParts {
   readonly members: Members;
   /** The partition counts that the clients use. They grow when an operator adds partitions. */
   readonly load: readonly TopicLoad[];
-  readonly words: LastWords;
+  readonly words: FinalWrites;
 }
 
 /** A topic under load; shared by all clients of a trial. */

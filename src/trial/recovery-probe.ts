@@ -16,7 +16,7 @@ import { streamNames, transferNames } from "../scenario/facts.ts";
 import type { Scenario } from "../scenario/scenario.ts";
 import { TIMEOUTS } from "../scenario/timeouts.ts";
 import { type Micros, type ProcessContext, SECOND, type World } from "../sim/index.ts";
-import { newcomer, type Wish } from "../workloads/final-writes.ts";
+import { newcomer, type PendingWrite } from "../workloads/final-writes.ts";
 import type { BusyMembers } from "../workloads/streams/application.ts";
 import type { ClientParts } from "./clients.ts";
 
@@ -103,7 +103,7 @@ export function stalledStreams(
   });
 }
 
-function unfulfilled({ who, what, place, error, waitsFor }: Wish, at: Micros): Finding {
+function unfulfilled({ who, what, place, error, waitsFor }: PendingWrite, at: Micros): Finding {
   return {
     check: "EverybodyGoesOn",
     at,
@@ -125,7 +125,7 @@ function awaitReaders(
   places: readonly TopicPartition[],
 ): (place: TopicPartition, offset: number) => void {
   const nameOf = (group: string, at: TopicPartition) => `${group} ${at.topic}-${at.partition}`;
-  const wishes = new Map<string, Wish>();
+  const wishes = new Map<string, PendingWrite>();
   const written = new Map<string, number>();
   const read = new Map<string, number>();
   const look = (name: string) => {

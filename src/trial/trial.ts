@@ -5,7 +5,11 @@
  * in workers and browsers.
  */
 
-import { Applications, ApplicationUseless, defaultStartDate } from "../apps/host/applications.ts";
+import {
+  ApplicationInconclusive,
+  Applications,
+  defaultStartDate,
+} from "../apps/host/applications.ts";
 import { ANOMALY_NAMES } from "../checks/checkers/index.ts";
 import type { Finding } from "../checks/finding.ts";
 import { GoalTracker } from "../checks/goals.ts";
@@ -35,7 +39,7 @@ import {
   type SimNode,
   type World,
 } from "../sim/index.ts";
-import { LastWords } from "../workloads/final-writes.ts";
+import { FinalWrites } from "../workloads/final-writes.ts";
 import { HistoryRecorder } from "../workloads/history-recorder.ts";
 import {
   addAdmin,
@@ -166,7 +170,7 @@ export class Trial {
     this.view = view;
     this.roles = roles;
     this.#watch = new ClusterWatch(world, view);
-    this.goals = invariants === null ? null : new GoalTracker(world.observers, invariants.ghost);
+    this.goals = invariants === null ? null : new GoalTracker(world.observers, invariants.shadow);
     this.liveness = new Liveness(world.nodes, this.view, this.recorder);
     const mayDelete =
       options.own !== undefined || scenario.admin.some((one) => one["delete-topic"] !== undefined);
@@ -180,7 +184,7 @@ export class Trial {
       control: this.#control,
       members: expectGroups(world, scenario, this.liveness, this.#control),
       load: topicLoads(scenario),
-      words: new LastWords(),
+      words: new FinalWrites(),
     };
     this.#clients = parts;
     this.#admin = addAdmin(parts);
@@ -279,7 +283,7 @@ export class Trial {
         this.#stopped = true;
         return false;
       }
-      if (!(error instanceof LimitReached || error instanceof ApplicationUseless)) throw error;
+      if (!(error instanceof LimitReached || error instanceof ApplicationInconclusive)) throw error;
       this.#why = error.message;
       return false;
     }

@@ -21,7 +21,7 @@ import type { Flow, Micros, ProcessContext } from "../sim/index.ts";
  * A write or commit that has not succeeded yet. `error` is from the last attempt, or null if none
  * has failed.
  */
-export interface Wish {
+export interface PendingWrite {
   readonly who: string;
   /** For example, `write orders-0` or `commit`. */
   readonly what: string;
@@ -35,14 +35,14 @@ export interface Wish {
 type Send = Producer<string, string>["send"];
 
 /** Tracks the final writes. The trial waits until `open` is empty. */
-export class LastWords {
-  readonly open = new Set<Wish>();
+export class FinalWrites {
+  readonly open = new Set<PendingWrite>();
   /** Callbacks that make a surviving producer write to the given partitions, by producer name. */
   readonly producers = new Map<string, (places: readonly TopicPartition[]) => void>();
   /** Transactional ids whose producer is in the middle of a transaction. */
   readonly transacting = new Set<string>();
 
-  add(wish: Omit<Wish, "error">): Wish {
+  add(wish: Omit<PendingWrite, "error">): PendingWrite {
     const open = { ...wish, error: null };
     this.open.add(open);
     return open;
@@ -85,7 +85,7 @@ export interface NewcomerOptions {
   readonly addresses: ClusterAddresses;
   readonly config: Partial<ProducerConfig>;
   readonly replaced: ReplacedByVariant;
-  readonly words: LastWords;
+  readonly words: FinalWrites;
   /** Partitions to write to. */
   readonly places: readonly TopicPartition[];
   /** Any existing partition, for which an offset is committed. */
@@ -114,7 +114,7 @@ function* takeOver(
   context: ProcessContext,
   options: NewcomerOptions,
   transactionalId: string,
-  wish: Wish,
+  wish: PendingWrite,
 ): Flow<void> {
   for (;;) {
     const producer = create(context, options, { "transactional.id": transactionalId });

@@ -14,7 +14,7 @@ import { createProducer } from "../model/clients/producer/producer.ts";
 import { stringSerializer } from "../model/clients/serializers.ts";
 import type { ReplacedByVariant } from "../model/variants/registry.ts";
 import type { Completion, Micros, ProcessContext, ProcessFactory } from "../sim/index.ts";
-import type { LastWords } from "./final-writes.ts";
+import type { FinalWrites } from "./final-writes.ts";
 import { type HistoryRecorder, PartitionNames } from "./history-recorder.ts";
 
 /** One record of an explicit schedule. */
@@ -65,7 +65,7 @@ export interface ProduceOptions {
   readonly counter: { next: number };
   readonly open: OpenSends;
   /** If set, the producer registers here for the final writes. */
-  readonly words?: LastWords;
+  readonly words?: FinalWrites;
 }
 
 /** A send that is in flight. */

@@ -22,7 +22,7 @@ import { stringSerializer } from "../model/clients/serializers.ts";
 import type { ReplacedByVariant } from "../model/variants/registry.ts";
 import type { MicroOp } from "../observe/history/history.ts";
 import type { Completion, Flow, ProcessContext, ProcessFactory } from "../sim/index.ts";
-import type { LastWords } from "./final-writes.ts";
+import type { FinalWrites } from "./final-writes.ts";
 import { type HistoryRecorder, partitionName } from "./history-recorder.ts";
 
 export interface TransferOptions {
@@ -42,7 +42,7 @@ export interface TransferOptions {
   readonly replaced: ReplacedByVariant;
   readonly recorder: HistoryRecorder;
   readonly control: { stopped: boolean };
-  readonly words: LastWords;
+  readonly words: FinalWrites;
   readonly counter: { next: number };
   /**
    * The transfer in flight. It is tracked outside the process, so that it can be completed after a

@@ -24,11 +24,11 @@ import { InstanceAccount, whyIdle } from "./application-account.ts";
 import { ApplicationHistory } from "./application-history.ts";
 import { ApplicationMachines, type Role } from "./application-machine.ts";
 import { applicationRuntime } from "./application-runtime.ts";
-import { type HttpSeen, Neighbours } from "./neighbors/neighbors.ts";
+import { type HttpSeen, Neighbors } from "./neighbors/neighbors.ts";
 import { withDistinctValues } from "./repeated-values.ts";
 
 /** Makes the trial inconclusive, because an application hung or failed to start. */
-export class ApplicationUseless extends Error {}
+export class ApplicationInconclusive extends Error {}
 
 interface ApplicationParts {
   readonly cluster: Cluster;
@@ -93,7 +93,7 @@ export class Applications {
   readonly #machines: ApplicationMachines | null;
   /** Committed offsets by group, topic and partition. */
   readonly #committed = new Map<string, Map<string, Map<number, number>>>();
-  readonly #neighbours: Neighbours | null;
+  readonly #neighbours: Neighbors | null;
   /** Null if the scenario has no applications. */
   #groups: GroupStates | null = null;
   /** Instances that have exited successfully or have not started yet. */
@@ -118,7 +118,7 @@ export class Applications {
     this.#neighbours =
       this.#machines === null
         ? null
-        : new Neighbours({
+        : new Neighbors({
             cluster,
             scenario,
             runtime: applicationRuntime(),
@@ -161,7 +161,7 @@ export class Applications {
       const observed = `${name} ran for ${seconds} s of real time without yielding`;
       const description = "An application always returns to its event loop";
       this.#parts.report({ check: "application-hangs", at: world.now, description, observed });
-      return new ApplicationUseless(observed);
+      return new ApplicationInconclusive(observed);
     });
     world.observers.on<OffsetCommitAnswered>("OffsetCommitAnswered", (o) => {
       if (o.errorCode !== ErrorCode.NONE) return;
@@ -309,7 +309,7 @@ export class Applications {
   #giveUp(why: string): void {
     const { world } = this.#parts.cluster;
     world.at(world.now, () => {
-      throw new ApplicationUseless(why);
+      throw new ApplicationInconclusive(why);
     });
   }
 

@@ -9,7 +9,7 @@ import type { ProduceAnswered, ReplicaStopped } from "../../model/kafka/observat
 import type { Micros } from "../../sim/index.ts";
 import { batchOf, type Loss, lostValue } from "./committed-log.ts";
 import type { Check, CheckContext, Invariants } from "./invariant.ts";
-import { isRealLoss, type PartitionGhost } from "./partition-shadow.ts";
+import { isRealLoss, type PartitionShadow } from "./partition-shadow.ts";
 import { KEPT_COPIES, NO_DATA_LOSS } from "./premises.ts";
 
 export const COMMITTED_RECORDS: Invariants = {
@@ -75,7 +75,7 @@ class CommittedRecords {
     });
   }
 
-  #lost(partition: PartitionGhost, loss: Loss): void {
+  #lost(partition: PartitionShadow, loss: Loss): void {
     const who = `broker ${loss.leader} leads ${partition.name} in epoch ${loss.leaderEpoch}`;
     const subject = (offset: number) => ({
       partition,
@@ -111,7 +111,7 @@ class CommittedRecords {
    * An acknowledgment above every observed high watermark requires all ISR members to have the
    * records.
    */
-  #checkResponse(partition: PartitionGhost, o: ProduceAnswered, at: Micros): void {
+  #checkResponse(partition: PartitionShadow, o: ProduceAnswered, at: Micros): void {
     const { state } = partition;
     const { log, stray } = partition.replica(o.broker);
     if (state === null || partition.deleting || stray) return;
@@ -136,33 +136,33 @@ class CommittedRecords {
     }
   }
 
-  #checkEnd(partition: PartitionGhost, at: Micros): void {
-    const { committed: ghost, newestLeader } = partition;
-    if (ghost.end === 0) return;
+  #checkEnd(partition: PartitionShadow, at: Micros): void {
+    const { committed: shadow, newestLeader } = partition;
+    if (shadow.end === 0) return;
     const members = partition.state?.isr ?? (newestLeader === null ? [] : [newestLeader.broker]);
     for (const member of members) {
       this.#committed.evaluated++;
       // A replica that left the assignment cannot be elected, even if a late write by the leader
       // kept it in the ISR [I-1].
-      if (partition.has(member, ghost.end) || partition.isLeaving(member)) continue;
+      if (partition.has(member, shadow.end) || partition.isLeaving(member)) continue;
       // Its own retention may have deleted more than the leader's [C-45].
       const { log, deletedByItself: start } = partition.replica(member);
-      if (start > partition.deletedBelow && ghost.log.sharedBetween(start, ghost.end, log))
+      if (start > partition.deletedBelow && shadow.log.sharedBetween(start, shadow.end, log))
         continue;
-      const agreed = ghost.log.agreedEnd(log);
+      const agreed = shadow.log.agreedEnd(log);
       const from = Math.max(agreed, partition.deletedBelow);
       this.#checkMissing(partition, from, member, at);
     }
   }
 
-  #checkMissing(partition: PartitionGhost, from: number, member: number, at: Micros): void {
-    const { committed: ghost } = partition;
+  #checkMissing(partition: PartitionShadow, from: number, member: number, at: Micros): void {
+    const { committed: shadow } = partition;
     const subject = {
       partition,
       offset: from,
-      writtenIn: ghost.log.batchAt(from)?.partitionLeaderEpoch,
+      writtenIn: shadow.log.batchAt(from)?.partitionLeaderEpoch,
       brokers: [member],
-      record: ghost.log.valueAt(from),
+      record: shadow.log.valueAt(from),
       // It is not the leader, so nothing is lost yet, and it may be about to leave the ISR.
       excusedAs: "HighWatermarkBelowIsr",
     };
@@ -172,10 +172,10 @@ class CommittedRecords {
         `records starting at offset ${from}`;
       check.fail(at, observed, subject);
     };
-    const first = ghost.log.indexOf(from);
+    const first = shadow.log.indexOf(from);
     // Acknowledged records are also committed, so report only one loss.
-    if (ghost.acknowledged.indexOf(true, first) >= 0) lack(this.#acknowledged, "acknowledged");
-    else if (from < ghost.highWatermark) lack(this.#committed, "committed");
+    if (shadow.acknowledged.indexOf(true, first) >= 0) lack(this.#acknowledged, "acknowledged");
+    else if (from < shadow.highWatermark) lack(this.#committed, "committed");
   }
 }
 

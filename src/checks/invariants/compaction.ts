@@ -15,8 +15,8 @@ import type {
 import type { RecordBatch } from "../../protocol/records.ts";
 import { type Micros, type Observers, SECOND } from "../../sim/index.ts";
 import type { CheckContext, Invariants } from "./invariant.ts";
-import type { KafkaGhost } from "./kafka-shadow.ts";
-import type { ReplicaGhost } from "./partition-shadow.ts";
+import type { KafkaShadow } from "./kafka-shadow.ts";
+import type { ReplicaShadow } from "./partition-shadow.ts";
 import { ALWAYS } from "./premises.ts";
 import { commits, markerAfter, transactionOf } from "./transactions.ts";
 
@@ -56,7 +56,7 @@ function watchCompaction(context: CheckContext): void {
   const markers = context.check("MarkersOutliveRecords");
   const fallen = watchFalls(observers, kafka);
   /** Time of each log's last truncation, if it has not been cleaned since. */
-  const cut = new Map<ReplicaGhost, Micros>();
+  const cut = new Map<ReplicaShadow, Micros>();
   observers.on<LogTruncated>("LogTruncated", (o, _node, at) => {
     cut.set(kafka.partition(o.topic, o.partition).replica(o.broker), at);
   });
@@ -114,7 +114,7 @@ function watchCompaction(context: CheckContext): void {
   });
 }
 
-function isCommitted({ log }: ReplicaGhost, batch: RecordBatch): boolean {
+function isCommitted({ log }: ReplicaShadow, batch: RecordBatch): boolean {
   const marker = markerAfter(log, batch);
   return marker !== null && commits(marker);
 }
@@ -123,7 +123,7 @@ function isCommitted({ log }: ReplicaGhost, batch: RecordBatch): boolean {
  * A marker with a higher epoch resets the producer's sequence, and the cleaner keeps the marker
  * instead [LOG-54].
  */
-function isFenced({ log }: ReplicaGhost, { producerId, producerEpoch }: RecordBatch): boolean {
+function isFenced({ log }: ReplicaShadow, { producerId, producerEpoch }: RecordBatch): boolean {
   return log.batches.some(
     (one) => one.isControl && one.producerId === producerId && one.producerEpoch > producerEpoch,
   );
@@ -133,8 +133,8 @@ function isFenced({ log }: ReplicaGhost, { producerId, producerEpoch }: RecordBa
  * Tracks high watermarks that dropped without a truncation. A follower adopts its new leader's
  * lower value while a cleaning in progress continues.
  */
-function watchFalls(observers: Observers, kafka: KafkaGhost): ReadonlyMap<ReplicaGhost, number> {
-  const fallen = new Map<ReplicaGhost, number>();
+function watchFalls(observers: Observers, kafka: KafkaShadow): ReadonlyMap<ReplicaShadow, number> {
+  const fallen = new Map<ReplicaShadow, number>();
   const replicaOf = (o: HighWatermarkMoved | LogTruncated | LogLoaded) =>
     kafka.partition(o.topic, o.partition).replica(o.broker);
   observers.on<HighWatermarkMoved>("HighWatermarkMoved", (o) => {
@@ -154,7 +154,7 @@ function watchFalls(observers: Observers, kafka: KafkaGhost): ReadonlyMap<Replic
 }
 
 /** The highest offset of each key below the high watermark. */
-function latestBelow(highWatermark: number, { log }: ReplicaGhost): ReadonlyMap<string, number> {
+function latestBelow(highWatermark: number, { log }: ReplicaShadow): ReadonlyMap<string, number> {
   const latest = new Map<string, number>();
   for (const { baseOffset, records } of log.batches) {
     for (let i = 0; i < records.length && baseOffset + i < highWatermark; i++) {

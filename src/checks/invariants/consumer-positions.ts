@@ -15,7 +15,7 @@ import type {
 import type { OffsetsServed } from "../../model/kafka/coordinator/observations.ts";
 import type { BecameLeader, LogCleaned } from "../../model/kafka/observations.ts";
 import type { CheckContext, Invariants } from "./invariant.ts";
-import type { PartitionGhost } from "./partition-shadow.ts";
+import type { PartitionShadow } from "./partition-shadow.ts";
 
 export const CONSUMER_POSITIONS: Invariants = {
   guarantees: {
@@ -41,7 +41,7 @@ export const CONSUMER_POSITIONS: Invariants = {
 };
 
 /** True if every leader so far has had the same committed records below an offset. */
-type IsIntact = (partition: PartitionGhost, below: number) => boolean;
+type IsIntact = (partition: PartitionShadow, below: number) => boolean;
 
 function watchIntact({ kafka, observers }: CheckContext): IsIntact {
   // Consumers identify a topic by name, so their positions survive its deletion [C-28].
@@ -50,8 +50,8 @@ function watchIntact({ kafka, observers }: CheckContext): IsIntact {
     if (!kafka.view.topics.has(topic)) deleted.add(topic);
   });
   /** The first committed offset that any leader has lacked. */
-  const lacked = new Map<PartitionGhost, number>();
-  const lacks = (partition: PartitionGhost, from: number) =>
+  const lacked = new Map<PartitionShadow, number>();
+  const lacks = (partition: PartitionShadow, from: number) =>
     lacked.set(partition, Math.min(from, lacked.get(partition) ?? from));
   kafka.onLoss((partition, { from }) => void lacks(partition, from));
   // A leader that was deposed before it learned of its election causes no loss, but still responds
@@ -87,7 +87,7 @@ function watchResets(context: CheckContext, isIntact: IsIntact): void {
   const { observers, kafka } = context;
   const check = context.check("ReadsFromReset");
   /** The reset offset by partition and consumer, until the next poll returns records. */
-  const resets = new Map<PartitionGhost, Map<string, number>>();
+  const resets = new Map<PartitionShadow, Map<string, number>>();
   const compacted = new Set<string>();
   const forget = (consumer: string, at: { topic: string; partition: number }) =>
     resets.get(kafka.partition(at.topic, at.partition))?.delete(consumer);

@@ -7,7 +7,7 @@ import type {
   TransactionsLoaded,
 } from "../../model/kafka/coordinator/transaction/observations.ts";
 import type { Micros, Observers } from "../../sim/index.ts";
-import type { PartitionGhost } from "./partition-shadow.ts";
+import type { PartitionShadow } from "./partition-shadow.ts";
 
 /** Reports loads, except late ones by a deposed coordinator. */
 export function onTransactionsLoaded(
@@ -41,7 +41,7 @@ export function onTransactionChanged(
 /** True if the coordinator's transaction includes the partition. */
 export function isIn(
   transaction: Pick<TransactionChanged, "topics"> | undefined,
-  { topic, partition }: PartitionGhost,
+  { topic, partition }: PartitionShadow,
 ): boolean {
   const topics = transaction?.topics ?? [];
   return topics.some(({ name, partitions }) => name === topic && partitions.includes(partition));

@@ -5,7 +5,7 @@ import type { RecordBatch } from "../../protocol/records.ts";
 import type { Micros } from "../../sim/index.ts";
 import { onTransactionChanged, onTransactionsLoaded } from "./coordinator-terms.ts";
 import type { Check, CheckContext, Invariants } from "./invariant.ts";
-import { beginsTopic, type PartitionGhost } from "./partition-shadow.ts";
+import { beginsTopic, type PartitionShadow } from "./partition-shadow.ts";
 import { commits, transactionOf } from "./transactions.ts";
 
 /** A commit or abort decision, and the partitions that still lack its marker. */
@@ -14,7 +14,7 @@ interface Decision {
   readonly transactionalId: string;
   readonly committed: boolean;
   readonly producerEpoch: number;
-  readonly unmarked: Set<PartitionGhost>;
+  readonly unmarked: Set<PartitionShadow>;
   /**
    * A new coordinator loaded it, and it may be the previous decision, whose markers are all
    * written.
@@ -44,9 +44,9 @@ class Decisions {
   /** The latest decision by producer id. */
   readonly #decisions = new Map<number, Decision>();
   /** True if the leader's ISR is large enough for acks=all. */
-  readonly #takers = new Map<PartitionGhost, boolean>();
+  readonly #takers = new Map<PartitionShadow, boolean>();
   /** Markers written by a deposed leader. They count if it is reelected and keeps them. */
-  readonly #outsideTerms = new Map<PartitionGhost, { batch: RecordBatch; decision: Decision }[]>();
+  readonly #outsideTerms = new Map<PartitionShadow, { batch: RecordBatch; decision: Decision }[]>();
 
   constructor(context: CheckContext) {
     const { observers } = context;
@@ -133,7 +133,7 @@ class Decisions {
    * A leader with stale metadata can still replicate its marker while its followers are equally
    * stale.
    */
-  #isReplicated(partition: PartitionGhost, of: Decision): boolean {
+  #isReplicated(partition: PartitionShadow, of: Decision): boolean {
     return (this.#outsideTerms.get(partition) ?? []).some(({ batch, decision }) => {
       if (decision !== of || commits(batch) !== of.committed) return false;
       return partition.replicas.some(
@@ -187,7 +187,7 @@ function isDecided(state: TransactionChanged["to"]): boolean {
 }
 
 /** A deleted topic needs no marker, and neither does a later topic with its name [TXN-22]. */
-function unmarkedOf({ at, unmarked }: Decision): PartitionGhost[] {
+function unmarkedOf({ at, unmarked }: Decision): PartitionShadow[] {
   return [...unmarked].filter(({ deleting, assigned, writes }) => {
     const isGone = deleting || assigned === null;
     return !isGone && !writes.some((write) => write.at > at && beginsTopic(write));

@@ -10,7 +10,7 @@ import type {
   RecordSent,
 } from "../../model/clients/observations.ts";
 import type { CheckContext, Invariants } from "./invariant.ts";
-import type { PartitionGhost } from "./partition-shadow.ts";
+import type { PartitionShadow } from "./partition-shadow.ts";
 
 export const FIRST_SEQUENCES: Invariants = {
   guarantees: {
@@ -35,10 +35,10 @@ interface Sends {
 
 function watchFirstSequences({ kafka, observers, check: checkOf }: CheckContext): void {
   const check = checkOf("SequencesBeginAtZero");
-  const producers = new Map<string, Map<PartitionGhost, Sends>>();
+  const producers = new Map<string, Map<PartitionShadow, Sends>>();
 
   observers.on<ProducerIdAssigned>("ProducerIdAssigned", ({ producer }) => {
-    const own = producers.get(producer) ?? new Map<PartitionGhost, Sends>();
+    const own = producers.get(producer) ?? new Map<PartitionShadow, Sends>();
     producers.set(producer, own);
     for (const sends of own.values()) sends.isFirst = sends.open.length === 0;
   });

@@ -4,7 +4,7 @@ import { PartitionView } from "../../observe/state/partition-view.ts";
 import { newBatch, type RecordBatch, stampBatch } from "../../protocol/records.ts";
 import { BatchArchive } from "./batch-archive.ts";
 import { FOLDED_AT_ONCE, foldDeleted } from "./folding.ts";
-import { PartitionGhost } from "./partition-shadow.ts";
+import { PartitionShadow } from "./partition-shadow.ts";
 import { endOf, ReplicaLog } from "./replica-log.ts";
 import { SequenceStack } from "./sequence-stack.ts";
 import { markerAfter } from "./transactions.ts";
@@ -36,8 +36,8 @@ function logOf(content: readonly RecordBatch[]): ReplicaLog {
 }
 
 /** Three brokers with all batches committed, and deleted below the batch at `deleted`. */
-function partitionOf(content: readonly RecordBatch[], deleted: number): PartitionGhost {
-  const partition = new PartitionGhost(new PartitionView("orders", 0));
+function partitionOf(content: readonly RecordBatch[], deleted: number): PartitionShadow {
+  const partition = new PartitionShadow(new PartitionView("orders", 0));
   const { committed } = partition;
   partition.deletedBelow = content[deleted]?.baseOffset ?? 0;
   for (const broker of [1, 2, 3]) {

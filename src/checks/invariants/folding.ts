@@ -6,13 +6,13 @@
  * archived range is restored first, so no check's result changes.
  */
 import { BatchArchive } from "./batch-archive.ts";
-import type { PartitionGhost } from "./partition-shadow.ts";
+import type { PartitionShadow } from "./partition-shadow.ts";
 
 /** The minimum number of batches to archive at once. */
 export const FOLDED_AT_ONCE = 1024;
 
 /** Archives the batches below all replicas' log starts, if there are enough. */
-export function foldDeleted(partition: PartitionGhost): void {
+export function foldDeleted(partition: PartitionShadow): void {
   const { committed, replicas, deletedBelow } = partition;
   const { log } = committed;
   if (log.batches.length <= FOLDED_AT_ONCE) return;

@@ -15,7 +15,7 @@ import type {
 } from "../../model/kafka/observations.ts";
 import { MILLISECOND, type Micros, type Observers, formatTime as time } from "../../sim/index.ts";
 import type { CheckContext, Invariants } from "./invariant.ts";
-import type { PartitionGhost, ReplicaGhost } from "./partition-shadow.ts";
+import type { PartitionShadow, ReplicaShadow } from "./partition-shadow.ts";
 import { NO_DATA_LOSS } from "./premises.ts";
 
 type DirectoryFailed = Extract<KafkaObservation, { kind: "LogDirectoryFailed" }>;
@@ -72,7 +72,7 @@ function watchFollowerHighWatermark(context: CheckContext): void {
  * The end of the range from `offset` that a deposed leader committed and the newest leader lacks.
  * Its followers trust it; other checks decide whether the records are lost [REP-121].
  */
-function exposedEnd({ losses }: PartitionGhost, leader: number, offset: number): number {
+function exposedEnd({ losses }: PartitionShadow, leader: number, offset: number): number {
   let end = offset;
   for (const { deposed, from, to } of losses) {
     if (deposed === leader && from <= end) end = Math.max(end, to);
@@ -150,7 +150,7 @@ function watchHighWatermarkCheckpoints(context: CheckContext): void {
   const interval = Math.floor(facts.patience.checkpoint * 1.1) + LATENESS;
   const lastWrites = new LastWrites(observers);
   /** Recent high watermarks of each running replica, going back one checkpoint interval. */
-  const marks = new Map<ReplicaGhost, Mark[]>();
+  const marks = new Map<ReplicaShadow, Mark[]>();
   // A failed log directory never gets another checkpoint.
   observers.on<DirectoryFailed>("LogDirectoryFailed", ({ broker }) => {
     for (const replica of marks.keys()) if (replica.broker === broker) marks.delete(replica);

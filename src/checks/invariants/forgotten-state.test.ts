@@ -7,7 +7,7 @@ import { Stream } from "../testing/stream.ts";
 const FIRST_STATE = 5;
 
 function state(stream: Stream) {
-  return stream.invariants.ghost.partition("orders", 0).state;
+  return stream.invariants.shadow.partition("orders", 0).state;
 }
 
 /** Names of the checks that reported something after the first `since` findings. */
@@ -36,7 +36,7 @@ describe("a transaction that ZooKeeper lost", () => {
   it("leaves no state if it created the state", () => {
     const stream = new Stream().committed("a").zooKeeperForgets(2, 3);
     expect(state(stream)).toBe(null);
-    expect(stream.invariants.ghost.partition("orders", 0).assigned).toBe(null);
+    expect(stream.invariants.shadow.partition("orders", 0).assigned).toBe(null);
   });
 
   it("no longer shrinks the ISR, so commits without that member are caught [I-7]", () => {

@@ -25,7 +25,7 @@ import type { OFFSETS_TOPIC as OffsetsTopic } from "../../model/protocol/interna
 import type { RecordBatch } from "../../protocol/records.ts";
 import type { Micros } from "../../sim/index.ts";
 import type { Check, CheckContext, Invariants } from "./invariant.ts";
-import type { KafkaGhost } from "./kafka-shadow.ts";
+import type { KafkaShadow } from "./kafka-shadow.ts";
 import { ALWAYS } from "./premises.ts";
 
 const OFFSETS_TOPIC: typeof OffsetsTopic = "__consumer_offsets";
@@ -61,7 +61,7 @@ export const COMMITTED_OFFSETS: Invariants = {
 };
 
 class CommittedOffsets {
-  readonly #kafka: KafkaGhost;
+  readonly #kafka: KafkaShadow;
   readonly #kept: Check;
   readonly #fenced: Check;
   readonly #newest = new Map<string, Acknowledged>();

@@ -8,7 +8,7 @@ import type { LogAppended } from "../../model/kafka/observations.ts";
 import type { RecordBatch } from "../../protocol/records.ts";
 import { isIn, onTransactionChanged, onTransactionsLoaded } from "./coordinator-terms.ts";
 import type { CheckContext, Invariants } from "./invariant.ts";
-import type { PartitionGhost } from "./partition-shadow.ts";
+import type { PartitionShadow } from "./partition-shadow.ts";
 
 type Known = Pick<TransactionChanged, "topics"> & { readonly state: TransactionChanged["to"] };
 
@@ -30,7 +30,7 @@ function watchHangingTransactions({ observers, kafka, check, onFinish }: CheckCo
   const hanging = check("NoHangingTransactions");
   /** The coordinators' view, by producer id. */
   const transactions = new Map<number, Known>();
-  const written = new Set<PartitionGhost>();
+  const written = new Set<PartitionShadow>();
 
   onTransactionChanged(observers, ({ producerId, topics, to: state }) => {
     transactions.set(producerId, { topics, state });
@@ -63,7 +63,7 @@ function watchHangingTransactions({ observers, kafka, check, onFinish }: CheckCo
 }
 
 /** The first batch of each open transaction in the leader's log. */
-export function openBatches({ newestLeader }: PartitionGhost): Iterable<RecordBatch> {
+export function openBatches({ newestLeader }: PartitionShadow): Iterable<RecordBatch> {
   const open = new Map<number, RecordBatch>();
   for (const batch of newestLeader?.log.batches ?? []) {
     const { producerId } = batch;

@@ -27,7 +27,7 @@ import { HIGH_WATERMARK } from "./high-watermark.ts";
 import { Check, type CheckContext, type Effects, type Invariants } from "./invariant.ts";
 import { ISR_JOINS } from "./isr-joins.ts";
 import { ISR_PREFIX } from "./isr-prefix.ts";
-import { KafkaGhost } from "./kafka-shadow.ts";
+import { KafkaShadow } from "./kafka-shadow.ts";
 import { LEADERSHIP } from "./leadership.ts";
 import { LOG_MATCHING } from "./log-matching.ts";
 import { PRODUCER_ORDER } from "./producer-order.ts";
@@ -127,7 +127,7 @@ export interface InvariantSet {
   /** One entry per check, in the order in which they were attached. */
   readonly stats: readonly CheckStatistics[];
   /** The shadow state, which other modules may read. */
-  readonly ghost: KafkaGhost;
+  readonly shadow: KafkaShadow;
   readonly effects: Readonly<Effects>;
 }
 
@@ -139,7 +139,7 @@ export function attachInvariants(
   observers: Observers,
   facts: ClusterFacts,
   report: (finding: Finding) => void,
-  kafka = new KafkaGhost(observers),
+  kafka = new KafkaShadow(observers),
 ): InvariantSet {
   const checks = new Map<string, Check>();
   const endings: ((at: Micros) => void)[] = [];
@@ -171,7 +171,7 @@ export function attachInvariants(
     get stats() {
       return [...checks.values()].map(({ name, evaluated, found }) => ({ name, evaluated, found }));
     },
-    ghost: kafka,
+    shadow: kafka,
     effects,
   };
 }

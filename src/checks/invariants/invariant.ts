@@ -10,8 +10,8 @@ import type { Finding } from "../finding.ts";
 import type { StreamsSeen } from "../stream-account.ts";
 import type { TransfersSeen } from "../transfer-account.ts";
 import type { ClusterFacts } from "./facts.ts";
-import type { KafkaGhost } from "./kafka-shadow.ts";
-import type { PartitionGhost } from "./partition-shadow.ts";
+import type { KafkaShadow } from "./kafka-shadow.ts";
+import type { PartitionShadow } from "./partition-shadow.ts";
 
 /** One invariant, or several that share their listeners. `index.ts` lists them. */
 export interface Invariants {
@@ -23,7 +23,7 @@ export interface Invariants {
 
 /** The subject of a finding. */
 export interface Subject {
-  readonly partition?: PartitionGhost;
+  readonly partition?: PartitionShadow;
   readonly offset?: number;
   readonly writtenIn?: number | undefined;
   readonly brokers?: readonly number[];
@@ -74,7 +74,7 @@ export class Check {
 export interface CheckContext {
   readonly observers: Observers;
   readonly facts: ClusterFacts;
-  readonly kafka: KafkaGhost;
+  readonly kafka: KafkaShadow;
   readonly zooKeeper: Ensemble;
   /** Throws RangeError if no invariant has the name. */
   check(name: string): Check;

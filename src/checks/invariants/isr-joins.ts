@@ -10,7 +10,7 @@
 import type { BecameLeader, IsrProposed } from "../../model/kafka/observations.ts";
 import type { Micros } from "../../sim/index.ts";
 import type { CheckContext, Invariants } from "./invariant.ts";
-import { beginsTopic, type PartitionGhost, type StateWrite } from "./partition-shadow.ts";
+import { beginsTopic, type PartitionShadow, type StateWrite } from "./partition-shadow.ts";
 
 /** A broker's latest term as leader. */
 interface Term {
@@ -36,7 +36,7 @@ function watchIsrJoins(context: CheckContext): void {
   const { kafka, observers } = context;
   const check = context.check("JoinsCaughtUp");
   /** By partition and broker. */
-  const terms = new Map<PartitionGhost, Map<number, Term>>();
+  const terms = new Map<PartitionShadow, Map<number, Term>>();
 
   kafka.onStateWritten((partition, write) => {
     // A new topic with the same name starts at epoch 0 again.
@@ -81,7 +81,7 @@ function watchIsrJoins(context: CheckContext): void {
 }
 
 /** When the leader's epoch was committed. */
-function electedAt({ writes }: PartitionGhost, { leaderEpoch, since }: Term): Micros {
+function electedAt({ writes }: PartitionShadow, { leaderEpoch, since }: Term): Micros {
   let elected = since;
   for (let i = writes.length - 1; i >= 0; i--) {
     const write = writes[i] as StateWrite;

@@ -9,7 +9,7 @@
 import type { HighWatermarkMoved, LogTruncated } from "../../model/kafka/observations.ts";
 import { type Micros, formatTime as time } from "../../sim/index.ts";
 import type { Check, CheckContext, Invariants } from "./invariant.ts";
-import type { PartitionGhost, ReplicaGhost } from "./partition-shadow.ts";
+import type { PartitionShadow, ReplicaShadow } from "./partition-shadow.ts";
 import { NO_DATA_LOSS } from "./premises.ts";
 import type { ReplicaLog } from "./replica-log.ts";
 
@@ -73,11 +73,11 @@ function watchIsrPrefix(context: CheckContext): void {
 /** Checks that an ISR member has all of a log up to `end`. */
 function judge(
   check: Check,
-  partition: PartitionGhost,
+  partition: PartitionShadow,
   member: number,
   against: { log: ReplicaLog; end: number; what: string; at: Micros; leader?: number },
 ): void {
-  const replica: ReplicaGhost = partition.replica(member);
+  const replica: ReplicaShadow = partition.replica(member);
   const { log, end, at } = against;
   if (partition.shared(log, end, replica.log)) {
     replica.lacking = false;
@@ -102,7 +102,7 @@ function judge(
 }
 
 /** Explains how the replica lost the records, or that it never had them. */
-function whyLacking({ shortenings, leader, log }: ReplicaGhost, from: number): string {
+function whyLacking({ shortenings, leader, log }: ReplicaShadow, from: number): string {
   const last = shortenings.findLast((known) => known.from <= from && from < known.to);
   if (last !== undefined) {
     const { at, kind, reason } = last;

@@ -26,30 +26,30 @@ import { CommittedLog, type Loss } from "./committed-log.ts";
 import { foldDeleted } from "./folding.ts";
 import { noteDeleted, noteLogStart } from "./log-starts.ts";
 import { isDeposed, orphans } from "./orphans.ts";
-import { PartitionGhost } from "./partition-shadow.ts";
+import { PartitionShadow } from "./partition-shadow.ts";
 import { type StateListener, StoredPartitions } from "./stored-partitions.ts";
 
 type Of<K extends KafkaObservation["kind"]> = Extract<KafkaObservation, { kind: K }>;
 
-export type LossListener = (partition: PartitionGhost, loss: Loss) => void;
+export type LossListener = (partition: PartitionShadow, loss: Loss) => void;
 
-export class KafkaGhost {
+export class KafkaShadow {
   readonly view: ClusterView;
   readonly zooKeeper: Ensemble;
-  readonly partitions: PartitionGhost[] = [];
-  readonly #topics = new Map<string, PartitionGhost[]>();
+  readonly partitions: PartitionShadow[] = [];
+  readonly #topics = new Map<string, PartitionShadow[]>();
   /** Broker id to node id. */
   readonly nodes = new Map<number, number>();
   readonly #lossListeners: LossListener[] = [];
   readonly #stored: StoredPartitions;
   /** Caches the last lookup and its topic's partitions, because most lookups are for the same topic. */
-  #last: PartitionGhost;
-  #lastGhosts: PartitionGhost[] = [];
+  #last: PartitionShadow;
+  #lastShadows: PartitionShadow[] = [];
 
   constructor(observers: Observers, view: ClusterView = new ClusterView(observers)) {
     this.view = view;
     this.zooKeeper = view.ensemble;
-    this.#last = new PartitionGhost(view.partition("", 0));
+    this.#last = new PartitionShadow(view.partition("", 0));
     this.#stored = new StoredPartitions(view, ({ topic, partition }) =>
       this.partition(topic, partition),
     );
@@ -104,23 +104,23 @@ export class KafkaGhost {
     this.#stored.onStateWritten(listener);
   }
 
-  partition(topic: string, partition: number): PartitionGhost {
+  partition(topic: string, partition: number): PartitionShadow {
     const last = this.#last;
     if (last.partition === partition && last.topic === topic) return last;
-    const ghosts = last.topic === topic ? this.#lastGhosts : (this.#topics.get(topic) ?? []);
-    if (ghosts.length === 0) this.#topics.set(topic, ghosts);
-    let ghost = ghosts[partition];
-    if (ghost === undefined) {
-      ghost = new PartitionGhost(this.view.partition(topic, partition));
-      ghosts[partition] = ghost;
-      this.partitions.push(ghost);
+    const shadows = last.topic === topic ? this.#lastShadows : (this.#topics.get(topic) ?? []);
+    if (shadows.length === 0) this.#topics.set(topic, shadows);
+    let shadow = shadows[partition];
+    if (shadow === undefined) {
+      shadow = new PartitionShadow(this.view.partition(topic, partition));
+      shadows[partition] = shadow;
+      this.partitions.push(shadow);
     }
-    this.#last = ghost;
-    this.#lastGhosts = ghosts;
-    return ghost;
+    this.#last = shadow;
+    this.#lastShadows = shadows;
+    return shadow;
   }
 
-  partitionsOf(topic: string): readonly PartitionGhost[] {
+  partitionsOf(topic: string): readonly PartitionShadow[] {
     return this.#topics.get(topic) ?? [];
   }
 
@@ -248,7 +248,7 @@ export class KafkaGhost {
     partition.deletedBelow = Math.min(partition.deletedBelow, replica.log.end);
   }
 
-  #lost(partition: PartitionGhost, loss: Loss): void {
+  #lost(partition: PartitionShadow, loss: Loss): void {
     partition.losses.push(loss);
     for (const listener of this.#lossListeners) listener(partition, loss);
   }

@@ -6,7 +6,7 @@ import type { BecameLeader, IsrProposed } from "../../model/kafka/observations.t
 import { isElectable } from "../../observe/state/partition-view.ts";
 import type { Micros } from "../../sim/index.ts";
 import type { CheckContext, Invariants } from "./invariant.ts";
-import { beginsTopic, type PartitionGhost } from "./partition-shadow.ts";
+import { beginsTopic, type PartitionShadow } from "./partition-shadow.ts";
 import { ALWAYS } from "./premises.ts";
 
 const NO_LEADER = -1;
@@ -58,8 +58,8 @@ function watchLeadership(context: CheckContext): void {
 function watchEpochs({ kafka, observers, check }: CheckContext): void {
   const single = check("SingleLeaderPerEpoch");
   /** Leader of each epoch, by partition. */
-  const leaders = new Map<PartitionGhost, Map<number, number>>();
-  const claim = (partition: PartitionGhost, epoch: number, broker: number, at: Micros) => {
+  const leaders = new Map<PartitionShadow, Map<number, number>>();
+  const claim = (partition: PartitionShadow, epoch: number, broker: number, at: Micros) => {
     let known = leaders.get(partition);
     if (known === undefined) {
       known = new Map();
@@ -138,7 +138,7 @@ function watchElections({ kafka, observers, facts, check }: CheckContext): void 
    * When a KRaft reassignment completes, one record can add a replica to the ISR and make it leader
    * [QCT-32].
    */
-  const asked = new Map<PartitionGhost, IsrProposed>();
+  const asked = new Map<PartitionShadow, IsrProposed>();
   if (facts.zookeeperServers.length === 0) {
     observers.on<IsrProposed>("IsrProposed", (o) => {
       asked.set(kafka.partition(o.topic, o.partition), o);

@@ -14,7 +14,7 @@ import type { RecordBatch } from "../../protocol/records.ts";
 import type { Micros } from "../../sim/index.ts";
 import type { Check, CheckContext, Invariants } from "./invariant.ts";
 import { differsInDeletedOnly } from "./log-starts.ts";
-import type { PartitionGhost, ReplicaGhost } from "./partition-shadow.ts";
+import type { PartitionShadow, ReplicaShadow } from "./partition-shadow.ts";
 import { ALWAYS } from "./premises.ts";
 import { endOf } from "./replica-log.ts";
 
@@ -65,8 +65,8 @@ class LogMatching {
 
   #checkPosition(
     o: LogAppended,
-    partition: PartitionGhost,
-    replica: ReplicaGhost,
+    partition: PartitionShadow,
+    replica: ReplicaShadow,
     at: Micros,
   ): void {
     const { baseOffset } = o.batch;
@@ -78,7 +78,12 @@ class LogMatching {
     this.#immutable.fail(at, observed, { partition, offset: baseOffset, brokers: [o.broker] });
   }
 
-  #checkEpoch(o: LogAppended, partition: PartitionGhost, replica: ReplicaGhost, at: Micros): void {
+  #checkEpoch(
+    o: LogAppended,
+    partition: PartitionShadow,
+    replica: ReplicaShadow,
+    at: Micros,
+  ): void {
     const { batches } = replica.log;
     const { baseOffset: offset, partitionLeaderEpoch } = o.batch;
     this.#epochs.evaluated++;
@@ -103,8 +108,8 @@ class LogMatching {
   /** Handles a replica whose newest batch matches other logs but whose earlier records do not. */
   #differs(
     { batch, asLeader }: LogAppended,
-    partition: PartitionGhost,
-    replica: ReplicaGhost,
+    partition: PartitionShadow,
+    replica: ReplicaShadow,
     at: Micros,
   ): void {
     const { log, differsBelow } = replica;
@@ -146,9 +151,9 @@ class LogMatching {
 
   #tell(
     where: {
-      readonly partition: PartitionGhost;
-      readonly replica: ReplicaGhost;
-      readonly other: ReplicaGhost | null;
+      readonly partition: PartitionShadow;
+      readonly replica: ReplicaShadow;
+      readonly other: ReplicaShadow | null;
       readonly offset: number;
     },
     { baseOffset, partitionLeaderEpoch }: RecordBatch,
@@ -166,7 +171,7 @@ class LogMatching {
 }
 
 /** The first offset that neither log has deleted. */
-function commonStart(replica: ReplicaGhost, other: ReplicaGhost): number {
+function commonStart(replica: ReplicaShadow, other: ReplicaShadow): number {
   return Math.max(replica.logStartOffset, other.logStartOffset);
 }
 
@@ -175,7 +180,7 @@ function commonStart(replica: ReplicaGhost, other: ReplicaGhost): number {
  * if the retained records match. Looks back only to the last shared batch or the last reported
  * difference.
  */
-function newestDifference(replica: ReplicaGhost, other: ReplicaGhost): number | null {
+function newestDifference(replica: ReplicaShadow, other: ReplicaShadow): number | null {
   const { log, differsBelow } = replica;
   const { batches, end } = log;
   let from = commonStart(replica, other);
@@ -193,7 +198,7 @@ function newestDifference(replica: ReplicaGhost, other: ReplicaGhost): number | 
   );
   if (first >= end) return null;
   // A batch that spans the common start differs from its first record.
-  const begins = ({ log }: ReplicaGhost) => log.batchAt(first)?.baseOffset ?? first;
+  const begins = ({ log }: ReplicaShadow) => log.batchAt(first)?.baseOffset ?? first;
   return Math.min(begins(replica), begins(other));
 }
 
@@ -202,11 +207,11 @@ function newestDifference(replica: ReplicaGhost, other: ReplicaGhost): number | 
  * preferring the newest leader. Returns null if there is none.
  */
 function otherWith(
-  partition: PartitionGhost,
-  replica: ReplicaGhost,
+  partition: PartitionShadow,
+  replica: ReplicaShadow,
   { baseOffset, partitionLeaderEpoch }: RecordBatch,
   isSame: boolean,
-): ReplicaGhost | null {
+): ReplicaShadow | null {
   const { hash } = replica.log;
   for (const other of [partition.newestLeader, ...partition.replicas]) {
     if (other === replica) continue;

@@ -104,7 +104,7 @@ describe("records below the leader's log start", () => {
     stream.state({ ...moved, broker: 2, reason: "retention" });
     stream.state({ ...moved, broker: 3, reason: "leader" });
     stream.write(2, "z").fetch(3, 2).commit(2, 4);
-    const { committed } = stream.invariants.ghost.partition("orders", 0);
+    const { committed } = stream.invariants.shadow.partition("orders", 0);
     expect([0, 1, 2, 3].map((offset) => committed.log.valueAt(offset))).toEqual([..."axyz"]);
   });
 });

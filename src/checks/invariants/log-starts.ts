@@ -6,13 +6,13 @@
  * below its log start [EPO-4]. Once the follower's own log start passes them, its log is compared
  * from that offset.
  */
-import type { PartitionGhost, ReplicaGhost } from "./partition-shadow.ts";
+import type { PartitionShadow, ReplicaShadow } from "./partition-shadow.ts";
 import type { ReplicaLog } from "./replica-log.ts";
 
 /** Records that a replica's log now starts at `offset`. */
 export function noteLogStart(
-  partition: PartitionGhost,
-  replica: ReplicaGhost,
+  partition: PartitionShadow,
+  replica: ReplicaShadow,
   offset: number,
 ): void {
   if (replica === partition.newestLeader && replica.role === "leader") noteDeleted(partition);
@@ -27,7 +27,7 @@ export function noteLogStart(
  * may load a high watermark above the committed log from an old checkpoint and delete up to it
  * [REP-100, REP-101].
  */
-function reaching({ committed, newestLeader }: PartitionGhost, offset: number): ReplicaLog {
+function reaching({ committed, newestLeader }: PartitionShadow, offset: number): ReplicaLog {
   return committed.end >= offset ? committed.log : (newestLeader?.log ?? committed.log);
 }
 
@@ -35,7 +35,7 @@ function reaching({ committed, newestLeader }: PartitionGhost, offset: number): 
  * True if a follower differs from the newest leader only in deleted records. A follower moves its
  * log start after appending the same fetch response [REP-82], so this anticipates that move.
  */
-export function differsInDeletedOnly(partition: PartitionGhost, replica: ReplicaGhost): boolean {
+export function differsInDeletedOnly(partition: PartitionShadow, replica: ReplicaShadow): boolean {
   const { deletedBelow, newestLeader } = partition;
   if (newestLeader === null || newestLeader === replica) return false;
   const { log } = replica;
@@ -52,7 +52,7 @@ export function differsInDeletedOnly(partition: PartitionGhost, replica: Replica
 }
 
 /** Compares the replica's log only from `offset`. A batch that spans the offset is kept whole. */
-function forgetBelow(partition: PartitionGhost, replica: ReplicaGhost, offset: number): void {
+function forgetBelow(partition: PartitionShadow, replica: ReplicaShadow, offset: number): void {
   const { log } = replica;
   const first = log.batchAt(offset);
   const start = first === null ? offset : first.baseOffset;
@@ -62,7 +62,7 @@ function forgetBelow(partition: PartitionGhost, replica: ReplicaGhost, offset: n
 }
 
 /** The newest leader decides what is deleted. */
-export function noteDeleted(partition: PartitionGhost): void {
+export function noteDeleted(partition: PartitionShadow): void {
   const start = partition.newestLeader?.logStartOffset ?? 0;
   if (start > partition.deletedBelow) partition.deletedBelow = start;
 }

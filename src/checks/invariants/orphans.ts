@@ -3,14 +3,18 @@ import type { ProduceAnswered } from "../../model/kafka/observations.ts";
 import type { RecordBatch } from "../../protocol/records.ts";
 import type { Micros } from "../../sim/index.ts";
 import type { Loss } from "./committed-log.ts";
-import type { PartitionGhost, ReplicaGhost } from "./partition-shadow.ts";
+import type { PartitionShadow, ReplicaShadow } from "./partition-shadow.ts";
 import { endOf, type ReplicaLog } from "./replica-log.ts";
 
 /**
  * True if a newer leader lacks what `replica` has below `end`. False if `replica` has been
  * reelected, because it will continue with its own log even if it does not know yet.
  */
-export function isDeposed(partition: PartitionGhost, replica: ReplicaGhost, end: number): boolean {
+export function isDeposed(
+  partition: PartitionShadow,
+  replica: ReplicaShadow,
+  end: number,
+): boolean {
   const { newestLeader, newestLeaderEpoch, state, committed } = partition;
   if (newestLeader === null || newestLeader === replica) return false;
   const { broker } = replica;
@@ -23,7 +27,7 @@ export function isDeposed(partition: PartitionGhost, replica: ReplicaGhost, end:
 
 /** Records that a deposed leader acknowledged or served although the newest leader lacks them. */
 export function orphans(
-  partition: PartitionGhost,
+  partition: PartitionShadow,
   o: Pick<ProduceAnswered, "broker" | "baseOffset" | "lastOffset">,
   shown: { log: ReplicaLog; at: Micros },
 ): Loss {

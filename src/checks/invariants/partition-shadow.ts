@@ -56,7 +56,7 @@ export function beginsTopic({ state, undoes }: StateWrite): boolean {
  * True if a new leader lacked records that it had to have. Excludes deleted records, records
  * committed only by a deposed leader, and topics being deleted.
  */
-export function isRealLoss({ deleting }: PartitionGhost, { deleted, deposed }: Loss): boolean {
+export function isRealLoss({ deleting }: PartitionShadow, { deleted, deposed }: Loss): boolean {
   return !deleted && deposed === null && !deleting;
 }
 
@@ -107,7 +107,7 @@ export interface LeaderTerm {
   readonly leaderEpoch: number;
 }
 
-export class ReplicaGhost {
+export class ReplicaShadow {
   readonly view: ReplicaView;
   readonly broker: number;
   readonly log = new ReplicaLog();
@@ -247,14 +247,14 @@ function placeOf(offsets: readonly number[], offset: number): number {
   return low;
 }
 
-export class PartitionGhost {
+export class PartitionShadow {
   readonly view: PartitionView;
   readonly topic: string;
   readonly partition: number;
   /** `orders-0`. */
   readonly name: string;
   /** By broker id. */
-  readonly replicas: (ReplicaGhost | undefined)[] = [];
+  readonly replicas: (ReplicaShadow | undefined)[] = [];
   committed = new CommittedLog();
   /**
    * The committed log when the topic's deletion started. Leaders need not keep it, but consumers
@@ -295,7 +295,7 @@ export class PartitionGhost {
   }
 
   /** The replica that became leader in the highest epoch so far; null before the first. */
-  get newestLeader(): ReplicaGhost | null {
+  get newestLeader(): ReplicaShadow | null {
     const { newestLeader } = this.view;
     return newestLeader === null ? null : this.replica(newestLeader.broker);
   }
@@ -319,10 +319,10 @@ export class PartitionGhost {
     return this.view.isFormer(topicId);
   }
 
-  replica(broker: number): ReplicaGhost {
+  replica(broker: number): ReplicaShadow {
     let replica = this.replicas[broker];
     if (replica === undefined) {
-      replica = new ReplicaGhost(this.view.replica(broker));
+      replica = new ReplicaShadow(this.view.replica(broker));
       this.replicas[broker] = replica;
     }
     return replica;

@@ -13,7 +13,7 @@ import type {
 } from "../../model/clients/observations.ts";
 import type { Micros } from "../../sim/index.ts";
 import type { Check, CheckContext, Invariants } from "./invariant.ts";
-import type { PartitionGhost } from "./partition-shadow.ts";
+import type { PartitionShadow } from "./partition-shadow.ts";
 
 const PENDING = -1;
 /** Failed, acknowledged without an offset, or ambiguous. */
@@ -23,7 +23,7 @@ const FEW = 16;
 
 /** Sends of one producer to one partition that have not settled in order yet. */
 class SendOrder {
-  readonly partition: PartitionGhost;
+  readonly partition: PartitionShadow;
   readonly producer: string;
   /** Position of each pending send by value. Built only when there are many. */
   #places: Map<string, number> | null = null;
@@ -37,7 +37,7 @@ class SendOrder {
   lastOffset = -1;
   lastValue = "";
 
-  constructor(partition: PartitionGhost, producer: string) {
+  constructor(partition: PartitionShadow, producer: string) {
     this.partition = partition;
     this.producer = producer;
   }
@@ -111,7 +111,7 @@ export const PRODUCER_ORDER: Invariants = {
 function watchProducerOrder(context: CheckContext): void {
   const { kafka, observers } = context;
   const check = context.check("OrderPerKey");
-  const orders = new Map<string, Map<PartitionGhost, SendOrder>>();
+  const orders = new Map<string, Map<PartitionShadow, SendOrder>>();
   const orderOf = (o: { producer: string; topic: string; partition: number }): SendOrder => {
     let byPartition = orders.get(o.producer);
     if (byPartition === undefined) {

@@ -10,7 +10,7 @@ import type { LogAppended, LogLoaded, LogTruncated } from "../../model/kafka/obs
 import type { RecordBatch } from "../../protocol/records.ts";
 import type { Micros } from "../../sim/index.ts";
 import type { Check, CheckContext, Invariants } from "./invariant.ts";
-import type { PartitionGhost } from "./partition-shadow.ts";
+import type { PartitionShadow } from "./partition-shadow.ts";
 import { endOf } from "./replica-log.ts";
 
 /** Sequences wrap from 2^31 - 1 to 0. */
@@ -70,7 +70,7 @@ function watchProducerSequences(context: CheckContext): void {
   });
 }
 
-function appended(check: Check, partition: PartitionGhost, o: LogAppended, at: Micros): void {
+function appended(check: Check, partition: PartitionShadow, o: LogAppended, at: Micros): void {
   const { batch } = o;
   const replica = partition.replica(o.broker);
   const stack = replica.sequences;
@@ -81,7 +81,7 @@ function appended(check: Check, partition: PartitionGhost, o: LogAppended, at: M
 
 function judge(
   check: Check,
-  partition: PartitionGhost,
+  partition: PartitionShadow,
   o: LogAppended,
   last: RecordBatch | undefined,
   at: Micros,

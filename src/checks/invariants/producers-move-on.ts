@@ -6,7 +6,7 @@ import type { RecordSent } from "../../model/clients/observations.ts";
 import type { ProduceAnswered } from "../../model/kafka/observations.ts";
 import { type Micros, SECOND, formatTime as time } from "../../sim/index.ts";
 import type { CheckContext, Invariants } from "./invariant.ts";
-import type { PartitionGhost } from "./partition-shadow.ts";
+import type { PartitionShadow } from "./partition-shadow.ts";
 import { QuietPeriod } from "./quiet-period.ts";
 
 /** Kafka's error code. */
@@ -31,12 +31,12 @@ function watchRefusals({ check: checkOf, facts, kafka, observers }: CheckContext
   const check = checkOf("ProducersMoveOn");
   const bound = facts.patience.election + SECOND;
   /** The broker that last rejected a write, and when. */
-  const refusals = new Map<PartitionGhost, { readonly broker: number; readonly at: Micros }>();
+  const refusals = new Map<PartitionShadow, { readonly broker: number; readonly at: Micros }>();
   /** The start and the last attempt of each uninterrupted run of rejections. */
   const runs = new Map<string, { from: Micros; last: Micros }>();
   const calm = new QuietPeriod(observers);
   /** When each partition's leader was elected. Earlier metadata correctly named the previous one. */
-  const elected = new Map<PartitionGhost, Micros>();
+  const elected = new Map<PartitionShadow, Micros>();
   kafka.onStateWritten((partition, { state, before, at }) => {
     if (state.leader !== before?.leader) elected.set(partition, at);
   });

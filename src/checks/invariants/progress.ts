@@ -15,13 +15,13 @@ import type {
 import { type Micros, formatTime as time } from "../../sim/index.ts";
 import type { TopicFacts } from "./facts.ts";
 import type { Check, CheckContext, Invariants } from "./invariant.ts";
-import { beginsTopic, type PartitionGhost, type StateWrite } from "./partition-shadow.ts";
+import { beginsTopic, type PartitionShadow, type StateWrite } from "./partition-shadow.ts";
 import { ServerHealth } from "./server-health.ts";
 import { ControlPlane, nth } from "./undisturbed-control-plane.ts";
 
 /** The progress of one partition. A time is infinite if there is nothing to wait for. */
 interface PartitionProgress {
-  readonly partition: PartitionGhost;
+  readonly partition: PartitionShadow;
   readonly topic: TopicFacts;
   /** The committed ISR, and when each member last joined it. */
   isr: readonly number[];
@@ -59,7 +59,7 @@ class Progress {
   readonly #check: Check;
   readonly #sound: ServerHealth;
   readonly #controlPlane: ControlPlane;
-  readonly #places = new Map<PartitionGhost, PartitionProgress>();
+  readonly #places = new Map<PartitionShadow, PartitionProgress>();
 
   constructor(context: CheckContext) {
     const { kafka, observers, facts } = context;
@@ -98,7 +98,7 @@ class Progress {
     return place?.leader === o.broker ? place : undefined;
   }
 
-  #written(partition: PartitionGhost, write: StateWrite): void {
+  #written(partition: PartitionShadow, write: StateWrite): void {
     const { state, at } = write;
     const topic = this.#context.facts.topics.find(({ name }) => name === partition.topic);
     if (topic === undefined) return;

@@ -7,7 +7,7 @@
 import type { LogLoaded } from "../../model/kafka/observations.ts";
 import type { Micros } from "../../sim/index.ts";
 import type { CheckContext, Invariants } from "./invariant.ts";
-import type { PartitionGhost, PartitionState } from "./partition-shadow.ts";
+import type { PartitionShadow, PartitionState } from "./partition-shadow.ts";
 
 export const ELIGIBLE: Invariants = {
   guarantees: {
@@ -57,7 +57,7 @@ function watchEligible(context: CheckContext): void {
     checkLogs(kafka.partition(topic, partition), at);
   });
 
-  function checkLists(partition: PartitionGhost, state: PartitionState, at: Micros): void {
+  function checkLists(partition: PartitionShadow, state: PartitionState, at: Micros): void {
     const { isr, eligible = [] } = state;
     const topic = facts.topics.find(({ name }) => name === partition.topic);
     if (topic === undefined) return;
@@ -72,7 +72,7 @@ function watchEligible(context: CheckContext): void {
     });
   }
 
-  function checkLogs(partition: PartitionGhost, at: Micros): void {
+  function checkLogs(partition: PartitionShadow, at: Micros): void {
     const { state, committed } = partition;
     if (state === null || partition.deleting || !facts.features.hwGatedByMinIsr) return;
     for (const id of state.eligible ?? []) {

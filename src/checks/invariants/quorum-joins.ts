@@ -8,7 +8,7 @@
 import type { IsrProposed } from "../../model/kafka/observations.ts";
 import { type Micros, formatTime as time } from "../../sim/index.ts";
 import type { CheckContext, Invariants } from "./invariant.ts";
-import type { PartitionGhost } from "./partition-shadow.ts";
+import type { PartitionShadow } from "./partition-shadow.ts";
 import { CONTROLLERS_SYNCED } from "./premises.ts";
 
 export const JOINS: Invariants = {
@@ -27,7 +27,10 @@ function watchJoins({ observers, kafka, check }: CheckContext): void {
   const joins = check("JoinsInPresentLife");
   /** Each broker's incarnation, and when it first registered. */
   const lives = new Map<number, { readonly incarnation: string; readonly at: Micros }>();
-  const proposals = new Map<PartitionGhost, { readonly asked: IsrProposed; readonly at: Micros }>();
+  const proposals = new Map<
+    PartitionShadow,
+    { readonly asked: IsrProposed; readonly at: Micros }
+  >();
 
   observers.on<IsrProposed>("IsrProposed", (asked, _node, at) => {
     if (lives.size > 0) proposals.set(kafka.partition(asked.topic, asked.partition), { asked, at });

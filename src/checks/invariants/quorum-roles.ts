@@ -9,7 +9,7 @@ import type { KafkaObservation, LogDirectoryFailed } from "../../model/kafka/obs
 import type { MetadataApplied } from "../../model/kafka/quorum/observations.ts";
 import { type Micros, SECOND } from "../../sim/index.ts";
 import type { CheckContext, Invariants } from "./invariant.ts";
-import type { PartitionGhost } from "./partition-shadow.ts";
+import type { PartitionShadow } from "./partition-shadow.ts";
 
 type BrokerRegistered = Extract<KafkaObservation, { kind: "BrokerRegistered" }>;
 
@@ -74,7 +74,7 @@ function watchRoles({ observers, kafka, check }: CheckContext): void {
     }
   }
 
-  function judge(partition: PartitionGhost, broker: number, offset: number, at: Micros): void {
+  function judge(partition: PartitionShadow, broker: number, offset: number, at: Micros): void {
     const { view } = partition;
     const since =
       assigned.get(`${view.topicId}/${partition.partition}`) ?? Number.POSITIVE_INFINITY;

@@ -10,7 +10,7 @@
 import type { ReassignmentCompleted, ReassignmentStarted } from "../../model/kafka/observations.ts";
 import type { Micros } from "../../sim/index.ts";
 import type { CheckContext, Invariants } from "./invariant.ts";
-import type { PartitionGhost } from "./partition-shadow.ts";
+import type { PartitionShadow } from "./partition-shadow.ts";
 import { ALWAYS } from "./premises.ts";
 
 export const REASSIGNMENTS: Invariants = {
@@ -30,9 +30,9 @@ function watchReassignments(context: CheckContext): void {
   const { kafka, observers, facts } = context;
   const check = context.check("ReassignmentInSync");
   /** When each partition's last reassignment completed. */
-  const completed = new Map<PartitionGhost, Micros>();
+  const completed = new Map<PartitionShadow, Micros>();
   /** Partitions with an unfinished reassignment that adds or removes replicas. */
-  const moving = new Map<PartitionGhost, ReassignmentStarted>();
+  const moving = new Map<PartitionShadow, ReassignmentStarted>();
 
   observers.on<ReassignmentStarted>("ReassignmentStarted", (o) => {
     const partition = kafka.partition(o.topic, o.partition);

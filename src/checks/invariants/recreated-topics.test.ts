@@ -34,7 +34,7 @@ function story(late: "amid" | "before" | "after" | "never"): Stream {
 it("depose no leader and cause no loss, whatever their epoch", () => {
   for (const late of ["amid", "before", "after", "never"] as const) {
     const stream = story(late);
-    const partition = stream.invariants.ghost.partition("orders", 0);
+    const partition = stream.invariants.shadow.partition("orders", 0);
     expect([late, partition.losses, partition.committed.end]).toEqual([late, [], 1]);
     expect(partition.replica(2).stray).toBe(late !== "never");
     expect(stream.caught).toEqual([]);
@@ -52,7 +52,7 @@ it("are also ignored if another controller had to restart the deletion", () => {
   stream.topicId = "another";
   stream.load(1, 0).load(2, 0).load(3, 0).assign(1, 2, 3).isr(1, 0, [1, 3], { version: 0 });
   stream.lead(1, 0, [1, 3]).follow(3, 1, 0).write(1, "x").fetch(3, 1).commit(1, 1).answer(1, 0);
-  const partition = stream.invariants.ghost.partition("orders", 0);
+  const partition = stream.invariants.shadow.partition("orders", 0);
   expect([partition.losses, partition.committed.end]).toEqual([[], 1]);
   stream.kill(1).isr(2, 1, [2, 3]).lead(2, 1, [2, 3]);
   expect(partition.losses).toMatchObject([{ from: 0, to: 1, leader: 2 }]);

@@ -11,13 +11,13 @@ import type {
 } from "../../model/kafka/observations.ts";
 import { type Micros, SECOND, formatTime as time } from "../../sim/index.ts";
 import type { CheckContext, Invariants } from "./invariant.ts";
-import type { PartitionGhost } from "./partition-shadow.ts";
+import type { PartitionShadow } from "./partition-shadow.ts";
 import { QuietPeriod } from "./quiet-period.ts";
 
 type Kafka<K extends KafkaObservation["kind"]> = Extract<KafkaObservation, { kind: K }>;
 
 interface Leaving {
-  readonly partition: PartitionGhost;
+  readonly partition: PartitionShadow;
   readonly broker: number;
   /** When the reassignment completed; null while it runs. */
   since: Micros | null;

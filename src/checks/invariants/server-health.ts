@@ -8,7 +8,7 @@
 
 import { controllerName } from "../../observe/state/roles.ts";
 import { type Micros, type NodeObservation, type Observers, SECOND } from "../../sim/index.ts";
-import type { KafkaGhost } from "./kafka-shadow.ts";
+import type { KafkaShadow } from "./kafka-shadow.ts";
 
 /** Repeats the fault injector's type, which the checks' layer may not import. */
 interface FaultFact {
@@ -60,7 +60,7 @@ interface Slowness {
 }
 
 export class ServerHealth {
-  readonly #ghost: KafkaGhost;
+  readonly #shadow: KafkaShadow;
   readonly #healths = new Map<string, NodeHealth>();
   readonly #tolerable: Micros;
   readonly #slow: Slowness[] = [];
@@ -68,8 +68,8 @@ export class ServerHealth {
   onChange: (at: Micros) => void = () => {};
 
   /** `tolerable` is the largest harmless message delay. */
-  constructor(observers: Observers, ghost: KafkaGhost, tolerable: Micros) {
-    this.#ghost = ghost;
+  constructor(observers: Observers, shadow: KafkaShadow, tolerable: Micros) {
+    this.#shadow = shadow;
     this.#tolerable = tolerable;
     observers.on<FaultFact>("FaultStarted", (o, _node, at) => this.#started(o, at));
     observers.on<FaultFact>("FaultEnded", (o, _node, at) => this.#ended(o, at));
@@ -133,12 +133,12 @@ export class ServerHealth {
   }
 
   #ofNode(node: number): NodeHealth | null {
-    for (const [broker, id] of this.#ghost.nodes)
+    for (const [broker, id] of this.#shadow.nodes)
       if (id === node) return this.#health(`b${broker}`);
-    for (const { id, node: of } of this.#ghost.zooKeeper.servers.values()) {
+    for (const { id, node: of } of this.#shadow.zooKeeper.servers.values()) {
       if (of === node) return this.#health(`zk${id}`);
     }
-    for (const { id, node: of } of this.#ghost.view.quorum.voters.values()) {
+    for (const { id, node: of } of this.#shadow.view.quorum.voters.values()) {
       if (of === node) return this.#health(controllerName(id));
     }
     return null;

@@ -5,26 +5,26 @@
 import type { Leadership, ReplicaAssignment } from "../../model/kafka/zookeeper/znodes.ts";
 import type { ClusterView, Commit, PartitionView } from "../../observe/state/cluster-view.ts";
 import { CommittedLog } from "./committed-log.ts";
-import type { PartitionGhost, StateWrite } from "./partition-shadow.ts";
+import type { PartitionShadow, StateWrite } from "./partition-shadow.ts";
 
-export type StateListener = (partition: PartitionGhost, write: StateWrite) => void;
+export type StateListener = (partition: PartitionShadow, write: StateWrite) => void;
 
 export class StoredPartitions {
   readonly #listeners: StateListener[] = [];
 
-  constructor(view: ClusterView, shadowOf: (view: PartitionView) => PartitionGhost) {
+  constructor(view: ClusterView, shadowOf: (view: PartitionView) => PartitionShadow) {
     view.onAssigned((partition, before, { restored }) => {
-      const ghost = shadowOf(partition);
-      if (restored) restoreAssignment(ghost);
-      else if (partition.assignment === null) deleteTopic(ghost);
-      else assign(ghost, before?.replicas ?? [], partition.assignment);
+      const shadow = shadowOf(partition);
+      if (restored) restoreAssignment(shadow);
+      else if (partition.assignment === null) deleteTopic(shadow);
+      else assign(shadow, before?.replicas ?? [], partition.assignment);
     });
     view.onState((partition, _before, commit) => {
-      const ghost = shadowOf(partition);
+      const shadow = shadowOf(partition);
       const { state } = partition;
-      if (state !== null) this.#stateWritten(ghost, state, commit);
-      else if (commit.restored) ghost.state = null;
-      else beginAnew(ghost);
+      if (state !== null) this.#stateWritten(shadow, state, commit);
+      else if (commit.restored) shadow.state = null;
+      else beginAnew(shadow);
     });
   }
 
@@ -33,7 +33,7 @@ export class StoredPartitions {
     this.#listeners.push(listener);
   }
 
-  #stateWritten(partition: PartitionGhost, leadership: Leadership, commit: Commit): void {
+  #stateWritten(partition: PartitionShadow, leadership: Leadership, commit: Commit): void {
     const { at, fenced, restored } = commit;
     const undoes = restored ? partition.state : null;
     const before = restored ? null : partition.state;
@@ -66,7 +66,7 @@ export class StoredPartitions {
 }
 
 function assign(
-  { leaving }: PartitionGhost,
+  { leaving }: PartitionShadow,
   before: readonly number[],
   { replicas }: ReplicaAssignment,
 ): void {
@@ -74,14 +74,14 @@ function assign(
   for (const id of replicas) leaving.delete(id);
 }
 
-function restoreAssignment(partition: PartitionGhost): void {
+function restoreAssignment(partition: PartitionShadow): void {
   partition.leaving.clear();
   if (partition.assigned === null) partition.deleting = false;
   else noteLeaving(partition, partition.state?.isr ?? []);
 }
 
 /** An ISR member that is not assigned has left the assignment and is waiting to be removed. */
-function noteLeaving({ assigned, leaving }: PartitionGhost, isr: readonly number[]): void {
+function noteLeaving({ assigned, leaving }: PartitionShadow, isr: readonly number[]): void {
   for (const id of isr) if (assigned?.includes(id) === false) leaving.add(id);
 }
 
@@ -89,7 +89,7 @@ function noteLeaving({ assigned, leaving }: PartitionGhost, isr: readonly number
  * The partitions' znodes are deleted first. Until the topic's znode is gone, a late LeaderAndIsr
  * may make a broker leader again, and another controller may restart the deletion [CTL-75].
  */
-function deleteTopic(partition: PartitionGhost): void {
+function deleteTopic(partition: PartitionShadow): void {
   beginAnew(partition);
   for (const replica of partition.replicas) {
     if (replica !== undefined && replica.role !== "none") replica.stray = true;
@@ -99,7 +99,7 @@ function deleteTopic(partition: PartitionGhost): void {
 }
 
 /** The topic is gone, and a new topic with its name starts from scratch [C-28]. */
-function beginAnew(partition: PartitionGhost): void {
+function beginAnew(partition: PartitionShadow): void {
   partition.state = null;
   partition.committed = new CommittedLog();
   partition.doomed = null;

@@ -4,7 +4,7 @@
  */
 import type { LogAppended } from "../../model/kafka/observations.ts";
 import type { CheckContext, Invariants } from "./invariant.ts";
-import { beginsTopic, type PartitionGhost } from "./partition-shadow.ts";
+import { beginsTopic, type PartitionShadow } from "./partition-shadow.ts";
 import { NO_DATA_LOSS } from "./premises.ts";
 import { commits, markerAfter } from "./transactions.ts";
 import { TransferEffects } from "./transfer-effects.ts";
@@ -91,7 +91,7 @@ function watchWritten(observers: CheckContext["observers"]): Map<string, Map<str
 }
 
 /** True if a read_committed consumer has more to read at or after `next`. */
-export function hasMore({ view, replicas }: PartitionGhost, next: number): boolean {
+export function hasMore({ view, replicas }: PartitionShadow, next: number): boolean {
   const log = replicas[view.newestLeader?.broker ?? -1]?.log;
   if (log === undefined) return true;
   for (let i = log.indexOf(next); i < log.batches.length; i++) {

@@ -4,7 +4,7 @@ import type { FetchServed, LogAppended } from "../../model/kafka/observations.ts
 import type { readMarker as ReadMarker } from "../../model/protocol/transaction-marker.ts";
 import type { RecordBatch } from "../../protocol/records.ts";
 import type { CheckContext, Invariants } from "./invariant.ts";
-import type { PartitionGhost } from "./partition-shadow.ts";
+import type { PartitionShadow } from "./partition-shadow.ts";
 import { NO_DATA_LOSS } from "./premises.ts";
 import { endOf, type ReplicaLog } from "./replica-log.ts";
 
@@ -71,7 +71,7 @@ function watchCommittedReads(context: CheckContext): void {
   const { observers, kafka } = context;
   const hidden = context.check("OpenTransactionsHidden");
   const unread = context.check("AbortedNotRead");
-  const transactional = new Set<PartitionGhost>();
+  const transactional = new Set<PartitionShadow>();
 
   observers.on<LogAppended>("LogAppended", ({ batch, topic, partition }) => {
     if (batch.isTransactional) transactional.add(kafka.partition(topic, partition));
@@ -122,8 +122,8 @@ function watchCommittedReads(context: CheckContext): void {
 }
 
 /** The log of the replica with the highest high watermark, which has all committed records. */
-function longest({ replicas }: PartitionGhost): ReplicaLog | null {
-  let found: PartitionGhost["replicas"][number];
+function longest({ replicas }: PartitionShadow): ReplicaLog | null {
+  let found: PartitionShadow["replicas"][number];
   for (const replica of replicas) {
     if (replica === undefined) continue;
     if (found === undefined || replica.highWatermark > found.highWatermark) found = replica;
@@ -135,7 +135,7 @@ function longest({ replicas }: PartitionGhost): ReplicaLog | null {
  * A log that lost the commit marker in a failure would wrongly match the batch with the next
  * marker.
  */
-function isCommittedIn({ replicas }: PartitionGhost, batch: RecordBatch): boolean {
+function isCommittedIn({ replicas }: PartitionShadow, batch: RecordBatch): boolean {
   return replicas.some((replica) => {
     const own = replica?.log.batchAt(batch.baseOffset) ?? null;
     if (replica === undefined || own?.crc !== batch.crc) return false;

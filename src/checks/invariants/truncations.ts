@@ -7,7 +7,7 @@
  */
 import type { BecameLeader, LogTruncated } from "../../model/kafka/observations.ts";
 import type { CheckContext, Invariants } from "./invariant.ts";
-import { beginsTopic, type PartitionGhost } from "./partition-shadow.ts";
+import { beginsTopic, type PartitionShadow } from "./partition-shadow.ts";
 import { ALWAYS } from "./premises.ts";
 
 export const TRUNCATIONS: Invariants = {
@@ -26,18 +26,18 @@ function watchTruncations(context: CheckContext): void {
   const { kafka, observers } = context;
   const check = context.check("TruncationByLeader");
   /** The broker that became leader in each epoch. */
-  const leaders = new Map<PartitionGhost, Map<number, number>>();
+  const leaders = new Map<PartitionShadow, Map<number, number>>();
 
   kafka.onStateWritten((partition, write) => {
     // A new topic with the same name starts at epoch 0 again.
     if (beginsTopic(write)) leaders.delete(partition);
   });
   observers.on<BecameLeader>("BecameLeader", ({ topic, partition, leaderEpoch, broker }) => {
-    const ghost = kafka.partition(topic, partition);
-    let known = leaders.get(ghost);
+    const shadow = kafka.partition(topic, partition);
+    let known = leaders.get(shadow);
     if (known === undefined) {
       known = new Map();
-      leaders.set(ghost, known);
+      leaders.set(shadow, known);
     }
     known.set(leaderEpoch, broker);
   });

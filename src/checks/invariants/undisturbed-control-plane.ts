@@ -11,7 +11,7 @@ import { brokerName } from "../../observe/state/roles.ts";
 import { type Micros, SECOND } from "../../sim/index.ts";
 import type { ClusterFacts } from "./facts.ts";
 import type { CheckContext } from "./invariant.ts";
-import type { KafkaGhost } from "./kafka-shadow.ts";
+import type { KafkaShadow } from "./kafka-shadow.ts";
 import { machineOf } from "./machines.ts";
 import type { ServerHealth } from "./server-health.ts";
 
@@ -23,7 +23,7 @@ const ASKED_FOR_EACH = 4;
 const ASKED_AT_ONCE = 10;
 
 export class ControlPlane {
-  readonly #kafka: KafkaGhost;
+  readonly #kafka: KafkaShadow;
   readonly #sound: ServerHealth;
   readonly #facts: ClusterFacts;
   /** Since when each broker may lead and be in an ISR; absent means from the start. */

@@ -10,7 +10,7 @@ import { mix, type NodeObservation, type Observation, Observers, SECOND } from "
 import type { Finding } from "../finding.ts";
 import type { ClusterFacts, ProducerFacts, TopicFacts } from "../invariants/facts.ts";
 import { attachInvariants, type InvariantSet } from "../invariants/index.ts";
-import { KafkaGhost } from "../invariants/kafka-shadow.ts";
+import { KafkaShadow } from "../invariants/kafka-shadow.ts";
 import { Waivers } from "../waivers/waivers.ts";
 
 export interface StreamOptions {
@@ -80,9 +80,9 @@ export class ClusterStream {
       this.findings.push(finding);
       this.#clauses.push(this.clauseOf(finding));
     };
-    const ghost = new KafkaGhost(this.observers);
-    this.waivers = new Waivers(this.observers, facts, ghost);
-    this.invariants = attachInvariants(this.observers, facts, report, ghost);
+    const shadow = new KafkaShadow(this.observers);
+    this.waivers = new Waivers(this.observers, facts, shadow);
+    this.invariants = attachInvariants(this.observers, facts, report, shadow);
   }
 
   /** The sorted, distinct names of the checks that reported findings. */

@@ -1,8 +1,8 @@
 /** Compares the logs of a partition's replicas, to tell whether the cause of a waiver is still in effect. */
-import type { PartitionGhost } from "../invariants/partition-shadow.ts";
+import type { PartitionShadow } from "../invariants/partition-shadow.ts";
 
 /** True if all replicas are in the ISR, have the committed records, and hold a prefix of the leader's log. */
-export function isInSync(partition: PartitionGhost): boolean {
+export function isInSync(partition: PartitionShadow): boolean {
   const { state, assigned, newestLeader, replicas, committed } = partition;
   const isr = state?.isr ?? [];
   if (newestLeader === null || isr.length === 0) return false;
@@ -14,11 +14,11 @@ export function isInSync(partition: PartitionGhost): boolean {
 }
 
 /** True if some replica has records that its leader does not have, which can keep it from fetching. */
-export function hasDivergedReplica(partition: PartitionGhost): boolean {
+export function hasDivergedReplica(partition: PartitionShadow): boolean {
   return (partition.assigned ?? []).some((id) => divergesFromLeader(partition, id));
 }
 
-function divergesFromLeader({ newestLeader, replicas }: PartitionGhost, broker: number): boolean {
+function divergesFromLeader({ newestLeader, replicas }: PartitionShadow, broker: number): boolean {
   const log = replicas[broker]?.log;
   if (log === undefined || newestLeader === null) return false;
   return log.end > newestLeader.log.end || !newestLeader.log.sharedBelow(log.end, log);

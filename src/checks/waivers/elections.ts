@@ -2,13 +2,13 @@
 import { isElectable } from "../../observe/state/partition-view.ts";
 import { type Micros, type Observers, formatTime as time } from "../../sim/index.ts";
 import type { ClusterFacts } from "../invariants/facts.ts";
-import type { KafkaGhost } from "../invariants/kafka-shadow.ts";
-import type { PartitionGhost, StateWrite } from "../invariants/partition-shadow.ts";
+import type { KafkaShadow } from "../invariants/kafka-shadow.ts";
+import type { PartitionShadow, StateWrite } from "../invariants/partition-shadow.ts";
 import { LACKS } from "./groups-of-checks.ts";
 import type { Ledger } from "./ledger.ts";
 
 interface Election {
-  readonly partition: PartitionGhost;
+  readonly partition: PartitionShadow;
   readonly write: StateWrite;
   readonly because: string;
   /** The first offset that may be lost. */
@@ -18,9 +18,9 @@ interface Election {
 export function watchElections(
   observers: Observers,
   facts: ClusterFacts,
-  { ghost, ledger }: { readonly ghost: KafkaGhost; readonly ledger: Ledger },
+  { shadow, ledger }: { readonly shadow: KafkaShadow; readonly ledger: Ledger },
 ): void {
-  const isRegistering = watchRegistrations(observers, ghost);
+  const isRegistering = watchRegistrations(observers, shadow);
   const open = (id: "unclean-election" | "last-known-leader", election: Election): void => {
     const { partition, write, because, from } = election;
     const extent = { at: write.at, because, partition };
@@ -29,7 +29,7 @@ export function watchElections(
     const epochs = write.state.leaderEpoch - 1;
     ledger.open(id, { ...extent, checks: LACKS, from, epochs, untilInSync: true });
   };
-  ghost.onStateWritten((partition, write) => {
+  shadow.onStateWritten((partition, write) => {
     const { state, previous, at, agreed } = write;
     // A canceled reassignment may leave the ISR to a broker that is down. It leads once it is back.
     const chosen = state.leader >= 0 ? state.leader : (state.isr[0] ?? -1);
@@ -57,7 +57,7 @@ export function watchElections(
 /** Returns a test for whether a restarted broker's new registration is pending, or committed at `at`. */
 function watchRegistrations(
   observers: Observers,
-  { view }: KafkaGhost,
+  { view }: KafkaShadow,
 ): (broker: number, at: Micros) => boolean {
   const registeredAt = new Map<number, Micros>();
   observers.on<{ readonly kind: "BrokerStarting"; readonly broker: number }>(

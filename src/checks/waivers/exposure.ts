@@ -8,8 +8,8 @@
 import type { RecordAcknowledged, RecordSent } from "../../model/clients/observations.ts";
 import { MILLISECOND, type Micros, type Observers } from "../../sim/index.ts";
 import type { Finding } from "../finding.ts";
-import type { KafkaGhost } from "../invariants/kafka-shadow.ts";
-import type { PartitionGhost } from "../invariants/partition-shadow.ts";
+import type { KafkaShadow } from "../invariants/kafka-shadow.ts";
+import type { PartitionShadow } from "../invariants/partition-shadow.ts";
 import type { Ledger, Waiver } from "./ledger.ts";
 
 /** `exempt` of `total` samples would have been waived. Counts, so that a campaign can add them up. */
@@ -42,7 +42,7 @@ const SAMPLED_ON = [
 ];
 
 export class ExposureMeter {
-  readonly #ghost: KafkaGhost;
+  readonly #shadow: KafkaShadow;
   readonly #ledger: Ledger;
   readonly #loss = { exempt: 0, total: 0 };
   readonly #stall = { exempt: 0, total: 0 };
@@ -53,8 +53,8 @@ export class ExposureMeter {
   readonly #retried = new Set<string>();
   readonly #duplicates: Finding[] = [];
 
-  constructor(observers: Observers, ghost: KafkaGhost, ledger: Ledger) {
-    this.#ghost = ghost;
+  constructor(observers: Observers, shadow: KafkaShadow, ledger: Ledger) {
+    this.#shadow = shadow;
     this.#ledger = ledger;
     const sampled = [LOSS_CHECK, ...STALL_CHECKS];
     ledger.onOpen((waiver) => {
@@ -97,14 +97,14 @@ export class ExposureMeter {
     for (; this.#next <= now; this.#next += SAMPLE_INTERVAL) {
       const at = this.#next;
       this.#candidates = this.#candidates.filter(({ until }) => until >= at);
-      for (const partition of this.#ghost.partitions) {
+      for (const partition of this.#shadow.partitions) {
         if (partition.state !== null && !partition.topic.startsWith("__"))
           this.#sample(partition, at);
       }
     }
   }
 
-  #sample(partition: PartitionGhost, at: Micros): void {
+  #sample(partition: PartitionShadow, at: Micros): void {
     const { committed, deletedBelow, assigned } = partition;
     const newest = committed.end > deletedBelow ? committed.log.batches.at(-1) : undefined;
     this.#stall.total++;

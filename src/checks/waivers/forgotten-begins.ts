@@ -13,7 +13,7 @@ import {
   onTransactionsLoaded,
 } from "../invariants/coordinator-terms.ts";
 import { openBatches } from "../invariants/hanging-transactions.ts";
-import type { KafkaGhost } from "../invariants/kafka-shadow.ts";
+import type { KafkaShadow } from "../invariants/kafka-shadow.ts";
 import type { Ledger } from "./ledger.ts";
 
 const TRANSACTIONS_TOPIC: typeof TransactionsTopic = "__transaction_state";
@@ -33,7 +33,7 @@ interface CoordinatorTerm {
 
 export function watchForgottenBegins(
   observers: Observers,
-  ghost: KafkaGhost,
+  shadow: KafkaShadow,
   ledger: Ledger,
 ): void {
   /** By partition of `__transaction_state`. */
@@ -43,7 +43,7 @@ export function watchForgottenBegins(
     terms.get(home)?.found.delete(producerId);
   });
   onTransactionsLoaded(observers, ({ partition: home, broker, transactions }, at) => {
-    const { log } = ghost.partition(TRANSACTIONS_TOPIC, home).replica(broker);
+    const { log } = shadow.partition(TRANSACTIONS_TOPIC, home).replica(broker);
     const before = terms.get(home);
     const found = new Map(transactions.map((one) => [one.producerId, one]));
     terms.set(home, { broker, last: log.batches.at(-1), found });
@@ -51,7 +51,7 @@ export function watchForgottenBegins(
     for (const { producerId, transactionalId, topics } of before.found.values()) {
       for (const { name, partitions } of topics) {
         for (const index of partitions) {
-          const partition = ghost.partition(name, index);
+          const partition = shadow.partition(name, index);
           if (isIn(found.get(producerId), partition)) continue;
           const open = [...openBatches(partition)].find((batch) => batch.producerId === producerId);
           if (open === undefined) continue;

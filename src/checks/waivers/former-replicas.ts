@@ -8,8 +8,8 @@ import type { KafkaObservation, LogLoaded } from "../../model/kafka/observations
 import { NO_LEADER } from "../../protocol/constants.ts";
 import { type Micros, type Observers, formatTime as time } from "../../sim/index.ts";
 import type { ClusterFacts } from "../invariants/facts.ts";
-import type { KafkaGhost } from "../invariants/kafka-shadow.ts";
-import type { PartitionGhost } from "../invariants/partition-shadow.ts";
+import type { KafkaShadow } from "../invariants/kafka-shadow.ts";
+import type { PartitionShadow } from "../invariants/partition-shadow.ts";
 import type { Disks } from "./disks.ts";
 import type { Ledger, Waiver } from "./ledger.ts";
 
@@ -23,13 +23,13 @@ interface Former {
 export function watchFormerReplicas(
   observers: Observers,
   facts: ClusterFacts,
-  { ghost, ledger, disks }: { ghost: KafkaGhost; ledger: Ledger; disks: Disks },
+  { shadow, ledger, disks }: { shadow: KafkaShadow; ledger: Ledger; disks: Disks },
 ): void {
-  watchNobodyEligible(ghost, ledger);
-  watchRemovedDisks(observers, { ghost, ledger, disks });
-  watchLockouts(observers, facts, { ghost, ledger });
-  const formers = new Map<PartitionGhost, Map<number, Former>>();
-  ghost.onStateWritten((partition, { state, before, at, agreed }) => {
+  watchNobodyEligible(shadow, ledger);
+  watchRemovedDisks(observers, { shadow, ledger, disks });
+  watchLockouts(observers, facts, { shadow, ledger });
+  const formers = new Map<PartitionShadow, Map<number, Former>>();
+  shadow.onStateWritten((partition, { state, before, at, agreed }) => {
     const { isr, leader, eligible = [] } = state;
     const known = formers.get(partition) ?? new Map<number, Former>();
     const elected = known.get(leader);
@@ -67,7 +67,7 @@ const LOCKOUTS = [
 function watchLockouts(
   observers: Observers,
   { patience }: ClusterFacts,
-  { ghost, ledger }: { ghost: KafkaGhost; ledger: Ledger },
+  { shadow, ledger }: { shadow: KafkaShadow; ledger: Ledger },
 ): void {
   const lockedOut = new Map<number, Waiver>();
   const recovery = patience.election + patience.session;
@@ -80,7 +80,7 @@ function watchLockouts(
     if (caller < 0) waiver.close(at + recovery);
     else lockedOut.set(caller, waiver);
   });
-  ghost.view.quorum.onCommitted(({ records }, at) => {
+  shadow.view.quorum.onCommitted(({ records }, at) => {
     if (lockedOut.size === 0) return;
     for (const record of records) {
       if (record.type !== "BrokerRegistrationChange" || record.fenced !== false) continue;
@@ -93,10 +93,10 @@ function watchLockouts(
 /** The list of eligible replicas names brokers, not their log directories. */
 function watchRemovedDisks(
   observers: Observers,
-  { ghost, ledger, disks }: { ghost: KafkaGhost; ledger: Ledger; disks: Disks },
+  { shadow, ledger, disks }: { shadow: KafkaShadow; ledger: Ledger; disks: Disks },
 ): void {
   observers.on<LogLoaded>("LogLoaded", ({ topic, partition: number, broker }, _node, at) => {
-    const partition = ghost.partition(topic, number);
+    const partition = shadow.partition(topic, number);
     const loss = partition.replica(broker).shortenings.findLast((one) => one.at === at);
     if (loss === undefined || !partition.state?.eligible?.includes(broker)) return;
     const removal = disks.removalOf(broker, loss.since);
@@ -117,9 +117,9 @@ function watchRemovedDisks(
  * A partition with no leader, an empty ISR and no eligible replica needs an unclean election
  * [ELR-5, ELR-7].
  */
-function watchNobodyEligible(ghost: KafkaGhost, ledger: Ledger): void {
-  const open = new Map<PartitionGhost, Waiver>();
-  ghost.onStateWritten((partition, { state, before, at }) => {
+function watchNobodyEligible(shadow: KafkaShadow, ledger: Ledger): void {
+  const open = new Map<PartitionShadow, Waiver>();
+  shadow.onStateWritten((partition, { state, before, at }) => {
     const { isr, leader, eligible } = state;
     const known = open.get(partition);
     const isForgotten =

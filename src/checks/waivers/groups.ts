@@ -9,7 +9,7 @@ import type {
   RebalanceBegan,
 } from "../../model/kafka/coordinator/observations.ts";
 import { type Observers, formatTime as time } from "../../sim/index.ts";
-import type { KafkaGhost } from "../invariants/kafka-shadow.ts";
+import type { KafkaShadow } from "../invariants/kafka-shadow.ts";
 import { beginsTopic } from "../invariants/partition-shadow.ts";
 import type { Ledger, Waiver } from "./ledger.ts";
 
@@ -21,7 +21,7 @@ interface Generation {
   readonly waivers: Waiver[];
 }
 
-export function watchGroups(observers: Observers, ghost: KafkaGhost, ledger: Ledger): void {
+export function watchGroups(observers: Observers, shadow: KafkaShadow, ledger: Ledger): void {
   const generations = new Map<string, Generation>();
   /** By group: every topic that it has ever been assigned. */
   const topics = new Map<string, Set<string>>();
@@ -56,7 +56,7 @@ export function watchGroups(observers: Observers, ghost: KafkaGhost, ledger: Led
     if (generation?.leader !== groupInstanceId) return;
     for (const topic of topics.get(group) ?? []) {
       const assigned = generation.assigned.get(topic);
-      for (const partition of ghost.partitionsOf(topic)) {
+      for (const partition of shadow.partitionsOf(topic)) {
         if (partition?.assigned == null || assigned?.has(partition.partition)) continue;
         const because =
           `${partition.name} was not assigned in the last rebalance of group ${group}; its static leader ` +
@@ -67,7 +67,7 @@ export function watchGroups(observers: Observers, ghost: KafkaGhost, ledger: Led
     }
   });
   // The leader does not notice a recreated topic either, unless its partition count differs.
-  ghost.onStateWritten((partition, write) => {
+  shadow.onStateWritten((partition, write) => {
     if (!beginsTopic(write)) return;
     for (const { waivers } of generations.values()) {
       const known = waivers.findLast(({ extent }) => extent.partition === partition);

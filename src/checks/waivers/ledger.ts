@@ -7,8 +7,8 @@
 import type { Micros } from "../../sim/index.ts";
 import type { Finding } from "../finding.ts";
 import type { ClusterFacts } from "../invariants/facts.ts";
-import type { KafkaGhost } from "../invariants/kafka-shadow.ts";
-import { beginsTopic, type PartitionGhost } from "../invariants/partition-shadow.ts";
+import type { KafkaShadow } from "../invariants/kafka-shadow.ts";
+import { beginsTopic, type PartitionShadow } from "../invariants/partition-shadow.ts";
 import { aspectOf, OF_WHOLE_HISTORY } from "./groups-of-checks.ts";
 import { type BugName, hasBug } from "./known-bugs.ts";
 import { WAIVERS, type WaiverId, type WaiverRow } from "./table.ts";
@@ -31,12 +31,12 @@ interface Fact {
 
 /** The whole cluster, or a whole partition. */
 interface Everything {
-  readonly partition?: PartitionGhost;
+  readonly partition?: PartitionShadow;
 }
 
 /** Offsets [from, to) of a partition. A missing bound means no limit. */
 interface Offsets {
-  readonly partition: PartitionGhost;
+  readonly partition: PartitionShadow;
   readonly from?: number;
   readonly to?: number;
   /** Covers only records written in leader epochs up to this one. */
@@ -55,7 +55,7 @@ interface Offsets {
 
 /** These offsets of a partition only. */
 interface Scattered {
-  readonly partition: PartitionGhost;
+  readonly partition: PartitionShadow;
   readonly offsets: { has(offset: number): boolean };
   readonly brokers?: readonly number[];
 }
@@ -65,7 +65,7 @@ interface Scattered {
  * record they name.
  */
 interface Records {
-  readonly partition?: PartitionGhost;
+  readonly partition?: PartitionShadow;
   readonly records: { has(value: string): boolean };
   readonly from?: number;
   readonly to?: number;
@@ -77,7 +77,7 @@ interface Span {
   /** Closes the waiver as soon as all replicas are in sync again. */
   readonly untilInSync?: boolean;
   /** True if the cause is in effect right now, for a finding in the given partition. */
-  readonly isReached?: (partition: PartitionGhost | null) => boolean;
+  readonly isReached?: (partition: PartitionShadow | null) => boolean;
 }
 
 /** One of several shapes, with the fields of the other shapes forbidden. */
@@ -158,15 +158,15 @@ export class Waiver {
 const ORDER = new Map(Object.keys(WAIVERS).map((id, index) => [id, index]));
 
 export class Ledger {
-  readonly #ghost: KafkaGhost;
+  readonly #shadow: KafkaShadow;
   readonly #facts: ClusterFacts;
   readonly #listeners: ((waiver: Waiver) => void)[] = [];
   readonly #ofCluster: Waiver[] = [];
-  readonly #ofPartition = new Map<PartitionGhost, Waiver[]>();
+  readonly #ofPartition = new Map<PartitionShadow, Waiver[]>();
 
-  constructor(ghost: KafkaGhost, facts: ClusterFacts) {
+  constructor(shadow: KafkaShadow, facts: ClusterFacts) {
     this.#facts = facts;
-    this.#ghost = ghost;
+    this.#shadow = shadow;
   }
 
   onOpen(listener: (waiver: Waiver) => void): void {
@@ -190,7 +190,7 @@ export class Ledger {
   }
 
   /** Closes the waivers that last until all replicas of the partition are in sync. */
-  inSync(partition: PartitionGhost, at: Micros): void {
+  inSync(partition: PartitionShadow, at: Micros): void {
     for (const waiver of this.#ofPartition.get(partition) ?? []) {
       if (waiver.extent.untilInSync) waiver.close(at);
     }
@@ -202,7 +202,7 @@ export class Ledger {
     const of =
       topic === undefined || partition === undefined
         ? null
-        : this.#ghost.partition(topic, partition);
+        : this.#shadow.partition(topic, partition);
     const open = this.#openFor(finding, of);
     if (aspectOf(check) !== "skip" || offset === undefined || wentOnAt === undefined) {
       const covering = open.filter((waiver) => waiver.covers(finding));
@@ -223,7 +223,7 @@ export class Ledger {
     return first([...reasons]);
   }
 
-  #openFor(finding: Finding, partition: PartitionGhost | null): Waiver[] {
+  #openFor(finding: Finding, partition: PartitionShadow | null): Waiver[] {
     const { check, life } = finding;
     const at = Math.min(finding.at, life?.until ?? finding.at);
     const isOver = OF_WHOLE_HISTORY.has(check);
@@ -254,6 +254,6 @@ function first(waivers: readonly Waiver[]): Waiver | null {
  * When the incarnation of the topic that existed at `at` was created. Earlier ones used the same
  * offsets [C-28].
  */
-export function topicCreatedAt({ writes }: PartitionGhost, at: Micros): Micros {
+export function topicCreatedAt({ writes }: PartitionShadow, at: Micros): Micros {
   return writes.findLast((write) => write.at <= at && beginsTopic(write))?.at ?? 0;
 }

@@ -6,8 +6,8 @@ import type { BecameLeader, LogAppended, LogLoaded } from "../../model/kafka/obs
 import { type Micros, type Observers, formatTime as time } from "../../sim/index.ts";
 import { type Loss, lostValue } from "../invariants/committed-log.ts";
 import type { ClusterFacts } from "../invariants/facts.ts";
-import type { KafkaGhost } from "../invariants/kafka-shadow.ts";
-import type { PartitionGhost } from "../invariants/partition-shadow.ts";
+import type { KafkaShadow } from "../invariants/kafka-shadow.ts";
+import type { PartitionShadow } from "../invariants/partition-shadow.ts";
 import { endOf } from "../invariants/replica-log.ts";
 import { GONE, MISSED, REWRITTEN, SKIPS } from "./groups-of-checks.ts";
 import type { Ledger, Waiver } from "./ledger.ts";
@@ -18,7 +18,7 @@ const TRANSACTION_LOG = "__transaction_state";
 
 export class Losses {
   /** Partitions to which a transaction has written. */
-  readonly #transactional = new Set<PartitionGhost>();
+  readonly #transactional = new Set<PartitionShadow>();
   readonly #ledger: Ledger;
   readonly #replicas: ReplicaFacts;
   /** The topic that a stream application reads. */
@@ -28,18 +28,18 @@ export class Losses {
    * Records that only a stale leader committed. They are lost once a later leader lacks them
    * [REP-121].
    */
-  readonly #exposed = new Map<PartitionGhost, Loss[]>();
+  readonly #exposed = new Map<PartitionShadow, Loss[]>();
 
   constructor(
     observers: Observers,
     { features, streams }: Pick<ClusterFacts, "features" | "streams">,
-    { ghost, ledger, replicas }: { ghost: KafkaGhost; ledger: Ledger; replicas: ReplicaFacts },
+    { shadow, ledger, replicas }: { shadow: KafkaShadow; ledger: Ledger; replicas: ReplicaFacts },
   ) {
     this.#ledger = ledger;
     this.#replicas = replicas;
     this.#streamed = streams?.from;
     this.#cutsToHighWatermark = features.truncation === "hw";
-    ghost.onLoss((partition, loss) => {
+    shadow.onLoss((partition, loss) => {
       if (loss.deleted) this.#reopened(partition, loss);
       else if (loss.deposed === null) this.#lost(partition, loss, loss.at);
       else {
@@ -50,19 +50,19 @@ export class Losses {
     });
     observers.on<LogAppended>("LogAppended", (o) => {
       if (o.asLeader && o.batch.isTransactional)
-        this.#transactional.add(ghost.partition(o.topic, o.partition));
+        this.#transactional.add(shadow.partition(o.topic, o.partition));
     });
     observers.on<BecameLeader>("BecameLeader", (o, _node, at) => {
-      this.#again(ghost.partition(o.topic, o.partition), at);
+      this.#again(shadow.partition(o.topic, o.partition), at);
     });
     observers.on<LogLoaded>("LogLoaded", (o, _node, at) => {
-      this.#again(ghost.partition(o.topic, o.partition), at);
+      this.#again(shadow.partition(o.topic, o.partition), at);
     });
-    ghost.onStateWritten((partition, { at }) => this.#again(partition, at));
+    shadow.onStateWritten((partition, { at }) => this.#again(partition, at));
   }
 
   /** Checks whether any of the exposed records are lost by now. */
-  #again(partition: PartitionGhost, at: Micros): void {
+  #again(partition: PartitionShadow, at: Micros): void {
     const known = this.#exposed.get(partition);
     if (known === undefined || known.length === 0) return;
     const { log } = partition.newestLeader ?? partition.committed;
@@ -76,7 +76,7 @@ export class Losses {
    * Waives the effects of each part of a loss that has a waiver. Returns whether every part has
    * one.
    */
-  #lost(partition: PartitionGhost, loss: Loss, at: Micros): boolean {
+  #lost(partition: PartitionShadow, loss: Loss, at: Micros): boolean {
     const parts: { cause: Waiver; because: string; loss: Loss }[] = [];
     let isCovered = true;
     for (const batch of eachBatch(loss)) {
@@ -99,7 +99,7 @@ export class Losses {
   }
 
   #waive(
-    partition: PartitionGhost,
+    partition: PartitionShadow,
     { cause: { id, bug }, because, loss }: { cause: Waiver; because: string; loss: Loss },
     at: Micros,
   ): void {
@@ -147,13 +147,13 @@ export class Losses {
    * Records lost from a data partition affect the transactions in that partition and the application's totals.
    * Records lost from the transaction log affect every partition that takes part in transactions.
    */
-  #torn(partition: PartitionGhost, because: string, at: Micros): void {
+  #torn(partition: PartitionShadow, because: string, at: Micros): void {
     if (partition.topic !== TRANSACTION_LOG) {
       this.#ledger.open("transactions-torn", { at, because, partition });
       this.#ledger.open("transactions-torn", { at, because, checks: MISSED });
       return;
     }
-    const isReached = (other: PartitionGhost | null): boolean =>
+    const isReached = (other: PartitionShadow | null): boolean =>
       other === null || other.topic.startsWith("__") || this.#transactional.has(other);
     this.#ledger.open("transactions-torn", { at, because, isReached });
   }
@@ -162,7 +162,7 @@ export class Losses {
    * No replica has to keep deleted records, so any failure that shortened the leader's log explains
    * this [C-42].
    */
-  #reopened(partition: PartitionGhost, loss: Loss): void {
+  #reopened(partition: PartitionShadow, loss: Loss): void {
     const { at, from, to, leader } = loss;
     const cause = this.#replicas.lostBy(partition, leader, from);
     if (cause === null) {

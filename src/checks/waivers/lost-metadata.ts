@@ -9,7 +9,7 @@
 import type { MetadataApplied, MetadataLoaded } from "../../model/kafka/quorum/observations.ts";
 import type { ForgottenMetadata } from "../../observe/state/quorum-view.ts";
 import { type Micros, type Observers, formatTime as time } from "../../sim/index.ts";
-import type { KafkaGhost } from "../invariants/kafka-shadow.ts";
+import type { KafkaShadow } from "../invariants/kafka-shadow.ts";
 import { machineOf } from "../invariants/machines.ts";
 import type { Disks } from "./disks.ts";
 import { isInSync } from "./divergence.ts";
@@ -26,7 +26,7 @@ const RECOVERABLE = [
 ];
 
 interface Parts {
-  readonly ghost: KafkaGhost;
+  readonly shadow: KafkaShadow;
   readonly ledger: Ledger;
   readonly disks: Disks;
 }
@@ -47,8 +47,8 @@ export class LostMetadata {
 
   constructor(observers: Observers, parts: Parts) {
     this.#parts = parts;
-    const { ghost, ledger } = parts;
-    const { quorum } = ghost.view;
+    const { shadow, ledger } = parts;
+    const { quorum } = shadow.view;
     observers.on<MetadataLoaded>("MetadataLoaded", (o, node, at) => this.#loaded(o, node, at));
     quorum.onCommitted(({ records }, at) => {
       if (this.#unregistered.size === 0) return;
@@ -68,7 +68,7 @@ export class LostMetadata {
       },
     );
     // Leader epochs of such a partition are reused, so records of those epochs stay at risk.
-    ghost.onStateWritten((partition, { undoes, at }) => {
+    shadow.onStateWritten((partition, { undoes, at }) => {
       const cause = undoes === null ? undefined : this.#clusterWide.findLast(isInEffect);
       if (cause === undefined) return;
       const { because } = cause.extent;
@@ -78,8 +78,8 @@ export class LostMetadata {
   }
 
   #loaded({ controller }: MetadataLoaded, node: number, at: Micros): void {
-    const { ghost, ledger, disks } = this.#parts;
-    const { quorum } = ghost.view;
+    const { shadow, ledger, disks } = this.#parts;
+    const { quorum } = shadow.view;
     const before = this.#loadedAt.get(controller) ?? 0;
     this.#loadedAt.set(controller, at);
     const last = quorum
@@ -87,7 +87,7 @@ export class LostMetadata {
       .lost.findLast((batch) => quorum.committed.includes(batch));
     if (last === undefined) return;
     const isSingle = (quorum.voterIds.length || quorum.voters.size) === 1;
-    const failure = disks.ofController(machineOf(ghost, controller), node, before, isSingle);
+    const failure = disks.ofController(machineOf(shadow, controller), node, before, isSingle);
     if (failure === null) return;
     // Other voters restore what a majority still has. If the only voter loses the record that removed
     // another, it needs that one's vote and is refused it, so no leader is elected.
@@ -108,7 +108,7 @@ export class LostMetadata {
       if (record.type === "RegisterBroker") this.#unregistered.add(record.brokerId);
     }
     const keptEnd = lost[0]?.baseOffset ?? 0;
-    for (const broker of this.#parts.ghost.nodes.keys()) {
+    for (const broker of this.#parts.shadow.nodes.keys()) {
       const applied = this.#applied.get(broker) ?? Number.POSITIVE_INFINITY;
       if (applied > keptEnd) this.#misled.add(broker);
     }
@@ -116,14 +116,14 @@ export class LostMetadata {
   }
 
   #closeIfRecovered(at: Micros): void {
-    const { ghost, ledger } = this.#parts;
+    const { shadow, ledger } = this.#parts;
     const cause = this.#clusterWide.findLast(isInEffect);
     if (this.#misled.size + this.#unregistered.size > 0) return;
     if (!this.#isRecoverable || cause === undefined) return;
     for (const waiver of this.#clusterWide.filter(isInEffect)) waiver.close(at);
     this.#clusterWide = this.#clusterWide.filter(({ until }) => until > at);
     const extent = { at, because: cause.extent.because, checks: UNFOUNDED, untilInSync: true };
-    for (const partition of ghost.partitions) {
+    for (const partition of shadow.partitions) {
       if (!isInSync(partition)) ledger.open("quorum-lost-metadata", { ...extent, partition });
     }
   }

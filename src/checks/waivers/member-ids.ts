@@ -6,10 +6,10 @@
 import type { InstanceFenced } from "../../model/clients/observations.ts";
 import type { GenerationBegan, GroupAssigned } from "../../model/kafka/coordinator/observations.ts";
 import type { Observers } from "../../sim/index.ts";
-import type { KafkaGhost } from "../invariants/kafka-shadow.ts";
+import type { KafkaShadow } from "../invariants/kafka-shadow.ts";
 import type { Ledger } from "./ledger.ts";
 
-export function watchMemberIds(observers: Observers, ghost: KafkaGhost, ledger: Ledger): void {
+export function watchMemberIds(observers: Observers, shadow: KafkaShadow, ledger: Ledger): void {
   /**
    * By static member ID: the first generation that included it, or null once such a generation is
    * stored.
@@ -26,7 +26,10 @@ export function watchMemberIds(observers: Observers, ghost: KafkaGhost, ledger: 
     for (const { memberId } of members) if (unstored.has(memberId)) unstored.set(memberId, null);
   });
   observers.on<InstanceFenced>("InstanceFenced", ({ consumer, group, memberId }, _node, at) => {
-    const { replicas, newestLeader } = ghost.partition("__consumer_offsets", homes.get(group) ?? 0);
+    const { replicas, newestLeader } = shadow.partition(
+      "__consumer_offsets",
+      homes.get(group) ?? 0,
+    );
     const deposed = replicas.find((one) => one?.role === "leader" && one !== newestLeader);
     if (deposed !== undefined) {
       const because = `broker ${deposed.broker} has not learned that it is no longer the coordinator of ${group}`;

@@ -12,21 +12,21 @@ import type {
   ReplicaStopped,
 } from "../../model/kafka/observations.ts";
 import { type Micros, type Observers, formatTime as time } from "../../sim/index.ts";
-import type { KafkaGhost } from "../invariants/kafka-shadow.ts";
-import type { PartitionGhost, StateWrite } from "../invariants/partition-shadow.ts";
+import type { KafkaShadow } from "../invariants/kafka-shadow.ts";
+import type { PartitionShadow, StateWrite } from "../invariants/partition-shadow.ts";
 import { STALLED } from "./groups-of-checks.ts";
 import { type Ledger, topicCreatedAt, type Waiver } from "./ledger.ts";
 import { WAIVERS } from "./table.ts";
 
 type BrokerStarting = Extract<KafkaObservation, { kind: "BrokerStarting" }>;
 
-export function watchMembers(observers: Observers, ghost: KafkaGhost, ledger: Ledger): void {
-  watchLateWrites(observers, ghost, ledger);
-  watchLeaving(ghost, ledger);
-  watchOverwritten(observers, ghost, ledger);
-  watchDeletedMembers(observers, ghost, ledger);
-  watchDeposed(observers, ghost, ledger);
-  watchEmptiedLogs(observers, ghost, ledger);
+export function watchMembers(observers: Observers, shadow: KafkaShadow, ledger: Ledger): void {
+  watchLateWrites(observers, shadow, ledger);
+  watchLeaving(shadow, ledger);
+  watchOverwritten(observers, shadow, ledger);
+  watchDeletedMembers(observers, shadow, ledger);
+  watchDeposed(observers, shadow, ledger);
+  watchEmptiedLogs(observers, shadow, ledger);
 }
 
 /** Returns the value for a key, creating it if necessary. */
@@ -43,19 +43,19 @@ function madeIn<K, V>(map: Map<K, V>, key: K, make: () => V): V {
  * An ISR update is conditional only on the znode version, which the recreated topic can reach too
  * [C-28, ISR-10].
  */
-function watchLateWrites(observers: Observers, ghost: KafkaGhost, ledger: Ledger): void {
+function watchLateWrites(observers: Observers, shadow: KafkaShadow, ledger: Ledger): void {
   /** Each leader's latest proposal. */
-  const asked = new Map<PartitionGhost, Map<number, { proposal: IsrProposed; at: Micros }>>();
+  const asked = new Map<PartitionShadow, Map<number, { proposal: IsrProposed; at: Micros }>>();
   /** Stall waivers, which end when the leader receives a new state. */
-  const unreported = new Map<PartitionGhost, Waiver>();
+  const unreported = new Map<PartitionShadow, Waiver>();
   observers.on<IsrProposed>("IsrProposed", (proposal, _node, at) => {
-    const partition = ghost.partition(proposal.topic, proposal.partition);
+    const partition = shadow.partition(proposal.topic, proposal.partition);
     madeIn(asked, partition, () => new Map()).set(proposal.broker, { proposal, at });
   });
   observers.on<BecameLeader>("BecameLeader", (o, _node, at) => {
-    unreported.get(ghost.partition(o.topic, o.partition))?.close(at);
+    unreported.get(shadow.partition(o.topic, o.partition))?.close(at);
   });
-  ghost.onStateWritten((partition, { state, at, fenced }) => {
+  shadow.onStateWritten((partition, { state, at, fenced }) => {
     const { proposal, at: askedAt = at } = asked.get(partition)?.get(state.leader) ?? {};
     if (fenced || proposal === undefined) return;
     const isIt =
@@ -79,10 +79,10 @@ function watchLateWrites(observers: Observers, ghost: KafkaGhost, ledger: Ledger
  * The leader commits without the departing replicas, but the next controller keeps them in the ISR
  * [CTL-84].
  */
-function watchLeaving(ghost: KafkaGhost, ledger: Ledger): void {
+function watchLeaving(shadow: KafkaShadow, ledger: Ledger): void {
   /** The write that told the leader to stop waiting for replicas that are still in the ISR. */
-  const reported = new Map<PartitionGhost, StateWrite>();
-  ghost.onStateWritten((partition, write) => {
+  const reported = new Map<PartitionShadow, StateWrite>();
+  shadow.onStateWritten((partition, write) => {
     const { state, before, leaving, at } = write;
     const left = reported.get(partition);
     const member = left?.leaving.find((id) => state.isr.includes(id));
@@ -108,7 +108,7 @@ function watchLeaving(ghost: KafkaGhost, ledger: Ledger): void {
 }
 
 /** Adding partitions rewrites the topic's whole assignment without checking its version [CTL-72]. */
-function watchOverwritten(observers: Observers, ghost: KafkaGhost, ledger: Ledger): void {
+function watchOverwritten(observers: Observers, shadow: KafkaShadow, ledger: Ledger): void {
   const open: Waiver[] = [];
   // The next controller reads the assignment from ZooKeeper, after which the partition can recover.
   observers.on("ControllerTookOver", (_o, _node, at) => {
@@ -117,12 +117,12 @@ function watchOverwritten(observers: Observers, ghost: KafkaGhost, ledger: Ledge
       ledger.open(waiver.id, { ...waiver.extent, at, untilInSync: true });
     }
   });
-  ghost.view.onAssigned((view, before, { at, fenced, restored }) => {
+  shadow.view.onAssigned((view, before, { at, fenced, restored }) => {
     const { assignment } = view;
     if (fenced || restored || before === null || assignment === null) return;
     const [had, has] = [before.replicas.join(", "), assignment.replicas.join(", ")];
     if (had === has) return;
-    const partition = ghost.partition(view.topic, view.partition);
+    const partition = shadow.partition(view.topic, view.partition);
     const because =
       `the write that added partitions to ${view.topic} at ${time(at)} restored the replicas [${has}] of ` +
       `${partition.name}, but the controller had reassigned it to [${had}] and keeps using those`;
@@ -131,10 +131,10 @@ function watchOverwritten(observers: Observers, ghost: KafkaGhost, ledger: Ledge
 }
 
 /** Replicas that a canceled reassignment has deleted [C-34, CTL-82]. */
-function watchDeletedMembers(observers: Observers, ghost: KafkaGhost, ledger: Ledger): void {
+function watchDeletedMembers(observers: Observers, shadow: KafkaShadow, ledger: Ledger): void {
   /** By broker: when it deleted its replica. */
-  const deletions = new Map<PartitionGhost, Map<number, Micros>>();
-  const open = (partition: PartitionGhost, broker: number, how: string, at: Micros) => {
+  const deletions = new Map<PartitionShadow, Map<number, Micros>>();
+  const open = (partition: PartitionShadow, broker: number, how: string, at: Micros) => {
     const deleted = deletions.get(partition)?.get(broker) ?? at;
     const because =
       `broker ${broker} was removed from ${partition.name} by a change of its reassignment, and deleted its ` +
@@ -142,14 +142,14 @@ function watchDeletedMembers(observers: Observers, ghost: KafkaGhost, ledger: Le
     ledger.open("deleted-replica-in-isr", { at, because, partition, untilInSync: true });
   };
   observers.on<ReplicaStopped>("ReplicaStopped", (o, _node, at) => {
-    const partition = ghost.partition(o.topic, o.partition);
+    const partition = shadow.partition(o.topic, o.partition);
     if (!o.deleted || partition.deleting) return;
     madeIn(deletions, partition, () => new Map()).set(o.broker, at);
     const isr = partition.state?.isr ?? [];
     if (isr.length !== 1 || isr[0] !== o.broker) return;
     open(partition, o.broker, "it was the last member of the ISR and stayed in it", at);
   });
-  ghost.onStateWritten((partition, { leaving, before, state, at }) => {
+  shadow.onStateWritten((partition, { leaving, before, state, at }) => {
     const deleted = deletions.get(partition);
     for (const id of leaving) {
       if (!deleted?.has(id) || before?.isr.includes(id)) continue;
@@ -160,11 +160,11 @@ function watchDeletedMembers(observers: Observers, ghost: KafkaGhost, ledger: Le
 }
 
 /** Leaders that were replaced and reelected without noticing [REP-20]. */
-function watchDeposed(observers: Observers, ghost: KafkaGhost, ledger: Ledger): void {
+function watchDeposed(observers: Observers, shadow: KafkaShadow, ledger: Ledger): void {
   /** By broker: the epoch in which it believes that it leads. */
-  const leaders = new Map<PartitionGhost, Map<number, number>>();
+  const leaders = new Map<PartitionShadow, Map<number, number>>();
   observers.on<BecameLeader>("BecameLeader", (o, _node, at) => {
-    const partition = ghost.partition(o.topic, o.partition);
+    const partition = shadow.partition(o.topic, o.partition);
     const leads = madeIn(leaders, partition, () => new Map<number, number>());
     const before = leads.get(o.broker) ?? o.leaderEpoch;
     leads.set(o.broker, o.leaderEpoch);
@@ -186,7 +186,7 @@ function watchDeposed(observers: Observers, ghost: KafkaGhost, ledger: Ledger): 
     ledger.open("missed-deposition", { at, because, partition, ...offsets, untilInSync: true });
   });
   const hears = (o: BecameFollower | ReplicaStopped) => {
-    leaders.get(ghost.partition(o.topic, o.partition))?.delete(o.broker);
+    leaders.get(shadow.partition(o.topic, o.partition))?.delete(o.broker);
   };
   observers.on<BecameFollower>("BecameFollower", hears);
   observers.on<ReplicaStopped>("ReplicaStopped", hears);
@@ -196,9 +196,9 @@ function watchDeposed(observers: Observers, ghost: KafkaGhost, ledger: Ledger): 
 }
 
 /** Logs with no leader epoch to compare, because all their records were deleted [LOG-30, EPO-4]. */
-function watchEmptiedLogs(observers: Observers, ghost: KafkaGhost, ledger: Ledger): void {
+function watchEmptiedLogs(observers: Observers, shadow: KafkaShadow, ledger: Ledger): void {
   /** By broker: its log start offset. */
-  const starts = new Map<PartitionGhost, Map<number, number>>();
+  const starts = new Map<PartitionShadow, Map<number, number>>();
   /**
    * A log that restarts above the leader's log start offset lacks the earlier records [C-45,
    * REP-88, REP-90].
@@ -208,7 +208,7 @@ function watchEmptiedLogs(observers: Observers, ghost: KafkaGhost, ledger: Ledge
     from: number,
     at: Micros,
   ) => {
-    const partition = ghost.partition(o.topic, o.partition);
+    const partition = shadow.partition(o.topic, o.partition);
     const had = starts.get(partition)?.get(o.broker) ?? 0;
     const because =
       `broker ${o.broker} had deleted its whole log of ${partition.name}, up to offset ${had}, and continued at ${from} at ` +
@@ -222,7 +222,7 @@ function watchEmptiedLogs(observers: Observers, ghost: KafkaGhost, ledger: Ledge
     ledger.open("restarted-log", { at, because, partition, offsets: { has }, brokers: [o.broker] });
   };
   observers.on<LogStartMoved>("LogStartMoved", (o, _node, at) => {
-    const own = madeIn(starts, ghost.partition(o.topic, o.partition), () => new Map());
+    const own = madeIn(starts, shadow.partition(o.topic, o.partition), () => new Map());
     const before = own.get(o.broker) ?? 0;
     const { logStartOffset: start } = o;
     if (o.reason === "truncation" && before > start) restartedLog(o, start, at);
@@ -233,7 +233,7 @@ function watchEmptiedLogs(observers: Observers, ghost: KafkaGhost, ledger: Ledge
    * the follower continues from there whatever the leader has below.
    */
   const emptied = (o: BecameFollower | LogTruncated, end: number, at: Micros) => {
-    const had = starts.get(ghost.partition(o.topic, o.partition))?.get(o.broker) ?? 0;
+    const had = starts.get(shadow.partition(o.topic, o.partition))?.get(o.broker) ?? 0;
     if (end > 0 && had >= end) restartedLog(o, end, at);
   };
   observers.on<BecameFollower>("BecameFollower", (o, _node, at) => emptied(o, o.logEndOffset, at));

@@ -9,8 +9,8 @@ import type {
   OffsetsServed,
 } from "../../model/kafka/coordinator/observations.ts";
 import type { Micros, Observers } from "../../sim/index.ts";
-import type { KafkaGhost } from "../invariants/kafka-shadow.ts";
-import type { PartitionGhost } from "../invariants/partition-shadow.ts";
+import type { KafkaShadow } from "../invariants/kafka-shadow.ts";
+import type { PartitionShadow } from "../invariants/partition-shadow.ts";
 
 interface Committed {
   readonly offset: number;
@@ -21,28 +21,28 @@ const NONE = 0;
 
 export class Positions {
   /** By consumer. */
-  readonly #since = new Map<string, Map<PartitionGhost, Micros>>();
+  readonly #since = new Map<string, Map<PartitionShadow, Micros>>();
   /** By group. */
-  readonly #committed = new Map<string, Map<PartitionGhost, Committed>>();
+  readonly #committed = new Map<string, Map<PartitionShadow, Committed>>();
 
-  constructor(observers: Observers, ghost: KafkaGhost) {
+  constructor(observers: Observers, shadow: KafkaShadow) {
     /** Client names by producer ID. A stream application uses one name for reading and writing. */
     const clients = new Map<number, string>();
     observers.on<TransactionCalled>("TransactionCalled", ({ producerId, producer }) => {
       clients.set(producerId, producer);
     });
     observers.on<ConsumerReset>("ConsumerReset", ({ consumer, topic, partition }) => {
-      this.#since.get(consumer)?.delete(ghost.partition(topic, partition));
+      this.#since.get(consumer)?.delete(shadow.partition(topic, partition));
     });
     observers.on<OffsetCommitAnswered>("OffsetCommitAnswered", (o) => {
-      if (o.errorCode === NONE) this.#commit(o.client, o, ghost.partition(o.topic, o.partition));
+      if (o.errorCode === NONE) this.#commit(o.client, o, shadow.partition(o.topic, o.partition));
     });
     observers.on<OffsetsCommittedByTransaction>("OffsetsCommittedByTransaction", (o) => {
       const client = clients.get(o.producerId) ?? "";
-      this.#commit(client, o, ghost.partition(o.topic, o.partition));
+      this.#commit(client, o, shadow.partition(o.topic, o.partition));
     });
     observers.on<OffsetsServed>("OffsetsServed", ({ client, group, topic, partition, offset }) => {
-      const place = ghost.partition(topic, partition);
+      const place = shadow.partition(topic, partition);
       const committed = this.#committed.get(group)?.get(place);
       if (committed?.offset === offset) mapIn(this.#since, client).set(place, committed.since);
     });
@@ -52,7 +52,7 @@ export class Positions {
    * Records a poll, and returns when the previous one happened. Returns undefined after a reset, or
    * if unknown.
    */
-  readOn(consumer: string, partition: PartitionGhost, at: Micros): Micros | undefined {
+  readOn(consumer: string, partition: PartitionShadow, at: Micros): Micros | undefined {
     const own = mapIn(this.#since, consumer);
     const since = own.get(partition);
     own.set(partition, at);
@@ -62,7 +62,7 @@ export class Positions {
   #commit(
     client: string,
     { group, offset }: { readonly group: string; readonly offset: number },
-    partition: PartitionGhost,
+    partition: PartitionShadow,
   ): void {
     const since = this.#since.get(client)?.get(partition);
     if (since === undefined) this.#committed.get(group)?.delete(partition);
@@ -70,7 +70,7 @@ export class Positions {
   }
 }
 
-function mapIn<V>(map: Map<string, Map<PartitionGhost, V>>, key: string): Map<PartitionGhost, V> {
+function mapIn<V>(map: Map<string, Map<PartitionShadow, V>>, key: string): Map<PartitionShadow, V> {
   let inner = map.get(key);
   if (inner === undefined) map.set(key, (inner = new Map()));
   return inner;

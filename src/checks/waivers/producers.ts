@@ -8,8 +8,8 @@ import { type Micros, type Observers, formatTime as time } from "../../sim/index
 import type { Finding } from "../finding.ts";
 import { lostValue } from "../invariants/committed-log.ts";
 import type { ClusterFacts, ProducerFacts } from "../invariants/facts.ts";
-import type { KafkaGhost } from "../invariants/kafka-shadow.ts";
-import type { PartitionGhost, StateWrite } from "../invariants/partition-shadow.ts";
+import type { KafkaShadow } from "../invariants/kafka-shadow.ts";
+import type { PartitionShadow, StateWrite } from "../invariants/partition-shadow.ts";
 import type { FaultFact } from "./disks.ts";
 import { type Ledger, topicCreatedAt } from "./ledger.ts";
 import { METADATA_AGE, Renumberings } from "./renumberings.ts";
@@ -55,14 +55,14 @@ interface ApplicationSent extends Pick<RecordSent, "topic" | "partition" | "valu
 /** The records that clients have sent, by partition. */
 class SentRecords {
   readonly #ledger: Ledger;
-  readonly #sent = new Map<PartitionGhost, SentByProducer>();
+  readonly #sent = new Map<PartitionShadow, SentByProducer>();
 
   constructor(ledger: Ledger) {
     this.#ledger = ledger;
   }
 
   /** Undefined if no record of interest has been sent to the partition. */
-  known(partition: PartitionGhost): SentByProducer | undefined {
+  known(partition: PartitionShadow): SentByProducer | undefined {
     return this.#sent.get(partition);
   }
 
@@ -71,7 +71,7 @@ class SentRecords {
   }
 
   /** The records for the incarnation of the topic that exists at `at`. */
-  of(partition: PartitionGhost, at: Micros): SentByProducer {
+  of(partition: PartitionShadow, at: Micros): SentByProducer {
     const known = this.#sent.get(partition);
     if (known !== undefined && known.at >= topicCreatedAt(partition, at)) return known;
     const map = () => new Map<string, string>();
@@ -100,14 +100,14 @@ class SentRecords {
 }
 
 interface Parts {
-  readonly ghost: KafkaGhost;
+  readonly shadow: KafkaShadow;
   readonly ledger: Ledger;
   readonly replicas: ReplicaFacts;
 }
 
 export function watchProducers(observers: Observers, facts: ClusterFacts, parts: Parts): void {
   const sent = new SentRecords(parts.ledger);
-  new Renumberings(observers, parts.ghost, (partition, value, because, at) => {
+  new Renumberings(observers, parts.shadow, (partition, value, because, at) => {
     sent.of(partition, at).renumbered.set(value, because);
   });
   watchRetries(observers, facts, { ...parts, sent });
@@ -119,12 +119,12 @@ function watchRetries(
   facts: ClusterFacts,
   parts: Parts & { readonly sent: SentRecords },
 ): void {
-  const { ghost, sent } = parts;
+  const { shadow, sent } = parts;
   observers.on<RecordSent>("RecordSent", (o, _node, at) => {
     const producer = facts.producers.find(({ name }) => name === o.producer);
     if (producer === undefined || o.value === null || o.partition < 0) return;
     if (producer.idempotent || (o.attempt === 1 && producer.maxInFlight <= 1)) return;
-    const own = sent.of(ghost.partition(o.topic, o.partition), at);
+    const own = sent.of(shadow.partition(o.topic, o.partition), at);
     if (o.attempt === 1) {
       own.loose.set(o.value, producer);
       return;
@@ -139,7 +139,7 @@ function watchRetries(
     observers.on<RecordAcknowledged>("RecordAcknowledged", (o, _node, at) => {
       // With acks=0 a record is still in flight after it has been acknowledged.
       if (o.value === null || o.partition < 0 || o.acks === 0) return;
-      const own = sent.known(ghost.partition(o.topic, o.partition));
+      const own = sent.known(shadow.partition(o.topic, o.partition));
       if (own?.loose.has(o.value)) own.looseUntil.set(o.value, at);
     });
   }
@@ -147,7 +147,7 @@ function watchRetries(
   observers.on<ApplicationSent>("ApplicationSent", (o, _node, at) => {
     if (o.attempt === 1 || o.idempotent || o.value === null) return;
     const cause = `its producer is not idempotent, and sent "${o.value}" again at ${time(at)}`;
-    const own = sent.of(ghost.partition(o.topic, o.partition), at);
+    const own = sent.of(shadow.partition(o.topic, o.partition), at);
     own.again.set(o.value, cause);
     own.overtaken.set(o.value, cause);
   });
@@ -171,7 +171,7 @@ class WeakAcknowledgments {
   #trouble: ProducerTrouble | null = null;
 
   constructor(observers: Observers, parts: Parts, sent: SentRecords) {
-    const { ghost } = parts;
+    const { shadow } = parts;
     this.#parts = parts;
     this.#sent = sent;
     for (const kind of ["RecordAcknowledged", "ApplicationAcknowledged"] as const) {
@@ -180,7 +180,7 @@ class WeakAcknowledgments {
       );
     }
     // The loss of a committed record needs another waiver.
-    ghost.onLoss((partition, loss) => {
+    shadow.onLoss((partition, loss) => {
       const weak = sent.known(partition)?.weak;
       if (weak === undefined || weak.size === 0) return;
       for (let offset = loss.from; offset < loss.to; offset++) {
@@ -188,18 +188,18 @@ class WeakAcknowledgments {
       }
     });
     observers.on<BecameLeader>("BecameLeader", (o, _node, at) => {
-      const partition = ghost.partition(o.topic, o.partition);
+      const partition = shadow.partition(o.topic, o.partition);
       if (partition.newestLeader?.broker === o.broker) this.#gone(partition, at);
     });
     for (const kind of ["FaultStarted", "FaultEnded"] as const) {
       observers.on<FaultFact>(kind, (o, _node, at) => this.#disturbed(o, at));
     }
-    ghost.onStateWritten((partition, write) => this.#written(partition, write));
+    shadow.onStateWritten((partition, write) => this.#written(partition, write));
   }
 
   #answered(o: RecordAcknowledged, at: Micros): void {
     if (o.acks === -1 || o.value === null || o.partition < 0) return;
-    const partition = this.#parts.ghost.partition(o.topic, o.partition);
+    const partition = this.#parts.shadow.partition(o.topic, o.partition);
     const own = this.#sent.of(partition, at);
     if (o.acks === 0) {
       own.unconfirmed.set(o.value, at);
@@ -215,7 +215,7 @@ class WeakAcknowledgments {
   }
 
   /** With acks=1, a new leader may lack records that only the previous leader had. */
-  #gone(partition: PartitionGhost, at: Micros): void {
+  #gone(partition: PartitionShadow, at: Micros): void {
     const { newestLeader: leader, committed, name } = partition;
     const weak = this.#sent.known(partition)?.weak;
     if (leader === null || weak === undefined || weak.size === 0) return;
@@ -262,7 +262,7 @@ class WeakAcknowledgments {
     for (const own of this.#sent.all()) waiveSince(own, began - METADATA_AGE, cause);
   }
 
-  #written(partition: PartitionGhost, { before, state, at }: StateWrite): void {
+  #written(partition: PartitionShadow, { before, state, at }: StateWrite): void {
     const own = this.#sent.known(partition);
     if (own === undefined || before === null || before.leader === state.leader) return;
     const change = `the leader of ${partition.name} changed at ${time(at)}`;

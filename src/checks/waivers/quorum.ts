@@ -13,8 +13,8 @@ import {
   formatTime as time,
 } from "../../sim/index.ts";
 import type { ClusterFacts } from "../invariants/facts.ts";
-import type { KafkaGhost } from "../invariants/kafka-shadow.ts";
-import type { PartitionGhost } from "../invariants/partition-shadow.ts";
+import type { KafkaShadow } from "../invariants/kafka-shadow.ts";
+import type { PartitionShadow } from "../invariants/partition-shadow.ts";
 import type { Disks } from "./disks.ts";
 import { watchFormerReplicas } from "./former-replicas.ts";
 import type { Ledger, Waiver } from "./ledger.ts";
@@ -29,18 +29,18 @@ const HOPELESS_STARTS = 6;
 export function watchQuorum(
   observers: Observers,
   facts: ClusterFacts,
-  { ghost, ledger, disks }: { ghost: KafkaGhost; ledger: Ledger; disks: Disks },
+  { shadow, ledger, disks }: { shadow: KafkaShadow; ledger: Ledger; disks: Disks },
 ): void {
-  const { quorum } = ghost.view;
+  const { quorum } = shadow.view;
   observers.on<QuorumNodeHalted>("QuorumNodeHalted", ({ name, reason, failedStarts }, node, at) => {
     const damage = failedStarts === HOPELESS_STARTS ? disks.damageOf(name, node) : null;
     if (damage === null) return;
     ledger.open("files-unreadable", { at, because: `${damage}, and it cannot start: ${reason}` });
   });
-  watchProposals(observers, { ghost, ledger });
-  watchTakeovers(observers, ghost, ledger);
+  watchProposals(observers, { shadow, ledger });
+  watchTakeovers(observers, shadow, ledger);
   watchVoters(observers, quorum, ledger);
-  watchFormerReplicas(observers, facts, { ghost, ledger, disks });
+  watchFormerReplicas(observers, facts, { shadow, ledger, disks });
 }
 
 /**
@@ -50,22 +50,22 @@ export function watchQuorum(
  */
 function watchProposals(
   observers: Observers,
-  { ghost, ledger }: { readonly ghost: KafkaGhost; readonly ledger: Ledger },
+  { shadow, ledger }: { readonly shadow: KafkaShadow; readonly ledger: Ledger },
 ): void {
   const open = new Map<string, { readonly proposal: IsrProposed; readonly from: number }>();
   const keyOf = (o: IsrProposed | IsrCommitted) => `${o.broker} ${o.topic}-${o.partition}`;
   observers.on<IsrProposed>("IsrProposed", (proposal) => {
-    if (ghost.view.quorum.voters.size === 0) return;
-    const { highWatermark: from } = ghost
+    if (shadow.view.quorum.voters.size === 0) return;
+    const { highWatermark: from } = shadow
       .partition(proposal.topic, proposal.partition)
       .replica(proposal.broker);
     open.set(keyOf(proposal), { proposal, from });
   });
   /** Leaders that have forgotten a proposal and heard of nothing newer, by partition. */
-  const forgetful = new Map<PartitionGhost, { readonly waiver: Waiver; readonly epoch: number }>();
+  const forgetful = new Map<PartitionShadow, { readonly waiver: Waiver; readonly epoch: number }>();
   // Until it gets a newer state, the leader commits with the old ISR. Afterward, only those records
   // are at risk.
-  const hears = (partition: PartitionGhost, at: Micros) => {
+  const hears = (partition: PartitionShadow, at: Micros) => {
     const { waiver } = forgetful.get(partition) ?? {};
     if (waiver === undefined) return;
     forgetful.delete(partition);
@@ -76,10 +76,10 @@ function watchProposals(
       ledger.open("proposal-forgotten", { at, because, partition, from, to, untilInSync: true });
   };
   observers.on<BecameLeader>("BecameLeader", (o, _node, at) => {
-    hears(ghost.partition(o.topic, o.partition), at);
+    hears(shadow.partition(o.topic, o.partition), at);
   });
   observers.on<IsrCommitted>("IsrCommitted", (o, _node, at) => {
-    const partition = ghost.partition(o.topic, o.partition);
+    const partition = shadow.partition(o.topic, o.partition);
     if (o.partitionEpoch > (forgetful.get(partition)?.epoch ?? Number.POSITIVE_INFINITY))
       hears(partition, at);
     const known = open.get(keyOf(o));
@@ -98,7 +98,7 @@ function watchProposals(
 }
 
 /** The displaced broker keeps sending heartbeats that are rejected, until it is restarted [BRK-7]. */
-function watchTakeovers(observers: Observers, { view }: KafkaGhost, ledger: Ledger): void {
+function watchTakeovers(observers: Observers, { view }: KafkaShadow, ledger: Ledger): void {
   /** By node: its current incarnation. */
   const starts = new Map<number, number>();
   /** By broker: the incarnation of its running process. */

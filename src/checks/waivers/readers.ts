@@ -11,8 +11,8 @@ import type { OffsetsCommittedByTransaction } from "../../model/kafka/coordinato
 import type { BecameLeader, LogCleaned, LogStartMoved } from "../../model/kafka/observations.ts";
 import { type Micros, type Observers, formatTime as time } from "../../sim/index.ts";
 import type { Finding } from "../finding.ts";
-import type { KafkaGhost } from "../invariants/kafka-shadow.ts";
-import type { PartitionGhost, ReplicaGhost } from "../invariants/partition-shadow.ts";
+import type { KafkaShadow } from "../invariants/kafka-shadow.ts";
+import type { PartitionShadow, ReplicaShadow } from "../invariants/partition-shadow.ts";
 import { REPEATS } from "./groups-of-checks.ts";
 import { type Ledger, topicCreatedAt } from "./ledger.ts";
 import { Positions } from "./positions.ts";
@@ -36,21 +36,21 @@ interface Removed {
   readonly records: Map<string, string>;
 }
 
-export function watchReaders(observers: Observers, ghost: KafkaGhost, ledger: Ledger): void {
-  new Moves(observers, ghost, ledger);
-  watchOutlived(observers, ghost, ledger);
-  watchRetention(observers, ghost, ledger);
-  new Compactions(observers, ghost, ledger);
+export function watchReaders(observers: Observers, shadow: KafkaShadow, ledger: Ledger): void {
+  new Moves(observers, shadow, ledger);
+  watchOutlived(observers, shadow, ledger);
+  watchRetention(observers, shadow, ledger);
+  new Compactions(observers, shadow, ledger);
 }
 
 /**
  * A consumer's position is an offset in a topic name, whichever incarnation has that name now
  * [C-28, CON-5].
  */
-function watchOutlived(observers: Observers, ghost: KafkaGhost, ledger: Ledger): void {
-  const positions = new Positions(observers, ghost);
+function watchOutlived(observers: Observers, shadow: KafkaShadow, ledger: Ledger): void {
+  const positions = new Positions(observers, shadow);
   observers.on<RecordsPolled>("RecordsPolled", (o, _node, at) => {
-    const partition = ghost.partition(o.topic, o.partition);
+    const partition = shadow.partition(o.topic, o.partition);
     const { consumer, firstOffset } = o;
     const since = positions.readOn(consumer, partition, at);
     const newest = partition.writes.at(-1);
@@ -71,13 +71,13 @@ function watchOutlived(observers: Observers, ghost: KafkaGhost, ledger: Ledger):
  * Matches a stream application's output for a partition. Each output value names its input
  * partition.
  */
-function madeOf({ name }: PartitionGhost) {
+function madeOf({ name }: PartitionShadow) {
   return { has: (value: string) => value.includes(`/${name}@`) };
 }
 
 interface Move {
   readonly consumer: string;
-  readonly partition: PartitionGhost;
+  readonly partition: PartitionShadow;
   readonly at: Micros;
   readonly from: number;
   readonly to: number;
@@ -92,14 +92,14 @@ interface Move {
  */
 class Moves {
   readonly #ledger: Ledger;
-  readonly #lastReads = new Map<string, Map<PartitionGhost, LastRead>>();
+  readonly #lastReads = new Map<string, Map<PartitionShadow, LastRead>>();
   /** Each leader's log end offset when it took over. */
-  readonly #begun = new Map<PartitionGhost, { broker: number; end: number; at: Micros }[]>();
+  readonly #begun = new Map<PartitionShadow, { broker: number; end: number; at: Micros }[]>();
 
-  constructor(observers: Observers, ghost: KafkaGhost, ledger: Ledger) {
+  constructor(observers: Observers, shadow: KafkaShadow, ledger: Ledger) {
     this.#ledger = ledger;
     observers.on<BecameLeader>("BecameLeader", (o, _node, at) => {
-      const partition = ghost.partition(o.topic, o.partition);
+      const partition = shadow.partition(o.topic, o.partition);
       const terms = this.#begun.get(partition) ?? [];
       terms.push({ broker: o.broker, end: o.logEndOffset, at });
       this.#begun.set(partition, terms);
@@ -108,18 +108,18 @@ class Moves {
       let own = this.#lastReads.get(o.consumer);
       if (own === undefined) this.#lastReads.set(o.consumer, (own = new Map()));
       const value = o.records.at(-1)?.value ?? null;
-      own.set(ghost.partition(o.topic, o.partition), { offset: o.lastOffset, value, at });
+      own.set(shadow.partition(o.topic, o.partition), { offset: o.lastOffset, value, at });
     });
     observers.on<ConsumerReset>("ConsumerReset", (o, _node, at) => {
       const { consumer, from, to } = o;
       const cause = `consumer ${consumer} was reset to the ${o.strategy} offset ${to} at ${time(at)}`;
-      const partition = ghost.partition(o.topic, o.partition);
+      const partition = shadow.partition(o.topic, o.partition);
       if (from >= 0) this.#moved({ consumer, partition, at, from, to, cause });
     });
     observers.on<TruncationDetected>("TruncationDetected", (o, _node, at) => {
       const { consumer, position: from, divergentOffset: to, offsetEpoch: epoch } = o;
       const cause = `consumer ${consumer} detected a truncation below its position ${from} at ${time(at)}`;
-      const partition = ghost.partition(o.topic, o.partition);
+      const partition = shadow.partition(o.topic, o.partition);
       if (to >= 0) this.#moved({ consumer, partition, at, from, to, cause, epoch });
     });
   }
@@ -177,8 +177,8 @@ class Moves {
 
 /** True if a leader, possibly a stale one, lacks what a consumer had read. */
 function hasOther(
-  { newestLeader }: PartitionGhost,
-  replica: ReplicaGhost,
+  { newestLeader }: PartitionShadow,
+  replica: ReplicaShadow,
   { from, epoch }: Move,
   last: LastRead,
 ): boolean {
@@ -190,11 +190,11 @@ function hasOther(
   return isOther || log.end < from || log.valueAt(last.offset) !== last.value;
 }
 
-function watchRetention(observers: Observers, ghost: KafkaGhost, ledger: Ledger): void {
+function watchRetention(observers: Observers, shadow: KafkaShadow, ledger: Ledger): void {
   const checks = WAIVERS["deleted-unread"].waives.filter((check) => !REPEATED.has(check));
   observers.on<LogStartMoved>("LogStartMoved", (o, _node, at) => {
     if (o.reason === "leader") return;
-    const partition = ghost.partition(o.topic, o.partition);
+    const partition = shadow.partition(o.topic, o.partition);
     const { logStartOffset: to } = o;
     const because =
       `the log start offset of ${partition.name} on broker ${o.broker} advanced to ${to} at ` +
@@ -207,21 +207,21 @@ function watchRetention(observers: Observers, ghost: KafkaGhost, ledger: Ledger)
 
 class Compactions {
   readonly #ledger: Ledger;
-  readonly #removed = new Map<PartitionGhost, Removed>();
+  readonly #removed = new Map<PartitionShadow, Removed>();
   /** The input offsets that stream applications have committed. */
-  readonly #done = new Map<PartitionGhost, { readonly at: Micros; readonly to: number }>();
+  readonly #done = new Map<PartitionShadow, { readonly at: Micros; readonly to: number }>();
 
-  constructor(observers: Observers, ghost: KafkaGhost, ledger: Ledger) {
+  constructor(observers: Observers, shadow: KafkaShadow, ledger: Ledger) {
     this.#ledger = ledger;
     observers.on<OffsetsCommittedByTransaction>("OffsetsCommittedByTransaction", (o, _node, at) => {
-      this.#done.set(ghost.partition(o.topic, o.partition), { at, to: o.offset });
+      this.#done.set(shadow.partition(o.topic, o.partition), { at, to: o.offset });
     });
     observers.on<LogCleaned>("LogCleaned", (o, _node, at) => {
-      this.#cleaned(ghost.partition(o.topic, o.partition), o, at);
+      this.#cleaned(shadow.partition(o.topic, o.partition), o, at);
     });
   }
 
-  #cleaned(partition: PartitionGhost, o: LogCleaned, at: Micros): void {
+  #cleaned(partition: PartitionShadow, o: LogCleaned, at: Micros): void {
     const { offsets, unread, records } = this.#of(partition, at);
     const last = this.#done.get(partition);
     const doneTo = last !== undefined && last.at >= topicCreatedAt(partition, at) ? last.to : 0;
@@ -237,7 +237,7 @@ class Compactions {
     }
   }
 
-  #of(partition: PartitionGhost, at: Micros): Removed {
+  #of(partition: PartitionShadow, at: Micros): Removed {
     const known = this.#removed.get(partition);
     if (known !== undefined && known.at >= topicCreatedAt(partition, at)) return known;
     const removed = { at, offsets: new Map(), unread: new Map(), records: new Map() };

@@ -9,8 +9,8 @@ import type { ProducerIdAssigned, RecordSent } from "../../model/clients/observa
 import type { LogAppended, ProduceAnswered } from "../../model/kafka/observations.ts";
 import type { RecordBatch } from "../../protocol/records.ts";
 import { type Micros, type Observers, SECOND, formatTime as time } from "../../sim/index.ts";
-import type { KafkaGhost } from "../invariants/kafka-shadow.ts";
-import type { PartitionGhost } from "../invariants/partition-shadow.ts";
+import type { KafkaShadow } from "../invariants/kafka-shadow.ts";
+import type { PartitionShadow } from "../invariants/partition-shadow.ts";
 
 /** How long a client may keep writing to a stale leader [CLI-4]. */
 export const METADATA_AGE = 60 * SECOND;
@@ -47,21 +47,21 @@ interface Appended {
   replay: { readonly broker: number; readonly upTo: number; readonly because: string } | null;
 }
 
-type Waive = (partition: PartitionGhost, value: string, because: string, at: Micros) => void;
+type Waive = (partition: PartitionShadow, value: string, because: string, at: Micros) => void;
 
 export class Renumberings {
-  readonly #ghost: KafkaGhost;
+  readonly #shadow: KafkaShadow;
   readonly #waive: Waive;
   /** The latest reason for a producer to reset its sequence numbers in each partition. */
-  readonly #causes = new Map<PartitionGhost, Cause>();
+  readonly #causes = new Map<PartitionShadow, Cause>();
   /** By producer name. */
   readonly #bumps = new Map<string, Bumped>();
   readonly #retried = new Set<string>();
-  readonly #appended = new Map<PartitionGhost, Map<number, Appended>>();
+  readonly #appended = new Map<PartitionShadow, Map<number, Appended>>();
 
   /** `waive` is called for each record that may be duplicated or reordered. */
-  constructor(observers: Observers, ghost: KafkaGhost, waive: Waive) {
-    this.#ghost = ghost;
+  constructor(observers: Observers, shadow: KafkaShadow, waive: Waive) {
+    this.#shadow = shadow;
     this.#waive = waive;
     observers.on<ProduceAnswered>("ProduceAnswered", (o, _node, at) => {
       if (o.errorCode !== 0) this.#rejected(o, at);
@@ -98,7 +98,7 @@ export class Renumberings {
     if (bump === undefined || o.value === null || o.partition < 0) return;
     if (o.attempt === 1) bump.firstSentIn.set(o.value, o.producerEpoch);
     if (o.producerEpoch <= (bump.firstSentIn.get(o.value) ?? bump.initialEpoch)) return;
-    const partition = this.#ghost.partition(o.topic, o.partition);
+    const partition = this.#shadow.partition(o.topic, o.partition);
     const cause = this.#causes.get(partition);
     if (cause === undefined || cause.at < bump.at - METADATA_AGE) return;
     const because =
@@ -108,7 +108,7 @@ export class Renumberings {
   }
 
   #rejected({ topic, partition: index, broker, errorCode }: ProduceAnswered, at: Micros): void {
-    const partition = this.#ghost.partition(topic, index);
+    const partition = this.#shadow.partition(topic, index);
     const rejected = `rejected a batch for ${partition.name} at ${time(at)}`;
     const fatal = FATAL_ERRORS.get(errorCode);
     if (fatal !== undefined) {
@@ -130,7 +130,7 @@ export class Renumberings {
   }
 
   #append({ topic, partition: index, broker, batch }: LogAppended, at: Micros): void {
-    const partition = this.#ghost.partition(topic, index);
+    const partition = this.#shadow.partition(topic, index);
     const known = this.#appendedIn(partition, batch);
     const { baseSequence, baseOffset, producerId } = batch;
     const hasState = partition.replica(broker).sequences.last(producerId) !== undefined;
@@ -153,7 +153,7 @@ export class Renumberings {
     }
   }
 
-  #appendedIn(partition: PartitionGhost, { producerId, producerEpoch }: RecordBatch): Appended {
+  #appendedIn(partition: PartitionShadow, { producerId, producerEpoch }: RecordBatch): Appended {
     let producers = this.#appended.get(partition);
     if (producers === undefined) this.#appended.set(partition, (producers = new Map()));
     let known = producers.get(producerId);

@@ -12,8 +12,8 @@ import type {
 } from "../../model/kafka/observations.ts";
 import { type Micros, type Observers, SECOND, formatTime as time } from "../../sim/index.ts";
 import type { ClusterFacts, TopicFacts } from "../invariants/facts.ts";
-import type { KafkaGhost } from "../invariants/kafka-shadow.ts";
-import type { PartitionGhost, Shortening, StateWrite } from "../invariants/partition-shadow.ts";
+import type { KafkaShadow } from "../invariants/kafka-shadow.ts";
+import type { PartitionShadow, Shortening, StateWrite } from "../invariants/partition-shadow.ts";
 import type { Disks } from "./disks.ts";
 import { hasDivergedReplica, isInSync } from "./divergence.ts";
 import { Flushes } from "./flushes.ts";
@@ -73,24 +73,24 @@ export class ReplicaFacts {
   readonly #disks: Disks;
   readonly #flushes: Flushes;
   readonly #restarts: Restarts;
-  readonly #troubles = new Map<PartitionGhost, ReplicaTrouble>();
+  readonly #troubles = new Map<PartitionShadow, ReplicaTrouble>();
 
   constructor(
     observers: Observers,
     facts: ClusterFacts,
-    { ghost, ledger, disks }: { ghost: KafkaGhost; ledger: Ledger; disks: Disks },
+    { shadow, ledger, disks }: { shadow: KafkaShadow; ledger: Ledger; disks: Disks },
   ) {
     this.#facts = facts;
     this.#ledger = ledger;
     this.#disks = disks;
     this.#flushes = new Flushes(observers, facts);
-    this.#restarts = new Restarts(observers, ghost, (broker, at) => {
+    this.#restarts = new Restarts(observers, shadow, (broker, at) => {
       for (const [partition, { lost }] of this.#troubles) {
         if (lost.some((one) => one.broker === broker)) this.#openForLosses(partition, at);
       }
     });
     observers.on<IsrProposed>("IsrProposed", (o, _node, at) => {
-      const { asked } = this.#trouble(ghost.partition(o.topic, o.partition));
+      const { asked } = this.#trouble(shadow.partition(o.topic, o.partition));
       for (const id of o.proposed) {
         if (o.isr.includes(id)) continue;
         // In KRaft the controller rejects a stale proposal, unless it lacks the broker epoch [K-36].
@@ -99,16 +99,16 @@ export class ReplicaFacts {
       }
     });
     observers.on<LogLoaded>("LogLoaded", (o, node, at) => {
-      this.#loaded(ghost.partition(o.topic, o.partition), { broker: o.broker, node, at });
+      this.#loaded(shadow.partition(o.topic, o.partition), { broker: o.broker, node, at });
       this.#flushes.restart(o, o.logEndOffset);
     });
     observers.on<LogTruncated>("LogTruncated", (o, _node, at) => {
-      this.#truncated(ghost.partition(o.topic, o.partition), o, at);
+      this.#truncated(shadow.partition(o.topic, o.partition), o, at);
     });
-    ghost.onStateWritten((partition, write) => this.#written(partition, write));
+    shadow.onStateWritten((partition, write) => this.#written(partition, write));
     if (facts.features.truncation === "epoch") return;
     observers.on<HighWatermarkMoved>("HighWatermarkMoved", (o, _node, at) => {
-      const { marks } = this.#trouble(ghost.partition(o.topic, o.partition));
+      const { marks } = this.#trouble(shadow.partition(o.topic, o.partition));
       const mark = marks.get(o.broker);
       if (mark !== undefined && at - mark.at < CHECKPOINT_AGE) return;
       marks.set(o.broker, { at, checkpointed: mark?.newest ?? 0, newest: o.to });
@@ -120,7 +120,7 @@ export class ReplicaFacts {
   }
 
   /** Describes the failure that made a broker's log end at or below `offset`, or returns null. */
-  lostBy(partition: PartitionGhost, broker: number, offset: number): string | null {
+  lostBy(partition: PartitionShadow, broker: number, offset: number): string | null {
     const last = this.#trouble(partition).shortened.get(broker);
     return last === undefined || last.from > offset ? null : last.cause;
   }
@@ -132,7 +132,7 @@ export class ReplicaFacts {
     this.#ledger.open("two-histories", { ...extent, checks: STALLED, isReached });
   }
 
-  #trouble(partition: PartitionGhost): ReplicaTrouble {
+  #trouble(partition: PartitionShadow): ReplicaTrouble {
     let known = this.#troubles.get(partition);
     if (known === undefined) {
       known = {
@@ -147,7 +147,7 @@ export class ReplicaFacts {
     return known;
   }
 
-  #loaded(partition: PartitionGhost, of: { broker: number; node: number; at: Micros }): void {
+  #loaded(partition: PartitionShadow, of: { broker: number; node: number; at: Micros }): void {
     const { broker, node, at } = of;
     const { shortenings, raises } = partition.replica(broker);
     for (let i = shortenings.length - 1; i >= 0 && shortenings[i]?.at === at; i--) {
@@ -198,7 +198,7 @@ export class ReplicaFacts {
 
   /** Readers skip a hole [LOG-30], but get stuck at a torn batch [LOG-26]. */
   #hole(
-    partition: PartitionGhost,
+    partition: PartitionShadow,
     { at, from, to, reason }: Shortening,
     { broker, cause }: Pick<Lost, "broker" | "cause">,
   ): void {
@@ -234,7 +234,7 @@ export class ReplicaFacts {
   }
 
   /** Truncating to the high watermark can drop committed records [C-16, C-17]. */
-  #truncated(partition: PartitionGhost, o: LogTruncated, at: Micros): void {
+  #truncated(partition: PartitionShadow, o: LogTruncated, at: Micros): void {
     if (o.reason !== "highWatermark" || o.to >= o.from) return;
     if (this.#facts.features.truncation === "epoch") {
       const cause = `broker ${o.broker} had no leader epochs and truncated its log to its high watermark at ${time(at)}`;
@@ -250,7 +250,7 @@ export class ReplicaFacts {
     }
   }
 
-  #written(partition: PartitionGhost, write: StateWrite): void {
+  #written(partition: PartitionShadow, write: StateWrite): void {
     const { state, before, at } = write;
     const trouble = this.#trouble(partition);
     let isBehind = false;
@@ -282,7 +282,11 @@ export class ReplicaFacts {
   }
 
   /** True if the broker joined the ISR because of fetches from its previous incarnation [C-1c]. */
-  #joined(partition: PartitionGhost, { state, at, byController }: StateWrite, id: number): boolean {
+  #joined(
+    partition: PartitionShadow,
+    { state, at, byController }: StateWrite,
+    id: number,
+  ): boolean {
     const { asked, joinedDead, lost } = this.#trouble(partition);
     const registered = this.#restarts.registered.get(id);
     // The controller accepts it only if it has not yet seen the session end.
@@ -317,7 +321,7 @@ export class ReplicaFacts {
   }
 
   /** Opens the waivers that now apply to the losses of ISR members. */
-  #openForLosses(partition: PartitionGhost, at: Micros): void {
+  #openForLosses(partition: PartitionShadow, at: Micros): void {
     const isr = partition.state?.isr ?? [];
     for (const lost of this.#trouble(partition).lost) {
       if (lost.left || !isr.includes(lost.broker)) continue;
@@ -359,7 +363,7 @@ export class ReplicaFacts {
   }
 
   *#onlyCopy(
-    partition: PartitionGhost,
+    partition: PartitionShadow,
     { broker, cause }: Lost,
     single: number,
   ): Iterable<Consequence> {
@@ -373,7 +377,7 @@ export class ReplicaFacts {
   }
 
   *#waiversFor(
-    partition: PartitionGhost,
+    partition: PartitionShadow,
     lost: Lost,
     isr: readonly number[],
   ): Iterable<Consequence> {
@@ -412,7 +416,7 @@ export class ReplicaFacts {
 }
 
 /** The first committed offset, at or after `from`, that had only one copy when it was committed. */
-function firstSingle({ committed }: PartitionGhost, from: number): number | null {
+function firstSingle({ committed }: PartitionShadow, from: number): number | null {
   const { log, copies } = committed;
   for (let i = log.indexOf(from); i < copies.length; i++) {
     if (copies[i] === 1) return Math.max(from, log.batches[i]?.baseOffset ?? from);

@@ -13,7 +13,7 @@ import type {
 } from "../../model/kafka/observations.ts";
 import { brokerIdOf, eachZnodeWrite } from "../../observe/state/znodes.ts";
 import type { Micros, NodeObservation, Observers } from "../../sim/index.ts";
-import type { KafkaGhost } from "../invariants/kafka-shadow.ts";
+import type { KafkaShadow } from "../invariants/kafka-shadow.ts";
 
 type Kafka<K extends KafkaObservation["kind"]> = Extract<KafkaObservation, { kind: K }>;
 
@@ -29,7 +29,11 @@ export class Restarts {
   #controller: { readonly broker: number; readonly epoch: number; ready: boolean } | null = null;
   readonly #tell: (broker: number, at: Micros) => void;
 
-  constructor(observers: Observers, ghost: KafkaGhost, tell: (broker: number, at: Micros) => void) {
+  constructor(
+    observers: Observers,
+    shadow: KafkaShadow,
+    tell: (broker: number, at: Micros) => void,
+  ) {
     this.#tell = tell;
     observers.on<Kafka<"ControllerElected">>("ControllerElected", (o, _node, at) => {
       this.#ended(at);
@@ -44,7 +48,7 @@ export class Restarts {
     observers.on<Kafka<"ControllerResigned">>("ControllerResigned", resigned);
     observers.on<Kafka<"BrokerSessionExpired">>("BrokerSessionExpired", resigned);
     const stopped = (_o: NodeObservation, node: number, at: Micros) => {
-      for (const [broker, id] of ghost.nodes) {
+      for (const [broker, id] of shadow.nodes) {
         if (id !== node) continue;
         this.down.add(broker);
         if (this.#controller?.broker === broker) this.#ended(at);
@@ -53,7 +57,7 @@ export class Restarts {
     for (const kind of ["NodePoweredOff", "NodeKilled", "NodeExited"] as const) {
       observers.on<Extract<NodeObservation, { kind: typeof kind }>>(kind, stopped);
     }
-    ghost.zooKeeper.onCommitted((txn, _zxid, at) => {
+    shadow.zooKeeper.onCommitted((txn, _zxid, at) => {
       eachZnodeWrite(txn, ({ op, path }) => {
         const broker = brokerIdOf(path);
         if (broker === null || op === "setData") return;
@@ -61,8 +65,8 @@ export class Restarts {
         else this.registered.delete(broker);
       });
     });
-    this.#watchQuorum(ghost);
-    ghost.onStateWritten((_partition, { byController, state }) => {
+    this.#watchQuorum(shadow);
+    shadow.onStateWritten((_partition, { byController, state }) => {
       // A controller that writes partition states has read the list [CTL-10].
       if (byController && state.controllerEpoch === this.#controller?.epoch) {
         this.#controller.ready = true;
@@ -79,7 +83,7 @@ export class Restarts {
    * In KRaft, a restart goes unnoticed if the broker registers again before it has been fenced
    * [BRK-11].
    */
-  #watchQuorum({ view }: KafkaGhost): void {
+  #watchQuorum({ view }: KafkaShadow): void {
     const lives = new Map<number, { readonly incarnation: string; fenced: boolean }>();
     view.quorum.onCommitted(({ records }, at) => {
       for (const record of records) {

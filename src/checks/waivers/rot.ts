@@ -4,22 +4,22 @@
  */
 import type { LogLoaded } from "../../model/kafka/observations.ts";
 import { type Observers, formatTime as time } from "../../sim/index.ts";
-import type { KafkaGhost } from "../invariants/kafka-shadow.ts";
-import type { ReplicaGhost } from "../invariants/partition-shadow.ts";
+import type { KafkaShadow } from "../invariants/kafka-shadow.ts";
+import type { ReplicaShadow } from "../invariants/partition-shadow.ts";
 import type { FaultFact } from "./disks.ts";
 import type { Ledger, Waiver } from "./ledger.ts";
 
-export function watchRot(observers: Observers, ghost: KafkaGhost, ledger: Ledger): void {
-  const open = new Map<ReplicaGhost, Waiver[]>();
+export function watchRot(observers: Observers, shadow: KafkaShadow, ledger: Ledger): void {
+  const open = new Map<ReplicaShadow, Waiver[]>();
   // Recovery that drops the corrupt batches repairs the log, and so does starting over with an empty one.
   observers.on<LogLoaded>("LogLoaded", (o, _node, at) => {
     if (o.droppedBatches === 0 && o.logEndOffset > 0) return;
-    const replica = ghost.partition(o.topic, o.partition).replica(o.broker);
+    const replica = shadow.partition(o.topic, o.partition).replica(o.broker);
     for (const waiver of open.get(replica) ?? []) waiver.close(at);
   });
   observers.on<FaultFact>("FaultStarted", ({ fault, targets }, _node, at) => {
     if (fault.kind !== "bit-rot") return;
-    for (const partition of ghost.partitions) {
+    for (const partition of shadow.partitions) {
       for (const replica of partition.replicas) {
         if (replica === undefined || replica.log.end === 0) continue;
         const { broker } = replica;

@@ -6,7 +6,7 @@
  */
 import type { BecameLeader, KafkaObservation } from "../../model/kafka/observations.ts";
 import { type Observers, formatTime as time } from "../../sim/index.ts";
-import type { KafkaGhost } from "../invariants/kafka-shadow.ts";
+import type { KafkaShadow } from "../invariants/kafka-shadow.ts";
 import { hasDivergedReplica } from "./divergence.ts";
 import { LACKS, LOGS_DIFFER } from "./groups-of-checks.ts";
 import type { Ledger } from "./ledger.ts";
@@ -16,13 +16,13 @@ type FollowerFailed = Extract<KafkaObservation, { kind: "FollowerFailed" }>;
 
 export function watchStaleLeadership(
   observers: Observers,
-  { ghost, ledger, replicas }: { ghost: KafkaGhost; ledger: Ledger; replicas: ReplicaFacts },
+  { shadow, ledger, replicas }: { shadow: KafkaShadow; ledger: Ledger; replicas: ReplicaFacts },
 ): void {
   observers.on<BecameLeader>("BecameLeader", (o, _node, at) => {
     const { broker, leaderEpoch: epochs, logEndOffset: from } = o;
-    const partition = ghost.partition(o.topic, o.partition);
+    const partition = shadow.partition(o.topic, o.partition);
     const present = partition.state?.leaderEpoch ?? 0;
-    if (ghost.view.quorum.voters.size === 0 || epochs >= present) return;
+    if (shadow.view.quorum.voters.size === 0 || epochs >= present) return;
     const lost = replicas.lostBy(partition, broker, from);
     if (lost === null) return;
     const because =

@@ -18,8 +18,8 @@ import type {
 } from "../../model/kafka/observations.ts";
 import type { ZooKeeperObservation } from "../../model/zookeeper/observations.ts";
 import { type Micros, type Observers, formatTime as time } from "../../sim/index.ts";
-import type { KafkaGhost } from "../invariants/kafka-shadow.ts";
-import type { PartitionGhost } from "../invariants/partition-shadow.ts";
+import type { KafkaShadow } from "../invariants/kafka-shadow.ts";
+import type { PartitionShadow } from "../invariants/partition-shadow.ts";
 import type { Ledger, Waiver } from "./ledger.ts";
 import type { WaiverId } from "./table.ts";
 
@@ -28,21 +28,21 @@ type ClientState = Extract<ZooKeeperObservation, { kind: "ZkClientState" }>;
 
 export function watchStalledPartitions(
   observers: Observers,
-  ghost: KafkaGhost,
+  shadow: KafkaShadow,
   ledger: Ledger,
 ): void {
-  new IdleReplicas(observers, ghost, ledger);
-  watchLeaderless(observers, ghost, ledger);
-  watchRollbacks(observers, ghost, ledger);
-  watchDeletions(observers, ghost, ledger);
-  new LostResponses(observers, ghost, ledger);
+  new IdleReplicas(observers, shadow, ledger);
+  watchLeaderless(observers, shadow, ledger);
+  watchRollbacks(observers, shadow, ledger);
+  watchDeletions(observers, shadow, ledger);
+  new LostResponses(observers, shadow, ledger);
 }
 
 /**
  * Once a topic is queued for deletion, each UpdateMetadata request makes its leader reject the new
  * replicas.
  */
-function watchDeletions(observers: Observers, { view }: KafkaGhost, ledger: Ledger): void {
+function watchDeletions(observers: Observers, { view }: KafkaShadow, ledger: Ledger): void {
   observers.on<Kafka<"TopicDeletionIneligible">>("TopicDeletionIneligible", (o, _node, at) => {
     if (o.reason !== "reassignment") return;
     const because = `the deletion of ${o.topic} has been waiting for a reassignment since ${time(at)}`;
@@ -75,13 +75,13 @@ interface Role {
 
 /** Replicas that do nothing until they are given their role again. */
 class IdleReplicas {
-  readonly #ghost: KafkaGhost;
+  readonly #shadow: KafkaShadow;
   readonly #ledger: Ledger;
-  readonly #roles = new Map<PartitionGhost, Map<number, Role>>();
+  readonly #roles = new Map<PartitionShadow, Map<number, Role>>();
   readonly #deletions = new Map<string, { readonly running: boolean; readonly at: Micros }>();
 
-  constructor(observers: Observers, ghost: KafkaGhost, ledger: Ledger) {
-    this.#ghost = ghost;
+  constructor(observers: Observers, shadow: KafkaShadow, ledger: Ledger) {
+    this.#shadow = shadow;
     this.#ledger = ledger;
     this.#watchFormerTopics(observers);
     observers.on<Kafka<"LogStartMoved">>("LogStartMoved", (o) => {
@@ -145,7 +145,7 @@ class IdleReplicas {
   }
 
   #role({ broker, topic, partition: index }: OfReplica): Role {
-    const partition = this.#ghost.partition(topic, index);
+    const partition = this.#shadow.partition(topic, index);
     let roles = this.#roles.get(partition);
     if (roles === undefined) {
       roles = new Map();
@@ -168,7 +168,7 @@ class IdleReplicas {
   #open(id: WaiverId, o: OfReplica, fact: { readonly at: Micros; readonly because: string }): void {
     const role = this.#role(o);
     role.idleWaiver?.close(fact.at);
-    const partition = this.#ghost.partition(o.topic, o.partition);
+    const partition = this.#shadow.partition(o.topic, o.partition);
     role.idleWaiver = this.#ledger.open(id, { ...fact, partition });
   }
 
@@ -178,7 +178,7 @@ class IdleReplicas {
     const since = role.taken;
     role.taken = -1;
     if (deletion === undefined || deletion.running || since < deletion.at) return;
-    if (!this.#ghost.partition(o.topic, o.partition).assigned?.includes(o.broker)) return;
+    if (!this.#shadow.partition(o.topic, o.partition).assigned?.includes(o.broker)) return;
     const because =
       `${o.topic} was deleted and recreated; a delayed StopReplica request reached broker ` +
       `${o.broker} at ${time(at)} and stopped its new replica of ${nameOf(o)}, which waits for ` +
@@ -191,7 +191,7 @@ class IdleReplicas {
    * [LOG-32, EPO-4].
    */
   #failed(o: Kafka<"FollowerFailed">, at: Micros): void {
-    const partition = this.#ghost.partition(o.topic, o.partition);
+    const partition = this.#shadow.partition(o.topic, o.partition);
     const leader = partition.newestLeader;
     if (leader === null) return;
     const position = partition.replica(o.broker).log.end;
@@ -217,11 +217,11 @@ function nameOf({ topic, partition }: OfReplica): string {
 }
 
 /** Partitions that have no leader, or whose leader was never announced. */
-function watchLeaderless(observers: Observers, ghost: KafkaGhost, ledger: Ledger): void {
+function watchLeaderless(observers: Observers, shadow: KafkaShadow, ledger: Ledger): void {
   /** These end with the next state write. */
-  const first = new Map<PartitionGhost, Waiver>();
+  const first = new Map<PartitionShadow, Waiver>();
   /** These end when one of the target replicas is in the ISR. */
-  const nobody = new Map<PartitionGhost, { waiver: Waiver; target: readonly number[] }>();
+  const nobody = new Map<PartitionShadow, { waiver: Waiver; target: readonly number[] }>();
   /** Nodes that have lost their connection to ZooKeeper since they were last elected controller. */
   const disconnected = new Set<number>();
   observers.on("ControllerElected", (_o, node) => void disconnected.delete(node));
@@ -230,14 +230,14 @@ function watchLeaderless(observers: Observers, ghost: KafkaGhost, ledger: Ledger
   });
   observers.on<FirstElectionFailed>("FirstElectionFailed", (o, node, at) => {
     if (!disconnected.has(node)) return;
-    const partition = ghost.partition(o.topic, o.partition);
+    const partition = shadow.partition(o.topic, o.partition);
     const because =
       `the controller wrote the first state of ${partition.name} and lost its connection to ZooKeeper; at ` +
       `${time(at)} its retry found the znode already there, so it never announced the leader`;
     first.set(partition, ledger.open("first-state-unanswered", { at, because, partition }));
   });
   observers.on<ReassignmentStarted>("ReassignmentStarted", (o, _node, at) => {
-    const partition = ghost.partition(o.topic, o.partition);
+    const partition = shadow.partition(o.topic, o.partition);
     const isr = partition.state?.isr ?? [];
     if (!o.replaces || isr.some((id) => o.replicas.includes(id))) return;
     const because =
@@ -247,7 +247,7 @@ function watchLeaderless(observers: Observers, ghost: KafkaGhost, ledger: Ledger
     const waiver = ledger.open("nobody-left-to-elect", { at, because, partition });
     nobody.set(partition, { waiver, target: o.replicas });
   });
-  ghost.onStateWritten((partition, { state, at }) => {
+  shadow.onStateWritten((partition, { state, at }) => {
     if (state.version > 0) first.get(partition)?.close(at);
     const { waiver, target } = nobody.get(partition) ?? {};
     if (state.isr.some((id) => target?.includes(id))) waiver?.close(at);
@@ -258,10 +258,10 @@ function watchLeaderless(observers: Observers, ghost: KafkaGhost, ledger: Ledger
  * The controller waits for a replica that is both added and removed, but never counts it as caught
  * up [QCT-40].
  */
-function watchRollbacks(observers: Observers, ghost: KafkaGhost, ledger: Ledger): void {
-  const endless = new Map<PartitionGhost, Waiver>();
+function watchRollbacks(observers: Observers, shadow: KafkaShadow, ledger: Ledger): void {
+  const endless = new Map<PartitionShadow, Waiver>();
   observers.on<ReassignmentStarted>("ReassignmentStarted", (o, _node, at) => {
-    const partition = ghost.partition(o.topic, o.partition);
+    const partition = shadow.partition(o.topic, o.partition);
     endless.get(partition)?.close(at);
     const both = o.addingReplicas.filter((id) => o.removingReplicas.includes(id));
     if (both.length === 0) return;
@@ -271,7 +271,7 @@ function watchRollbacks(observers: Observers, ghost: KafkaGhost, ledger: Ledger)
     endless.set(partition, ledger.open("endless-rollback", { at, because, partition }));
   });
   observers.on<ReassignmentCompleted>("ReassignmentCompleted", (o, _node, at) => {
-    endless.get(ghost.partition(o.topic, o.partition))?.close(at);
+    endless.get(shadow.partition(o.topic, o.partition))?.close(at);
   });
 }
 
@@ -287,23 +287,23 @@ interface Proposed {
  */
 class LostResponses {
   readonly #ledger: Ledger;
-  readonly #proposed = new Map<PartitionGhost, Proposed>();
+  readonly #proposed = new Map<PartitionShadow, Proposed>();
   /** The controller's node, when its ZooKeeper connection last broke, and when it was elected. */
   #controller = -1;
   #brokenAt = -1;
   #electedAt = -1;
 
-  constructor(observers: Observers, ghost: KafkaGhost, ledger: Ledger) {
+  constructor(observers: Observers, shadow: KafkaShadow, ledger: Ledger) {
     this.#ledger = ledger;
     observers.on<IsrProposed>("IsrProposed", (proposal, _node, at) => {
-      const partition = ghost.partition(proposal.topic, proposal.partition);
+      const partition = shadow.partition(proposal.topic, proposal.partition);
       // A stale leader's proposal cannot succeed, and must not hide that of the current leader.
       if (proposal.leaderEpoch < (partition.state?.leaderEpoch ?? 0)) return;
       const unanswered = this.#proposed.get(partition)?.unanswered ?? null;
       this.#proposed.set(partition, { pending: { proposal, at }, unanswered });
     });
     observers.on<Kafka<"IsrCommitted">>("IsrCommitted", (o, _node, at) => {
-      const known = this.#proposed.get(ghost.partition(o.topic, o.partition));
+      const known = this.#proposed.get(shadow.partition(o.topic, o.partition));
       if (known === undefined) return;
       known.pending = null;
       known.unanswered?.close(at);
@@ -319,7 +319,7 @@ class LostResponses {
       this.#brokenAt = at;
       for (const [partition, known] of this.#proposed) this.#lost(partition, known, at);
     });
-    ghost.onStateWritten((partition, { at }) => {
+    shadow.onStateWritten((partition, { at }) => {
       const known = this.#proposed.get(partition);
       if (known === undefined) return;
       this.#settled(partition, known, at);
@@ -331,13 +331,13 @@ class LostResponses {
    * The leader ignores any state for its current epoch [CTL-36]. This controller does not check
    * again whether a reassignment is complete, but the next one does [CTL-83].
    */
-  #settled(partition: PartitionGhost, { unanswered }: Proposed, at: Micros): void {
+  #settled(partition: PartitionShadow, { unanswered }: Proposed, at: Micros): void {
     if (unanswered === null || this.#electedAt <= unanswered.extent.at) return;
     const { epochs = 0 } = unanswered.extent;
     if ((partition.state?.leaderEpoch ?? 0) > epochs) unanswered.close(at);
   }
 
-  #lost(partition: PartitionGhost, known: Proposed, at: Micros): void {
+  #lost(partition: PartitionShadow, known: Proposed, at: Micros): void {
     const { state } = partition;
     const { pending } = known;
     if (state === null || pending === null || this.#brokenAt < pending.at) return;

@@ -6,7 +6,7 @@
 import type { BecameLeader, KafkaObservation } from "../../model/kafka/observations.ts";
 import { type Observers, formatTime as time } from "../../sim/index.ts";
 import type { ClusterFacts } from "../invariants/facts.ts";
-import type { KafkaGhost } from "../invariants/kafka-shadow.ts";
+import type { KafkaShadow } from "../invariants/kafka-shadow.ts";
 import type { Ledger, Waiver } from "./ledger.ts";
 
 type Of<K extends KafkaObservation["kind"]> = Extract<KafkaObservation, { kind: K }>;
@@ -19,7 +19,7 @@ interface Unseen {
 export function watchTopicConfigs(
   observers: Observers,
   facts: ClusterFacts,
-  { ghost, ledger }: { ghost: KafkaGhost; ledger: Ledger },
+  { shadow, ledger }: { shadow: KafkaShadow; ledger: Ledger },
 ): void {
   /** By broker, then by topic. */
   const unseen = new Map<number, Map<string, Unseen>>();
@@ -41,7 +41,7 @@ export function watchTopicConfigs(
   observers.on<BecameLeader>("BecameLeader", ({ broker, topic, partition }, _node, at) => {
     const known = unseen.get(broker)?.get(topic);
     if (known === undefined) return;
-    const extent = { at, because: known.because, partition: ghost.partition(topic, partition) };
+    const extent = { at, because: known.because, partition: shadow.partition(topic, partition) };
     known.waivers.push(ledger.open("topic-config-unseen", { ...extent, brokers: [broker] }));
   });
   observers.on<Of<"TopicConfigApplied">>("TopicConfigApplied", ({ broker, topic }, _node, at) => {

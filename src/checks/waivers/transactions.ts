@@ -19,8 +19,8 @@ import type { RecordBatch } from "../../protocol/records.ts";
 import { type Micros, type Observers, SECOND, formatTime as time } from "../../sim/index.ts";
 import { isIn, onTransactionChanged } from "../invariants/coordinator-terms.ts";
 import type { ClusterFacts } from "../invariants/facts.ts";
-import type { KafkaGhost } from "../invariants/kafka-shadow.ts";
-import type { PartitionGhost } from "../invariants/partition-shadow.ts";
+import type { KafkaShadow } from "../invariants/kafka-shadow.ts";
+import type { PartitionShadow } from "../invariants/partition-shadow.ts";
 import { endOf } from "../invariants/replica-log.ts";
 import { commits, coordinatorEpochOf, transactionOf } from "../invariants/transactions.ts";
 import { type Ledger, topicCreatedAt } from "./ledger.ts";
@@ -45,23 +45,23 @@ interface Writer {
 }
 
 interface Parts {
-  readonly ghost: KafkaGhost;
+  readonly shadow: KafkaShadow;
   readonly ledger: Ledger;
 }
 
 export function watchTransactions(
   observers: Observers,
-  ghost: KafkaGhost,
+  shadow: KafkaShadow,
   ledger: Ledger,
   { features, startDate = 0 }: Pick<ClusterFacts, "features" | "startDate">,
 ): void {
-  const hidden = new HiddenOffsets(observers, { ghost, ledger });
+  const hidden = new HiddenOffsets(observers, { shadow, ledger });
   const areVerified = features.transactionsVerified !== false;
-  const late = new DelayedRequests(observers, { ghost, ledger, areVerified, startDate });
+  const late = new DelayedRequests(observers, { shadow, ledger, areVerified, startDate });
   observers.on<LogAppended>("LogAppended", (o, _node, at) => {
     const { batch, asLeader } = o;
     if (!asLeader || !batch.isTransactional) return;
-    const partition = ghost.partition(o.topic, o.partition);
+    const partition = shadow.partition(o.topic, o.partition);
     if (!batch.isControl) late.lateRecord(partition, batch, at);
     else {
       late.lateMarker(partition, batch, at);
@@ -70,7 +70,7 @@ export function watchTransactions(
   });
   // The coordinator writes no marker to a partition that is missing from its metadata [TXN-22].
   observers.on<PartitionTakenForDeleted>("PartitionTakenForDeleted", (o, _node, at) => {
-    const partition = ghost.partition(o.topic, o.partition);
+    const partition = shadow.partition(o.topic, o.partition);
     if (partition.deleting || partition.assigned === null) return;
     const because =
       `broker ${o.broker}, the coordinator of ${o.transactionalId}, had no metadata for ${partition.name} at ` +
@@ -82,7 +82,7 @@ export function watchTransactions(
 /** Markers and aborted records, which consumers skip [TXN-42]. */
 class HiddenOffsets {
   readonly #parts: Parts;
-  readonly #hidden = new Map<PartitionGhost, Hidden>();
+  readonly #hidden = new Map<PartitionShadow, Hidden>();
 
   constructor(observers: Observers, parts: Parts) {
     this.#parts = parts;
@@ -91,7 +91,7 @@ class HiddenOffsets {
   }
 
   /** A leader has appended a marker. */
-  marked(partition: PartitionGhost, { batch, broker }: LogAppended, at: Micros): void {
+  marked(partition: PartitionShadow, { batch, broker }: LogAppended, at: Micros): void {
     const offsets = this.#in(partition, at);
     offsets.add(batch.baseOffset);
     if (commits(batch)) return;
@@ -100,7 +100,7 @@ class HiddenOffsets {
     }
   }
 
-  #in(partition: PartitionGhost, at: Micros): Set<number> {
+  #in(partition: PartitionShadow, at: Micros): Set<number> {
     const known = this.#hidden.get(partition);
     if (known !== undefined && known.at >= topicCreatedAt(partition, at)) return known.offsets;
     const offsets = new Set<number>();
@@ -115,8 +115,8 @@ class HiddenOffsets {
    * [PID-11].
    */
   #reloaded(o: LogLoaded | LogTruncated, at: Micros): void {
-    const { ghost, ledger } = this.#parts;
-    const partition = ghost.partition(o.topic, o.partition);
+    const { shadow, ledger } = this.#parts;
+    const partition = shadow.partition(o.topic, o.partition);
     if (!this.#hidden.has(partition)) return;
     const { highWatermark } = o;
     const { log } = partition.replica(o.broker);
@@ -194,7 +194,7 @@ class Writers {
 
 /** Delayed requests that count for the next transaction [TXN-52]. */
 class DelayedRequests {
-  readonly #ghost: KafkaGhost;
+  readonly #shadow: KafkaShadow;
   readonly #ledger: Ledger;
   readonly #writers: Writers;
   /** Leaders ask the coordinator whether a record is in a transaction. */
@@ -208,7 +208,7 @@ class DelayedRequests {
     parts: Parts & { readonly areVerified: boolean; readonly startDate: number },
   ) {
     this.#startDate = parts.startDate;
-    this.#ghost = parts.ghost;
+    this.#shadow = parts.shadow;
     this.#ledger = parts.ledger;
     this.#areVerified = parts.areVerified;
     this.#writers = new Writers(observers);
@@ -230,7 +230,7 @@ class DelayedRequests {
     const isReached = () => this.#reported.get(producerId)?.startTimestamp === startTimestamp;
     for (const { name, partitions } of topics) {
       for (const index of partitions) {
-        const partition = this.#ghost.partition(name, index);
+        const partition = this.#shadow.partition(name, index);
         this.#ledger.open("open-until-time-out", { at, because, partition, isReached });
       }
     }
@@ -253,7 +253,7 @@ class DelayedRequests {
   }
 
   /** A marker can arrive after its sender has timed out and retried. */
-  lateMarker(partition: PartitionGhost, batch: RecordBatch, at: Micros): void {
+  lateMarker(partition: PartitionShadow, batch: RecordBatch, at: Micros): void {
     const { to: state, coordinatorEpoch = -1 } = this.#reported.get(batch.producerId) ?? {};
     // A marker from a newer coordinator is not delayed.
     if (coordinatorEpochOf(batch) > coordinatorEpoch) return;
@@ -270,7 +270,7 @@ class DelayedRequests {
   }
 
   /** A delayed record opens a transaction that never ends, or joins the next one (KIP-890). */
-  lateRecord(partition: PartitionGhost, batch: RecordBatch, at: Micros): void {
+  lateRecord(partition: PartitionShadow, batch: RecordBatch, at: Micros): void {
     const hangs = !isIn(this.#reported.get(batch.producerId), partition);
     // A leader that verifies transactions rejects records that belong to none.
     if (hangs && this.#areVerified) return;

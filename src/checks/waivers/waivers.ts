@@ -7,7 +7,7 @@
 import type { Micros, Observers } from "../../sim/index.ts";
 import type { Finding } from "../finding.ts";
 import type { ClusterFacts } from "../invariants/facts.ts";
-import type { KafkaGhost } from "../invariants/kafka-shadow.ts";
+import type { KafkaShadow } from "../invariants/kafka-shadow.ts";
 import { watchClocks } from "./clocks.ts";
 import { Disks } from "./disks.ts";
 import { watchElections } from "./elections.ts";
@@ -39,32 +39,32 @@ export class Waivers {
   readonly #meter: ExposureMeter;
 
   /**
-   * Construct this after `ghost` and before the checks, which ask about findings as soon as they
+   * Construct this after `shadow` and before the checks, which ask about findings as soon as they
    * happen.
    */
-  constructor(observers: Observers, facts: ClusterFacts, ghost: KafkaGhost) {
-    const ledger = new Ledger(ghost, facts);
+  constructor(observers: Observers, facts: ClusterFacts, shadow: KafkaShadow) {
+    const ledger = new Ledger(shadow, facts);
     this.#ledger = ledger;
-    this.#meter = new ExposureMeter(observers, ghost, ledger);
+    this.#meter = new ExposureMeter(observers, shadow, ledger);
     const disks = new Disks(observers);
-    const replicas = new ReplicaFacts(observers, facts, { ghost, ledger, disks });
-    watchElections(observers, facts, { ghost, ledger });
-    watchMembers(observers, ghost, ledger);
-    watchZooKeeper(observers, { ghost, ledger, disks });
-    watchTopicConfigs(observers, facts, { ghost, ledger });
-    watchQuorum(observers, facts, { ghost, ledger, disks });
-    new LostMetadata(observers, { ghost, ledger, disks });
+    const replicas = new ReplicaFacts(observers, facts, { shadow, ledger, disks });
+    watchElections(observers, facts, { shadow, ledger });
+    watchMembers(observers, shadow, ledger);
+    watchZooKeeper(observers, { shadow, ledger, disks });
+    watchTopicConfigs(observers, facts, { shadow, ledger });
+    watchQuorum(observers, facts, { shadow, ledger, disks });
+    new LostMetadata(observers, { shadow, ledger, disks });
     watchClocks(observers, facts, ledger);
-    watchStaleLeadership(observers, { ghost, ledger, replicas });
-    new Losses(observers, facts, { ghost, ledger, replicas });
-    watchProducers(observers, facts, { ghost, ledger, replicas });
-    watchReaders(observers, ghost, ledger);
-    watchGroups(observers, ghost, ledger);
-    watchStalledPartitions(observers, ghost, ledger);
-    watchMemberIds(observers, ghost, ledger);
-    watchRot(observers, ghost, ledger);
-    watchTransactions(observers, ghost, ledger, facts);
-    watchForgottenBegins(observers, ghost, ledger);
+    watchStaleLeadership(observers, { shadow, ledger, replicas });
+    new Losses(observers, facts, { shadow, ledger, replicas });
+    watchProducers(observers, facts, { shadow, ledger, replicas });
+    watchReaders(observers, shadow, ledger);
+    watchGroups(observers, shadow, ledger);
+    watchStalledPartitions(observers, shadow, ledger);
+    watchMemberIds(observers, shadow, ledger);
+    watchRot(observers, shadow, ledger);
+    watchTransactions(observers, shadow, ledger, facts);
+    watchForgottenBegins(observers, shadow, ledger);
   }
 
   /** Marks the start of the fault phase, over which `exposure` samples loss and stall. */

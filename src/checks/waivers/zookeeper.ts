@@ -5,7 +5,7 @@
  */
 import type { ZooKeeperObservation } from "../../model/zookeeper/observations.ts";
 import { type Micros, type Observers, formatTime as time } from "../../sim/index.ts";
-import type { KafkaGhost } from "../invariants/kafka-shadow.ts";
+import type { KafkaShadow } from "../invariants/kafka-shadow.ts";
 import type { Disks } from "./disks.ts";
 import { ENSEMBLE } from "./groups-of-checks.ts";
 import type { Ledger } from "./ledger.ts";
@@ -14,12 +14,12 @@ type Of<K extends ZooKeeperObservation["kind"]> = Extract<ZooKeeperObservation, 
 
 export function watchZooKeeper(
   observers: Observers,
-  { ghost, ledger, disks }: { ghost: KafkaGhost; ledger: Ledger; disks: Disks },
+  { shadow, ledger, disks }: { shadow: KafkaShadow; ledger: Ledger; disks: Disks },
 ): void {
   /** True if some server's disk has lost committed transactions. */
   let isLost = false;
   observers.on<Of<"ZkLogLoaded">>("ZkLogLoaded", ({ server }, node, at) => {
-    const drop = ghost.zooKeeper.drops.at(-1);
+    const drop = shadow.zooKeeper.drops.at(-1);
     if (drop?.at !== at || drop.server !== server) return;
     const because = disks.ofServer(server, node, drop.since);
     if (because === null) return;
@@ -27,7 +27,7 @@ export function watchZooKeeper(
     if (isLost) return;
     isLost = true;
     // Kafka's state rolls back only when a server leads without those transactions.
-    const { forgotten } = ghost.zooKeeper;
+    const { forgotten } = shadow.zooKeeper;
     const reported = () => {
       const { server: leader, at: since } = forgotten[0] ?? { server, at };
       return `${because}; server ${leader} has led without it since ${time(since)}`;

@@ -17,12 +17,12 @@ const LEGEND: { readonly [clause: string]: string } = {
   violation: "a bug: please report it",
 };
 
-export function electionWords({ replicationFactor, unclean }: MatrixRow): string {
+export function electionLabel({ replicationFactor, unclean }: MatrixRow): string {
   return replicationFactor === 1 ? "-" : unclean ? "allowed" : "no";
 }
 
 /** A cell's short label: `ok`, or the clause and the number of trials it took. */
-export function cellWords(cell: MeasuredCell | undefined): string {
+export function cellLabel(cell: MeasuredCell | undefined): string {
   if (cell === undefined) return "?";
   if (cell.loss === null) return "ok";
   return `${cell.loss.clause}, 1 of ${cell.trials}`;

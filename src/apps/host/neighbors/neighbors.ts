@@ -25,7 +25,7 @@ interface Parts {
   readonly first: string;
 }
 
-export class Neighbours {
+export class Neighbors {
   readonly #services: Services;
   readonly #load: HttpLoad | null;
   readonly #outside: HttpOutside | null;

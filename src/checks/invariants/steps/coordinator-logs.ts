@@ -6,7 +6,7 @@ import type {
 } from "../../../model/kafka/coordinator/steps.ts";
 import type { Bytes, RecordBatch } from "../../../protocol/records.ts";
 import type { CheckContext, Invariants } from "../invariant.ts";
-import type { ReplicaGhost } from "../partition-shadow.ts";
+import type { ReplicaShadow } from "../partition-shadow.ts";
 import { commits } from "../transactions.ts";
 import { replicaOf, replicaRule, stepRule } from "./step-rule.ts";
 
@@ -36,7 +36,7 @@ function watchCoordinatorLogs({ observers, kafka, check }: CheckContext): void {
     written(step, at, problem);
   });
   /** When each replica was last read without hitting a damaged batch. */
-  const readAt = new Map<ReplicaGhost, number>();
+  const readAt = new Map<ReplicaShadow, number>();
   observers.onStep<CoordinatorLogRead>("CoordinatorLogRead", (step, _node, at) => {
     const replica = replicaOf(kafka, step);
     readAt.set(replica, at);

@@ -13,7 +13,7 @@ import type {
   ReplicaStep,
 } from "../../../model/kafka/steps.ts";
 import type { CheckContext, Invariants } from "../invariant.ts";
-import type { ReplicaGhost } from "../partition-shadow.ts";
+import type { ReplicaShadow } from "../partition-shadow.ts";
 import { epochEnd, replicaOf, replicaRule, stepRule, trackStaleResponses } from "./step-rule.ts";
 
 export const FOLLOWER_STEPS: Invariants = {
@@ -53,7 +53,7 @@ type FollowerOf = (step: ReplicaStep) => Follower | undefined;
 
 function watchFollowers(context: CheckContext): void {
   const { observers, kafka } = context;
-  const followers = new Map<ReplicaGhost, Follower>();
+  const followers = new Map<ReplicaShadow, Follower>();
   const reset = (step: ReplicaStep) => {
     const follower = { isReconciled: false, truncateTo: null, leaderStart: -1, response: null };
     const replica = replicaOf(kafka, step);
@@ -114,7 +114,7 @@ function watchResponses(context: CheckContext, followerOf: FollowerOf): void {
 
 function responseProblem(
   { leader, currentLeaderEpoch, fetchOffset, fencesResponses }: FetchResponseApplied,
-  replica: ReplicaGhost,
+  replica: ReplicaShadow,
   usesEpochs: boolean,
 ): string | null {
   if (replica.role !== "follower" || replica.leader !== leader) {
@@ -131,7 +131,7 @@ function responseProblem(
 function reconciliationProblem(
   { lastFetchedEpoch, epochs }: FetchResponseApplied,
   { truncateTo, isReconciled }: Follower,
-  { log, leaderEpoch, logStartOffset }: ReplicaGhost,
+  { log, leaderEpoch, logStartOffset }: ReplicaShadow,
 ): string | null {
   if (truncateTo !== null) return `kept fetching without truncating to offset ${truncateTo}`;
   const lastEpoch = epochs[epochs.length - 1]?.epoch ?? -1;
@@ -172,7 +172,7 @@ function watchTruncations(context: CheckContext, followerOf: FollowerOf): void {
 /** The table of [REP-86]. */
 function requiredTruncation(
   { epoch, endOffset, epochs, source }: EpochEndReceived,
-  { log, highWatermark }: ReplicaGhost,
+  { log, highWatermark }: ReplicaShadow,
 ): { offset: number; isComplete: boolean } {
   if (endOffset < 0)
     return { offset: source === "Fetch" ? log.end : highWatermark, isComplete: true };
@@ -185,7 +185,7 @@ function requiredTruncation(
 function truncationProblem(
   o: LogTruncated,
   follower: Follower,
-  replica: ReplicaGhost,
+  replica: ReplicaShadow,
 ): string | null {
   if (replica.role !== "follower") return "although it is not a follower";
   if (follower.truncateTo !== null) {

@@ -22,7 +22,7 @@ import type {
 } from "../../../model/kafka/steps.ts";
 import { ErrorCode } from "../../../protocol/errors.ts";
 import type { CheckContext, Invariants } from "../invariant.ts";
-import type { ReplicaGhost } from "../partition-shadow.ts";
+import type { ReplicaShadow } from "../partition-shadow.ts";
 import { haveSameMembers, list, replicaOf, replicaRule, stepRule } from "./step-rule.ts";
 
 export const LEADER_STEPS: Invariants = {
@@ -75,7 +75,7 @@ function watchLeaders(context: CheckContext): void {
 }
 
 function trackLeaders({ observers, kafka }: CheckContext): LeaderOf {
-  const leaders = new Map<ReplicaGhost, Leader>();
+  const leaders = new Map<ReplicaShadow, Leader>();
   const leaderOf: LeaderOf = (step) => leaders.get(replicaOf(kafka, step));
   observers.on<LogLoaded>("LogLoaded", (o) => {
     const leader = leaderOf(o);

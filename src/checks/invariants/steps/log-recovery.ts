@@ -6,7 +6,7 @@ import type {
   SegmentsRecovered,
 } from "../../../model/kafka/steps.ts";
 import type { CheckContext, Invariants } from "../invariant.ts";
-import type { ReplicaGhost } from "../partition-shadow.ts";
+import type { ReplicaShadow } from "../partition-shadow.ts";
 import { replicaOf, replicaRule, stepRule } from "./step-rule.ts";
 
 export const LOG_RECOVERY: Invariants = {
@@ -22,7 +22,7 @@ export const LOG_RECOVERY: Invariants = {
 function watchLogRecovery({ observers, kafka, check }: CheckContext): void {
   const rule = replicaRule(kafka, check("RecoveryPointSynced"));
   /** The highest offset that each log has synced since its last truncation. */
-  const synced = new Map<ReplicaGhost, number>();
+  const synced = new Map<ReplicaShadow, number>();
 
   observers.onStep<RecoveryPointSet>("RecoveryPointSet", (step, _node, at) => {
     const { recoveryPoint, syncedEnd } = step;

@@ -7,7 +7,7 @@ import type { LogAppended, LogStartMoved } from "../../../model/kafka/observatio
 import type { LogInspected, ProducerEntry } from "../../../model/kafka/steps.ts";
 import type { RecordBatch } from "../../../protocol/records.ts";
 import type { CheckContext, Invariants } from "../invariant.ts";
-import type { ReplicaGhost } from "../partition-shadow.ts";
+import type { ReplicaShadow } from "../partition-shadow.ts";
 import { lastSequenceOf } from "../producer-sequence.ts";
 import { endOf } from "../replica-log.ts";
 import { commits } from "../transactions.ts";
@@ -39,8 +39,8 @@ function watchLogState(context: CheckContext): void {
 
   // The cache forgets offsets below a log start that a restart may undo [LOG-32]. It also forgets where an
   // epoch started when a former leader appends more batches of that older epoch [EPO-1].
-  const forgotten = new Map<ReplicaGhost, number>();
-  const forgetBelow = (replica: ReplicaGhost, offset: number) =>
+  const forgotten = new Map<ReplicaShadow, number>();
+  const forgetBelow = (replica: ReplicaShadow, offset: number) =>
     forgotten.set(replica, Math.max(offset, forgotten.get(replica) ?? 0));
   observers.on<LogStartMoved>("LogStartMoved", (o) => {
     forgetBelow(replicaOf(kafka, o), o.logStartOffset);
@@ -84,7 +84,7 @@ function boundsProblem({
 
 function epochCacheProblem(
   step: LogInspected,
-  replica: ReplicaGhost,
+  replica: ReplicaShadow,
   forgottenBelow: number,
 ): string | null {
   const { epochs, after, logStartOffset, logEndOffset } = step;
@@ -127,7 +127,7 @@ function epochCacheProblem(
 function producerProblem(
   step: LogInspected,
   batches: readonly RecordBatch[],
-  replica: ReplicaGhost,
+  replica: ReplicaShadow,
 ): string | null {
   const lastBatches = new Map<number, RecordBatch>();
   for (const batch of batches) if (batch.producerId >= 0) lastBatches.set(batch.producerId, batch);
@@ -159,7 +159,7 @@ function mismatchOf(entry: ProducerEntry, last: RecordBatch): string | null {
 function indexProblem(
   { aborted, logEndOffset }: LogInspected,
   batches: readonly RecordBatch[],
-  { emptied, log }: ReplicaGhost,
+  { emptied, log }: ReplicaShadow,
 ): string | null {
   const indexed = new Map(aborted.map((entry) => [entry.lastOffset, entry]));
   /** The first remaining batch of each open transaction. */

@@ -7,7 +7,7 @@ import type {
   IsrProposed,
 } from "../../../model/kafka/observations.ts";
 import type { CheckContext, Invariants } from "../invariant.ts";
-import { beginsTopic, type PartitionGhost, type PartitionState } from "../partition-shadow.ts";
+import { beginsTopic, type PartitionShadow, type PartitionState } from "../partition-shadow.ts";
 import { evaluate, haveSameMembers, list, replicaRule, stepRule } from "./step-rule.ts";
 
 export const METADATA_KEPT = "ZooKeeper or the metadata quorum has lost nothing that it committed";
@@ -56,7 +56,7 @@ export function trackMetadata({ observers, kafka }: CheckContext): () => boolean
 
 /** True if the partition has a committed state with this partition epoch that satisfies `matches`. */
 export function wasCommitted(
-  { writes }: PartitionGhost,
+  { writes }: PartitionShadow,
   partitionEpoch: number,
   matches: (state: PartitionState) => boolean,
 ): boolean {
@@ -70,7 +70,7 @@ function watchTransitions(
   isKnown: () => boolean,
 ): void {
   const rule = check("IsrChangesAuthorized");
-  const proposals = new Map<PartitionGhost, IsrProposed[]>();
+  const proposals = new Map<PartitionShadow, IsrProposed[]>();
   observers.on<IsrProposed>("IsrProposed", (o) => {
     const partition = kafka.partition(o.topic, o.partition);
     proposals.set(partition, [...(proposals.get(partition) ?? []), o]);

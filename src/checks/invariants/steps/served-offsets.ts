@@ -6,7 +6,7 @@ import type {
   OffsetListed,
 } from "../../../model/kafka/steps.ts";
 import type { CheckContext, Invariants } from "../invariant.ts";
-import type { ReplicaGhost } from "../partition-shadow.ts";
+import type { ReplicaShadow } from "../partition-shadow.ts";
 import { epochEnd, replicaOf, replicaRule, stepRule } from "./step-rule.ts";
 
 export const SERVED_OFFSETS: Invariants = {
@@ -56,7 +56,7 @@ function fencingProblem(
   api: string,
   requested: number,
   needsLeader: boolean,
-  { broker, leader, leaderEpoch }: ReplicaGhost,
+  { broker, leader, leaderEpoch }: ReplicaShadow,
 ): string | null {
   if (requested >= 0 && requested !== leaderEpoch) {
     return `served ${api} for leader epoch ${requested} while in epoch ${leaderEpoch}`;
@@ -64,7 +64,7 @@ function fencingProblem(
   return needsLeader && leader !== broker ? `served ${api} although it is not the leader` : null;
 }
 
-function fetchProblem(step: FetchRead, { log, logStartOffset }: ReplicaGhost): string | null {
+function fetchProblem(step: FetchRead, { log, logStartOffset }: ReplicaShadow): string | null {
   const { fetchOffset, lastFetchedEpoch, epochs, diverging } = step;
   let isOutOfRange = fetchOffset < logStartOffset || fetchOffset > log.end;
   const isLatest = lastFetchedEpoch === epochs[epochs.length - 1]?.epoch;
@@ -89,7 +89,7 @@ function epochEndProblem(requested: number, served: EpochEnd, expected: EpochEnd
   return `responded to a query for epoch ${requested} with ${text(served)} instead of ${text(expected)}`;
 }
 
-function listingProblem(step: OffsetListed, replica: ReplicaGhost): string | null {
+function listingProblem(step: OffsetListed, replica: ReplicaShadow): string | null {
   const { reader, wanted, offset } = step;
   const visible = reader === "committed" ? step.lastStableOffset : replica.highWatermark;
   const end = reader === "follower" ? replica.log.end : visible;

@@ -4,22 +4,22 @@ import type { EpochEnd, FetchResponseApplied, ReplicaStep } from "../../../model
 import type { Micros } from "../../../sim/index.ts";
 import type { Guarantee } from "../../catalogue-entry.ts";
 import type { Check, CheckContext } from "../invariant.ts";
-import type { KafkaGhost } from "../kafka-shadow.ts";
-import type { ReplicaGhost } from "../partition-shadow.ts";
+import type { KafkaShadow } from "../kafka-shadow.ts";
+import type { ReplicaShadow } from "../partition-shadow.ts";
 import { ALWAYS } from "../premises.ts";
 
 export function stepRule(description: string, source: string, promisedWhen = ALWAYS): Guarantee {
   return { description, source, promisedWhen, clauses: [] };
 }
 
-export function replicaOf(kafka: KafkaGhost, step: ReplicaStep): ReplicaGhost {
+export function replicaOf(kafka: KafkaShadow, step: ReplicaStep): ReplicaShadow {
   return kafka.partition(step.topic, step.partition).replica(step.broker);
 }
 
 /** Records the evaluation of a rule about a replica. `problem` is null if the rule held. */
 export type ReplicaRule = (step: ReplicaStep, at: Micros, problem: string | null) => void;
 
-export function replicaRule(kafka: KafkaGhost, check: Check): ReplicaRule {
+export function replicaRule(kafka: KafkaShadow, check: Check): ReplicaRule {
   return (step, at, problem) => {
     check.evaluated++;
     if (problem === null) return;
@@ -58,8 +58,11 @@ export function haveSameMembers(a: readonly number[], b: readonly number[]): boo
  * Tracks the replicas that applied a Fetch response from an older leader epoch, which Kafka allowed before
  * 3.9.1 (KAFKA-18991). Their leader epochs no longer describe their logs.
  */
-export function trackStaleResponses({ observers, kafka }: CheckContext): ReadonlySet<ReplicaGhost> {
-  const affected = new Set<ReplicaGhost>();
+export function trackStaleResponses({
+  observers,
+  kafka,
+}: CheckContext): ReadonlySet<ReplicaShadow> {
+  const affected = new Set<ReplicaShadow>();
   observers.onStep<FetchResponseApplied>("FetchResponseApplied", (step) => {
     if (step.fencesResponses || step.currentLeaderEpoch < 0) return;
     const replica = replicaOf(kafka, step);

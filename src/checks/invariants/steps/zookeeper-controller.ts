@@ -7,7 +7,7 @@ import type {
 } from "../../../model/kafka/controller/steps.ts";
 import type { KafkaObservation } from "../../../model/kafka/observations.ts";
 import type { CheckContext, Invariants } from "../invariant.ts";
-import type { PartitionGhost, StateWrite } from "../partition-shadow.ts";
+import type { PartitionShadow, StateWrite } from "../partition-shadow.ts";
 import { METADATA_KEPT, trackMetadata, wasCommitted } from "./partition-states.ts";
 import { evaluate, haveSameMembers, list, stepRule } from "./step-rule.ts";
 
@@ -40,9 +40,9 @@ interface Term {
   readonly broker: number;
   readonly epoch: number;
   /** The newest write of each partition that the controller must know. */
-  readonly newest: Map<PartitionGhost, StateWrite>;
+  readonly newest: Map<PartitionShadow, StateWrite>;
   /** By partition: the brokers that were sent a LeaderAndIsr request. */
-  readonly told: Map<PartitionGhost, Set<number>>;
+  readonly told: Map<PartitionShadow, Set<number>>;
   /** The live brokers of its last UpdateMetadata request, or null before the first. */
   live: readonly number[] | null;
   readonly stopping: Set<number>;
@@ -60,7 +60,7 @@ function trackTerms({ observers, kafka }: CheckContext): Terms {
     "ControllerElected",
     ({ broker, controllerEpoch }, node) => {
       // A controller's reads after its election reflect every write of its predecessors.
-      const newest = new Map<PartitionGhost, StateWrite>();
+      const newest = new Map<PartitionShadow, StateWrite>();
       for (const partition of kafka.partitions) {
         const write = partition.writes.findLast(
           ({ byController, state }) => byController && state.controllerEpoch < controllerEpoch,

@@ -26,7 +26,7 @@ export interface AppProps {
 const TABS = [
   ["messages", "Messages"],
   ["cause", "Cause"],
-  ["way", "Record’s way"],
+  ["way", "Record"],
   ["search", "Search"],
   ["run", "Run again"],
   ["compare", "Compare"],

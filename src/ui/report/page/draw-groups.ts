@@ -5,7 +5,7 @@ import { drawRows } from "./draw-lanes.ts";
 import { type GroupLane, type GroupPartition, lagAt } from "./group-timeline.ts";
 import { AXIS_HEIGHT } from "./lane-rows.ts";
 import { drawOutages } from "./outage-bars.ts";
-import { epochColour } from "./palette.ts";
+import { epochColor } from "./palette.ts";
 import { clippedText } from "./text-width.ts";
 import type { Segment, Timeline } from "./timeline.ts";
 
@@ -80,20 +80,20 @@ function drawRow(canvas: Canvas, row: GroupRow, sight: Sight, x: Scale): void {
   context.globalAlpha = 1;
   if (row.kind === "group") {
     for (const segment of row.group.generations) {
-      const colour = segment.tone === "rebalancing" ? palette.warn : palette.accent;
+      const color = segment.tone === "rebalancing" ? palette.warn : palette.accent;
       bar(
         canvas,
         segment,
         row.y + 2,
         row.height - 4,
-        segment.tone === "empty" ? palette.quiet : colour,
+        segment.tone === "empty" ? palette.quiet : color,
         x,
       );
     }
   } else if (row.kind === "member") {
     for (const segment of row.member.reads) {
       if (segment.label === "") continue;
-      bar(canvas, segment, row.y + 2, row.height - 4, epochColour(row.tone), x);
+      bar(canvas, segment, row.y + 2, row.height - 4, epochColor(row.tone), x);
     }
   } else {
     drawLag(canvas, row, sight);
@@ -101,8 +101,8 @@ function drawRow(canvas: Canvas, row: GroupRow, sight: Sight, x: Scale): void {
     for (const segment of row.partition.readers) {
       // Highlight the periods without an owner.
       const nobody = segment.label === "";
-      const colour = nobody ? palette.bad : epochColour(names.indexOf(segment.tone));
-      bar(canvas, segment, row.y + row.height - 14, nobody ? 4 : 12, colour, x);
+      const color = nobody ? palette.bad : epochColor(names.indexOf(segment.tone));
+      bar(canvas, segment, row.y + row.height - 14, nobody ? 4 : 12, color, x);
     }
   }
 }
@@ -112,14 +112,14 @@ function bar(
   segment: Segment,
   y: number,
   height: number,
-  colour: string,
+  color: string,
   x: Scale,
 ): void {
   const { context, left, width, palette } = canvas;
   const a = Math.max(left, x(segment.from));
   const b = Math.min(width, x(segment.to));
   if (b < left || a > width) return;
-  context.fillStyle = colour;
+  context.fillStyle = color;
   context.globalAlpha = segment.label === "" ? 0.8 : 0.3;
   context.fillRect(a, y, Math.max(1, b - a - 0.5), height);
   context.globalAlpha = 1;

@@ -9,7 +9,7 @@ import type { Canvas, Sight } from "./canvas.ts";
 import { drawReplica } from "./draw-replica.ts";
 import { AXIS_HEIGHT, type Row } from "./lane-rows.ts";
 import { drawOutages } from "./outage-bars.ts";
-import { epochColour } from "./palette.ts";
+import { epochColor } from "./palette.ts";
 import { lastAtOrBefore } from "./replica-log.ts";
 import { clippedText, FONT, textWidth } from "./text-width.ts";
 import type {
@@ -146,8 +146,8 @@ function drawRow(canvas: Canvas, timeline: Timeline, row: Row, sight: Sight, x: 
       row.tracks.forEach((bars, i) => {
         bars.forEach((bar, n) => {
           const next = bars[n + 1]?.from ?? Number.POSITIVE_INFINITY;
-          const colour = row.kind === "faults" ? palette.bad : palette.warn;
-          drawBar(canvas, bar, next, row.y + 2 + i * 17, x, sight, colour);
+          const color = row.kind === "faults" ? palette.bad : palette.warn;
+          drawBar(canvas, bar, next, row.y + 2 + i * 17, x, sight, color);
         });
       });
       return;
@@ -183,7 +183,7 @@ function drawBar(
   y: number,
   x: Scale,
   sight: Sight,
-  colour: string,
+  color: string,
 ): void {
   const { context, palette, left, width } = canvas;
   if (bar.from > sight.to) return;
@@ -191,7 +191,7 @@ function drawBar(
   const a = Math.max(left, start);
   const b = bar.instant ? start + 3 : Math.min(width, x(bar.to));
   if (b < left) return;
-  context.fillStyle = colour;
+  context.fillStyle = color;
   context.globalAlpha = 0.22;
   context.fillRect(a, y, Math.max(2, b - a), 14);
   context.globalAlpha = 1;
@@ -210,14 +210,14 @@ function drawSegment(
   segment: Segment,
   { y, height }: Box,
   x: Scale,
-  colour: string,
+  color: string,
   alpha: number,
 ): void {
   const { context, left, width, palette } = canvas;
   const a = Math.max(left, x(segment.from));
   const b = Math.min(width, x(segment.to));
   if (b < left || a > width) return;
-  context.fillStyle = colour;
+  context.fillStyle = color;
   context.globalAlpha = alpha;
   context.fillRect(a, y + 2, Math.max(1, b - a - 0.5), height - 4);
   context.globalAlpha = 1;
@@ -229,17 +229,13 @@ function drawNode(canvas: Canvas, node: LaneNode, row: Box, x: Scale): void {
   const { context, palette, left, width } = canvas;
   for (const segment of node.role) {
     const leads = segment.tone === "leading" || segment.tone === "elected";
-    const colour = leads
-      ? palette.accent
-      : segment.tone === "looking"
-        ? palette.warn
-        : palette.good;
+    const color = leads ? palette.accent : segment.tone === "looking" ? palette.warn : palette.good;
     drawSegment(
       canvas,
       segment,
       row,
       x,
-      colour,
+      color,
       leads ? 0.3 : segment.tone === "looking" ? 0.3 : 0.13,
     );
   }
@@ -310,8 +306,8 @@ function drawPartition(canvas: Canvas, lane: PartitionLane, row: Box, x: Scale, 
     const leader = none ? "no leader" : `b${state.leader} leads`;
     const label = `${leader} · e${state.leaderEpoch} · ISR ${state.isr.join(",")}`;
     const segment: Segment = { from: at, to, tone: "", label };
-    const colour = none ? canvas.palette.bad : epochColour(state.leaderEpoch);
-    drawSegment(canvas, segment, row, x, colour, none ? 0.2 : 0.3);
+    const color = none ? canvas.palette.bad : epochColor(state.leaderEpoch);
+    drawSegment(canvas, segment, row, x, color, none ? 0.2 : 0.3);
   });
 }
 
@@ -330,11 +326,11 @@ function ticks(
   times: readonly number[],
   y: number,
   height: number,
-  colour: string,
+  color: string,
   x: Scale,
 ): void {
   if (times.length === 0) return;
-  context.fillStyle = colour;
+  context.fillStyle = color;
   let index = lastAtOrBefore(times, x.invert(left)) + 1;
   while (index < times.length) {
     const pixel = Math.floor(x(times[index] as number));
@@ -354,16 +350,16 @@ function drawFindings(
   x: Scale,
 ) {
   const { violations, outside } = timeline.recording.trial;
-  const draw = (at: number, colour: string) => {
+  const draw = (at: number, color: string) => {
     const pixel = Math.round(x(at)) + 0.5;
     if (pixel < left || pixel > width) return;
-    context.strokeStyle = colour;
+    context.strokeStyle = color;
     context.lineWidth = 1.5;
     context.beginPath();
     context.moveTo(pixel, 14);
     context.lineTo(pixel, height);
     context.stroke();
-    context.fillStyle = colour;
+    context.fillStyle = color;
     context.beginPath();
     context.moveTo(pixel - 5, 14);
     context.lineTo(pixel + 5, 14);

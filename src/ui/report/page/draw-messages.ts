@@ -24,7 +24,7 @@ export function lineOf(nodes: readonly LaneNode[]): Map<number, number> {
   return new Map(nodes.map(({ id }, i) => [id, AXIS_HEIGHT + 20 + i * LINE_HEIGHT]));
 }
 
-export function colourOf(kind: MessageClass, palette: Palette): string {
+export function colorOf(kind: MessageClass, palette: Palette): string {
   switch (kind) {
     case "produce":
       return palette.accent;
@@ -136,7 +136,7 @@ export function inPast(view: ViewModel, to: number, arrivedAt: number): boolean 
 
 /** Arrows with the same style, which are drawn with a single stroke and fill. */
 interface Bundle {
-  readonly colour: string;
+  readonly color: string;
   readonly alpha: number;
   readonly lines: Path2D;
   readonly heads: Path2D;
@@ -165,12 +165,12 @@ function drawArrows(
     const strong = number === view.message || number === view.hovered;
     const name = types[type] as string;
     const lost = arrivedAt < 0;
-    const colour = lost ? palette.bad : colourOf(classOf(name), palette);
+    const color = lost ? palette.bad : colorOf(classOf(name), palette);
     const alpha = inPast(view, to, arrivedAt) ? (single || strong ? 0.95 : 0.4) : 0.1;
-    const key = `${colour} ${alpha}`;
+    const key = `${color} ${alpha}`;
     let bundle = bundles.get(key);
     if (bundle === undefined) {
-      bundle = { colour, alpha, lines: new Path2D(), heads: new Path2D() };
+      bundle = { color, alpha, lines: new Path2D(), heads: new Path2D() };
       bundles.set(key, bundle);
     }
     const a = x(sentAt);
@@ -183,8 +183,8 @@ function drawArrows(
     const place = PLACES[number % PLACES.length] as number;
     // Crosses, labels and the selected arrow go on top.
     later.push(() => {
-      context.strokeStyle = colour;
-      context.fillStyle = colour;
+      context.strokeStyle = color;
+      context.fillStyle = color;
       context.globalAlpha = alpha;
       if (lost) drawCross(context, b, end);
       if (strong) {
@@ -197,9 +197,9 @@ function drawArrows(
       if (strong || worded) drawWords(canvas, name, strong, boxes, place, a, y1, b, end);
     });
   }
-  for (const { colour, alpha, lines: strokes, heads } of bundles.values()) {
-    context.strokeStyle = colour;
-    context.fillStyle = colour;
+  for (const { color, alpha, lines: strokes, heads } of bundles.values()) {
+    context.strokeStyle = color;
+    context.fillStyle = color;
     context.globalAlpha = alpha;
     context.lineWidth = single ? 1.2 : 0.7;
     context.stroke(strokes);
@@ -256,13 +256,13 @@ function drawWords(
     Math.abs(top - y) < 13 && x < right && x + room > left;
   if (!strong && boxes.some(covers)) return;
   boxes.push([x, y, x + room]);
-  const colour = context.fillStyle;
+  const color = context.fillStyle;
   const { globalAlpha } = context;
   context.globalAlpha = globalAlpha * 0.85;
   context.fillStyle = palette.panel;
   context.fillRect(x - 2, y - 7, room + 4, 14);
   context.globalAlpha = globalAlpha;
-  context.fillStyle = colour;
+  context.fillStyle = color;
   context.fillText(words, x, y);
 }
 

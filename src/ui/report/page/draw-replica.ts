@@ -1,7 +1,7 @@
 /** Draws one replica's log over time, with its epochs, high watermark and truncations. */
 import type { ScaleLinear } from "d3-scale";
 import type { Canvas, Sight } from "./canvas.ts";
-import { epochColour } from "./palette.ts";
+import { epochColor } from "./palette.ts";
 import { lastAtOrBefore, type ReplicaLog } from "./replica-log.ts";
 import { textWidth } from "./text-width.ts";
 import type { PartitionLane, Timeline } from "./timeline.ts";
@@ -79,7 +79,7 @@ export function drawReplica(
   }
   flush(left + limit);
   for (const [epoch, area] of areas) {
-    context.fillStyle = epoch < 0 ? palette.quiet : epochColour(epoch);
+    context.fillStyle = epoch < 0 ? palette.quiet : epochColor(epoch);
     context.fill(area);
   }
   if (runPosition >= 0) high.push([left + limit, y(highWatermark[runPosition] as number)]);

@@ -16,7 +16,7 @@ const BOTTOM = 28;
 /** The percentiles that get a grid line. */
 const SHARES = [0, 0.5, 0.9, 0.99, 0.999] as const;
 const LAST_SHARE = 0.9995;
-const COLOURS = 8;
+const COLORS = 8;
 
 export function LatencyPlot({ series }: { readonly series: readonly Series[] }) {
   const measured = series.filter(({ latency }) => latency.count > 0);
@@ -74,7 +74,7 @@ export function LatencyPlot({ series }: { readonly series: readonly Series[] }) 
 
 /** Lines are dashed once the colors run out. */
 function lineClass(i: number): string {
-  return `line line-${i % COLOURS}${i >= COLOURS ? " dashed" : ""}`;
+  return `line line-${i % COLORS}${i >= COLORS ? " dashed" : ""}`;
 }
 
 /** Each additional nine takes the same height. */

@@ -4,11 +4,11 @@
  */
 
 /** The Okabe-Ito palette, which works for all types of color blindness. */
-const EPOCH_COLOURS = ["#0072b2", "#e69f00", "#009e73", "#cc79a7", "#56b4e9", "#d55e00", "#b8a200"];
+const EPOCH_COLORS = ["#0072b2", "#e69f00", "#009e73", "#cc79a7", "#56b4e9", "#d55e00", "#b8a200"];
 
-export function epochColour(epoch: number): string {
-  const { length } = EPOCH_COLOURS;
-  return EPOCH_COLOURS[((epoch % length) + length) % length] as string;
+export function epochColor(epoch: number): string {
+  const { length } = EPOCH_COLORS;
+  return EPOCH_COLORS[((epoch % length) + length) % length] as string;
 }
 
 export interface Palette {

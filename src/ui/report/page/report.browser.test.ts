@@ -163,11 +163,11 @@ describe.runIf(present)("the report of a trial", () => {
     const lanes = page.locator("#lanes");
     const drawn = await lanes.evaluate((canvas: HTMLCanvasElement) => {
       const { data } = canvas.getContext("2d")!.getImageData(0, 0, canvas.width, canvas.height);
-      const colours = new Set<number>();
+      const colors = new Set<number>();
       for (let i = 0; i < data.length; i += 4) {
-        colours.add((data[i]! << 16) | (data[i + 1]! << 8) | data[i + 2]!);
+        colors.add((data[i]! << 16) | (data[i + 1]! << 8) | data[i + 2]!);
       }
-      return colours.size;
+      return colors.size;
     });
     expect(drawn).toBeGreaterThan(20);
     const whole = await span();

@@ -1,6 +1,6 @@
 /** Shows the cluster's state at the cursor, and highlights the latest change. */
 import { type LogCells, logCells, type StateTable, stateAt } from "./cluster-state.ts";
-import { epochColour } from "./palette.ts";
+import { epochColor } from "./palette.ts";
 import { lastAtOrBefore } from "./replica-log.ts";
 import type { Timeline } from "./timeline.ts";
 import { useView } from "./use-view.ts";
@@ -131,7 +131,7 @@ function LogTable({ cells, onOffset, picked }: LogTableProps) {
                   ) : (
                     <span
                       class={words.join(" ").trim()}
-                      style={{ "--epoch": epochColour(cell.epoch) }}
+                      style={{ "--epoch": epochColor(cell.epoch) }}
                       title={`${cell.text}, epoch ${cell.epoch}, ${cell.committed ? "below" : "at or above"} the high watermark`}
                     >
                       <bdi>{cell.text}</bdi>

@@ -1,5 +1,5 @@
 /** Describes what a trial ran: scenario, seed, cluster and settings. */
-import { kafkaWords } from "../../../scenario/kafka-release.ts";
+import { formatKafkaRelease } from "../../../scenario/kafka-release.ts";
 import type { ResolvedScenario, Scenario } from "../../../scenario/scenario.ts";
 import type { ToolVersion } from "../../../trial/failure-file.ts";
 import { formatControlPlane } from "../../../trial/summary/format-cluster.ts";
@@ -33,7 +33,8 @@ export function setupLines(setup: Setup, verbose: boolean): string[] {
 
 function formatCluster(scenario: Scenario, real: string | null): string {
   const { kafka, cluster, topics, timeouts } = scenario;
-  const backend = real === null ? `${kafkaWords(kafka)} (model)` : `Apache Kafka ${real} (real)`;
+  const backend =
+    real === null ? `${formatKafkaRelease(kafka)} (model)` : `Apache Kafka ${real} (real)`;
   const names = topics.map(({ name, partitions, replicationFactor }) =>
     together(`${name} (${partitions} x RF ${replicationFactor})`),
   );
