@@ -242,4 +242,10 @@ export const SITUATIONS: readonly Situation[] = [
     "deleted-during-reassignment",
   ),
   at("3.9", 29449, "a stale leader replicates a marker", staleLeaderReplicatesMarker),
+  {
+    cluster: "4.4, usual faults",
+    seed: 301,
+    title: "a follower keeps the records that are missing in the middle of its new leader's log",
+    waiver: "hole-in-log",
+  },
 ];

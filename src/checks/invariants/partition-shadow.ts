@@ -369,7 +369,11 @@ export class PartitionShadow {
     let copies = 0;
     for (const replica of this.replicas) {
       if (replica === undefined) continue;
-      if (log.sharedBelow(end, replica.log) || replica.hasLost(log.batchAt(end - 1))) copies++;
+      const batch = log.batchAt(end - 1);
+      // The logs can differ before this record, if the leader's has a hole.
+      const hasRecord =
+        log.sharedBelow(end, replica.log) || (batch !== null && replica.log.has(batch));
+      if (hasRecord || replica.hasLost(batch)) copies++;
     }
     return copies;
   }

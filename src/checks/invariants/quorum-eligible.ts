@@ -79,6 +79,9 @@ function watchEligible(context: CheckContext): void {
       if (unknown.has(id)) continue;
       complete.evaluated++;
       if (partition.has(id, committed.end)) continue;
+      // After a leader with a hole in its log, a replica can have more than the committed records.
+      const { log } = partition.replica(id);
+      if (committed.log.sharedBetween(partition.deletedBelow, committed.end, log)) continue;
       const observed =
         `broker ${id} is eligible to lead ${partition.name}, but lacks committed records ` +
         `below offset ${committed.end}`;
