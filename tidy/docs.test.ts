@@ -92,7 +92,7 @@ describe("commands in the documents", () => {
 
   it.each(outputs)("$file shows what $command prints", async ({ file, command, text }) => {
     const { code, text: printed } = await trial(command.replace(/^npx trial /, "").split(/\s+/));
-    expect(code).toBe(/^FAIL /m.test(text) ? 1 : 0);
+    expect(code).toBe(/^VIOLATED /m.test(text) ? 1 : 0);
     if (process.env["REWRITE"]) {
       const path = join(ROOT, file);
       writeFileSync(path, rewritten(readFileSync(path, "utf8"), new Map([[command, printed]])));
