@@ -97,7 +97,10 @@ describe.runIf(present)("the report of a trial", () => {
   async function goToDivergence(page: Page): Promise<void> {
     await page.click(".further summary");
     await page.locator(".evidence", { hasText: "LogMatching" }).first().locator(".at").click();
+    await page.click("#tab-way");
+    await page.fill("#way-offset", "250");
     await page.waitForSelector(".cell.differs");
+    await page.click("#tab-messages");
   }
 
   it("settings side by side: the answer, a table, and a line of latencies for each", async () => {
@@ -327,7 +330,7 @@ describe.runIf(present)("the report of a trial", () => {
     await page.click("#tab-run");
     await page.click("#run-again");
     await page.click("#show-run");
-    expect(await text(page, "main")).toContain("a run of this page");
+    expect(await text(page, "main")).toContain("This run was made in the page");
     await page.close();
   });
 
