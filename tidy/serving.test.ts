@@ -63,8 +63,8 @@ test("a served cluster handles faults, command-line tools and HTTP requests, and
   expect(withScenario).toMatch(/^npx trial serve leader-crash --seed 7 /);
   expect(calm).toMatch(/^npx trial serve {3}/);
   const cluster = serve(["serve", "--port", "0", "--control-port", "0", "--seed", "1"]);
-  const control = await cluster.reported(/Control +(\S+)/);
-  const servers = await cluster.reported(/Bootstrap +(\S+)/);
+  const control = await cluster.reported(/control +(\S+)/);
+  const servers = await cluster.reported(/bootstrap +(\S+)/);
   const first = servers.split(",")[0] as string;
 
   const faults = lines("your-clients.md", "npx trial fault");

@@ -1,4 +1,5 @@
 /** `trial check`: checks a recorded history from this simulator or from a real cluster. */
+
 import { readHistoryFiles } from "../campaign/history-file.ts";
 import {
   ANOMALY_NAMES,
@@ -9,6 +10,7 @@ import {
   type JudgedAnomaly,
 } from "../checks/checkers/index.ts";
 import { type Op, writeOp } from "../observe/history/history.ts";
+import { STATUS_LABELS } from "../trial/status.ts";
 import {
   grouped,
   type Paint,
@@ -109,12 +111,13 @@ function screen(
 ): string[] {
   const { statistics, valid, anomalies } = verdict;
   const { sent } = statistics;
-  const word =
-    valid === "unknown"
-      ? colors.yellow("UNKNOWN")
-      : valid
-        ? colors.green("HELD")
-        : colors.red(colors.bold("VIOLATED"));
+  // In a valid history, every anomaly is one that the flags allow.
+  let word =
+    anomalies.length > 0
+      ? colors.yellow(STATUS_LABELS.expected)
+      : colors.green(STATUS_LABELS.passed);
+  if (valid === "unknown") word = colors.yellow(STATUS_LABELS.inconclusive);
+  if (valid === false) word = colors.red(colors.bold(STATUS_LABELS.violated));
   const lines = [
     `${file}: ${plural(statistics.ops, "op")}, ${plural(statistics.keys, "key")}, ` +
       `${grouped(sent.ok)} acknowledged, ${grouped(sent.info)} indeterminate and ` +

@@ -81,19 +81,20 @@ export async function serveCommandLine(
   const colors = paint(io.color);
   const address = control.address() as { readonly port: number };
 
+  // Scripts read the addresses from these lines, so their labels must not change.
   say([
     ...settingLines(resolved.notes ?? []),
     ...setupLines({ resolved, seed, variant, real: null }, false),
     ...planLines(resolved.scenario, cluster.trial.nemesis),
     "",
     `${colors.green("READY")}  after ${Math.round(io.now() - from)} ms; press Ctrl-C to stop and run the checks`,
-    field("Bootstrap", colors.bold(cluster.bootstrapServers)),
+    field("bootstrap", colors.bold(cluster.bootstrapServers)),
     ...(accounts.length === 0
       ? []
-      : [field("Login", "SASL_PLAINTEXT with PLAIN, SCRAM-SHA-256 or SCRAM-SHA-512")]),
-    ...(cluster.saslServers === "" ? [] : [field("SASL ports", cluster.saslServers)]),
-    field("Control", `http://${cluster.advertisedHost}:${address.port}`),
-    field("Try a fault", 'npx trial fault "kill controller" --for 10s'),
+      : [field("log in", "SASL_PLAINTEXT with PLAIN, SCRAM-SHA-256 or SCRAM-SHA-512")]),
+    ...(cluster.saslServers === "" ? [] : [field("log in at", cluster.saslServers)]),
+    field("control", `http://${cluster.advertisedHost}:${address.port}`),
+    field("try a fault", 'npx trial fault "kill controller" --for 10s'),
   ]);
   if (!LOOPBACK.test(host)) {
     io.err(

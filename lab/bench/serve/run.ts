@@ -41,7 +41,7 @@ const served: Contender = {
     return new Promise((ready, failed) => {
       const hear = (text: Buffer) => {
         said += text;
-        const servers = /Bootstrap\s+(\S+)\n/.exec(said)?.[1];
+        const servers = /bootstrap\s+(\S+)\n/.exec(said)?.[1];
         if (servers !== undefined) ready({ servers, processes: [child.pid] });
       };
       child.stdout.on("data", hear);

@@ -1,5 +1,7 @@
 /** The report for one trial: its result, the timeline, and the panels for a closer look. */
+
 import { useEffect, useMemo, useState } from "preact/hooks";
+import type { Finding } from "../../../checks/finding.ts";
 import type { Recording } from "../recording/format.ts";
 import { CausePanel } from "./cause-panel.tsx";
 import { changesFromHash, inputOf, isChanged, noChanges } from "./changes.ts";
@@ -57,6 +59,14 @@ export function App(props: AppProps) {
     setPartition(index);
     view.set({ partition: index, offset: null });
   };
+  const goTo = (at: number, finding: Finding | null) => {
+    const index = recording.partitions.indexOf(`${finding?.topic}-${finding?.partition}`);
+    if (index >= 0) {
+      choose(index);
+      view.set({ offset: finding?.offset ?? null });
+    }
+    view.moveTo(at);
+  };
   const changed = recording !== props.recording;
   return (
     <>
@@ -70,7 +80,7 @@ export function App(props: AppProps) {
             </button>
           </p>
         )}
-        <Verdict timeline={timeline} view={view} onMoment={(at) => view.moveTo(at)} />
+        <Verdict timeline={timeline} view={view} onMoment={goTo} />
         <section class="timeline" aria-label="Timeline">
           <Toolbar timeline={timeline} view={view} />
           <Lanes
