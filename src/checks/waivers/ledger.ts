@@ -206,8 +206,10 @@ export class Ledger {
     const open = this.#openFor(finding, of);
     if (aspectOf(check) !== "skip" || offset === undefined || wentOnAt === undefined) {
       const covering = open.filter((waiver) => waiver.covers(finding));
+      // Every disk loss opens `disk-lost-records`, so it must not hide a more specific cause.
       const isOwn = (waiver: Waiver) =>
-        waiver.extent.brokers !== undefined || waiver.names(finding);
+        waiver.id !== "disk-lost-records" &&
+        (waiver.extent.brokers !== undefined || waiver.names(finding));
       // An unread record is blamed on a stall only if nothing explains why the record itself is gone.
       const isDirect = (waiver: Waiver) =>
         check !== "unseen" || waiver.waives({ check: "lost-write" });
