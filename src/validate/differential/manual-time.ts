@@ -89,6 +89,7 @@ export class ManualTime {
         return time.waited;
       },
       observe: () => {},
+      observeStep: () => {},
       assert: (holds: boolean, what: string) => {
         if (!holds) throw new Error(`assertion failed: ${what}`);
       },

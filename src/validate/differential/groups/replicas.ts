@@ -15,6 +15,8 @@ export class OnePartition {
   readonly #batches: RecordBatch[] = [];
   readonly #waiting = new Set<Done>();
   readonly #log = {
+    /** The coordinator reports its steps through the log. No invariants are attached here. */
+    identity: { context: { observeStep: (): void => {} } },
     logStartOffset: 0,
     logEndOffset: 0,
     highWatermark: 0,
