@@ -8,19 +8,17 @@ import type { TrialOptions } from "../trial/trial.ts";
 export interface RealOptions {
   /** Folder in which to keep the servers' files, or null to delete them after the trial. */
   readonly logs?: string | null;
-  /** Receives progress messages about one-time setup. */
-  readonly say?: (text: string) => void;
 }
 
 /** Returns the trial options that replace the model with real brokers. */
 export function onRealKafka(
   installation: Installation,
-  { logs = null, say = () => {} }: RealOptions = {},
+  { logs = null }: RealOptions = {},
 ): Pick<TrialOptions, "cluster" | "startDate"> {
   return {
     startDate: START_DATE,
     cluster: (world, scenario) => {
-      return new RealCluster(world, scenario, { installation, logs, say });
+      return new RealCluster(world, scenario, { installation, logs });
     },
   };
 }

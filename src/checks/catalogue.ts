@@ -26,6 +26,15 @@ const ASSERTIONS: Guarantee = {
   clauses: [],
 };
 
+/** Checked by the real Kafka backend, on its processes' output and exits. */
+export const KAFKA_STAYS_UP: CatalogueEntry = entry("KafkaStaysUp", "always", {
+  description:
+    "No broker or controller exits on its own, has a fatal fault or an uncaught exception, or loses a thread.",
+  source: "Kafka's fault handlers and exit codes",
+  promisedWhen: "the trial runs on real Kafka, and no injected fault explains the failure",
+  clauses: [],
+});
+
 function entry(name: string, modality: Modality, guarantee: Guarantee): CatalogueEntry {
   const breaks = VARIANT_IDS.filter((id) => VARIANTS[id].caughtBy.some((check) => check === name));
   return withFormerNames({ name, modality, ...guarantee, breaks });
@@ -38,6 +47,7 @@ function entry(name: string, modality: Modality, guarantee: Guarantee): Catalogu
 export const CATALOGUE: readonly CatalogueEntry[] = [
   ...Object.entries(INVARIANTS).map(([name, one]) => entry(name, "always", one)),
   entry("protocol-assertion", "always", ASSERTIONS),
+  KAFKA_STAYS_UP,
   ...Object.entries(ANOMALIES).map(([name, one]) => entry(name, "always", one)),
   ...Object.entries(LIVENESS).map(([name, one]) => entry(name, "eventually", one)),
   ...Object.entries(GOALS).map(([name, one]) => entry(name, "sometimes", { ...one, ...SOUGHT })),

@@ -25,5 +25,5 @@ export async function realBackend(
   logs: string | null = null,
 ): Promise<Pick<TrialOptions, "cluster" | "startDate">> {
   const installation = await installReal(code, io);
-  return onRealKafka(installation, { logs, say: (text) => io.err(`${text}\n`) });
+  return onRealKafka(installation, { logs });
 }

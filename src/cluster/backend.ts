@@ -1,4 +1,5 @@
 /** The interface between a `Cluster` and its implementation: the model or real Kafka. */
+import type { Finding } from "../checks/finding.ts";
 import type { ClusterAddresses } from "../model/clients/api.ts";
 import { type BrokerConfig, brokerConfig } from "../model/kafka/config.ts";
 import type { Scenario } from "../scenario/scenario.ts";
@@ -19,8 +20,8 @@ export interface ClusterBackend {
   readonly real?: string;
   /** Caveats to show with the result. */
   readonly notes?: readonly string[];
-  /** Invariants whose findings are ignored, because they need state that this backend hides. */
-  readonly unjudged?: readonly string[];
+  /** The invariants that need state that this backend hides, each with the reason. They are skipped. */
+  readonly unjudged?: ReadonlyMap<string, string>;
   readonly zooKeepers: readonly SimNode[];
   /** KRaft controllers, including combined nodes. Empty with ZooKeeper. */
   readonly controllers: readonly SimNode[];
@@ -35,6 +36,8 @@ export interface ClusterBackend {
     handler: SocketHandler,
     listener: ExchangeListener & { lost(): void },
   ): VirtualSocket;
+  /** Starts reporting failures of the servers' processes. The model uses assertions instead. */
+  watchFailures?(report: (finding: Finding) => void): void;
   /** Overrides settings of one broker, starting with its next incarnation. */
   reconfigure(broker: number, settings: { readonly [key: string]: unknown }): void;
 }

@@ -56,7 +56,7 @@ export class Cluster implements ClusterBackend {
   // These members come from the backend.
   declare readonly real?: string;
   declare readonly notes?: readonly string[];
-  declare readonly unjudged?: readonly string[];
+  declare readonly unjudged?: ReadonlyMap<string, string>;
   declare readonly connect?: NonNullable<ClusterBackend["connect"]>;
   readonly zooKeepers: readonly SimNode[];
   readonly controllers: readonly SimNode[];
@@ -92,9 +92,10 @@ export class Cluster implements ClusterBackend {
     const shadow = new KafkaShadow(observers, this.view);
     this.waivers = new Waivers(observers, checks.facts, shadow);
     const report = (finding: Finding) => {
-      if (this.unjudged?.includes(finding.check) !== true) checks.report(finding);
+      if (this.unjudged?.has(finding.check) !== true) checks.report(finding);
     };
     this.invariants = attachInvariants(observers, checks.facts, report, shadow);
+    backend.watchFailures?.(report);
   }
 
   /**

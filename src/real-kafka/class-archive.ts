@@ -1,69 +1,76 @@
 /**
- * A class data sharing archive for brokers and controllers. The first trial on an installation
- * records which classes they load. After that, JVMs start in half the time.
+ * Creates the class data sharing archive, which speeds up the start of brokers and controllers.
+ *
+ * An archive changes how a JVM runs: loading a class from a jar reads the clock, which advances
+ * virtual time, and uses up identity hashes. So the archive must exist before the first trial, and
+ * its classes come from a fixed training run, never from a user's scenario.
  */
-import { execFileSync } from "node:child_process";
-import { existsSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
+import { spawnSync } from "node:child_process";
+import { readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { threadId } from "node:worker_threads";
 import { installation as findAgent } from "../apps/jvm/index.ts";
+import { Cluster } from "../cluster/cluster.ts";
+import { resolveScenario } from "../scenario/scenario.ts";
+import { parseScenarioFile } from "../scenario/scenario-file.ts";
+import { SECOND } from "../sim/index.ts";
+import { RealCluster } from "./cluster.ts";
+import { HEAP, type Installation } from "./kafka-jvm.ts";
+import { CannotRunKafka } from "./limits.ts";
+import { temporaryFolder } from "./temporary-folder.ts";
 
-export interface Classes {
-  /** The class path. */
-  readonly jars: string;
-  /** The path of the archive. It exists from the second run on. */
-  readonly archive: string;
-}
-
-/** Enough for what a trial writes, and small enough to run many JVMs on one machine. */
-export const HEAP = "-Xmx256m";
 /** The archive works only in JVMs with the same options. */
 const LIKE_TRIALS = ["-XX:+UseSerialGC", HEAP];
 const LIST = "classes.lst";
+const SEED = "archive";
+const BOOT_LIMIT = 30 * SECOND;
+const TRAINING = `
+name: class-archive
+description: Boots a broker and a controller.
+duration: 1s
+cluster: { brokers: 1, controllers: 1 }
+topics: [{ name: unused, replicationFactor: 1 }]
+`;
 
-/**
- * The JVM options to start from the archive or, if there is none, to record the loaded classes in
- * `folder`.
- */
-export function archiveOptions({ archive }: Classes, folder: string): string[] {
-  return existsSync(archive)
-    ? [`-XX:SharedArchiveFile=${archive}`]
-    : [`-XX:DumpLoadedClassList=${join(folder, LIST)}`];
+/** Writes the archive to `path`. Throws CannotRunKafka if that fails. */
+export function createArchive(installation: Installation, path: string): void {
+  const folder = temporaryFolder();
+  const partial = `${path}.${process.pid}-${threadId}`;
+  try {
+    const list = join(folder.path, LIST);
+    writeFileSync(list, `${loadedClasses(installation, folder.path).join("\n")}\n`);
+    const files = [`-XX:SharedClassListFile=${list}`, `-XX:SharedArchiveFile=${partial}`];
+    const words = ["-Xshare:dump", "-Xlog:disable", "-Xlog:all=error", ...files, ...LIKE_TRIALS];
+    const { command } = findAgent().java;
+    const dump = spawnSync(command, [...words, "-cp", installation.jars], { encoding: "utf8" });
+    if (dump.status !== 0) {
+      const reason = dump.error?.message ?? dump.signal ?? `${dump.stdout}${dump.stderr}`.trim();
+      throw new CannotRunKafka(`cannot create the class archive ${path}: ${reason}`);
+    }
+    renameSync(partial, path);
+  } finally {
+    rmSync(partial, { force: true });
+    folder.remove();
+  }
 }
 
-/** Creates the archive if the JVMs under `folder` have recorded their classes. */
-export function archiveClasses(
-  { archive, jars }: Classes,
-  folder: string,
-  say: (text: string) => void,
-): void {
-  if (existsSync(archive)) return;
-  const lists = readdirSync(folder)
-    .map((machine) => join(folder, machine, LIST))
-    .filter(existsSync);
-  if (lists.length === 0) return;
-  say("creating a class archive (once), which halves the time of later runs");
-  const lines = new Set(lists.flatMap((list) => linesOf(list)));
-  const wanted = [...lines].filter(
-    (line) => line !== "" && !/^(#|kafkatrial\/)|source:/.test(line),
-  );
-  const whole = join(folder, LIST);
-  writeFileSync(whole, `${wanted.join("\n")}\n`);
-  for (const list of lists) rmSync(list);
-  const made = `${archive}.${process.pid}-${threadId}`;
-  const dump = [
-    "-Xshare:dump",
-    `-XX:SharedClassListFile=${whole}`,
-    `-XX:SharedArchiveFile=${made}`,
-  ];
+/** Boots one controller and one broker, and returns the classes that they load. */
+function loadedClasses(installation: Installation, logs: string): string[] {
+  const { scenario } = resolveScenario(parseScenarioFile(TRAINING, "class-archive.yaml"), SEED);
+  const recording = { ...installation, sharing: [`-XX:DumpLoadedClassList=${LIST}`] };
+  const cluster = new Cluster({
+    seed: SEED,
+    backend: (world) => new RealCluster(world, scenario, { installation: recording, logs }),
+  });
   try {
-    const { command } = findAgent().java;
-    execFileSync(command, [...dump, ...LIKE_TRIALS, "-cp", jars], { stdio: "ignore" });
-    renameSync(made, archive);
-  } catch {
-    // Trials also work without the archive. They take twice as long.
-    rmSync(made, { force: true });
+    cluster.boot(BOOT_LIMIT, [], () => false);
+    cluster.world.runUntil(cluster.world.now + SECOND);
+  } finally {
+    cluster.world.close();
   }
+  const nodes = readdirSync(logs).sort();
+  const lines = new Set(nodes.flatMap((node) => linesOf(join(logs, node, "disk", LIST))));
+  return [...lines].filter((line) => line !== "" && !/^(#|kafkatrial\/)|source:/.test(line));
 }
 
 /**

@@ -6,6 +6,8 @@
 import { appendFileSync, cpSync } from "node:fs";
 import { basename, join } from "node:path";
 import type { SocketHandler, VirtualSocket } from "../apps/host/application-runtime.ts";
+import { INODES } from "../apps/jvm/index.ts";
+import type { Finding } from "../checks/finding.ts";
 import { addressesOf, brokerConfigOf, type ClusterBackend, rackOf } from "../cluster/backend.ts";
 import type { ExchangeListener } from "../cluster/wire/wire-session.ts";
 import type { ClusterAddresses } from "../model/clients/api.ts";
@@ -37,14 +39,14 @@ import {
 } from "./broker-settings.ts";
 import { openTraffic } from "./broker-traffic.ts";
 import { BrokerWatcher } from "./broker-watcher.ts";
-import { archiveClasses } from "./class-archive.ts";
 import { withClock } from "./clock-watcher.ts";
 import { EnsembleWatcher } from "./ensemble-watcher.ts";
+import { FailureWatcher } from "./failure-watcher.ts";
 import { formatDisk, randomUuid } from "./format-disk.ts";
-import type { Installation } from "./installation.ts";
+import type { Installation } from "./kafka-jvm.ts";
 import { CannotRunKafka, refuseForReal } from "./limits.ts";
 import { QuorumWatcher } from "./quorum-watcher.ts";
-import { INODES, isIndex } from "./real-disk.ts";
+import { isIndex } from "./real-disk.ts";
 import { type MachineSpec, RealMachine, type Watcher } from "./real-machine.ts";
 import { STOPPED, Supervisor } from "./supervisor.ts";
 import { temporaryFolder } from "./temporary-folder.ts";
@@ -66,19 +68,30 @@ const NOT_CHECKED =
   "not checked on real Kafka: internal state such as follower high watermarks, " +
   "sessions and coordinator state";
 
+/** Invariants that would run on real Kafka, but on data that cannot show a violation or is incomplete. */
+const UNOBSERVABLE: ReadonlyMap<string, string> = new Map([
+  ["HighWatermarkRemembered", "a real follower's high watermark is not observable"],
+  ["TornBatchesCut", "a torn batch cannot be told from other damage in a real log"],
+  ["CommittedMetadataStay", "a real controller's high watermark is not observable"],
+  ["MetadataOnMajority", "on real Kafka, commits are inferred from what a majority has on disk"],
+  ["OnlyVotersStand", "on real Kafka, all controllers are voters"],
+  [
+    "ZabTotalOrder",
+    "the order in which a real server applies transactions is inferred from its log",
+  ],
+]);
+
 interface RealOptions {
   readonly installation: Installation;
   /** Where to keep the nodes' files after the trial, or null to delete them. */
   readonly logs: string | null;
-  readonly say: (text: string) => void;
 }
 
 export class RealCluster implements ClusterBackend {
   readonly world: World;
   readonly real: string;
   readonly notes = [NOT_CHECKED];
-  /** A follower's high watermark can decrease without being observed. */
-  readonly unjudged = ["HighWatermarkRemembered"];
+  readonly unjudged = UNOBSERVABLE;
   readonly zooKeepers: readonly SimNode[];
   readonly controllers: readonly SimNode[];
   readonly brokers: readonly SimNode[];
@@ -87,7 +100,6 @@ export class RealCluster implements ClusterBackend {
   readonly #folder: ReturnType<typeof temporaryFolder>;
   readonly #installation: Installation;
   readonly #logs: string | null;
-  readonly #say: (text: string) => void;
   readonly #scenario: Scenario;
   readonly #own = new Map<number, Partial<BrokerConfig>>();
   readonly #supervisor: Supervisor;
@@ -95,13 +107,13 @@ export class RealCluster implements ClusterBackend {
   readonly #servers: readonly Server[];
   readonly #watched: BrokerWatcher;
   readonly #clusterId: string;
+  #failures: FailureWatcher | null = null;
 
   constructor(world: World, scenario: Scenario, options: RealOptions) {
-    const { installation, logs, say } = options;
+    const { installation, logs } = options;
     refuseForReal(scenario, installation.version);
     this.#folder = temporaryFolder();
     this.#logs = logs;
-    this.#say = say;
     this.world = world;
     this.#scenario = scenario;
     this.#installation = installation;
@@ -158,6 +170,10 @@ export class RealCluster implements ClusterBackend {
     return { write: (bytes) => socket.write(bytes), finish, end };
   }
 
+  watchFailures(report: (finding: Finding) => void): void {
+    this.#failures = new FailureWatcher(this.world, report);
+  }
+
   /** The value of `log.dirs`, which may change between incarnations. */
   #directories(id: number): readonly string[] {
     return (this.#own.get(id)?.["log.dirs"] ?? this.config["log.dirs"]).split(",");
@@ -176,7 +192,6 @@ export class RealCluster implements ClusterBackend {
     // An index is a sparse 10 MB file that a copy would fill in, and Kafka can rebuild it.
     const filter = (path: string) => basename(path) !== INODES && !isIndex(path);
     if (this.#logs !== null) cpSync(this.#folder.path, this.#logs, { recursive: true, filter });
-    archiveClasses(this.#installation, this.#folder.path, this.#say);
     this.#folder.remove();
   }
 
@@ -270,7 +285,12 @@ export class RealCluster implements ClusterBackend {
         if (this.#logs !== null) {
           appendFileSync(join(folder, "log.txt"), `${formatTime(world.now, 6)} ${line}\n`);
         }
+        this.#failures?.logged(node, line);
         watched.logged(line);
+      },
+      turnEnded: () => {
+        this.#failures?.turnEnded(node);
+        watched.turnEnded();
       },
     };
     const machine = new RealMachine({
@@ -282,6 +302,7 @@ export class RealCluster implements ClusterBackend {
       topicSettings: (configs) => topicSettings(configs, version, segments) as typeof configs,
       watcher,
       exited: (code, why) => {
+        this.#failures?.exited(node, code, why);
         if (code === 0 || code === STOPPED) return;
         const reason = why ?? (lastError === "" ? `it exited with code ${code}` : lastError);
         // Restarting would not help: the broker rejected a setting or cannot run at all.

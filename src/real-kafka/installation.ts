@@ -1,6 +1,6 @@
 /**
  * Everything that a trial's JVMs need: Kafka's jars, templates of formatted disks, the logging
- * configuration, and a class archive that halves the startup time. It is prepared once, in the
+ * configuration, and a class archive that shortens the startup time. It is prepared once, in the
  * user's cache folder.
  */
 import { createHash } from "node:crypto";
@@ -17,6 +17,7 @@ import { join, resolve } from "node:path";
 import { installation as findAgent } from "../apps/jvm/index.ts";
 import { BROKER_LOGGERS, PARTITION_LOGGER } from "./broker-lines.ts";
 import { normalCheckpoint } from "./checkpoint.ts";
+import { createArchive } from "./class-archive.ts";
 import {
   classPathOf,
   fetchKafka,
@@ -26,24 +27,9 @@ import {
   releaseFolder,
   runTool,
 } from "./kafka-jars.ts";
+import type { Installation } from "./kafka-jvm.ts";
 
-export interface Installation {
-  /** The version on Maven Central, or the folder of the jars. */
-  readonly release: string;
-  /** The version in the name of the client jar, such as `4.4.0`. */
-  readonly version: string;
-  /** The class path. */
-  readonly jars: string;
-  /**
-   * Holds the folders `broker` and `controller`, with a formatted disk's files apart from the
-   * node's ids.
-   */
-  readonly formatted: string;
-  /** The JVM options that configure logging. */
-  readonly logging: readonly string[];
-  /** The path of the class archive. It exists from the second trial on. */
-  readonly archive: string;
-}
+export type { Installation };
 
 /** The loggers that report leadership and log changes. The others cost time and add little. */
 const WATCHED_LOGGERS = [
@@ -82,11 +68,12 @@ export async function installKafka(
     .sort();
   const version = names.map((name) => KAFKA_JAR.exec(name)?.[1]).find(Boolean) ?? "";
   const jars = isFolder ? classPathOf(from) : classPathOf(from, SECOND_LOGGER);
-  // A local Kafka build may produce different jars under the same names.
+  // A local Kafka build may produce different jars under the same names, and the JVM silently
+  // ignores a class archive if a jar has another modification time.
   const digest = createHash("sha256").update(`${java.version} ${jars} ${log4j()} ${log4j2()}`);
   for (const name of names) {
     const { size, mtimeMs } = statSync(join(from, name));
-    digest.update(`${name} ${size} ${isFolder ? mtimeMs : ""}\n`);
+    digest.update(`${name} ${size} ${mtimeMs}\n`);
   }
   const folder = releaseFolder(isFolder ? "own" : kafka);
   const made = join(folder, `trial-${digest.digest("hex").slice(0, 12)}`);
@@ -94,7 +81,8 @@ export async function installKafka(
     say("formatting disks (once)");
     await make(made, (at) => prepare(at, jars, java.command));
   }
-  return {
+  const archive = join(made, "startup.jsa");
+  const installation: Installation = {
     release,
     version,
     jars,
@@ -105,8 +93,13 @@ export async function installKafka(
       // Otherwise Log4j 2 reports its missing core as an error.
       ...(isFolder ? [] : ["-Dlog4j2.StatusLogger.level=OFF"]),
     ],
-    archive: join(made, "classes.jsa"),
+    sharing: [`-XX:SharedArchiveFile=${archive}`],
   };
+  if (!existsSync(archive)) {
+    say("creating a class archive (once)");
+    createArchive(installation, archive);
+  }
+  return installation;
 }
 
 async function prepare(folder: string, jars: string, java: string): Promise<void> {

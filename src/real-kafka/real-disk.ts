@@ -19,17 +19,12 @@ import {
   writeSync,
 } from "node:fs";
 import { join, relative } from "node:path";
-import type { DiskOfJvm } from "../apps/jvm/index.ts";
+import { type DiskOfJvm, INODES } from "../apps/jvm/index.ts";
 import { Disk, type PowerLoss, type ProcessContext, type RandomStream } from "../sim/index.ts";
 
 /** The unit of atomic writes. Pages may reach the disk in any order. */
 const PAGE = 4096;
 const HEALTHY = "-";
-/**
- * A folder next to the disk in which the agent keeps hard links to files, so that their inodes are
- * not reused.
- */
-export const INODES = "inodes";
 
 interface File {
   readonly path: string;

@@ -10,8 +10,7 @@ import type { Micros, Process, ProcessContext, World } from "../sim/index.ts";
 import { CLIENT_PORT } from "./broker-settings.ts";
 import type { Message } from "./broker-traffic.ts";
 import { ClientConnection, type Listener, type ResponseListener } from "./client-connection.ts";
-import type { Installation } from "./installation.ts";
-import { kafkaJvm } from "./kafka-jvm.ts";
+import { type Installation, kafkaJvm } from "./kafka-jvm.ts";
 import { kafkaNetwork } from "./network.ts";
 import { isIndex, RealDisk } from "./real-disk.ts";
 

@@ -1,4 +1,5 @@
 /** How much a trial checked: which checks were evaluated, which were not, and how much was exempt. */
+import { KAFKA_STAYS_UP } from "../checks/catalogue.ts";
 import { ANOMALY_NAMES } from "../checks/checkers/index.ts";
 import { INVARIANTS, type InvariantSet } from "../checks/invariants/index.ts";
 import type { Exposure } from "../checks/waivers/exposure.ts";
@@ -68,6 +69,7 @@ export class CoverageRecorder {
     for (const check of Object.keys(INVARIANTS)) {
       this.record(check, (counts.get(check) ?? 0) > 0 ? null : reason);
     }
+    if (isRealKafka) this.record(KAFKA_STAYS_UP.name, invariants === null ? reason : null);
   }
 
   coverage(exposure: Exposure): Coverage {

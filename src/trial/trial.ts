@@ -154,7 +154,7 @@ export class Trial {
     const startDate = options.startDate ?? defaultStartDate(scenario);
     this.facts = { ...clusterFacts(scenario), startDate };
     const report = (finding: Finding) => {
-      if (this.cluster.unjudged?.includes(finding.check) !== true) this.#report(finding);
+      if (this.cluster.unjudged?.has(finding.check) !== true) this.#report(finding);
     };
     this.cluster = new Cluster({
       seed: options.seed,
@@ -462,8 +462,7 @@ export class Trial {
     const unfinished = this.#stopped || this.#why !== null ? "the trial ended early" : null;
     for (const { name } of options.own?.checks ?? []) coverage.record(name, unfinished);
     for (const module of scenario.checks) coverage.record(nameOfModule(module), unfinished);
-    for (const check of cluster.unjudged ?? [])
-      coverage.record(check, "not observable on real Kafka");
+    for (const [check, reason] of cluster.unjudged ?? []) coverage.record(check, reason);
     for (const check of this.#found.counts.keys()) coverage.evaluated(check);
     for (const check of CHECK_NAMES) {
       if (options.judges?.(check) === false)

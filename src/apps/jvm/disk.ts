@@ -5,6 +5,12 @@
 import { readdirSync, statSync, truncateSync } from "node:fs";
 import { join } from "node:path";
 
+/**
+ * A folder next to the disk in which the agent keeps hard links to files, so that their inodes are
+ * not reused.
+ */
+export const INODES = "inodes";
+
 export class JvmDisk {
   readonly #folder: string;
   /** Each file's synced length, by inode. */

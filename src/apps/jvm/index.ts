@@ -28,7 +28,7 @@
  * simulator.
  */
 
-export { JvmDisk } from "./disk.ts";
+export { INODES, JvmDisk } from "./disk.ts";
 export { installation, NoJava } from "./installation.ts";
 export { type DiskOfJvm, Jvm, type JvmNetwork, type JvmOptions } from "./jvm.ts";
 export { addressOfNode, hostsOf, tcpOf } from "./tcp.ts";

@@ -6,16 +6,18 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { MILLISECOND, SECOND, World } from "../../sim/index.ts";
-import { hostsOf, installation, Jvm, tcpOf } from "./index.ts";
+import { hostsOf, INODES, installation, Jvm, type JvmOptions, tcpOf } from "./index.ts";
 import { missing } from "./testing/missing.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "trial-jvm-"));
+
+type RunOptions = { seed?: string } & Pick<JvmOptions, "slack" | "shuffles" | "synced">;
 
 /** Runs a program until it exits, and returns its output. */
 function run(
   name: string,
   words: readonly string[],
-  { seed = "1", slack = 0, shuffles = false } = {},
+  { seed = "1", slack = 0, shuffles = false, ...rest }: RunOptions = {},
 ): string[] {
   const world = new World({ seed });
   const output: string[] = [];
@@ -32,6 +34,7 @@ function run(
         startsIn: SECOND,
         slack,
         shuffles,
+        ...rest,
         printed: (text) => output.push(text),
         exited: (code, reason) => {
           output.push(`exit ${code}${reason === null ? "" : `: ${reason}`}`);
@@ -92,7 +95,7 @@ function trial(name: string) {
 
 describe.skipIf(missing !== "")(`a JVM in a world${missing && `: ${missing}`}`, () => {
   beforeAll(() => {
-    const sources = ["Echo", "Sets", "Spin", "Threads", "Wall"].map((name) =>
+    const sources = ["Echo", "Replace", "Sets", "Spin", "Threads", "Wall"].map((name) =>
       join(import.meta.dirname, "testing", `${name}.java`),
     );
     execFileSync("javac", ["-d", join(folder, "classes"), ...sources]);
@@ -124,6 +127,14 @@ describe.skipIf(missing !== "")(`a JVM in a world${missing && `: ${missing}`}`, 
       expect(isRunning(pid as number)).toBe(false);
     }
   }, 120_000);
+
+  it("never reuses the inode of a synced file", () => {
+    const inodes = new Set<string>();
+    const synced = (inode: number) => void inodes.add(String(inode));
+    expect(run("replace", ["Replace"], { synced })).toEqual(["exit 0"]);
+    expect(inodes.size).toBe(10);
+    expect(new Set(readdirSync(join(folder, "replace", INODES)))).toEqual(inodes);
+  });
 
   it("schedules a spinning thread less and less often", () => {
     const [looks, exit] = run("spin", ["Spin"], { slack: 16 * MILLISECOND });

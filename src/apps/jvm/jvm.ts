@@ -14,6 +14,7 @@ import {
 } from "../../sim/index.ts";
 import type { SocketHandler, VirtualSocket } from "../host/application-runtime.ts";
 import { reasonOfCrash } from "./crash.ts";
+import { INODES } from "./disk.ts";
 import { installation } from "./installation.ts";
 import { longOf, type Message, messageOf, Pipe, type SimulatorMessageKind } from "./protocol.ts";
 
@@ -134,6 +135,8 @@ export class Jvm implements Process {
     const { context, folder } = options;
     const disk = join(folder, "disk");
     mkdirSync(join(disk, "tmp"), { recursive: true });
+    // The sandbox can only grant access to a folder that already exists.
+    mkdirSync(join(folder, INODES), { recursive: true });
     const hosts = [["localhost", "127.0.0.1"] as const, ...options.hosts];
     writeFileSync(join(folder, "hosts"), hosts.map(([name, at]) => `${at} ${name}\n`).join(""));
     const console = openSync(join(folder, "console"), "w");

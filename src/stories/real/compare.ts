@@ -7,7 +7,6 @@ import { join } from "node:path";
 import { ClusterError } from "../../cluster/cluster.ts";
 import { UnsupportedError } from "../../cluster/driver/types.ts";
 import type { Settings } from "../../real-kafka/broker-settings.ts";
-import { archiveClasses } from "../../real-kafka/class-archive.ts";
 import { refuseWithoutMemory } from "../../real-kafka/limits.ts";
 import { temporaryFolder } from "../../real-kafka/temporary-folder.ts";
 import { TIMEOUTS } from "../../scenario/timeouts.ts";
@@ -81,7 +80,6 @@ export function compareStory(script: Script, options: Options): Comparison {
       say,
     );
     const seconds = Math.round((performance.now() - began) / 1000);
-    if (found.fingerprint !== null) archiveClasses(code, folder, say);
     const { zooKeeper } = code;
     return { story: script.name, kafka: version.name, zooKeeper, ...found, seconds };
   } finally {

@@ -29,7 +29,8 @@ export async function installStoryCode(
   say: (text: string) => void,
 ): Promise<StoryCode> {
   checkTools();
-  const { java } = findAgent();
+  // Report a missing JDK or C compiler before the download.
+  findAgent();
   const keeper = new Keeper(null);
   const installing = install(wanted, sources, keeper, say);
   const { kafka, zooKeeper, classPath, folder } = await installing.finally(() => keeper.close());
@@ -40,6 +41,5 @@ export async function installStoryCode(
     zooKeeper,
     jars: classPath,
     logging: [`-Dlog4j.configuration=file:${logging}`],
-    archive: join(folder, `classes-${java.version}.jsa`),
   };
 }

@@ -121,8 +121,7 @@ static void writeStream(JNIEnv *env, jobject stream, jbyteArray bytes, jint at, 
 static void keepInode(int fd, ino_t inode) {
   char file[40], name[40];
   snprintf(file, sizeof file, "/proc/self/fd/%d", fd);
-  snprintf(name, sizeof name, "../inodes/%llu", (unsigned long long)inode);
-  mkdir("../inodes", 0700);
+  snprintf(name, sizeof name, INODES "/%llu", (unsigned long long)inode);
   linkat(AT_FDCWD, file, AT_FDCWD, name, AT_SYMLINK_FOLLOW);
 }
 

@@ -17,6 +17,9 @@
 #include <stdint.h>
 #include <stdio.h>
 
+/* Holds a hard link to each synced file. The simulator creates it before the JVM starts. */
+#define INODES "../inodes"
+
 typedef enum { RUNNABLE, RUNNING, PARKED, WAITING, SLEEPING, BLOCKED, NETWORK, SYNCING, DEAD } State;
 
 typedef struct Thread {

@@ -60,7 +60,10 @@ static void allow(int rules, const char *path, uint64_t what) {
   close(rule.folder);
 }
 
-/* Allows reads everywhere, but writes only under the working directory. This requires Linux 5.13. */
+/*
+ * Allows reads everywhere, but writes only under the working directory and INODES. This requires
+ * Linux 5.13, and links from one folder to another require 5.19.
+ */
 static void refuseFiles(void) {
   long version = syscall(CREATE_RULESET, NULL, 0, 1);
   if (version < 1) return;
@@ -68,6 +71,7 @@ static void refuseFiles(void) {
   int rules = (int)syscall(CREATE_RULESET, &writes, sizeof writes, 0);
   if (rules < 0) return;
   allow(rules, ".", writes);
+  allow(rules, INODES, writes);
   allow(rules, "/dev/null", WRITE_FILE);
   syscall(RESTRICT_SELF, rules, 0);
   close(rules);
