@@ -242,10 +242,25 @@ export const SITUATIONS: readonly Situation[] = [
     "deleted-during-reassignment",
   ),
   at("3.9", 29449, "a stale leader replicates a marker", staleLeaderReplicatesMarker),
-  {
-    cluster: "4.4, usual faults",
-    seed: 301,
-    title: "a follower keeps the records that are missing in the middle of its new leader's log",
-    waiver: "hole-in-log",
-  },
+  at(
+    "4.4, usual faults",
+    301,
+    "a follower keeps the records that are missing in the middle of its new leader's log",
+    undefined,
+    "hole-in-log",
+  ),
+  at(
+    "ZooKeeper, usual faults",
+    910288,
+    "a follower's log start goes back, and it misses a divergence",
+    undefined,
+    "log-start-forgotten",
+  ),
+  at(
+    "ZooKeeper, usual faults",
+    910492,
+    "a leader's log start goes back, and it misses a follower's divergence",
+    undefined,
+    "log-start-forgotten",
+  ),
 ];

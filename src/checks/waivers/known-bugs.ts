@@ -159,7 +159,7 @@ const BUGS = {
   },
   "log-start-forgotten": {
     summary:
-      "A restart discards the leader epochs of deleted records, so a follower cannot find where its log diverges and stops fetching.",
+      "A restart discards the leader epochs of deleted records, so a follower cannot find where its log diverges. It stops fetching, or keeps the divergent records.",
     versions: "3.9 and 4.4",
     report: FOUND_IN_MODEL,
   },

@@ -2,6 +2,7 @@
  * Bugs that stall a partition until the controller sends its state again: leftovers of a deleted
  * topic, canceled reassignments, and lost ZooKeeper responses.
  */
+
 import type {
   BecameFollower,
   BecameLeader,
@@ -20,6 +21,7 @@ import type { ZooKeeperObservation } from "../../model/zookeeper/observations.ts
 import { type Micros, type Observers, formatTime as time } from "../../sim/index.ts";
 import type { KafkaShadow } from "../invariants/kafka-shadow.ts";
 import type { PartitionShadow } from "../invariants/partition-shadow.ts";
+import { STALLED } from "./groups-of-checks.ts";
 import type { Ledger, Waiver } from "./ledger.ts";
 import type { WaiverId } from "./table.ts";
 
@@ -89,8 +91,9 @@ class IdleReplicas {
       role.start = Math.max(role.start, o.logStartOffset);
     });
     // The last epoch of a log without records starts at its end, and is dropped on load or on truncation.
-    observers.on<LogLoaded>("LogLoaded", (o) => {
+    observers.on<LogLoaded>("LogLoaded", (o, _node, at) => {
       const role = this.#role(o);
+      if (o.logStartOffset < role.start) this.#startWentBack(o, role.start, at);
       role.loadedStart = o.logStartOffset;
       role.withoutEpochsAt = role.start >= o.logEndOffset ? o.logEndOffset : -1;
     });
@@ -169,7 +172,27 @@ class IdleReplicas {
     const role = this.#role(o);
     role.idleWaiver?.close(fact.at);
     const partition = this.#shadow.partition(o.topic, o.partition);
-    role.idleWaiver = this.#ledger.open(id, { ...fact, partition });
+    role.idleWaiver = this.#ledger.open(id, { ...fact, partition, checks: STALLED });
+  }
+
+  /**
+   * Deleted records are back, but their leader epochs are not [LOG-32, EPO-4]. A follower whose log
+   * diverges among them does not notice, and appends the leader's next batch to its own.
+   */
+  #startWentBack(o: LogLoaded, start: number, at: Micros): void {
+    const partition = this.#shadow.partition(o.topic, o.partition);
+    const because =
+      `a restart at ${time(at)} moved the log start offset of ${partition.name} on broker ${o.broker} back ` +
+      `from ${start} to ${o.logStartOffset}, without the leader epochs in between`;
+    const offsets = { from: o.logStartOffset, to: start + 1 };
+    this.#ledger.open("log-start-forgotten", {
+      at,
+      because,
+      partition,
+      ...offsets,
+      checks: ["EpochCache"],
+      untilInSync: true,
+    });
   }
 
   #stopped(o: ReplicaStopped, at: Micros): void {

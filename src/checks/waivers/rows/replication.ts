@@ -230,8 +230,9 @@ export const REPLICATION_WAIVERS = {
     clause: "C-47",
     reason: "a restart discarded the leader epochs that a follower needed",
     fact: "a broker restarted without the leader epochs of its deleted records, so a follower could not find where its log diverges",
-    reach: "the partition, until the controller sends its state to that follower again",
-    waives: STALLED,
+    reach:
+      "the partition, until the controller sends its state to that follower again; for the order of epochs, only the offsets that were deleted",
+    waives: [...STALLED, "EpochCache"],
   },
   "deleted-during-reassignment": {
     kind: "known-bug",
