@@ -20,7 +20,7 @@ const SHOWN = {
   "failed-partition-ends-fetcher": 1_000_009,
   "metadata-asked-for-once": 1_000_046,
   "producer-id-asked-for-once": 1_000_000,
-  "overdue-transactions-stay-open": 221,
+  "overdue-transactions-stay-open": 1_000_018,
   "idle-partition-keeps-sequence": 1_000_001,
   "own-election-unnoticed": 1_000_023,
   "former-transaction-coordinator-asked": 1_000_041,
