@@ -22,6 +22,8 @@ export interface ScenarioSource {
   /** Path for messages, relative to the working directory if the file is inside it. */
   readonly file: string;
   readonly text: string;
+  /** True for the scenarios that come with kafka-trial. */
+  readonly isShipped?: boolean;
 }
 
 /** Matches an application that is given instead of a scenario. */
@@ -87,7 +89,12 @@ export function findScenario(argument: string, cwd: string): ScenarioSource {
     const names = shippedScenarios();
     if (names.includes(argument)) {
       const path = join(packageRoot(), "scenarios", `${argument}.yaml`);
-      return { argument, file: shortPath(path, cwd), text: readFileSync(path, "utf8") };
+      return {
+        argument,
+        file: shortPath(path, cwd),
+        text: readFileSync(path, "utf8"),
+        isShipped: true,
+      };
     }
     const near = existsSync(resolve(cwd, `${argument}.yaml`))
       ? `${argument}.yaml`
@@ -101,8 +108,11 @@ export function findScenario(argument: string, cwd: string): ScenarioSource {
   if (!MODULE.test(argument) && isJava(path)) {
     return { argument, file, text: scenarioOfModule(path) };
   }
-  if (!MODULE.test(argument))
-    return { argument, file, text: readText(path, argument, "scenario file") };
+  if (!MODULE.test(argument)) {
+    const source = { argument, file, text: readText(path, argument, "scenario file") };
+    const isShipped = dirname(path) === join(packageRoot(), "scenarios");
+    return isShipped ? { ...source, isShipped } : source;
+  }
   checkFile(path, argument, "module");
   return { argument, file, text: scenarioOfModule(file) };
 }
@@ -170,7 +180,7 @@ export function parseOnce(source: ScenarioSource): ScenarioFile {
 }
 
 export function parseSource(source: ScenarioSource): ScenarioFile {
-  const file = parseScenarioFile(source.text, source.file);
+  const file = { ...parseScenarioFile(source.text, source.file), isShipped: source.isShipped };
   const { apps, checks, services } = file.value;
   if (!Array.isArray(apps) && !Array.isArray(checks)) return file;
   const modules = new Modules(file, dirname(source.file));

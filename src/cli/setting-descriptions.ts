@@ -211,6 +211,8 @@ const CLIENTS = {
     "a member is removed after this long without a heartbeat, and its partitions are reassigned",
   "heartbeat.interval.ms": "how often a member sends a heartbeat to its coordinator",
   "max.poll.interval.ms": "a member that does not call poll() for this long leaves its group",
+  "group.protocol":
+    "The consumer group protocol. Only classic is simulated, so a trial with consumer (KIP-848) is inconclusive.",
   "enable.auto.commit":
     "poll() commits offsets automatically. After a crash, some records are processed again",
   "auto.commit.interval.ms": "how often offsets are committed automatically",

@@ -31,6 +31,20 @@ export function impossibleMember(consumer: Consumer, scenario: Scenario): Wrong 
   return sessionRefusal(consumer, scenario);
 }
 
+/** Why a trial cannot judge a client that uses `group.protocol=consumer`, and what to do instead. */
+export const NO_CONSUMER_PROTOCOL =
+  "uses group.protocol=consumer (KIP-848), which the model does not have. " +
+  "Run your application on real Kafka with --real, as in examples/kafka4";
+
+/** Explains why the scenario's consumer groups cannot be simulated, or returns null. */
+export function unsupportedGroup({ consumers }: Scenario): string | null {
+  const member = consumers.find(
+    ({ group, count, config }) =>
+      group !== undefined && count > 0 && config["group.protocol"] === "consumer",
+  );
+  return member === undefined ? null : `group ${member.group} ${NO_CONSUMER_PROTOCOL}`;
+}
+
 function withoutGroup({ static: isStatic, assignor, commit, processing }: Consumer): Wrong | null {
   const given = {
     static: isStatic,

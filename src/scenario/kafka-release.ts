@@ -151,10 +151,12 @@ export function kafkaOf(
   overrides: readonly Override[],
   draw: { readonly streams: RandomStreams; readonly drawn: Drawn[] },
 ): { readonly kafka: ChosenKafka | null; readonly file: Fields; readonly others: Override[] } {
-  // With an explicit `--mode zookeeper`, ignore the release inferred from a settings file.
+  // Ignore a settings file's release if it lacks the requested mode.
   const mode = overrides.findLast(({ key }) => key === "mode")?.value;
-  const asked = overrides.findLast(({ key, from }) => {
-    return key === "kafka" && (from === undefined || mode !== "zookeeper");
+  const asked = overrides.findLast(({ key, value, from }) => {
+    if (key !== "kafka") return false;
+    if (from === undefined || mode === undefined) return true;
+    return findRelease(value)?.modes.some((one) => one === mode);
   });
   const others = overrides.filter(({ key }) => key !== "kafka");
   const { kafka: written, ...rest } = file;

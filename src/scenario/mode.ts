@@ -17,20 +17,28 @@ export type Mode = ControlPlane;
 /** Overrides from a settings file that apply only to KRaft. */
 const OF_KRAFT: readonly string[] = ["cluster.controllers", "cluster.combined"];
 
-/** Separates the `mode` override from the others. Throws ScenarioError for an unknown mode. */
-export function modeOf(overrides: readonly Override[]): {
+/**
+ * Separates the `mode` override from the others. A settings file's mode yields to a release that
+ * lacks it. Throws ScenarioError for an unknown mode.
+ */
+export function modeOf(
+  overrides: readonly Override[],
+  possible: readonly Mode[] = MODES,
+): {
   readonly mode: Mode | null;
   readonly others: readonly Override[];
 } {
   const asked = overrides.findLast(({ key }) => key === "mode");
   if (asked === undefined) return { mode: null, others: overrides };
-  const mode = MODES.find((one) => one === asked.value);
-  if (mode === undefined) {
+  const named = MODES.find((one) => one === asked.value);
+  if (named === undefined) {
     throw new ScenarioError("--mode", null, asked.value, `expected ${MODES.join(" or ")}`);
   }
-  // With an explicit `--mode zookeeper`, ignore a settings file's controller settings.
+  const mode = asked.from === undefined || possible.includes(named) ? named : (possible[0] as Mode);
+  // Ignore what a settings file says about the other control plane.
+  const strange = mode === "zookeeper" ? OF_KRAFT : ["cluster.zookeeper"];
   const others = overrides.filter(({ key, from }) => {
-    const isStrange = mode === "zookeeper" && from !== undefined && OF_KRAFT.includes(key);
+    const isStrange = from !== undefined && strange.includes(key);
     return key !== "mode" && !isStrange;
   });
   return { mode, others };

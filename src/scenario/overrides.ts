@@ -94,7 +94,9 @@ export function overrideAt(
 /** Resolves an override to its full path, Kafka's name for the setting, and a typed value. */
 function settled({ key, value }: Override): { readonly path: readonly Step[]; value: unknown } {
   const path = tokens(expand(key));
-  if (path.at(-1) === "kinds") return { path, value: value.split(",").map((kind) => kind.trim()) };
+  if (path.at(-1) === "kinds" || path.at(-1) === "racks") {
+    return { path, value: value.split(",").map((item) => item.trim()) };
+  }
   const place = placeOf(path.slice(0, -1).map((step) => (isName(step) ? step : 0)));
   const read = place === null ? {} : readSettings({ [String(path.at(-1))]: value }, place).config;
   const [known] = Object.entries(read);

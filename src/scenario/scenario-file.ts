@@ -21,6 +21,8 @@ import { yamlTrouble } from "./yaml-errors.ts";
 export interface ScenarioFile {
   /** The file name, for error messages. */
   readonly file: string;
+  /** True for a scenario that comes with kafka-trial. Settings files override its values. */
+  readonly isShipped?: boolean | undefined;
   readonly value: { readonly [key: string]: unknown };
   /** Returns the line of the value at `path`, or of its nearest existing parent. */
   lineOf(path: readonly PropertyKey[]): number | null;
@@ -70,7 +72,8 @@ export function parseScenarioFile(text: string, file: string): ScenarioFile {
   };
 }
 
-function plainValue(document: Document.Parsed, file: string): unknown {
+/** Throws ScenarioError if the aliases cannot be expanded. */
+export function plainValue(document: Document.Parsed, file: string): unknown {
   try {
     return document.toJS();
   } catch (error) {

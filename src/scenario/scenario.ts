@@ -15,6 +15,13 @@ import { drawMaintenance } from "./draw-admin.ts";
 import { kafkaOf, modeOfRelease, withReleaseDefaults } from "./kafka-release.ts";
 import { inItsMode, modeOf, withoutZooKeeper } from "./mode.ts";
 import { applyOverrides, type Override, overrideAt } from "./overrides.ts";
+import {
+  fitInternalTopics,
+  fitTopics,
+  hiddenSettings,
+  withCommitPolicies,
+  yieldToFiles,
+} from "./precedence.ts";
 import { formatPath, ScenarioError } from "./scenario-error.ts";
 import type { ScenarioFile } from "./scenario-file.ts";
 import { type ParsedScenario, scenarioSchema } from "./scenario-schema.ts";
@@ -38,6 +45,8 @@ export interface ResolvedScenario {
   readonly notes?: readonly SettingNote[];
   /** The fields of `expect:` that the file sets explicitly. Only these are enforced. */
   readonly expected?: Expected;
+  /** True if it was resolved from a scenario that comes with kafka-trial. */
+  readonly isShipped?: boolean | undefined;
 }
 
 export type Expected = Partial<Scenario["expect"]>;
@@ -76,13 +85,16 @@ export function resolveScenario(
   const draw = { streams, drawn };
   const own = inPresentNames(file.value);
   const { kafka, file: written, others } = kafkaOf(own, overrides, draw);
-  const { mode, others: changes } = modeOf(others);
+  const { mode, others: changes } = modeOf(others, kafka?.release.modes);
   const meant = inItsMode(written, modeOfRelease(kafka, mode), variant, draw);
   const settled = settleSettings(meant);
   const left: SettingNote[] = [];
-  const concerned = withConcerned(applyOverrides(settled.value, changes, left), seed, variant);
+  const { isShipped = false } = file;
+  const base = isShipped ? yieldToFiles(settled.value, changes) : settled.value;
+  const concerned = withConcerned(applyOverrides(base, changes, left), seed, variant);
   const value = drawValues(concerned, streams, drawn);
-  const resolved = withReleaseDefaults(withoutZooKeeper(withTopicDefaults(value)), kafka);
+  const fitted = fitTopics(withTopicDefaults(value), changes, isShipped, left);
+  const resolved = withReleaseDefaults(withoutZooKeeper(fitted), kafka);
   const refuse = (complaints: readonly Complaint[]) => {
     const problems = complaints.map(({ path, message }) => {
       const given = overrideAt(path, changes);
@@ -97,7 +109,9 @@ export function resolveScenario(
   };
   const result = scenarioSchema.safeParse(resolved);
   if (!result.success) throw refuse(complaintsOf(result.error.issues, resolved));
-  const whole = withChangelog(withoutEmptyWorkloads(result.data));
+  left.push(...hiddenSettings(result.data, changes, isShipped));
+  const used = withCommitPolicies(withoutEmptyWorkloads(result.data), changes, left);
+  const whole = withChangelog(fitInternalTopics(used, changes, left));
   const wrong = contradictions(whole);
   if (wrong.length > 0) throw refuse(wrong);
   const scenario = withMaintenance(underLoad(withFormerNames(whole)), streams, drawn);
@@ -106,7 +120,7 @@ export function resolveScenario(
   // was converted.
   const isOther = meant !== written || written !== own;
   const expected = outside === undefined || isOther ? demands : { ...demands, outside };
-  return { scenario, drawn, notes: [...notes, ...settled.notes, ...left], expected };
+  return { scenario, drawn, notes: [...notes, ...settled.notes, ...left], expected, isShipped };
 }
 
 /** Removes `transfers` and `streams` if their count is 0, which a random choice can produce. */

@@ -1,9 +1,11 @@
 /** Schemas for Kafka settings in a scenario file, which check the type, range or allowed values. */
 import { z } from "zod";
+import { STRATEGY_NAMES } from "../model/clients/consumer/group/strategies.ts";
 import { BY_DURATION } from "../model/clients/consumer/reset-strategy.ts";
 import { BROKER_DEFAULTS, TOPIC_KEYS } from "../model/kafka/config.ts";
 import { BROKER_RANGES, type Range, TOPIC_RANGES } from "./setting-ranges.ts";
 import { allowedValues } from "./settings/allowed-values.ts";
+import { ASSIGNORS } from "./settings/assignors.ts";
 
 function settingSchema(key: string, byDefault: unknown, range: Range | undefined): z.ZodType {
   const words = allowedValues(key);
@@ -12,6 +14,13 @@ function settingSchema(key: string, byDefault: unknown, range: Range | undefined
     return z.string().superRefine((input, context) => {
       if (words.includes(input) || BY_DURATION.test(input)) return;
       context.addIssue({ code: "invalid_value", values, input });
+    });
+  }
+  if (key === ASSIGNORS) {
+    return z.string().superRefine((input, context) => {
+      const isKnown = (name: string) => STRATEGY_NAMES.some((known) => known === name.trim());
+      if (input.split(",").every(isKnown)) return;
+      context.addIssue({ code: "invalid_value", values: STRATEGY_NAMES, input });
     });
   }
   if (words.length > 0) return z.enum([...words]);

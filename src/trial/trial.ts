@@ -29,7 +29,9 @@ import type { Roles } from "../observe/state/roles.ts";
 import { nameOfModule } from "../scenario/apps-schema.ts";
 import type { Drawn } from "../scenario/draw.ts";
 import { clusterFacts } from "../scenario/facts.ts";
+import { unsupportedGroup } from "../scenario/group-members.ts";
 import type { Scenario } from "../scenario/scenario.ts";
+import { settingWarnings } from "../scenario/settings/relevance.ts";
 import {
   AssertionFailed,
   LimitReached,
@@ -151,6 +153,7 @@ export class Trial {
     if (options.plan != null) checkPlan(options.plan);
     this.scenario = options.scenario.scenario;
     const { scenario } = this;
+    this.#why = unsupportedGroup(scenario);
     const startDate = options.startDate ?? defaultStartDate(scenario);
     this.facts = { ...clusterFacts(scenario), startDate };
     const report = (finding: Finding) => {
@@ -503,7 +506,7 @@ export class Trial {
       },
       verdict,
       coverage: this.#finalCoverage(),
-      warnings: [...notes, ...unfired],
+      warnings: [...settingWarnings(options.scenario.notes ?? []), ...notes, ...unfired],
       get timeline() {
         return timelineOf({ ...ran, violations, outside, outcome: outcome() }, watch);
       },

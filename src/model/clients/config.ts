@@ -57,6 +57,8 @@ export const CONSUMER_DEFAULTS = {
   "allow.auto.create.topics": true,
   /** Empty means no group, and the keys below are then ignored. */
   "group.id": "",
+  /** Only `classic` is modeled. A trial that asks for `consumer` (KIP-848) is inconclusive. */
+  "group.protocol": "classic",
   /** Empty for a dynamic member. */
   "group.instance.id": "",
   "session.timeout.ms": 45_000,

@@ -11,6 +11,7 @@ const WORDS: { readonly [key: string]: readonly string[] } = {
   "log.message.timestamp.type": TIMESTAMPS,
   "auto.offset.reset": ["earliest", "latest", "none"],
   "metadata.recovery.strategy": ["none", "rebootstrap"],
+  "group.protocol": ["classic", "consumer"],
   "isolation.level": ["read_uncommitted", "read_committed"],
   "feature.truncation": ["epoch", "hw"],
 };

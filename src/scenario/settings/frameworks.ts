@@ -42,6 +42,24 @@ const QUARKUS: readonly Section[] = [
   { path: below("mp\\.messaging\\.(?<client>incoming|outgoing)\\.[^.]+"), isMixed: true },
 ];
 
+/**
+ * The simulated settings among the fields of Spring Boot's `KafkaProperties`, without separators.
+ * Spring drops any other setting unless it is under `properties`.
+ */
+const SPRING_FIELDS = `acks batchsize buffermemory retries autocommitinterval autooffsetreset
+  enableautocommit fetchmaxwait fetchminsize groupid heartbeatinterval isolationlevel
+  maxpollinterval maxpollrecords`.split(/\s+/);
+
+/** Returns the path at which Spring Boot would read a setting that it ignores at `path`, or null. */
+export function misplacedInSpring(path: string): string | null {
+  const [, client, name = ""] = /^spring\.kafka\.(producer|consumer)\.(.+)$/.exec(path) ?? [];
+  if (client === undefined) return null;
+  if (SPRING_FIELDS.includes(name.toLowerCase().replace(/[-_]/g, ""))) return null;
+  const meaning = meaningOf(name, client as Client);
+  if (meaning === null || !("alias" in meaning)) return null;
+  return `spring.kafka.${client}.properties.${meaning.alias.key}`;
+}
+
 /** Quarkus's default profile. */
 const PRODUCTION = "%prod.";
 
@@ -68,6 +86,7 @@ export function clientSetting(path: string, sections: readonly Section[]): Clien
     const setting = clientSetting(path.slice(PRODUCTION.length), sections);
     return setting && { ...setting, rank: setting.rank + 0.5 };
   }
+  if (misplacedInSpring(path) !== null) return null;
   const plain = path.replace(/\.?\[([^\]]*)\]/g, ".$1");
   const rank = sections.findLastIndex((one) => one.path.test(plain));
   const section = sections[rank];

@@ -35,6 +35,12 @@ const OF_LIBRDKAFKA = `
   topic.metadata.refresh.fast.interval.ms topic.metadata.refresh.sparse
 `;
 
+/** Names that identify a file as librdkafka's. */
+export const LIBRDKAFKA_ONLY: readonly string[] = words(`
+  ${OF_LIBRDKAFKA} compression.codec fetch.wait.max.ms message.send.max.retries message.timeout.ms
+  queue.buffering.max.kbytes queue.buffering.max.ms request.required.acks socket.keepalive.enable
+`);
+
 /** Settings of Kafka's clients before 0.9. */
 const OF_FORMER_CLIENTS = `
   compressed.topics consumer.id consumer.timeout.ms dual.commit.enabled key.serializer.class

@@ -37,7 +37,11 @@ const broker = (id: number) => `  kafka${id}:
 
 test("Compose: three brokers and their ZooKeeper", () => {
   const text = `version: '2.1'\nservices:\n  zoo1: { environment: { ZOO_MY_ID: 1 } }\n${[1, 2, 3].map(broker).join("")}`;
-  expect(taken("docker-compose.yml", text).cluster.config).toEqual({ "min.insync.replicas": 2 });
+  expect(taken("docker-compose.yml", text).cluster).toMatchObject({
+    brokers: 3,
+    zookeeper: 3,
+    config: { "min.insync.replicas": 2 },
+  });
 });
 
 test("Compose: anchors, merged maps and unset variables of other services", () => {
@@ -126,7 +130,7 @@ spring.data.mongodb.uri=mongodb://localhost/test
 spring.kafka.bootstrap-servers=localhost:9092
 spring.kafka.consumer.group-id=\${spring.application.name}-group
 spring.kafka.consumer.max-poll-records=1
-spring.kafka.producer.linger-ms=10
+spring.kafka.producer.properties.linger.ms=10
 spring.kafka.consumer.properties.spring.json.trusted.packages=*`;
   const { producer, consumer } = taken("application.properties", text);
   expect(producer).toMatchObject({ "linger.ms": 10 });
@@ -339,5 +343,5 @@ test.each([
   "[kafka-server-start.sh, s.properties, --override, num.partitions=6, --override, broker.id=1]",
 ])("Compose: settings on the command line %s", (command) => {
   const { cluster } = taken("compose.yaml", `services: { kafka: { command: ${command} } }`);
-  expect(cluster.config).toEqual({ "num.partitions": 6 });
+  expect(cluster.config).toEqual({ "num.partitions": 6, "offsets.topic.replication.factor": 1 });
 });

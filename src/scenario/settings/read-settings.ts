@@ -11,6 +11,7 @@ import { ZOOKEEPER_DEFAULTS } from "../../model/zookeeper/config.ts";
 import { isBetween, isPick } from "../draw.ts";
 import type { Alias, SettingOwner } from "./aliases.ts";
 import { allowedValues } from "./allowed-values.ts";
+import { ASSIGNORS, assignorNames } from "./assignors.ts";
 import { CHOOSES } from "./control-plane.ts";
 import { meaningOf } from "./spelling.ts";
 
@@ -22,6 +23,12 @@ export interface SettingNote {
   readonly key: string | null;
   /** Why it has no effect, if the reason is something other than not being simulated. */
   readonly why?: string;
+  /** A sentence for the top of the result, if the trial differs from the user's system. */
+  readonly warning?: string;
+}
+
+export function warningNote(name: string, warning: string): SettingNote {
+  return { name, key: null, warning };
 }
 
 export interface ReadSettings {
@@ -87,6 +94,7 @@ function typed(value: unknown, alias: Alias, like: unknown): unknown {
     return value;
   }
   const text = String(value).trim();
+  if (key === ASSIGNORS) return assignorNames(text);
   const word = alias.values?.[text.toLowerCase()];
   if (word !== undefined) return word;
   if (typeof like === "number") {

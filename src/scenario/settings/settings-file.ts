@@ -1,19 +1,23 @@
 /**
  * Converts a settings file into scenario overrides. It supports `server.properties`, client and
- * Spring properties, `.env` files, several kinds of YAML (`yaml-settings.ts`) and Terraform topics.
+ * Spring properties, `.env` files, several kinds of YAML (`yaml-settings.ts`) Terraform, and the
+ * output of `kafka-topics --describe`.
  */
 import { TOPIC_KEYS } from "../../model/kafka/config.ts";
 import { misspelt, nearest } from "../../util/nearest.ts";
 import { NEWEST_KAFKA } from "../kafka-release.ts";
 import type { Override } from "../overrides.ts";
 import { type Problem, ScenarioError } from "../scenario-error.ts";
+import { libraryNotes, withShortMessageTimeout } from "./client-libraries.ts";
 import { kraftSettings } from "./control-plane.ts";
-import { frameworkOptions } from "./frameworks.ts";
+import { frameworkOptions, misplacedInSpring } from "./frameworks.ts";
 import { ownedBy, type Placed, type SettingsPlace } from "./owners.ts";
 import { readProperties } from "./properties.ts";
-import { readSettings, type SettingNote } from "./read-settings.ts";
+import { readSettings, type SettingNote, warningNote } from "./read-settings.ts";
+import { nearestRelease } from "./release.ts";
 import { isVariable, meaningOf, namesAt, settingOf, variableOf } from "./spelling.ts";
 import { fromTerraform } from "./terraform.ts";
+import { fromTopicDescription, isTopicDescription } from "./topic-description.ts";
 import { interpolate, type Variables } from "./variables.ts";
 import { fromYaml, type YamlSettings } from "./yaml-settings.ts";
 
@@ -43,7 +47,8 @@ export function readSettingsFile(
   place: SettingsPlace | null = null,
   variables: Variables = {},
 ): SettingsFile {
-  const { entries: written, shape, values } = entriesOf(text, file, place);
+  const contents = entriesOf(text, file, place, variables);
+  const { entries: written, shape, values } = contents;
   const options = frameworkOptions(Object.keys(values));
   if (written.length + shape.length + options.length === 0) {
     throw new ScenarioError(file, null, "", "found no Kafka settings in this file");
@@ -63,7 +68,7 @@ export function readSettingsFile(
   const notes: SettingNote[] = unknown.map(({ name }) => {
     return isVariable(name) ? { name, key: null } : { name, key: null, why: "unknown to Kafka" };
   });
-  notes.push(...options.map((name) => ({ name, key: null })));
+  notes.push(...options.map(optionNote), ...(contents.notes ?? []));
   const meant = entries.filter((entry) => !unknown.includes(entry));
   const overrides: Override[] = [];
   const counted = new Set<string>();
@@ -81,18 +86,59 @@ export function readSettingsFile(
       overrides.push({ key: `${path}.${key}`, value: String(value), from: file, line, name });
     }
   }
-  const brokerIds = meant
-    .filter(
-      ({ name, place: owner }) => owner === "broker" && /^(broker|node)\.id$/.test(settingOf(name)),
-    )
-    .flatMap(({ value }) => (/^\d+$/.test(value) ? [Number(value)] : []));
-  // Do not report a setting as ineffective if it applies to one of the two clients.
-  const told = notes.filter(({ name, key }) => key !== null || !counted.has(name));
-  return { overrides: [...overrides, ...shape], notes: told, brokerIds };
+  notes.push(...libraryNotes(meant, Object.keys(values), overrides, file));
+  const all = [...withShortMessageTimeout(overrides), ...shape];
+  all.push(...releaseOf(contents.version, all, file, notes));
+  // Do not report a setting as ineffective if it applies to one of the two clients, or is a rack.
+  const hasRacks = shape.some(({ key }) => key === "cluster.racks");
+  const isApplied = (name: string) =>
+    counted.has(name) || (hasRacks && settingOf(name) === "broker.rack");
+  const told = notes.filter(({ name, key }) => key !== null || !isApplied(name));
+  return { overrides: all, notes: told, brokerIds: brokerIdsOf(meant) };
 }
 
-function entriesOf(text: string, file: string, place: SettingsPlace | null): YamlSettings {
-  if (/\.(ya?ml|json)$/i.test(file)) return fromYaml(text, file, place);
+function brokerIdsOf(entries: readonly Placed[]): number[] {
+  return entries
+    .filter(({ name, place }) => place === "broker" && /^(broker|node)\.id$/.test(settingOf(name)))
+    .flatMap(({ value }) => (/^\d+$/.test(value) ? [Number(value)] : []));
+}
+
+function optionNote(name: string): SettingNote {
+  const path = misplacedInSpring(name);
+  if (path === null) return { name, key: null };
+  return warningNote(name, `Spring Boot ignores ${name}, and so does this trial. Use ${path}`);
+}
+
+/** Selects the release for the version that a file names, and warns if it is a different one. */
+function releaseOf(
+  version: string | undefined,
+  overrides: readonly Override[],
+  from: string,
+  notes: SettingNote[],
+): Override[] {
+  const minor = /^\d+\.\d+/.exec(version ?? "")?.[0];
+  if (minor === undefined) return [];
+  const has = (key: string) => overrides.findLast((one) => one.key === key)?.value;
+  // MSK names its versions like `3.7.x.kraft`.
+  const isKRaft = has("mode") === "kraft" || version?.endsWith("kraft") === true;
+  const isZooKeeper = (has("mode") ?? has("cluster.zookeeper")) !== undefined;
+  const value = nearestRelease(minor, isKRaft ? "kraft" : isZooKeeper ? "zookeeper" : null);
+  if (value !== minor) {
+    const warning = `${from} names Kafka ${minor}, which is not simulated for this cluster. The closest release is ${value}`;
+    notes.push(warningNote("version", warning));
+  }
+  const mode = isKRaft && has("mode") === undefined ? [{ key: "mode", value: "kraft", from }] : [];
+  return [...mode, { key: "kafka", value, from }];
+}
+
+function entriesOf(
+  text: string,
+  file: string,
+  place: SettingsPlace | null,
+  variables: Variables,
+): YamlSettings {
+  if (/\.(ya?ml|json)$/i.test(file)) return fromYaml(text, file, place, variables);
+  if (isTopicDescription(text)) return fromTopicDescription(text, file);
   if (/\.tf$/i.test(file)) return fromTerraform(text, file);
   return fromProperties(text, place);
 }

@@ -271,7 +271,9 @@ socket.timeout.ms=7000`;
       "consumers[*].config.request.timeout.ms=7000",
     ]);
     const { notes } = readSettingsFile(text, "librdkafka.conf");
-    const idle = notes.filter(({ key }) => key === null).map(({ name }) => name);
+    const idle = notes
+      .filter(({ key, warning }) => key === null && !warning)
+      .map(({ name }) => name);
     expect([...new Set(idle)]).toEqual([
       "metadata.broker.list",
       "enable.auto.offset.store",

@@ -1,9 +1,11 @@
 /**
  * Reads topics from Terraform: `kafka_topic`, `confluent_kafka_topic`, `aiven_kafka_topic` and
- * similar resources.
+ * similar resources. Also reads Amazon MSK's brokers: their settings, number and version.
  */
 import type { Override } from "../overrides.ts";
 import type { Placed } from "./owners.ts";
+import { readProperties } from "./properties.ts";
+import { type SettingNote, warningNote } from "./read-settings.ts";
 import type { YamlSettings } from "./yaml-settings.ts";
 
 interface Token {
@@ -49,9 +51,27 @@ export function fromTerraform(text: string, from: string): YamlSettings {
   }
   const entries: Placed[] = [];
   const shape: Override[] = [];
+  let version: string | undefined;
+  const meant = (value: string) => values[value] ?? value;
+  const notes: SettingNote[] = [];
   for (const { words, body } of file.blocks) {
-    if (words[0] !== "resource" || !TOPIC.test(words[1] ?? "")) continue;
-    const meant = (value: string) => values[value] ?? value;
+    if (words[0] !== "resource" && words[0] !== "module") continue;
+    for (const { name, value, line } of body.attributes) {
+      if (name === "kafka_version") version = meant(value);
+      if (name === "number_of_broker_nodes") {
+        if (!/^\d+$/.test(meant(value))) notes.push(unread(name, from, line));
+        else shape.push({ key: "cluster.brokers", value: meant(value), from, line, name });
+      }
+      if (!name.endsWith("server_properties")) continue;
+      const isText = /^\s*(#|[\w.]+\s*=)/.test(meant(value));
+      if (isText) entries.push(...ofBrokers(readProperties(meant(value), line + 1)));
+      else notes.push(unread(name, from, line));
+    }
+    for (const map of body.blocks) {
+      if (!map.words[0]?.endsWith("server_properties")) continue;
+      entries.push(...ofBrokers(map.body.attributes.map((a) => ({ ...a, value: meant(a.value) }))));
+    }
+    if (!TOPIC.test(words[1] ?? "") || words[0] !== "resource") continue;
     const name = body.attributes.find((one) => /^(topic_)?name$/.test(one.name));
     const topic = meant(name?.value ?? (words[2] as string));
     for (const one of body.attributes) {
@@ -65,12 +85,24 @@ export function fromTerraform(text: string, from: string): YamlSettings {
       entries.push({ ...one, value: meant(one.value), place: "topic", topic });
     }
   }
-  return { entries, shape, values };
+  return { entries, shape, values, notes, version };
+}
+
+function ofBrokers(entries: readonly Attribute[]): Placed[] {
+  return entries.map((entry) => ({ ...entry, place: "broker" }));
+}
+
+function unread(name: string, from: string, line: number): SettingNote {
+  return warningNote(name, `${from}:${line}: ${name} is an expression, so it is not applied`);
 }
 
 const COMMENT = /#.*|\/\/.*|\/\*[\s\S]*?\*\//;
 const STRING = /"(?:[^"\\]|\\.)*"/;
-const TOKENS = new RegExp(`${COMMENT.source}|${STRING.source}|[\\w.-]+|\\S`, "g");
+const HEREDOC = /<<-?(\w+)\r?\n[\s\S]*?^[ \t]*\1\b/;
+const TOKENS = new RegExp(
+  `${HEREDOC.source}|${COMMENT.source}|${STRING.source}|[\\w.-]+|\\S`,
+  "gm",
+);
 
 /** A minimal HCL parser for blocks, maps and plain values. Other expressions are kept as text. */
 class Reader {
@@ -130,5 +162,6 @@ class Reader {
 }
 
 function plain(token: string): string {
+  if (token.startsWith("<<")) return token.split("\n").slice(1, -1).join("\n");
   return token.startsWith('"') ? token.slice(1, -1) : token;
 }

@@ -16,6 +16,7 @@ import {
 import type { Override } from "../overrides.ts";
 import { ScenarioError } from "../scenario-error.ts";
 import { yamlTrouble } from "../yaml-errors.ts";
+import { composeShape } from "./compose.ts";
 import {
   isOfApplication,
   ofApplication,
@@ -24,6 +25,7 @@ import {
   type SettingsPlace,
 } from "./owners.ts";
 import { type Entry, readProperties } from "./properties.ts";
+import { type SettingNote, warningNote } from "./read-settings.ts";
 import type { Variables } from "./variables.ts";
 
 export interface YamlSettings {
@@ -32,6 +34,10 @@ export interface YamlSettings {
   readonly shape: readonly Override[];
   /** Every value in the file by path, so that values can refer to each other. */
   readonly values: Variables;
+  /** Notes on the parts of the file that are not settings. */
+  readonly notes?: readonly SettingNote[];
+  /** The Kafka version that the file names. */
+  readonly version?: string | undefined;
 }
 
 /** Variables for the images' startup scripts, which are not Kafka settings. */
@@ -45,11 +51,18 @@ interface Pool {
 }
 
 /** Throws ScenarioError on malformed YAML. */
-export function fromYaml(text: string, file: string, place: SettingsPlace | null): YamlSettings {
+export function fromYaml(
+  text: string,
+  file: string,
+  place: SettingsPlace | null,
+  variables: Variables = {},
+): YamlSettings {
   const lines = new LineCounter();
   const entries: Placed[] = [];
   const shape: Override[] = [];
   const pools: Pool[] = [];
+  const notes: SettingNote[] = [];
+  let version: string | undefined;
   const values: { [path: string]: string } = {};
   for (const one of parseAllDocuments(text, { lineCounter: lines, prettyErrors: false })) {
     const [error] = one.errors;
@@ -68,8 +81,41 @@ export function fromYaml(text: string, file: string, place: SettingsPlace | null
     entries.push(...found, ...resource.entries);
     shape.push(...resource.shape);
     if (resource.pool !== null) pools.push(resource.pool);
+    const compose = composeShape(one, file, variables);
+    shape.push(...compose.shape);
+    notes.push(...compose.notes, ...unappliedFields(kind, leaves, found, file));
+    const named = leaves.find(({ name }) => kind === "Kafka" && name === "spec.kafka.version");
+    version ??= compose.version ?? named?.value;
   }
-  return { entries, shape: [...shape, ...nodesOf(pools, file)], values };
+  return { entries, shape: [...shape, ...nodesOf(pools, file)], values, notes, version };
+}
+
+/** Warns about the fields of a Kubernetes resource that could change a result but are not applied. */
+function unappliedFields(
+  kind: string,
+  leaves: readonly Leaf[],
+  settings: readonly Placed[],
+  file: string,
+): SettingNote[] {
+  const isStrimzi = kind === "Kafka" || kind === "KafkaNodePool";
+  const runsBrokers =
+    /^(StatefulSet|Deployment)$/.test(kind) && settings.some(({ place }) => place === "broker");
+  const reasonOf = ({ name, value }: Leaf): string | null => {
+    if (isStrimzi && /\.storage\.(volumes\.)?type$/.test(name) && value === "ephemeral") {
+      return "ephemeral storage is not simulated. A replaced pod loses its logs, which the wipe-disk fault shows";
+    }
+    if (isStrimzi && name.startsWith("spec.kafka.rack.")) {
+      return "the racks depend on the Kubernetes nodes. Set cluster.racks in the scenario";
+    }
+    if (runsBrokers && name === "spec.replicas") {
+      return `the replica count is not applied. If these pods are the brokers, add --set brokers=${value}`;
+    }
+    return null;
+  };
+  return leaves.flatMap((leaf) => {
+    const reason = reasonOf(leaf);
+    return reason === null ? [] : warningNote(leaf.name, `${file}:${leaf.line}: ${reason}`);
+  });
 }
 
 type LineOf = (node: unknown) => number;

@@ -76,7 +76,7 @@ export function inputOf(changes: Changes, recording: Recording): SimulationInput
   });
   faults.sort((a, b) => a.at - b.at);
   return {
-    scenario: { scenario: trial.scenario, drawn: trial.drawn },
+    scenario: { scenario: trial.scenario, drawn: trial.drawn, isShipped: recording.isShipped },
     seed: changes.seed,
     variant: trial.variant,
     plan: changes.anew ? null : { faults },

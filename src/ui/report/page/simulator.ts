@@ -49,6 +49,7 @@ function optionsOf(input: SimulationInput): TrialOptions {
   const fileOf = (value: object) => ({
     file: scenario.scenario.name,
     value: value as { readonly [key: string]: unknown },
+    isShipped: scenario.isShipped,
     lineOf: () => null,
   });
   if (plan === null && source !== null) {

@@ -26,6 +26,8 @@ export interface Recording {
    * scenario is known.
    */
   readonly source: ScenarioSource | null;
+  /** True if the source is a shipped scenario, which settings files override. */
+  readonly isShipped?: boolean | undefined;
   readonly commands: readonly (readonly [label: string, command: string])[];
   readonly nodes: readonly RecordedNode[];
   /** Names such as `orders-0`, sorted by topic and number. */

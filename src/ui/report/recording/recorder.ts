@@ -81,6 +81,7 @@ export function recordTrial(options: RecordingOptions): Recording {
     summary: summarize(trial),
     overrides: options.overrides,
     source: options.source ?? null,
+    isShipped: options.trial.scenario.isShipped,
     commands: options.commands,
     focus,
     moments,

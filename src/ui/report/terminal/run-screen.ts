@@ -1,5 +1,6 @@
 /** The result screen of one trial. It fits in about 30 lines, and `--verbose` appends the details. */
 import { isUnder } from "../../../checks/waivers/table.ts";
+import { isWarning } from "../../../scenario/settings/relevance.ts";
 import type { TrialResult } from "../../../trial/result.ts";
 import { summarize } from "../../../trial/summary/summary.ts";
 import { type Details, detailLines } from "./detail-lines.ts";
@@ -23,9 +24,9 @@ export function runLines({ result, resolved, details }: RunScreen, colors: Paint
   return [
     headlineLine(summary, colors),
     "",
-    // A setting that had no effect changes what the result means, so it comes first.
-    ...settingLines(resolved.notes ?? []),
     ...rowLines(summary.rows),
+    // The summary begins with the settings that could change the result.
+    ...settingLines((resolved.notes ?? []).filter((note) => !isWarning(note))),
     ...unmetExpectationLines(result),
     ...setupLines({ resolved, seed, variant, real }, verbose),
     field("Fingerprint", fingerprint),

@@ -1,0 +1,194 @@
+/**
+ * Decides between a settings file and the parts of a scenario that Kafka would prefer to it, such
+ * as a topic's own `min.insync.replicas`. The user did not write a shipped scenario, so the file
+ * wins there. In the user's own scenario Kafka's precedence applies, with a warning.
+ */
+import { BROKER_DEFAULTS, TOPIC_KEYS } from "../model/kafka/config.ts";
+import { type Fields, isFields } from "./fields.ts";
+import { type Override, overrideAt } from "./overrides.ts";
+import type { ParsedScenario } from "./scenario-schema.ts";
+import { type SettingNote, warningNote } from "./settings/read-settings.ts";
+
+const MIN_ISR = "min.insync.replicas";
+const FACTOR = "default.replication.factor";
+const BROKER_PATH = "cluster.config.";
+
+/** Returns the broker settings that come from files, by Kafka's name. */
+function brokerSettings(overrides: readonly Override[]): Map<string, Override> {
+  const own = overrides.filter(
+    ({ key, from }) => from !== undefined && key.startsWith(BROKER_PATH),
+  );
+  return new Map(own.map((one) => [one.key.slice(BROKER_PATH.length), one]));
+}
+
+function topicKeyOf(brokerKey: string): string | undefined {
+  return Object.entries(TOPIC_KEYS).find(([, key]) => key === brokerKey)?.[0];
+}
+
+function without(config: unknown, keys: readonly (string | undefined)[]): Fields {
+  const entries = Object.entries(isFields(config) ? config : {});
+  return Object.fromEntries(entries.filter(([key]) => !keys.includes(key)));
+}
+
+/** Removes the values of a shipped scenario that would hide a file's broker settings. */
+export function yieldToFiles(scenario: Fields, overrides: readonly Override[]): Fields {
+  const keys = [...brokerSettings(overrides).keys()];
+  const { topics, cluster } = scenario;
+  if (keys.length === 0 || !Array.isArray(topics)) return scenario;
+  const ofTopic = (topic: Fields) => ({
+    ...without(topic, keys.includes(FACTOR) ? ["replicationFactor"] : []),
+    config: without(topic["config"], keys.map(topicKeyOf)),
+  });
+  const yielded = { ...scenario, topics: topics.map(ofTopic) };
+  if (!isFields(cluster) || !isFields(cluster["brokerConfig"])) return yielded;
+  const brokers = Object.entries(cluster["brokerConfig"]).map(([id, own]) => [
+    id,
+    without(own, keys),
+  ]);
+  return { ...yielded, cluster: { ...cluster, brokerConfig: Object.fromEntries(brokers) } };
+}
+
+/**
+ * Fits the topics to a cluster that a file made smaller. It lowers only values that the user did
+ * not choose: the default replication factor, and those of a shipped scenario.
+ */
+export function fitTopics(
+  scenario: unknown,
+  overrides: readonly Override[],
+  isShipped: boolean,
+  notes: SettingNote[],
+): unknown {
+  if (!overrides.some(({ from }) => from !== undefined)) return scenario;
+  if (!isFields(scenario) || !Array.isArray(scenario["topics"])) return scenario;
+  const sized = overrideAt(["cluster", "brokers"], overrides)?.from;
+  const brokers = Number(isFields(scenario["cluster"]) && scenario["cluster"]["brokers"]);
+  const hasFactor = brokerSettings(overrides).has(FACTOR);
+  const topics = scenario["topics"].map((topic: unknown, i) => {
+    if (!isFields(topic)) return topic;
+    const isGiven = (...path: string[]) => topicOverride(overrides, i, topic, path) !== null;
+    const { name, replicationFactor: written, replicas, config } = topic;
+    let factor = Number(written ?? 3);
+    const isOurs = written === undefined || (isShipped && !hasFactor);
+    const isFree = isOurs && replicas === undefined && !isGiven("replicationFactor");
+    let fitted = topic;
+    if (sized !== undefined && factor > brokers && brokers >= 1 && isFree) {
+      factor = brokers;
+      fitted = { ...topic, replicationFactor: factor };
+      const warning = `${name} has replication factor ${factor}, because ${sized} has no more brokers`;
+      notes.push(warningNote("replicationFactor", warning));
+    }
+    const isTooStrict = isFields(config) && Number(config[MIN_ISR]) > factor;
+    if (!isShipped || !isTooStrict || isGiven("config", MIN_ISR)) return fitted;
+    return { ...fitted, config: without(config, [MIN_ISR]) };
+  });
+  return { ...scenario, topics };
+}
+
+/** The settings of the internal topics that need more than one broker by default. */
+const INTERNAL = [
+  "offsets.topic.replication.factor",
+  "transaction.state.log.replication.factor",
+  "transaction.state.log.min.isr",
+] as const;
+
+/**
+ * Fits the internal topics to a cluster that a file made smaller. Some container images lower these
+ * defaults, and with the others no group or transaction would work, so the change gets a warning.
+ */
+export function fitInternalTopics(
+  scenario: ParsedScenario,
+  overrides: readonly Override[],
+  notes: SettingNote[],
+): ParsedScenario {
+  const from = overrideAt(["cluster", "brokers"], overrides)?.from;
+  if (from === undefined) return scenario;
+  const { cluster, consumers, transfers, streams, apps } = scenario;
+  const isTransactional = transfers !== undefined || streams !== undefined;
+  const hasGroups = consumers.some(({ group }) => group !== undefined);
+  const used = isTransactional || apps.length > 0 ? INTERNAL : INTERNAL.slice(0, hasGroups ? 1 : 0);
+  const config = { ...cluster.config };
+  for (const key of used) {
+    if (config[key] !== undefined || BROKER_DEFAULTS[key] <= cluster.brokers) continue;
+    config[key] = cluster.brokers;
+    const warning = `${from} has too few brokers for Kafka's default ${key}=${BROKER_DEFAULTS[key]}. This trial uses ${cluster.brokers}`;
+    notes.push(warningNote(key, warning));
+  }
+  return { ...scenario, cluster: { ...cluster, config } };
+}
+
+/** Returns the override that set a field of one topic. */
+function topicOverride(
+  overrides: readonly Override[],
+  index: number,
+  { name }: { readonly name?: unknown },
+  path: readonly string[],
+): Override | null {
+  const isOfOther = ({ key }: Override) =>
+    /^topics\[(?!\*\]|\d+\])/.test(key) && !key.startsWith(`topics[${name}]`);
+  const own = overrides.filter((one) => !isOfOther(one));
+  return overrideAt(["topics", index, ...path], own);
+}
+
+/** Names each broker setting of a file that is not in force for some topic or broker. */
+export function hiddenSettings(
+  { topics, cluster }: ParsedScenario,
+  overrides: readonly Override[],
+  isShipped: boolean,
+): SettingNote[] {
+  const settings = brokerSettings(overrides);
+  const notes: SettingNote[] = [];
+  for (const [key, { from, value }] of settings) {
+    const hide = (holder: string, name: string, own: unknown) => {
+      if (own === undefined || String(own) === value) return;
+      const warning = `${key}=${value} in ${from} is overridden: ${holder} has ${name}=${own}`;
+      notes.push(warningNote(key, warning));
+    };
+    const topicKey = topicKeyOf(key);
+    topics.forEach((topic, i) => {
+      const check = (path: readonly string[], own: unknown) => {
+        // The command line is meant to override the file.
+        const given = topicOverride(overrides, i, topic, path);
+        if (given !== null && given.from === undefined) return;
+        hide(`topic ${topic.name}`, String(path.at(-1)), own);
+      };
+      if (topicKey !== undefined) check(["config", topicKey], topic.config[topicKey]);
+      if (key === FACTOR) check(["replicationFactor"], topic.replicationFactor);
+      if (key === "num.partitions") check(["partitions"], topic.partitions);
+    });
+    for (const [id, own] of Object.entries(cluster.brokerConfig)) hide(`b${id}`, key, own[key]);
+  }
+  const [first] = settings.values();
+  if (!isShipped || first === undefined || settings.has(MIN_ISR)) return notes;
+  topics.forEach((topic, i) => {
+    const own = topic.config[MIN_ISR] ?? cluster.config[MIN_ISR] ?? 1;
+    if (own === 1 || topicOverride(overrides, i, topic, ["config", MIN_ISR]) !== null) return;
+    const warning = `the scenario gives ${topic.name} ${MIN_ISR}=${own}, but ${first.from} does not set it, and Kafka's default is 1`;
+    notes.push(warningNote(MIN_ISR, warning));
+  });
+  return notes;
+}
+
+/**
+ * Makes each group member commit as its `enable.auto.commit` says. Without automatic commits it
+ * commits after processing, unless the scenario says `before` or `never`.
+ */
+export function withCommitPolicies(
+  scenario: ParsedScenario,
+  overrides: readonly Override[],
+  notes: SettingNote[],
+): ParsedScenario {
+  const key = "enable.auto.commit";
+  const consumers = scenario.consumers.map((member, i) => {
+    const isAuto = member.config[key];
+    if (member.group === undefined || isAuto === undefined) return member;
+    if (isAuto === (member.commit === "auto")) return member;
+    if (!isAuto) return { ...member, commit: "after" as const };
+    const isGiven = (...path: string[]) =>
+      overrideAt(["consumers", i, ...path], overrides) !== null;
+    if (isGiven("config", key) && !isGiven("commit")) return { ...member, commit: "auto" as const };
+    const warning = `${key}=true is overridden: group ${member.group} has commit: ${member.commit}`;
+    notes.push(warningNote(key, warning));
+    return member;
+  });
+  return { ...scenario, consumers };
+}
