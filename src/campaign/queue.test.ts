@@ -128,7 +128,7 @@ test.skipIf(REDIS === undefined)("finishes after the server loses all of its job
 test("an unreachable server is reported immediately", async () => {
   const port = await freePort();
   await expect(connect(`redis://127.0.0.1:${port}`)).rejects.toThrow(
-    "no Redis or Valkey answers there",
+    "no Redis or Valkey server responded",
   );
   await expect(connect("localhost:6379")).rejects.toThrow("expected an address such as redis://");
 });
