@@ -18,7 +18,9 @@ test("in verdict-only mode, the first violation ends the trial", async () => {
   const [whole] = await runner.run(bug);
   const [short] = await runner.run({ ...bug, verdictOnly: true });
   expect(short?.verdict).toBe("violated");
-  expect(short?.violations).toEqual(whole?.violations.slice(0, 1));
+  // One event can fail several checks.
+  const firstAt = whole?.violations[0]?.at;
+  expect(short?.violations).toEqual(whole?.violations.filter(({ at }) => at === firstAt));
   expect(short?.events).toBeLessThan((whole?.events ?? 0) / 2);
   expect(short?.secondFingerprint).toBe(short?.fingerprint);
   expect([short?.outcome, short?.failureFile]).toEqual([null, null]);

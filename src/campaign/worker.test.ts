@@ -63,7 +63,7 @@ describe("worker threads", () => {
   test("an invalid file is reported as an error with its location", async () => {
     const bad = "name: bad\ndescription: x\ntopics:\n  - name: orders\n    replicationFactor: 4";
     await expect(runner.run(batch("healthy", ["1"], bad))).rejects.toThrow(
-      "bad.yaml:5: topics[0].replicationFactor: replication factor 4 above the 3 brokers",
+      "bad.yaml:5: topics[0].replicationFactor: replication factor 4 exceeds the number of brokers (3)",
     );
   });
 });

@@ -4,18 +4,9 @@
  * The caller reads the file. Values are left as written; `scenario.ts` makes the random choices and
  * validates them.
  */
-import {
-  type Document,
-  isMap,
-  isNode,
-  isScalar,
-  isSeq,
-  LineCounter,
-  type Node,
-  parseDocument,
-} from "yaml";
+import { isMap, isNode, isScalar, isSeq, LineCounter, type Node, parseDocument } from "yaml";
 import { ScenarioError } from "./scenario-error.ts";
-import { yamlTrouble } from "./yaml-errors.ts";
+import { plainValue, yamlTrouble } from "./yaml-errors.ts";
 
 /** A parsed but not yet validated scenario, as returned by `parseScenarioFile`. */
 export interface ScenarioFile {
@@ -70,17 +61,6 @@ export function parseScenarioFile(text: string, file: string): ScenarioFile {
       return line;
     },
   };
-}
-
-/** Throws ScenarioError if the aliases cannot be expanded. */
-export function plainValue(document: Document.Parsed, file: string): unknown {
-  try {
-    return document.toJS();
-  } catch (error) {
-    // The parser rejects excessive alias expansion and aliases without an anchor.
-    if (!(error instanceof ReferenceError)) throw error;
-    throw new ScenarioError(file, null, "", `malformed YAML: ${error.message}`);
-  }
 }
 
 function childOf(node: Node, part: PropertyKey): { node: Node | null; keyOffset: number | null } {

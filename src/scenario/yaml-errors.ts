@@ -1,7 +1,9 @@
 /**
- * Explains YAML errors caused by hard-to-see characters, which often come from pasting out of chats
- * and wikis.
+ * Explains YAML errors: aliases that cannot be expanded, and hard-to-see characters, which often come
+ * from pasting out of chats and wikis.
  */
+import type { Document } from "yaml";
+import { ScenarioError } from "./scenario-error.ts";
 
 const INVISIBLE: readonly (readonly [RegExp, string])[] = [
   [/\u00a0/, "found a no-break space instead of a space (pasted from a web page or chat?)"],
@@ -21,4 +23,15 @@ export function yamlTrouble(text: string, line: number, message: string): string
     return `malformed YAML: ${at === line ? "" : `line ${at}: `}${cause[1]}`;
   }
   return `malformed YAML: ${message}`;
+}
+
+/** Converts a document to plain values. Throws ScenarioError if its aliases cannot be expanded. */
+export function plainValue(document: Document.Parsed, file: string): unknown {
+  try {
+    return document.toJS();
+  } catch (error) {
+    // The parser rejects excessive alias expansion and aliases without an anchor.
+    if (!(error instanceof ReferenceError)) throw error;
+    throw new ScenarioError(file, null, "", `malformed YAML: ${error.message}`);
+  }
 }

@@ -2,7 +2,7 @@
 import type { Document } from "yaml";
 import { type Fields, isFields } from "../fields.ts";
 import type { Override } from "../overrides.ts";
-import { plainValue } from "../scenario-file.ts";
+import { plainValue } from "../yaml-errors.ts";
 import { type SettingNote, warningNote } from "./read-settings.ts";
 import { releaseOfImage } from "./release.ts";
 import { settingOf } from "./spelling.ts";
