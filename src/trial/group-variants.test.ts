@@ -87,8 +87,9 @@ it.each(STORIES)("$variant", (story) => {
     variant: story.variant,
     stopAt: ({ check }, clause) => {
       if (clause === null) found.push(check);
-      return clause === null;
+      // A step check fires before the damage, so continue until every named check has fired.
+      return caughtBy.every((name) => found.includes(name));
     },
   });
-  expect([...new Set(found)]).toEqual(caughtBy);
+  expect(new Set(found)).toEqual(new Set(caughtBy));
 });

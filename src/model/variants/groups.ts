@@ -17,7 +17,7 @@ export const GROUPS_VARIANTS = {
   "offset-commit-before-replication": {
     description: "The coordinator acknowledges a commit before it is replicated",
     source: "[GRP-4]",
-    caughtBy: ["CommittedOffsetsKept"],
+    caughtBy: ["CoordinatorWritesReplicated", "CommittedOffsetsKept"],
     tier: 1,
     needs: [],
     replaces: { groups: { acksOfCommit: () => 1 } },
@@ -42,7 +42,7 @@ export const GROUPS_VARIANTS = {
   "offset-commit-unfenced": {
     description: "The coordinator accepts commits from members of an old generation",
     source: "[GRP-50]",
-    caughtBy: ["CommitsFenced"],
+    caughtBy: ["GroupRequestsFenced", "CommitsFenced"],
     tier: 2,
     needs: ["pause"],
     replaces: { groups: { fencesCommits: () => false } },
