@@ -1,15 +1,13 @@
 /** Prepares the classes that `--patch` replaces and `--base` measures, with the tool in java/changes. */
 import { spawnSync } from "node:child_process";
 import { createHash } from "node:crypto";
-import { existsSync, readdirSync, readFileSync, rmSync, statSync } from "node:fs";
-import { dirname, join } from "node:path";
-import { fileURLToPath } from "node:url";
+import { existsSync, readdirSync, readFileSync, statSync } from "node:fs";
+import { join } from "node:path";
 import { cacheFolder } from "../apps/external/cache-folder.ts";
 import { cached, stampOf } from "../apps/jvm/cache.ts";
 import { installation as findAgent } from "../apps/jvm/index.ts";
-import { runTool } from "../apps/jvm/installation.ts";
-import { packJar } from "../apps/jvm/jar.ts";
 import type { ChangedCode, ChangedMethod } from "../cluster/real-evidence.ts";
+import { compiledJar } from "./java-sources.ts";
 import { classPathOf, fetchJars } from "./kafka-jars.ts";
 import { CannotRunKafka } from "./limits.ts";
 
@@ -46,14 +44,19 @@ export async function changedClasses(
     throw new CannotRunKafka(`--patch ${patch}: no such folder or jar`);
   }
   const tool = await compileTool(say);
+  const launcher = compiledJar({ name: "change-launcher", folders: ["changes/node"] });
   const stamps = [classPath, base].map((jars) => jars.split(":").map(stampOf).join());
-  const folder = cached("changes", [tool.folder, patch && digestOf(patch), ...stamps], (into) => {
-    const words = ["-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-cp", tool.classPath, "Changes"];
-    const operands = [classPath, patch, base, join(tool.folder, "node.jar"), into];
-    const { command } = findAgent().java;
-    const { status, stderr } = spawnSync(command, [...words, ...operands], { encoding: "utf8" });
-    if (status !== 0) throw new CannotRunKafka(`${flags}: ${stderr.trim()}`);
-  });
+  const folder = cached(
+    "changes",
+    [tool, launcher, patch && digestOf(patch), ...stamps],
+    (into) => {
+      const words = ["-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-cp", tool, "Changes"];
+      const operands = [classPath, patch, base, launcher, into];
+      const { command } = findAgent().java;
+      const { status, stderr } = spawnSync(command, [...words, ...operands], { encoding: "utf8" });
+      if (status !== 0) throw new CannotRunKafka(`${flags}: ${stderr.trim()}`);
+    },
+  );
   const jar = join(folder, "classes.jar");
   return {
     jar,
@@ -100,43 +103,13 @@ export function asmFolder(): string {
   return join(cacheFolder(), `asm-${ASM_VERSION}`);
 }
 
-async function compileTool(
-  say: (text: string) => void,
-): Promise<{ readonly folder: string; readonly classPath: string }> {
+/** Returns the class path of the tool that compares classes. */
+async function compileTool(say: (text: string) => void): Promise<string> {
   const jars = asmFolder();
   if (!existsSync(jars)) {
     say(`downloading ASM ${ASM_VERSION} with Maven (once) into ${jars}`);
     await fetchJars(jars, ASM);
   }
-  const { java, library } = findAgent();
-  // The sources are next to this file, or next to the bundle.
-  const root = join(dirname(fileURLToPath(import.meta.url)), "java", "changes");
-  const parts = [
-    { name: "tool", sources: sourcesIn(root), needs: classPathOf(jars) },
-    {
-      name: "node",
-      sources: sourcesIn(join(root, "node")),
-      needs: join(dirname(library), "machine.jar"),
-    },
-  ];
-  const texts = parts.flatMap(({ sources }) => sources.map((one) => readFileSync(one, "utf8")));
-  const folder = cached("change-tools", [jars, library, ...texts], (into) => {
-    for (const { name, sources, needs } of parts) {
-      const classes = join(into, name);
-      const flags = ["-proc:none", "-Xlint:all", "-Werror", "-cp", needs, "-d", classes];
-      runTool(
-        join(java.home, "bin/javac"),
-        [...flags, ...sources],
-        "to compile the tool that compares classes",
-      );
-      packJar(classes, `${classes}.jar`);
-      rmSync(classes, { recursive: true });
-    }
-  });
-  return { folder, classPath: `${join(folder, "tool.jar")}:${classPathOf(jars)}` };
-}
-
-function sourcesIn(folder: string): string[] {
-  const names = readdirSync(folder).filter((name) => name.endsWith(".java"));
-  return names.sort().map((name) => join(folder, name));
+  const classPath = classPathOf(jars);
+  return `${compiledJar({ name: "change-tool", folders: ["changes"], classPath })}:${classPath}`;
 }

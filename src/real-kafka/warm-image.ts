@@ -2,23 +2,20 @@
  * Builds the image of a JVM in which Kafka has run. A node that starts from it loads and compiles almost
  * nothing, which makes a trial about ten times cheaper. One image serves all roles of a release.
  */
-import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { dirname, join } from "node:path";
-import { fileURLToPath } from "node:url";
-import { cached } from "../apps/jvm/cache.ts";
+import { mkdirSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
 import {
   cachedImage,
-  installation as findAgent,
   type ImageReporter,
   type JvmImage,
   NoImage,
   NoJava,
 } from "../apps/jvm/index.ts";
-import { runTool } from "../apps/jvm/installation.ts";
 import { TIMEOUTS } from "../scenario/timeouts.ts";
 import { World } from "../sim/index.ts";
 import { FEW_THREADS, propertiesOf, type Settings, smallSegmentKey } from "./broker-settings.ts";
 import { formatDisk, TEMPLATE_CLUSTER_ID } from "./format-disk.ts";
+import { compiledJar } from "./java-sources.ts";
 import { HEAP, type Installation } from "./kafka-jvm.ts";
 import {
   writeServerId,
@@ -44,7 +41,7 @@ const OPTIONS = [
 ];
 
 /** The warnings that are off depend on the user's jars. */
-const JAVAC_OPTIONS = ["-proc:none", "-Xlint:-path,-removal,-classfile", "-Werror"];
+const JAVAC_OPTIONS = ["-Xlint:-path,-removal,-classfile"];
 
 /** Makes the cleaner, retention and snapshots run within the warm-up's few seconds. */
 const BROKER_SETTINGS: Settings = {
@@ -77,29 +74,15 @@ export async function warmImage(kafka: Installation, reporter: ImageReporter): P
 
 /** Returns the path of the warm-up's jar. Throws NoImage if it does not compile against these jars. */
 function compileWarmUp({ jars, formatted }: Installation, hasZooKeeper: boolean): string {
-  const { java, library } = findAgent();
-  // The sources are next to this file, or next to the bundle.
-  const root = join(dirname(fileURLToPath(import.meta.url)), "java", "warm-up");
-  const sources = [root, ...(hasZooKeeper ? [join(root, "zookeeper")] : [])].flatMap((folder) =>
-    readdirSync(folder)
-      .filter((name) => name.endsWith(".java"))
-      .sort()
-      .map((name) => join(folder, name)),
-  );
-  const texts = sources.map((path) => readFileSync(path, "utf8"));
-  const classPath = `${jars}:${join(dirname(library), "machine.jar")}`;
-  // The path of the formatted disks changes whenever a jar does.
-  const key = [formatted, library, ...texts];
   try {
-    const folder = cached("warm-ups", key, (into) => {
-      const classes = join(into, "classes");
-      const flags = [...JAVAC_OPTIONS, "-cp", classPath, "-d", classes];
-      runTool(join(java.home, "bin/javac"), [...flags, ...sources], "to compile the warm-up");
-      const packing = ["cf", join(into, "warm-up.jar"), "-C", classes, "."];
-      runTool(join(java.home, "bin/jar"), packing, "to pack the warm-up");
-      rmSync(classes, { recursive: true });
+    return compiledJar({
+      name: "warm-up",
+      folders: hasZooKeeper ? ["warm-up", "warm-up/zookeeper"] : ["warm-up"],
+      classPath: jars,
+      // The path of the formatted disks changes whenever a jar does.
+      classPathKey: formatted,
+      javacOptions: JAVAC_OPTIONS,
     });
-    return join(folder, "warm-up.jar");
   } catch (error) {
     throw error instanceof NoJava ? new NoImage(error.message) : error;
   }
