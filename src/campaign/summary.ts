@@ -145,10 +145,16 @@ export class CampaignSummary {
     }
   }
 
+  /** True if the campaign was to test a change to Kafka, and no trial executed any of it. */
+  get hasMissedChange(): boolean {
+    return this.change?.coverage().executed === "none";
+  }
+
   /** The worst status of any trial. A campaign that cannot be trusted is at best inconclusive. */
   get status(): Status {
     const status = worstStatus(this.statuses);
-    const isUntrusted = this.nondeterministic > 0 || this.canary?.caught === false;
+    const isUntrusted =
+      this.nondeterministic > 0 || this.canary?.caught === false || this.hasMissedChange;
     return isUntrusted && status !== "violated" ? "inconclusive" : status;
   }
 

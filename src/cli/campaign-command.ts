@@ -373,6 +373,7 @@ export function exitCodeOf(summary: CampaignSummary, requirements: CampaignRequi
   if (summary.nondeterministic > 0) return ExitCode.NOT_DETERMINISTIC;
   if (requirements.broken().length > 0) return ExitCode.VIOLATED;
   if (summary.violated > requirements.expected("violated")) return ExitCode.VIOLATED;
+  if (summary.hasMissedChange) return ExitCode.UNKNOWN;
   return summary.unknown > requirements.expected("unknown") || summary.trials === 0
     ? ExitCode.UNKNOWN
     : ExitCode.HELD;

@@ -51,6 +51,7 @@ function statusPhrase(summary: CampaignSummary): string {
   if (nondeterministic > 0)
     return `${plural(nondeterministic, "trial")} ran differently the second time`;
   if (canary?.caught === false) return `the checks missed a planted bug (${canary.variant})`;
+  if (summary.hasMissedChange) return `your change never ran in ${plural(trials, "trial")}`;
   if (status === "inconclusive") return `${share(statuses.inconclusive)} could not be checked`;
   if (status === "known-bug") return `${share(statuses["known-bug"])} hit a known bug`;
   return `no guarantee was violated in ${plural(trials, "trial")}`;
@@ -103,7 +104,7 @@ function rowsOf(summary: CampaignSummary): SummaryRow[] {
   ];
   const failedSends = [
     sum.refused === 0 ? [] : `${grouped(sum.refused)} rejected`,
-    sum.indeterminate === 0 ? [] : `${grouped(sum.indeterminate)}  with an unknown result`,
+    sum.indeterminate === 0 ? [] : `${grouped(sum.indeterminate)} with an unknown result`,
     sum.unsent === 0 ? [] : `${grouped(sum.unsent)} due but never sent`,
   ].flat();
   const checked = coverage.trials === 0 ? "not recorded" : formatCoverage(coverage.coverage());
