@@ -4,13 +4,15 @@ import javassist.ClassPool;
 import javassist.CtClass;
 import javassist.CtMethod;
 import javassist.expr.ExprEditor;
+import javassist.expr.FieldAccess;
 import javassist.expr.MethodCall;
 
 /**
  * Changes one decision in a class of a Kafka release, and writes the class file into a folder.
  *
  * <p>The arguments are CLASS_PATH FOLDER CLASS METHOD CALL CODE. CODE replaces every call of CALL in METHOD
- * and its lambdas. If CALL is empty, CODE runs before the method's body.
+ * and its lambdas. A CALL such as {@code .name} stands for the reads of a field. If CALL is empty, CODE runs
+ * before the method's body.
  */
 public final class Mutate extends ExprEditor {
   private final String call;
@@ -42,6 +44,13 @@ public final class Mutate extends ExprEditor {
 
   private void prepend(CtMethod method) throws CannotCompileException {
     method.insertBefore(code);
+    edits++;
+  }
+
+  @Override
+  public void edit(FieldAccess found) throws CannotCompileException {
+    if (!found.isReader() || !call.equals("." + found.getFieldName())) return;
+    found.replace(code);
     edits++;
   }
 

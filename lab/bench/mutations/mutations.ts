@@ -6,7 +6,7 @@ export interface Mutation {
   readonly name: string;
   /** The class and the method, as in `kafka.cluster.Partition.makeLeader`. */
   readonly method: string;
-  /** The method whose calls `code` replaces. Without one, `code` runs before the body. */
+  /** The method whose calls `code` replaces, or a field as in `.name`. Without one, `code` runs before the body. */
   readonly call?: string;
   /** Javassist's Java: `$_` is the call's result, `$0` its receiver, and `$1` the first argument. */
   readonly code: string;
@@ -17,6 +17,7 @@ const LOG = "org.apache.kafka.storage.internals.log";
 const RAFT = "org.apache.kafka.raft";
 const CONTROLLER = "org.apache.kafka.controller";
 const GROUP = "org.apache.kafka.coordinator.group";
+const NO_ERROR = "org.apache.kafka.common.protocol.Errors.NONE";
 
 const skip = (call: string) => ({ call, code: "{}" });
 const result = (call: string, value: string) => ({ call, code: `$_ = ${value};` });
@@ -49,6 +50,41 @@ export const MUTATIONS: { readonly [area: string]: readonly Mutation[] } = {
       method: `${LOG}.UnifiedLog.read`,
       ...result("fetchHighWatermarkMetadata", "$0.logEndOffsetMetadata()"),
     },
+    {
+      name: "isr-never-shrinks",
+      method: `${PARTITION}.isFollowerOutOfSync`,
+      ...returns("false"),
+    },
+    {
+      name: "appends-below-min-isr",
+      method: `${PARTITION}.appendRecordsToLeader`,
+      ...result("effectiveMinIsr", "1"),
+    },
+    {
+      name: "serves-any-leader-epoch",
+      method: `${PARTITION}.checkCurrentLeaderEpoch`,
+      ...returns(NO_ERROR),
+    },
+    {
+      name: "follower-commits-its-whole-log",
+      method: "kafka.server.ReplicaFetcherThread.processPartitionData",
+      ...result("highWatermark", "Long.MAX_VALUE"),
+    },
+    {
+      name: "joining-follower-is-not-awaited",
+      method: `${PARTITION}.maybeIncrementLeaderHW`,
+      ...result("maximalIsr", "$0.isr()"),
+    },
+    {
+      name: "leader-misses-divergence",
+      method: `${PARTITION}.readRecords`,
+      ...skip("ifPresent"),
+    },
+    {
+      name: "truncation-keeps-epochs",
+      method: `${LOG}.UnifiedLog.truncateTo`,
+      ...skip("truncateFromEndAsyncFlush"),
+    },
   ],
   recovery: [
     {
@@ -65,6 +101,22 @@ export const MUTATIONS: { readonly [area: string]: readonly Mutation[] } = {
       name: "truncation-keeps-producer-state",
       method: `${LOG}.UnifiedLog.truncateTo`,
       ...skip("rebuildProducerState"),
+    },
+    {
+      name: "crash-counts-as-clean",
+      method: `${LOG}.LogLoader.recoverLog`,
+      ...result(".hadCleanShutdown", "true"),
+    },
+    {
+      name: "rolled-segment-is-not-flushed",
+      method: `${LOG}.UnifiedLog.roll`,
+      call: "flushUptoOffsetExclusive",
+      code: "$0.localLog.updateRecoveryPoint($1);",
+    },
+    {
+      name: "retention-deletes-new-segments",
+      method: `${LOG}.UnifiedLog.deleteRetentionMsBreachedSegments`,
+      ...result("largestTimestamp", "0L"),
     },
   ],
   raft: [
@@ -88,6 +140,26 @@ export const MUTATIONS: { readonly [area: string]: readonly Mutation[] } = {
       method: `${RAFT}.LeaderState.maybeUpdateHighWatermark`,
       ...result("size", "0"),
     },
+    {
+      name: "commits-earlier-epoch",
+      method: `${RAFT}.LeaderState.maybeUpdateHighWatermark`,
+      ...result(".epochStartOffset", "-1L"),
+    },
+    {
+      name: "isolated-leader-stays",
+      method: `${RAFT}.LeaderState.timeUntilCheckQuorumExpires`,
+      ...returns("Long.MAX_VALUE"),
+    },
+    {
+      name: "voter-does-not-truncate",
+      method: `${RAFT}.KafkaRaftClient.handleFetchResponse`,
+      ...result("truncateToEndOffset", "$0.endOffset().offset()"),
+    },
+    {
+      name: "election-state-is-not-written",
+      method: `${RAFT}.QuorumState.durableTransitionTo`,
+      ...skip("writeElectionState"),
+    },
   ],
   controller: [
     {
@@ -109,6 +181,26 @@ export const MUTATIONS: { readonly [area: string]: readonly Mutation[] } = {
       name: "reassignment-completes-early",
       method: `${CONTROLLER}.PartitionReassignmentReplicas.maybeCompleteReassignment`,
       ...result("containsAll", "true"),
+    },
+    {
+      name: "fenced-broker-keeps-leading",
+      method: `${CONTROLLER}.ReplicationControlManager.handleBrokerFenced`,
+      ...skip("generateLeaderAndIsrUpdates"),
+    },
+    {
+      name: "stale-isr-is-accepted",
+      method: `${CONTROLLER}.ReplicationControlManager.validateAlterPartitionData`,
+      code: "if ($4 != null && $5.partitionEpoch() < $4.partitionEpoch) $5.setPartitionEpoch($4.partitionEpoch);",
+    },
+    {
+      name: "removed-replica-keeps-epoch",
+      method: `${CONTROLLER}.PartitionChangeBuilder.triggerLeaderEpochBumpForReplicaReassignmentIfNeeded`,
+      ...returns(""),
+    },
+    {
+      name: "eligible-replicas-are-forgotten",
+      method: `${CONTROLLER}.PartitionChangeBuilder.maybePopulateTargetElr`,
+      ...returns(""),
     },
   ],
   groups: [
@@ -134,6 +226,21 @@ export const MUTATIONS: { readonly [area: string]: readonly Mutation[] } = {
       method: `${GROUP}.OffsetMetadataManager.replayEndTransactionMarker`,
       code: "$2 = org.apache.kafka.common.requests.TransactionResult.COMMIT;",
     },
+    {
+      name: "pending-offsets-count-as-stable",
+      method: `${GROUP}.OffsetMetadataManager.fetchOffsets`,
+      ...result("containsKey", "false"),
+    },
+    {
+      name: "session-never-expires",
+      method: `${GROUP}.GroupMetadataManager.scheduleConsumerGroupSessionTimeout`,
+      ...returns(""),
+    },
+    {
+      name: "old-generation-heartbeats",
+      method: `${GROUP}.GroupMetadataManager.validateClassicGroupHeartbeat`,
+      ...returns(""),
+    },
   ],
   transactions: [
     {
@@ -152,6 +259,26 @@ export const MUTATIONS: { readonly [area: string]: readonly Mutation[] } = {
         "kafka.coordinator.transaction.TransactionStateManager.loadTransactionsForTxnTopicPartition",
       ...skip("foreach"),
     },
+    {
+      name: "abort-is-not-indexed",
+      method: `${LOG}.LogSegment.updateTxnIndex`,
+      ...returns(""),
+    },
+    {
+      name: "sequence-gap-is-accepted",
+      method: `${LOG}.ProducerAppendInfo.checkSequence`,
+      ...returns(""),
+    },
+    {
+      name: "old-producer-epoch-is-accepted",
+      method: `${LOG}.ProducerAppendInfo.checkProducerEpoch`,
+      ...returns(""),
+    },
+    {
+      name: "transaction-never-times-out",
+      method: "kafka.coordinator.transaction.TransactionCoordinator.abortTimedOutTransactions",
+      ...returns(""),
+    },
   ],
   cleaner: [
     {
@@ -163,6 +290,16 @@ export const MUTATIONS: { readonly [area: string]: readonly Mutation[] } = {
       name: "aborted-record-replaces-committed",
       method: `${LOG}.Cleaner.buildOffsetMapForSegment`,
       ...result("onBatchRead", "$proceed($$) && false"),
+    },
+    {
+      name: "cleaner-passes-open-transaction",
+      method: `${LOG}.LogCleanerManager.cleanableOffsets`,
+      ...result("lastStableOffset", "$0.logEndOffset()"),
+    },
+    {
+      name: "cleaner-forgets-producers",
+      method: `${LOG}.Cleaner$1.checkBatchRetention`,
+      ...result("ofNullable", "java.util.Optional.empty()"),
     },
   ],
 };
