@@ -31,6 +31,8 @@ cluster:
     # With one partition, a fault can target the coordinator of all groups or all transactions.
     offsets.topic.num.partitions: 1
     transaction.state.log.num.partitions: 1
+    # Clients before 4.0 use version 1.
+    transaction.version: { pick: [2, 2, 2, 1] }
     transaction.abort.timed.out.transaction.cleanup.interval.ms: 500
     group.consumer.session.timeout.ms: 2000
     group.consumer.heartbeat.interval.ms: 400
@@ -80,7 +82,7 @@ transfers:
   aborts: 30
   config:
     # Sometimes the coordinator times a transaction out.
-    transaction.timeout.ms: { pick: [60000, 1500] }
+    transaction.timeout.ms: { pick: [60000, 1500, 1500] }
 streams:
   count: { pick: [0, 0, 0, 0, 1, 1], with: transactions }
   from: payments
@@ -123,6 +125,10 @@ faults:
       - { pause: half(clients), at: 1500ms, for: 2800ms }
       - { delay-messages: brokers, type: EndTxn.request, by: 1s, at: 5s, for: 1s }
       - { kill: half(clients), at: 5500ms, for: 200ms }
+    # The active controller keeps its brokers but loses the quorum, and a transaction stays open.
+    - - { partition: controller, peers: controllers, at: 1s, for: 6s }
+      - { delay-messages: brokers, type: EndTxn.request, by: 2900ms, at: 2s, for: 1s }
+      - { kill: clients, at: 6500ms, for: 200ms }
     # A follower goes down again while the request that adds it to the ISR is in flight.
     - - { stop: b2, at: 500ms, for: 300ms }
       - { delay-messages: controllers, type: AlterPartition.request, by: 2700ms, at: 800ms, for: 2s }
@@ -137,10 +143,11 @@ faults:
 nemesis:
   clients: true
   intensity: low
-  reactive: { pick: [true, true, true, true, true, true, true, true, true, eager], with: danger }
+  reactive: { pick: [true, true, true, true, true, true, true, true, true, true, eager], with: danger }
   kinds:
     pick:
       - &network [clog, latency, loss, reset, delay-messages, slow-disk]
+      - *network
       - *network
       - *network
       - *network

@@ -23,6 +23,9 @@ export interface Message {
   readonly bytes: Uint8Array;
 }
 
+/** For a response that this process sends, `request` is the message that it responds to. */
+export type TrafficListener = (message: Message, request?: Message) => void;
+
 const LARGEST = 1 << 30;
 const SHORTEST = 4;
 const LENGTH = 4;
@@ -94,13 +97,13 @@ class End implements VirtualSocket, ConnectionHandler<Message> {
   readonly #port: number;
   readonly #asks: boolean;
   readonly #splitter = new FrameSplitter(LARGEST, SHORTEST);
-  /** The API names of the requests in flight, by correlation id. */
-  readonly #asked = new Map<number, string>();
-  readonly #heard: (message: Message) => void;
+  /** The requests in flight, by correlation id. */
+  readonly #asked = new Map<number, Message>();
+  readonly #heard: TrafficListener;
   #connection: Connection<Message> | null = null;
   handler: SocketHandler | null = null;
 
-  constructor(port: number, asks: boolean, heard: (message: Message) => void = () => {}) {
+  constructor(port: number, asks: boolean, heard: TrafficListener = () => {}) {
     this.#port = port;
     this.#asks = asks;
     this.#heard = heard;
@@ -117,19 +120,20 @@ class End implements VirtualSocket, ConnectionHandler<Message> {
       const whole = new Uint8Array(LENGTH + frame.length);
       new DataView(whole.buffer).setInt32(0, frame.length);
       whole.set(frame, LENGTH);
+      const request = this.#asks ? undefined : this.#answers(view.getInt32(0));
       const type = this.#asks
         ? `${nameOf(view.getInt16(0), this.#port)}.request`
-        : `${this.#answers(view.getInt32(0))}.response`;
+        : `${request?.type.split(".")[0] ?? "Unknown"}.response`;
       const message = { type, bytes: whole };
-      this.#heard(message);
+      this.#heard(message, request);
       this.#connection?.send(message);
     }
   }
 
-  #answers(correlationId: number): string {
-    const name = this.#asked.get(correlationId) ?? "Unknown";
+  #answers(correlationId: number): Message | undefined {
+    const request = this.#asked.get(correlationId);
     this.#asked.delete(correlationId);
-    return name;
+    return request;
   }
 
   /** Brokers never half-close a connection. */
@@ -151,7 +155,7 @@ class End implements VirtualSocket, ConnectionHandler<Message> {
     this.#heard(message);
     if (!this.#asks) {
       const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
-      this.#asked.set(view.getInt32(LENGTH + 4), nameOf(view.getInt16(LENGTH), this.#port));
+      this.#asked.set(view.getInt32(LENGTH + 4), message);
     }
     this.handler?.received(bytes);
   }
@@ -182,7 +186,7 @@ export function acceptTraffic(
   context: ProcessContext,
   port: number,
   accept: (socket: VirtualSocket, from: number) => SocketHandler,
-  heard?: (message: Message) => void,
+  heard?: TrafficListener,
 ): () => void {
   const service = serviceAt(port);
   context.listen(service, (connection) => {

@@ -18,6 +18,7 @@ import type { ApiName, RequestBody, ResponseBody } from "../protocol/apis.ts";
 import type { FetchResponse, ProduceResponse } from "../protocol/messages/data.ts";
 import { MILLISECOND, type Micros, type SimNode, type World } from "../sim/index.ts";
 import { type Proposal, proposedIsrs } from "./alter-partition.ts";
+import type { BrokerParts } from "./broker-rules.ts";
 import type { Message } from "./broker-traffic.ts";
 import { heartbeatIn, incarnationIn, producerIdsIn } from "./controller-requests.ts";
 import { LogFile, segmentsIn } from "./log-file.ts";
@@ -133,6 +134,15 @@ export class BrokerWatcher {
         node: this.#world.node(one.node),
         folder: folderOf(one, name),
       }));
+  }
+
+  /** What the step rules need to know about a broker. */
+  sourcesOf(id: number): Pick<BrokerParts, "folderOf" | "isObserved"> {
+    const broker = this.#brokers.find((one) => one.id === id) as Broker;
+    return {
+      folderOf: (name) => folderOf(broker, name),
+      isObserved: (transactionalId) => broker.transactions?.isCurrent(transactionalId) ?? false,
+    };
   }
 
   /** Called after a controller commit, once all observers have seen it. */

@@ -33,6 +33,8 @@ export interface Listener {
   readonly responded: ResponseListener;
   /** Translates a new topic's settings for that broker. */
   readonly topicSettings: (configs: TopicSettings) => TopicSettings;
+  /** The version that producers use. A real one would learn it from ApiVersions. */
+  readonly transactionVersion: number;
 }
 type TopicSettings = RequestBody["CreateTopics"]["topics"][number]["configs"];
 
@@ -80,7 +82,10 @@ export class ClientConnection implements ConnectionHandler<Frame>, VirtualSocket
       this.#asked.delete(correlationId);
       const { frame: request, api, version } = asked;
       const name = request.api;
-      const body = modelResponse(name, readResponseBody(api, version, reader), request.body);
+      const read = readResponseBody(api, version, reader) as object;
+      const { transactionVersion } = this.#listener;
+      const whole = name === "InitProducerId" ? { ...read, transactionVersion } : read;
+      const body = modelResponse(name, whole, request.body);
       this.#listener.responded(request, body);
       this.#connection.send(responseFrame({ api: name, correlationId }, body));
     }

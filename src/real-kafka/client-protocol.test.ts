@@ -1,6 +1,6 @@
 /** Responses of real brokers are translated for the built-in clients. */
 import { expect, test } from "vitest";
-import { modelResponse } from "./client-protocol.ts";
+import { modelResponse, wireRequest } from "./client-protocol.ts";
 
 test("offsets in a response are put in the order of the request", () => {
   const ask = (partitionIndex: number) => ({
@@ -39,4 +39,13 @@ test("aborted transactions are sorted by first offset", () => {
   const body = { throttleTimeMs: 0, responses: [{ topic: "a", partitions }] };
   const [answer] = modelResponse("Fetch", body, {} as never).responses[0]?.partitions ?? [];
   expect(answer?.abortedTransactions?.map(({ firstOffset }) => firstOffset)).toEqual([4, 9]);
+});
+
+test("a producer signals transaction version 2 through the version of its request", () => {
+  const versions = (transactionVersion: number) =>
+    (["Produce", "EndTxn", "TxnOffsetCommit", "InitProducerId"] as const).map(
+      (api) => wireRequest(api, { transactionVersion, topicData: [] } as never)?.version,
+    );
+  expect(versions(1)).toEqual([11, 3, 3, 4]);
+  expect(versions(2)).toEqual([12, 5, 5, 4]);
 });

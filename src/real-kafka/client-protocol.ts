@@ -12,9 +12,10 @@ import {
 } from "../protocol/apis.ts";
 import type { AbortedRange } from "../protocol/messages/data.ts";
 import { writeBatches } from "../protocol/record-batch.ts";
+import { raisesEpochs, VERSION_2_SINCE } from "../protocol/transaction-version.ts";
 import { readStoredBatches } from "./stored-batches.ts";
 
-/** The newest versions that use topic names instead of ids, and transaction protocol version 1. */
+/** The newest versions that use topic names instead of ids. Transaction version 2 replaces three of them. */
 const VERSIONS: { readonly [A in ApiName & WireApiName]?: number } = {
   Produce: 11,
   Fetch: 12,
@@ -155,13 +156,25 @@ export function wireRequest(
   name: ApiName,
   body: RequestBody[ApiName],
 ): { readonly api: AnyApi; readonly version: number; readonly body: object } | null {
-  const hasMemberEpoch =
-    "knowsMemberEpochs" in body || (name === "OffsetFetch" && "memberEpoch" in body);
-  const version = hasMemberEpoch ? WITH_MEMBER_EPOCH : VERSIONS[name as WireApiName & ApiName];
+  const version = versionOf(name, body);
   if (version === undefined) return null;
   const put = REQUESTS[name] as ((request: object) => object) | undefined;
   const api = WIRE_APIS[name as WireApiName] as unknown as AnyApi;
   return { api, version, body: put?.(body) ?? body };
+}
+
+function versionOf(name: ApiName, body: RequestBody[ApiName]): number | undefined {
+  if ("knowsMemberEpochs" in body || (name === "OffsetFetch" && "memberEpoch" in body)) {
+    return WITH_MEMBER_EPOCH;
+  }
+  if (
+    name in VERSION_2_SINCE &&
+    "transactionVersion" in body &&
+    raisesEpochs(body.transactionVersion)
+  ) {
+    return VERSION_2_SINCE[name as keyof typeof VERSION_2_SINCE];
+  }
+  return VERSIONS[name as WireApiName & ApiName];
 }
 
 /** `request` is the client's original request. */

@@ -41,6 +41,7 @@ import {
   type World,
 } from "../sim/index.ts";
 import { ApplicationTap } from "./application-tap.ts";
+import type { BrokerRules } from "./broker-rules.ts";
 import {
   CLIENT_PORT,
   headStartMs,
@@ -82,7 +83,7 @@ const FIRST_LINE_OF_ERRORS = /\b(ERROR|FATAL)\b/;
 /** No fault is injected this early after a process starts. */
 const BOOT = 100 * MILLISECOND;
 
-const NOT_CHECKED = "not checked on real Kafka: most rules for single protocol steps";
+const NOT_CHECKED = "not checked on real Kafka: some rules for single protocol steps";
 
 interface RealOptions {
   readonly installation: Installation;
@@ -148,7 +149,7 @@ export class RealCluster implements ClusterBackend {
       const folders = () => this.#directories(id).map((one) => join(this.#disk(name), one));
       return this.#addKafka(
         { id, name, rack, roles: "broker" },
-        this.#withCoordinators(id, this.#watched.watcher(id, folders)),
+        this.#withRules(id, this.#watched.watcher(id, folders)),
       );
     });
   }
@@ -191,24 +192,35 @@ export class RealCluster implements ClusterBackend {
       shadow,
       brokers: this.#watched,
       offsetsRetentionMinutes: this.config["offsets.retention.minutes"],
+      configOf: (broker) => ({ ...this.config, ...this.#own.get(broker) }),
       report,
     });
     return this.#checks;
   }
 
-  /** Extends a broker's watcher to pass what its coordinators do to the checks. */
-  #withCoordinators(id: number, watcher: Watcher): Watcher {
+  /** Extends a broker's watcher to pass its reports, requests and responses to the checks. */
+  #withRules(id: number, watcher: Watcher): Watcher {
+    const rules = (): BrokerRules | undefined => this.#checks?.rulesOf(id);
     return {
       ...watcher,
       reported: (report) => {
         this.#checks?.markers.reported(id, report);
+        rules()?.reporting(report);
         watcher.reported(report);
+        rules()?.reported(report);
       },
+      turnEnded: () => {
+        watcher.turnEnded();
+        rules()?.turnEnded();
+      },
+      served: (message, request) => rules()?.served(message, request),
       requested: (request) => {
+        rules()?.requested(request);
         for (const one of this.#checks?.ofGroups ?? []) one.requested(id, request);
       },
       responded: (request, response) => {
         watcher.responded?.(request, response);
+        rules()?.responded(request, response);
         for (const one of this.#checks?.ofGroups ?? []) one.responded(id, request, response);
         const news = assignmentNewsOf(request, response);
         if (news !== null) this.world.observeStep(news, this.#view.brokers[id]?.node ?? -1);
@@ -317,7 +329,8 @@ export class RealCluster implements ClusterBackend {
         watcher.responded?.(request, response);
         if (hasServerError(response)) report(request.api);
       },
-      served: (message) => {
+      served: (message, request) => {
+        watcher.served?.(message, request);
         if (startsWithServerError(message)) report(message.type.replace(".response", ""));
       },
     };
@@ -371,6 +384,7 @@ export class RealCluster implements ClusterBackend {
       ...program,
       bootsAt,
       topicSettings: (configs) => topicSettings(configs, version, segments) as typeof configs,
+      transactionVersion: version.startsWith("3.") ? 0 : this.config["transaction.version"],
       watcher: this.#withFailures(() => node, watched),
       logged: (line) => {
         if (FIRST_LINE_OF_ERRORS.test(line) || FIRST_LINE_OF_EXCEPTIONS.test(line))

@@ -1,5 +1,6 @@
 import { describe, expect, it } from "vitest";
 import type { RequestFrame } from "../model/protocol/frame.ts";
+import { Evaluations } from "./evaluations.ts";
 import { type GroupCoordinators, GroupWatcher } from "./group-watcher.ts";
 
 function group(coordinators: Partial<GroupCoordinators> = {}) {
@@ -11,7 +12,10 @@ function group(coordinators: Partial<GroupCoordinators> = {}) {
     hasResigned: () => false,
     topicId: () => "id",
   };
-  const watcher = new GroupWatcher({ ...sound, ...coordinators }, ({ check }) => found.push(check));
+  const watcher = new GroupWatcher(
+    { ...sound, ...coordinators },
+    new Evaluations(({ check }) => found.push(check)),
+  );
   /** Sends a request. The returned function responds with success, and returns the failed checks. */
   const send = (api: string, body: object) => {
     const request = { api, body: { groupId: "billing", memberId: "m", ...body } } as RequestFrame;

@@ -3,12 +3,11 @@
  * clients. Each successful response is compared with what the coordinator had already told the members
  * when the request arrived.
  */
-import { INVARIANTS } from "../checks/catalogue.ts";
-import type { Finding } from "../checks/finding.ts";
 import type { RequestFrame } from "../model/protocol/frame.ts";
 import { OFFSETS_TOPIC } from "../model/protocol/internal-topics.ts";
 import type { ApiName, RequestBody, ResponseBody } from "../protocol/apis.ts";
 import { ErrorCode } from "../protocol/errors.ts";
+import type { Evaluations } from "./evaluations.ts";
 import type { Coordinators } from "./offsets-watcher.ts";
 
 export const GROUP_CHECKS = [
@@ -80,9 +79,8 @@ type GroupRequest = Extract<RequestFrame, { api: (typeof APIS)[number] }>;
 type GroupResponse = ResponseBody[GroupRequest["api"]];
 
 export class GroupWatcher {
-  readonly evaluated = new Set<GroupCheck>();
   readonly #coordinators: GroupCoordinators;
-  readonly #report: (finding: Omit<Finding, "at">) => void;
+  readonly #evaluations: Evaluations;
   readonly #arrivals = new WeakMap<RequestFrame, Arrival>();
   readonly #terms = new Map<string, Term>();
   /** By member ID. */
@@ -90,9 +88,9 @@ export class GroupWatcher {
   /** The groups that have used the consumer protocol. Their classic members have separate generations. */
   readonly #consumerGroups = new Set<string>();
 
-  constructor(coordinators: GroupCoordinators, report: (finding: Omit<Finding, "at">) => void) {
+  constructor(coordinators: GroupCoordinators, evaluations: Evaluations) {
     this.#coordinators = coordinators;
-    this.#report = report;
+    this.#evaluations = evaluations;
   }
 
   /** A new process loads its groups again, even if the leader epoch stays the same. */
@@ -136,12 +134,8 @@ export class GroupWatcher {
     if (!isSuccess(response as GroupResponse)) return;
     const { group, home, term, hasResigned } = arrival;
     const judge: Judge = (check, problem) => {
-      this.evaluated.add(check);
-      if (problem === null) return;
-      const description = INVARIANTS[check]?.description ?? "";
-      const observed = `${group}: b${broker} ${problem}`;
       const place = { topic: OFFSETS_TOPIC, partition: home, brokers: [broker] };
-      this.#report({ check, description, observed, ...place });
+      this.#evaluations.add(check, problem && `${group}: b${broker} ${problem}`, place);
     };
     if (hasResigned !== null) {
       const isStale = hasResigned && this.#coordinators.hasResigned(broker, home) === true;

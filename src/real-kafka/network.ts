@@ -2,7 +2,12 @@
 import { addressOfNode, type JvmNetwork, tcpOf } from "../apps/jvm/index.ts";
 import type { ProcessContext, World } from "../sim/index.ts";
 import { CLIENT_PORT, CONTROLLER_PORT } from "./broker-settings.ts";
-import { acceptTraffic, type Message, openTraffic } from "./broker-traffic.ts";
+import {
+  acceptTraffic,
+  type Message,
+  openTraffic,
+  type TrafficListener,
+} from "./broker-traffic.ts";
 
 const KAFKA_PORTS = [CLIENT_PORT, CONTROLLER_PORT];
 const FIRST_PORT = 30_000;
@@ -20,7 +25,7 @@ export function kafkaNetwork(
   world: World,
   context: ProcessContext,
   heard?: (message: Message) => void,
-  served?: (message: Message) => void,
+  served?: TrafficListener,
 ): KafkaNetwork {
   const tcp = tcpOf(world, context);
   let nextPort = FIRST_PORT;

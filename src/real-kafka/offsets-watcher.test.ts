@@ -1,5 +1,7 @@
 import { describe, expect, it } from "vitest";
 import type { RequestFrame } from "../model/protocol/frame.ts";
+import { ErrorCode } from "../protocol/errors.ts";
+import { Evaluations } from "./evaluations.ts";
 import { type Coordinators, OffsetsWatcher } from "./offsets-watcher.ts";
 
 const TIMED_OUT = 7;
@@ -10,11 +12,11 @@ function group(coordinators: Partial<Coordinators> = {}) {
     homeOf: () => 0,
     epochOf: () => 1,
     committedBy: () => () => true,
+    leftOpenBy: () => () => true,
     mayHaveExpired: () => false,
   };
-  const watcher = new OffsetsWatcher({ ...sound, ...coordinators }, (one) =>
-    found.push(one.observed),
-  );
+  const evaluations = new Evaluations((one) => found.push(one.observed));
+  const watcher = new OffsetsWatcher({ ...sound, ...coordinators }, evaluations);
   /** Sends a request, and returns the function that responds to it. */
   const send = (api: string, body: object) => {
     const request = { api, body: { groupId: "billing", ...body } } as RequestFrame;
@@ -26,13 +28,14 @@ function group(coordinators: Partial<Coordinators> = {}) {
     topics: [{ name: "orders", partitions: [{ partitionIndex: 0, committedOffset, errorCode }] }],
   });
   const commit = (offset: number, api = "OffsetCommit") => {
-    const respond = send(api, topics(offset));
+    const producer = api === "TxnOffsetCommit" ? { producerId: 7 } : {};
+    const respond = send(api, { ...topics(offset), ...producer });
     return (errorCode = 0) => respond(topics(offset, errorCode));
   };
   const fetch = () => {
     const respond = send("OffsetFetch", { requireStable: true });
-    return (offset: number) => {
-      respond(topics(offset));
+    return (offset: number, errorCode = 0) => {
+      respond(topics(offset, errorCode));
       return found.splice(0).join();
     };
   };
@@ -43,11 +46,22 @@ function group(coordinators: Partial<Coordinators> = {}) {
 
 describe("a committed offset", () => {
   it("must not go back or vanish", () => {
-    const { watcher, fetch } = group();
+    const { fetch } = group();
     expect(fetch()(9)).toBe("");
     expect(fetch()(5)).toMatch(/returned offset 5 for orders-0, although 9 had been committed/);
     expect(fetch()(-1)).toMatch(/returned no offset/);
-    expect(watcher.evaluated).toBe(3);
+  });
+
+  it("is not stable while a transaction that changes it is open", () => {
+    const { commit, fetch } = group();
+    const early = fetch();
+    commit(12, "TxnOffsetCommit")();
+    expect(early(9)).toBe("");
+    expect(fetch()(-1, ErrorCode.UNSTABLE_OFFSET_COMMIT)).toBe("");
+    expect(fetch()(9)).toMatch(/as stable, although an open transaction has committed 12/);
+    const ended = group({ leftOpenBy: () => () => false });
+    ended.commit(12, "TxnOffsetCommit")();
+    expect(ended.fetch()(9)).toBe("");
   });
 
   it("binds only after it is acknowledged, and only later requests", () => {

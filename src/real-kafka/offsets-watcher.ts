@@ -1,17 +1,18 @@
 /**
  * CommittedOffsetsKept on real Kafka, from the requests and responses of the built-in clients: a
  * group never gets an offset below its last acknowledged commit, unless it committed that as well.
+ * OffsetsWaitForCommitMarker: it gets no stable offset while a transaction is about to change it.
  *
  * As in the model, this compares a coordinator with its own log. If the log loses a commit, the
  * replication invariants report that, and their waivers apply.
  */
-import { INVARIANTS } from "../checks/catalogue.ts";
-import type { Finding } from "../checks/finding.ts";
 import type { RequestFrame } from "../model/protocol/frame.ts";
 import { OFFSETS_TOPIC } from "../model/protocol/internal-topics.ts";
 import type { ApiName, RequestBody, ResponseBody } from "../protocol/apis.ts";
 
-export const OFFSETS_KEPT = "CommittedOffsetsKept";
+import type { Evaluations } from "./evaluations.ts";
+
+export const OFFSETS_CHECKS = ["CommittedOffsetsKept", "OffsetsWaitForCommitMarker"] as const;
 
 /** What the check needs to know about the brokers. */
 export interface Coordinators {
@@ -21,6 +22,8 @@ export interface Coordinators {
   epochOf(broker: number, home: number): number | null;
   /** Returns a test of whether a broker's log has what this broker has committed so far. */
   committedBy(broker: number, home: number): (other: number) => boolean;
+  /** Returns a test of whether a broker's log has the producer's last batch on this one, and no marker after it. */
+  leftOpenBy(broker: number, home: number, producerId: number): (other: number) => boolean;
   /** True if `offsets.retention.minutes` may have passed on a broker's clock. */
   mayHaveExpired(): boolean;
 }
@@ -32,6 +35,8 @@ interface Commit {
   /** Infinity if the commit may still take effect at any time. */
   acknowledgedAt: number;
   isInLogOf: (broker: number) => boolean;
+  /** For a commit in a transaction, once the coordinator has accepted it. */
+  pending?: { readonly since: number; readonly isOpenOn: (broker: number) => boolean };
 }
 
 interface Request {
@@ -42,10 +47,8 @@ interface Request {
 const NONE = 0;
 
 export class OffsetsWatcher {
-  /** How many fetched offsets were compared with a commit. */
-  evaluated = 0;
   readonly #coordinators: Coordinators;
-  readonly #report: (finding: Omit<Finding, "at">) => void;
+  readonly #evaluations: Evaluations;
   readonly #commits = new Map<string, Commit[]>();
   readonly #requests = new WeakMap<RequestFrame, Request>();
   /** Offsets are removed some time after the request, so these may vanish from then on. */
@@ -55,9 +58,9 @@ export class OffsetsWatcher {
   readonly #shared = new Set<string>();
   #clock = 0;
 
-  constructor(coordinators: Coordinators, report: (finding: Omit<Finding, "at">) => void) {
+  constructor(coordinators: Coordinators, evaluations: Evaluations) {
     this.#coordinators = coordinators;
-    this.#report = report;
+    this.#evaluations = evaluations;
   }
 
   requested(broker: number, request: RequestFrame): void {
@@ -95,8 +98,8 @@ export class OffsetsWatcher {
   responded(broker: number, request: RequestFrame, response: ResponseBody[ApiName]): void {
     const sent = this.#requests.get(request);
     if (sent === undefined) return;
-    if (request.api === "OffsetCommit") {
-      this.#committed(broker, sent, request.body.groupId, response as ResponseBody["OffsetCommit"]);
+    if (request.api === "OffsetCommit" || request.api === "TxnOffsetCommit") {
+      this.#committed(broker, sent, request.body, response as ResponseBody[typeof request.api]);
     } else if (request.api === "OffsetFetch") {
       this.#fetched(broker, sent, request.body, response as ResponseBody["OffsetFetch"]);
     }
@@ -105,18 +108,26 @@ export class OffsetsWatcher {
   #committed(
     broker: number,
     sent: Request,
-    group: string,
-    { topics }: ResponseBody["OffsetCommit"],
+    request: RequestBody["OffsetCommit" | "TxnOffsetCommit"],
+    { topics }: ResponseBody["OffsetCommit" | "TxnOffsetCommit"],
   ): void {
-    const isInLogOf = this.#coordinators.committedBy(broker, this.#coordinators.homeOf(group));
-    const acknowledgedAt = ++this.#clock;
+    const { groupId: group } = request;
+    const home = this.#coordinators.homeOf(group);
+    const now = ++this.#clock;
+    const accepted: Partial<Commit> =
+      "producerId" in request
+        ? {
+            pending: {
+              since: now,
+              isOpenOn: this.#coordinators.leftOpenBy(broker, home, request.producerId),
+            },
+          }
+        : { acknowledgedAt: now, isInLogOf: this.#coordinators.committedBy(broker, home) };
     for (const { name, partitions } of topics) {
       for (const { partitionIndex, errorCode } of partitions) {
         const commits = this.#commitsOf(group, name, partitionIndex);
         const commit = commits.findLast(({ sentAt }) => sentAt === sent.at);
-        if (commit !== undefined && errorCode === NONE) {
-          Object.assign(commit, { acknowledgedAt, isInLogOf });
-        }
+        if (commit !== undefined && errorCode === NONE) Object.assign(commit, accepted);
       }
     }
   }
@@ -133,27 +144,31 @@ export class OffsetsWatcher {
     // Without requireStable, a new coordinator responds as of its high watermark, which may lag.
     if (!isCurrent || !requireStable || response.errorCode !== NONE) return;
     if (this.#shared.has(group)) return;
+    const place = { topic: OFFSETS_TOPIC, partition: home, brokers: [broker] };
     for (const { name: topic, partitions } of response.topics) {
       for (const { partitionIndex, committedOffset: offset, errorCode } of partitions) {
         const commits = this.#commitsOf(group, topic, partitionIndex);
+        const got = offset < 0 ? "no offset" : `offset ${offset}`;
+        const returned = `${group}: broker ${broker} returned ${got} for ${topic}-${partitionIndex}`;
+        const open = commits.findLast(
+          ({ pending }) => pending !== undefined && pending.since < sent.at,
+        );
+        if (open?.pending?.isOpenOn(broker) && !this.#mayBeRemoved(group, topic)) {
+          const problem = `${returned} as stable, although an open transaction has committed ${open.offset}`;
+          this.#evaluations.add(
+            "OffsetsWaitForCommitMarker",
+            errorCode === NONE ? problem : null,
+            place,
+          );
+        }
         const last = commits.findLast(({ acknowledgedAt }) => acknowledgedAt < sent.at);
         if (errorCode !== NONE || last === undefined || !last.isInLogOf(broker)) continue;
         if (offset < 0 && this.#mayBeRemoved(group, topic)) continue;
-        this.evaluated++;
         const mayBeNewer = (one: Commit) =>
           one.offset === offset && one.acknowledgedAt > last.sentAt;
-        if (offset >= last.offset || commits.some(mayBeNewer)) continue;
-        const got = offset < 0 ? "no offset" : `offset ${offset}`;
-        this.#report({
-          check: OFFSETS_KEPT,
-          description: INVARIANTS[OFFSETS_KEPT]?.description ?? "",
-          observed:
-            `${group}: broker ${broker} returned ${got} for ${topic}-${partitionIndex}, ` +
-            `although ${last.offset} had been committed`,
-          topic: OFFSETS_TOPIC,
-          partition: home,
-          brokers: [broker],
-        });
+        const isKept = offset >= last.offset || commits.some(mayBeNewer);
+        const problem = `${returned}, although ${last.offset} had been committed`;
+        this.#evaluations.add("CommittedOffsetsKept", isKept ? null : problem, place);
       }
     }
   }

@@ -24,6 +24,24 @@ export interface ReplicaState {
   readonly logEndOffset: number;
   /** The base offset of the active segment. */
   readonly activeSegment: number;
+  readonly recoveryPoint: number;
+}
+
+/** What a Partition must respect when it leads. A ReplicaState always follows in the same turn. */
+export interface ReplicaLimits {
+  readonly kind: "limits";
+  readonly name: string;
+  readonly followers: readonly number[];
+  /** True while an ISR change of this or another partition of the broker is pending. */
+  readonly isIsrPending: boolean;
+  /** The follower that this partition's pending change adds, or -1. */
+  readonly joining: number;
+  readonly minInsyncReplicas: number;
+  readonly maxLagMs: number;
+  /** True if `cleanup.policy` includes `delete`. */
+  readonly deletes: boolean;
+  readonly retentionMs: number;
+  readonly retentionBytes: number;
 }
 
 /** A KRaft controller. Each number is -1 if there is none. */
@@ -49,6 +67,7 @@ export interface Transaction
   > {
   readonly state: TransactionChanged["to"];
   readonly updateTimestamp: number;
+  readonly timeoutMs: number;
 }
 
 /** One partition of `__transaction_state` in its coordinator's memory. */
@@ -70,6 +89,7 @@ export interface DerivedState extends Pick<LogInspected, "logEndOffset" | "epoch
 export type Report =
   | CoordinatorState
   | DerivedState
+  | ReplicaLimits
   | ReplicaState
   | VoterState
   /** The probe has found the Kafka server in the process. */
@@ -106,6 +126,8 @@ export function readReport(line: string): Report {
   switch (kind) {
     case "replica":
       return replicaOf(words);
+    case "limits":
+      return limitsOf(words);
     case "derived":
       return derivedOf(words);
     case "voter":
@@ -149,6 +171,23 @@ function replicaOf(words: readonly string[]): ReplicaState {
     highWatermark: Number(words[8]),
     logEndOffset: Number(words[9]),
     activeSegment: Number(words[10]),
+    recoveryPoint: Number(words[11]),
+  };
+}
+
+function limitsOf(words: readonly string[]): ReplicaLimits {
+  const [name = "", followers = "", isPending, joining, minIsr, maxLag, deletes, ms, bytes] = words;
+  return {
+    kind: "limits",
+    name,
+    followers: followers.match(/\d+/g)?.map(Number) ?? [],
+    isIsrPending: isPending === "true",
+    joining: Number(joining),
+    minInsyncReplicas: Number(minIsr),
+    maxLagMs: Number(maxLag),
+    deletes: deletes === "true",
+    retentionMs: Number(ms),
+    retentionBytes: Number(bytes),
   };
 }
 
@@ -198,7 +237,8 @@ function coordinatorOf(line: string): CoordinatorState {
 }
 
 function transactionOf(text: string): Transaction {
-  const [state, producerId, producerEpoch, started, updated, names = "", ...id] = text.split(" ");
+  const [state, producerId, producerEpoch, started, updated, timeout, names = "", ...id] =
+    text.split(" ");
   const topics = new Map<string, number[]>();
   for (const { topic, partition } of names.split(",").filter(Boolean).map(partitionNamed)) {
     topics.set(topic, [...(topics.get(topic) ?? []), partition]);
@@ -210,6 +250,7 @@ function transactionOf(text: string): Transaction {
     producerEpoch: Number(producerEpoch),
     startTimestamp: Number(started),
     updateTimestamp: Number(updated),
+    timeoutMs: Number(timeout),
     topics: [...topics].map(([name, partitions]) => ({ name, partitions })),
   };
 }

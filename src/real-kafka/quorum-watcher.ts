@@ -243,8 +243,10 @@ export class QuorumWatcher {
       return leader.log[i]?.prefixHash === prefixHash;
     });
     const batches = leader.log.slice(agreed + 1).filter(({ baseOffset }) => baseOffset < end);
-    if (batches.length === 0) return;
-    committed.splice(agreed + 1, Number.POSITIVE_INFINITY, ...batches);
+    // A high watermark that ends in an earlier epoch is a violation even if it commits nothing new.
+    const last = leader.log.findLast(({ baseOffset }) => baseOffset < end);
+    if (batches.length === 0 && (last?.epoch ?? epoch) === epoch) return;
+    if (batches.length > 0) committed.splice(agreed + 1, Number.POSITIVE_INFINITY, ...batches);
     this.#hooks.before();
     this.#state(leader, {
       kind: "MetadataCommitted",

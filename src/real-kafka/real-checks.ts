@@ -2,17 +2,23 @@
 import { REPLICA_FILES_INTACT } from "../checks/catalogue.ts";
 import type { Finding } from "../checks/finding.ts";
 import type { KafkaShadow } from "../checks/invariants/kafka-shadow.ts";
+import { markerAfter } from "../checks/invariants/transactions.ts";
 import type { FaultObservation } from "../faults/observations.ts";
+import type { BrokerConfig } from "../model/kafka/config.ts";
 import type { KafkaObservation } from "../model/kafka/observations.ts";
 import { javaHash, OFFSETS_TOPIC } from "../model/protocol/internal-topics.ts";
 import type { ClusterView, PartitionView } from "../observe/state/cluster-view.ts";
 import type { Scenario } from "../scenario/scenario.ts";
-import { SECOND, type World } from "../sim/index.ts";
+import { SECOND, type SimNode, type World } from "../sim/index.ts";
+import { BrokerRules } from "./broker-rules.ts";
 import type { BrokerWatcher } from "./broker-watcher.ts";
 import { DiskDamage } from "./disk-damage.ts";
+import { Evaluations } from "./evaluations.ts";
 import { FailureWatcher } from "./failure-watcher.ts";
+import { FETCHES_FENCED } from "./fetch-rules.ts";
 import { GROUP_CHECKS, type GroupCoordinators, GroupWatcher } from "./group-watcher.ts";
-import { type Coordinators, OFFSETS_KEPT, OffsetsWatcher } from "./offsets-watcher.ts";
+import { LEADER_CHECKS } from "./leader-rules.ts";
+import { type Coordinators, OFFSETS_CHECKS, OffsetsWatcher } from "./offsets-watcher.ts";
 import { awaitOpenTransactions } from "./open-transactions.ts";
 import { verifyFiles } from "./replica-files.ts";
 import { watchResignations } from "./resignations.ts";
@@ -28,6 +34,7 @@ interface Parts {
   readonly shadow: KafkaShadow;
   readonly brokers: BrokerWatcher;
   readonly offsetsRetentionMinutes: number;
+  readonly configOf: (broker: number) => BrokerConfig;
   readonly report: (finding: Finding) => void;
 }
 
@@ -40,6 +47,10 @@ export class RealChecks {
   readonly ofGroups: readonly [OffsetsWatcher, GroupWatcher];
   readonly #parts: Parts;
   readonly #damage: DiskDamage;
+  readonly #evaluations: Evaluations;
+  /** By broker, for its last process. */
+  readonly #rules = new Map<number, BrokerRules>();
+  #hasClockFault = false;
   /** Why no file was verified, or null if some were. */
   #filesSkipped: string | null = "the trial ended early";
 
@@ -53,25 +64,57 @@ export class RealChecks {
     });
     const coordinators = coordinatorsOf(parts);
     const reportNow = (finding: Omit<Finding, "at">) => report({ ...finding, at: world.now });
-    const groups = new GroupWatcher(coordinators, reportNow);
-    world.observers.on<BrokerStarting>("BrokerStarting", ({ broker }) => groups.started(broker));
-    this.ofGroups = [new OffsetsWatcher(coordinators, reportNow), groups];
+    this.#evaluations = new Evaluations(reportNow);
+    const groups = new GroupWatcher(coordinators, this.#evaluations);
+    this.ofGroups = [new OffsetsWatcher(coordinators, this.#evaluations), groups];
+    world.observers.on<BrokerStarting>("BrokerStarting", ({ broker }, node) => {
+      groups.started(broker);
+      this.#started(broker, world.node(node));
+    });
+    world.observers.on("NodeStopping", (_, node) => {
+      for (const [id, { time }] of this.#rules) if (parts.shadow.nodes.get(id) === node) time.end();
+    });
+    world.observers.on<FaultObservation>("FaultStarted", ({ fault }) => {
+      if (!fault.kind.startsWith("clock-")) return;
+      this.#hasClockFault = true;
+      for (const { time } of this.#rules.values()) time.end();
+    });
+  }
+
+  /** Undefined until the broker has started. */
+  rulesOf(broker: number): BrokerRules | undefined {
+    return this.#rules.get(broker);
+  }
+
+  #started(id: number, node: SimNode): void {
+    const { world, shadow, brokers, scenario, configOf } = this.#parts;
+    const rules = new BrokerRules({
+      ...{ id, node, world, shadow, ...brokers.sourcesOf(id) },
+      evaluations: this.#evaluations,
+      checkIntervalMs: configOf(id)["transaction.abort.timed.out.transaction.cleanup.interval.ms"],
+      mayBeCompacted: (topic) => mayBeCompacted(scenario, topic),
+    });
+    if (this.#hasClockFault) rules.time.end();
+    this.#rules.set(id, rules);
   }
 
   /** The reason why each check was skipped, or null if it was evaluated. */
   get coverage(): [string, string | null][] {
-    const noFetch = "no built-in consumer fetched an offset that its group had committed";
+    const noFetch = "no built-in consumer fetched such an offset";
     const noRequest = "no request of a built-in consumer exercised it";
-    const [offsets, groups] = this.ofGroups;
+    const unless =
+      (reason: string) =>
+      (check: string): [string, string | null] => [
+        check,
+        this.#evaluations.evaluated.has(check) ? null : reason,
+      ];
     return [
       ...MODEL_ONLY,
       ...(this.#parts.brokers.seesTransactions ? [] : WITHOUT_REPLICATED_TRANSACTIONS),
-      ...GROUP_CHECKS.map((check): [string, string | null] => [
-        check,
-        groups.evaluated.has(check) ? null : noRequest,
-      ]),
+      ...GROUP_CHECKS.map(unless(noRequest)),
+      ...[...LEADER_CHECKS, FETCHES_FENCED].map(unless("no leader was in such a situation")),
       [REPLICA_FILES_INTACT.name, this.#filesSkipped],
-      [OFFSETS_KEPT, offsets.evaluated > 0 ? null : noFetch],
+      ...OFFSETS_CHECKS.map(unless(noFetch)),
     ];
   }
 
@@ -140,6 +183,15 @@ function coordinatorsOf({
       const { log, highWatermark } = replicaOf(broker, home);
       const batch = log.batchAt(highWatermark - 1);
       return (other) => batch !== null && replicaOf(other, home).log.has(batch);
+    },
+    leftOpenBy(broker, home, producerId) {
+      const batch = replicaOf(broker, home).log.batches.findLast(
+        (one) => one.producerId === producerId,
+      );
+      return (other) => {
+        const { log } = replicaOf(other, home);
+        return batch?.isControl === false && log.has(batch) && markerAfter(log, batch) === null;
+      };
     },
     // Half of the retention leaves room for clocks that run fast.
     mayHaveExpired: () =>

@@ -45,6 +45,7 @@ export class RealDisk extends Disk implements DiskOfJvm {
   #context: ProcessContext | null = null;
   #reported = HEALTHY;
   #syncs = 0;
+  #hasLied = false;
   /** Called when the disk reports a file as synced up to `length`. */
   onSynced: (inode: number, length: number) => void = () => {};
 
@@ -71,9 +72,16 @@ export class RealDisk extends Disk implements DiskOfJvm {
     return this.#syncs > 0;
   }
 
+  /** True if the process has not waited for a sync of the whole file. False if that is unknown. */
+  isUnsynced(path: string): boolean {
+    const { ino, size } = statSync(path);
+    return !this.#hasLied && (this.#safe.get(ino) ?? 0) < size;
+  }
+
   sync(inode: number, length: number, done: () => void): void {
     const context = this.#context as ProcessContext;
     const { lying } = this;
+    this.#hasLied ||= lying;
     this.#syncs++;
     context.after(this.syncDelay(context.kernel.now), () => {
       this.#syncs--;

@@ -8,7 +8,7 @@ import type { JvmNetwork } from "../apps/jvm/index.ts";
 import { KAFKA_SERVICE } from "../model/protocol/service.ts";
 import type { Micros, Process, ProcessContext, World } from "../sim/index.ts";
 import { CLIENT_PORT } from "./broker-settings.ts";
-import type { Message } from "./broker-traffic.ts";
+import type { Message, TrafficListener } from "./broker-traffic.ts";
 import { ClientConnection, type Listener, type ResponseListener } from "./client-connection.ts";
 import { type Installation, kafkaJvm } from "./kafka-jvm.ts";
 import { kafkaNetwork } from "./network.ts";
@@ -33,7 +33,7 @@ export interface Watcher {
   /** The broker has received a request from one of the built-in clients. */
   readonly requested?: Listener["requested"];
   /** The process has received a request from another process, or responded to one. */
-  readonly served?: (message: Message) => void;
+  readonly served?: TrafficListener;
   /** The broker has responded to one of the built-in clients. */
   readonly responded?: ResponseListener;
   /** The process has sent a request to another node or received a response. */
@@ -55,6 +55,7 @@ export interface MachineSpec {
   readonly properties: () => string;
   /** Translates a new topic's settings for this broker. */
   readonly topicSettings: Listener["topicSettings"];
+  readonly transactionVersion: Listener["transactionVersion"];
   readonly watcher: Watcher;
   /** The process has printed a line. */
   readonly logged: (line: string) => void;
@@ -75,7 +76,7 @@ export class RealMachine {
 
   launch(context: ProcessContext): Process {
     const { world, folder, installation, prepare, properties, watcher } = this.#spec;
-    const { main, topicSettings, logged, reported, exited } = this.#spec;
+    const { main, logged, reported, exited } = this.#spec;
     if (!existsSync(join(folder, "disk", "server.properties"))) {
       mkdirSync(join(folder, "disk"), { recursive: true });
       prepare();
@@ -88,7 +89,7 @@ export class RealMachine {
       folder,
       delay: Math.max(0, this.#spec.bootsAt - world.now),
       words: [...main.toSpliced(-1, 0, PROBE_MAIN), "./server.properties"],
-      network: networkOf(world, context, watcher, topicSettings),
+      network: networkOf(world, context, this.#spec),
       printed: logged,
       observed: (text) => {
         for (const line of text.split("\n")) {
@@ -111,10 +112,10 @@ export class RealMachine {
 function networkOf(
   world: World,
   context: ProcessContext,
-  { requested = () => {}, responded = () => {}, heard, served, listening }: Watcher,
-  topicSettings: Listener["topicSettings"],
+  { watcher, topicSettings, transactionVersion }: MachineSpec,
 ): JvmNetwork {
-  const listener: Listener = { requested, responded, topicSettings };
+  const { requested = () => {}, responded = () => {}, heard, served, listening } = watcher;
+  const listener: Listener = { requested, responded, topicSettings, transactionVersion };
   const network = kafkaNetwork(world, context, heard, served);
   return {
     connect: network.connect,

@@ -20,8 +20,8 @@ function drop({ leaders, applied = 5, batches = [] }) {
   for (const leader of leaders) listeners[0](partition, { state: { leader } });
   for (const line of [
     `applied ${applied} 1`,
-    "transactions 0 4 false\tOngoing 7 2 100 100 orders-0, t1",
-    "transactions 0 4 false\tPrepareCommit 7 3 100 200  t1",
+    "transactions 0 4 false\tOngoing 7 2 100 100 60000 orders-0, t1",
+    "transactions 0 4 false\tPrepareCommit 7 3 100 200 60000  t1",
   ]) {
     markers.reported(1, readReport(line));
   }

@@ -13,6 +13,7 @@ export class TransactionWatcher {
   readonly #observe: (observation: TransactionObservation) => void;
   /** The last state of each transactional id that the coordinator has loaded or written. */
   readonly #logged = new Map<string, Transaction>();
+  readonly #current = new Set<string>();
   readonly #terms = new Set<string>();
   /** A new process loads the partitions of its previous incarnation, which it may never get to serve. */
   readonly #early: CoordinatorState[] = [];
@@ -25,11 +26,25 @@ export class TransactionWatcher {
   /** Called when the broker starts to lead a partition of `__transaction_state` as a registered broker. */
   leads(home: number, leaderEpoch: number): void {
     this.#terms.add(`${home}/${leaderEpoch}`);
-    for (const state of this.#early.splice(0)) this.reported(state);
+    // The reports of earlier terms are obsolete.
+    const early = this.#early
+      .splice(0)
+      .filter((one) => one.home !== home || one.coordinatorEpoch >= leaderEpoch);
+    for (const state of early) this.reported(state);
+  }
+
+  /** True if the last state of this id has been emitted. */
+  isCurrent(transactionalId: string): boolean {
+    return this.#current.has(transactionalId);
   }
 
   reported(state: CoordinatorState): void {
-    if (this.#terms.has(`${state.home}/${state.coordinatorEpoch}`)) this.#report(state);
+    const isLeader = this.#terms.has(`${state.home}/${state.coordinatorEpoch}`);
+    for (const { transactionalId } of state.transactions) {
+      if (isLeader) this.#current.add(transactionalId);
+      else this.#current.delete(transactionalId);
+    }
+    if (isLeader) this.#report(state);
     else this.#early.push(state);
   }
 
@@ -42,13 +57,13 @@ export class TransactionWatcher {
       this.#observe({ kind: "TransactionsLoaded", ...load });
     }
     for (const transaction of transactions) {
-      const { state: to, updateTimestamp: _, ...rest } = transaction;
+      const { state: to, updateTimestamp: _, timeoutMs: __, ...rest } = transaction;
       const before = this.#logged.get(rest.transactionalId);
       if (!isLoaded && before !== undefined && !isWritten(before, transaction)) continue;
       this.#logged.set(rest.transactionalId, transaction);
       if (isLoaded) continue;
       const change = { broker, home, coordinatorEpoch, from: before?.state ?? "Empty", to };
-      this.#observe({ kind: "TransactionChanged", ...change, ...rest });
+      this.#observe({ kind: "TransactionChanged", ...change, ...rest, mayLackPartitions: true });
     }
   }
 }

@@ -11,10 +11,10 @@ test("every invariant that real Kafka skips exists and has one reason", () => {
 
 test("the reason is reported unless the invariant was evaluated after all", () => {
   const recorder = new CoverageRecorder();
-  recorder.evaluated("TransactionsFenced");
+  recorder.evaluated("CoordinatorLoadsWholeLog");
   for (const [check, reason] of MODEL_ONLY) recorder.add(check, reason);
   const { evaluated, skipped } = recorder.coverage(NO_EXPOSURE);
-  expect(evaluated).toEqual(["TransactionsFenced"]);
+  expect(evaluated).toEqual(["CoordinatorLoadsWholeLog"]);
   const reason = "only the model reports each protocol step";
-  expect(skipped).toContainEqual({ check: "RecoveryPointSynced", reason });
+  expect(skipped).toContainEqual({ check: "HighWatermarkFollowsIsr", reason });
 });

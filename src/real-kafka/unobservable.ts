@@ -4,6 +4,8 @@ import { CONSUMER_STEPS } from "../checks/invariants/steps/consumer.ts";
 import { FOLLOWER_STEPS } from "../checks/invariants/steps/follower.ts";
 import { STEP_RULES } from "../checks/invariants/steps/index.ts";
 import { LOG_STATE } from "../checks/invariants/steps/log-state.ts";
+import { FETCHES_FENCED } from "./fetch-rules.ts";
+import { LEADER_CHECKS } from "./leader-rules.ts";
 
 /** Invariants that would run on real Kafka, but on data that cannot show a violation or is incomplete. */
 export const UNOBSERVABLE: ReadonlyMap<string, string> = new Map([
@@ -25,7 +27,9 @@ const OBSERVED_STEPS = [
   ),
   ...["IsrChangesAuthorized", "BrokersUseCommittedState", "ProducerIdsUnique"],
   ...["QuorumElectionsValid", "MetadataFollowsLeader", "GroupRequestsFenced"],
-  ...["OnlyActiveBrokersChosen", "FencedLeadersReplaced"],
+  ...["OnlyActiveBrokersChosen", "FencedLeadersReplaced", "RecoveryPointSynced"],
+  ...["RetentionAsConfigured", "TransactionsFenced", "OverdueTransactionsAborted"],
+  ...[...LEADER_CHECKS, FETCHES_FENCED, "OffsetsWaitForCommitMarker"],
 ];
 
 type Skipped = readonly [check: string, reason: string][];

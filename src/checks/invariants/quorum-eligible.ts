@@ -4,16 +4,20 @@
  * Nothing is committed while the ISR is below `min.insync.replicas`. A replica that leaves the ISR
  * then has all committed records, and may be elected unless it loses data.
  */
-import type { KafkaObservation, LogLoaded } from "../../model/kafka/observations.ts";
+import type {
+  KafkaObservation,
+  LogDirectoryFailed,
+  LogLoaded,
+} from "../../model/kafka/observations.ts";
 import type { Micros, NodeObservation } from "../../sim/index.ts";
 import type { CheckContext, Invariants } from "./invariant.ts";
-import type { PartitionShadow, PartitionState } from "./partition-shadow.ts";
+import { beginsTopic, type PartitionShadow, type PartitionState } from "./partition-shadow.ts";
 
 export const ELIGIBLE: Invariants = {
   guarantees: {
     EligibleReplicasApart: {
       description:
-        "Eligible leader replicas are outside the ISR, and there are none while the ISR is large enough.",
+        "A replica that leaves an ISR below min.insync.replicas becomes an eligible leader replica. These are outside the ISR, and there are none while it is large enough.",
       source: "KIP-966, [ELR-3]",
       promisedWhen: "`eligible.leader.replicas.enable`",
       clauses: [],
@@ -36,6 +40,7 @@ export const ELIGIBLE: Invariants = {
   watch(context) {
     watchEligible(context);
     watchUncleanRestarts(context);
+    watchDepartures(context);
   },
 };
 
@@ -66,6 +71,50 @@ function watchUncleanRestarts({ kafka, facts, observers, check }: CheckContext):
         const observed = `broker ${id} registered after an unclean shutdown, and is still eligible to lead ${partition.name}`;
         rule.fail(at, observed, { partition, brokers: [id] });
       }
+    }
+  });
+}
+
+/** Without an eligible replica, the controller may later elect one that lacks committed records. */
+function watchDepartures({ kafka, facts, observers, check }: CheckContext): void {
+  const rule = check("EligibleReplicasApart");
+  let isEnabled = false;
+  /** Brokers that may have lost data. One that has registered again is removed when it is unfenced. */
+  const suspects = new Map<number, "started" | "registered" | "disk failed">();
+  observers.on<BrokerStarting>(
+    "BrokerStarting",
+    ({ broker }) => void suspects.set(broker, "started"),
+  );
+  observers.on<LogDirectoryFailed>("LogDirectoryFailed", ({ broker }) => {
+    suspects.set(broker, "disk failed");
+  });
+  kafka.view.quorum.onCommitted(({ records }) => {
+    for (const record of records) {
+      if (record.type === "FeatureLevel" && record.name === "eligible.leader.replicas.version") {
+        isEnabled = record.featureLevel > 0;
+      } else if (record.type === "RegisterBroker" && suspects.get(record.brokerId) === "started") {
+        suspects.set(record.brokerId, "registered");
+      } else if (record.type === "BrokerRegistrationChange" && record.fenced === false) {
+        if (suspects.get(record.brokerId) === "registered") suspects.delete(record.brokerId);
+      }
+    }
+  });
+  kafka.onStateWritten((partition, write) => {
+    const { state, previous, at } = write;
+    const { isr, leader, eligible = [] } = state;
+    const topic = facts.topics.find(({ name }) => name === partition.topic);
+    // The model writes no record for this feature.
+    isEnabled ||= eligible.length > 0;
+    if (!isEnabled || topic === undefined || previous === null || beginsTopic(write)) return;
+    const replicas = partition.assigned ?? [];
+    const isUnclean = leader >= 0 && !previous.isr.includes(leader);
+    if (isUnclean || isr.length >= Math.min(topic.minInsyncReplicas, replicas.length)) return;
+    for (const id of previous.isr) {
+      if (isr.includes(id) || suspects.has(id) || !replicas.includes(id)) continue;
+      rule.evaluated++;
+      if (eligible.includes(id)) continue;
+      const observed = `broker ${id} left the ISR of ${partition.name}, which is now [${isr.join(", ")}], without becoming an eligible leader replica`;
+      rule.fail(at, observed, { partition, brokers: [id] });
     }
   });
 }

@@ -17,7 +17,7 @@ export const GROUP_COORDINATOR_STEPS: Invariants = {
       "[GRP-40], [GRP-45], [GRP-50], [TXN-67], KIP-447",
     ),
     OffsetsWaitForCommitMarker: stepRule(
-      "An offset that was committed in a transaction takes effect only after the transaction's commit marker.",
+      "An offset that was committed in a transaction takes effect only after the commit marker, and the partition has no stable offset until then.",
       "[TXN-25], [TXN-62]",
     ),
   },

@@ -61,7 +61,9 @@ function isResponseAllowed(step: TransactionRequestStep, known: Known): boolean 
 function transitionProblem(known: Known, next: TransactionChanged): string | null {
   const isDecision = next.to === "PrepareCommit" || next.to === "PrepareAbort";
   if (known.state !== "Ongoing" || !(isDecision || next.to === "Ongoing")) return null;
-  if (!containsAll(next.topics, known.topics)) return "and dropped partitions of the transaction";
+  const isComplete =
+    (isDecision && next.mayLackPartitions) || containsAll(next.topics, known.topics);
+  if (!isComplete) return "and dropped partitions of the transaction";
   if (!isDecision) return null;
   if (next.producerEpoch > known.producerEpoch + 1) return "and bumped its epoch more than once";
   const committed = next.to === "PrepareCommit";
@@ -79,7 +81,8 @@ function watchCoordinators({ observers, check }: CheckContext): void {
   const rule = check("TransactionsFenced");
   /** By broker and transactional id. */
   const transactions = new Map<string, Known>();
-  let isModel = false;
+  /** The ids whose requests are visible. On real Kafka, those of applications are not. */
+  const watched = new Set<string>();
   observers.on<TransactionsLoaded>("TransactionsLoaded", (o) => {
     for (const logged of o.transactions) {
       transactions.set(`${o.broker} ${logged.transactionalId}`, {
@@ -103,7 +106,8 @@ function watchCoordinators({ observers, check }: CheckContext): void {
       previous,
       endRequests: [],
     });
-    if (!isModel || known === undefined || known.producerId !== producerId) return;
+    if (!watched.has(transactionalId) || known === undefined || known.producerId !== producerId)
+      return;
     const problem = transitionProblem(known, o);
     evaluate(
       rule,
@@ -114,7 +118,7 @@ function watchCoordinators({ observers, check }: CheckContext): void {
     );
   });
   observers.onStep<TransactionRequestStep>("TransactionRequestStep", (step, _node, at) => {
-    isModel = true;
+    watched.add(step.transactionalId);
     const known = transactions.get(`${step.broker} ${step.transactionalId}`);
     if (step.step === "end requested") known?.endRequests.push(step);
     else if (known !== undefined && isResponseAllowed(step, known)) evaluate(rule, at, null);
@@ -137,7 +141,7 @@ function watchPartitions({ observers, kafka, check }: CheckContext): void {
   const rule = replicaRule(kafka, check("TransactionsFenced"));
   observers.on<LogAppended>("LogAppended", (o, _node, at) => {
     const { batch } = o;
-    if (!o.asLeader || !batch.isTransactional || o.cachedEpoch === undefined) return;
+    if (!o.asLeader || !batch.isTransactional) return;
     const { log, logStartOffset } = replicaOf(kafka, o);
     const { batches } = log;
     for (let i = batches.length - 2; i >= Math.max(0, batches.length - SEARCHED_BATCHES); i--) {

@@ -21,7 +21,7 @@ final class KafkaServer extends Probe.Server {
   KafkaServer() throws ReflectiveOperationException {
     // ../../failure-watcher.ts recognizes this logger.
     Probe.load("org.apache.kafka.server.util.KafkaScheduler");
-    Probe.initialize(AppliedMetadata.class, Cleaner.class, LogState.class, NewKeys.class, Replica.class,
+    Probe.initialize(AppliedMetadata.class, Cleaner.class, Limits.class, LogState.class, NewKeys.class, Replica.class,
         Replica.Offsets.class, Replicas.class, Tables.class, Transactions.class, Transactions.Loaded.class,
         Uncaught.class, Voter.class, Worker.class, ZooKeeperController.class);
   }

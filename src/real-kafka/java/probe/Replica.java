@@ -17,13 +17,15 @@ final class Replica extends Watch {
       HIGH_WATERMARK = new FieldPath("highWatermarkMetadata.messageOffset"),
       END = new FieldPath("localLog.nextOffsetMetadata.messageOffset"),
       ACTIVE_SEGMENT = new FieldPath("localLog.nextOffsetMetadata.segmentBaseOffset"),
-      IS_COMPACTED = new FieldPath("localLog.config.compact"), SEGMENTS = new FieldPath("localLog.segments.segments");
+      IS_COMPACTED = new FieldPath("localLog.config.compact"), SEGMENTS = new FieldPath("localLog.segments.segments"),
+      RECOVERY_POINT = new FieldPath("localLog.recoveryPoint");
   private static final long NO_ROLE = -2;
 
   final Object partition;
   private final String name;
   private final Offsets offsets = new Offsets();
   private final LogState derived;
+  private final Limits limits;
   private Object log, firstSegment, committed;
   private int isrUpdates;
   /** The start of each line. */
@@ -32,6 +34,7 @@ final class Replica extends Watch {
   Replica(Object partition) {
     this.partition = partition;
     name = object(partition, NAME).toString();
+    add(limits = new Limits(partition, name, offsets));
     add(offsets);
     add(derived = new LogState(name));
   }
@@ -41,6 +44,7 @@ final class Replica extends Watch {
     log = object(partition, LOG);
     offsets.invalidate();
     derived.restart(log);
+    limits.restart(log);
     if (log == null) {
       if (before != null) Probe.line("stopped").append(name);
       return;
@@ -82,7 +86,8 @@ final class Replica extends Watch {
     @Override protected void read() {
       if (log == null) return;
       Probe.line("replica").append(role).append(number(log, START, 0)).append(' ').append(number(log, HIGH_WATERMARK, 0))
-          .append(' ').append(number(log, END, 0)).append(' ').append(number(log, ACTIVE_SEGMENT, 0));
+          .append(' ').append(number(log, END, 0)).append(' ').append(number(log, ACTIVE_SEGMENT, 0))
+          .append(' ').append(number(log, RECOVERY_POINT, 0));
     }
   }
 }

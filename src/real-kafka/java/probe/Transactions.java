@@ -14,7 +14,7 @@ final class Transactions extends Watch {
       PRODUCER_ID = new FieldPath("producerId"), PRODUCER_EPOCH = new FieldPath("producerEpoch"),
       STATE = new FieldPath("state"), STATE_NAME = new FieldPath("stateName?"),
       STARTED = new FieldPath("txnStartTimestamp"), UPDATED = new FieldPath("txnLastUpdateTimestamp"),
-      PARTITIONS = new FieldPath("topicPartitions");
+      TIMEOUT = new FieldPath("txnTimeoutMs"), PARTITIONS = new FieldPath("topicPartitions");
 
   private final Object broker;
   private final List<Loaded> loaded = new ArrayList<>();
@@ -66,7 +66,8 @@ final class Transactions extends Watch {
       Object state = object(transaction, STATE), name = object(state, STATE_NAME);
       StringBuilder text = new StringBuilder().append(name == null ? state : name).append(' ')
           .append(number(transaction, PRODUCER_ID, 0)).append(' ').append(number(transaction, PRODUCER_EPOCH, 0)).append(' ')
-          .append(number(transaction, STARTED, 0)).append(' ').append(number(transaction, UPDATED, 0)).append(' ');
+          .append(number(transaction, STARTED, 0)).append(' ').append(number(transaction, UPDATED, 0)).append(' ')
+          .append(number(transaction, TIMEOUT, 0)).append(' ');
       for (Object node : Tables.nodes(this, object(transaction, PARTITIONS))) text.append(object(node, Tables.KEY)).append(',');
       return text.toString();
     }

@@ -23,6 +23,8 @@ export interface TransactionChanged {
   readonly producerEpoch: number;
   /** The transaction's partitions. Empty once it is complete. */
   readonly topics: readonly TopicPartitions[];
+  /** A real coordinator may already have removed the partitions that need no marker. */
+  readonly mayLackPartitions?: true;
   /**
    * The start time on the coordinator's wall clock in milliseconds, or -1 if no transaction is
    * open.
