@@ -134,3 +134,91 @@ describe("a client", () => {
     ]);
   });
 });
+
+it("a controller accepts votes and fetches only for its own epoch", () => {
+  const caught = (requestEpoch: number) =>
+    step(new Stream(), "QuorumRequestAccepted", {
+      api: "Fetch",
+      controller: 3001,
+      epoch: 4,
+      requestEpoch,
+    }).caught;
+  expect([4, 3].map(caught)).toEqual([[], ["QuorumElectionsValid"]]);
+});
+
+it("a replica that leaves an ISR below the minimum becomes eligible, unless it has restarted", () => {
+  const caught = (eligibleLeaderReplicas: number[], restarts = false) => {
+    const story = new KRaftStory(new Stream());
+    const unfence = (brokerId: number) => ({
+      type: "BrokerRegistrationChange",
+      brokerId,
+      fenced: false,
+    });
+    story.commit({
+      type: "FeatureLevel",
+      name: "eligible.leader.replicas.version",
+      featureLevel: 1,
+    });
+    story.commit(unfence(2), unfence(3)).change({ isr: [1, 2] });
+    if (restarts) story.stream.restart(2, 2);
+    return story.change({ isr: [1], eligibleLeaderReplicas }).stream.caught;
+  };
+  expect(caught([])).toContain("EligibleReplicasApart");
+  expect([...caught([2]), ...caught([], true)]).not.toContain("EligibleReplicasApart");
+});
+
+describe("a follower", () => {
+  const inspected = (stream: Stream, fields: object) => {
+    const offsets = { logStartOffset: 0, highWatermark: 0, logEndOffset: 0 };
+    const state = { epochs: [], producers: [], aborted: [], expiredAt: 0 };
+    return step(stream, "LogInspected", {
+      ...PLACE,
+      broker: 2,
+      after: "load",
+      ...offsets,
+      ...state,
+      ...fields,
+    });
+  };
+
+  it("takes the high watermark of a response whose records it appends", () => {
+    const caught = (takes: boolean) => {
+      const stream = inspected(new Stream().boot(1, 2), {}).lead(1, 0, [1]).follow(2, 1, 0);
+      const applied = (fetchOffset: number) => {
+        const request = { leader: 1, currentLeaderEpoch: 0, fetchOffset, lastFetchedEpoch: -1 };
+        const response = { highWatermark: 1, logStartOffset: 0, epochs: [] };
+        return step(stream, "FetchResponseApplied", {
+          ...PLACE,
+          broker: 2,
+          ...request,
+          ...response,
+        });
+      };
+      stream.write(1, "a").commit(1, 1);
+      applied(0).fetch(2, 1);
+      if (takes) stream.commit(2, 1, false);
+      return applied(1).caught;
+    };
+    expect(caught(false)).toContain("FollowerObeysCurrentLeader");
+    expect(caught(true)).not.toContain("FollowerObeysCurrentLeader");
+  });
+
+  it("forgets its producers when its log starts over", () => {
+    const caught = (producers: object[]) => {
+      const stream = new Stream().boot(2);
+      stream.state({
+        kind: "LogTruncated",
+        ...PLACE,
+        broker: 2,
+        from: 0,
+        to: 9,
+        highWatermark: 9,
+        reason: "reset",
+      });
+      const offsets = { logStartOffset: 9, highWatermark: 9, logEndOffset: 9 };
+      return inspected(stream, { after: "truncation", ...offsets, producers }).caught;
+    };
+    expect(caught([{ producerId: 7 }])).toContain("ProducerStateMatchesLog");
+    expect(caught([])).not.toContain("ProducerStateMatchesLog");
+  });
+});

@@ -84,8 +84,13 @@ function watchResponses(context: CheckContext, followerOf: FollowerOf): void {
     const replica = replicaOf(kafka, step);
     const follower = followerOf(step);
     if (follower === undefined) return;
+    const previous = follower.response;
     follower.response = step;
-    obeys(step, at, responseProblem(step, replica, usesEpochs));
+    obeys(
+      step,
+      at,
+      responseProblem(step, replica, usesEpochs) ?? omissionOf(previous, step, replica),
+    );
     if (!usesEpochs || step.isDiverging) return;
     if (!exempt.has(replica)) reconciles(step, at, reconciliationProblem(step, follower, replica));
     // Reports a skipped reconciliation once per epoch.
@@ -126,6 +131,21 @@ function responseProblem(
   }
   if (fetchOffset === replica.log.end) return null;
   return `applied the response to a Fetch at offset ${fetchOffset}, but its log ends at ${replica.log.end}`;
+}
+
+/** A follower that has appended the records of a response must also have taken its offsets. */
+function omissionOf(
+  previous: FetchResponseApplied | null,
+  { fetchOffset }: FetchResponseApplied,
+  { highWatermark, logStartOffset }: ReplicaShadow,
+): string | null {
+  if (previous === null || previous.isDiverging || fetchOffset <= previous.fetchOffset) return null;
+  if (highWatermark < Math.min(previous.highWatermark, fetchOffset)) {
+    return `left its high watermark at ${highWatermark}, although its leader's was ${previous.highWatermark}`;
+  }
+  if (logStartOffset >= previous.logStartOffset || highWatermark < previous.logStartOffset)
+    return null;
+  return `left its log start at ${logStartOffset}, although its leader's was ${previous.logStartOffset}`;
 }
 
 function reconciliationProblem(

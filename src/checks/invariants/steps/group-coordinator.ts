@@ -3,10 +3,12 @@ import type { GroupObservation } from "../../../model/kafka/coordinator/observat
 import type {
   MemberRequestAccepted,
   OffsetInEffect,
+  StableOffsetStep,
 } from "../../../model/kafka/coordinator/steps.ts";
+import { OFFSETS_TOPIC } from "../../../model/protocol/internal-topics.ts";
 import type { CheckContext, Invariants } from "../invariant.ts";
 import { commits, markerAfter } from "../transactions.ts";
-import { evaluate, replicaRule, stepRule } from "./step-rule.ts";
+import { evaluate, replicaOf, replicaRule, stepRule } from "./step-rule.ts";
 
 type Observation<Kind> = Extract<GroupObservation, { kind: Kind }>;
 
@@ -24,6 +26,7 @@ export const GROUP_COORDINATOR_STEPS: Invariants = {
   watch(context) {
     watchRequests(context);
     watchTransactionalOffsets(context);
+    watchStableOffsets(context);
   },
 };
 
@@ -103,9 +106,33 @@ function watchRequests({ observers, check }: CheckContext): void {
   });
 }
 
+/** A new member that started at the old offset would repeat the transaction's work (KIP-447). */
+function watchStableOffsets({ observers, kafka, check }: CheckContext): void {
+  const rule = replicaRule(kafka, check("OffsetsWaitForCommitMarker"));
+  /** The last transactional commit, by coordinator, group and partition. */
+  const pending = new Map<string, { readonly at: number; readonly topicId: string | null }>();
+  observers.on<Observation<"OffsetsRemoved">>("OffsetsRemoved", () => pending.clear());
+  observers.on("BrokerStarting", () => pending.clear());
+  observers.onStep<StableOffsetStep>("StableOffsetStep", (step, _node, at) => {
+    const { broker, home, coordinatorEpoch, group, topic, partition, pendingAt } = step;
+    const key = `${broker} ${coordinatorEpoch} ${topic}-${partition} ${group}`;
+    const { deleting, view } = kafka.partition(topic, partition);
+    if (pendingAt !== null) return void pending.set(key, { at: pendingAt, topicId: view.topicId });
+    const commit = pending.get(key);
+    // Deleting a topic also removes the pending commits for it.
+    if (commit === undefined || deleting || commit.topicId !== view.topicId) return;
+    const place = { broker, topic: OFFSETS_TOPIC, partition: home };
+    const { log, leaderEpoch } = replicaOf(kafka, place);
+    const batch = leaderEpoch === coordinatorEpoch ? log.batchAt(commit.at) : null;
+    if (batch === null) return;
+    const problem = `returned a stable offset of ${topic}-${partition} for ${group}, although a transaction that commits one is still open`;
+    rule(place, at, markerAfter(log, batch) === null ? problem : null);
+  });
+}
+
 function watchTransactionalOffsets({ observers, kafka, check }: CheckContext): void {
   const rule = replicaRule(kafka, check("OffsetsWaitForCommitMarker"));
-  const topic = "__consumer_offsets";
+  const topic = OFFSETS_TOPIC;
   const inspect = (o: Omit<OffsetInEffect, "kind">, _node: number, at: number) => {
     if (!(o.appendedAt >= 0)) return;
     const replica = kafka.partition(topic, o.home).replica(o.broker);

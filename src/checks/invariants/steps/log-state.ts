@@ -3,7 +3,11 @@
  * state and the aborted transaction index. Each is compared with the shadow log after a load, a
  * truncation and an election.
  */
-import type { LogAppended, LogStartMoved } from "../../../model/kafka/observations.ts";
+import type {
+  LogAppended,
+  LogStartMoved,
+  LogTruncated,
+} from "../../../model/kafka/observations.ts";
 import type { LogInspected, ProducerEntry } from "../../../model/kafka/steps.ts";
 import type { RecordBatch } from "../../../protocol/records.ts";
 import type { CheckContext, Invariants } from "../invariant.ts";
@@ -67,8 +71,23 @@ function watchLogState(context: CheckContext): void {
         : `appended a batch of epoch ${epoch}, but its epoch cache ends with ${o.cachedEpoch}`;
     epochs(o, at, problem);
   });
+  /** The offset at which each log has started over since it was last inspected. */
+  const restarts = new Map<ReplicaShadow, number>();
+  observers.on<LogTruncated>("LogTruncated", (o) => {
+    if (o.reason === "reset") restarts.set(replicaOf(kafka, o), o.to);
+  });
   observers.onStep<LogInspected>("LogInspected", (step, _node, at) => {
     const replica = replicaOf(kafka, step);
+    const isNew = step.after === "truncation" && restarts.get(replica) === step.logEndOffset;
+    restarts.delete(replica);
+    const [kept] = isNew ? step.producers : [];
+    if (kept !== undefined) {
+      producers(
+        step,
+        at,
+        `kept the state of producer ${kept.producerId} when its log started over`,
+      );
+    }
     bounds(step, at, boundsProblem(step));
     if (!exempt.has(replica) && !disordered.has(replica))
       epochs(step, at, epochCacheProblem(step, replica, forgotten.get(replica) ?? 0));

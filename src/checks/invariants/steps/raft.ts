@@ -10,6 +10,7 @@ import type {
   ElectionWon,
   MetadataBatchWritten,
   MetadataCommitLearned,
+  QuorumRequestAccepted,
   VoteCast,
 } from "../../../model/kafka/quorum/steps.ts";
 import { controllerName } from "../../../observe/state/roles.ts";
@@ -20,8 +21,8 @@ import { evaluate, list, stepRule } from "./step-rule.ts";
 export const RAFT_STEPS: Invariants = {
   guarantees: {
     QuorumElectionsValid: stepRule(
-      "A controller votes only for a log at least as recent as its own, and leads only after a majority voted for its candidacy.",
-      "[KRA-6], [KRA-12], [KRA-14]",
+      "A controller votes only for a log at least as recent as its own, leads only after a majority voted for its candidacy, and accepts votes and fetches only for its own epoch.",
+      "[KRA-6], [KRA-12], [KRA-14], [KRA-18]",
     ),
     MetadataFollowsLeader: stepRule(
       "A follower of the metadata log appends a batch only after the batch that precedes it on the leader, and treats only committed metadata as committed.",
@@ -64,6 +65,14 @@ function watchElections({ observers, check }: CheckContext): void {
       evaluate(rule, at, problem);
     },
   );
+  observers.onStep<QuorumRequestAccepted>("QuorumRequestAccepted", (step, _node, at) => {
+    const { api, controller, epoch, requestEpoch } = step;
+    const problem =
+      requestEpoch === epoch
+        ? null
+        : `${controllerName(controller)} accepted a ${api} request for epoch ${requestEpoch} in epoch ${epoch}`;
+    evaluate(rule, at, problem);
+  });
   observers.onStep<ElectionWon>("ElectionWon", ({ controller, epoch, voters }, _node, at) => {
     const others = granted.get(`${controller} ${epoch}`) ?? [];
     const isCandidate = ballots.get(controller) === epoch;

@@ -13,7 +13,12 @@ import type { Member } from "./group-member.ts";
 
 import type { GroupMemberInfo, GroupObservation } from "./observations.ts";
 import type { OffsetsTopic } from "./offsets-topic.ts";
-import type { MemberEpochAccepted, MemberRequestAccepted, OffsetInEffect } from "./steps.ts";
+import type {
+  MemberEpochAccepted,
+  MemberRequestAccepted,
+  OffsetInEffect,
+  StableOffsetStep,
+} from "./steps.ts";
 
 /** Dependencies shared by the coordinator's components. */
 export interface CoordinatorParts {
@@ -155,6 +160,19 @@ export class GroupTable {
       offset: entry.committed.offset,
       appendedAt: entry.appendedAt,
     });
+  }
+
+  reportStability(
+    { id: group }: Group,
+    topic: string,
+    partition: number,
+    pendingAt: number | null,
+  ): void {
+    const { brokerId: broker, context } = this.#parts;
+    const home = this.#parts.topic.partitionOf(group);
+    const coordinator = { broker, home, coordinatorEpoch: this.owned.get(home) ?? -1 };
+    const offset = { group, topic, partition, pendingAt };
+    context.observeStep<StableOffsetStep>({ kind: "StableOffsetStep", ...coordinator, ...offset });
   }
 
   reportEpochAccepted(

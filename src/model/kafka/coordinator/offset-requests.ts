@@ -253,6 +253,7 @@ export class OffsetRequests {
       this.#table.state(group, { kind: "OffsetsWithheld", ...what });
       return { ...none, errorCode: ErrorCode.UNSTABLE_OFFSET_COMMIT };
     }
+    if (requireStable) this.#table.reportStability(group, topic, partitionIndex, null);
     const entry = group.offsets.get(topic, partitionIndex, end);
     const offset = entry?.committed.offset ?? -1;
     this.#table.state(group, {

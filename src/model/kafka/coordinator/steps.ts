@@ -117,3 +117,16 @@ export interface TransactionTimeoutChecked {
   readonly timeoutMs: number;
   readonly isAborted: boolean;
 }
+
+/** A group coordinator wrote an offset in a transaction, or returned one for a fetch of stable offsets. */
+export interface StableOffsetStep {
+  readonly kind: "StableOffsetStep";
+  readonly broker: number;
+  readonly home: number;
+  readonly coordinatorEpoch: number;
+  readonly group: string;
+  readonly topic: string;
+  readonly partition: number;
+  /** The commit's offset in `__consumer_offsets`, or null for a fetch. */
+  readonly pendingAt: number | null;
+}

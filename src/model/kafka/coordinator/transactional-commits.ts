@@ -122,6 +122,7 @@ export class TransactionalCommits {
           if (counts) {
             const entry = { topic, partition, committed, appendedAt: baseOffset + i };
             transactional.complete(producerId, entry);
+            this.#table.reportStability(group, topic, partition, entry.appendedAt);
             if (decisions.countsBeforeMarker()) group.offsets.apply(entry);
           } else transactional.fail(producerId, topic, partition);
           this.#table.reportOffset(group, topic, partition);

@@ -200,6 +200,7 @@ export class Elections {
     const voteGranted = decisions.grantsVote(voting, candidateId, end);
     if (voteGranted) {
       this.#reportVote(request);
+      quorum.reportAccepted("Vote", candidateEpoch);
       const { epoch } = quorum;
       quorum.grant(candidateId);
       const { id: controller } = quorum.options;

@@ -15,7 +15,7 @@ import { LeaderState } from "./leader-state.ts";
 import { MetadataLog } from "./metadata-log.ts";
 import type { QuorumObservation } from "./observations.ts";
 import type { Transport, Voter } from "./peers.ts";
-import type { ElectionWon } from "./steps.ts";
+import type { ElectionWon, QuorumRequestAccepted } from "./steps.ts";
 import { firstRole, hear, NO_VOTE } from "./transitions.ts";
 import { Ballot, type LogEnd, type Voting } from "./voting.ts";
 import { WallTimer } from "./wall-timer.ts";
@@ -159,6 +159,12 @@ export class QuorumState {
 
   answer(errorCode: number): QuorumResponse {
     return { errorCode, leaderId: this.leaderId, leaderEpoch: this.epoch };
+  }
+
+  reportAccepted(api: QuorumRequestAccepted["api"], requestEpoch: number): void {
+    const { id: controller, context } = this.options;
+    const step = { api, controller, epoch: this.epoch, requestEpoch };
+    context.observeStep<QuorumRequestAccepted>({ kind: "QuorumRequestAccepted", ...step });
   }
 
   observe(fact: QuorumObservation): void {

@@ -151,6 +151,7 @@ export class Replication {
     const { replicaDirectoryId = "" } = request;
     if (replicaId >= 0) state.fetchedBy(replicaId, fetchOffset, log.endOffset, this.#quorum.now);
     if (replicaId !== options.id && log.voters.has(replicaId, replicaDirectoryId)) {
+      this.#quorum.reportAccepted("Fetch", request.currentLeaderEpoch);
       state.ends.set(replicaId, fetchOffset);
       state.recordFetch(replicaId, this.#quorum.now);
       this.#advance(state);

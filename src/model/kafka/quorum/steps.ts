@@ -15,6 +15,15 @@ export interface VoteCast {
   readonly ownLog: LogPosition;
 }
 
+/** A controller granted a vote, or counted a voter's fetch toward its high watermark. */
+export interface QuorumRequestAccepted {
+  readonly kind: "QuorumRequestAccepted";
+  readonly api: "Vote" | "Fetch";
+  readonly controller: number;
+  readonly epoch: number;
+  readonly requestEpoch: number;
+}
+
 /** A controller is about to become the leader of the quorum. */
 export interface ElectionWon {
   readonly kind: "ElectionWon";
