@@ -3,6 +3,7 @@ import kafka.server.KafkaServer;
 import kafkatrial.Image;
 import org.apache.kafka.common.utils.Time;
 import org.apache.kafka.common.utils.Utils;
+import org.apache.zookeeper.KeeperException.NodeExistsException;
 import org.apache.zookeeper.server.SyncRequestProcessor;
 import org.apache.zookeeper.server.quorum.QuorumPeerConfig;
 import org.apache.zookeeper.server.quorum.QuorumPeerMain;
@@ -10,6 +11,9 @@ import scala.Option;
 
 /** Brokers with a ZooKeeper ensemble. */
 public final class ZooKeeperNodes extends Nodes {
+  private static final int ATTEMPTS = 10;
+  private static final long RETRY_MILLIS = 2_000;
+
   static {
     Image.onRestore(ZooKeeperNodes::applySnapCount);
   }
@@ -18,12 +22,25 @@ public final class ZooKeeperNodes extends Nodes {
 
   @Override AutoCloseable launch(String node) throws Exception {
     if (SERVERS.contains(node)) return new Peer(propertiesFile(node))::stop;
-    KafkaServer server = new KafkaServer(configOf(node), Time.SYSTEM, Option.empty(), false);
-    server.startup();
+    KafkaServer server = startBroker(node);
     return () -> {
       server.shutdown();
       server.awaitShutdown();
     };
+  }
+
+  /** A broker that stopped during a ZooKeeper election stays registered until its session expires. */
+  private KafkaServer startBroker(String node) throws Exception {
+    for (int attempt = 1; ; attempt++) {
+      KafkaServer server = new KafkaServer(configOf(node), Time.SYSTEM, Option.empty(), false);
+      try {
+        server.startup();
+        return server;
+      } catch (Exception e) {
+        if (!(e instanceof NodeExistsException) || attempt == ATTEMPTS) throw e;
+        Thread.sleep(RETRY_MILLIS);
+      }
+    }
   }
 
   /** ZooKeeper copies this one setting into a static field, so the image has the warm-up's value. */
