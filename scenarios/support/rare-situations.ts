@@ -42,6 +42,7 @@ const ALL_FAULTS = [
 const CLUSTERS = {
   "4.4": [{ key: "kafka", value: "4.4" }, ...ALL_FAULTS],
   "3.9": [{ key: "kafka", value: "3.9" }, ...ALL_FAULTS],
+  "as drawn": [],
   "4.4, usual faults": [{ key: "kafka", value: "4.4" }],
   "ZooKeeper, usual faults": [{ key: "mode", value: "zookeeper" }],
 };
@@ -268,5 +269,17 @@ export const SITUATIONS: readonly Situation[] = [
     "a leader's log start goes back, and it misses a follower's divergence",
     undefined,
     "log-start-forgotten",
+  ),
+  at(
+    "as drawn",
+    700963,
+    "a follower has a hole below the log start offset",
+    undefined,
+    "hole-in-log",
+  ),
+  at(
+    "as drawn",
+    700792,
+    "a leader adds a replica to the ISR while the controller looks for a new leader",
   ),
 ];

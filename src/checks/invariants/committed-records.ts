@@ -149,9 +149,7 @@ class CommittedRecords {
       const { log, deletedByItself: start } = partition.replica(member);
       if (start > partition.deletedBelow && shadow.log.sharedBetween(start, shadow.end, log))
         continue;
-      const agreed = shadow.log.agreedEnd(log);
-      const from = Math.max(agreed, partition.deletedBelow);
-      this.#checkMissing(partition, from, member, at);
+      this.#checkMissing(partition, partition.sharedEnd(shadow.log, log), member, at);
     }
   }
 

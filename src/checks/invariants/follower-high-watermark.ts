@@ -49,8 +49,7 @@ function watchFollowerHighWatermark(context: CheckContext): void {
     const head = partition.newestLeader;
     const isTold = head !== null && head.broker === leader && head.highWatermark >= o.to;
     if (isTold && head.log.sharedBelow(o.to, log)) return;
-    const agreed = committed.log.agreedEnd(log);
-    const from = Math.max(agreed, partition.deletedBelow);
+    const from = partition.sharedEnd(committed.log, log);
     if (from >= o.to || exposedEnd(partition, leader, from) >= o.to) return;
     const there =
       from < committed.end

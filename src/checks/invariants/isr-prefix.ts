@@ -85,10 +85,7 @@ function judge(
   }
   if (replica.lacking || partition.isLeaving(member)) return;
   replica.lacking = true;
-  // Logs that differ in deleted records may agree after them.
-  const { deletedBelow } = partition;
-  const agreed = log.agreedEnd(replica.log);
-  const from = agreed < deletedBelow ? log.lackedFrom(deletedBelow, end, replica.log) : agreed;
+  const from = Math.min(end, partition.sharedEnd(log, replica.log));
   const observed =
     `${against.what}; broker ${member}, in the ISR of ${partition.name}, ` +
     `has the committed records only below offset ${from} of ${end}${whyLacking(replica, from)}`;

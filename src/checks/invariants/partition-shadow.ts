@@ -345,6 +345,14 @@ export class PartitionShadow {
     return this.deletedBelow > 0 && log.sharedBetween(this.deletedBelow, offset, other);
   }
 
+  /** The offset up to which `other` matches `log`, ignoring deleted records. */
+  sharedEnd(log: ReplicaLog, other: ReplicaLog): number {
+    const { deletedBelow } = this;
+    const agreed = log.agreedEnd(other);
+    if (agreed >= deletedBelow) return agreed;
+    return log.lackedFrom(deletedBelow, Math.max(deletedBelow, log.end), other);
+  }
+
   /** The hash that logs had at the batch with this offset and epoch. */
   hashOf(baseOffset: number, epoch: number): number | undefined {
     const known = this.batchHashes.get(baseOffset, epoch);

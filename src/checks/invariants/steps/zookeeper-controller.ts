@@ -243,7 +243,12 @@ function watchElections(context: CheckContext, terms: Terms, isKnown: () => bool
       if (state === null || state.controllerEpoch > term.epoch) continue;
       // A partition also counts as offline while its leader is shutting down, and still leads.
       if (registered.some(({ id }) => id === state.leader)) continue;
-      const able = candidates.find((id) => state.isr.includes(id) && assigned?.includes(id));
+      // A leader that writes the ISR itself may add a member after the controller has tried to elect one.
+      const before =
+        partition.writes.findLast((write) => write.at < step.startedAt)?.state.isr ?? [];
+      const able = candidates.find(
+        (id) => before.includes(id) && state.isr.includes(id) && assigned?.includes(id),
+      );
       if (able === undefined) continue;
       const observed = `the controller left ${partition.name} offline, although broker ${able} is alive and in its ISR`;
       rule.fail(at, observed, { partition });

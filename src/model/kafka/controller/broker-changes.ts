@@ -26,6 +26,7 @@ export class BrokerChanges {
   /** BrokerChange: compares the registered ids and czxids with the cached ones [CTL-61]. */
   *changed(): Flow<void> {
     const { context, channels, store } = this.#runtime;
+    const startedAt = this.#runtime.process.kernel.now;
     const current = yield* store.brokers();
     const fresh = current.filter(({ id }) => !context.isRegistered(id));
     const bounced = current.filter(({ id, epoch }) => {
@@ -53,10 +54,10 @@ export class BrokerChanges {
       for (const id of dead) context.removeBroker(id);
       yield* this.#failure(dead);
     }
-    this.#reportHandled(current);
+    this.#reportHandled(current, startedAt);
   }
 
-  #reportHandled(registered: BrokerChangeHandled["registered"]): void {
+  #reportHandled(registered: BrokerChangeHandled["registered"], startedAt: number): void {
     const { context, process, store } = this.#runtime;
     const offline = context
       .allPartitions()
@@ -68,6 +69,7 @@ export class BrokerChanges {
       });
     process.observeStep<BrokerChangeHandled>({
       kind: "BrokerChangeHandled",
+      startedAt,
       registered,
       cached: context.registeredBrokers(),
       hasSession: !store.access.isExpired,

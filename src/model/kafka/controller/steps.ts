@@ -47,6 +47,8 @@ export interface StopReplicaFenced {
 /** A controller finished handling a change of `/brokers/ids`. */
 export interface BrokerChangeHandled {
   readonly kind: "BrokerChangeHandled";
+  /** When the controller started to handle it, in virtual time. */
+  readonly startedAt: number;
   readonly registered: readonly { readonly id: number; readonly epoch: number }[];
   readonly cached: readonly { readonly id: number; readonly epoch: number }[];
   /** False if its ZooKeeper client has given up the session, possibly before the servers did. */
