@@ -10,17 +10,17 @@ export interface LogChange {
   readonly state: ReplicaState;
 }
 
-/** Only the segments that the recovery point has just passed as a whole are examined. */
+/** Examines the segments that the recovery point has just passed. Those below the log start need no sync. */
 export function recoveryPointStep(
   { broker, before, state }: LogChange,
   folder: string,
   isUnsynced: (path: string) => boolean,
 ): RecoveryPointSet | null {
-  const { topic, partition, recoveryPoint } = state;
+  const { topic, partition, recoveryPoint, logStartOffset } = state;
   const bases = segmentsIn(folder);
   const passed = bases.filter((_, i) => {
     const end = bases[i + 1] ?? Number.POSITIVE_INFINITY;
-    return before.recoveryPoint < end && end <= recoveryPoint;
+    return Math.max(before.recoveryPoint, logStartOffset) < end && end <= recoveryPoint;
   });
   if (passed.length === 0) return null;
   const unsynced = passed.find((base) => isUnsynced(segmentPath(folder, base)));

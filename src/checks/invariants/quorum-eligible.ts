@@ -108,7 +108,15 @@ function watchDepartures({ kafka, facts, observers, check }: CheckContext): void
     if (!isEnabled || topic === undefined || previous === null || beginsTopic(write)) return;
     const replicas = partition.assigned ?? [];
     const isUnclean = leader >= 0 && !previous.isr.includes(leader);
-    if (isUnclean || isr.length >= Math.min(topic.minInsyncReplicas, replicas.length)) return;
+    // The controller caps min.insync.replicas at the replication factor of the topic's first partition.
+    const first = kafka.partition(partition.topic, 0).assigned?.length ?? 0;
+    const required = Math.min(
+      topic.minInsyncReplicas,
+      topic.replicationFactor,
+      first,
+      replicas.length,
+    );
+    if (isUnclean || isr.length >= required) return;
     for (const id of previous.isr) {
       if (isr.includes(id) || suspects.has(id) || !replicas.includes(id)) continue;
       rule.evaluated++;
@@ -172,10 +180,9 @@ function watchEligible(context: CheckContext): void {
       // After a leader with a hole in its log, a replica can have more than the committed records.
       const { log } = partition.replica(id);
       if (committed.log.sharedBetween(partition.deletedBelow, committed.end, log)) continue;
-      const observed =
-        `broker ${id} is eligible to lead ${partition.name}, but lacks committed records ` +
-        `below offset ${committed.end}`;
-      complete.fail(at, observed, { partition, brokers: [id], offset: committed.end - 1 });
+      const offset = Math.min(partition.sharedEnd(committed.log, log), committed.end - 1);
+      const observed = `broker ${id} is eligible to lead ${partition.name}, but lacks the committed record at offset ${offset}`;
+      complete.fail(at, observed, { partition, brokers: [id], offset });
     }
   }
 }

@@ -264,7 +264,8 @@ export class Partition implements HighWatermarkQuestion {
 
   /** Tries to advance the high watermark of a leader [REP-40, REP-41]; true if it moved. */
   advanceHighWatermark(now: number): boolean {
-    if (!this.isLeader) return false;
+    // A produce request may wait for a flush while the replica is deleted.
+    if (!this.isLeader || this.deleted) return false;
     const { decisions } = this.#options;
     if (!decisions.mayAdvance(this.isr.length, this.minIsr)) return false;
     const { log } = this;
