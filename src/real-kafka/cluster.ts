@@ -30,6 +30,7 @@ import {
   registeredByQuorum,
 } from "../observe/state/registrations.ts";
 import { controllerId, controllerName } from "../observe/state/roles.ts";
+import type { ResponseBody } from "../protocol/apis.ts";
 import { brokerIds } from "../scenario/broker-ids.ts";
 import type { Scenario } from "../scenario/scenario.ts";
 import { TIMEOUTS } from "../scenario/timeouts.ts";
@@ -55,8 +56,10 @@ import {
 import { openTraffic } from "./broker-traffic.ts";
 import { BrokerWatcher } from "./broker-watcher.ts";
 import { withClock } from "./clock-watcher.ts";
+import { senderOf } from "./controller-requests.ts";
 import { EnsembleWatcher } from "./ensemble-watcher.ts";
 import { Evidence } from "./evidence.ts";
+import type { Circumstances } from "./failure-watcher.ts";
 import { formatDisk, randomUuid } from "./format-disk.ts";
 import { assignmentNewsOf } from "./group-assignments.ts";
 import { type Installation, jvmStartOf } from "./kafka-jvm.ts";
@@ -323,15 +326,20 @@ export class RealCluster implements ClusterBackend {
 
   /** The part of a watcher that reports UNKNOWN_SERVER_ERROR. */
   #serverErrors(node: () => SimNode, watcher: Watcher): Pick<Watcher, "responded" | "served"> {
-    const report = (api: string) => this.#checks?.failures.sentServerError(node(), api);
+    const report = (api: string, circumstances?: Circumstances) =>
+      this.#checks?.failures.sentServerError(node(), api, circumstances);
     return {
       responded: (request, response) => {
         watcher.responded?.(request, response);
-        if (hasServerError(response)) report(request.api);
+        if (!hasServerError(response)) return;
+        if (request.api !== "AlterPartitionReassignments") return report(request.api);
+        const results = response as ResponseBody[typeof request.api];
+        report(request.api, this.#checks?.known.ofReassignment(request.body, results));
       },
       served: (message, request) => {
         watcher.served?.(message, request);
-        if (startsWithServerError(message)) report(message.type.replace(".response", ""));
+        if (!startsWithServerError(message)) return;
+        report(message.type.replace(".response", ""), { caller: request ? senderOf(request) : -1 });
       },
     };
   }

@@ -1,6 +1,7 @@
 /** Decodes the parts of the messages between brokers and controllers that the checks need. */
 import { Reader } from "../protocol/reader.ts";
 import { int16, int32, int64, string, uuid } from "../protocol/schema.ts";
+import type { Message } from "./broker-traffic.ts";
 
 /** The length, API key, version and correlation id. */
 const HEADER = 12;
@@ -15,6 +16,12 @@ export function bodyOfRequest(bytes: Uint8Array): Reader {
   reader.skip(Math.max(0, reader.int16()));
   reader.varuint();
   return reader;
+}
+
+/** The broker that sent a registration or a heartbeat. -1 for any other request. */
+export function senderOf({ type, bytes }: Message): number {
+  const isOfBroker = type === "BrokerRegistration.request" || type === "BrokerHeartbeat.request";
+  return isOfBroker ? bodyOfRequest(bytes).int32() : -1;
 }
 
 /** The incarnation id in a BrokerRegistration request. */

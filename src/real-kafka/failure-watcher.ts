@@ -9,6 +9,7 @@ import type { FaultObservation } from "../faults/observations.ts";
 import type { SimNode, World } from "../sim/index.ts";
 import { DiskDamage } from "./disk-damage.ts";
 import { ASSERTION, describeError, ErrorLog, type LoggedError } from "./error-log.ts";
+import type { Excuse, KnownFailures } from "./known-failures.ts";
 import type { Report } from "./probe-reports.ts";
 
 /** Every error of these loggers is a failure. Others log errors in normal operation. */
@@ -30,6 +31,11 @@ const ZOOKEEPER_SESSION =
 /** A broker exits after `initial.broker.registration.timeout.ms`. */
 const NOT_REGISTERED = "unable to register with the controller quorum";
 
+export interface Circumstances extends Excuse {
+  /** The broker that sent the request. */
+  readonly caller?: number;
+}
+
 interface Incarnation {
   readonly errors: ErrorLog;
   /** The errors of this turn, whose stack traces may still be incomplete. */
@@ -48,9 +54,16 @@ export class FailureWatcher {
   readonly #report: (finding: Finding) => void;
   readonly #incarnations = new Map<number, Incarnation>();
   readonly #damage: DiskDamage;
+  readonly #known: Pick<KnownFailures, "ofError"> | undefined;
   #hasFaults = false;
 
-  constructor(world: World, report: (finding: Finding) => void, damage = new DiskDamage(world)) {
+  constructor(
+    world: World,
+    report: (finding: Finding) => void,
+    damage = new DiskDamage(world),
+    known?: Pick<KnownFailures, "ofError">,
+  ) {
+    this.#known = known;
     this.#world = world;
     this.#damage = damage;
     this.#report = report;
@@ -98,14 +111,19 @@ export class FailureWatcher {
   }
 
   /** The node has responded to a request of this API with UNKNOWN_SERVER_ERROR. */
-  sentServerError(node: SimNode, api: string): void {
+  sentServerError(node: SimNode, api: string, circumstances: Circumstances = {}): void {
     const { errors, isStopping } = this.#incarnation(node.id);
     // A graceful shutdown closes components while requests are still in flight.
     if (isStopping) return;
     const { last } = errors;
     const reason =
       last === null ? "it logged no error" : `its last error was: ${describeError(last)}`;
-    this.#failed(node, `responded to ${api} with UNKNOWN_SERVER_ERROR; ${reason}`, last);
+    this.#failed(
+      node,
+      `responded to ${api} with UNKNOWN_SERVER_ERROR; ${reason}`,
+      last,
+      circumstances,
+    );
   }
 
   /** `crash` is the reason if the JVM itself crashed, which is not Kafka's failure. */
@@ -117,10 +135,16 @@ export class FailureWatcher {
     this.#failed(node, `exited with code ${code}; ${reason}`, error);
   }
 
-  #failed(node: SimNode, what: string, error: LoggedError | null): void {
+  #failed(
+    node: SimNode,
+    what: string,
+    error: LoggedError | null,
+    { caller = -1, ...excuse }: Circumstances = {},
+  ): void {
     if (node.group === "zookeeper" || this.#isExplained(node, error)) return;
     const { name: check, description } = KAFKA_STAYS_UP;
-    this.#report({ check, at: this.#world.now, description, observed: `${node.name} ${what}` });
+    const finding = { check, at: this.#world.now, description, observed: `${node.name} ${what}` };
+    this.#report({ ...finding, ...this.#known?.ofError(node, error, caller), ...excuse });
   }
 
   #isExplained(node: SimNode, error: LoggedError | null): boolean {

@@ -17,6 +17,7 @@ import { Evaluations } from "./evaluations.ts";
 import { FailureWatcher } from "./failure-watcher.ts";
 import { FETCHES_FENCED } from "./fetch-rules.ts";
 import { GROUP_CHECKS, type GroupCoordinators, GroupWatcher } from "./group-watcher.ts";
+import { KnownFailures } from "./known-failures.ts";
 import { LEADER_CHECKS } from "./leader-rules.ts";
 import { type Coordinators, OFFSETS_CHECKS, OffsetsWatcher } from "./offsets-watcher.ts";
 import { awaitOpenTransactions } from "./open-transactions.ts";
@@ -42,6 +43,7 @@ const COMPACTS = /cleanup\.policy":"[^"]*compact/;
 
 export class RealChecks {
   readonly failures: FailureWatcher;
+  readonly known: KnownFailures;
   readonly markers: SkippedMarkers;
   /** The checks on the requests of groups. */
   readonly ofGroups: readonly [OffsetsWatcher, GroupWatcher];
@@ -58,7 +60,8 @@ export class RealChecks {
     const { world, report } = parts;
     this.#parts = parts;
     this.#damage = new DiskDamage(world);
-    this.failures = new FailureWatcher(world, report, this.#damage);
+    this.known = new KnownFailures(world, parts.shadow);
+    this.failures = new FailureWatcher(world, report, this.#damage, this.known);
     this.markers = new SkippedMarkers(parts.shadow, (skipped) => {
       world.observe(skipped, parts.shadow.nodes.get(skipped.broker) ?? -1);
     });

@@ -75,7 +75,7 @@ export const KRAFT_WAIVERS = {
     reason: "every controller fails on a broker's request",
     fact: "the active controller throws and resigns on a broker's request, because its state refers to a deleted topic or a removed replica",
     reach: "the cluster, until that broker is unfenced",
-    waives: [...STALLED, "BrokersComeAndGo"],
+    waives: [...STALLED, "BrokersComeAndGo", "LoneControllerLeads"],
   },
   "registration-taken-over": {
     kind: "known-bug",
