@@ -9,6 +9,7 @@ import type {
 } from "../../model/kafka/observations.ts";
 import type { MetadataLoaded, QuorumRoleChanged } from "../../model/kafka/quorum/observations.ts";
 import { controllerName } from "../../observe/state/roles.ts";
+import type { Micros } from "../../sim/index.ts";
 import type { CheckContext, Invariants } from "./invariant.ts";
 import { ALWAYS, CONTROLLERS_SYNCED } from "./premises.ts";
 
@@ -67,12 +68,18 @@ function watchElected({ observers, kafka, check }: CheckContext): void {
 }
 
 /** A single controller needs no contact with others to stay leader [KRA-16]. */
-function watchLone({ observers, kafka, check }: CheckContext): void {
+function watchLone({ observers, kafka, check, onFinish }: CheckContext): void {
   const { quorum } = kafka.view;
   const lone = check("LoneControllerLeads");
   const stopping = new Set<number>();
   /** The leader's node; -1 if there is no leader or it has just started. */
   let leader = -1;
+  // A real controller logs why it resigns only afterward, so the report waits for its next role.
+  const resignations: [Micros, string][] = [];
+  const report = (): void => {
+    for (const [at, observed] of resignations.splice(0)) lone.fail(at, observed);
+  };
+  onFinish(report);
   observers.on("NodeStopping", (_o, node) => void stopping.add(node));
   observers.on<MetadataLoaded>("MetadataLoaded", (_o, node) => {
     stopping.delete(node);
@@ -80,12 +87,16 @@ function watchLone({ observers, kafka, check }: CheckContext): void {
   });
   observers.on<QuorumRoleChanged>("QuorumRoleChanged", ({ controller, role, epoch }, node, at) => {
     if (quorum.voters.size > 1) return;
+    report();
     const led = leader === node;
     leader = role === "leader" ? node : -1;
     if (!led) return;
     lone.evaluated++;
     if (stopping.has(node)) return;
-    lone.fail(at, `${controllerName(controller)}, the only controller, resigned in epoch ${epoch}`);
+    resignations.push([
+      at,
+      `${controllerName(controller)}, the only controller, resigned in epoch ${epoch}`,
+    ]);
   });
 }
 

@@ -74,8 +74,8 @@ function watchLockouts(
   observers.on<Fault>("ControllerFault", ({ caller, reason }, _node, at) => {
     const bug = LOCKOUTS.find(({ message }) => reason.includes(message))?.bug;
     if (bug === undefined || lockedOut.has(caller)) return;
-    const who = caller < 0 ? "a client" : `broker ${caller}`;
-    const because = `the controller failed on a request from ${who} at ${time(at)} and resigned: ${reason}`;
+    const request = caller < 0 ? "" : ` on a request from broker ${caller}`;
+    const because = `the controller failed${request} at ${time(at)} and resigned: ${reason}`;
     const waiver = ledger.open("broker-locked-out", { at, because, bug });
     if (caller < 0) waiver.close(at + recovery);
     else lockedOut.set(caller, waiver);
