@@ -25,6 +25,7 @@ const jira = (key: string): string => `https://issues.apache.org/jira/browse/${k
 const find = (page: string): string => `docs/finds/${page}.md`;
 /** For bugs that the model shows and that have no upstream report or reproducer of their own. */
 const FOUND_IN_MODEL = "docs/finds/model/README.md";
+const SIMULATED = "docs/finds/simulated/README.md";
 
 export const usesZooKeeper = (facts: ClusterFacts): boolean => facts.features.kraft !== true;
 const usesKRaft = (facts: ClusterFacts): boolean => !usesZooKeeper(facts);
@@ -107,7 +108,7 @@ const BUGS = {
     summary:
       "A follower that fetches before it has registered sends no broker epoch, so it can join the ISR after a restart in which it lost records.",
     versions: "3.5 to 4.4 with KRaft",
-    report: "docs/finds.md",
+    report: SIMULATED,
     affects: usesKRaft,
   },
   "stale-replica-joins-isr": {
@@ -174,7 +175,7 @@ const BUGS = {
     summary:
       "A follower that truncates inside a batch keeps its log end offset only in memory. If it crashes and is elected, it reuses the offsets of deleted records.",
     versions: "3.9 and 4.4",
-    report: "docs/finds.md",
+    report: SIMULATED,
   },
   "producer-state-lost": {
     summary:
@@ -247,7 +248,7 @@ const BUGS = {
     summary:
       "A restarted broker that replays old metadata briefly leads in its previous epoch, and its coordinators can write records that diverge.",
     versions: "3.9 and 4.4 with KRaft",
-    report: "docs/finds.md",
+    report: SIMULATED,
     affects: usesKRaft,
   },
   "leader-removed-itself": {
