@@ -18,11 +18,30 @@ test.each([
   ["a controller gives up its session during an election", "27", ZOOKEEPER],
   ["a producer takes a leader hint about a deleted topic", "970504", { kafka: "4.4" }],
   ["a former leader appends more batches of an older epoch", "990690", { kafka: "4.4" }],
+  ["a replica is deleted while it waits for a flush", "710203", { kafka: "4.4" }],
+  ["a topic's first partition has a single replica", "710550", { kafka: "4.4" }],
+  ["an eligible replica has a hole in its log", "710617", { kafka: "4.4" }],
   ["a member that has left commits for a deleted topic", "5232", CONSUMER_PROTOCOL],
 ])("%s (seed %s)", (_, seed, settings) => {
   const overrides = Object.entries(settings).map(([key, value]) => ({ key, value }));
   const scenario = resolveScenario(parseSource(findScenario("swarm", ".")), seed, overrides);
   expect(runTrial({ scenario, seed }).violations).toEqual([]);
+});
+
+test("a single broker that loses power has not hit a known bug", () => {
+  const text = `
+name: alone
+description: The only broker loses its unflushed records.
+timeouts: fast
+duration: 6s
+cluster: { zookeeper: 1, brokers: 1 }
+topics: [{ name: orders, replicationFactor: 1 }]
+producers: [{ rate: 10 }]
+faults: [{ power-off: b1, at: 3s, for: 500ms, unsynced: lost }]
+`;
+  const scenario = resolveScenario(parseScenarioFile(text, "alone.yaml"), "1");
+  const { status, outside } = runTrial({ scenario, seed: "1" });
+  expect([status, outside[0]?.waiver]).toEqual(["expected", "only-copy-lost"]);
 });
 
 test("a transfer is not incomplete because one of its partitions has no leader", () => {

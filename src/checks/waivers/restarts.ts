@@ -25,7 +25,7 @@ export class Restarts {
   /** Registrations that no controller has handled yet. */
   readonly #pending = new Map<number, Micros>();
   readonly #unnoticed = new Map<number, Micros>();
-  readonly #started = new Map<number, Micros>();
+  readonly #stopped = new Map<number, Micros>();
   /** The current controller, if any. `ready` means that it has read the list of brokers. */
   #controller: { readonly broker: number; readonly epoch: number; ready: boolean } | null = null;
   readonly #tell: (broker: number, at: Micros) => void;
@@ -36,9 +36,6 @@ export class Restarts {
     tell: (broker: number, at: Micros) => void,
   ) {
     this.#tell = tell;
-    observers.on<Kafka<"BrokerStarting">>("BrokerStarting", ({ broker }, _node, at) => {
-      this.#started.set(broker, at);
-    });
     observers.on<Kafka<"ControllerElected">>("ControllerElected", (o, _node, at) => {
       this.#ended(at);
       this.#controller = { broker: o.broker, epoch: o.controllerEpoch, ready: false };
@@ -55,6 +52,7 @@ export class Restarts {
       for (const [broker, id] of shadow.nodes) {
         if (id !== node) continue;
         this.down.add(broker);
+        this.#stopped.set(broker, at);
         if (this.#controller?.broker === broker) this.#ended(at);
       }
     };
@@ -113,7 +111,7 @@ export class Restarts {
    * null. On a wiped disk, a loss shows only when the logs are created, which is after the registration.
    */
   unnoticedSince(broker: number, lostAt: Micros): Micros | null {
-    const since = Math.min(lostAt, this.#started.get(broker) ?? lostAt);
+    const since = Math.min(lostAt, this.#stopped.get(broker) ?? lostAt);
     const at = this.#unnoticed.get(broker);
     return at === undefined || at < since ? null : at;
   }

@@ -133,6 +133,12 @@ export const REPLICATION_PREMISES: PremiseCases<typeof REPLICATION_WAIVERS> = {
       stream.expire(1).state({ kind: "BrokerStarting", broker: 1, clean: false }, 11);
       return loss(stream.register(1).load(1, 0).lead(1, 0), 1, 1);
     },
+    "the unnoticed restart is the one that lost the records": (premise) => {
+      const earlier = cluster().kill(1).kill(3).expire(1);
+      earlier.state({ kind: "BrokerStarting", broker: 1, clean: false }, 11).load(1, 2).register(1);
+      const stream = earlier.powerOff(1).expire(1).load(1, 1);
+      return loss(premise ? stream.register(1) : stream, 1, 1);
+    },
     "a follower's log differs from the leader's": (premise) =>
       stall(premise ? restarted(true) : restarted(true).truncate(2, 1).truncate(3, 1)),
   },
