@@ -21,6 +21,7 @@ test.each([
   ["a replica is deleted while it waits for a flush", "710203", { kafka: "4.4" }],
   ["a topic's first partition has a single replica", "710550", { kafka: "4.4" }],
   ["an eligible replica has a hole in its log", "710617", { kafka: "4.4" }],
+  ["a fenced producer sends while its successor has the same name", "730310", ZOOKEEPER],
   ["a member that has left commits for a deleted topic", "5232", CONSUMER_PROTOCOL],
 ])("%s (seed %s)", (_, seed, settings) => {
   const overrides = Object.entries(settings).map(([key, value]) => ({ key, value }));

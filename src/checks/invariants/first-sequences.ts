@@ -35,23 +35,24 @@ interface Sends {
 
 function watchFirstSequences({ kafka, observers, check: checkOf }: CheckContext): void {
   const check = checkOf("SequencesBeginAtZero");
-  const producers = new Map<string, Map<PartitionShadow, Sends>>();
+  /** By node and name, because the next owner of a transactional id has the same name. */
+  const nodes: (Map<string, Map<PartitionShadow, Sends>> | undefined)[] = [];
 
-  observers.on<ProducerIdAssigned>("ProducerIdAssigned", ({ producer }) => {
-    const own = producers.get(producer) ?? new Map<PartitionShadow, Sends>();
-    producers.set(producer, own);
+  observers.on<ProducerIdAssigned>("ProducerIdAssigned", ({ producer }, node) => {
+    const own = nodes[node]?.get(producer) ?? new Map<PartitionShadow, Sends>();
+    nodes[node] = (nodes[node] ?? new Map()).set(producer, own);
     for (const sends of own.values()) sends.isFirst = sends.open.length === 0;
   });
-  const settled = (o: RecordAcknowledged | RecordFailed) => {
+  const settled = (o: RecordAcknowledged | RecordFailed, node: number) => {
     if (o.partition < 0) return;
-    const open = producers.get(o.producer)?.get(kafka.partition(o.topic, o.partition))?.open;
+    const open = nodes[node]?.get(o.producer)?.get(kafka.partition(o.topic, o.partition))?.open;
     const index = open?.indexOf(o.value) ?? -1;
     if (index >= 0) open?.splice(index, 1);
   };
   observers.on<RecordAcknowledged>("RecordAcknowledged", settled);
   observers.on<RecordFailed>("RecordFailed", settled);
-  observers.on<RecordSent>("RecordSent", (o, _node, at) => {
-    const own = producers.get(o.producer);
+  observers.on<RecordSent>("RecordSent", (o, node, at) => {
+    const own = nodes[node]?.get(o.producer);
     if (own === undefined || o.attempt > 1 || o.sequence < 0) return;
     const partition = kafka.partition(o.topic, o.partition);
     let sends = own.get(partition);
