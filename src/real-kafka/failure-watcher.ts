@@ -54,14 +54,14 @@ export class FailureWatcher {
   readonly #report: (finding: Finding) => void;
   readonly #incarnations = new Map<number, Incarnation>();
   readonly #damage: DiskDamage;
-  readonly #known: Pick<KnownFailures, "ofError"> | undefined;
+  readonly #known: KnownFailures | undefined;
   #hasFaults = false;
 
   constructor(
     world: World,
     report: (finding: Finding) => void,
     damage = new DiskDamage(world),
-    known?: Pick<KnownFailures, "ofError">,
+    known?: KnownFailures,
   ) {
     this.#known = known;
     this.#world = world;
@@ -85,6 +85,7 @@ export class FailureWatcher {
     if (error === null) return;
     if (error.logger === MAIN) incarnation.exitError ??= error;
     incarnation.logged.push(error);
+    this.#known?.logged(node, error);
   }
 
   reported(node: SimNode, report: Report): void {

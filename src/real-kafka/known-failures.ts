@@ -1,7 +1,9 @@
-/** Recognizes the exceptions that known bugs cause in a real controller, so that their waivers apply. */
+/** Recognizes the exceptions that known bugs cause in real Kafka, so that their waivers apply. */
 import type { Finding } from "../checks/finding.ts";
 import type { KafkaShadow } from "../checks/invariants/kafka-shadow.ts";
+import type { CoordinatorLoadFailed } from "../model/kafka/coordinator/steps.ts";
 import type { KafkaObservation, ReassignmentStarted } from "../model/kafka/observations.ts";
+import { OFFSETS_TOPIC } from "../model/protocol/internal-topics.ts";
 import type { RequestBody, ResponseBody } from "../protocol/apis.ts";
 import type { SimNode, World } from "../sim/index.ts";
 import type { LoggedError } from "./error-log.ts";
@@ -9,6 +11,9 @@ import { hasServerError } from "./server-errors.ts";
 
 /** The fields that connect a KafkaStaysUp finding to a waiver. */
 export type Excuse = Pick<Finding, "excusedAs" | "topic" | "partition" | "brokers">;
+
+const LOAD_FAILED =
+  /id=(\d+)\] Failed to load metadata from __consumer_offsets-(\d+) .*Replaying record/;
 
 export class KnownFailures {
   readonly #world: World;
@@ -28,6 +33,17 @@ export class KnownFailures {
       const reason = "the last known leader of a partition has no replica of it";
       if (replaces) this.#possible.set("is not assigned to this partition", reason);
     });
+  }
+
+  /** Called for every error that a node logs. */
+  logged(node: SimNode, { message }: LoggedError): void {
+    const [, broker, partition] = LOAD_FAILED.exec(message) ?? [];
+    if (broker === undefined) return;
+    const place = { broker: Number(broker), topic: OFFSETS_TOPIC, partition: Number(partition) };
+    this.#world.observeStep<CoordinatorLoadFailed>(
+      { kind: "CoordinatorLoadFailed", ...place },
+      node.id,
+    );
   }
 
   /** `caller` is the broker whose request has failed, or -1. */

@@ -4,6 +4,8 @@
  * Their records have the same offset and epoch as different records on other replicas, which it
  * does not detect as a follower.
  */
+
+import type { CoordinatorLoadFailed } from "../../model/kafka/coordinator/steps.ts";
 import type {
   BecameLeader,
   KafkaObservation,
@@ -11,23 +13,45 @@ import type {
 } from "../../model/kafka/observations.ts";
 import { type Micros, type Observers, formatTime as time } from "../../sim/index.ts";
 import type { KafkaShadow } from "../invariants/kafka-shadow.ts";
+import type { ReplicaShadow } from "../invariants/partition-shadow.ts";
 import { hasDivergedReplica } from "./divergence.ts";
-import { LACKS, LOGS_DIFFER } from "./groups-of-checks.ts";
+import { LACKS, LOGS_DIFFER, STALLED } from "./groups-of-checks.ts";
 import type { Ledger } from "./ledger.ts";
 import type { ReplicaFacts } from "./replicas.ts";
 
 type FollowerFailed = Extract<KafkaObservation, { kind: "FollowerFailed" }>;
 
+/** If that broker is elected, its group coordinator may be unable to replay the mixed records. */
+function watchFailedLoads(
+  observers: Observers,
+  { shadow, ledger }: { shadow: KafkaShadow; ledger: Ledger },
+  causes: ReadonlyMap<ReplicaShadow, string>,
+): void {
+  observers.onStep<CoordinatorLoadFailed>("CoordinatorLoadFailed", (step, _node, at) => {
+    const partition = shadow.partition(step.topic, step.partition);
+    const replica = partition.replica(step.broker);
+    const cause = causes.get(replica);
+    if (cause === undefined || !hasDivergedReplica(partition)) return;
+    const because = `${cause}; at ${time(at)} its group coordinator failed to load that log`;
+    // A group's consumers and transactions can stall on any partition.
+    const isReached = (): boolean => partition.newestLeader === replica;
+    ledger.open("stale-leadership", { at, because, checks: STALLED, isReached });
+  });
+}
+
 export function watchStaleLeadership(
   observers: Observers,
   { shadow, ledger, replicas }: { shadow: KafkaShadow; ledger: Ledger; replicas: ReplicaFacts },
 ): void {
+  const causes = new Map<ReplicaShadow, string>();
+  watchFailedLoads(observers, { shadow, ledger }, causes);
   const open = (o: BecameLeader | LogAppended, from: number, although: string, at: Micros) => {
     const { broker, leaderEpoch: epochs } = o;
     const partition = shadow.partition(o.topic, o.partition);
     const lost = replicas.lostBy(partition, broker, from);
     if (shadow.view.quorum.voters.size === 0 || lost === null) return;
     const because = `${lost}; at ${time(at)} it replayed old metadata and led ${partition.name} in epoch ${epochs} again, although ${although}`;
+    causes.set(partition.replica(broker), because);
     const checks = [...LACKS, ...LOGS_DIFFER];
     ledger.open("stale-leadership", { at, because, partition, from, epochs, checks });
     const isReached = () => stuck.has(partition.name) && hasDivergedReplica(partition);

@@ -92,8 +92,9 @@ export const KRAFT_WAIVERS = {
     clause: "K-20",
     reason: "a restarted broker led again in an old epoch",
     fact: "a broker lost records, replayed old metadata and led again in its previous epoch, in which its coordinators can write",
-    reach: "the partition from that broker's log end offset, in leader epochs up to that one",
-    waives: [...LACKS, ...LOGS_DIFFER, "Convergence"],
+    reach:
+      "the partition from that broker's log end offset, in leader epochs up to that one; stalls while a replica cannot fetch or its coordinator cannot load the log",
+    waives: [...LACKS, ...LOGS_DIFFER, ...STALLED],
   },
   "voters-without-disks": {
     kind: "by-design",

@@ -1,6 +1,8 @@
 /** For each waiver in rows/kraft.ts: the same situation with and without its premise. */
+
 import type { MetadataRecord } from "../../../model/protocol/metadata-records.ts";
 import type { ClusterFacts } from "../../invariants/facts.ts";
+import { PLACE } from "../../testing/cluster-stream.ts";
 import { Stream } from "../../testing/stream.ts";
 import type { KRAFT_WAIVERS } from "../rows/kraft.ts";
 import { crash, emit, KRaftStory, loss, type PremiseCases, stall, waiverOf } from "./premises.ts";
@@ -54,6 +56,12 @@ const controllerFault = (story: KRaftStory, reason: string): Stream =>
 const STALE_INDEX = "it had been eligible in a topic that is deleted";
 const setBack = (): Stream =>
   emit(cluster().stream, "QuorumClockSetBack", { name: "ctl1", by: 60_000 }, 30);
+
+/** Broker 1 restarts after it was replaced, and writes in its old epoch where the others have "b". */
+function staleWriter(losesPower: boolean): Stream {
+  const { stream } = cluster().change({ leader: 2, isr: [2, 3] });
+  return crash(stream, 1, losesPower).restart(1, 1).lead(1, 0).write(1, "x").lead(2, 1, [2, 3]);
+}
 
 export const KRAFT_PREMISES: PremiseCases<typeof KRAFT_WAIVERS> = {
   "quorum-lost-metadata": {
@@ -156,6 +164,18 @@ export const KRAFT_PREMISES: PremiseCases<typeof KRAFT_WAIVERS> = {
       return waiverOf(crash(stream, 1, premise).restart(1, 1).lead(1, 0), "LogMatching", {
         offset: 1,
       });
+    },
+    "a replica with different records has stopped fetching": (premise) => {
+      const stream = staleWriter(true);
+      return stall(
+        premise ? emit(stream, "FollowerFailed", { broker: 1, reason: "append" }) : stream,
+      );
+    },
+    "the coordinator that failed to load has such records": (premise) => {
+      const stream = staleWriter(premise).lead(1, 2);
+      const step = { kind: "CoordinatorLoadFailed", ...PLACE, broker: 1 };
+      stream.observers.emitStep(step, 0, stream.at);
+      return waiverOf(stream.wait(), "EverybodyGoesOn");
     },
   },
   "voters-without-disks": {

@@ -130,3 +130,8 @@ export interface StableOffsetStep {
   /** The commit's offset in `__consumer_offsets`, or null for a fetch. */
   readonly pendingAt: number | null;
 }
+
+/** A real group coordinator could not replay its partition, and serves none of its groups in this epoch. */
+export interface CoordinatorLoadFailed extends ReplicaStep {
+  readonly kind: "CoordinatorLoadFailed";
+}
