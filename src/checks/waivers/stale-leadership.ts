@@ -21,7 +21,7 @@ import type { ReplicaFacts } from "./replicas.ts";
 
 type FollowerFailed = Extract<KafkaObservation, { kind: "FollowerFailed" }>;
 
-/** If that broker is elected, its group coordinator may be unable to replay the mixed records. */
+/** If that broker is elected, its group coordinator may be unable to replay a log with mixed or missing records. */
 function watchFailedLoads(
   observers: Observers,
   { shadow, ledger }: { shadow: KafkaShadow; ledger: Ledger },
@@ -31,7 +31,7 @@ function watchFailedLoads(
     const partition = shadow.partition(step.topic, step.partition);
     const replica = partition.replica(step.broker);
     const cause = causes.get(replica);
-    if (cause === undefined || !hasDivergedReplica(partition)) return;
+    if (cause === undefined) return;
     const because = `${cause}; at ${time(at)} its group coordinator failed to load that log`;
     // A group's consumers and transactions can stall on any partition.
     const isReached = (): boolean => partition.newestLeader === replica;
@@ -54,6 +54,14 @@ export function watchStaleLeadership(
     causes.set(partition.replica(broker), because);
     const checks = [...LACKS, ...LOGS_DIFFER];
     ledger.open("stale-leadership", { at, because, partition, from, epochs, checks });
+    // A truncation inside one of its batches leaves the log end offset above its last record [REP-87].
+    const has = (offset: number): boolean => {
+      const { log, shortenings } = partition.replica(broker);
+      const cut = shortenings.at(-1);
+      return cut?.reason === "divergence" && cut.from === log.end && offset < cut.to;
+    };
+    const gap = { from, offsets: { has }, brokers: [broker], checks: ["HighWatermarkInLog"] };
+    ledger.open("stale-leadership", { at, because, partition, ...gap });
     const isReached = () => stuck.has(partition.name) && hasDivergedReplica(partition);
     ledger.open("stale-leadership", { at, because, partition, checks: ["Convergence"], isReached });
   };

@@ -171,6 +171,10 @@ export const KRAFT_PREMISES: PremiseCases<typeof KRAFT_WAIVERS> = {
         premise ? emit(stream, "FollowerFailed", { broker: 1, reason: "append" }) : stream,
       );
     },
+    "the high watermark is within the batch that it truncated": (premise) => {
+      const stream = staleWriter(true).write(1, "y").follow(1, 2, 1).truncate(1, 1);
+      return waiverOf(stream, "HighWatermarkInLog", { offset: premise ? 2 : 3, brokers: [1] });
+    },
     "the coordinator that failed to load has such records": (premise) => {
       const stream = staleWriter(premise).lead(1, 2);
       const step = { kind: "CoordinatorLoadFailed", ...PLACE, broker: 1 };
