@@ -21,10 +21,10 @@ export interface RunnerOptions {
 }
 
 /**
- * A worker thread costs 0.25 CPU seconds to start and then saves a tenth per trial. A campaign that
- * has already run this long is likely to repay that.
+ * A worker thread costs about three CPU seconds, because it has to optimize all code again, and then saves
+ * a tenth per trial. A campaign that has already run this long is likely to repay that.
  */
-const THREAD_PAYS_AFTER_MS = 5_000;
+const THREAD_PAYS_AFTER_MS = 30_000;
 
 function cpuMs(): number {
   const { user, system } = process.cpuUsage();
