@@ -44,7 +44,7 @@ test("slow work starts a worker thread, and only one", async () => {
   const runner = beginningRunner(start, () => spentMs);
   await runner.run({ ...batch(null, "1"), seeds: [] });
   expect([started, other.batches.length]).toEqual([0, 0]);
-  spentMs = 10_000;
+  spentMs = 60_000;
   await Promise.all([runner.run(batch(null, "2")), runner.run(batch(null, "3"))]);
   expect([started, other.batches.length]).toEqual([1, 2]);
   await runner.close();

@@ -22,6 +22,7 @@ test.each([
   ["a topic's first partition has a single replica", "710550", { kafka: "4.4" }],
   ["an eligible replica has a hole in its log", "710617", { kafka: "4.4" }],
   ["a fenced producer sends while its successor has the same name", "730310", ZOOKEEPER],
+  ["a replaced static member has a heartbeat waiting", "750608", ZOOKEEPER],
   ["a member that has left commits for a deleted topic", "5232", CONSUMER_PROTOCOL],
 ])("%s (seed %s)", (_, seed, settings) => {
   const overrides = Object.entries(settings).map(([key, value]) => ({ key, value }));

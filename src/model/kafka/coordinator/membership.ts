@@ -183,11 +183,13 @@ export class Membership {
 
   /** Requests waiting under the old id are fenced. */
   #rename(group: Group, member: Member, memberId: string): void {
-    respondToJoin(member, failedJoin(member.memberId, ErrorCode.FENCED_INSTANCE_ID));
+    // A response lets the previous instance's next request in, which must already be fenced.
+    const formerId = member.memberId;
+    group.rename(member, memberId);
+    respondToJoin(member, failedJoin(formerId, ErrorCode.FENCED_INSTANCE_ID));
     const { respondToSync } = member;
     member.respondToSync = null;
     respondToSync?.(failedSync(ErrorCode.FENCED_INSTANCE_ID));
-    group.rename(member, memberId);
     member.isNew &&= this.#parts.decisions.reusesReplacedMember();
     this.#rebalances.heard(group, member);
   }
