@@ -5,6 +5,7 @@
 import type {
   AssignmentReceived,
   AssignmentSkipped,
+  CoordinatorLoaded,
   GenerationBegan,
   GroupAssigned,
   MemberRemoved,
@@ -27,6 +28,8 @@ class Generations {
   readonly #shadow: KafkaShadow;
   readonly #ledger: Ledger;
   readonly #current = new Map<string, Generation>();
+  /** The last generation with an assignment, which a new coordinator loads. */
+  readonly #stored = new Map<string, Generation>();
   /** By group: every topic that it has ever been assigned. */
   readonly #topics = new Map<string, Set<string>>();
 
@@ -46,8 +49,10 @@ class Generations {
   }
 
   assign(group: string, partitions: AssignmentReceived["partitions"]): void {
-    const assigned = this.#current.get(group)?.assigned;
-    if (assigned === undefined) return;
+    const generation = this.#current.get(group);
+    if (generation === undefined) return;
+    this.#stored.set(group, generation);
+    const { assigned } = generation;
     const all = this.#topics.get(group) ?? new Set();
     this.#topics.set(group, all);
     for (const { topic, partition } of partitions) {
@@ -56,6 +61,13 @@ class Generations {
       if (own === undefined) assigned.set(topic, new Set([partition]));
       else own.add(partition);
     }
+  }
+
+  /** A new coordinator does not know of a rebalance that was in progress. */
+  load(group: string): void {
+    const stored = this.#stored.get(group);
+    if (stored === undefined || this.#current.has(group)) return;
+    this.#current.set(group, { ...stored, waivers: [] });
   }
 
   rejoin(group: string, groupInstanceId: string, at: Micros): void {
@@ -101,6 +113,9 @@ export function watchGroups(observers: Observers, shadow: KafkaShadow, ledger: L
       group,
       members.flatMap(({ partitions }) => partitions ?? []),
     );
+  });
+  observers.on<CoordinatorLoaded>("CoordinatorLoaded", ({ groups }) => {
+    for (const group of groups) generations.load(group);
   });
   observers.on<MemberRemoved>("MemberRemoved", ({ group, member, reason }, _node, at) => {
     const { groupInstanceId } = member;

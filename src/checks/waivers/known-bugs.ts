@@ -197,7 +197,7 @@ const BUGS = {
   },
   "added-unnoticed": {
     summary:
-      "A static group leader that rejoins without a rebalance leaves newly added partitions unassigned.",
+      "A static group leader that rejoins without a rebalance leaves partitions unassigned that were added, or revoked in an unfinished cooperative rebalance.",
     versions: "3.9 and 4.4",
     report: FOUND_IN_MODEL,
   },

@@ -199,7 +199,8 @@ export class Elections {
     }
     const voteGranted = decisions.grantsVote(voting, candidateId, end);
     if (voteGranted) {
-      this.#reportVote(request);
+      // A voter repeats its vote even if its log has grown since.
+      if (voting.votedFor !== candidateId) this.#reportVote(request);
       quorum.reportAccepted("Vote", candidateEpoch);
       const { epoch } = quorum;
       quorum.grant(candidateId);
