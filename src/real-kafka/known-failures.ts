@@ -40,10 +40,8 @@ export class KnownFailures {
     const [, broker, partition] = LOAD_FAILED.exec(message) ?? [];
     if (broker === undefined) return;
     const place = { broker: Number(broker), topic: OFFSETS_TOPIC, partition: Number(partition) };
-    this.#world.observeStep<CoordinatorLoadFailed>(
-      { kind: "CoordinatorLoadFailed", ...place },
-      node.id,
-    );
+    const step: CoordinatorLoadFailed = { kind: "CoordinatorLoadFailed", ...place };
+    this.#world.observeStep(step, node.id);
   }
 
   /** `caller` is the broker whose request has failed, or -1. */

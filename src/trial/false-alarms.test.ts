@@ -25,6 +25,7 @@ test.each([
   ["a replaced static member has a heartbeat waiting", "750608", ZOOKEEPER],
   ["a controller repeats a vote after its log has grown", "760592", { kafka: "4.4" }],
   ["a static leader returns in the middle of a cooperative rebalance", "760189", { kafka: "4.4" }],
+  ["the replica that rejected a consumer's position is removed", "780490", { kafka: "4.4" }],
   ["a member that has left commits for a deleted topic", "5232", CONSUMER_PROTOCOL],
 ])("%s (seed %s)", (_, seed, settings) => {
   const overrides = Object.entries(settings).map(([key, value]) => ({ key, value }));

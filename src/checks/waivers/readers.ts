@@ -16,6 +16,7 @@ import type { PartitionShadow, ReplicaShadow } from "../invariants/partition-sha
 import { REPEATS } from "./groups-of-checks.ts";
 import { type Ledger, topicCreatedAt } from "./ledger.ts";
 import { Positions } from "./positions.ts";
+import { type RemovedStart, trackRemovedStarts } from "./removed-starts.ts";
 import { WAIVERS } from "./table.ts";
 
 const REPEATED: ReadonlySet<string> = new Set(REPEATS);
@@ -92,6 +93,7 @@ interface Move {
  */
 class Moves {
   readonly #ledger: Ledger;
+  readonly #removedStarts: (partition: PartitionShadow) => readonly RemovedStart[];
   readonly #lastReads = new Map<string, Map<PartitionShadow, LastRead>>();
   /** Each leader's log end offset when it took over. */
   readonly #begun = new Map<PartitionShadow, { broker: number; end: number; at: Micros }[]>();
@@ -110,6 +112,7 @@ class Moves {
       const value = o.records.at(-1)?.value ?? null;
       own.set(shadow.partition(o.topic, o.partition), { offset: o.lastOffset, value, at });
     });
+    this.#removedStarts = trackRemovedStarts(observers, shadow);
     observers.on<ConsumerReset>("ConsumerReset", (o, _node, at) => {
       const { consumer, from, to } = o;
       const cause = `consumer ${consumer} was reset to the ${o.strategy} offset ${to} at ${time(at)}`;
@@ -148,6 +151,20 @@ class Moves {
     }
     const because = last === undefined ? null : this.#replaced(move, last);
     if (because !== null) this.#ledger.open("log-replaced", { ...extent, because });
+    const removed = because === null ? this.#removed(move, last) : null;
+    if (removed !== null) this.#ledger.open("deleted-unread", { ...extent, because: removed });
+  }
+
+  /** The replica that rejected the position may have been reassigned before the reset completed. */
+  #removed({ partition, from, cause }: Move, last: LastRead | undefined): string | null {
+    const start = this.#removedStarts(partition).find(
+      ({ offset, removedAt }) => offset > from && removedAt > (last?.at ?? 0),
+    );
+    if (start === undefined) return null;
+    return (
+      `the log start offset of ${partition.name} on broker ${start.broker} had advanced to ${start.offset} ` +
+      `before that replica was removed at ${time(start.removedAt)}; ${cause}`
+    );
   }
 
   /** Explains how the log that the consumer had read was replaced, or returns null if it was not. */

@@ -58,9 +58,11 @@ export function watchStaleLeadership(
     const has = (offset: number): boolean => {
       const { log, shortenings } = partition.replica(broker);
       const cut = shortenings.at(-1);
-      return cut?.reason === "divergence" && cut.from === log.end && offset < cut.to;
+      return (
+        cut?.reason === "divergence" && cut.from === log.end && from <= offset && offset < cut.to
+      );
     };
-    const gap = { from, offsets: { has }, brokers: [broker], checks: ["HighWatermarkInLog"] };
+    const gap = { offsets: { has }, brokers: [broker], checks: ["HighWatermarkInLog"] };
     ledger.open("stale-leadership", { at, because, partition, ...gap });
     const isReached = () => stuck.has(partition.name) && hasDivergedReplica(partition);
     ledger.open("stale-leadership", { at, because, partition, checks: ["Convergence"], isReached });
