@@ -11,7 +11,7 @@ export interface JavaSources {
   readonly name: string;
   /** Relative to the `java` folder. */
   readonly folders: readonly string[];
-  /** What the sources need besides the agent's classes. */
+  /** The jars that the sources need in addition to the agent. */
   readonly classPath?: string;
   /** Changes whenever a jar on that class path does. */
   readonly classPathKey?: string;

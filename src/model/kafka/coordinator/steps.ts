@@ -119,14 +119,8 @@ export interface TransactionTimeoutChecked {
 }
 
 /** A group coordinator wrote an offset in a transaction, or returned one for a fetch of stable offsets. */
-export interface StableOffsetStep {
+export interface StableOffsetStep extends Omit<OffsetInEffect, "kind" | "offset" | "appendedAt"> {
   readonly kind: "StableOffsetStep";
-  readonly broker: number;
-  readonly home: number;
-  readonly coordinatorEpoch: number;
-  readonly group: string;
-  readonly topic: string;
-  readonly partition: number;
   /** The commit's offset in `__consumer_offsets`, or null for a fetch. */
   readonly pendingAt: number | null;
 }
