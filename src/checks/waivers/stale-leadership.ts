@@ -21,7 +21,7 @@ import type { ReplicaFacts } from "./replicas.ts";
 
 type FollowerFailed = Extract<KafkaObservation, { kind: "FollowerFailed" }>;
 
-/** If that broker is elected, its group coordinator may be unable to replay a log with mixed or missing records. */
+/** If that broker is elected, its coordinator may fail to replay a log with mixed or missing records. */
 function watchFailedLoads(
   observers: Observers,
   { shadow, ledger }: { shadow: KafkaShadow; ledger: Ledger },

@@ -5,12 +5,14 @@ import type {
   OffsetInEffect,
   StableOffsetStep,
 } from "../../../model/kafka/coordinator/steps.ts";
-import { OFFSETS_TOPIC } from "../../../model/protocol/internal-topics.ts";
+import type { OFFSETS_TOPIC as OffsetsTopic } from "../../../model/protocol/internal-topics.ts";
 import type { CheckContext, Invariants } from "../invariant.ts";
 import { commits, markerAfter } from "../transactions.ts";
 import { evaluate, replicaOf, replicaRule, stepRule } from "./step-rule.ts";
 
 type Observation<Kind> = Extract<GroupObservation, { kind: Kind }>;
+
+const OFFSETS_TOPIC: typeof OffsetsTopic = "__consumer_offsets";
 
 export const GROUP_COORDINATOR_STEPS: Invariants = {
   guarantees: {
