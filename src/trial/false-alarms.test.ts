@@ -33,7 +33,7 @@ test.each([
   expect(runTrial({ scenario, seed }).violations).toEqual([]);
 });
 
-test("a single broker that loses power has not hit a known bug", () => {
+test("an unnoticed restart is not mistaken for the broker's first registration", () => {
   const text = `
 name: alone
 description: The only broker loses its unflushed records.
@@ -45,8 +45,10 @@ producers: [{ rate: 10 }]
 faults: [{ power-off: b1, at: 3s, for: 500ms, unsynced: lost }]
 `;
   const scenario = resolveScenario(parseScenarioFile(text, "alone.yaml"), "1");
-  const { status, outside } = runTrial({ scenario, seed: "1" });
-  expect([status, outside[0]?.waiver]).toEqual(["expected", "only-copy-lost"]);
+  const { outside } = runTrial({ scenario, seed: "1" });
+  const { because } = outside.find(({ waiver }) => waiver === "restart-unnoticed");
+  const [lostAt, registeredAt] = because.match(/[\d.]+(?=s)/g).map(Number);
+  expect(registeredAt).toBeGreaterThan(lostAt);
 });
 
 test("a transfer is not incomplete because one of its partitions has no leader", () => {

@@ -363,23 +363,24 @@ export class ReplicaFacts {
     return this.#ledger.open(id, { epochs, bug, ...extent, untilInSync: true });
   }
 
-  /** Nothing that a controller does can help a partition whose only replica has lost the only copy. */
-  #wasOnlyCopy(partition: PartitionShadow, { broker, from }: Lost): boolean {
-    if (partition.assigned?.length !== 1) return false;
-    return (
-      firstSingle(partition, from) === from || this.#disks.wipedSince(`b${broker}`, -1) !== null
-    );
+  /** Nothing that a controller does can help a partition whose only replica got a new disk. */
+  #isWipedAlone({ assigned }: PartitionShadow, broker: number): boolean {
+    return assigned?.length === 1 && this.#disks.wipedSince(`b${broker}`, -1) !== null;
   }
 
-  *#onlyCopy(partition: PartitionShadow, { cause }: Lost, single: number): Iterable<Consequence> {
+  *#onlyCopy(
+    partition: PartitionShadow,
+    { broker, cause }: Lost,
+    single: number,
+  ): Iterable<Consequence> {
     const { minInsyncReplicas = 1, replicationFactor = 1 } = this.topic(partition.topic) ?? {};
     const required = Math.min(minInsyncReplicas, replicationFactor);
     if (this.#facts.features.hwGatedByMinIsr && required > 1) return;
     const because =
       `${cause}; it had the only copy of offset ${single} of ${partition.name} when that was ` +
       `committed, which min.insync.replicas=${minInsyncReplicas} allows`;
-    // An only replica may rewrite offsets in the same epoch, and then differs from its own past.
-    const checks = partition.assigned?.length === 1 ? [...LACKS, ...LOGS_DIFFER] : LACKS;
+    // It may rewrite offsets in the same epoch, and then differs from its own past.
+    const checks = this.#isWipedAlone(partition, broker) ? [...LACKS, ...LOGS_DIFFER] : LACKS;
     yield { id: "only-copy-lost", because, from: single, checks };
   }
 
@@ -393,7 +394,7 @@ export class ReplicaFacts {
     const trouble = this.#trouble(partition);
     const others = isr.filter((id) => id !== broker);
     const back = this.#restarts.unnoticedSince(broker, lost.at);
-    if (back !== null && !this.#wasOnlyCopy(partition, lost)) {
+    if (back !== null && !this.#isWipedAlone(partition, broker)) {
       const because =
         `${cause}; it registered again at ${time(back)} before any controller noticed, so ` +
         `it stayed in the ISR [${isr.join(", ")}]`;

@@ -28,7 +28,7 @@ export const REPLICATION_WAIVERS = {
     clause: "C-2",
     reason: "min.insync.replicas allowed a single copy",
     fact: "the leader was alone in the ISR, as `min.insync.replicas` allowed, and lost the only copy of some records",
-    reach: `${UNTIL_IN_SYNC}; differing logs only if the partition has one replica`,
+    reach: `${UNTIL_IN_SYNC}; differing logs only if its only replica was wiped`,
     waives: [...LACKS, ...LOGS_DIFFER],
   },
   "all-replicas-lost-records": {
