@@ -10,12 +10,12 @@ import { build } from "esbuild";
 const COMPILERS = { x64: "x86_64-linux-gnu-gcc", arm64: "aarch64-linux-gnu-gcc" };
 
 const root = join(dirname(fileURLToPath(import.meta.url)), "..");
-const sources = join(root, "src/apps/jvm");
+const sources = join(root, "src/runtime/jvm");
 const folder = mkdtempSync(join(tmpdir(), "trial-agent-"));
 
 async function installationOf(runtime) {
   const outfile = join(folder, `${runtime}.mjs`);
-  const entry = join(root, "src/apps", runtime, "installation.ts");
+  const entry = join(root, "src/runtime", runtime, "installation.ts");
   await build({ entryPoints: [entry], outfile, bundle: true, platform: "node", format: "esm" });
   return import(pathToFileURL(outfile).href);
 }
@@ -32,7 +32,7 @@ try {
     console.log(`linux-${architecture}: ${into}`);
   }
   const native = await installationOf("native");
-  const lockstep = join(root, "src/apps/native/lockstep");
+  const lockstep = join(root, "src/runtime/native/lockstep");
   const compiled = join(root, "dist/agents", `lockstep-${native.digestOf(lockstep)}`);
   mkdirSync(compiled);
   native.compileLockstep(COMPILERS.x64, lockstep, compiled);

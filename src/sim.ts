@@ -8,5 +8,5 @@ export {
   type NodeContext,
   Simulation,
   type Violation,
-} from "./faults/simulation.ts";
+} from "./api/simulation/simulation.ts";
 export type { WrittenFault } from "./faults/written.ts";

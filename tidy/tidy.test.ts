@@ -70,9 +70,11 @@ const LAYERS: readonly (readonly string[])[] = [
   ["src/workloads", "src/faults", "src/checks"],
   ["src/scenario"],
   ["src/cluster"],
+  ["src/runtime"],
   ["src/apps"],
   ["src/trial", "src/real-kafka"],
   ["src/campaign", "src/stories"],
+  ["src/api", "src/audit", "src/infer"],
   ["src/ui", "src/serve", "src/validate"],
   ["src/cli"],
   // Benchmarks and compatibility tests. Nothing imports them.
@@ -92,7 +94,7 @@ const layerOf = (path: string) =>
   LAYERS.findIndex((layer) => layer.some((folder) => within(path, folder)));
 
 const CORE =
-  /^(src\/(sim|util|protocol|model|observe|faults|workloads|checks|scenario|cluster|apps\/host|trial|validate\/model-checker))\//;
+  /^(src\/(sim|util|protocol|model|observe|faults|workloads|checks|scenario|cluster|apps\/host|trial|api\/simulation|validate\/model-checker))\//;
 
 describe("layers", () => {
   it("each folder imports only from lower layers", () => {

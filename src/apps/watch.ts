@@ -7,8 +7,8 @@
  */
 import { availableParallelism, loadavg } from "node:os";
 import { createContext, Script } from "node:vm";
+import { takeInterruptedWait } from "../runtime/waiting.ts";
 import type { World } from "../sim/index.ts";
-import { takeInterruptedWait } from "./external/waiting.ts";
 import { ApplicationInconclusive } from "./host/applications.ts";
 import { Realm } from "./node/realm.ts";
 

@@ -1,8 +1,8 @@
 /** The entry point of worker threads. Piscina calls the default export with each job. */
 import { existsSync } from "node:fs";
 import { changesOf, type RealKafka, realKafkaOf } from "../cluster/backend.ts";
-import type { Installation } from "../real-kafka/installation.ts";
-import { progressLines } from "../real-kafka/progress-lines.ts";
+import type { Installation } from "../real-kafka/install/installation.ts";
+import { progressLines } from "../real-kafka/install/progress-lines.ts";
 import { ScenarioError } from "../scenario/scenario-error.ts";
 import type { TrialOptions } from "../trial/trial.ts";
 import { type HuntResult, type HuntTask, hunt } from "./hunt.ts";
@@ -41,7 +41,7 @@ export default function work(
 }
 
 async function install(kafka: string): Promise<Installation> {
-  const { installKafka } = await import("../real-kafka/installation.ts");
+  const { installKafka } = await import("../real-kafka/install/installation.ts");
   const say = (text: string) => process.stderr.write(`${text}\n`);
   return installKafka(kafka, { start: "warm", say, progress: progressLines(say) });
 }
@@ -50,7 +50,7 @@ const installations = new Map<string, Installation>();
 
 /** The command has already installed Kafka and reported any missing tools. */
 async function onRealCode(batch: Batch, kafka: RealKafka): Promise<WorkerAnswer> {
-  const { installKafka } = await import("../real-kafka/installation.ts");
+  const { installKafka } = await import("../real-kafka/install/installation.ts");
   const { onRealKafka } = await import("./real-trial.ts");
   const key = JSON.stringify(kafka);
   let installation = installations.get(key);

@@ -2,9 +2,9 @@
 import { mkdirSync, writeFileSync } from "node:fs";
 import { availableParallelism } from "node:os";
 import { join, resolve } from "node:path";
-import { type AuditedIncident, runAudit } from "../campaign/audit/audit.ts";
-import { type Incident, incidentsOf } from "../campaign/audit/incidents.ts";
-import { systemOf } from "../campaign/audit/system.ts";
+import { type AuditedIncident, runAudit } from "../audit/audit.ts";
+import { type Incident, incidentsOf } from "../audit/incidents.ts";
+import { systemOf } from "../audit/system.ts";
 import { refuseTooLarge } from "../campaign/memory.ts";
 import { createRunner } from "../campaign/runners.ts";
 import { textDigest } from "../campaign/scenario-digest.ts";

@@ -5,6 +5,7 @@
  */
 import { Command, CommanderError } from "commander";
 import { TOOL } from "../campaign/version.ts";
+import { installInference } from "../infer/install.ts";
 import { ScenarioError } from "../scenario/scenario-error.ts";
 import { formatTool } from "../ui/report/terminal/setup-lines.ts";
 import { UsageError } from "../util/usage-error.ts";
@@ -16,6 +17,8 @@ import { examplesText } from "./registrar.ts";
 import { registerAudit, registerRunning } from "./run-commands.ts";
 import { registerServing } from "./serve-commands.ts";
 import { registerJudging } from "./validate-commands.ts";
+
+installInference();
 
 /** `argv` excludes the Node executable and the script. Never throws. */
 export async function runCli(argv: readonly string[], io: Io): Promise<ExitCode> {

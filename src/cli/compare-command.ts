@@ -1,8 +1,8 @@
 /** `trial compare` runs stories on the model and on real Kafka, and reports the differences. */
 import { join, resolve } from "node:path";
-import { NoJava } from "../apps/jvm/index.ts";
 import { packageRoot } from "../campaign/library.ts";
 import { CannotRunKafka } from "../real-kafka/limits.ts";
+import { NoJava } from "../runtime/jvm/index.ts";
 import { modeOf } from "../scenario/mode.ts";
 import { StoryError } from "../stories/arguments.ts";
 import { type Comparison, compareStory, type Script } from "../stories/real/compare.ts";

@@ -51,7 +51,7 @@ export async function compareRandomly(options: RandomOptions, io: Io): Promise<E
       const began = io.now();
       const outcome = await compareByRandom({
         ...{ subject, release, seed, steps, variant, all },
-        helpers: join(packageRoot(), "dist", "java"),
+        helpers: join(packageRoot(), "dist", "differential"),
         say: (text) => io.err(`${text}\n`),
         started: (end) => {
           close = end;

@@ -14,8 +14,8 @@ import { cpSync, readFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { promisify } from "node:util";
-import { temporaryFolder } from "../../../src/apps/external/temporary-folder.ts";
 import { isMissing, runScenario, writersOf } from "../../../src/apps/services/testing/scenarios.ts";
+import { temporaryFolder } from "../../../src/runtime/temporary-folder.ts";
 import type { ServiceKind } from "../../../src/scenario/services-schema.ts";
 
 const SEEDS = Number(process.env["SEEDS"] ?? 10);
@@ -129,7 +129,7 @@ if (words[0] === "--fingerprints") {
   console.log(JSON.stringify(fingerprints(words[1] as ServiceKind)));
 } else {
   // The runtime's sources must be next to the bundle, as in the package.
-  cpSync("src/apps/native/lockstep", join(import.meta.dirname, "lockstep"), { recursive: true });
+  cpSync("src/runtime/native/lockstep", join(import.meta.dirname, "lockstep"), { recursive: true });
   const all = ["examples", "cost", "postgres", "redis", "mariadb", "mongodb"];
   for (const part of words.length > 0 ? words : all) await runPart(part);
   console.log(`${(await cpuSeconds()).toFixed(0)} CPU seconds in total`);

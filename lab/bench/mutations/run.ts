@@ -10,8 +10,13 @@ import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync } from "node
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { parseArgs } from "node:util";
-import { cacheFolder } from "../../../src/apps/external/cache-folder.ts";
-import { classPathOf, fetchJars, fetchKafka, runTool } from "../../../src/real-kafka/kafka-jars.ts";
+import {
+  classPathOf,
+  fetchJars,
+  fetchKafka,
+  runTool,
+} from "../../../src/real-kafka/install/kafka-jars.ts";
+import { cacheFolder } from "../../../src/runtime/cache-folder.ts";
 import { MUTATIONS, type Mutation, RELEASE } from "./mutations.ts";
 
 const JAVASSIST = "3.33.0-GA";

@@ -7,8 +7,8 @@ import { spawn } from "node:child_process";
 import { mkdirSync, writeFileSync } from "node:fs";
 import { createServer } from "node:net";
 import { join } from "node:path";
-import type { Installation } from "../../../src/real-kafka/java-helpers.ts";
-import type { Keeper } from "../../../src/real-kafka/keeper.ts";
+import type { Installation } from "../../../src/real-kafka/install/java-helpers.ts";
+import type { Keeper } from "../../../src/real-kafka/install/keeper.ts";
 
 /** The flags of `kafka-server-start.sh`, with a smaller heap. */
 const FLAGS = ["-server", "-Xmx512m", "-XX:+UseG1GC", "-XX:MaxGCPauseMillis=20"];

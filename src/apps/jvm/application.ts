@@ -1,20 +1,20 @@
 /** Runs a Java application in a trial, from a jar, a `java` argument file, or a project folder. */
 import { existsSync, mkdirSync, rmSync } from "node:fs";
 import { join, resolve } from "node:path";
+import { markUsed } from "../../runtime/jvm/cache.ts";
+import { JvmDisk } from "../../runtime/jvm/disk.ts";
+import { NoJava } from "../../runtime/jvm/installation.ts";
+import { programOfJar } from "../../runtime/jvm/jar.ts";
+import { Jvm } from "../../runtime/jvm/jvm.ts";
+import type { Program } from "../../runtime/jvm/program.ts";
+import { FIRST_PORT, hostsOf } from "../../runtime/jvm/tcp.ts";
+import { temporaryFolder } from "../../runtime/temporary-folder.ts";
 import { type Disk, MILLISECOND, type Process, SECOND, type World } from "../../sim/index.ts";
-import { temporaryFolder } from "../external/temporary-folder.ts";
 import type { ApplicationHost } from "../host/application-runtime.ts";
 import { archiveOptions, HEAP, makeArchive } from "./archive.ts";
 import { programOfArguments } from "./argument-file.ts";
 import { buildToolOf } from "./build-tools.ts";
-import { markUsed } from "./cache.ts";
-import { JvmDisk } from "./disk.ts";
-import { NoJava } from "./installation.ts";
-import { programOfJar } from "./jar.ts";
-import { Jvm } from "./jvm.ts";
-import type { Program } from "./program.ts";
 import { programOfProject } from "./project.ts";
-import { FIRST_PORT, hostsOf } from "./tcp.ts";
 
 /** The virtual time from process start until the application runs. */
 const STARTS_IN = 500 * MILLISECOND;

@@ -8,12 +8,12 @@
 import { spawnSync } from "node:child_process";
 import { existsSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { cached, stampOf } from "../../runtime/jvm/cache.ts";
+import { installation, NoJava } from "../../runtime/jvm/installation.ts";
+import { Jvm } from "../../runtime/jvm/jvm.ts";
+import type { Program } from "../../runtime/jvm/program.ts";
 import { SECOND, World } from "../../sim/index.ts";
-import { cached, stampOf } from "./cache.ts";
-import { installation, NoJava } from "./installation.ts";
-import { Jvm } from "./jvm.ts";
 import { CLIENT_PACKAGES, lateClasses } from "./late-classes.ts";
-import type { Program } from "./program.ts";
 
 /** The default heap size. It is small because many JVMs share one host. */
 export const HEAP = "-Xmx512m";

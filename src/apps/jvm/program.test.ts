@@ -3,14 +3,14 @@ import { cpSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { basename, dirname, join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
+import { reasonOfCrash } from "../../runtime/jvm/crash.ts";
+import { installation } from "../../runtime/jvm/installation.ts";
+import { packJar, programOfJar } from "../../runtime/jvm/jar.ts";
+import { missing } from "../../runtime/jvm/testing/missing.ts";
 import { programOfArguments } from "./argument-file.ts";
 import { type BuildTool, buildToolOf } from "./build-tools.ts";
-import { reasonOfCrash } from "./crash.ts";
-import { installation } from "./installation.ts";
-import { packJar, programOfJar } from "./jar.ts";
 import { lateClasses } from "./late-classes.ts";
 import { programOfProject } from "./project.ts";
-import { missing } from "./testing/missing.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "trial-program-"));
 const at = (path: string) => join(folder, path);

@@ -1,7 +1,7 @@
 import { mkdirSync, writeFileSync } from "node:fs";
 import { dirname, join, relative } from "node:path";
 import { expect, it, onTestFinished } from "vitest";
-import { temporaryFolder } from "../external/temporary-folder.ts";
+import { temporaryFolder } from "../../runtime/temporary-folder.ts";
 import { sourcesIn } from "./project.ts";
 
 it("watches the sources of modules that are named like output folders", () => {

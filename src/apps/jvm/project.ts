@@ -10,11 +10,11 @@ import {
   writeFileSync,
 } from "node:fs";
 import { basename, join, resolve } from "node:path";
+import { cached, stampOf } from "../../runtime/jvm/cache.ts";
+import { NoJava } from "../../runtime/jvm/installation.ts";
+import { packJar, programOfJar } from "../../runtime/jvm/jar.ts";
+import { type Program, programOnClassPath } from "../../runtime/jvm/program.ts";
 import { type BuildTool, buildToolOf, type Compiled, QUARKUS_PLUGIN } from "./build-tools.ts";
-import { cached, stampOf } from "./cache.ts";
-import { NoJava } from "./installation.ts";
-import { packJar, programOfJar } from "./jar.ts";
-import { type Program, programOnClassPath } from "./program.ts";
 
 const BUILT = "program.json";
 const NO_SOURCES = /^(\..*|node_modules)$/;

@@ -2,7 +2,7 @@ import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:
 import { tmpdir } from "node:os";
 import { fileURLToPath } from "node:url";
 import { describe, expect, it } from "vitest";
-import { expectTrial, type JudgedTopics, type Main } from "../../campaign/expect-trial.ts";
+import { expectTrial, type JudgedTopics, type Main } from "../../api/test/expect-trial.ts";
 import { parseSource } from "../../campaign/library.ts";
 import { resolveScenario } from "../../scenario/scenario.ts";
 import type { Trial } from "../../trial/trial.ts";

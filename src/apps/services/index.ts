@@ -1,4 +1,6 @@
 /** Chooses each service's engine: the real server if it is installed, or else the embedded stand-in. */
+
+import { canFixAddresses, lockstep, NoLockstep } from "../../runtime/native/installation.ts";
 import { ScenarioError } from "../../scenario/scenario-error.ts";
 import {
   kindOfService,
@@ -10,7 +12,6 @@ import {
 } from "../../scenario/services-schema.ts";
 import type { World } from "../../sim/index.ts";
 import type { ChosenEngine, ServiceData } from "../host/neighbors/service-host.ts";
-import { canFixAddresses, lockstep, NoLockstep } from "../native/installation.ts";
 import { MongoData } from "./embedded/mongodb.ts";
 import { PostgresData } from "./embedded/postgres.ts";
 import { PGLITE_VERSION } from "./embedded/postgres-engine.ts";

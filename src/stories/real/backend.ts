@@ -13,16 +13,16 @@ import {
 } from "../../cluster/backend.ts";
 import { ClusterError } from "../../cluster/cluster.ts";
 import type { TopicPartition } from "../../model/clients/api.ts";
+import { kafkaNetwork } from "../../real-kafka/network/network.ts";
 import {
   CLIENT_PORT,
   FEW_THREADS,
   propertiesOf,
   type Settings,
-} from "../../real-kafka/broker-settings.ts";
-import { kafkaJvm } from "../../real-kafka/kafka-jvm.ts";
-import { kafkaNetwork } from "../../real-kafka/network.ts";
-import { isIndex, RealDisk } from "../../real-kafka/real-disk.ts";
-import { STOPPED, Supervisor } from "../../real-kafka/supervisor.ts";
+} from "../../real-kafka/nodes/broker-settings.ts";
+import { kafkaJvm } from "../../real-kafka/nodes/kafka-jvm.ts";
+import { isIndex, RealDisk } from "../../real-kafka/nodes/real-disk.ts";
+import { STOPPED, Supervisor } from "../../real-kafka/nodes/supervisor.ts";
 import {
   formatTime,
   MILLISECOND,

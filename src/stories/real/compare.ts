@@ -4,11 +4,11 @@
  */
 import { rmSync } from "node:fs";
 import { join } from "node:path";
-import { temporaryFolder } from "../../apps/external/temporary-folder.ts";
 import { ClusterError } from "../../cluster/cluster.ts";
 import { UnsupportedError } from "../../cluster/driver/types.ts";
-import type { Settings } from "../../real-kafka/broker-settings.ts";
 import { refuseWithoutMemory } from "../../real-kafka/limits.ts";
+import type { Settings } from "../../real-kafka/nodes/broker-settings.ts";
+import { temporaryFolder } from "../../runtime/temporary-folder.ts";
 import { TIMEOUTS } from "../../scenario/timeouts.ts";
 import { formatTime, MILLISECOND, type Micros, SECOND } from "../../sim/index.ts";
 import { boot, readCluster } from "../commands/cluster.ts";

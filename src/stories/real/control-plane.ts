@@ -1,7 +1,7 @@
 /** The control plane of a real cluster: ZooKeeper with a controller broker, or KRaft controllers. */
 import type { Leadership } from "../../model/kafka/zookeeper/znodes.ts";
-import type { Settings } from "../../real-kafka/broker-settings.ts";
-import { ZOOKEEPER_DATA } from "../../real-kafka/zookeeper-server.ts";
+import type { Settings } from "../../real-kafka/nodes/broker-settings.ts";
+import { ZOOKEEPER_DATA } from "../../real-kafka/nodes/zookeeper-server.ts";
 
 /** The data folder of every server and broker, relative to its disk. */
 export const DATA = ZOOKEEPER_DATA;

@@ -3,7 +3,7 @@
  * `java/Lines.java`). The calls bypass the simulated network, so faults do not affect them.
  */
 
-import type { SocketHandler, VirtualSocket } from "../../apps/host/application-runtime.ts";
+import type { SocketHandler, VirtualSocket } from "../../cluster/sockets.ts";
 import type { ProcessContext } from "../../sim/index.ts";
 
 /** The port to which the process connects to receive calls. */

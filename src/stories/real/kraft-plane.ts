@@ -6,7 +6,7 @@ import {
   FEW_THREADS,
   headStartMs,
   type Settings,
-} from "../../real-kafka/broker-settings.ts";
+} from "../../real-kafka/nodes/broker-settings.ts";
 import {
   type ControlPlane,
   DATA,

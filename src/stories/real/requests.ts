@@ -2,7 +2,7 @@
 import { type StoredRecord, UnsupportedError } from "../../cluster/driver/types.ts";
 import type { ApiName, RequestBody, ResponseBody } from "../../protocol/apis.ts";
 import { newBatch, type RecordBatch } from "../../protocol/records.ts";
-import { topicSettings } from "../../real-kafka/broker-settings.ts";
+import { topicSettings } from "../../real-kafka/nodes/broker-settings.ts";
 
 export interface JavaRequest {
   readonly api: string;

@@ -1,17 +1,21 @@
 /** The software that a story's JVMs run: a Kafka release, the Java helpers and the agent. */
 import { existsSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { installation as findAgent } from "../../apps/jvm/index.ts";
-import { type InstallOptions, imageOf, installFiles } from "../../real-kafka/installation.ts";
+import {
+  type InstallOptions,
+  imageOf,
+  installFiles,
+} from "../../real-kafka/install/installation.ts";
 import {
   checkTools,
   type Installation,
   install,
   type Wanted,
-} from "../../real-kafka/java-helpers.ts";
-import type { Code } from "../../real-kafka/kafka-jvm.ts";
-import { Keeper } from "../../real-kafka/keeper.ts";
-import { hasImages } from "../../real-kafka/releases.ts";
+} from "../../real-kafka/install/java-helpers.ts";
+import { Keeper } from "../../real-kafka/install/keeper.ts";
+import { hasImages } from "../../real-kafka/install/releases.ts";
+import type { Code } from "../../real-kafka/nodes/kafka-jvm.ts";
+import { installation as findAgent } from "../../runtime/jvm/index.ts";
 
 export type StoryCode = Code & Pick<Installation, "kafka" | "zooKeeper">;
 

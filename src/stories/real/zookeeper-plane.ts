@@ -1,12 +1,12 @@
 /** The ZooKeeper control plane: the ensemble, and the broker that is the controller. */
 import { decodePartitionState, type Leadership } from "../../model/kafka/zookeeper/znodes.ts";
-import type { Settings } from "../../real-kafka/broker-settings.ts";
+import type { Settings } from "../../real-kafka/nodes/broker-settings.ts";
 import {
   connectString,
   writeServerId,
   ZOOKEEPER_MAIN,
   zooKeeperSettings,
-} from "../../real-kafka/zookeeper-server.ts";
+} from "../../real-kafka/nodes/zookeeper-server.ts";
 import {
   type ControlPlane,
   names,

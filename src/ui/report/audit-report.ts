@@ -1,5 +1,5 @@
 /** An audit's result as plain data, for the terminal, the HTML page and `--json`. */
-import type { AuditedIncident, Remedy } from "../../campaign/audit/audit.ts";
+import type { AuditedIncident, Remedy } from "../../audit/audit.ts";
 import {
   type Impact,
   improvements,
@@ -7,9 +7,9 @@ import {
   MEASURE_NAMES,
   type Measure,
   type Measures,
-} from "../../campaign/audit/impact.ts";
-import { inForce, type System } from "../../campaign/audit/system.ts";
-import { minIsrOf } from "../../campaign/audit/topics.ts";
+} from "../../audit/impact.ts";
+import { inForce, type System } from "../../audit/system.ts";
+import { minIsrOf } from "../../audit/topics.ts";
 import { CoverageSum } from "../../campaign/coverage-sum.ts";
 import { clusterFacts } from "../../scenario/facts.ts";
 import { formatKafkaRelease } from "../../scenario/kafka-release.ts";

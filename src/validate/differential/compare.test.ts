@@ -8,7 +8,7 @@ import { SUBJECTS } from "./subjects.ts";
 const compare = (asked: Pick<Asked, "subject" | "release"> & Partial<Asked>) =>
   compareByRandom({
     ...{ seed: "test", steps: 1_600, variant: null, all: false },
-    helpers: join(import.meta.dirname, "../../real-kafka/java"),
+    helpers: join(import.meta.dirname, "java"),
     say: () => {},
     ...asked,
   });

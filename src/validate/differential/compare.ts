@@ -5,8 +5,8 @@
 import { mkdtempSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { installHelpers, missingTools } from "../../real-kafka/java-helpers.ts";
-import { Keeper } from "../../real-kafka/keeper.ts";
+import { installHelpers, missingTools } from "../../real-kafka/install/java-helpers.ts";
+import { Keeper } from "../../real-kafka/install/keeper.ts";
 import { CannotRunKafka } from "../../real-kafka/limits.ts";
 import { brokerDefaultsOf, findRelease, type KafkaRelease } from "../../scenario/kafka-release.ts";
 import { type Comparing, type Outcome, RandomComparison } from "./comparison.ts";
@@ -52,7 +52,7 @@ export async function compareByRandom(asked: Asked): Promise<Outcome> {
   const keeper = new Keeper(scratch);
   asked.started?.(() => keeper.close());
   try {
-    const folders = sourcesOf(release).map((folder) => join(helpers, "random", folder));
+    const folders = sourcesOf(release).map((folder) => join(helpers, folder));
     const { jars, classes } = await installHelpers({ kafka: release, folders }, keeper, say);
     const classPath = `${join(classes, "helpers.jar")}:${jars}/*`;
     const kafka = new KafkaSide(classPath, subject.main, scratch, keeper);

@@ -2,7 +2,7 @@
 import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
 import { createInterface } from "node:readline";
-import type { Keeper } from "../../real-kafka/keeper.ts";
+import type { Keeper } from "../../real-kafka/install/keeper.ts";
 import { CannotRunKafka } from "../../real-kafka/limits.ts";
 
 const SAID_LIMIT = 4_000;

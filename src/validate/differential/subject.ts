@@ -46,7 +46,7 @@ export interface Subject<
   readonly name: string;
   /** The Kafka classes under test. */
   readonly classes: string;
-  /** The main class of Kafka's side. Its sources are in `java/random/<name>`. */
+  /** The main class of Kafka's side. Its sources are in `java/<name>`. */
   readonly main: string;
   /**
    * Maps each Maven Central release to the subfolder with its release-specific sources, or to "" if

@@ -5,6 +5,7 @@
 
 import type { Cluster } from "../../../cluster/cluster.ts";
 import type { VirtualSocket } from "../../../cluster/sockets.ts";
+import { bytesOfText, openTcp, textOfBytes } from "../../../cluster/tcp.ts";
 import { decodeUtf8, encodeUtf8 } from "../../../model/clients/serializers.ts";
 import { METHODS } from "../../../scenario/http-schema.ts";
 import type { Scenario } from "../../../scenario/scenario.ts";
@@ -19,7 +20,6 @@ import {
 import { filled, textOfTemplate } from "../../../workloads/template.ts";
 import type { Addresses } from "./addresses.ts";
 import { HttpReader, HttpSyntaxError } from "./http-reader.ts";
-import { bytesOfText, openTcp, textOfBytes } from "./tcp.ts";
 
 /** One request and its outcome. */
 export interface HttpExchange {

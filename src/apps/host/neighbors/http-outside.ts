@@ -5,6 +5,7 @@
 
 import type { Cluster } from "../../../cluster/cluster.ts";
 import type { SocketHandler, VirtualSocket } from "../../../cluster/sockets.ts";
+import { bytesOfText, listenTcp, textOfBytes } from "../../../cluster/tcp.ts";
 import { decodeUtf8, encodeUtf8 } from "../../../model/clients/serializers.ts";
 import { outsideAddress } from "../../../scenario/http-schema.ts";
 import type { Scenario } from "../../../scenario/scenario.ts";
@@ -20,7 +21,6 @@ import { type Addresses, isLoopback } from "./addresses.ts";
 import { typeOfBody } from "./http-load.ts";
 import { type HttpHead, HttpReader, HttpSyntaxError } from "./http-reader.ts";
 import { type RegistryRequest, SchemaRegistry } from "./schema-registry.ts";
-import { bytesOfText, listenTcp, textOfBytes } from "./tcp.ts";
 
 /** An application's outgoing request, and whether the response was delivered. */
 export interface OutsideCall {

@@ -4,6 +4,7 @@
  */
 
 import type { Cluster } from "../../../cluster/cluster.ts";
+import { listenTcp } from "../../../cluster/tcp.ts";
 import { applicationNames } from "../../../scenario/facts.ts";
 import type { Scenario } from "../../../scenario/scenario.ts";
 import {
@@ -24,7 +25,6 @@ import type {
   ServiceHost,
   ServiceWritten,
 } from "./service-host.ts";
-import { listenTcp } from "./tcp.ts";
 
 interface ServicesParts {
   readonly cluster: Cluster;

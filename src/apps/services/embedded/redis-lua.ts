@@ -4,7 +4,7 @@
  */
 import type * as Fengari from "fengari";
 import type * as MessagePack from "msgpackr";
-import { bytesOfText } from "../../host/neighbors/tcp.ts";
+import { bytesOfText } from "../../../cluster/tcp.ts";
 import { load } from "../../load.ts";
 
 interface Slot {

@@ -1,7 +1,7 @@
 /** Redis Lua scripts, run atomically by fengari. */
 import type * as Fengari from "fengari";
+import { bytesOfText, textOfBytes } from "../../../cluster/tcp.ts";
 import { hashString } from "../../../sim/index.ts";
-import { bytesOfText, textOfBytes } from "../../host/neighbors/tcp.ts";
 import {
   OK,
   Push,

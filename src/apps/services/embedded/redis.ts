@@ -8,9 +8,9 @@
  */
 
 import type { SocketHandler, VirtualSocket } from "../../../cluster/sockets.ts";
+import { bytesOfText, textOfBytes } from "../../../cluster/tcp.ts";
 import { MILLISECOND, type Process } from "../../../sim/index.ts";
 import type { ServiceData, ServiceHost } from "../../host/neighbors/service-host.ts";
-import { bytesOfText, textOfBytes } from "../../host/neighbors/tcp.ts";
 import {
   commandOf,
   LATER,

@@ -3,10 +3,10 @@
  * Unless the scenario sets `password`, the server has no users, and the gateway accepts any login.
  */
 import type { Login } from "../../../cluster/wire/wire-login.ts";
+import { type NativeProgram, OWN_FOLDER } from "../../../runtime/native/native-process.ts";
 import type { ServiceSpec } from "../../../scenario/services-schema.ts";
 import { type Flow, MILLISECOND } from "../../../sim/index.ts";
 import type { Row } from "../../host/neighbors/service-host.ts";
-import { type NativeProgram, OWN_FOLDER } from "../../native/native-process.ts";
 import { mongoLogin } from "../mongodb-login.ts";
 import { type BsonDocument, decodeBson, encodeBson, int32 } from "./bson.ts";
 import type { Channel, Framing } from "./channel.ts";

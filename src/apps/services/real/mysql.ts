@@ -4,10 +4,10 @@
  */
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
+import { type NativeProgram, OWN_FOLDER } from "../../../runtime/native/native-process.ts";
 import type { ServiceSpec } from "../../../scenario/services-schema.ts";
 import type { Flow } from "../../../sim/index.ts";
 import type { Row } from "../../host/neighbors/service-host.ts";
-import { type NativeProgram, OWN_FOLDER } from "../../native/native-process.ts";
 import { allRows, MYSQL_QUERIES } from "../all-rows.ts";
 import { describeTransaction } from "../statements.ts";
 import { Admissions } from "./admission.ts";

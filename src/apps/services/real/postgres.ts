@@ -4,10 +4,10 @@
  */
 import { existsSync, readdirSync } from "node:fs";
 import { dirname, join } from "node:path";
+import { OWN_FOLDER } from "../../../runtime/native/native-process.ts";
 import type { ServiceSpec } from "../../../scenario/services-schema.ts";
 import { type Flow, MILLISECOND } from "../../../sim/index.ts";
 import type { Row } from "../../host/neighbors/service-host.ts";
-import { OWN_FOLDER } from "../../native/native-process.ts";
 import { allRows, POSTGRES_QUERIES } from "../all-rows.ts";
 import {
   CANCEL_REQUEST,

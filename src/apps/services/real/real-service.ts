@@ -1,11 +1,11 @@
 /** A service that runs an installed database server in lockstep with the simulation. */
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { NativeDisk } from "../../../runtime/native/native-disk.ts";
+import { NativeProcess } from "../../../runtime/native/native-process.ts";
+import { temporaryFolder } from "../../../runtime/temporary-folder.ts";
 import { type Flow, type Process, SECOND, type World } from "../../../sim/index.ts";
-import { temporaryFolder } from "../../external/temporary-folder.ts";
 import type { ServiceData, ServiceHost } from "../../host/neighbors/service-host.ts";
-import { NativeDisk } from "../../native/native-disk.ts";
-import { NativeProcess } from "../../native/native-process.ts";
 import { Channel, ConnectionClosed } from "./channel.ts";
 import { type Gateway, type ServerKind, type ServerSetup, SetupError } from "./server-kind.ts";
 import { copyFolder, reasonIn, templateOf } from "./template.ts";

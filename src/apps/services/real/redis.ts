@@ -1,7 +1,8 @@
 /** Real Redis. Unless the scenario sets `password`, it accepts any credentials. */
+
+import { OWN_FOLDER } from "../../../runtime/native/native-process.ts";
 import type { ServiceSpec } from "../../../scenario/services-schema.ts";
 import { type Flow, MILLISECOND } from "../../../sim/index.ts";
-import { OWN_FOLDER } from "../../native/native-process.ts";
 import { commandOf, written } from "../redis-protocol.ts";
 import type { Channel, Framing } from "./channel.ts";
 import {

@@ -1,8 +1,9 @@
 /** The interface that each kind of real database server implements. */
+
+import type { NativeProgram } from "../../../runtime/native/native-process.ts";
 import type { ServiceSpec } from "../../../scenario/services-schema.ts";
 import type { Flow, ProcessContext } from "../../../sim/index.ts";
 import type { Row, ServiceHost } from "../../host/neighbors/service-host.ts";
-import type { NativeProgram } from "../../native/native-process.ts";
 import type { Channel } from "./channel.ts";
 
 /** The server rejected a step of its setup, such as a statement in an init script. */

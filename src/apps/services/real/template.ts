@@ -4,12 +4,16 @@
  */
 import { execFileSync, spawnSync } from "node:child_process";
 import { statSync } from "node:fs";
+import { cacheEntry, ensureCached } from "../../../runtime/cache-folder.ts";
+import { lockstep } from "../../../runtime/native/installation.ts";
+import { NativeDisk } from "../../../runtime/native/native-disk.ts";
+import {
+  BASE_ENV,
+  NativeProcess,
+  type NativeProgram,
+} from "../../../runtime/native/native-process.ts";
+import { temporaryFolder } from "../../../runtime/temporary-folder.ts";
 import { type Flow, SECOND, World } from "../../../sim/index.ts";
-import { cacheEntry, ensureCached } from "../../external/cache-folder.ts";
-import { temporaryFolder } from "../../external/temporary-folder.ts";
-import { lockstep } from "../../native/installation.ts";
-import { NativeDisk } from "../../native/native-disk.ts";
-import { BASE_ENV, NativeProcess, type NativeProgram } from "../../native/native-process.ts";
 import { Channel } from "./channel.ts";
 import { type LocalServer, type ServerKind, type ServerSetup, SetupError } from "./server-kind.ts";
 

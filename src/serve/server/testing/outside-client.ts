@@ -1,8 +1,8 @@
 /** Runs third-party clients as separate processes against a served cluster. */
 import { execFileSync, spawn } from "node:child_process";
 import { join } from "node:path";
-import { checkTools, install, type Wanted } from "../../../real-kafka/java-helpers.ts";
-import { Keeper } from "../../../real-kafka/keeper.ts";
+import { checkTools, install, type Wanted } from "../../../real-kafka/install/java-helpers.ts";
+import { Keeper } from "../../../real-kafka/install/keeper.ts";
 import { CannotRunKafka } from "../../../real-kafka/limits.ts";
 import { NEWEST_KAFKA } from "../../../scenario/kafka-release.ts";
 

@@ -5,10 +5,14 @@ import { type AddressInfo, createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { promisify } from "node:util";
-import { FEW_THREADS, propertiesOf, type Settings } from "../../../real-kafka/broker-settings.ts";
-import { checkTools } from "../../../real-kafka/java-helpers.ts";
-import { fetchKafka } from "../../../real-kafka/kafka-jars.ts";
-import { Keeper } from "../../../real-kafka/keeper.ts";
+import { checkTools } from "../../../real-kafka/install/java-helpers.ts";
+import { fetchKafka } from "../../../real-kafka/install/kafka-jars.ts";
+import { Keeper } from "../../../real-kafka/install/keeper.ts";
+import {
+  FEW_THREADS,
+  propertiesOf,
+  type Settings,
+} from "../../../real-kafka/nodes/broker-settings.ts";
 
 export interface RealNode {
   /** The broker's address. It may not be listening yet. */

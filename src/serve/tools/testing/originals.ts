@@ -5,8 +5,8 @@ import { dirname, join } from "node:path";
 import { createInterface, type Interface } from "node:readline";
 import type { Readable, Writable } from "node:stream";
 import { promisify } from "node:util";
-import { checkTools, install } from "../../../real-kafka/java-helpers.ts";
-import { Keeper } from "../../../real-kafka/keeper.ts";
+import { checkTools, install } from "../../../real-kafka/install/java-helpers.ts";
+import { Keeper } from "../../../real-kafka/install/keeper.ts";
 import { CannotRunKafka } from "../../../real-kafka/limits.ts";
 import type { ToolOutput } from "./run-tool.ts";
 

@@ -8,7 +8,7 @@ import kafkatrial.Machine;
 
 /** Tells the simulation at once when changed code first runs in this process, so a kill loses nothing. */
 public final class Probes {
-  /** The output stream on which ../../../../apps/jvm/jvm.ts expects the number of a probe. */
+  /** The output stream on which src/runtime/jvm/jvm.ts expects the number of a probe. */
   private static final int STREAM = 9;
   /** Null until the node starts, so the warm-up does not count. */
   private static MethodHandle print;

@@ -1,0 +1,338 @@
+/** Runs trials as tests. A failed expectation throws, so this works with any test runner. */
+import { resolve } from "node:path";
+import { isModule, writeModule } from "../../apps/node/source.ts";
+import { findScenario, parseSource, scenarioOfModule } from "../../campaign/library.ts";
+import { refuseTooLarge } from "../../campaign/memory.ts";
+import { shellWord } from "../../campaign/shell-word.ts";
+import { Store } from "../../campaign/store.ts";
+import { TOOL } from "../../campaign/version.ts";
+import { isUnder, WAIVERS, waiversOf } from "../../checks/waivers/table.ts";
+import type { Override } from "../../scenario/overrides.ts";
+import { resolveScenario } from "../../scenario/scenario.ts";
+import type { ScenarioFile } from "../../scenario/scenario-file.ts";
+import { parseDuration } from "../../sim/index.ts";
+import type { OwnParts } from "../../trial/extensions.ts";
+import { failureFile, formatFailureFile } from "../../trial/failure-file.ts";
+import { brokenBy, type FailOn } from "../../trial/outcome/requirements.ts";
+import type { TrialResult } from "../../trial/result.ts";
+import { formatSummary, type SummaryRow, summarize } from "../../trial/summary/summary.ts";
+import { runTrial } from "../../trial/trial.ts";
+import { firedFaults } from "../../trial/warnings.ts";
+import { suggestion } from "../../util/nearest.ts";
+import { plural } from "../../util/numbers.ts";
+import { UsageError } from "../../util/usage-error.ts";
+import { checkName } from "../assert-checks.ts";
+import { checkVariant, type TestPlan, withPlan } from "../test-options.ts";
+
+export interface ExpectedTrialOptions extends OwnParts {
+  /** A list of seeds, or a count n for the seeds 1 to n. Defaults to 1. */
+  readonly seeds?: number | readonly (string | number)[];
+  /** A Kafka release such as `"4.4"`, like `--kafka`. */
+  readonly kafka?: string;
+  /** Scenario fields and Kafka settings to override, like `--set`. */
+  readonly set?: { readonly [key: string]: string | number | boolean };
+  /** Plant a known bug in the model, like `--variant`. */
+  readonly variant?: string;
+  /** Faults that replace the scenario's faults and nemesis. The test fails if none of them fires. */
+  readonly plan?: TestPlan;
+  /**
+   * A check on all records at the end, which throws if something is wrong. It is the path of a module, or
+   * a self-contained function like `Main`.
+   */
+  readonly judge?: string | ((topics: JudgedTopics) => unknown);
+}
+
+const OPTIONS = [
+  "seeds",
+  "kafka",
+  "set",
+  "variant",
+  "plan",
+  "judge",
+  "workloads",
+  "checks",
+  "faults",
+];
+
+/**
+ * An application written as a function. It is loaded from its source text inside the simulation, so it
+ * cannot use variables from the surrounding scope. It gets its libraries with `require` or `import()`.
+ */
+export type Main = (machine: { readonly brokers: string[]; readonly name: string }) => unknown;
+
+/** The records of each topic, in the order in which they were read. */
+export interface JudgedTopics {
+  readonly [topic: string]: readonly {
+    readonly partition: number;
+    readonly offset: number;
+    readonly timestamp: number;
+    readonly key: string | null;
+    readonly value: string | null;
+  }[];
+}
+
+/** Thrown by a failed expectation. The message explains the trial and how to reproduce it. */
+export class TrialExpectationError extends Error {
+  readonly seed: string;
+  declare readonly result: TrialResult;
+
+  constructor(message: string, result: TrialResult) {
+    super(message);
+    this.name = "TrialExpectationError";
+    this.seed = result.seed;
+    // Test runners print enumerable properties, and a result is far too long for that.
+    Object.defineProperty(this, "result", { value: result });
+  }
+}
+
+/** Each method runs the trials and throws a TrialExpectationError if its expectation is not met. */
+export interface TrialExpectation {
+  /** No seed is violated or inconclusive. Expected losses and known bugs pass. Returns all results. */
+  toHold(): TrialResult[];
+  /** Every seed has the status `passed`: nothing was lost, duplicated or waived. Returns all results. */
+  toPass(): TrialResult[];
+  /** Some seed violates the check. Returns that seed's result. */
+  toViolate(check: string): TrialResult;
+  /** Every seed holds, and some seed has a finding under this waiver (`unclean-election`) or clause (`C-8`). */
+  toBeOutside(clause: string): TrialResult;
+  /** No seed loses an acknowledged record, even where Kafka allows that. */
+  toLoseNothing(): TrialResult[];
+  /** No record is stored at two offsets. */
+  toDuplicateNothing(): TrialResult[];
+  /** Each producer's records are stored in the order in which it sent them. */
+  toKeepOrder(): TrialResult[];
+  /** No consumer skips a record. */
+  toSkipNothing(): TrialResult[];
+  /** No client is unable to write or read for longer than `exceptFor`, which defaults to one second. */
+  toStayAvailable(exceptFor?: string): TrialResult[];
+}
+
+/**
+ * Prepares trials for an expectation.
+ *
+ * @param scenario A shipped scenario's name, the path or text of a scenario, or an application (a module
+ * or a function). An application runs as two instances that are killed, paused and partitioned.
+ * @throws ScenarioError, UsageError or RangeError if the scenario or an option is invalid.
+ * @example
+ * expectTrial("leader-crash", { seeds: 20, set: { "min.insync.replicas": 2 } }).toLoseNothing();
+ */
+export function expectTrial(
+  scenario: string | Main,
+  options: ExpectedTrialOptions = {},
+): TrialExpectation {
+  const trials = new TestTrials(scenario, options);
+  const avoids = (condition: FailOn, expected: string) =>
+    trials.every(expected, (result) => unlessAvoided(condition, result));
+  return withCallerStack({
+    toHold: () => trials.every("every seed to hold", unlessHeld),
+    toPass: () =>
+      trials.every("every seed to pass", ({ status }) =>
+        status === "passed" ? null : `the status is ${status}`,
+      ),
+    toLoseNothing: () => avoids({ of: "loss" }, "no loss"),
+    toDuplicateNothing: () => avoids({ of: "duplicate" }, "no duplicates"),
+    toKeepOrder: () => avoids({ of: "reorder" }, "no reordering"),
+    toSkipNothing: () => avoids({ of: "skip" }, "no skipped records"),
+    toStayAvailable(exceptFor) {
+      const longerThan = parseDuration(exceptFor ?? "0s");
+      if (longerThan === null) {
+        throw new RangeError(`toStayAvailable ${exceptFor}: expected a duration such as 30s`);
+      }
+      return avoids(
+        { of: "unavailable", longerThan },
+        exceptFor ? `no outage longer than ${exceptFor}` : "no outage",
+      );
+    },
+    toViolate: (check) => findViolation(trials, check),
+    toBeOutside: (clause) => findWaived(trials, clause),
+  });
+}
+
+function unlessAvoided(condition: FailOn, result: TrialResult): string | null {
+  if (result.verdict === "unknown") return "the trial is inconclusive";
+  return result.outcome.acknowledged === 0 ? "no record was written" : brokenBy(condition, result);
+}
+
+function unlessHeld({ verdict, status }: TrialResult): string | null {
+  return verdict === "held" ? null : `the trial is ${status}`;
+}
+
+function findViolation(trials: TestTrials, check: string): TrialResult {
+  const waivers = new Set<string>();
+  let result: TrialResult | undefined;
+  for (const seed of trials.seeds) {
+    result = trials.run(seed);
+    if (result.violations.some((finding) => finding.check === check)) return result;
+    checkName(result, check);
+    for (const one of result.outside)
+      if (one.check === check) waivers.add(`${one.waiver} (${one.clause})`);
+  }
+  const found =
+    waivers.size === 0 ? "none did" : `its findings were waived: ${[...waivers].join(", ")}`;
+  const expected = `one of ${plural(trials.seeds.length, "seed")} to violate ${check}`;
+  throw trials.failure(`expected ${expected}, but ${found}`, result as TrialResult);
+}
+
+function findWaived(trials: TestTrials, clause: string): TrialResult {
+  if (waiversOf(clause).length === 0) {
+    throw new RangeError(
+      `unknown waiver or clause "${clause}".${suggestion(clause, Object.keys(WAIVERS))}`,
+    );
+  }
+  const results = trials.every("every seed to hold", unlessHeld);
+  const found = results.find(({ outside }) => outside.some((one) => isUnder(one, clause)));
+  if (found !== undefined) return found;
+  const seen = [...new Set(results.flatMap(({ outside }) => outside.map((one) => one.clause)))];
+  const expected = `one of ${plural(results.length, "seed")} to have a finding under ${clause}`;
+  throw trials.failure(
+    `expected ${expected}, but got ${seen.join(", ") || "none"}`,
+    results.at(-1) as TrialResult,
+  );
+}
+
+/** Runs the trials of one `expectTrial` call and describes their failures. */
+class TestTrials {
+  readonly seeds: readonly string[];
+  readonly #options: ExpectedTrialOptions;
+  /** The scenario's name or path, or null if the command line cannot express this test. */
+  readonly #argument: string | null;
+  readonly #file: ScenarioFile;
+  readonly #planned: ReturnType<typeof withPlan> | null;
+  readonly #overrides: readonly Override[];
+  readonly #own: OwnParts;
+
+  constructor(scenario: string | Main, options: ExpectedTrialOptions) {
+    const unknown = Object.keys(options).find((name) => !OPTIONS.includes(name));
+    if (unknown !== undefined) {
+      throw new RangeError(
+        `expectTrial: unknown option "${unknown}".${suggestion(unknown, OPTIONS)}`,
+      );
+    }
+    const { seeds = 1, kafka, set, variant, plan, judge, ...own } = options;
+    checkVariant(variant);
+    this.seeds =
+      typeof seeds === "number"
+        ? Array.from({ length: seeds }, (_, i) => String(i + 1))
+        : seeds.map(String);
+    if (this.seeds.length === 0) throw new RangeError("expectTrial: seeds: expected at least one");
+    this.#options = options;
+    const isNamed = typeof scenario === "string" && !scenario.includes("\n");
+    this.#argument = isNamed && plan == null && judge === undefined ? scenario : null;
+    this.#file = withJudge(judge, fileOf(scenario));
+    this.#planned = plan == null ? null : withPlan(this.#file, plan);
+    this.#overrides = Object.entries({ ...(kafka !== undefined && { kafka }), ...set }).map(
+      ([key, value]) => ({ key, value: String(value) }),
+    );
+    this.#own = own;
+  }
+
+  run(seed: string): TrialResult {
+    const { variant = null } = this.#options;
+    const resolveFile = (file: ScenarioFile) =>
+      resolveScenario(file, seed, this.#overrides, [], variant);
+    const planned = this.#planned === null ? null : resolveFile(this.#planned.file);
+    const plan = this.#planned?.recorded ?? null;
+    // A recorded plan only repeats its trial if the scenario is unchanged.
+    const scenario = planned !== null && plan === null ? planned : resolveFile(this.#file);
+    refuseTooLarge(scenario.scenario, this.#file.file);
+    const result = runTrial({ scenario, seed, variant, plan, own: this.#own });
+    const hasFaults = (planned?.scenario.faults.length ?? 0) > 0;
+    if (hasFaults && result.verdict === "held" && firedFaults(result).length === 0) {
+      throw this.failure(`none of the faults in the plan fired with seed ${seed}`, result);
+    }
+    return result;
+  }
+
+  /** Runs every seed. `problemOf` describes what is wrong with a result, or returns null. */
+  every(expected: string, problemOf: (result: TrialResult) => string | null): TrialResult[] {
+    return this.seeds.map((seed) => {
+      const result = this.run(seed);
+      const problem = problemOf(result);
+      if (problem !== null)
+        throw this.failure(`expected ${expected}, but with seed ${seed}: ${problem}`, result);
+      return result;
+    });
+  }
+
+  failure(message: string, result: TrialResult): TrialExpectationError {
+    const summary = summarize(result);
+    const rows = [
+      ...summary.rows,
+      { label: "Fingerprint", lines: [result.fingerprint] },
+      ...this.#commands(result),
+    ];
+    const text = `${result.scenario.name}: ${message}\n\n${formatSummary({ ...summary, rows })}`;
+    return new TrialExpectationError(text, result);
+  }
+
+  /** Only prints commands that repeat the trial exactly. */
+  #commands(result: TrialResult): SummaryRow[] {
+    const { scenario, seed, variant } = result;
+    const hasFunctions = Object.values(this.#own).some((parts) => parts?.length > 0);
+    if (
+      hasFunctions ||
+      [...scenario.apps.map(({ module }) => module), ...scenario.checks].some(isInline)
+    ) {
+      return [
+        { label: "Reproduce", lines: [`rerun this test with seeds: [${JSON.stringify(seed)}]`] },
+      ];
+    }
+    const text = formatFailureFile(failureFile(result, TOOL, this.#overrides));
+    const file = new Store(process.cwd()).writeFailure(scenario.name, seed, variant, text);
+    const replay =
+      file === null ? [] : [{ label: "Replay", lines: [`npx trial replay ${shellWord(file)}`] }];
+    if (this.#argument === null) return replay;
+    const run = ["npx trial run", shellWord(this.#argument), "--seed", shellWord(seed)];
+    for (const { key, value } of this.#overrides) run.push("--set", shellWord(`${key}=${value}`));
+    if (variant !== null) run.push("--variant", variant);
+    return [{ label: "Reproduce", lines: [run.join(" ")] }, ...replay];
+  }
+}
+
+function fileOf(scenario: string | Main): ScenarioFile {
+  if (typeof scenario === "string") {
+    const text = { argument: "(scenario)", file: "(scenario)", text: scenario };
+    return parseSource(scenario.includes("\n") ? text : findScenario(scenario, process.cwd()));
+  }
+  const module = moduleOf(scenario, "app", true);
+  return parseSource({ argument: module, file: module, text: scenarioOfModule(module) });
+}
+
+/** Paths of the modules that were made from functions. They exist only in this process. */
+const inlineModules = new Set<string>();
+
+function isInline(module: string): boolean {
+  return inlineModules.has(resolve(module));
+}
+
+function moduleOf(main: (input: never) => unknown, kind: string, called: boolean): string {
+  const name = main.name === "" ? kind : main.name.toLowerCase();
+  const path = resolve(`${name}-${inlineModules.size + 1}.js`);
+  inlineModules.add(path);
+  writeModule(path, main, called);
+  return path;
+}
+
+function withJudge(judge: ExpectedTrialOptions["judge"], file: ScenarioFile): ScenarioFile {
+  if (judge === undefined) return file;
+  const module = typeof judge === "string" ? judge : moduleOf(judge, "judge", false);
+  if (!isModule(module)) throw new UsageError(`judge: no file ${module}`);
+  const { checks = [] } = file.value;
+  return { ...file, value: { ...file.value, checks: [...(checks as string[]), module] } };
+}
+
+/** Removes this module's frames from the stack, so that test runners point at the line in the test. */
+function withCallerStack(expectation: TrialExpectation): TrialExpectation {
+  const methods = Object.entries(expectation).map(([name, method]) => {
+    const wrapped = (...args: unknown[]) => {
+      try {
+        return (method as (...args: unknown[]) => unknown)(...args);
+      } catch (error) {
+        if (error instanceof TrialExpectationError) Error.captureStackTrace(error, wrapped);
+        throw error;
+      }
+    };
+    return [name, wrapped] as const;
+  });
+  return Object.fromEntries(methods) as unknown as TrialExpectation;
+}

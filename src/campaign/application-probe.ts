@@ -1,0 +1,83 @@
+/** Runs a scenario once without faults, to see what its applications do. */
+import type { ApplicationActivity } from "../apps/host/application-activity.ts";
+import { databaseAt } from "../apps/host/missing-neighbors.ts";
+import type { RequestsSent } from "../apps/host/neighbors/http-load.ts";
+import type { EffectRules } from "../scenario/effects-schema.ts";
+import { resolveScenario } from "../scenario/scenario.ts";
+import type { ScenarioFile } from "../scenario/scenario-file.ts";
+import { SECOND } from "../sim/index.ts";
+import { Trial } from "../trial/trial.ts";
+
+const SEED = "probe";
+/** Long enough for groups to form, and for an application that waits a little before it connects. */
+const STARTUP = 25 * SECOND;
+
+export interface Probe {
+  readonly applications: readonly ApplicationActivity[];
+  /** Why the trial did not pass, or null. */
+  readonly problem: string | null;
+}
+
+export interface FullProbe extends Probe {
+  readonly requests: readonly RequestsSent[];
+  readonly rules: EffectRules | null;
+}
+
+function trialOf(file: ScenarioFile): Trial {
+  const { nemesis: _nemesis, maintenance: _maintenance, expect: _expect, ...rest } = file.value;
+  const value = { ...rest, faults: [], checks: [], effects: {} };
+  return new Trial({ scenario: resolveScenario({ ...file, value }, SEED), seed: SEED });
+}
+
+/** Only starts the applications. It ends as soon as one of them looks for a database. */
+export function probeStartup(file: ScenarioFile, isDatabase: (port: number) => boolean): Probe {
+  const trial = trialOf(file);
+  const { world, applications } = trial;
+  const needsDatabase = (): boolean =>
+    applications.activities.some(({ refused }) =>
+      refused.some((one) => databaseAt(one) !== undefined || isDatabase(one.port)),
+    );
+  try {
+    let isRunning = trial.start();
+    const until = world.now + STARTUP;
+    while (isRunning && world.now < until && !needsDatabase())
+      isRunning = trial.advance(world.now + SECOND / 2);
+    return {
+      applications: applications.activities,
+      problem: isRunning ? null : problemOf(trial.finish()),
+    };
+  } finally {
+    world.close();
+  }
+}
+
+function problemOf({ violations: [violation], why }: ReturnType<Trial["run"]>): string | null {
+  return violation === undefined
+    ? why
+    : `${violation.check} fails without any fault: ${violation.observed}`;
+}
+
+/** Runs the whole scenario, and learns what each input causes. */
+export function probeFully(file: ScenarioFile): FullProbe {
+  const trial = trialOf(file);
+  const problem = problemOf(trial.run());
+  const { activities, requests, effects } = trial.applications;
+  return { applications: activities, problem, requests, rules: effects?.learn() ?? null };
+}
+
+export const NO_EFFECTS =
+  "no input has an effect that can be followed: give the requests or records a field with {{id}}, or write a check (docs/your-app.md)";
+
+export function hasRules(rules: EffectRules | null): rules is EffectRules {
+  return rules !== null && rules.flows.length + Object.keys(rules.readers).length > 0;
+}
+
+/** Replaces `effects: learn` with what a run without faults shows. */
+export function withLearnedEffects(file: ScenarioFile): ScenarioFile {
+  if (file.value["effects"] !== "learn") return file;
+  const { problem, rules } = probeFully(file);
+  const { effects: _, ...rest } = file.value;
+  const learned =
+    problem === null && hasRules(rules) ? { effects: rules } : { missing: [problem ?? NO_EFFECTS] };
+  return { ...file, value: { ...rest, ...learned } };
+}

@@ -1,0 +1,128 @@
+/**
+ * Plain TCP between a trial's machines, for any protocol other than Kafka's.
+ *
+ * Bytes travel as immutable strings with one character per byte. Half-close is supported.
+ */
+
+import { type Connection, hashString, type ProcessContext, type Service } from "../sim/index.ts";
+import type { SocketHandler, VirtualSocket } from "./sockets.ts";
+
+/** The message that marks the end of one side's data. */
+const NO_MORE = "";
+
+const services = new Map<number, Service<string>>();
+
+/** Returns the service for all traffic on a port. */
+export function tcpService(port: number): Service<string> {
+  let service = services.get(port);
+  if (service === undefined) {
+    service = {
+      name: `tcp:${port}`,
+      typeOf: (bytes) => (bytes === NO_MORE ? "TCP.end" : "TCP.data"),
+      sizeOf: (bytes) => bytes.length + 40,
+      digest: (bytes) => hashString(bytes),
+    };
+    services.set(port, service);
+  }
+  return service;
+}
+
+const UNITS_AT_ONCE = 8192;
+
+export function textOfBytes(bytes: Uint8Array): string {
+  if (bytes.length <= UNITS_AT_ONCE) return String.fromCharCode(...bytes);
+  let text = "";
+  for (let from = 0; from < bytes.length; from += UNITS_AT_ONCE) {
+    text += String.fromCharCode(...bytes.subarray(from, from + UNITS_AT_ONCE));
+  }
+  return text;
+}
+
+export function bytesOfText(text: string): Uint8Array {
+  const bytes = new Uint8Array(text.length);
+  for (let i = 0; i < text.length; i++) bytes[i] = text.charCodeAt(i);
+  return bytes;
+}
+
+/** One side of a connection, as the socket of a process. */
+class Side implements VirtualSocket {
+  readonly #handler: () => SocketHandler;
+  #connection: Connection<string> | null = null;
+  /** Whether this side, and the peer, have stopped sending. */
+  #silent = false;
+  #peerSilent = false;
+
+  constructor(handler: () => SocketHandler) {
+    this.#handler = handler;
+  }
+
+  attach(connection: Connection<string>): void {
+    this.#connection = connection;
+  }
+
+  write(bytes: Uint8Array): void {
+    if (!this.#silent && bytes.length > 0) this.#connection?.send(textOfBytes(bytes));
+  }
+
+  finish(): void {
+    if (this.#silent) return;
+    this.#silent = true;
+    this.#connection?.send(NO_MORE);
+    this.#closeIfDone();
+  }
+
+  end(): void {
+    this.#connection?.close();
+    this.#connection = null;
+  }
+
+  onOpen(): void {
+    this.#handler().opened();
+  }
+
+  onMessage(_connection: Connection<string>, text: string): void {
+    if (text !== NO_MORE) {
+      this.#handler().received(bytesOfText(text));
+      return;
+    }
+    this.#peerSilent = true;
+    this.#handler().finished?.();
+    this.#closeIfDone();
+  }
+
+  onClose(_connection: Connection<string>, reason: Parameters<SocketHandler["ended"]>[0]): void {
+    this.#connection = null;
+    this.#handler().ended(reason);
+  }
+
+  #closeIfDone(): void {
+    if (this.#silent && this.#peerSilent) this.end();
+  }
+}
+
+export function openTcp(
+  context: ProcessContext,
+  to: { readonly node: number; readonly port: number },
+  handler: SocketHandler,
+): VirtualSocket {
+  const side = new Side(() => handler);
+  side.attach(context.connect(to.node, tcpService(to.port), side));
+  return side;
+}
+
+/** Accepts connections on a port until the process ends or the returned function is called. */
+export function listenTcp(
+  context: ProcessContext,
+  port: number,
+  accept: (socket: VirtualSocket, from: number) => SocketHandler,
+): () => void {
+  const service = tcpService(port);
+  context.listen(service, (connection) => {
+    let handler: SocketHandler;
+    const side = new Side(() => handler);
+    side.attach(connection);
+    handler = accept(side, connection.peerNode);
+    return side;
+  });
+  return () => context.unlisten(service as never);
+}

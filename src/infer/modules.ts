@@ -1,0 +1,36 @@
+/** Finds the runnable modules of a project. */
+import { posix } from "node:path";
+import { QUARKUS_PLUGIN } from "../apps/jvm/build-tools.ts";
+import { nodeModules } from "./node-modules.ts";
+import type { ProjectFiles } from "./project-files.ts";
+import type { RunnableModule } from "./runnable-module.ts";
+
+const JAVA_BUILD = /(^|\/)(pom\.xml|build\.gradle(\.kts)?)$/;
+const JAVA_SOURCE = /\.(java|kt|scala|groovy|properties|ya?ml)$/;
+const MAIN_METHOD = /\b(static\s+void|fun|def)\s+main\s*\(/;
+
+function javaModules(files: ProjectFiles): RunnableModule[] {
+  const builds = new Map(
+    files.matching(JAVA_BUILD).map((path) => [posix.dirname(path), files.text(path)]),
+  );
+  return [...builds].flatMap(([folder, build]) => {
+    const sources = files
+      .matching(JAVA_SOURCE, posix.join(folder, "src/main"))
+      .map((path) => files.text(path));
+    const isQuarkus = sources.length > 0 && QUARKUS_PLUGIN.test(build);
+    if (!isQuarkus && !sources.some((text) => MAIN_METHOD.test(text))) return [];
+    const usesKafka =
+      /<artifactId>[^<]*kafka[^<]*<\/artifactId>\s*(<version>[^<]*<\/version>\s*)?<\/dep|:[\w-]*kafka/.test(
+        build,
+      ) || sources.some((text) => /^import .*kafka\.|kafka[.:]\s*\n?\s*bootstrap/im.test(text));
+    const name = folder === "." ? "" : posix.basename(folder);
+    return [{ module: folder, folder, name, envFiles: [], usesKafka, obstacle: null }];
+  });
+}
+
+/** Modules without Kafka, such as gateways and front ends, are left out unless no module has Kafka. */
+export function runnableModules(files: ProjectFiles): RunnableModule[] {
+  const all = [...javaModules(files), ...nodeModules(files)];
+  const withKafka = all.filter(({ usesKafka }) => usesKafka);
+  return withKafka.length > 0 ? withKafka : all;
+}

@@ -1,0 +1,233 @@
+/** What is inferred from a project's files alone: its modules, its Compose services and its sample requests. */
+import { mkdirSync, writeFileSync } from "node:fs";
+import { dirname, join } from "node:path";
+import { describe, expect, it, onTestFinished } from "vitest";
+import { temporaryFolder } from "../runtime/temporary-folder.ts";
+import { composeServices, declaredTopics, serviceOfModule } from "./compose.ts";
+import { runnableModules } from "./modules.ts";
+import { ProjectFiles } from "./project-files.ts";
+import { findRecordSamples, findSamples } from "./samples/find-samples.ts";
+import { uniqueVersions } from "./samples/unique-ids.ts";
+import { brokerVariables, unsetVariables } from "./unset-variables.ts";
+
+function project(files: { readonly [path: string]: string | object }): ProjectFiles {
+  const { path, remove } = temporaryFolder("project");
+  onTestFinished(remove);
+  for (const [name, content] of Object.entries(files)) {
+    mkdirSync(dirname(join(path, name)), { recursive: true });
+    writeFileSync(
+      join(path, name),
+      typeof content === "string" ? content : JSON.stringify(content),
+    );
+  }
+  return new ProjectFiles(path);
+}
+
+const KAFKAJS = { "node_modules/kafkajs/index.js": "" };
+const manifest = (scripts: object, more = {}) => ({
+  scripts,
+  dependencies: { kafkajs: "2", ...more },
+});
+const entries = (files: Parameters<typeof project>[0]) =>
+  runnableModules(project(files)).map(({ module }) => module);
+const MAIN = "class A { public static void main(String[] args) {} }";
+
+describe("modules", () => {
+  it("are the sources of what the npm scripts run", () => {
+    const scripts = {
+      start: "node dist/main.js",
+      dev: "nodemon --exec ts-node src/main.ts",
+      worker: "tsx watch src/worker.ts",
+      seed: "node seed.js",
+    };
+    const sources = {
+      "src/main.ts": "",
+      "src/worker.ts": "",
+      "seed.js": "",
+      "tsconfig.json": "{}",
+    };
+    expect(entries({ ...KAFKAJS, ...sources, "package.json": manifest(scripts) })).toEqual([
+      "src/main.ts",
+      "src/worker.ts",
+    ]);
+  });
+
+  it("are the programs that use Kafka, if no script runs them", () => {
+    const client = 'const { Kafka } = require("kafkajs");\nmodule.exports = new Kafka();';
+    const sources = {
+      "client.js": client,
+      "a/index.js": 'require("../client");',
+      "b.js": 'require("./client.js");',
+      "util.js": "",
+    };
+    expect(entries({ ...KAFKAJS, ...sources, "package.json": manifest({}) })).toEqual([
+      "a/index.js",
+      "b.js",
+    ]);
+  });
+
+  it("are the Java modules with a main method, without those that do not use Kafka", () => {
+    const files = {
+      "pom.xml": "",
+      "common/pom.xml": "",
+      "common/src/main/java/B.java": "import org.apache.kafka.common.Node;",
+      "gateway/pom.xml": "",
+      "gateway/src/main/java/A.java": MAIN,
+      "orders/build.gradle": "implementation 'org.springframework.kafka:spring-kafka'",
+      "orders/src/main/java/build/A.java": MAIN,
+    };
+    expect(entries(files)).toEqual(["orders"]);
+  });
+
+  it("say what keeps them from running", () => {
+    const obstacle = (more: object) =>
+      runnableModules(
+        project({ ...KAFKAJS, "a.js": "", "package.json": manifest({ start: "node a" }, more) }),
+      )[0]?.obstacle;
+    expect(obstacle({})).toBeNull();
+    expect(obstacle({ "not-there": "1" })).toContain("not-there is not installed: run npm install");
+    expect(obstacle({ "@prisma/client": "6" })).toContain("needs Prisma's native engine");
+  });
+});
+
+it("Compose gives environments, ports, init scripts and topics", () => {
+  const files = project({
+    ".env": "DB=shop",
+    "api/api.env": "A=1\nB=2",
+    "sql/1.sql": "",
+    "compose.yaml": `services:
+  orders: { build: ./api, env_file: api/api.env, environment: ["B=$\{DB}", "URL=a=b"], ports: ["127.0.0.1:8090:8080"] }
+  db: { image: "postgres:16", volumes: ["./sql:/docker-entrypoint-initdb.d:ro"] }
+  kafka: { image: kafka, environment: { KAFKA_CREATE_TOPICS: "a:3:1" } }`,
+    "README.md": "kafka-topics --create \\\r\n  --topic b --partitions 6",
+  });
+  const services = composeServices(files);
+  expect(serviceOfModule(services, "api", "api")).toMatchObject({
+    name: "orders",
+    env: { A: "1", B: "shop", URL: "a=b" },
+    ports: new Map([[8090, 8080]]),
+  });
+  expect(serviceOfModule(services, "kafka", "kafka")).toBeUndefined();
+  expect(services[1]?.initScripts).toEqual(["sql/1.sql"]);
+  expect([...declaredTopics(files, services)]).toEqual([
+    ["a", 3],
+    ["b", 6],
+  ]);
+});
+
+describe("sample requests", () => {
+  const samples = (files: Parameters<typeof project>[0]) =>
+    findSamples(project(files), ["."]).map(({ method, port, path, body }) =>
+      `${method} ${port} ${path} ${body.replace(/\s+/g, "")}`.trim(),
+    );
+
+  it("come from curl commands", () => {
+    const readme = `curl -XPOST 'http://localhost:8080/a' \\\n -H "Content-Type: application/json" -d "{\n \\"n\\": 1 }" | jq
+Try \`curl localhost:3000/send?message=hi\` or \`curl localhost:3000/health\`.
+curl --json @order.json $HOST/b`;
+    expect(samples({ "README.md": readme, "order.json": { m: 2 } })).toEqual([
+      'post 8080 /a {"n":1}',
+      'post null /b {"m":2}',
+      "get 3000 /send?message=hi",
+    ]);
+  });
+
+  it("come from .http files and Postman collections", () => {
+    const http =
+      '@host = http://localhost:81\r\n### Create\r\n# comment\r\nPOST {{host}}/a HTTP/1.1\r\nAccept: */*\r\n\r\n{"id": "{{$uuid}}"}\r\n\r\n> {% done %}\r\n';
+    const request = {
+      method: "POST",
+      url: { raw: "{{base}}/b" },
+      body: { raw: '{"n": {{$randomInt}}}' },
+    };
+    const collection = {
+      info: { schema: "https://schema.getpostman.com/" },
+      item: [{ item: [{ request }] }],
+    };
+    expect(samples({ "a.http": http, "b.json": collection })).toEqual([
+      'post 81 /a {"id":"{{uuid}}"}',
+      'post null /b {"n":{{integer}}}',
+    ]);
+  });
+
+  it("come from OpenAPI, even with a recursive schema", () => {
+    const openapi = `openapi: 3.0.0
+servers: [{ url: "http://localhost:82/api" }]
+paths: { /a: { post: { requestBody: { content: { application/json: { schema: { $ref: "#/components/A" } } } } } } }
+components:
+  A: { properties: { id: { readOnly: true }, kind: { enum: [X] }, n: { type: integer, minimum: 3 }, parent: { $ref: "#/components/A" } } }`;
+    expect(samples({ "api.yaml": openapi })).toEqual([
+      expect.stringMatching(/^post 82 \/api\/a \{"kind":"X","n":3,"parent":/),
+    ]);
+  });
+
+  it("are guessed from Spring, NestJS and Express routes", () => {
+    const spring = `@RestController\n@RequestMapping("/api")\npublic class C {
+  @PostMapping(value = "/a", consumes = "application/json")
+  public ResponseEntity<String> add(@Valid @RequestBody Order order, @RequestParam("tag") String t) {\n  }\n}`;
+    const types = {
+      "Order.java": "public record Order(@NotNull String name, Kind kind, List<Line> lines) {}",
+      "Kind.java": "enum Kind { RUSH }",
+      "Line.java": "class Line {\n  private int quantity;\n}",
+    };
+    expect(samples({ "C.java": spring, ...types })).toEqual([
+      'post null /api/a?tag=sample {"name":"sample","kind":"RUSH","lines":[{"quantity":1}]}',
+    ]);
+    const nest =
+      "@Controller('users')\nexport class U {\n  @Post()\n  add(@Body() user: Dto) {\n  }\n}\nclass Dto {\n  @IsEmail()\n  email: string;\n}";
+    expect(samples({ "u.ts": nest })).toEqual(['post null /users {"email":"user@example.com"}']);
+    const express = {
+      "app.js": 'app.use("/v1", router);',
+      "r.js": 'router.post("/pay", (req) => { const { amount } = req.body; });',
+    };
+    expect(samples(express)).toEqual([
+      'post null /v1/pay {"amount":25}',
+      'post null /pay {"amount":25}',
+    ]);
+  });
+
+  it("are guessed under nested routers", () => {
+    const files = {
+      "app.js": 'app.use("/v1", all); all.use("/shop", router);',
+      "r.js": 'router\n  .route("/pay")\n  .post(pay);',
+    };
+    expect(samples(files)).toContainEqual(expect.stringContaining("post null /v1/shop/pay "));
+  });
+
+  it("get unique IDs, but keep their references", () => {
+    const body = '{"productId":7,"orderId":1,"status":"NEW","name":"Ann"}';
+    const versions = uniqueVersions({
+      method: "post",
+      path: "/orders",
+      port: null,
+      headers: {},
+      body,
+      source: "",
+    });
+    expect(versions.map((one) => one.body)).toEqual([
+      '{"productId":7,"orderId":{{integer}},"status":"NEW","name":"Ann-{{id}}"}',
+      '{"productId":7,"orderId":{{integer}},"status":"NEW","name":"Ann"}',
+      '{"productId":7,"orderId":1,"status":"NEW","name":"Ann-{{id}}"}',
+      body,
+    ]);
+  });
+});
+
+it("finds the variables that have neither a value nor a default", () => {
+  const source =
+    "a(process.env.TOPIC, process.env.PORT || 80, process.env.SET, process.env.KAFKA_BROKER.split());";
+  const files = project({
+    "a.js": source,
+    ".env": "SET=1",
+    "src/application.yml": "url: $" + "{DB}:$" + "{PORT:1}",
+  });
+  const unset = unsetVariables(files, ".", {});
+  expect(unset).toEqual(["TOPIC", "KAFKA_BROKER", "DB"]);
+  expect(brokerVariables(unset)).toEqual({ KAFKA_BROKER: "kafka:9092" });
+});
+
+it("a sample record is the JSON that follows a topic's name", () => {
+  expect(
+    findRecordSamples(project({ "README.md": 'kcat -t users\n> {"user": {"id": 1}}' }), "users"),
+  ).toEqual(['{"user": {"id": 1}}']);
+});

@@ -1,0 +1,165 @@
+/** Applies the step rules to one real broker process, from its reports and the requests that it serves. */
+import type { KafkaShadow } from "../../checks/invariants/kafka-shadow.ts";
+import type { ReplicaLog } from "../../checks/invariants/replica-log.ts";
+import type { RequestFrame } from "../../model/protocol/frame.ts";
+import { TRANSACTIONS_TOPIC } from "../../model/protocol/internal-topics.ts";
+import type { ApiName, ResponseBody } from "../../protocol/apis.ts";
+import type { FetchResponse } from "../../protocol/messages/data.ts";
+import {
+  MILLISECOND,
+  type Micros,
+  type Observation,
+  type SimNode,
+  type World,
+} from "../../sim/index.ts";
+import type { ReplicaLimits, ReplicaState, Report } from "../decode/probe-reports.ts";
+import type { Message } from "../network/broker-traffic.ts";
+import type { RealDisk } from "../nodes/real-disk.ts";
+import { WorkingTime } from "../watchers/working-time.ts";
+import type { Evaluations } from "./evaluations.ts";
+import { FetchRules } from "./fetch-rules.ts";
+import { LeaderRules, type LeaderSources } from "./leader-rules.ts";
+import { type LogChange, recoveryPointStep, retentionStep } from "./log-steps.ts";
+import { TransactionRules, type TransactionSources } from "./transaction-rules.ts";
+
+/** How often the rules for periodic tasks are evaluated. */
+const REVIEW_EVERY = 50 * MILLISECOND;
+
+export interface BrokerParts extends Pick<TransactionSources, "checkIntervalMs" | "isObserved"> {
+  readonly id: number;
+  readonly node: SimNode;
+  readonly world: World;
+  readonly shadow: KafkaShadow;
+  readonly evaluations: Evaluations;
+  folderOf(name: string): string;
+  /** True if the batches of a topic may have been removed or rewritten. */
+  mayBeCompacted(topic: string): boolean;
+}
+
+export class BrokerRules {
+  readonly time = new WorkingTime();
+  readonly #parts: BrokerParts;
+  readonly #replicas = new Map<string, ReplicaState>();
+  readonly #limits = new Map<string, ReplicaLimits>();
+  readonly #leaders = new Map<string, LeaderRules>();
+  readonly #fetches: FetchRules;
+  readonly #transactions: TransactionRules;
+  readonly #leaderSources: LeaderSources;
+  /** DeleteRecords moves a log start offset just as retention does. */
+  #hasDeletedRecords = false;
+  #reviewedAt: Micros = 0;
+  /** The highest value that its wall clock has had, in milliseconds. */
+  #latestWall = 0;
+
+  constructor(parts: BrokerParts) {
+    const { id, evaluations, checkIntervalMs, isObserved } = parts;
+    this.#parts = parts;
+    this.#fetches = new FetchRules(id, this.#replicas, evaluations);
+    this.#transactions = new TransactionRules(id, {
+      ...{ checkIntervalMs, isObserved },
+      idleEndOf: (home, epoch) => this.#idleEndOf(`${TRANSACTIONS_TOPIC}-${home}`, epoch),
+      observe: (step) => this.#observe(step),
+    });
+    this.#leaderSources = {
+      fetchedBy: (follower, state) => this.#fetches.fetchedBy(follower, state),
+      batchAt: (offset, state) => this.#logOf(state).batchAt(offset),
+    };
+  }
+
+  /** Called before the report has become observations. */
+  reporting(report: Report): void {
+    if (report.kind === "transactions") this.#transactions.reported(report);
+  }
+
+  /** Called after that. */
+  reported(report: Report): void {
+    if (report.kind === "replica") this.#changed(report);
+    else if (report.kind === "limits") {
+      this.#limits.set(report.name, report);
+      this.#leaders.delete(report.name);
+    } else if (report.kind === "stopped") {
+      this.#replicas.delete(report.name);
+      this.#leaders.delete(report.name);
+    }
+  }
+
+  served(message: Message, request?: Message): void {
+    if (message.type === "DeleteRecords.request") this.#hasDeletedRecords = true;
+    this.#fetches.served(message, request);
+  }
+
+  requested(request: RequestFrame): void {
+    if (request.api === "DeleteRecords") this.#hasDeletedRecords = true;
+    else if (request.api === "Fetch") this.#fetches.requested(request, request.body.topics);
+    else this.#transactions.requested(request);
+  }
+
+  responded(request: RequestFrame, response: ResponseBody[ApiName]): void {
+    if (request.api === "Fetch") this.#fetches.responded(request, response as FetchResponse);
+    else this.#transactions.responded(request, response);
+  }
+
+  turnEnded(): void {
+    const { world, node } = this.#parts;
+    const wall = this.#readWall();
+    this.time.turnEnded(world.now, (node.disk as RealDisk).isSyncing);
+    if (world.now - this.#reviewedAt < REVIEW_EVERY) return;
+    this.#reviewedAt = world.now;
+    for (const leader of this.#leaders.values()) leader.review(this.time.elapsed);
+    this.#transactions.review(this.time.elapsed, wall);
+  }
+
+  #readWall(): number {
+    const wall = this.#parts.node.context?.wallMillis() ?? 0;
+    this.#latestWall = Math.max(this.#latestWall, wall);
+    return wall;
+  }
+
+  #changed(state: ReplicaState): void {
+    if (state.leader === null) return;
+    const { id: broker, node, folderOf, evaluations } = this.#parts;
+    const name = `${state.topic}-${state.partition}`;
+    const [before, limits] = [this.#replicas.get(name), this.#limits.get(name)];
+    this.#replicas.set(name, state);
+    if (before !== undefined && state.recoveryPoint > before.recoveryPoint) {
+      const isUnsynced = (path: string): boolean => (node.disk as RealDisk).isUnsynced(path);
+      this.#observe(recoveryPointStep({ broker, before, state }, folderOf(name), isUnsynced));
+    }
+    if (state.leader !== broker || limits === undefined) {
+      this.#leaders.delete(name);
+    } else if (this.#leaders.get(name)?.advance({ ...state, limits }) !== true) {
+      this.#leaders.set(
+        name,
+        new LeaderRules({ ...state, limits }, this.#leaderSources, evaluations),
+      );
+    } else if (before !== undefined && state.logStartOffset > before.logStartOffset) {
+      this.#expired({ broker, before, state }, limits);
+    }
+  }
+
+  /** The share coordinator deletes records without a request. */
+  #expired(change: LogChange, limits: ReplicaLimits): void {
+    const { topic } = change.state;
+    if (this.#hasDeletedRecords || topic.startsWith("__")) return;
+    if (limits.deletes && this.#parts.mayBeCompacted(topic)) return;
+    this.#readWall();
+    this.#observe(
+      retentionStep(change, limits, this.#logOf(change.state).batches, this.#latestWall),
+    );
+  }
+
+  #idleEndOf(name: string, epoch: number): number | null {
+    const [state, limits] = [this.#replicas.get(name), this.#limits.get(name)];
+    if (state?.leader !== this.#parts.id || state.leaderEpoch !== epoch) return null;
+    const isWritable = limits !== undefined && state.isr.length >= limits.minInsyncReplicas;
+    return isWritable && state.highWatermark === state.logEndOffset ? state.logEndOffset : null;
+  }
+
+  #logOf({ topic, partition }: ReplicaState): ReplicaLog {
+    return this.#parts.shadow.partition(topic, partition).replica(this.#parts.id).log;
+  }
+
+  #observe(step: Observation | null): void {
+    if (step !== null) this.#parts.world.observeStep(step, this.#parts.node.id);
+  }
+}

@@ -1,0 +1,121 @@
+/** Follows the Fetch requests that one real broker process receives, and checks their leader epochs. */
+import { type AnyApi, WIRE_APIS } from "../../protocol/apis.ts";
+import { ErrorCode } from "../../protocol/errors.ts";
+import { readRequestHeader, readResponseBody } from "../../protocol/frame.ts";
+import type { FetchRequest, FetchResponse } from "../../protocol/messages/data.ts";
+import { Reader } from "../../protocol/reader.ts";
+import type { ReplicaState } from "../decode/probe-reports.ts";
+import type { Message } from "../network/broker-traffic.ts";
+import type { Evaluations } from "./evaluations.ts";
+
+export const FETCHES_FENCED = "RequestsFencedByEpoch";
+
+const { Fetch } = WIRE_APIS;
+const LENGTH = 4;
+const CORRELATION_ID = 4;
+
+/** Depending on its version, a message names a topic or gives its id. */
+interface Topic {
+  readonly topic: string;
+  readonly topicId?: string;
+}
+
+/** A partition that was requested in a leader epoch other than the broker's. */
+interface Mismatch {
+  readonly requested: number;
+  readonly state: ReplicaState;
+}
+
+export class FetchRules {
+  readonly #broker: number;
+  readonly #replicas: ReadonlyMap<string, ReplicaState>;
+  readonly #evaluations: Evaluations;
+  /** The highest fetch offset, by follower, topic and partition. */
+  readonly #fetched = new Map<string, number>();
+  readonly #mismatches = new WeakMap<object, readonly Mismatch[]>();
+
+  /** `replicas` has the last report of each replica, by a name such as `orders-0`. */
+  constructor(
+    broker: number,
+    replicas: ReadonlyMap<string, ReplicaState>,
+    evaluations: Evaluations,
+  ) {
+    this.#broker = broker;
+    this.#replicas = replicas;
+    this.#evaluations = evaluations;
+  }
+
+  /** The leader may have rejected that fetch, so this is an upper bound of what it knows. */
+  fetchedBy(follower: number, { topic, topicId, partition }: ReplicaState): number {
+    const under = (name: string): number =>
+      this.#fetched.get(`${follower} ${name} ${partition}`) ?? -1;
+    return Math.max(under(topicId), under(topic));
+  }
+
+  /** Called with each message between this broker and another JVM that has connected to it. */
+  served(message: Message, request?: Message): void {
+    if (message.type === "Fetch.request") {
+      const reader = new Reader(message.bytes, LENGTH);
+      const { version } = readRequestHeader(reader);
+      // A build may have a newer version, whose new fields are most likely tagged.
+      const body = Fetch.request.read(reader, Math.min(version, Fetch.versions[1]));
+      const follower = Math.max(body.replicaId, body.replicaState.replicaId);
+      this.requested(message, body.topics, follower);
+    } else if (request !== undefined && this.#mismatches.has(request)) {
+      const { version } = readRequestHeader(new Reader(request.bytes, LENGTH));
+      const reader = new Reader(message.bytes, LENGTH + CORRELATION_ID);
+      const body = readResponseBody(
+        Fetch as unknown as AnyApi,
+        Math.min(version, Fetch.versions[1]),
+        reader,
+      );
+      this.responded(request, body as FetchResponse);
+    }
+  }
+
+  /** `request` identifies the exchange. */
+  requested(request: object, topics: FetchRequest["topics"], follower = -1): void {
+    const mismatches: Mismatch[] = [];
+    for (const topic of topics) {
+      for (const { partition, currentLeaderEpoch: requested, fetchOffset } of topic.partitions) {
+        const key = `${follower} ${topic.topic || topic.topicId} ${partition}`;
+        if (follower >= 0 && fetchOffset > (this.#fetched.get(key) ?? -1))
+          this.#fetched.set(key, fetchOffset);
+        const state = this.#stateOf(topic, partition);
+        if (state === undefined || requested < 0 || requested === state.leaderEpoch) continue;
+        mismatches.push({ requested, state });
+      }
+    }
+    if (mismatches.length > 0) this.#mismatches.set(request, mismatches);
+  }
+
+  responded(request: object, { responses }: FetchResponse): void {
+    for (const { requested, state: before } of this.#mismatches.get(request) ?? []) {
+      const { topic, partition, topicId } = before;
+      const state = this.#replicas.get(`${topic}-${partition}`);
+      // The broker may have reached the requested epoch before it handled the request.
+      if (state?.topicId !== topicId) continue;
+      if (before.leaderEpoch < requested && requested <= state.leaderEpoch) continue;
+      const result = responses
+        .filter((one) => isTopicOf(state, one))
+        .flatMap(({ partitions }) => partitions)
+        .find(({ partitionIndex }) => partitionIndex === partition);
+      // A broker refers a consumer to its preferred replica without checking the epoch.
+      const isServed = result?.errorCode === ErrorCode.NONE && (result.records?.length ?? 0) > 0;
+      const problem = `${topic}-${partition}: broker ${this.#broker} served Fetch for leader epoch ${requested} while in epoch ${before.leaderEpoch}`;
+      const place = { topic, partition, brokers: [this.#broker] };
+      this.#evaluations.add(FETCHES_FENCED, isServed ? problem : null, place);
+    }
+  }
+
+  #stateOf(topic: Topic, partition: number): ReplicaState | undefined {
+    for (const state of this.#replicas.values()) {
+      if (state.partition === partition && isTopicOf(state, topic)) return state;
+    }
+    return undefined;
+  }
+}
+
+function isTopicOf(state: ReplicaState, { topic, topicId }: Topic): boolean {
+  return topic ? topic === state.topic : topicId === state.topicId;
+}

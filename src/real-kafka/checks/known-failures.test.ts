@@ -1,0 +1,36 @@
+import { expect, test } from "vitest";
+import { World } from "../../sim/index.ts";
+import { KnownFailures } from "./known-failures.ts";
+
+function cluster(partition = {}) {
+  const world = new World({ seed: "1" });
+  const [faults, listeners] = [[], []];
+  world.observers.on("ControllerFault", ({ caller }) => faults.push(caller));
+  const quorum = { onCommitted: (listener) => listeners.push(listener) };
+  const known = new KnownFailures(world, { view: { quorum }, partition: () => partition });
+  const node = world.addNode({ name: "ctl1", group: "controller", factory: () => ({}) });
+  const commit = (type) => listeners[0]({ records: [{ type }] });
+  return { known, faults, commit, thrown: (line) => known.ofError(node, { trace: [line] }, 3) };
+}
+
+test("the exception that locks a broker out is excused only after the ELR was cleared", () => {
+  const { thrown, commit, faults } = cluster();
+  const line =
+    "java.lang.RuntimeException: Topic ID x existed in isrMembers, but not in the topics map.";
+  expect(thrown(line)).toEqual({});
+  commit("ClearElr");
+  expect(thrown("java.lang.RuntimeException: something else")).toEqual({});
+  expect(thrown(line)).toEqual({ excusedAs: "BrokersComeAndGo" });
+  expect(faults).toEqual([3]);
+});
+
+test("a failed reassignment is excused only if it adds an eligible former replica while the ISR is empty", () => {
+  const excuse = (state, replicas) =>
+    cluster({ state, assigned: [2] }).known.ofReassignment(
+      { topics: [{ name: "orders", partitions: [{ partitionIndex: 0, replicas }] }] },
+      { responses: [{ name: "orders", partitions: [{ partitionIndex: 0, errorCode: -1 }] }] },
+    ).brokers;
+  expect(excuse({ isr: [], eligible: [2, 4] }, [2, 1, 4])).toEqual([4]);
+  expect(excuse({ isr: [], eligible: [2, 4] }, [2, 1])).toBeUndefined();
+  expect(excuse({ isr: [2], eligible: [4] }, [2, 4])).toBeUndefined();
+});

@@ -1,0 +1,77 @@
+/** Recognizes the exceptions that known bugs cause in real Kafka, so that their waivers apply. */
+import type { Finding } from "../../checks/finding.ts";
+import type { KafkaShadow } from "../../checks/invariants/kafka-shadow.ts";
+import type { CoordinatorLoadFailed } from "../../model/kafka/coordinator/steps.ts";
+import type { KafkaObservation, ReassignmentStarted } from "../../model/kafka/observations.ts";
+import { OFFSETS_TOPIC } from "../../model/protocol/internal-topics.ts";
+import type { RequestBody, ResponseBody } from "../../protocol/apis.ts";
+import type { SimNode, World } from "../../sim/index.ts";
+import type { LoggedError } from "../decode/error-log.ts";
+import { hasServerError } from "../decode/server-errors.ts";
+
+/** The fields that connect a KafkaStaysUp finding to a waiver. */
+export type Excuse = Pick<Finding, "excusedAs" | "topic" | "partition" | "brokers">;
+
+const LOAD_FAILED =
+  /id=(\d+)\] Failed to load metadata from __consumer_offsets-(\d+) .*Replaying record/;
+
+export class KnownFailures {
+  readonly #world: World;
+  readonly #shadow: KafkaShadow;
+  /** Maps Kafka's message to the model's, for each exception whose cause has occurred. */
+  readonly #possible = new Map<string, string>();
+
+  constructor(world: World, shadow: KafkaShadow) {
+    this.#world = world;
+    this.#shadow = shadow;
+    shadow.view.quorum.onCommitted(({ records }) => {
+      if (!records.some(({ type }) => type === "ClearElr")) return;
+      const reason = "a broker is eligible in a topic that is deleted";
+      this.#possible.set("existed in isrMembers, but not in the topics map", reason);
+    });
+    world.observers.on<ReassignmentStarted>("ReassignmentStarted", ({ replaces }) => {
+      const reason = "the last known leader of a partition has no replica of it";
+      if (replaces) this.#possible.set("is not assigned to this partition", reason);
+    });
+  }
+
+  /** Called for every error that a node logs. */
+  logged(node: SimNode, { message }: LoggedError): void {
+    const [, broker, partition] = LOAD_FAILED.exec(message) ?? [];
+    if (broker === undefined) return;
+    const place = { broker: Number(broker), topic: OFFSETS_TOPIC, partition: Number(partition) };
+    const step: CoordinatorLoadFailed = { kind: "CoordinatorLoadFailed", ...place };
+    this.#world.observeStep(step, node.id);
+  }
+
+  /** `caller` is the broker whose request has failed, or -1. */
+  ofError(node: SimNode, error: LoggedError | null, caller: number): Excuse {
+    if (node.group !== "controller" || error === null) return {};
+    const [, reason] =
+      [...this.#possible].find(([message]) => error.trace.some((line) => line.includes(message))) ??
+      [];
+    if (reason === undefined) return {};
+    const broker = this.#shadow.view.controller ?? -1;
+    const fault: KafkaObservation = { kind: "ControllerFault", broker, caller, reason };
+    this.#world.observe(fault, node.id);
+    return { excusedAs: "BrokersComeAndGo" };
+  }
+
+  /** The controller throws if it adds an eligible former replica to a partition without a leader. */
+  ofReassignment(
+    { topics }: RequestBody["AlterPartitionReassignments"],
+    { responses }: ResponseBody["AlterPartitionReassignments"],
+  ): Excuse {
+    for (const { name: topic, partitions } of responses) {
+      const partition = partitions.find(hasServerError)?.partitionIndex;
+      if (partition === undefined) continue;
+      const { state, assigned } = this.#shadow.partition(topic, partition);
+      const asked = topics.find(({ name }) => name === topic)?.partitions ?? [];
+      const target = asked.find(({ partitionIndex }) => partitionIndex === partition)?.replicas;
+      const former = target?.find((id) => state?.eligible?.includes(id) && !assigned?.includes(id));
+      if (former === undefined || state?.isr.length !== 0) return {};
+      return { excusedAs: "EligibleReplicasComplete", topic, partition, brokers: [former] };
+    }
+    return {};
+  }
+}

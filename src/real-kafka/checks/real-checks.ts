@@ -1,0 +1,203 @@
+/** The checks that the real Kafka backend runs itself, on its processes, responses and files. */
+import { REPLICA_FILES_INTACT } from "../../checks/catalogue.ts";
+import type { Finding } from "../../checks/finding.ts";
+import type { KafkaShadow } from "../../checks/invariants/kafka-shadow.ts";
+import { markerAfter } from "../../checks/invariants/transactions.ts";
+import type { FaultObservation } from "../../faults/observations.ts";
+import type { BrokerConfig } from "../../model/kafka/config.ts";
+import type { KafkaObservation } from "../../model/kafka/observations.ts";
+import { javaHash, OFFSETS_TOPIC } from "../../model/protocol/internal-topics.ts";
+import type { ClusterView, PartitionView } from "../../observe/state/cluster-view.ts";
+import type { Scenario } from "../../scenario/scenario.ts";
+import { SECOND, type SimNode, type World } from "../../sim/index.ts";
+import { DiskDamage } from "../nodes/disk-damage.ts";
+import type { BrokerWatcher } from "../watchers/broker-watcher.ts";
+import { GROUP_CHECKS, type GroupCoordinators, GroupWatcher } from "../watchers/group-watcher.ts";
+import { type Coordinators, OFFSETS_CHECKS, OffsetsWatcher } from "../watchers/offsets-watcher.ts";
+import { watchResignations } from "../watchers/resignations.ts";
+import { SkippedMarkers } from "../watchers/skipped-markers.ts";
+import { BrokerRules } from "./broker-rules.ts";
+import { Evaluations } from "./evaluations.ts";
+import { FailureWatcher } from "./failure-watcher.ts";
+import { FETCHES_FENCED } from "./fetch-rules.ts";
+import { KnownFailures } from "./known-failures.ts";
+import { LEADER_CHECKS } from "./leader-rules.ts";
+import { awaitOpenTransactions } from "./open-transactions.ts";
+import { verifyFiles } from "./replica-files.ts";
+import { MODEL_ONLY, WITHOUT_REPLICATED_TRANSACTIONS } from "./unobservable.ts";
+
+type BrokerStarting = Extract<KafkaObservation, { kind: "BrokerStarting" }>;
+
+interface Parts {
+  readonly world: World;
+  readonly scenario: Scenario;
+  readonly view: ClusterView;
+  readonly shadow: KafkaShadow;
+  readonly brokers: BrokerWatcher;
+  readonly offsetsRetentionMinutes: number;
+  readonly configOf: (broker: number) => BrokerConfig;
+  readonly report: (finding: Finding) => void;
+}
+
+const COMPACTS = /cleanup\.policy":"[^"]*compact/;
+
+export class RealChecks {
+  readonly failures: FailureWatcher;
+  readonly known: KnownFailures;
+  readonly markers: SkippedMarkers;
+  /** The checks on the requests of groups. */
+  readonly ofGroups: readonly [OffsetsWatcher, GroupWatcher];
+  readonly #parts: Parts;
+  readonly #damage: DiskDamage;
+  readonly #evaluations: Evaluations;
+  /** By broker, for its last process. */
+  readonly #rules = new Map<number, BrokerRules>();
+  #hasClockFault = false;
+  /** Why no file was verified, or null if some were. */
+  #filesSkipped: string | null = "the trial ended early";
+
+  constructor(parts: Parts) {
+    const { world, report } = parts;
+    this.#parts = parts;
+    this.#damage = new DiskDamage(world);
+    this.known = new KnownFailures(world, parts.shadow);
+    this.failures = new FailureWatcher(world, report, this.#damage, this.known);
+    this.markers = new SkippedMarkers(parts.shadow, (skipped) => {
+      world.observe(skipped, parts.shadow.nodes.get(skipped.broker) ?? -1);
+    });
+    const coordinators = coordinatorsOf(parts);
+    const reportNow = (finding: Omit<Finding, "at">) => report({ ...finding, at: world.now });
+    this.#evaluations = new Evaluations(reportNow);
+    const groups = new GroupWatcher(coordinators, this.#evaluations);
+    this.ofGroups = [new OffsetsWatcher(coordinators, this.#evaluations), groups];
+    world.observers.on<BrokerStarting>("BrokerStarting", ({ broker }, node) => {
+      groups.started(broker);
+      this.#started(broker, world.node(node));
+    });
+    world.observers.on("NodeStopping", (_, node) => {
+      for (const [id, { time }] of this.#rules) if (parts.shadow.nodes.get(id) === node) time.end();
+    });
+    world.observers.on<FaultObservation>("FaultStarted", ({ fault }) => {
+      if (!fault.kind.startsWith("clock-")) return;
+      this.#hasClockFault = true;
+      for (const { time } of this.#rules.values()) time.end();
+    });
+  }
+
+  /** Undefined until the broker has started. */
+  rulesOf(broker: number): BrokerRules | undefined {
+    return this.#rules.get(broker);
+  }
+
+  #started(id: number, node: SimNode): void {
+    const { world, shadow, brokers, scenario, configOf } = this.#parts;
+    const rules = new BrokerRules({
+      ...{ id, node, world, shadow, ...brokers.sourcesOf(id) },
+      evaluations: this.#evaluations,
+      checkIntervalMs: configOf(id)["transaction.abort.timed.out.transaction.cleanup.interval.ms"],
+      mayBeCompacted: (topic) => mayBeCompacted(scenario, topic),
+    });
+    if (this.#hasClockFault) rules.time.end();
+    this.#rules.set(id, rules);
+  }
+
+  /** The reason why each check was skipped, or null if it was evaluated. */
+  get coverage(): [string, string | null][] {
+    const noFetch = "no built-in consumer fetched such an offset";
+    const noRequest = "no request of a built-in consumer exercised it";
+    const unless =
+      (reason: string) =>
+      (check: string): [string, string | null] => [
+        check,
+        this.#evaluations.evaluated.has(check) ? null : reason,
+      ];
+    return [
+      ...MODEL_ONLY,
+      ...(this.#parts.brokers.seesTransactions ? [] : WITHOUT_REPLICATED_TRANSACTIONS),
+      ...GROUP_CHECKS.map(unless(noRequest)),
+      ...[...LEADER_CHECKS, FETCHES_FENCED].map(unless("no leader was in such a situation")),
+      [REPLICA_FILES_INTACT.name, this.#filesSkipped],
+      ...OFFSETS_CHECKS.map(unless(noFetch)),
+    ];
+  }
+
+  finish(): void {
+    const { world, shadow, brokers, report } = this.#parts;
+    const overdue = awaitOpenTransactions(world, shadow.partitions);
+    // Otherwise the invariant itself reports every open transaction.
+    if (brokers.seesTransactions) for (const finding of overdue) report(finding);
+    this.#filesSkipped = "no running broker with an undamaged disk had any records";
+    for (const partitions of this.#parts.view.topics.values()) {
+      for (const partition of partitions) if (partition !== undefined) this.#verify(partition);
+    }
+  }
+
+  #verify({ name, topic, partition, state, newestLeader }: PartitionView): void {
+    const { world, brokers, report, scenario } = this.#parts;
+    if (state === null) return;
+    const replicas = brokers
+      .loadedReplicas(name)
+      .filter(({ node }) => node.running && !this.#damage.mayBeCorrupt(node))
+      .map((replica) => ({ ...replica, isInSync: state.isr.includes(replica.broker) }));
+    const { problems, batches } = verifyFiles({
+      name,
+      replicas,
+      highWatermark: newestLeader?.highWatermark ?? 0,
+      mayBeCompacted: mayBeCompacted(scenario, topic),
+      hasLostData: this.#damage.hasLostData(name),
+    });
+    if (batches > 0) this.#filesSkipped = null;
+    const { name: check, description } = REPLICA_FILES_INTACT;
+    for (const problem of problems) {
+      report({ check, at: world.now, description, topic, partition, ...problem });
+    }
+  }
+}
+
+/** Internal topics and those that an application creates are not in the scenario, and may be compacted. */
+function mayBeCompacted({ topics, cluster, admin, faults }: Scenario, name: string): boolean {
+  const topic = topics.find((one) => one.name === name);
+  return topic === undefined || COMPACTS.test(JSON.stringify([topic, cluster, admin, faults]));
+}
+
+function coordinatorsOf({
+  world,
+  view,
+  shadow,
+  offsetsRetentionMinutes,
+}: Parts): Coordinators & GroupCoordinators {
+  let hasClockJumped = false;
+  world.observers.on<FaultObservation>("FaultStarted", ({ fault }) => {
+    if (fault.kind === "clock-jump" || fault.kind === "clock-offset") hasClockJumped = true;
+  });
+  const replicaOf = (broker: number, home: number) =>
+    shadow.partition(OFFSETS_TOPIC, home).replica(broker);
+  return {
+    hasResigned: watchResignations(world),
+    topicId: (topic) => view.topics.get(topic)?.[0]?.topicId ?? null,
+    homeOf: (group) => javaHash(group) % (view.topics.get(OFFSETS_TOPIC)?.length || 1),
+    epochOf(broker, home) {
+      const { state, replicas } = view.topics.get(OFFSETS_TOPIC)?.[home] ?? {};
+      const own = replicas?.[broker];
+      const isCurrent = own?.role === "leader" && own.leaderEpoch === state?.leaderEpoch;
+      return isCurrent ? own.leaderEpoch : null;
+    },
+    committedBy(broker, home) {
+      const { log, highWatermark } = replicaOf(broker, home);
+      const batch = log.batchAt(highWatermark - 1);
+      return (other) => batch !== null && replicaOf(other, home).log.has(batch);
+    },
+    leftOpenBy(broker, home, producerId) {
+      const batch = replicaOf(broker, home).log.batches.findLast(
+        (one) => one.producerId === producerId,
+      );
+      return (other) => {
+        const { log } = replicaOf(other, home);
+        return batch?.isControl === false && log.has(batch) && markerAfter(log, batch) === null;
+      };
+    },
+    // Half of the retention leaves room for clocks that run fast.
+    mayHaveExpired: () =>
+      hasClockJumped || world.now >= (offsetsRetentionMinutes * 60 * SECOND) / 2,
+  };
+}

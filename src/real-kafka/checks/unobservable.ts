@@ -1,0 +1,48 @@
+/** The invariants that real Kafka does not give enough data for, each with the reason. */
+import { CLIENT_METADATA_STEPS } from "../../checks/invariants/steps/client-metadata.ts";
+import { CONSUMER_STEPS } from "../../checks/invariants/steps/consumer.ts";
+import { FOLLOWER_STEPS } from "../../checks/invariants/steps/follower.ts";
+import { STEP_RULES } from "../../checks/invariants/steps/index.ts";
+import { LOG_STATE } from "../../checks/invariants/steps/log-state.ts";
+import { FETCHES_FENCED } from "./fetch-rules.ts";
+import { LEADER_CHECKS } from "./leader-rules.ts";
+
+/** Invariants that would run on real Kafka, but on data that cannot show a violation or is incomplete. */
+export const UNOBSERVABLE: ReadonlyMap<string, string> = new Map([
+  ["TornBatchesCut", "a torn batch cannot be told from other damage in a real log"],
+  ["OnlyVotersStand", "on real Kafka, all controllers are voters"],
+  [
+    "ZabTotalOrder",
+    "the order in which a real server applies transactions is inferred from its log",
+  ],
+  ...Object.keys(FOLLOWER_STEPS.guarantees).map(
+    (check) => [check, "only the model reports which responses a follower applies"] as const,
+  ),
+]);
+
+/** The step rules that the probe, the files and the wire give enough data for. */
+const OBSERVED_STEPS = [
+  ...[CLIENT_METADATA_STEPS, CONSUMER_STEPS, LOG_STATE].flatMap(({ guarantees }) =>
+    Object.keys(guarantees),
+  ),
+  ...["IsrChangesAuthorized", "BrokersUseCommittedState", "ProducerIdsUnique"],
+  ...["QuorumElectionsValid", "MetadataFollowsLeader", "GroupRequestsFenced"],
+  ...["OnlyActiveBrokersChosen", "FencedLeadersReplaced", "RecoveryPointSynced"],
+  ...["RetentionAsConfigured", "TransactionsFenced", "OverdueTransactionsAborted"],
+  ...[...LEADER_CHECKS, FETCHES_FENCED, "OffsetsWaitForCommitMarker"],
+];
+
+type Skipped = readonly [check: string, reason: string][];
+
+/** Invariants that no scenario exercises on real Kafka, because only the model reports what they need. */
+export const MODEL_ONLY: Skipped = STEP_RULES.flatMap(({ guarantees }) => Object.keys(guarantees))
+  .filter((check) => !OBSERVED_STEPS.includes(check) && !UNOBSERVABLE.has(check))
+  .map((check) => [check, "only the model reports each protocol step"]);
+
+export const WITHOUT_REPLICATED_TRANSACTIONS: Skipped = [
+  "DecisionsCarriedOut",
+  "TransactionSteps",
+].map((check) => [
+  check,
+  "with transaction.state.log.min.isr=1, a real coordinator's transitions are too quick to observe",
+]);

@@ -1,0 +1,131 @@
+import { appendFileSync, mkdtempSync, rmSync, truncateSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterAll, afterEach, beforeEach, describe, expect, it } from "vitest";
+import { writeBatches } from "../../protocol/record-batch.ts";
+import { newBatch, stampBatch } from "../../protocol/records.ts";
+import { LogFile } from "./log-file.ts";
+
+const folder = mkdtempSync(join(tmpdir(), "trial-log-"));
+const first = join(folder, "00000000000000000000.log");
+
+afterAll(() => rmSync(folder, { recursive: true }));
+
+/** A batch as a broker stores it. */
+function batch(baseOffset: number, ...values: readonly string[]): Uint8Array {
+  const records = values.map((value) => ({ timestamp: 1_000, key: null, value, headers: [] }));
+  return writeBatches([stampBatch(newBatch({ records }), baseOffset, 3)]);
+}
+
+describe("a log in real files", () => {
+  let log = new LogFile(folder);
+
+  beforeEach(() => {
+    writeFileSync(first, batch(0, "a", "b"));
+    log = new LogFile(folder);
+    log.read();
+  });
+
+  it("continues reading where it stopped", () => {
+    expect(log.endOffset).toBe(2);
+    expect(log.read()).toBeNull();
+    appendFileSync(first, batch(2, "c"));
+    const [appended] = log.read()?.appended ?? [];
+    expect(appended?.batch).toMatchObject({ baseOffset: 2, partitionLeaderEpoch: 3 });
+    expect(appended?.batch.records[0]).toMatchObject({ value: "c", timestamp: 1_000 });
+  });
+
+  it("reports a truncation and returns to the earlier hash", () => {
+    const { prefixHash } = log;
+    const { length } = batch(0, "a", "b");
+    appendFileSync(first, batch(2, "c"));
+    log.read();
+    expect(log.prefixHash).not.toBe(prefixHash);
+    truncateSync(first, length + 10);
+    expect(log.read()).toMatchObject({ cutFrom: 3, cutTo: 2, appended: [] });
+    expect(log.prefixHash).toBe(prefixHash);
+  });
+
+  it("detects different content of the same length", () => {
+    appendFileSync(first, batch(2, "c"));
+    log.read();
+    truncateSync(first, batch(0, "a", "b").length);
+    appendFileSync(first, batch(2, "d"));
+    const news = log.readAll();
+    expect(news).toMatchObject({ cutFrom: 3, cutTo: 2 });
+    expect(news?.appended[0]?.batch.records[0]?.value).toBe("d");
+  });
+
+  it("reports a deletion and starts over", () => {
+    rmSync(first);
+    expect(log.read()).toMatchObject({ isGone: true, cutFrom: 2 });
+    writeFileSync(first, batch(0, "z"));
+    expect(log.read()?.appended).toHaveLength(1);
+    expect(log.endOffset).toBe(1);
+  });
+
+  it("follows the log to another folder", () => {
+    const other = mkdtempSync(join(tmpdir(), "trial-log-"));
+    log.moveTo(other);
+    expect([log.read()?.isGone, log.endOffset]).toEqual([true, 0]);
+    writeFileSync(join(other, "00000000000000000000.log"), batch(0, "z"));
+    log.read();
+    expect(log.endOffset).toBe(1);
+    log.moveTo(folder);
+    log.read();
+    expect(log.endOffset).toBe(2);
+    rmSync(other, { recursive: true });
+  });
+});
+
+describe("a log of several segments", () => {
+  let at = "";
+  let log: LogFile;
+  const segment = (base: number) => join(at, `${String(base).padStart(20, "0")}.log`);
+
+  beforeEach(() => {
+    at = mkdtempSync(join(tmpdir(), "trial-log-"));
+    log = new LogFile(at);
+    for (const [base, value] of ["a", "b", "c"].entries()) {
+      writeFileSync(segment(base), batch(base, value));
+      log.rolled();
+      log.read();
+    }
+  });
+  afterEach(() => rmSync(at, { recursive: true }));
+
+  it("reports a truncation only for segments removed from the end", () => {
+    rmSync(segment(2));
+    expect(log.read()).toMatchObject({ cutFrom: 3, cutTo: 2, appended: [] });
+  });
+
+  it("does not treat retention as truncation, even of the active segment", () => {
+    writeFileSync(segment(3), "");
+    for (const base of [0, 1, 2]) rmSync(segment(base));
+    expect([log.read(), log.startOffset, log.endOffset, log.cleaned()]).toEqual([null, 3, 3, []]);
+  });
+
+  it("restarts beyond its previous end", () => {
+    writeFileSync(segment(9), "");
+    for (const base of [0, 1, 2]) rmSync(segment(base));
+    expect(log.read()).toMatchObject({ cutFrom: 3, cutTo: 9 });
+  });
+
+  it("has a hole where a batch is damaged", () => {
+    writeFileSync(segment(1), batch(1, "b").fill(0, 40));
+    expect([log.findHoles(), log.findHoles()]).toEqual([[{ from: 1, to: 2 }], []]);
+  });
+
+  it("reports compacted records once, also for a replica that copies the compacted log", () => {
+    rmSync(segment(1));
+    log.readAll();
+    expect(log.cleaned()).toMatchObject([
+      { batch: { baseOffset: 1 }, positions: [0], whole: true },
+    ]);
+    expect(log.cleaned()).toEqual([]);
+    const copy = new LogFile(at, () => [log]);
+    const last = copy.read()?.appended.at(-1);
+    expect(last?.batch.cleaned?.removedBefore).toMatchObject([{ baseOffset: 1 }]);
+    expect(copy.prefixHash).toBe(log.prefixHash);
+  });
+});

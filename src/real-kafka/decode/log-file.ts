@@ -1,0 +1,295 @@
+/**
+ * Follows the files of a real log and reports what is appended, truncated, lost or compacted. Like
+ * the shadow state of the checks, it remembers the records that retention and compaction have
+ * removed.
+ */
+import { closeSync, existsSync, openSync, readdirSync, readSync, statSync } from "node:fs";
+import { join } from "node:path";
+import type { LogCleaned } from "../../model/kafka/observations.ts";
+import { behindRemoved, chainHash, type TracedBatch, traced } from "../../model/protocol/traced.ts";
+import type { RecordBatch } from "../../protocol/records.ts";
+import { readStoredBatches } from "./stored-batches.ts";
+
+/** A batch, with the running hash of the log before and after it. */
+export interface Appended {
+  readonly batch: TracedBatch;
+  readonly before: number;
+  readonly after: number;
+}
+
+export interface LogChanges {
+  /** True if the log was deleted. */
+  readonly isGone: boolean;
+  /** The log end offset before a truncation, or null if there was none. */
+  readonly cutFrom: number | null;
+  /** Greater than `cutFrom` if the log restarts at a later offset. */
+  readonly cutTo: number;
+  readonly appended: readonly Appended[];
+}
+
+interface Known {
+  /** The batch as it was first written. */
+  readonly batch: RecordBatch;
+  readonly hash: number;
+  /** The positions of its remaining records, or null if the whole batch was removed. */
+  kept: readonly number[] | null;
+  /** The value of `kept` at the last call of `cleaned`. */
+  told: readonly number[] | null;
+}
+
+interface Segment {
+  /** The base offset, which is also the file name. */
+  readonly base: number;
+  readonly inode: number;
+  /** How many bytes have been read. */
+  length: number;
+  /** The end of each batch, as a file position and as an offset. */
+  readonly ends: { readonly at: number; readonly offset: number }[];
+}
+
+const FIRST_HASH = 0;
+
+export class LogFile {
+  #folder: string;
+  readonly #peers: () => readonly LogFile[];
+  #active: Segment | null = null;
+  #known: Known[] = [];
+  #firstBase = 0;
+  #endOffset = 0;
+  #hasRolled = false;
+  #isStale = true;
+  #activePath = "";
+
+  /**
+   * `peers` returns the other replicas. They know the original contents of compacted batches that
+   * this one copies.
+   */
+  constructor(folder: string, peers: () => readonly LogFile[] = () => []) {
+    this.#folder = folder;
+    this.#peers = peers;
+  }
+
+  get endOffset(): number {
+    return this.#endOffset;
+  }
+
+  /** The base offset of the first segment, as of the last `readAll`. */
+  get startOffset(): number {
+    return this.#firstBase;
+  }
+
+  get prefixHash(): number {
+    return this.#known.at(-1)?.hash ?? FIRST_HASH;
+  }
+
+  /**
+   * The log end offset within the first `length` bytes of a file, or null if that file is not the
+   * active segment.
+   */
+  endAt(inode: number, length: number): number | null {
+    if (inode !== this.#active?.inode) return null;
+    return this.#active.ends.findLast(({ at }) => at <= length)?.offset ?? this.#active.base;
+  }
+
+  /** True if a batch begins below this offset and contains it. */
+  spans(offset: number): boolean {
+    return this.#known.some(({ batch }) => batch.baseOffset < offset && offset < endOf(batch));
+  }
+
+  /** Follows the log to another folder. */
+  moveTo(folder: string): void {
+    this.#folder = folder;
+    if (this.#active !== null) this.#activePath = this.#pathOf(this.#active.base);
+  }
+
+  /** True if the files may have changed since the last read. */
+  get isStale(): boolean {
+    return this.#isStale || this.#hasRolled;
+  }
+
+  markStale(): void {
+    this.#isStale = true;
+  }
+
+  /** Called when the log has a new segment, which may begin beyond the end of a compacted one. */
+  rolled(): void {
+    this.#hasRolled = true;
+  }
+
+  /** Returns the changes at the end of the log since the last call, or null if there are none. */
+  read(): LogChanges | null {
+    const active = this.#active;
+    this.#isStale = false;
+    const file = active && statSync(this.#activePath, { throwIfNoEntry: false });
+    if (!file || file.ino !== active.inode || file.size < active.length) return this.readAll();
+    const cutTo = this.#endOffset;
+    const appended = this.#readOn(active, file.size).map((batch) => this.#append(batch));
+    for (const base of this.#hasRolled ? segmentsIn(this.#folder) : []) {
+      if (base > active.base)
+        appended.push(...this.#open(base).map((batch) => this.#append(batch)));
+    }
+    this.#hasRolled = false;
+    return appended.length === 0 ? null : { isGone: false, cutFrom: null, cutTo, appended };
+  }
+
+  /** Like `read`, but examines all segments. */
+  readAll(): LogChanges | null {
+    const before = this.#endOffset;
+    const bases = segmentsIn(this.#folder);
+    if (bases.length === 0) return this.#gone();
+    const found = bases.flatMap((base) => this.#open(base));
+    this.#firstBase = bases[0] as number;
+    const end = Math.max(bases.at(-1) as number, ...found.slice(-1).map(endOf));
+    const known = new Map(this.#known.map((one) => [one.batch.baseOffset, one]));
+    const other = found.find((batch) => !isSame(known.get(batch.baseOffset)?.batch, batch));
+    // A follower that has fallen behind the leader's log start offset restarts its log there.
+    const hasRestarted = this.#firstBase > before;
+    const cutTo = hasRestarted ? this.#firstBase : Math.min(before, end, other?.baseOffset ?? end);
+    this.#known = hasRestarted ? [] : this.#known.filter(({ batch }) => endOf(batch) <= cutTo);
+    this.#endOffset = cutTo;
+    const left = new Map(found.map((batch) => [batch.baseOffset, keptOf(batch)]));
+    for (const one of this.#stored) one.kept = left.get(one.batch.baseOffset) ?? null;
+    const fresh = found.filter(({ baseOffset }) => baseOffset >= cutTo);
+    const appended = fresh.map((batch) => this.#append(batch));
+    if (cutTo === before && appended.length === 0) return null;
+    return { isGone: false, cutFrom: cutTo === before ? null : before, cutTo, appended };
+  }
+
+  /**
+   * Returns the records that have disappeared from the middle of the log since the last call,
+   * attributing them to compaction.
+   */
+  cleaned(): LogCleaned["removed"] {
+    return this.#stored.flatMap((one) => {
+      const { batch, kept, told } = one;
+      if (told === null || kept?.length === told.length) return [];
+      one.told = kept;
+      return {
+        batch: { ...batch, cleaned: { kept: told, deleteHorizonMs: -1 } },
+        positions: told.filter((position) => !kept?.includes(position)),
+        whole: kept === null,
+        aborted: batch.isTransactional,
+      };
+    });
+  }
+
+  /** Reads all segments and reports the batches that are newly missing from the middle as lost. */
+  findHoles(): { from: number; to: number }[] {
+    const had = new Set(this.#known.filter(({ kept }) => kept !== null));
+    this.readAll();
+    const lost = new Set(this.#stored.filter((one) => one.kept === null && had.has(one)));
+    this.#known = this.#known.filter((one) => !lost.has(one));
+    const holes: { from: number; to: number }[] = [];
+    for (const { batch } of lost) {
+      const last = holes.at(-1);
+      if (last?.to === batch.baseOffset) last.to = endOf(batch);
+      else holes.push({ from: batch.baseOffset, to: endOf(batch) });
+    }
+    return holes;
+  }
+
+  /** The batches that retention has not deleted. */
+  get #stored(): Known[] {
+    return this.#known.filter(({ batch }) => batch.baseOffset >= this.#firstBase);
+  }
+
+  #gone(): LogChanges | null {
+    if (this.#active === null) return null;
+    const cutFrom = this.#endOffset;
+    this.#active = null;
+    this.#known = [];
+    this.#firstBase = 0;
+    this.#endOffset = 0;
+    return { isGone: true, cutFrom, cutTo: 0, appended: [] };
+  }
+
+  #pathOf(base: number): string {
+    return segmentPath(this.#folder, base);
+  }
+
+  #open(base: number): readonly RecordBatch[] {
+    this.#activePath = this.#pathOf(base);
+    const { ino: inode, size } = statSync(this.#activePath);
+    this.#active = { base, inode, length: 0, ends: [] };
+    return this.#readOn(this.#active, size);
+  }
+
+  #readOn(segment: Segment, size: number): readonly RecordBatch[] {
+    if (size === segment.length) return [];
+    const bytes = Buffer.allocUnsafe(size - segment.length);
+    const file = openSync(this.#activePath, "r");
+    const count = readSync(file, bytes, 0, bytes.length, segment.length);
+    closeSync(file);
+    const { batches, length } = readStoredBatches(bytes.fill(0, count), { skipsDamaged: true });
+    let at = segment.length;
+    for (const batch of batches) {
+      at += batch.sizeInBytes;
+      segment.ends.push({ at, offset: endOf(batch) });
+    }
+    segment.length += length;
+    return batches;
+  }
+
+  #append(stored: RecordBatch): Appended {
+    const before = this.prefixHash;
+    const isWhole = stored.cleaned === null && stored.baseOffset === this.#endOffset;
+    const removed = isWhole ? [] : this.#originals(stored);
+    const original = removed.pop() ?? stored;
+    for (const batch of removed) this.#keep(batch, null);
+    this.#keep(original, keptOf(stored));
+    const batch = isWhole
+      ? traced(stored)
+      : behindRemoved(traced({ ...original, cleaned: stored.cleaned }), removed);
+    return { batch, before, after: this.prefixHash };
+  }
+
+  #keep(batch: RecordBatch, kept: Known["kept"]): void {
+    const hash = chainHash(this.prefixHash, traced({ ...batch, cleaned: null }), this.#endOffset);
+    this.#known.push({ batch, hash, kept, told: kept });
+    this.#endOffset = endOf(batch);
+  }
+
+  /**
+   * The original batches from the end of this log up to `stored`, taken from the first peer that
+   * has it.
+   */
+  #originals(stored: RecordBatch): RecordBatch[] {
+    for (const peer of this.#peers()) {
+      const batches = peer.#known
+        .map(({ batch }) => batch)
+        .filter(
+          ({ baseOffset }) => baseOffset >= this.#endOffset && baseOffset <= stored.baseOffset,
+        );
+      if (isSame(batches.at(-1), stored)) return batches;
+    }
+    return [];
+  }
+}
+
+function endOf({ baseOffset, lastOffsetDelta }: RecordBatch): number {
+  return baseOffset + lastOffsetDelta + 1;
+}
+
+function keptOf({ cleaned, records }: RecordBatch): readonly number[] {
+  return cleaned?.kept ?? records.map((_, position) => position);
+}
+
+/** The cleaner rewrites batches, so their checksums cannot be compared. */
+function isSame(original: RecordBatch | undefined, stored: RecordBatch): boolean {
+  return (
+    original?.baseOffset === stored.baseOffset &&
+    original.partitionLeaderEpoch === stored.partitionLeaderEpoch &&
+    (stored.cleaned === null ? original.crc === stored.crc : endOf(original) === endOf(stored))
+  );
+}
+
+export function segmentPath(folder: string, base: number): string {
+  return join(folder, `${String(base).padStart(20, "0")}.log`);
+}
+
+/** The base offsets of the segments, in ascending order. */
+export function segmentsIn(folder: string): number[] {
+  if (!existsSync(folder)) return [];
+  const names = readdirSync(folder).filter((name) => /^\d{20}\.log$/.test(name));
+  return names.sort().map((name) => Number(name.slice(0, 20)));
+}

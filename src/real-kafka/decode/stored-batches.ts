@@ -1,0 +1,55 @@
+/**
+ * Reads record batches as brokers store and serve them. Unlike a client's batches, which `readBatches`
+ * validates, these may have gaps left by compaction, and the last one may be incomplete.
+ */
+import { decompress } from "../../apps/compression.ts";
+import { Reader } from "../../protocol/reader.ts";
+import {
+  isIntact,
+  readBatchHeader,
+  readRecord,
+  splitBatches,
+} from "../../protocol/record-batch.ts";
+import type { Record, RecordBatch } from "../../protocol/records.ts";
+
+/** An attribute of batches that the cleaner has rewritten, even if they still have all their records. */
+const DELETE_HORIZON = 0x40;
+/** Stands in for a compacted record, because the model's batches have an entry for every offset. */
+const REMOVED: Record = { timestamp: -1, key: null, value: null, headers: [] };
+
+export interface StoredBatches {
+  readonly batches: readonly RecordBatch[];
+  /** The total size of the complete batches, in bytes. */
+  readonly length: number;
+}
+
+/** With `skipsDamaged`, batches with a wrong checksum are left out. */
+export function readStoredBatches(bytes: Uint8Array, { skipsDamaged = false } = {}): StoredBatches {
+  const all = splitBatches(bytes);
+  const batches = (skipsDamaged ? all.filter(isIntact) : all).map(readStoredBatch);
+  return { batches, length: all.reduce((sum, { length }) => sum + length, 0) };
+}
+
+/** False if the cleaner has rewritten the batch. */
+export function isAsWritten(header: ReturnType<typeof readBatchHeader>): boolean {
+  const { fields, attributes, count } = header;
+  return count === fields.lastOffsetDelta + 1 && (attributes & DELETE_HORIZON) === 0;
+}
+
+function readStoredBatch(bytes: Uint8Array): RecordBatch {
+  const header = readBatchHeader(bytes);
+  const { fields, count, compression = "none", body } = header;
+  const reader = new Reader(compression === "none" ? body : decompress(compression, body));
+  const records = new Array<Record>(fields.lastOffsetDelta + 1).fill(REMOVED);
+  const kept: number[] = [];
+  while (kept.length < count) {
+    const { delta, record } = readRecord(reader, fields.baseTimestamp);
+    records[delta] = record;
+    kept.push(delta);
+  }
+  return {
+    ...fields,
+    records,
+    cleaned: isAsWritten(header) ? null : { kept, deleteHorizonMs: -1 },
+  };
+}

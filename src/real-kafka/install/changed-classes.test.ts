@@ -1,0 +1,102 @@
+/** Compares and runs a tiny stand-in for Kafka. It is skipped until a first `--patch` has downloaded ASM. */
+import { execFileSync } from "node:child_process";
+import { existsSync, mkdirSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { installation } from "../../runtime/jvm/index.ts";
+import { packJar } from "../../runtime/jvm/jar.ts";
+import { missing } from "../../runtime/jvm/testing/missing.ts";
+import { temporaryFolder } from "../../runtime/temporary-folder.ts";
+import { World } from "../../sim/index.ts";
+import { changeCoverage } from "../../trial/change-coverage.ts";
+import { kafkaNetwork } from "../network/network.ts";
+import { kafkaJvm } from "../nodes/kafka-jvm.ts";
+import { isIndex, RealDisk } from "../nodes/real-disk.ts";
+import { asmFolder, changedClasses } from "./changed-classes.ts";
+
+const SOURCE = `package kafka;
+public class Log {
+  static final int SIZE = size();
+  static int size() { return 1; }
+  static void clean() { run(() -> System.out.print("clean")); }
+  static void append(int offset) {
+    if (offset < 0)
+      throw new IllegalStateException(offset < -1 ? "far" : "near");
+    run(() -> System.out.println("append"));
+  }
+  static void run(Runnable task) { task.run(); }
+  public static void main(String[] arguments) throws Exception { append(0); Thread.sleep(9999999); }
+}`;
+const CLEAN = SOURCE.split("\n")[4] as string;
+
+describe.skipIf(missing !== "" || !existsSync(asmFolder()))("a patch", { timeout: 120_000 }, () => {
+  const folder = temporaryFolder();
+  const classPath = join(folder.path, "kafka.jar");
+  let builds = 0;
+  function compile(source: string): string {
+    const at = join(folder.path, String(builds++));
+    mkdirSync(at);
+    writeFileSync(join(at, "Log.java"), source);
+    const javac = join(installation().java.home, "bin/javac");
+    execFileSync(javac, ["-J-XX:TieredStopAtLevel=1", "-d", "main", "Log.java"], { cwd: at });
+    return at;
+  }
+  const patched = (source: string) =>
+    changedClasses({ classPath, patch: compile(source) }, () => {});
+  beforeAll(() => packJar(join(compile(SOURCE), "main"), classPath), 60_000);
+  afterAll(() => folder.remove());
+
+  test("changes nothing if it only moves lines and renumbers lambdas", async () => {
+    const moved = SOURCE.replace(CLEAN, "\n").replace(/}$/, `${CLEAN}}`);
+    await expect(patched(moved)).rejects.toThrow("the patch changes nothing");
+  });
+
+  test.each([
+    ["return 1;", "return 2;", "code that runs in the static initializer"],
+    ["static final int", "int extra; static final int", "the fields or constants"],
+    ["task.run(); }", "task.run(); } void extra() {}", "the set of methods"],
+  ])("needs its own image if it replaces %s with %s", async (from, to, what) => {
+    const { obstacle } = await patched(SOURCE.replace(from, to));
+    expect(obstacle).toBe(`it changes ${what} of kafka.Log`);
+  });
+
+  test("reports the lines that ran in a process that is then killed", async () => {
+    const source = SOURCE.replace(CLEAN, "")
+      .replace(/}$/, `${CLEAN.replace('"clean"', '"cleaned"')}}`)
+      .replace("offset < 0", "offset < -5")
+      .replace("IllegalStateException", "IllegalArgumentException");
+    const { jar, obstacle, code } = await patched(source);
+    expect(obstacle).toBeNull();
+
+    const probes = new Set<number>();
+    const printed: string[] = [];
+    const world = new World({ seed: "1" });
+    const launch = {
+      jars: `${jar}:${classPath}`,
+      logging: [],
+      jvmOptions: ["-Xverify:remote"],
+      changed: { jar, isRedefined: false },
+      probed: (probe: number) => probes.add(probe),
+    };
+    const disk = new RealDisk(join(folder.path, "b1", "disk"), isIndex);
+    const node = world.addNode({
+      ...{ name: "b1", group: "broker", disk },
+      factory: (context) =>
+        kafkaJvm(world, launch, {
+          ...{ context, disk, folder: join(folder.path, "b1"), words: ["kafka.Log"] },
+          network: kafkaNetwork(world, context),
+          printed: (line) => printed.push(line),
+          exited: () => context.exit(),
+        }),
+    });
+    world.start(node);
+    world.runUntil(1_000_000);
+    world.close();
+
+    expect(printed).toEqual(["append"]);
+    expect(changeCoverage(code, probes, "cold").methods).toMatchObject([
+      { name: "append", executed: true, changedLines: [7, 8], linesNotExecuted: [8] },
+      { name: expect.stringContaining("lambda$clean"), executed: false, changedLines: [13] },
+    ]);
+  });
+});

@@ -1,0 +1,120 @@
+/**
+ * Taps one connection between an application and a real broker, to record the history. The bytes
+ * pass through unchanged, so clients may use protocols that the model does not implement.
+ */
+
+import type { Exchange } from "../../cluster/wire/index.ts";
+import type { ExchangeListener } from "../../cluster/wire/wire-session.ts";
+import { type AnyApi, type ApiName, type RequestBody, WIRE_APIS } from "../../protocol/apis.ts";
+import { readResponseBody } from "../../protocol/frame.ts";
+import { Reader } from "../../protocol/reader.ts";
+import { readStoredBatches } from "../decode/stored-batches.ts";
+import type { Message } from "./broker-traffic.ts";
+import { modelResponse } from "./client-protocol.ts";
+
+// biome-ignore lint/suspicious/noExplicitAny: the bytes have more fields than the simulation's messages
+type Read = any;
+
+/**
+ * The APIs that the history needs, each with the newest version that only appends to what
+ * `src/protocol` reads.
+ */
+const NEWEST = { Produce: 13, Fetch: 18, Metadata: 13, EndTxn: 5, SyncGroup: 5, OffsetCommit: 9 };
+/** The heartbeats of consumer, share and streams groups. Only their error codes are read. */
+const GROUP_HEARTBEAT = /^\w+GroupHeartbeat$/;
+const LENGTH = 4;
+
+interface Asked {
+  readonly exchange: Exchange;
+  readonly read: (response: Reader) => Read;
+}
+
+export class ApplicationTap {
+  readonly #listener: ExchangeListener;
+  readonly #topicOf: (id: string) => string;
+  readonly #asked = new Map<number, Asked>();
+  /**
+   * The fetch session's positions, by partition. An incremental request lists only those that
+   * changed.
+   */
+  readonly #positions = new Map<string, Read>();
+
+  constructor(listener: ExchangeListener, topicOf: (id: string) => string) {
+    this.#listener = listener;
+    this.#topicOf = topicOf;
+  }
+
+  hear({ type, bytes }: Message): void {
+    const [name = "", kind] = type.split(".");
+    const reader = new Reader(bytes, LENGTH);
+    if (kind === "request") {
+      this.#request(name, reader);
+      return;
+    }
+    const correlationId = reader.int32();
+    const asked = this.#asked.get(correlationId);
+    this.#asked.delete(correlationId);
+    if (asked !== undefined) this.#listener.answered(asked.exchange, [asked.read(reader)]);
+  }
+
+  #request(name: string, reader: Reader): void {
+    const [, sent, correlationId] = [reader.int16(), reader.int16(), reader.int32()];
+    if (GROUP_HEARTBEAT.test(name)) {
+      this.#ask(correlationId, "ConsumerGroupHeartbeat", {}, readHeartbeat);
+    }
+    const known = name as keyof typeof NEWEST;
+    if (!(sent <= NEWEST[known])) return;
+    const api = WIRE_APIS[known] as AnyApi;
+    const version = Math.min(sent, api.versions[1]);
+    // Skip the client id and the empty tagged fields.
+    reader.skip(Math.max(0, reader.int16()) + (version >= api.flexible ? 1 : 0));
+    const request = this.#toModelRequest(known, api.request.read(reader, version));
+    this.#ask(correlationId, known, request, (answer) => {
+      if (known === "Metadata") return {};
+      const body: Read = readResponseBody(api, version, answer);
+      const response = { ...body, responses: body.responses?.map((one: Read) => this.#named(one)) };
+      return known === "Fetch" ? modelResponse(known, response, request) : response;
+    });
+  }
+
+  #ask(correlationId: number, api: ApiName, request: Read, read: Asked["read"]): void {
+    const answered = request.acks !== 0;
+    const exchange: Exchange = { api, requests: [request], answered, answer: () => null };
+    if (answered) this.#asked.set(correlationId, { exchange, read });
+    this.#listener.asked(exchange, request as RequestBody[ApiName]);
+  }
+
+  #toModelRequest(api: ApiName, request: Read): Read {
+    if (api === "Fetch") return { ...request, topics: this.#session(request) };
+    if (api !== "Produce") return request;
+    const topicData = request.topicData.map((topic: Read) => ({
+      ...this.#named(topic),
+      partitionData: topic.partitionData.flatMap(({ index, records: bytes }: Read) => {
+        return readStoredBatches(bytes).batches.map((records) => ({ index, records }));
+      }),
+    }));
+    return { ...request, topicData };
+  }
+
+  #session({ sessionEpoch, topics }: Read): Read[] {
+    if (sessionEpoch <= 0) this.#positions.clear();
+    for (const { topic, partitions } of topics.map((one: Read) => this.#named(one))) {
+      for (const one of partitions) {
+        this.#positions.set(`${topic}-${one.partition}`, { topic, partitions: [one] });
+      }
+    }
+    return [...this.#positions.values()];
+  }
+
+  /** Newer versions identify a topic by its id. */
+  #named(part: Read): Read {
+    const name = part.name || part.topic || this.#topicOf(part.topicId);
+    return { ...part, name, topic: name };
+  }
+}
+
+function readHeartbeat(reader: Reader): { readonly errorCode: number } {
+  // Skip the header's empty tagged fields and the throttle time.
+  reader.skip(5);
+  return { errorCode: reader.int16() };
+}

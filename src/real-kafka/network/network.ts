@@ -1,0 +1,46 @@
+/** The network of a server's JVM: separate messages on Kafka's ports, and plain TCP on all others. */
+import { addressOfNode, type JvmNetwork, tcpOf } from "../../runtime/jvm/index.ts";
+import type { ProcessContext, World } from "../../sim/index.ts";
+import { CLIENT_PORT, CONTROLLER_PORT } from "../nodes/broker-settings.ts";
+import {
+  acceptTraffic,
+  type Message,
+  openTraffic,
+  type TrafficListener,
+} from "./broker-traffic.ts";
+
+const KAFKA_PORTS = [CLIENT_PORT, CONTROLLER_PORT];
+const FIRST_PORT = 30_000;
+
+export interface KafkaNetwork extends JvmNetwork {
+  /** The address and port of the next connection from a node. */
+  peer(node: number): string;
+}
+
+/**
+ * `heard` is called for each Kafka request that the process sends, and for each response. `served` is
+ * the same for the requests that it receives.
+ */
+export function kafkaNetwork(
+  world: World,
+  context: ProcessContext,
+  heard?: (message: Message) => void,
+  served?: TrafficListener,
+): KafkaNetwork {
+  const tcp = tcpOf(world, context);
+  let nextPort = FIRST_PORT;
+  const peer = (node: number) => `${addressOfNode(node)} ${nextPort++}`;
+  return {
+    peer,
+    connect(host, port, handler) {
+      if (!KAFKA_PORTS.includes(port)) return tcp.connect(host, port, handler);
+      const node = world.nodes.find(({ id, name }) => name === host || addressOfNode(id) === host);
+      if (node === undefined) return null;
+      return openTraffic(context, { node: node.id, port }, handler, heard);
+    },
+    listen(port, accept) {
+      if (!KAFKA_PORTS.includes(port)) return tcp.listen(port, accept);
+      return acceptTraffic(context, port, (socket, node) => accept(socket, peer(node)), served);
+    },
+  };
+}

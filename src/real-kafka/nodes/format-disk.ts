@@ -1,0 +1,39 @@
+/** Formats a node's disk like Kafka's storage tool does, but with ids derived from the seed. */
+import { cpSync, existsSync, mkdirSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { NO_UUID, wholeUuid } from "../../protocol/schema.ts";
+import type { RandomStream } from "../../sim/index.ts";
+
+/** The cluster id of disks that belong to no trial. */
+export const TEMPLATE_CLUSTER_ID = "a2Fma2EtdHJpYWwtMDAwMQ";
+
+const LETTERS = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789";
+
+/** A Kafka UUID has 22 characters. The last one holds only two bits. */
+export function randomUuid(random: RandomStream): string {
+  const drawn = Array.from(NO_UUID, () => LETTERS[random.below(LETTERS.length)]);
+  return wholeUuid(drawn.join(""));
+}
+
+interface Formatted {
+  readonly nodeId: number;
+  readonly clusterId: string;
+  /** The folder with the other files that a formatted disk has for this role. */
+  readonly template: string;
+  /** The value of `log.dirs`. */
+  readonly directories: readonly string[];
+  readonly random: RandomStream;
+}
+
+export function formatDisk(disk: string, formatted: Formatted): void {
+  const { nodeId, clusterId, template, directories, random } = formatted;
+  for (const [i, directory] of directories.entries()) {
+    const path = join(disk, directory);
+    mkdirSync(path, { recursive: true });
+    if (i === 0 && existsSync(template)) cpSync(template, path, { recursive: true });
+    writeFileSync(
+      join(path, "meta.properties"),
+      `version=1\nnode.id=${nodeId}\ncluster.id=${clusterId}\ndirectory.id=${randomUuid(random)}\n`,
+    );
+  }
+}

@@ -1,0 +1,108 @@
+/** Starts a JVM with Kafka's jars on a simulated node, for trials and comparisons. */
+import { dirname } from "node:path";
+import type { JvmStart, KafkaChanges } from "../../cluster/backend.ts";
+import type { ChangedCode } from "../../cluster/real-evidence.ts";
+import { markUsed } from "../../runtime/jvm/cache.ts";
+import { hostsOf, Jvm, type JvmImage, type JvmOptions } from "../../runtime/jvm/index.ts";
+import { MILLISECOND, type Micros, type World } from "../../sim/index.ts";
+import { CannotRunKafka } from "../limits.ts";
+import type { RealDisk } from "./real-disk.ts";
+
+/** Enough for what a trial writes, and small enough to run many JVMs on one machine. */
+export const HEAP = "-Xmx256m";
+/** Timers may be coalesced by this much. Polling threads are most of the work of an idle broker. */
+const SLACK = 16 * MILLISECOND;
+/** The virtual time that a JVM takes to start. */
+const STARTS_IN = MILLISECOND;
+
+/** Starts the agent's messages about a process that never ran Kafka. See runtime/jvm/agent/image.h. */
+const RESTORE_FAILED = /cannot restore the JVM image: .*/;
+
+const LAUNCHER = "kafkatrial.changes.Launcher";
+
+const COLD_OPTIONS = [
+  // Touching new pages costs more than the extra collections of a small young generation.
+  ...["-Xmn12m", "-XX:ArchiveRelocationMode=0"],
+  // A process runs for only seconds, so thorough compilation and verification do not pay off.
+  ...["-XX:-Inline", "-XX:-BytecodeVerificationRemote"],
+];
+
+export interface Code {
+  /** The class path. */
+  readonly jars: string;
+  /** The JVM options for class data sharing. They affect the fingerprint. */
+  readonly sharing?: readonly string[];
+  /** The JVM options that configure logging. */
+  readonly logging: readonly string[];
+  /** The image that JVMs are restored from. Without one, they start cold. It affects the fingerprint. */
+  readonly image?: JvmImage;
+  /** The part of `jars` that is not in the image. */
+  readonly addedJar?: string;
+  /** The user's JVM options, which override ours. An image already has them. */
+  readonly jvmOptions?: readonly string[];
+  /** The jar with the changed classes. Unless a restored JVM has to redefine them, it is in `jars`. */
+  readonly changed?: { readonly jar: string; readonly isRedefined: boolean };
+  readonly probed?: JvmOptions["probed"];
+}
+
+export function jvmStartOf({ image }: Code): JvmStart {
+  return image === undefined ? "cold" : "warm";
+}
+
+/** A Kafka release that is ready for trials. */
+export interface Installation extends Code {
+  /** The version on Maven Central, or the folder of the jars. */
+  readonly release: string;
+  /** The version in the name of the client jar, such as `4.4.0`. */
+  readonly version: string;
+  /**
+   * Holds the folders `broker` and `controller`, with a formatted disk's files apart from the
+   * node's ids.
+   */
+  readonly formatted: string;
+  readonly changes?: KafkaChanges;
+  readonly changedCode?: ChangedCode;
+}
+
+/** `words` is the command line: JVM options, the main class and its arguments. */
+type Options = Omit<JvmOptions, "hosts" | "startsIn"> & {
+  readonly disk: RealDisk;
+  /** Extra startup time. */
+  readonly delay?: Micros;
+};
+
+export function kafkaJvm(world: World, code: Code, options: Options): Jvm {
+  const { context, disk, words, delay = 0 } = options;
+  const { image, sharing = [], logging, jars, addedJar, changed, probed } = code;
+  disk.begin(context);
+  if (image !== undefined) markUsed(image.folder);
+  if (changed !== undefined) markUsed(dirname(changed.jar));
+  const jvmOptions =
+    image === undefined
+      ? [...sharing, ...logging, HEAP, ...COLD_OPTIONS, ...(code.jvmOptions ?? []), "-cp", jars]
+      : [...logging, ...(addedJar === undefined ? [] : ["-cp", addedJar])];
+  return new Jvm({
+    ...options,
+    image,
+    probed,
+    words: [...jvmOptions, ...(changed === undefined ? words : launched(words, changed))],
+    exited(exitCode, reason) {
+      const failure = RESTORE_FAILED.exec(reason ?? "")?.[0];
+      if (failure !== undefined) throw new CannotRunKafka(`${failure}. Run the command again`);
+      options.exited(exitCode, reason);
+    },
+    hosts: hostsOf(world),
+    startsIn: STARTS_IN + delay,
+    slack: SLACK,
+  });
+}
+
+/** Puts the launcher between a command line's options and its main class. */
+function launched(
+  words: readonly string[],
+  { jar, isRedefined }: NonNullable<Code["changed"]>,
+): string[] {
+  const main = words.findIndex((word, i) => !word.startsWith("-") && words[i - 1] !== "-cp");
+  const launcher = isRedefined ? ["-cp", jar, LAUNCHER, jar] : [LAUNCHER, "none"];
+  return [...words.slice(0, main), ...launcher, ...words.slice(main)];
+}

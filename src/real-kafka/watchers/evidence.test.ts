@@ -1,0 +1,26 @@
+import { expect, test } from "vitest";
+import { World } from "../../sim/index.ts";
+import { Evidence } from "./evidence.ts";
+
+const KAFKA = { release: "4.4.0", version: "4.4.0", jars: "", formatted: "", logging: [] };
+const FRAME = "at kafka.cluster.Partition.a(Partition.scala:3)";
+
+test("logged errors are grouped by cause, with unexpected exceptions first", () => {
+  const evidence = new Evidence(new World({ seed: "1" }), KAFKA);
+  const log = (node: string, ...lines: string[]) => {
+    for (const line of lines) evidence.logged(node, line);
+  };
+  log("b1", "ERROR Fetcher Fetch failed", "java.io.IOException: disconnected", `\t${FRAME}`);
+  log(
+    "b1",
+    "WARN Retrying",
+    "ERROR Append 1 failed",
+    "java.lang.NullPointerException",
+    `\t${FRAME}`,
+  );
+  log("b2", "ERROR Append 2 failed", "java.lang.NullPointerException", `\t${FRAME}`);
+  expect(evidence.collect().serverErrors).toMatchObject([
+    { exception: "java.lang.NullPointerException", frames: [FRAME], count: 2, isUnexpected: true },
+    { node: "b1", logger: "Fetcher", message: "Fetch failed", count: 1, isUnexpected: false },
+  ]);
+});

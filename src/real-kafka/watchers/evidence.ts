@@ -1,0 +1,94 @@
+/** Collects the errors that a trial's real nodes log, and the changed code that they run. */
+import type { KafkaChanges } from "../../cluster/backend.ts";
+import type { RealEvidence, ServerError } from "../../cluster/real-evidence.ts";
+import { type Micros, SECOND, type World } from "../../sim/index.ts";
+import { ErrorLog, LOG_ENTRY, type LoggedError, rootCauseOf } from "../decode/error-log.ts";
+import type { Installation } from "../nodes/kafka-jvm.ts";
+
+/** The number of earlier log entries that are kept with an error. */
+const CONTEXT = 2;
+/** An older entry is probably unrelated. */
+const CONTEXT_AGE = 5 * SECOND;
+const MAX_KINDS = 100;
+const MAX_REPORTED = 10;
+const MAX_LINE = 160;
+/** Faults cause these exceptions in a correct Kafka. */
+const ROUTINE = [
+  /^(java\.(io|net|nio)|org\.apache\.kafka\.common\.errors|org\.apache\.zookeeper)\./,
+  /^[\w.]+\.(Timeout|Interrupted|Cancellation|RejectedExecution)Exception/,
+];
+
+interface Entry {
+  readonly at: Micros;
+  readonly error: LoggedError;
+  readonly before: readonly string[];
+}
+
+interface NodeLog {
+  readonly errors: ErrorLog;
+  readonly recent: { readonly at: Micros; readonly line: string }[];
+  /** The error whose stack trace may still be incomplete. */
+  open: Entry | null;
+}
+
+export class Evidence {
+  /** The installation, with probes that report to this trial. */
+  readonly installation: Installation;
+  readonly #world: World;
+  readonly #probes = new Set<number>();
+  readonly #logs = new Map<string, NodeLog>();
+  /** The first error of each kind, on any node. */
+  readonly #kinds = new Map<string, ServerError>();
+
+  constructor(world: World, installation: Installation) {
+    this.#world = world;
+    this.installation = { ...installation, probed: (probe) => this.#probes.add(probe) };
+  }
+
+  logged(node: string, line: string): void {
+    const log = this.#logs.get(node) ?? { errors: new ErrorLog(), recent: [], open: null };
+    this.#logs.set(node, log);
+    const at = this.#world.now;
+    const error = log.errors.add(line);
+    if (error !== null) {
+      this.#count(node, log);
+      const before = log.recent.filter((one) => at - one.at <= CONTEXT_AGE).map((one) => one.line);
+      log.open = { at, error, before };
+    }
+    if (LOG_ENTRY.test(line) && log.recent.push({ at, line: shortened(line) }) > CONTEXT) {
+      log.recent.shift();
+    }
+  }
+
+  collect(): KafkaChanges & RealEvidence {
+    for (const [node, log] of this.#logs) this.#count(node, log);
+    const serverErrors = [...this.#kinds.values()]
+      .sort((a, b) => Number(b.isUnexpected) - Number(a.isUnexpected) || a.at - b.at)
+      .slice(0, MAX_REPORTED);
+    const { changes, changedCode: code } = this.installation;
+    const probes = [...this.#probes].sort((a, b) => a - b);
+    return { ...changes, serverErrors, ...(code && { executed: { code, probes } }) };
+  }
+
+  #count(node: string, log: NodeLog): void {
+    if (log.open === null) return;
+    const { at, error, before } = log.open;
+    log.open = null;
+    const { exception, frames } = rootCauseOf(error);
+    const message = shortened(error.message);
+    const kind =
+      exception === "" ? message.replace(/\d+/g, "") : `${exception.split(":")[0]} ${frames[0]}`;
+    const isUnexpected = exception !== "" && !ROUTINE.some((one) => one.test(exception));
+    const known = this.#kinds.get(kind);
+    if (known === undefined && !isUnexpected && this.#kinds.size >= MAX_KINDS) return;
+    const first =
+      known !== undefined && known.at <= at
+        ? known
+        : { at, node, logger: error.logger, message, exception, frames, before, isUnexpected };
+    this.#kinds.set(kind, { ...first, count: (known?.count ?? 0) + 1 });
+  }
+}
+
+function shortened(line: string): string {
+  return line.length > MAX_LINE ? `${line.slice(0, MAX_LINE)}...` : line.trim();
+}

@@ -1,0 +1,28 @@
+/** Reports the assignments of real classic groups, from the traffic of the built-in clients. */
+import type {
+  AssignmentReceived,
+  AssignmentSkipped,
+} from "../../model/kafka/coordinator/observations.ts";
+import { decodeAssignment } from "../../model/protocol/consumer-protocol.ts";
+import type { RequestFrame } from "../../model/protocol/frame.ts";
+import type { ApiName, ResponseBody } from "../../protocol/apis.ts";
+import { ErrorCode } from "../../protocol/errors.ts";
+
+/** Returns what a response means for its group's assignment, if anything. */
+export function assignmentNewsOf(
+  request: RequestFrame,
+  response: ResponseBody[ApiName],
+): AssignmentReceived | AssignmentSkipped | null {
+  if (request.api === "JoinGroup") {
+    const { groupId: group, groupInstanceId } = request.body;
+    const { skipAssignment } = response as ResponseBody["JoinGroup"];
+    if (!skipAssignment || groupInstanceId === null) return null;
+    return { kind: "AssignmentSkipped", group, groupInstanceId };
+  }
+  // Only a group's leader sends assignments.
+  if (request.api !== "SyncGroup" || request.body.assignments.length === 0) return null;
+  if ((response as ResponseBody["SyncGroup"]).errorCode !== ErrorCode.NONE) return null;
+  const { groupId: group, groupInstanceId: leader, assignments } = request.body;
+  const partitions = assignments.flatMap(({ assignment }) => decodeAssignment(assignment));
+  return { kind: "AssignmentReceived", group, leader, partitions };
+}

@@ -1,0 +1,300 @@
+/**
+ * Emits the model's observations for real KRaft controllers. Roles, votes and high watermarks come from
+ * the probe, and metadata from their files.
+ */
+
+import type { KafkaObservation } from "../../model/kafka/observations.ts";
+import type {
+  ElectionWon,
+  MetadataCommitLearned,
+  VoteCast,
+} from "../../model/kafka/quorum/steps.ts";
+import {
+  endOfBatch,
+  type MetadataBatch,
+  type MetadataRecord,
+} from "../../model/protocol/metadata-records.ts";
+import { finish, mix, mixLong, type World } from "../../sim/index.ts";
+import { type Appended, LogFile } from "../decode/log-file.ts";
+import { readControlRecord, readMetadataRecord } from "../decode/metadata-records.ts";
+import type { VoterState } from "../decode/probe-reports.ts";
+import type { Watcher } from "../nodes/real-machine.ts";
+
+interface Voter {
+  readonly id: number;
+  readonly name: string;
+  readonly file: LogFile;
+  node: number;
+  /** Null until its process has recovered its log and taken a role. */
+  state: VoterState | null;
+  /** The highest high watermark that its process has known. */
+  known: number;
+  /** The offset up to which its log has been synced. */
+  flushed: number;
+  readonly log: MetadataBatch[];
+}
+
+const NOBODY = -1;
+
+interface Hooks {
+  /** Called for each metadata commit, before and after the observers see it. */
+  before(): void;
+  after(batches: readonly MetadataBatch[]): void;
+  /**
+   * The model's name for a broker incarnation. The checks use it to match a registration to a
+   * process.
+   */
+  incarnationName(incarnationId: string): string;
+}
+
+export class QuorumWatcher {
+  readonly #world: World;
+  readonly #voters: readonly Voter[];
+  readonly #hooks: Hooks;
+  readonly #committed: MetadataBatch[] = [];
+  /** The end of each candidate's log, by its id and epoch. */
+  readonly #candidacies = new Map<string, VoteCast["ownLog"] | null>();
+
+  constructor(
+    world: World,
+    voters: readonly (Pick<Voter, "id" | "name"> & { log: string })[],
+    hooks: Hooks,
+  ) {
+    this.#world = world;
+    this.#hooks = hooks;
+    this.#voters = voters.map(({ id, name, log }) => ({
+      id,
+      name,
+      file: new LogFile(log),
+      node: NOBODY,
+      state: null,
+      known: 0,
+      flushed: 0,
+      log: [],
+    }));
+  }
+
+  watcher(id: number): Watcher {
+    const voter = this.#voters.find((one) => one.id === id) as Voter;
+    return {
+      started: (context) => {
+        voter.node = context.node;
+        voter.state = null;
+        voter.known = 0;
+      },
+      reported: (report) => {
+        if (report.kind === "voter") this.#changed(voter, report);
+      },
+      turnEnded: () => this.#read(voter),
+      filesChanged: () => voter.file.markStale(),
+      synced: (inode, length) => this.#synced(voter, inode, length),
+    };
+  }
+
+  /** Called when a sync of a controller's disk completes. */
+  #synced(voter: Voter, inode: number, length: number): void {
+    this.#read(voter);
+    const logEndOffset = voter.file.endAt(inode, length);
+    if (logEndOffset !== null && logEndOffset > voter.flushed) this.#flushed(voter, logEndOffset);
+  }
+
+  #flushed(voter: Voter, logEndOffset: number): void {
+    voter.flushed = logEndOffset;
+    this.#state(voter, { kind: "MetadataFlushed", controller: voter.id, logEndOffset });
+  }
+
+  #state({ node }: Voter, observation: KafkaObservation): void {
+    this.#world.observe(observation, node);
+  }
+
+  #step({ node }: Voter, step: ElectionWon | MetadataCommitLearned | VoteCast): void {
+    this.#world.observeStep(step, node);
+  }
+
+  #changed(voter: Voter, state: VoterState): void {
+    const { id, state: before } = voter;
+    const { role, epoch, vote, highWatermark, activeEpoch } = state;
+    if (before === null) this.#load(voter, epoch);
+    else if (state.activeSegment !== before.activeSegment) voter.file.rolled();
+    // A leader resigns after its last append. Other transitions follow a sync, so they begin a turn.
+    if (role === "resigned") this.#read(voter);
+    voter.state = state;
+    if (role === "candidate") this.#candidacies.set(`${id} ${epoch}`, positionOf(voter));
+    else if (role === "leader" && (before?.role !== role || epoch !== before.epoch)) {
+      const voters = this.#voters.map((one) => one.id);
+      this.#step(voter, { kind: "ElectionWon", controller: id, epoch, voters });
+    }
+    if (role !== before?.role || epoch !== before.epoch || state.leader !== before.leader) {
+      this.#state(voter, {
+        kind: "QuorumRoleChanged",
+        controller: id,
+        role,
+        epoch,
+        leader: role === "leader" ? id : state.leader,
+        logEndOffset: voter.file.endOffset,
+        lastEpoch: voter.log.at(-1)?.epoch ?? 0,
+        prefixHash: voter.file.prefixHash,
+      });
+    }
+    if (vote !== NOBODY && (vote !== before?.vote || epoch !== before.epoch)) {
+      this.#state(voter, { kind: "QuorumVoteGranted", controller: id, epoch, candidate: vote });
+      // A process starts with the vote of its predecessor, whose log may have been shorter.
+      if (before !== null && vote !== id) this.#voted(voter, state);
+    }
+    this.#read(voter);
+    if (role === "follower" && highWatermark > voter.known) {
+      this.#step(voter, { kind: "MetadataCommitLearned", name: voter.name, highWatermark });
+    }
+    voter.known = Math.max(voter.known, highWatermark);
+    if (role === "leader" && highWatermark > (before?.role === role ? before.highWatermark : 0)) {
+      this.#commit(voter, state);
+    }
+    const wasActiveIn = before?.activeEpoch ?? NOBODY;
+    if (activeEpoch === wasActiveIn) return;
+    if (wasActiveIn !== NOBODY) {
+      this.#state(voter, { kind: "ControllerResigned", broker: id, controllerEpoch: wasActiveIn });
+    }
+    if (activeEpoch === NOBODY) return;
+    const metadataEnd = endOfLog(this.#committed);
+    const elected = { broker: id, controllerEpoch: activeEpoch, metadataEnd };
+    this.#state(voter, { kind: "ControllerElected", ...elected });
+  }
+
+  #voted(voter: Voter, { vote: candidate, epoch }: VoterState): void {
+    const candidateLog = this.#candidacies.get(`${candidate} ${epoch}`) ?? null;
+    const ownLog = positionOf(voter);
+    if (candidateLog === null || ownLog === null) return;
+    this.#step(voter, { kind: "VoteCast", controller: voter.id, candidate, candidateLog, ownLog });
+  }
+
+  /** Records that are missing after recovery were lost, not truncated. */
+  #load(voter: Voter, epoch: number): void {
+    const { id: controller, file } = voter;
+    const { cutTo = file.endOffset, appended = [] } = file.readAll() ?? {};
+    cut(voter, cutTo);
+    voter.flushed = cutTo;
+    const prefixHash = appended[0]?.before ?? file.prefixHash;
+    this.#state(voter, { kind: "MetadataLoaded", controller, logEndOffset: cutTo, prefixHash });
+    this.#append(voter, appended, epoch);
+    // The previous process wrote these in its last turn. They are as durable as the rest of the log.
+    if (appended.length > 0) this.#flushed(voter, file.endOffset);
+  }
+
+  #read(voter: Voter): void {
+    const { state, file } = voter;
+    if (state === null || !file.isStale) return;
+    const news = file.read();
+    if (news === null) return;
+    const { cutFrom, cutTo, appended } = news;
+    if (cutFrom !== null) {
+      cut(voter, cutTo);
+      this.#state(voter, {
+        kind: "MetadataTruncated",
+        controller: voter.id,
+        name: voter.name,
+        from: cutFrom,
+        to: cutTo,
+        known: voter.known,
+      });
+    }
+    this.#append(voter, appended, state.epoch);
+  }
+
+  #append(voter: Voter, appended: readonly Appended[], epoch: number): void {
+    if (appended.length === 0) return;
+    const batches = appended.flatMap((one) => this.#batchesOf(one));
+    voter.log.push(...batches);
+    this.#state(voter, { kind: "MetadataAppended", controller: voter.id, batches, epoch });
+  }
+
+  /**
+   * A controller writes concurrent decisions as one batch. This splits the batch into one per
+   * decision.
+   */
+  #batchesOf({ batch, after }: Appended): MetadataBatch[] {
+    const voters = this.#voters.map(({ id }) => id);
+    const epoch = batch.partitionLeaderEpoch;
+    const decisions: MetadataRecord[][] = [];
+    let isOver = true;
+    for (const stored of batch.records) {
+      const record = batch.isControl
+        ? readControlRecord(stored, voters)
+        : this.#named(readMetadataRecord(stored));
+      if (isOver || begins(record) || changesAgain(record, decisions.at(-1))) decisions.push([]);
+      decisions.at(-1)?.push(record);
+      isOver = fences(record);
+    }
+    let { baseOffset } = batch;
+    return decisions.map((records) => {
+      const prefixHash = finish(mix(mixLong(after, baseOffset), epoch));
+      const decision = { baseOffset, epoch, records, prefixHash };
+      baseOffset += records.length;
+      return decision;
+    });
+  }
+
+  #named(record: MetadataRecord): MetadataRecord {
+    if (record.type !== "RegisterBroker") return record;
+    return { ...record, incarnationId: this.#hooks.incarnationName(record.incarnationId) };
+  }
+
+  #commit(leader: Voter, { epoch, highWatermark: end }: VoterState): void {
+    const committed = this.#committed;
+    // A deposed leader may learn late of a commit that its successor has already reported.
+    if (epoch < (committed.at(-1)?.epoch ?? 0)) return;
+    // If disks have lost committed records, new ones replace them.
+    const agreed = committed.findLastIndex(({ prefixHash }, i) => {
+      return leader.log[i]?.prefixHash === prefixHash;
+    });
+    const batches = leader.log.slice(agreed + 1).filter(({ baseOffset }) => baseOffset < end);
+    // A high watermark that ends in an earlier epoch is a violation even if it commits nothing new.
+    const last = leader.log.findLast(({ baseOffset }) => baseOffset < end);
+    if (batches.length === 0 && (last?.epoch ?? epoch) === epoch) return;
+    if (batches.length > 0) committed.splice(agreed + 1, Number.POSITIVE_INFINITY, ...batches);
+    this.#hooks.before();
+    this.#state(leader, {
+      kind: "MetadataCommitted",
+      controller: leader.id,
+      epoch,
+      highWatermark: end,
+      batches,
+    });
+    this.#hooks.after(batches);
+  }
+}
+
+function cut(voter: Voter, offset: number): void {
+  voter.flushed = Math.min(voter.flushed, offset);
+  while ((voter.log.at(-1)?.baseOffset ?? NOBODY) >= offset) voter.log.pop();
+}
+
+/** Null if a snapshot has replaced the end of its log. */
+function positionOf({ log, file }: Voter): VoteCast["ownLog"] | null {
+  const offset = endOfLog(log);
+  return offset === file.endOffset ? { epoch: log.at(-1)?.epoch ?? 0, offset } : null;
+}
+
+function endOfLog(batches: readonly MetadataBatch[]): number {
+  const last = batches.at(-1);
+  return last === undefined ? 0 : endOfBatch(last);
+}
+
+/** A single decision changes each partition at most once. */
+function changesAgain(record: MetadataRecord, decision: readonly MetadataRecord[] = []): boolean {
+  if (record.type !== "PartitionChange") return false;
+  const { topicId, partitionId } = record;
+  return decision.some((one) => {
+    return one.type === record.type && one.topicId === topicId && one.partitionId === partitionId;
+  });
+}
+
+/** Unfencing starts a decision, because a broker is unfenced before it is given partitions. */
+function begins(record: MetadataRecord): boolean {
+  const unfences = record.type === "BrokerRegistrationChange" && record.fenced === false;
+  return unfences || record.type === "RegisterBroker" || record.type === "Topic";
+}
+
+/** Fencing ends a decision, because a broker is fenced after its partitions are taken away. */
+function fences(record: MetadataRecord): boolean {
+  return record.type === "BrokerRegistrationChange" && record.fenced === true;
+}

@@ -1,0 +1,168 @@
+/** One replica on a real broker. It emits the model's observations for the changes to its log. */
+import type { KafkaObservation, LogStartMoved } from "../../model/kafka/observations.ts";
+import type { PartitionView } from "../../observe/state/cluster-view.ts";
+import type { Appended, LogChanges, LogFile } from "../decode/log-file.ts";
+import type { ReplicaState } from "../decode/probe-reports.ts";
+
+export class WatchedReplica {
+  readonly place: { readonly broker: number; readonly topic: string; readonly partition: number };
+  readonly view: PartitionView;
+  readonly file: LogFile;
+  /** The probe's last report, or null while the broker does not host the replica. */
+  reported: ReplicaState | null = null;
+  topicId = "";
+  leads = false;
+  leaderEpoch = -1;
+  /** The partition epoch and the ISR, as the broker knows them while it leads. */
+  partitionEpoch = -1;
+  isr: readonly number[] = [];
+  /** False while the process recovers the log, until it assigns the replica a role. */
+  loaded = false;
+  /** True if the disk may have lost data since the log was loaded. */
+  mayHaveLostData = false;
+  /** True if anything but the end of the active segment may have changed since the last read. */
+  isChanged = false;
+  #logStartOffset = 0;
+  readonly #state: (observation: KafkaObservation) => void;
+
+  constructor(
+    broker: number,
+    view: PartitionView,
+    file: LogFile,
+    state: (observation: KafkaObservation) => void,
+  ) {
+    this.place = { broker, topic: view.topic, partition: view.partition };
+    this.view = view;
+    this.file = file;
+    this.#state = state;
+  }
+
+  get highWatermark(): number {
+    return this.view.replicas[this.place.broker]?.highWatermark ?? 0;
+  }
+
+  /** Returns whether the log has changed. */
+  read(): boolean {
+    if (!this.loaded || !(this.isChanged || this.file.isStale)) return false;
+    const news = this.isChanged ? this.file.readAll() : this.file.read();
+    this.isChanged = false;
+    if (news !== null) this.#tell(news);
+    return news !== null;
+  }
+
+  /** Called when the process has ended, possibly in the middle of a turn. */
+  unload(): void {
+    this.file.markStale();
+    if (!this.mayHaveLostData) this.read();
+    this.loaded = false;
+    this.leads = false;
+    this.reported = null;
+    this.#logStartOffset = 0;
+  }
+
+  /**
+   * `folder` is the log's current location. Files are read at the end of a turn, so this returns
+   * the batches that a new leader has already appended, which the caller must report.
+   */
+  takeRole(role: ReplicaState, leads: boolean, folder: string): readonly Appended[] {
+    const news = this.loaded ? this.file.readAll() : null;
+    const isLater = ({ batch }: Appended) =>
+      leads && batch.partitionLeaderEpoch === role.leaderEpoch;
+    if (news !== null)
+      this.#tell({ ...news, appended: news.appended.filter((one) => !isLater(one)) });
+    if (!this.loaded) this.#load(role, folder);
+    this.leads = leads;
+    this.leaderEpoch = role.leaderEpoch;
+    this.partitionEpoch = role.partitionEpoch;
+    this.isr = role.isr;
+    this.topicId = role.topicId || this.topicId;
+    return news?.appended.filter(isLater) ?? [];
+  }
+
+  get logStartOffset(): number {
+    return this.#logStartOffset;
+  }
+
+  startAt(logStartOffset: number, reason: LogStartMoved["reason"]): void {
+    this.#logStartOffset = logStartOffset;
+    this.#state({ kind: "LogStartMoved", ...this.place, logStartOffset, reason });
+  }
+
+  moveHighWatermark(to: number): void {
+    const { place, highWatermark: from, leads: isLeader, leaderEpoch } = this;
+    if (to === from) return;
+    const { endOffset: logEndOffset, prefixHash } = this.file;
+    const log = { logEndOffset, prefixHash };
+    this.#state({ kind: "HighWatermarkMoved", ...place, from, to, isLeader, leaderEpoch, ...log });
+  }
+
+  /** Called when the cleaner has finished a pass. */
+  cleaned(): void {
+    this.isChanged = true;
+    this.read();
+    const removed = this.loaded ? this.file.cleaned() : [];
+    if (removed.length > 0) this.#state({ kind: "LogCleaned", ...this.place, removed });
+  }
+
+  #load(role: ReplicaState, folder: string): void {
+    const { file } = this;
+    // A report without a role has the offsets as they were loaded.
+    const { logStartOffset, highWatermark } = this.reported ?? role;
+    file.moveTo(folder);
+    const holes = this.mayHaveLostData ? file.findHoles() : [];
+    if (!this.mayHaveLostData) file.readAll();
+    this.loaded = true;
+    this.mayHaveLostData = false;
+    const { endOffset: logEndOffset, prefixHash } = file;
+    this.#logStartOffset = logStartOffset;
+    this.#state({
+      kind: "LogLoaded",
+      ...this.place,
+      logStartOffset: this.#logStartOffset,
+      logEndOffset,
+      highWatermark,
+      prefixHash,
+      droppedBatches: 0,
+      holes: holes.map((hole) => ({ ...hole, torn: false })),
+    });
+  }
+
+  #tell({ isGone, cutFrom, cutTo, appended }: LogChanges): void {
+    const { place, leaderEpoch } = this;
+    if (isGone) {
+      this.unload();
+      this.#state({ kind: "ReplicaStopped", ...place, deleted: true });
+      return;
+    }
+    if (cutFrom !== null) {
+      const hasRestarted = cutTo > cutFrom || cutTo < this.#logStartOffset;
+      this.#state({
+        kind: "LogTruncated",
+        ...place,
+        from: cutFrom,
+        to: cutTo,
+        highWatermark: hasRestarted ? cutTo : Math.min(cutTo, this.highWatermark),
+        prefixHash: appended[0]?.before ?? this.file.prefixHash,
+        leaderEpoch,
+        reason: hasRestarted ? "reset" : "divergence",
+      });
+      if (hasRestarted) this.startAt(cutTo, "truncation");
+    }
+    this.appended(appended);
+  }
+
+  appended(batches: readonly Appended[]): void {
+    const { place, leaderEpoch } = this;
+    for (const { batch, before, after } of batches) {
+      this.#state({
+        kind: "LogAppended",
+        ...place,
+        batch,
+        asLeader: this.leads,
+        leaderEpoch,
+        prefixHashBefore: before,
+        prefixHash: after,
+      });
+    }
+  }
+}

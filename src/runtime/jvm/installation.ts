@@ -1,0 +1,203 @@
+/**
+ * Locates Java and the native agent. The package ships the agent for some platforms. On others, it
+ * is compiled once into the user's cache folder.
+ */
+import { spawnSync } from "node:child_process";
+import { createHash } from "node:crypto";
+import {
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  realpathSync,
+  renameSync,
+  rmSync,
+} from "node:fs";
+
+import { basename, delimiter, dirname, join } from "node:path";
+import { fileURLToPath } from "node:url";
+import { stripVTControlCharacters } from "node:util";
+import { cacheFolder } from "../cache-folder.ts";
+
+/** A problem that the user can fix, such as a missing tool or a failed build. */
+export class NoJava extends Error {}
+
+export interface Installation {
+  readonly java: Java;
+  /** The path of the native agent. Its Java classes are in `machine.jar` in the same folder. */
+  readonly library: string;
+}
+
+/** A Java installation on this machine. */
+export interface Java {
+  readonly home: string;
+  readonly command: string;
+  /** For example, `17.0.15`. */
+  readonly version: string;
+}
+
+const OLDEST_JAVA = 17;
+const COMPILE = ["-O2", "-std=gnu11", "-D_GNU_SOURCE", "-shared", "-fPIC", "-fvisibility=hidden"];
+const CLASSES = [
+  ...["-nowarn", "-XDignore.symbol.file", "-source", "17", "-target", "17"],
+  ...["--add-exports", "java.base/sun.nio.ch=ALL-UNNAMED"],
+  ...["--add-exports", "java.base/jdk.internal.misc=ALL-UNNAMED"],
+];
+
+let installed: Installation | null = null;
+
+/** Throws NoJava if something is missing. */
+export function installation(): Installation {
+  installed ??= install();
+  return installed;
+}
+
+/** Returns the agent's source folder, which is next to this file or next to the bundle. */
+export function sourceFolder(): string {
+  const here = dirname(fileURLToPath(import.meta.url));
+  return existsSync(join(here, "agent")) ? here : join(here, "jvm");
+}
+
+function install(): Installation {
+  if (process.platform !== "linux") {
+    throw new NoJava(
+      `Java applications can run in a trial only on Linux, and this is ${process.platform}`,
+    );
+  }
+  const java = findJava();
+  const sources = sourceFolder();
+  const digest = digestOf(sources);
+  const brought = join(sources, "../agents", digest, `linux-${process.arch}.so`);
+  if (existsSync(brought)) return { java, library: brought };
+  return { java, library: join(compiled(java, sources, digest), "machine.so") };
+}
+
+/** Finds Java in JAVA_HOME, or else on the PATH. */
+export function findJava(): Java {
+  const { JAVA_HOME, PATH = "" } = process.env;
+  const folders = JAVA_HOME ? [join(JAVA_HOME, "bin")] : PATH.split(delimiter);
+  const command = folders.map((folder) => join(folder, "java")).find((one) => existsSync(one));
+  const needed = `a Java application needs Java ${OLDEST_JAVA} or newer`;
+  if (command === undefined) {
+    throw new NoJava(
+      `${needed}: there is no java ${JAVA_HOME ? `in ${JAVA_HOME}/bin` : "on the PATH"}`,
+    );
+  }
+  const java = describe(command);
+  if (!(Number.parseInt(java.version, 10) >= OLDEST_JAVA)) {
+    throw new NoJava(`${needed}, and ${command} is Java ${java.version}`);
+  }
+  return java;
+}
+
+/** Reads the JDK's release file, which is faster than running java. */
+function describe(command: string): Java {
+  const home = dirname(dirname(realpathSync(command)));
+  const release = join(home, "release");
+  const version = existsSync(release)
+    ? /^JAVA_VERSION="(.+)"/m.exec(readFileSync(release, "utf8"))?.[1]
+    : undefined;
+  if (version !== undefined) return { home, command: join(home, "bin", "java"), version };
+  const words = ["-XshowSettings:properties", "-version"];
+  const { stderr } = spawnSync(command, words, { encoding: "utf8" });
+  const setting = (name: string) => new RegExp(`\\b${name} = (.*)`).exec(stderr)?.[1]?.trim() ?? "";
+  return { home: setting("java.home"), command, version: setting("java.version") };
+}
+
+/** Returns a digest that identifies the agent built from these sources. */
+export function digestOf(sources: string): string {
+  const digest = createHash("sha256").update([...COMPILE, ...CLASSES].join(" "));
+  for (const part of ["agent", "java/kafkatrial"]) {
+    for (const name of readdirSync(join(sources, part)).sort()) {
+      digest.update(readFileSync(join(sources, part, name)));
+    }
+  }
+  return digest.digest("hex").slice(0, 12);
+}
+
+/** Returns the cache folder with the compiled agent, compiling it if necessary. */
+function compiled({ home }: Java, sources: string, digest: string): string {
+  const folder = join(cacheFolder(), `jvm-${process.arch}-${digest}`);
+  if (existsSync(folder)) return folder;
+  mkdirSync(dirname(folder), { recursive: true });
+  const made = mkdtempSync(`${folder}.partial-`);
+  try {
+    compileAgent("cc", home, sources, join(made, "machine.so"));
+    compileClasses(home, sources, join(made, "machine.jar"));
+    renameSync(made, folder);
+  } catch (error) {
+    // Another process may have compiled it first.
+    if (!existsSync(folder)) throw error;
+  } finally {
+    rmSync(made, { recursive: true, force: true });
+  }
+  return folder;
+}
+
+/** `compiler` is the C compiler for the target platform. */
+export function compileAgent(compiler: string, home: string, sources: string, into: string): void {
+  const include = join(home, "include");
+  if (!existsSync(join(include, "jvmti.h"))) {
+    throw new NoJava(
+      `a Java application needs a full JDK to compile the agent once, but ${home} has no include/jvmti.h`,
+    );
+  }
+  const agent = join(sources, "agent");
+  const files = readdirSync(agent).filter((name) => name.endsWith(".c"));
+  const headers = [`-I${include}`, `-I${join(include, "linux")}`];
+  runTool(
+    compiler,
+    [
+      ...COMPILE,
+      ...headers,
+      "-o",
+      into,
+      ...files.map((name) => join(agent, name)),
+      "-lpthread",
+      "-ldl",
+    ],
+    "to compile the agent, once",
+  );
+}
+
+export function compileClasses(home: string, sources: string, into: string): void {
+  const classes = `${into}.classes`;
+  const folder = join(sources, "java", "kafkatrial");
+  const files = readdirSync(folder).map((name) => join(folder, name));
+  runTool(
+    join(home, "bin", "javac"),
+    [...CLASSES, "-d", classes, ...files],
+    "to compile the agent's classes, once",
+  );
+  runTool(
+    join(home, "bin", "jar"),
+    ["cf", into, "-C", classes, "."],
+    "to pack the agent's classes",
+  );
+  rmSync(classes, { recursive: true });
+}
+
+/** Runs a tool. Throws NoJava with its output if it fails. */
+export function runTool(
+  command: string,
+  words: readonly string[],
+  why: string,
+  cwd?: string,
+): void {
+  const { error, status, stdout, stderr } = spawnSync(command, words, {
+    cwd,
+    encoding: "utf8",
+    stdio: ["ignore", "pipe", "pipe"],
+    maxBuffer: Number.POSITIVE_INFINITY,
+  });
+  if (status === 0) return;
+  if (error !== undefined) {
+    const isMissing = (error as NodeJS.ErrnoException).code === "ENOENT";
+    throw new NoJava(
+      `a Java application needs ${command} ${why}: ${isMissing ? "not found" : error.message}`,
+    );
+  }
+  const said = stripVTControlCharacters(stderr + stdout).replace(/^\tat .*\n/gm, "");
+  throw new NoJava(`${basename(command)} failed ${why}:\n${said.trim().slice(0, 2000)}`);
+}
