@@ -104,7 +104,7 @@ export const ROW_LABELS: { readonly [label: string]: string } = {
     "Sends that were not acknowledged. A rejected record was not stored; one with an unknown result may have been.",
   lag: "The most acknowledged records that a consumer or group had yet to read, and when it was down to 5% of that.",
   maxOpen:
-    "The most sends that a scenario's producer keeps in flight. Records that fall due beyond it are counted, but never sent.",
+    "The most sends that a scenario's producer keeps in flight. Records that fall due beyond it are not generated. The Load row counts them, and they are not failed sends.",
   effect: "With --with, the most serious difference between runs that differ only in that setting.",
   audit: "Common incidents, run against the cluster that your settings files describe.",
   assumed:

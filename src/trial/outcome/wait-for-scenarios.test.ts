@@ -161,7 +161,7 @@ producers: [{ rate: 50, config: { delivery.timeout.ms: 35000 } }]
 faults: [{ stop: "b1, b2", at: 5s, for: 50s }]`);
     const { acknowledged, refused, indeterminate, unsent = 0 } = result.outcome;
     expect(acknowledged + refused + indeterminate + unsent).toBe(3000);
-    expect(screen).toMatch(/2,\d\d\d due but never sent/);
+    expect(screen).toMatch(/Load +2,\d\d\d records not generated/);
   });
 
   test("an outage includes the records that retention deleted before they were read", () => {

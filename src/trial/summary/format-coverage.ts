@@ -2,16 +2,22 @@
 import { plural } from "../../util/numbers.ts";
 import type { Coverage } from "../coverage.ts";
 
-/** For example `41 of 110 checks; share of the run that was exempt: loss 23%`. */
+/** For example `41 of 110 checks; a loss would have been waived 23% of the time`. */
 export function formatCoverage({ evaluated, skipped, exempt }: Coverage): string {
   const checks = `${evaluated.length} of ${plural(evaluated.length + skipped.length, "check")}`;
-  const shares = Object.entries(exempt).flatMap(([kind, share]) =>
-    // Round up, so that an exemption never shows as 0%.
-    share === 0 ? [] : [`${kind}\u00a0${Math.ceil(share * 100)}%`],
-  );
-  return shares.length === 0
-    ? checks
-    : `${checks}; share of the run that was exempt: ${shares.join(", ")}`;
+  const exemptions = [
+    ["a loss", exempt.loss, "", "of the time"],
+    ["a stall", exempt.stall, "", "of the time"],
+    ["a duplicate", exempt.duplicate, "in ", "of retries"],
+  ] as const;
+  const phrases = exemptions
+    .filter(([, share]) => share > 0)
+    .map(([finding, share, before, after], i) => {
+      // Round up, so that an exemption never shows as 0%.
+      const amount = `${before}${Math.ceil(share * 100)}% ${after}`;
+      return `${finding} ${i === 0 ? "would have been waived " : ""}${amount}`;
+    });
+  return phrases.length === 0 ? checks : `${checks}; ${phrases.join(", ")}`;
 }
 
 /** Lists the skipped checks, one entry per reason. */

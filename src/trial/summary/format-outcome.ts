@@ -7,10 +7,29 @@ import type { Backlog, Cause, Outage, Outcome } from "../outcome/outcome.ts";
 
 const HEADLINE_LENGTH = 160;
 
-/** Shortens text to one line. An assertion's message can contain a whole object. */
+/** Shortens text to one line, between words. An assertion's message can contain a whole object. */
 export function shortened(text: string): string {
   const line = text.replace(/\s+/g, " ");
-  return line.length > HEADLINE_LENGTH ? `${line.slice(0, HEADLINE_LENGTH)}...` : line;
+  if (line.length <= HEADLINE_LENGTH) return line;
+  const start = line.slice(0, HEADLINE_LENGTH + 1);
+  // Text without spaces, such as JSON, ends at its last punctuation instead.
+  const whole = /^(.{80,}) /.exec(start) ?? /^(.*[\p{L}\p{N}])[^\p{L}\p{N}_]/u.exec(start);
+  return `${whole?.[1]?.replace(/[,;:]$/, "") ?? start.slice(0, -1)} ...`;
+}
+
+/** For example `3 rejected, 1 with an unknown result`. Empty if no send failed. */
+export function formatFailedSends(counts: Pick<Outcome, "refused" | "indeterminate">): string {
+  const { refused, indeterminate } = counts;
+  return [
+    ...(refused === 0 ? [] : [`${grouped(refused)} rejected`]),
+    ...(indeterminate === 0 ? [] : [`${grouped(indeterminate)} with an unknown result`]),
+  ].join(", ");
+}
+
+/** Describes the records that the load generator left out. Kafka's producer never saw them. */
+export function formatUnsent({ unsent = 0 }: Pick<Outcome, "unsent">): string {
+  if (unsent === 0) return "";
+  return `${plural(unsent, "record")} not generated, because maxOpen sends were already waiting`;
 }
 
 const DAMAGE = {

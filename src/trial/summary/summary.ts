@@ -13,9 +13,11 @@ import { STATUS_LABELS, type Status } from "../status.ts";
 import { formatCoverage } from "./format-coverage.ts";
 import {
   formatBacklog,
+  formatFailedSends,
   formatLateMember,
   formatOutage,
   formatTwins,
+  formatUnsent,
   groupedOutages,
 } from "./format-outcome.ts";
 import { changeLines, serverErrorLines } from "./format-real.ts";
@@ -68,7 +70,7 @@ export function summarize(result: SummaryInput, verbose = false): Summary {
   return {
     status,
     headline: headlineOf(result),
-    rows: rows.filter(({ lines }) => lines.length > 0),
+    rows: rows.filter(({ lines }) => lines.some((line) => line !== "")),
   };
 }
 
@@ -166,7 +168,7 @@ function formatLoss({ partition, lost, lostOffsets, lostSpan }: PartitionOutcome
 
 function effectRows(result: SummaryInput, limits: Limits): SummaryRow[] {
   const { outcome, streams, transfers, groups = [] } = result;
-  const { unsent = 0, backlogs = [] } = outcome;
+  const { backlogs = [] } = outcome;
   const outages = groupedOutages(outcome);
   const shorter = outages.length - limits.outages;
   const largest = (episodes: readonly Episode[]) =>
@@ -174,11 +176,6 @@ function effectRows(result: SummaryInput, limits: Limits): SummaryRow[] {
       .sort((a, b) => b.to - b.from - (a.to - a.from))
       .slice(0, 1)
       .map(({ topic, partition, description }) => `${topic}-${partition}: ${description}`);
-  const failedSends = [
-    outcome.refused === 0 ? [] : `${grouped(outcome.refused)} rejected`,
-    outcome.indeterminate === 0 ? [] : `${grouped(outcome.indeterminate)} with an unknown result`,
-    unsent === 0 ? [] : `${grouped(unsent)} due but never sent (maxOpen)`,
-  ].flat();
   return [
     { label: "Streams", lines: streams === undefined ? [] : [formatStreamAccount(streams)] },
     {
@@ -200,7 +197,8 @@ function effectRows(result: SummaryInput, limits: Limits): SummaryRow[] {
         .slice(0, limits.outages),
     },
     { label: "Lag", lines: backlogs.slice(0, limits.outages).map(formatBacklog) },
-    { label: "Failed sends", lines: failedSends.length === 0 ? [] : [failedSends.join(", ")] },
+    { label: "Failed sends", lines: [formatFailedSends(outcome)] },
+    { label: "Load", lines: [formatUnsent(outcome)] },
     {
       label: "Outage",
       lines: [

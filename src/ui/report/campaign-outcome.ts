@@ -7,7 +7,9 @@ import {
   briefly,
   damagePhrases,
   formatAvailability,
+  formatFailedSends,
   formatLatency,
+  formatUnsent,
   joined,
   shortened,
 } from "../../trial/summary/format-outcome.ts";
@@ -102,11 +104,6 @@ function rowsOf(summary: CampaignSummary): SummaryRow[] {
     `${grouped(sum.lost)} lost`,
     ...damagePhrases(sum).map((phrase) => phrase.replace(/ records?/, "")),
   ];
-  const failedSends = [
-    sum.refused === 0 ? [] : `${grouped(sum.refused)} rejected`,
-    sum.indeterminate === 0 ? [] : `${grouped(sum.indeterminate)} with an unknown result`,
-    sum.unsent === 0 ? [] : `${grouped(sum.unsent)} due but never sent`,
-  ].flat();
   const checked = coverage.trials === 0 ? "not recorded" : formatCoverage(coverage.coverage());
   const hasRecords = sum.acknowledged > 0;
   return [
@@ -115,7 +112,8 @@ function rowsOf(summary: CampaignSummary): SummaryRow[] {
       label: "Records",
       lines: hasRecords ? [`${grouped(sum.acknowledged)} acknowledged: ${damage.join(", ")}`] : [],
     },
-    { label: "Failed sends", lines: [failedSends.join(", ")] },
+    { label: "Failed sends", lines: [formatFailedSends(sum)] },
+    { label: "Load", lines: [formatUnsent(sum)] },
     {
       label: "Available",
       lines: hasRecords ? [joined([formatAvailability(sum), outagePhrase(summary)])] : [],

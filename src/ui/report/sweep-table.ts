@@ -79,7 +79,7 @@ const MEASURES: readonly Measure[] = [
     words: grouped,
     rare: true,
   },
-  { name: "due but never sent", amount: (sum) => sum.unsent, words: grouped, rare: true },
+  { name: "load not generated (maxOpen)", amount: (sum) => sum.unsent, words: grouped, rare: true },
   { name: "time without writes", amount: (sum) => away(sum.available.writes), words: share },
   { name: "time without reads", amount: (sum) => away(sum.available.reads), words: share },
   { name: "longest outage", amount: ({ longestOutage }) => longestOutage, words: duration },

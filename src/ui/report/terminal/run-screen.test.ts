@@ -109,7 +109,7 @@ describe("each status", () => {
       "PASSED  100 acknowledged records, none lost, duplicated or reordered
 
         Timeline     11.000s  kill b1 for 5s
-        Checked      2 of 3 checks; share of the run that was exempt: loss 23%
+        Checked      2 of 3 checks; a loss would have been waived 23% of the time
         Scenario     leader-flap, seed 8831
         Cluster      Kafka 3.9 (model), 3 ZooKeeper servers, 3 brokers;
                      orders (2 x RF 3)
@@ -127,7 +127,7 @@ describe("each status", () => {
                      4 without it
         Also failed  unseen
         Timeline     11.000s  kill b1 for 5s
-        Checked      2 of 3 checks; share of the run that was exempt: loss 23%
+        Checked      2 of 3 checks; a loss would have been waived 23% of the time
         Scenario     leader-flap, seed 8831
         Cluster      Kafka 3.9 (model), 3 ZooKeeper servers, 3 brokers;
                      orders (2 x RF 3)
@@ -143,7 +143,7 @@ describe("each status", () => {
         Cause        unclean-election (C-8): unclean leader election is enabled
         Evidence     b2 was elected outside of the ISR at 15.2s
         Timeline     11.000s  kill b1 for 5s
-        Checked      2 of 3 checks; share of the run that was exempt: loss 23%
+        Checked      2 of 3 checks; a loss would have been waived 23% of the time
         Scenario     leader-flap, seed 8831
         Cluster      Kafka 3.9 (model), 3 ZooKeeper servers, 3 brokers;
                      orders (2 x RF 3)
@@ -164,7 +164,7 @@ describe("each status", () => {
         Bug report   docs/finds/lost-partition.md
         Also waived  unclean-election (C-8)
         Timeline     11.000s  kill b1 for 5s
-        Checked      2 of 3 checks; share of the run that was exempt: loss 23%
+        Checked      2 of 3 checks; a loss would have been waived 23% of the time
         Scenario     leader-flap, seed 8831
         Cluster      Kafka 3.9 (model), 3 ZooKeeper servers, 3 brokers;
                      orders (2 x RF 3)
@@ -179,7 +179,7 @@ describe("each status", () => {
 
         Waived       unclean-election (C-8)
         Timeline     11.000s  kill b1 for 5s
-        Checked      2 of 3 checks; share of the run that was exempt: loss 23%
+        Checked      2 of 3 checks; a loss would have been waived 23% of the time
         Scenario     leader-flap, seed 8831
         Cluster      Kafka 3.9 (model), 3 ZooKeeper servers, 3 brokers;
                      orders (2 x RF 3)
@@ -227,7 +227,7 @@ describe("--verbose", () => {
         Observed     offset 17 of orders-0 was "v17" (hw 18, epoch 3); b2 leads epoch
                      4 without it
         Timeline     11.000s  kill b1 for 5s
-        Checked      2 of 3 checks; share of the run that was exempt: loss 23%
+        Checked      2 of 3 checks; a loss would have been waived 23% of the time
         Scenario     leader-flap, seed 8831. The leader of orders-0 is killed and
                      restarted.
         Cluster      Kafka 3.9 (model), 3 ZooKeeper servers, 3 brokers;
