@@ -40,7 +40,7 @@ export type {
   SimNode,
   World,
 } from "./sim/index.ts";
-export type { Coverage, SkippedCheck } from "./trial/coverage.ts";
+export type { Coverage, PartialCheck, SkippedCheck } from "./trial/coverage.ts";
 export type {
   CheckFail,
   OwnCheck,

@@ -18,6 +18,8 @@ export interface Guarantee {
   readonly promisedWhen: string;
   /** The exemptions that most often apply, such as `C-8`. This is informational; the waivers decide. */
   readonly clauses: readonly string[];
+  /** The part that is not evaluated on real Kafka, if the rest is. It reads well after "except". */
+  readonly modelOnly?: string;
 }
 
 export interface Description extends Guarantee {

@@ -9,10 +9,19 @@ export interface SkippedCheck {
   readonly reason: string;
 }
 
+/** A check of which the backend can show only a part. */
+export interface PartialCheck {
+  readonly check: string;
+  /** The part that was not evaluated. */
+  readonly except: string;
+}
+
 /** What a pass is worth. A check counts as evaluated only if it could have failed. */
 export interface Coverage {
   /** Names of the checks that tested their condition at least once. */
   readonly evaluated: readonly string[];
+  /** The checks in `evaluated` that were evaluated only in part. Absent from a sum of trials. */
+  readonly partial?: readonly PartialCheck[];
   /** All other checks, each with the reason why it was not evaluated. */
   readonly skipped: readonly SkippedCheck[];
   /**
@@ -50,6 +59,7 @@ export class CoverageRecorder {
   readonly #checks = new Map<string, string | null>(
     CHECK_NAMES.map((check) => [check, "the trial ended before this check could run"]),
   );
+  #isRealKafka = false;
 
   evaluated(check: string): void {
     this.#checks.set(check, null);
@@ -67,6 +77,7 @@ export class CoverageRecorder {
 
   /** `invariants` is null if they were turned off. */
   recordInvariants(invariants: InvariantSet | null, isRealKafka: boolean): void {
+    this.#isRealKafka = isRealKafka;
     const counts = new Map(invariants?.stats.map(({ name, evaluated }) => [name, evaluated]));
     let reason = "nothing in this trial exercised it";
     if (isRealKafka) reason = "not exercised, or not observable on real Kafka";
@@ -84,6 +95,10 @@ export class CoverageRecorder {
       if (reason === null) evaluated.push(check);
       else skipped.push({ check, reason });
     }
-    return { evaluated, skipped, exempt: exemptShares(exposure), exposure };
+    const partial = evaluated.flatMap((check) => {
+      const except = this.#isRealKafka ? INVARIANTS[check]?.modelOnly : undefined;
+      return except === undefined ? [] : [{ check, except }];
+    });
+    return { evaluated, partial, skipped, exempt: exemptShares(exposure), exposure };
   }
 }

@@ -6,6 +6,8 @@ import type { AssignmentChanged } from "../../model/clients/observations.ts";
 import type {
   ConsumerGroupUpdated,
   MemberEpochAccepted,
+  MemberEpochAssigned,
+  MemberState,
 } from "../../model/kafka/coordinator/steps.ts";
 import type { Micros, Observation, Observers } from "../../sim/index.ts";
 import type { CheckContext, Invariants } from "./invariant.ts";
@@ -13,35 +15,38 @@ import { ALWAYS } from "./premises.ts";
 
 type Reported = ConsumerGroupUpdated["members"][number];
 
-/** A member as one coordinator has reported it. */
-interface Member extends Reported {
-  /** Its epoch before the current one, or null if that was before the group was loaded. */
-  readonly before: number | null;
-  /** The epoch since which it has had each partition. 0 if that is not known. */
-  readonly since: ReadonlyMap<string, number>;
-}
-
-type Members = ReadonlyMap<string, Member>;
+type Members = ReadonlyMap<string, MemberState>;
 
 export const MEMBER_EPOCHS: Invariants = {
   guarantees: {
     MemberEpochsFenced: {
       description:
-        "In a consumer group, epochs only increase, and an old epoch can neither rejoin nor commit a partition that the member has lost.",
+        "In a consumer group, epochs only increase, a member enters one only after it has released what it loses, and an old epoch can neither rejoin nor commit a partition that the member has lost.",
       source: "KIP-848, KIP-1251, [CGP-11], [CGP-30]",
       promisedWhen: ALWAYS,
       clauses: ["C-48"],
+      modelOnly: "for the group's own epochs, removed members and future member epochs",
     },
   },
   watch: watchMemberEpochs,
 };
 
-function follow(old: Member | undefined, now: Reported, isNew: boolean): Member {
+function follow(old: MemberState | undefined, now: Reported, isNew: boolean): MemberState {
   // A static member's new process takes over partitions without having received them.
   const received = isNew || (old === undefined && now.groupInstanceId !== null) ? 0 : now.epoch;
   const since = now.partitions.map(({ key }) => [key, old?.since.get(key) ?? received] as const);
   const before = old === undefined ? null : old.epoch === now.epoch ? old.before : old.epoch;
   return { ...now, before, since: new Map(now.epoch < 0 ? since.map(([key]) => [key, 0]) : since) };
+}
+
+function transitionProblem(
+  member: string,
+  { from, to, revoking }: Pick<MemberEpochAssigned, "from" | "to" | "revoking">,
+): string | null {
+  if (from <= 0 || to === from) return null;
+  if (to < from) return `moved ${member} from epoch ${from} back to ${to}`;
+  if (revoking.length === 0) return null;
+  return `moved ${member} to epoch ${to} before it had released partition ${revoking[0]}`;
 }
 
 function epochProblem(now: ConsumerGroupUpdated, last: ConsumerGroupUpdated | undefined) {
@@ -51,16 +56,23 @@ function epochProblem(now: ConsumerGroupUpdated, last: ConsumerGroupUpdated | un
   if (last !== undefined && now.epoch < last.epoch) {
     return `went from group epoch ${last.epoch} back to ${now.epoch}`;
   }
-  for (const { memberId, clientId, epoch } of now.members) {
+  for (const { memberId, clientId, epoch, partitions } of now.members) {
     if (epoch > now.assignmentEpoch)
       return `put ${clientId} in epoch ${epoch}, which has no target`;
-    const was = last?.members.find((one) => one.memberId === memberId)?.epoch ?? 0;
-    if (epoch > 0 && epoch < was) return `moved ${clientId} from epoch ${was} back to ${epoch}`;
+    // A static member that has left for a while has a negative epoch.
+    if (epoch <= 0) continue;
+    const from = last?.members.find((one) => one.memberId === memberId)?.epoch ?? 0;
+    const revoking = partitions.filter(({ isRevoking }) => isRevoking).map(({ key }) => key);
+    const problem = transitionProblem(clientId, { from, to: epoch, revoking });
+    if (problem !== null) return problem;
   }
   return null;
 }
 
-function requestProblem({ epoch, committed }: MemberEpochAccepted, member: Member | undefined) {
+function requestProblem(
+  { epoch, committed }: MemberEpochAccepted,
+  member: MemberState | undefined,
+) {
   if (committed === null && epoch === 0) return null;
   if (member === undefined) return "which is not a member";
   if (epoch === member.epoch) return null;
@@ -86,10 +98,17 @@ function watchMemberEpochs({ observers, check: checkOf }: CheckContext): void {
     const problem = epochProblem(state, last?.state);
     if (problem !== null) check.fail(at, `${group}: b${broker} ${problem}`, { brokers: [broker] });
   });
+  observers.onStep<MemberEpochAssigned>("MemberEpochAssigned", (step, _node, at) => {
+    const { broker, group, memberId } = step;
+    check.evaluated++;
+    const problem = transitionProblem(memberId, step);
+    if (problem !== null) check.fail(at, `${group}: b${broker} ${problem}`, { brokers: [broker] });
+  });
   observers.onStep<MemberEpochAccepted>("MemberEpochAccepted", (step, _node, at) => {
     const { broker, group, memberId, epoch, committed } = step;
     check.evaluated++;
-    const problem = requestProblem(step, groups.get(`${broker} ${group}`)?.members.get(memberId));
+    const member = step.member ?? groups.get(`${broker} ${group}`)?.members.get(memberId);
+    const problem = requestProblem(step, member);
     if (problem === null) return;
     const request = committed === null ? "a heartbeat" : "a commit";
     const observed = `${group}: b${broker} accepted ${request} with epoch ${epoch} from ${memberId}, ${problem}`;

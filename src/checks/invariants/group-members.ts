@@ -10,6 +10,7 @@ import type {
   GroupObservation,
   MemberRemoved,
 } from "../../model/kafka/coordinator/observations.ts";
+import type { GroupRequestServed } from "../../model/kafka/coordinator/steps.ts";
 import type { BecameFollower } from "../../model/kafka/observations.ts";
 import type { OFFSETS_TOPIC as OffsetsTopic } from "../../model/protocol/internal-topics.ts";
 import { type Micros, type Observation, SECOND } from "../../sim/index.ts";
@@ -155,6 +156,7 @@ export const COORDINATORS: Invariants = {
       source: "[GRP-61], KAFKA-9235",
       promisedWhen: ALWAYS,
       clauses: ["C-51"],
+      modelOnly: "that only one broker loads a partition in each leader epoch",
     },
   },
   watch: watchCoordinators,
@@ -191,14 +193,19 @@ function watchCoordinators(context: CheckContext): void {
     "CoordinatorLoaded",
     ({ partition, broker }) => following.delete(`${partition}/${broker}`),
   );
-  const acts = (o: Acting, _node: number, at: Micros) => {
+  const checkStopped = (o: Acting | GroupRequestServed, resignedFor: Micros, at: Micros) => {
     check.evaluated++;
-    const since = following.get(`${o.home}/${o.broker}`)?.since;
-    if (since === undefined || at - since < PATIENCE) return;
+    if (resignedFor < PATIENCE) return;
     const partition = kafka.partition(OFFSETS_TOPIC, o.home);
-    const observed = `b${o.broker} changes the members of ${o.group} long after it stopped leading ${partition.name}`;
+    const action = "api" in o ? `accepts ${o.api} for` : "changes the members of";
+    const observed = `b${o.broker} ${action} ${o.group} long after it stopped leading ${partition.name}`;
     check.fail(at, observed, { partition, brokers: [o.broker] });
   };
+  const acts = (o: Acting, _node: number, at: Micros) =>
+    checkStopped(o, at - (following.get(`${o.home}/${o.broker}`)?.since ?? at), at);
+  observers.onStep<GroupRequestServed>("GroupRequestServed", (step, _node, at) =>
+    checkStopped(step, step.resignedFor, at),
+  );
   observers.on<GenerationBegan>("GenerationBegan", acts);
   observers.on<MemberRemoved>("MemberRemoved", acts);
 }

@@ -21,6 +21,11 @@ import type {
   OffsetsServed,
   RebalanceBegan,
 } from "../../model/kafka/coordinator/observations.ts";
+import type {
+  CommittedOffsetReturned,
+  MemberRequestAccepted,
+  OrderedCommit,
+} from "../../model/kafka/coordinator/steps.ts";
 import type { OFFSETS_TOPIC as OffsetsTopic } from "../../model/protocol/internal-topics.ts";
 import type { RecordBatch } from "../../protocol/records.ts";
 import type { Micros } from "../../sim/index.ts";
@@ -30,11 +35,8 @@ import { ALWAYS } from "./premises.ts";
 
 const OFFSETS_TOPIC: typeof OffsetsTopic = "__consumer_offsets";
 
-/** The newest acknowledged commit of a group for one partition. */
-interface Acknowledged {
-  readonly offset: number;
-  /** Its offset in `__consumer_offsets`. */
-  readonly appendedAt: number;
+/** The newest acknowledged commit of a group for one partition. Its position is its offset in the log. */
+interface Acknowledged extends OrderedCommit {
   readonly batch: RecordBatch;
 }
 
@@ -49,12 +51,15 @@ export const COMMITTED_OFFSETS: Invariants = {
       promisedWhen:
         "the log of __consumer_offsets keeps the record, and the broker knows that it is the leader",
       clauses: ["C-13", "C-51"],
+      modelOnly:
+        "that a commit is replicated before it is acknowledged, and that an offset in use does not expire",
     },
     CommitsFenced: {
       description: "A member's commit is accepted only in the member's own generation.",
       source: "C-48, [GRP-50]",
       promisedWhen: ALWAYS,
       clauses: ["C-48"],
+      modelOnly: "for commits from a generation that the group has not reached",
     },
   },
   watch: (context) => void new CommittedOffsets(context),
@@ -95,17 +100,49 @@ class CommittedOffsets {
     });
     observers.on<OffsetsServed>("OffsetsServed", (o, _node, at) => this.#served(o, at));
     observers.on<OffsetsRemoved>("OffsetsRemoved", (o, _node, at) => this.#removed(o, at));
+    observers.onStep<MemberRequestAccepted>("MemberRequestAccepted", (step, _node, at) => {
+      const { api, group, memberId, broker, generation, admittedIn } = step;
+      if (api !== "OffsetCommit" || admittedIn === undefined) return;
+      const what = `${group}: a commit by ${memberId}`;
+      this.#checkGeneration(what, broker, generation, admittedIn, at);
+    });
+    observers.onStep<CommittedOffsetReturned>("CommittedOffsetReturned", (step, _node, at) =>
+      this.#checkReturned(step, "a consumer", at),
+    );
+  }
+
+  #checkGeneration(what: string, broker: number, used: number, current: number, at: Micros): void {
+    this.#fenced.evaluated++;
+    if (used < 0 || used === current) return;
+    const observed = `${what} from generation ${used} was accepted in generation ${current}`;
+    this.#fenced.fail(at, observed, { brokers: [broker] });
+  }
+
+  /** `logOffset` is where the acknowledged commit is in `__consumer_offsets`, if that is known. */
+  #checkReturned(
+    { returned, acknowledged, ...o }: Omit<CommittedOffsetReturned, "kind">,
+    client: string,
+    at: Micros,
+    logOffset?: number,
+  ): void {
+    this.#kept.evaluated++;
+    // Kafka 3.9 keeps the first of two equal commits in flight [GRP-51].
+    if (returned.position >= acknowledged.position || returned.offset === acknowledged.offset)
+      return;
+    const got = returned.offset < 0 ? "no offset" : `offset ${returned.offset}`;
+    const observed =
+      `${o.group}: ${client} got ${got} for ${o.topic}-${o.partition}, ` +
+      `although ${acknowledged.offset} had been committed`;
+    const partition = this.#kafka.partition(OFFSETS_TOPIC, o.home);
+    this.#kept.fail(at, observed, { partition, offset: logOffset, brokers: [o.broker] });
   }
 
   #committed(o: OffsetCommitAnswered, at: Micros): void {
     const { group, broker, home, appendedAt, admittedIn, memberGeneration } = o;
     const what = `${group}: the commit of ${o.topic}-${o.partition} at ${o.offset} by ${o.client}`;
     // MemberEpochsFenced covers consumer groups (KIP-848).
-    const isClassic = o.groupProtocol === undefined;
-    if (isClassic) this.#fenced.evaluated++;
-    if (isClassic && memberGeneration >= 0 && memberGeneration !== admittedIn) {
-      const observed = `${what} from generation ${memberGeneration} was accepted in generation ${admittedIn}`;
-      this.#fenced.fail(at, observed, { brokers: [broker] });
+    if (o.groupProtocol === undefined) {
+      this.#checkGeneration(what, broker, memberGeneration, admittedIn, at);
     }
     this.#kept.evaluated++;
     const partition = this.#kafka.partition(OFFSETS_TOPIC, home);
@@ -119,8 +156,8 @@ class CommittedOffsets {
     const known = this.#newest.get(keyOf(o));
     const removal = this.#removals.get(keyOf(o));
     if (removal?.coordinatorEpoch === o.coordinatorEpoch && appendedAt < removal.end) return;
-    if (batch === null || (known !== undefined && known.appendedAt > appendedAt)) return;
-    this.#newest.set(keyOf(o), { offset: o.offset, appendedAt, batch });
+    if (batch === null || (known !== undefined && known.position > appendedAt)) return;
+    this.#newest.set(keyOf(o), { offset: o.offset, position: appendedAt, batch });
   }
 
   #served(o: OffsetsServed, at: Micros): void {
@@ -131,14 +168,13 @@ class CommittedOffsets {
       this.#newest.delete(keyOf(o));
       return;
     }
-    this.#kept.evaluated++;
-    // Kafka 3.9 keeps the first of two equal commits in flight [GRP-51].
-    if (o.appendedAt >= expected.appendedAt || o.offset === expected.offset) return;
-    const got = o.offset < 0 ? "no offset" : `offset ${o.offset}`;
-    const observed =
-      `${o.group}: ${o.client} got ${got} for ${o.topic}-${o.partition}, ` +
-      `although ${expected.offset} had been committed`;
-    this.#kept.fail(at, observed, { partition, offset: expected.appendedAt, brokers: [o.broker] });
+    const returned = { offset: o.offset, position: o.appendedAt };
+    this.#checkReturned(
+      { ...o, returned, acknowledged: expected },
+      o.client,
+      at,
+      expected.position,
+    );
   }
 
   #removed(o: OffsetsRemoved, at: Micros): void {
@@ -167,6 +203,7 @@ export const COMMITS_FOLLOW_READING: Invariants = {
       source: "C-49, KAFKA-2942",
       promisedWhen: "no loss or retention resets the position",
       clauses: ["C-49"],
+      modelOnly: "that a consumer starts at its group's committed offset",
     },
   },
   watch: watchCommitsFollowReading,

@@ -3,7 +3,9 @@
  * former members, so a new coordinator must continue from the last stored one [GRP-60].
  */
 import type { GenerationBegan, GroupAssigned } from "../../model/kafka/coordinator/observations.ts";
+import type { AssignmentStored } from "../../model/kafka/coordinator/steps.ts";
 import type { OFFSETS_TOPIC as OffsetsTopic } from "../../model/protocol/internal-topics.ts";
+import type { Micros } from "../../sim/index.ts";
 import type { CheckContext, Invariants } from "./invariant.ts";
 
 const OFFSETS_TOPIC: typeof OffsetsTopic = "__consumer_offsets";
@@ -16,6 +18,8 @@ export const GROUP_STEPS: Invariants = {
       source: "[GRP-40], [GRP-60]",
       promisedWhen: "the log of __consumer_offsets keeps what was committed",
       clauses: ["C-51"],
+      modelOnly:
+        "for assignments that no earlier member receives, and that no generation is stored twice",
     },
   },
   watch: watchGroupSteps,
@@ -24,6 +28,19 @@ export const GROUP_STEPS: Invariants = {
 function watchGroupSteps({ observers, kafka, check: checkOf }: CheckContext): void {
   const check = checkOf("GroupSteps");
   const stored = new Map<string, GroupAssigned>();
+  const checkOrder = (
+    o: GroupAssigned | AssignmentStored,
+    last: AssignmentStored["previous"],
+    at: Micros,
+  ): void => {
+    check.evaluated++;
+    if (last === undefined || o.generation > last.generation) return;
+    const observed =
+      `b${o.broker} stored generation ${o.generation} of ${o.group}, ` +
+      `after b${last.broker} had stored generation ${last.generation}`;
+    const partition = kafka.partition(OFFSETS_TOPIC, o.home);
+    check.fail(at, observed, { partition, brokers: [o.broker] });
+  };
   observers.on<GenerationBegan>("GenerationBegan", ({ group, members, groupProtocol }) => {
     // An empty group may expire or be deleted, and a new group with its name starts at generation
     // 0. MemberEpochsFenced covers consumer groups (KIP-848).
@@ -35,12 +52,9 @@ function watchGroupSteps({ observers, kafka, check: checkOf }: CheckContext): vo
     // A deposed coordinator may learn late that its record was committed.
     if (last !== undefined && o.coordinatorEpoch < last.coordinatorEpoch) return;
     stored.set(o.group, o);
-    check.evaluated++;
-    if (last === undefined || o.generation > last.generation) return;
-    const observed =
-      `b${o.broker} stored generation ${o.generation} of ${o.group}, ` +
-      `after b${last.broker} had stored generation ${last.generation}`;
-    const partition = kafka.partition(OFFSETS_TOPIC, o.home);
-    check.fail(at, observed, { partition, brokers: [o.broker] });
+    checkOrder(o, last, at);
   });
+  observers.onStep<AssignmentStored>("AssignmentStored", (step, _node, at) =>
+    checkOrder(step, step.previous, at),
+  );
 }

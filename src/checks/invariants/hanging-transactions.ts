@@ -3,9 +3,11 @@
  * considers finished or never registered there. It would block read_committed consumers forever
  * [TXN-52].
  */
+import type { TransactionOverdue } from "../../model/kafka/coordinator/steps.ts";
 import type { TransactionChanged } from "../../model/kafka/coordinator/transaction/observations.ts";
 import type { LogAppended } from "../../model/kafka/observations.ts";
 import type { RecordBatch } from "../../protocol/records.ts";
+import { SECOND } from "../../sim/index.ts";
 import { isIn, onTransactionChanged, onTransactionsLoaded } from "./coordinator-terms.ts";
 import type { CheckContext, Invariants } from "./invariant.ts";
 import type { PartitionShadow } from "./partition-shadow.ts";
@@ -31,6 +33,7 @@ function watchHangingTransactions({ observers, kafka, check, onFinish }: CheckCo
   /** The coordinators' view, by producer id. */
   const transactions = new Map<number, Known>();
   const written = new Set<PartitionShadow>();
+  const overdue: TransactionOverdue[] = [];
 
   onTransactionChanged(observers, ({ producerId, topics, to: state }) => {
     transactions.set(producerId, { topics, state });
@@ -43,6 +46,7 @@ function watchHangingTransactions({ observers, kafka, check, onFinish }: CheckCo
   observers.on<LogAppended>("LogAppended", ({ batch, topic, partition }) => {
     if (batch.isTransactional) written.add(kafka.partition(topic, partition));
   });
+  observers.onStep<TransactionOverdue>("TransactionOverdue", (step) => overdue.push(step));
 
   onFinish((at) => {
     for (const partition of written) {
@@ -51,10 +55,16 @@ function watchHangingTransactions({ observers, kafka, check, onFinish }: CheckCo
         hanging.evaluated++;
         const { producerId, baseOffset: offset } = batch;
         const known = transactions.get(producerId);
-        if (isIn(known, partition)) continue;
+        const late = overdue.find(
+          (one) =>
+            one.firstOffset === offset && kafka.partition(one.topic, one.partition) === partition,
+        );
+        if (isIn(known, partition) && late === undefined) continue;
+        const problem =
+          late === undefined ? "is hanging" : `is still open after ${late.waited / SECOND} s`;
         const observed =
           `the transaction of producer ${producerId} that started at offset ${offset} of ${partition.name} ` +
-          `is hanging: its coordinator has it as ${known?.state ?? "unknown"}`;
+          `${problem}: its coordinator has it as ${known?.state ?? "unknown"}`;
         const record = batch.records[0]?.value ?? null;
         hanging.fail(at, observed, { partition, offset, record });
       }

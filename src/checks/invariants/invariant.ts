@@ -24,7 +24,7 @@ export interface Invariants {
 /** The subject of a finding. */
 export interface Subject {
   readonly partition?: PartitionShadow;
-  readonly offset?: number;
+  readonly offset?: number | undefined;
   readonly writtenIn?: number | undefined;
   readonly brokers?: readonly number[];
   readonly record?: string | null;

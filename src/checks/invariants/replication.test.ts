@@ -43,7 +43,7 @@ describe("NoCommittedRecordLost and NoAcknowledgedWriteLost", () => {
   it("catch an acks=all acknowledgment of a record that an ISR member lacks [I-8]", () => {
     const stream = new Stream().committed("a");
     stream.write(1, "b").fetch(2, 1).answer(1, 1);
-    expect(stream.caught).toEqual(["NoAcknowledgedWriteLost"]);
+    expect(stream.caught).toEqual(["NoAcknowledgedWriteLost", "WritesNeedLeaderAndIsr"]);
     expect(stream.findings[0]).toMatchObject({ offset: 1, record: "b", brokers: [3, 1] });
   });
 
@@ -51,7 +51,9 @@ describe("NoCommittedRecordLost and NoAcknowledgedWriteLost", () => {
     const stream = new Stream().committed("a").truncate(2, 0).write(2, "other", { epoch: 0 });
     const reported = stream.findings.length;
     stream.write(1, "b").fetch(2, 1).fetch(3, 1).answer(1, 1);
-    expect(stream.findings.length).toBe(reported);
+    // The leader has not raised its high watermark, which is all that is wrong with this response.
+    const checks = stream.findings.slice(reported).map(({ check }) => check);
+    expect(checks).toEqual(["WritesNeedLeaderAndIsr"]);
   });
 
   it("accept an acks=1 acknowledgment before replication [REP-36]", () => {

@@ -2,7 +2,8 @@
  * Protocol steps that brokers report to the invariants. Types only.
  *
  * A step carries the inputs or the result of one decision, so that an invariant can apply the rule to it
- * independently. Steps are left out of the fingerprint and the logs, and real brokers do not report them.
+ * independently. Steps are left out of the fingerprint and the logs. For real brokers, some are derived from
+ * their memory and their requests.
  */
 import type { TopicConfig } from "./config.ts";
 import type { AbortedTransaction } from "./log/aborted-transactions.ts";
@@ -94,11 +95,40 @@ export interface AssignmentApplied extends ReplicaStep {
   readonly replicas: readonly number[];
 }
 
+/** What a leader knows about its followers. */
+export interface LeaderState {
+  readonly replicas: readonly number[];
+  readonly isr: readonly number[];
+  /** The proposed ISR while the controller may still commit it. */
+  readonly pending: readonly number[] | null;
+  /** By broker id: the offset of the last accepted fetch, or an upper bound of it. */
+  readonly fetched: readonly (number | undefined)[];
+}
+
+/** A real leader raised its high watermark in this state. */
+export interface HighWatermarkRaised extends ReplicaStep {
+  readonly kind: "HighWatermarkRaised";
+  readonly to: number;
+  readonly minInsyncReplicas: number;
+  readonly leader: LeaderState;
+}
+
 /** A broker is about to append a batch from a producer or a coordinator. */
 export interface WriteAdmitted extends ReplicaStep {
   readonly kind: "WriteAdmitted";
   readonly acks: number;
   readonly minInsyncReplicas: number;
+  /** The state of a real leader. That of the model's leaders follows from their earlier steps. */
+  readonly leader?: LeaderState;
+}
+
+/** A real broker responded to a Fetch request that it handled in `leaderEpoch`. */
+export interface FetchEpochChecked extends ReplicaStep {
+  readonly kind: "FetchEpochChecked";
+  readonly currentLeaderEpoch: number;
+  readonly leaderEpoch: number;
+  /** True if the response has records. */
+  readonly isServed: boolean;
 }
 
 /** A broker read a partition for a Fetch request, or found the offset out of range. */

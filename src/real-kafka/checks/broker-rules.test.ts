@@ -9,7 +9,7 @@ import { temporaryFolder } from "../../runtime/temporary-folder.ts";
 import { segmentPath } from "../decode/log-file.ts";
 import { readReport } from "../decode/probe-reports.ts";
 import { BrokerRules } from "./broker-rules.ts";
-import { Evaluations } from "./evaluations.ts";
+import { sharedRules } from "./testing/shared-rules.ts";
 
 const TOPIC_ID = "AAAAAAAAAAAAAAAAAAAAAQ";
 const folder = temporaryFolder();
@@ -17,8 +17,8 @@ afterAll(() => folder.remove());
 
 /** Broker 1, which leads partition 0 of a topic in epoch 4, with followers 2 and 3. */
 function leader({ topic = "orders", isr = "[1,2,3]", pending = "false -1", producerId = 7 } = {}) {
-  const [found, steps] = [[], []];
-  const world = { now: 0, observeStep: (step) => steps.push(step) };
+  const { steps, observe, take } = sharedRules();
+  const world = { now: 0, observeStep: observe };
   const disk = { isSyncing: false, isUnsynced: (path) => path.endsWith("10.log") };
   const batches = [0, 10].map((baseOffset) => ({
     baseOffset,
@@ -30,7 +30,6 @@ function leader({ topic = "orders", isr = "[1,2,3]", pending = "false -1", produ
     ...{ id: 1, world, checkIntervalMs: 500 },
     node: { disk, context: { wallMillis: () => 1000 + world.now / 1000 } },
     shadow: { partition: () => ({ replica: () => ({ log }) }) },
-    evaluations: new Evaluations(({ observed }) => found.push(observed)),
     folderOf: (name) => join(folder.path, name),
     isObserved: () => true,
     mayBeCompacted: () => false,
@@ -38,7 +37,7 @@ function leader({ topic = "orders", isr = "[1,2,3]", pending = "false -1", produ
   const report = (line) => {
     rules.reporting(readReport(line));
     rules.reported(readReport(line));
-    return found.splice(0).join();
+    return take("observed");
   };
   const limits = (minIsr = 2) =>
     report(`limits ${topic}-0 2,3, ${pending} ${minIsr} 1000 true 4000 -1`);
@@ -61,7 +60,7 @@ function leader({ topic = "orders", isr = "[1,2,3]", pending = "false -1", produ
         responses: [{ topicId: TOPIC_ID, partitions }],
       });
       rules.served({ type: "Fetch.response", bytes: response }, request);
-      return found.splice(0).join();
+      return take("observed");
     };
   };
   const work = (ms, turnEvery = 100) => {
@@ -69,11 +68,12 @@ function leader({ topic = "orders", isr = "[1,2,3]", pending = "false -1", produ
       world.now += turnEvery * 1000;
       rules.turnEnded();
     }
-    return found.splice(0).join();
+    return take("observed");
   };
   limits();
   offsets(0, 0);
-  return { rules, disk, steps, report, limits, offsets, fetch, work };
+  const stepsOf = (kind) => steps.filter((step) => step.kind === kind);
+  return { rules, disk, steps, stepsOf, report, limits, offsets, fetch, work };
 }
 
 describe("a real leader", () => {
@@ -121,7 +121,7 @@ describe("a real leader", () => {
     };
     expect(lagging().work(1700)).toBe("");
     expect(lagging().work(2100)).toMatch(
-      /kept broker 3 in ISR \[1, 2, 3\], although it has not reached offset 5/,
+      /kept broker 3 in ISR \[1, 2, 3\], although it has fallen behind/,
     );
     expect(lagging({ pending: "true -1" }).work(5000)).toBe("");
     expect(lagging().work(9000, 3000)).toBe("");
@@ -147,10 +147,10 @@ describe("a real log", () => {
     const [expired, deleted] = [leader(), leader()];
     deleted.rules.requested({ api: "DeleteRecords" });
     for (const { offsets } of [expired, deleted]) offsets(20, 20, { start: 10 });
-    expect(expired.steps).toMatchObject([
+    expect(expired.stepsOf("SegmentExpired")).toMatchObject([
       { kind: "SegmentExpired", ageMs: 1000, remainingBytes: 50 },
     ]);
-    expect(deleted.steps).toEqual([]);
+    expect(deleted.stepsOf("SegmentExpired")).toEqual([]);
   });
 
   it("reports the first unsynced segment that the recovery point passes", () => {
@@ -174,16 +174,19 @@ describe("a real transaction coordinator", () => {
   };
 
   it("has kept a transaction if it writes nothing for a whole period", () => {
-    const { work, steps } = coordinator();
+    const { work, stepsOf } = coordinator();
     work(3000);
-    expect(steps.map(({ ageMs }) => ageMs)).toEqual([100, 1000, 1900]);
+    expect(stepsOf("TransactionTimeoutChecked").map(({ ageMs }) => ageMs)).toEqual([
+      100, 1000, 1900,
+    ]);
   });
 
   it("is not expected to abort while it cannot write", () => {
     const [short, busy] = [coordinator("[1]"), coordinator()];
     busy.offsets(0, 1);
     for (const { work } of [short, busy]) work(3000);
-    expect([...short.steps, ...busy.steps]).toEqual([]);
+    const kinds = [...short.steps, ...busy.steps].map(({ kind }) => kind);
+    expect(kinds).not.toContain("TransactionTimeoutChecked");
   });
 
   it("repeats an EndTxn request before each change until it has a response", () => {

@@ -1,4 +1,4 @@
-/** Applies the step rules to one real broker process, from its reports and the requests that it serves. */
+/** Derives the steps of one real broker process from its reports and the requests that it serves. */
 import type { KafkaShadow } from "../../checks/invariants/kafka-shadow.ts";
 import type { ReplicaLog } from "../../checks/invariants/replica-log.ts";
 import type { RequestFrame } from "../../model/protocol/frame.ts";
@@ -16,13 +16,12 @@ import type { ReplicaLimits, ReplicaState, Report } from "../decode/probe-report
 import type { Message } from "../network/broker-traffic.ts";
 import type { RealDisk } from "../nodes/real-disk.ts";
 import { WorkingTime } from "../watchers/working-time.ts";
-import type { Evaluations } from "./evaluations.ts";
-import { FetchRules } from "./fetch-rules.ts";
-import { LeaderRules, type LeaderSources } from "./leader-rules.ts";
+import { FetchSteps } from "./fetch-steps.ts";
+import { type LeaderSources, LeaderSteps } from "./leader-steps.ts";
 import { type LogChange, recoveryPointStep, retentionStep } from "./log-steps.ts";
 import { TransactionRules, type TransactionSources } from "./transaction-rules.ts";
 
-/** How often the rules for periodic tasks are evaluated. */
+/** How often the steps of periodic tasks are derived. */
 const REVIEW_EVERY = 50 * MILLISECOND;
 
 export interface BrokerParts extends Pick<TransactionSources, "checkIntervalMs" | "isObserved"> {
@@ -30,7 +29,6 @@ export interface BrokerParts extends Pick<TransactionSources, "checkIntervalMs" 
   readonly node: SimNode;
   readonly world: World;
   readonly shadow: KafkaShadow;
-  readonly evaluations: Evaluations;
   folderOf(name: string): string;
   /** True if the batches of a topic may have been removed or rewritten. */
   mayBeCompacted(topic: string): boolean;
@@ -41,8 +39,8 @@ export class BrokerRules {
   readonly #parts: BrokerParts;
   readonly #replicas = new Map<string, ReplicaState>();
   readonly #limits = new Map<string, ReplicaLimits>();
-  readonly #leaders = new Map<string, LeaderRules>();
-  readonly #fetches: FetchRules;
+  readonly #leaders = new Map<string, LeaderSteps>();
+  readonly #fetches: FetchSteps;
   readonly #transactions: TransactionRules;
   readonly #leaderSources: LeaderSources;
   /** DeleteRecords moves a log start offset just as retention does. */
@@ -52,9 +50,9 @@ export class BrokerRules {
   #latestWall = 0;
 
   constructor(parts: BrokerParts) {
-    const { id, evaluations, checkIntervalMs, isObserved } = parts;
+    const { id, checkIntervalMs, isObserved } = parts;
     this.#parts = parts;
-    this.#fetches = new FetchRules(id, this.#replicas, evaluations);
+    this.#fetches = new FetchSteps(id, this.#replicas, (step) => this.#observe(step));
     this.#transactions = new TransactionRules(id, {
       ...{ checkIntervalMs, isObserved },
       idleEndOf: (home, epoch) => this.#idleEndOf(`${TRANSACTIONS_TOPIC}-${home}`, epoch),
@@ -63,6 +61,7 @@ export class BrokerRules {
     this.#leaderSources = {
       fetchedBy: (follower, state) => this.#fetches.fetchedBy(follower, state),
       batchAt: (offset, state) => this.#logOf(state).batchAt(offset),
+      observe: (step) => this.#observe(step),
     };
   }
 
@@ -117,7 +116,7 @@ export class BrokerRules {
 
   #changed(state: ReplicaState): void {
     if (state.leader === null) return;
-    const { id: broker, node, folderOf, evaluations } = this.#parts;
+    const { id: broker, node, folderOf } = this.#parts;
     const name = `${state.topic}-${state.partition}`;
     const [before, limits] = [this.#replicas.get(name), this.#limits.get(name)];
     this.#replicas.set(name, state);
@@ -128,10 +127,7 @@ export class BrokerRules {
     if (state.leader !== broker || limits === undefined) {
       this.#leaders.delete(name);
     } else if (this.#leaders.get(name)?.advance({ ...state, limits }) !== true) {
-      this.#leaders.set(
-        name,
-        new LeaderRules({ ...state, limits }, this.#leaderSources, evaluations),
-      );
+      this.#leaders.set(name, new LeaderSteps({ ...state, limits }, this.#leaderSources));
     } else if (before !== undefined && state.logStartOffset > before.logStartOffset) {
       this.#expired({ broker, before, state }, limits);
     }

@@ -1,5 +1,7 @@
 import { expect, test } from "vitest";
 import type { PartitionShadow } from "../../checks/invariants/partition-shadow.ts";
+import { Stream } from "../../checks/testing/stream.ts";
+import { newBatch, stampBatch } from "../../protocol/records.ts";
 import { SECOND, World } from "../../sim/index.ts";
 import { awaitOpenTransactions } from "./open-transactions.ts";
 
@@ -14,7 +16,7 @@ function waited(markedAfter: number): number {
   });
   const partition = { deleting: false, assigned: [1], newestLeader: { log: { batches } } };
   const overdue = awaitOpenTransactions(world, [partition as unknown as PartitionShadow]);
-  expect(overdue.map(({ offset }) => offset)).toEqual(markedAfter > 90 ? [0] : []);
+  expect(overdue.map(({ firstOffset }) => firstOffset)).toEqual(markedAfter > 90 ? [0] : []);
   return world.now / SECOND;
 }
 
@@ -22,4 +24,28 @@ test("waits for a late marker, but not for the next transaction or a hanging one
   expect(waited(3)).toBeGreaterThanOrEqual(3);
   expect(waited(3)).toBeLessThan(6);
   expect(waited(150)).toBeLessThanOrEqual(90);
+});
+
+test("an overdue transaction is hanging even if its coordinator knows it", () => {
+  const caught = (overdue) => {
+    const place = { topic: "orders", partition: 0 };
+    const record = { timestamp: 0, key: null, value: "a", headers: [] };
+    const producer = { producerId: 7, producerEpoch: 0, baseSequence: 0, isTransactional: true };
+    const stream = new Stream().committed();
+    stream.append(1, stampBatch(newBatch({ records: [record], ...producer }), 0, 0), true);
+    const topics = [{ name: "orders", partitions: [0] }];
+    const transactions = [{ transactionalId: "t", producerId: 7, state: "PrepareCommit", topics }];
+    stream.state({
+      kind: "TransactionsLoaded",
+      broker: 1,
+      partition: 0,
+      leaderEpoch: 0,
+      transactions,
+    });
+    const step = { kind: "TransactionOverdue", ...place, firstOffset: 0, waited: 90 * SECOND };
+    if (overdue) stream.observers.emitStep(step, -1, stream.at);
+    return stream.finish().caught;
+  };
+  expect(caught(false)).not.toContain("NoHangingTransactions");
+  expect(caught(true)).toContain("NoHangingTransactions");
 });

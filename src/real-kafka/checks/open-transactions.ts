@@ -2,23 +2,20 @@
  * Lets open transactions end before NoHangingTransactions runs. A coordinator writes the markers only
  * after it has acknowledged the commit.
  */
-import { INVARIANTS } from "../../checks/catalogue.ts";
-import type { Finding } from "../../checks/finding.ts";
 import { openBatches } from "../../checks/invariants/hanging-transactions.ts";
 import type { PartitionShadow } from "../../checks/invariants/partition-shadow.ts";
 import { every } from "../../cluster/convergence.ts";
+import type { TransactionOverdue } from "../../model/kafka/coordinator/steps.ts";
 import { SECOND, type World } from "../../sim/index.ts";
 
 /** The default `transaction.timeout.ms`, plus time for the coordinator to abort. */
 const PATIENCE = 90 * SECOND;
 
-const CHECK = "NoHangingTransactions";
-
-/** Runs until the transactions that are open now have ended. Returns a finding for each that does not end. */
+/** Runs until the transactions that are open now have ended. Returns a step for each that does not end. */
 export function awaitOpenTransactions(
   world: World,
   partitions: Iterable<PartitionShadow>,
-): Finding[] {
+): TransactionOverdue[] {
   const open = [...partitions]
     .filter(({ deleting, assigned }) => !deleting && assigned !== null)
     .flatMap((partition) => [...openBatches(partition)].map((batch) => ({ partition, batch })));
@@ -29,11 +26,11 @@ export function awaitOpenTransactions(
     every(20, () => !open.some(isOpen)),
     world.now + PATIENCE,
   );
-  return open.filter(isOpen).map(({ partition: { name, topic, partition }, batch }) => ({
-    check: CHECK,
-    at: world.now,
-    description: INVARIANTS[CHECK]?.description ?? "",
-    observed: `the transaction of producer ${batch.producerId} that started at offset ${batch.baseOffset} of ${name} is still open after ${PATIENCE / SECOND} s`,
-    ...{ topic, partition, offset: batch.baseOffset },
+  return open.filter(isOpen).map(({ partition: { topic, partition }, batch }) => ({
+    kind: "TransactionOverdue",
+    topic,
+    partition,
+    firstOffset: batch.baseOffset,
+    waited: PATIENCE,
   }));
 }

@@ -1,27 +1,26 @@
-/** The checks that the real Kafka backend runs itself, on its processes, responses and files. */
+/**
+ * Connects real Kafka to the checks. It derives steps for the invariants, which the model shares, and checks
+ * only what the model does not have: processes and files.
+ */
 import { REPLICA_FILES_INTACT } from "../../checks/catalogue.ts";
 import type { Finding } from "../../checks/finding.ts";
 import type { KafkaShadow } from "../../checks/invariants/kafka-shadow.ts";
-import { markerAfter } from "../../checks/invariants/transactions.ts";
 import type { FaultObservation } from "../../faults/observations.ts";
 import type { BrokerConfig } from "../../model/kafka/config.ts";
 import type { KafkaObservation } from "../../model/kafka/observations.ts";
 import { javaHash, OFFSETS_TOPIC } from "../../model/protocol/internal-topics.ts";
 import type { ClusterView, PartitionView } from "../../observe/state/cluster-view.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
-import { SECOND, type SimNode, type World } from "../../sim/index.ts";
+import { type Observation, SECOND, type SimNode, type World } from "../../sim/index.ts";
 import { DiskDamage } from "../nodes/disk-damage.ts";
 import type { BrokerWatcher } from "../watchers/broker-watcher.ts";
-import { GROUP_CHECKS, type GroupCoordinators, GroupWatcher } from "../watchers/group-watcher.ts";
-import { type Coordinators, OFFSETS_CHECKS, OffsetsWatcher } from "../watchers/offsets-watcher.ts";
+import { type GroupCoordinators, GroupWatcher } from "../watchers/group-watcher.ts";
+import { type Coordinators, OffsetsWatcher } from "../watchers/offsets-watcher.ts";
 import { watchResignations } from "../watchers/resignations.ts";
 import { SkippedMarkers } from "../watchers/skipped-markers.ts";
 import { BrokerRules } from "./broker-rules.ts";
-import { Evaluations } from "./evaluations.ts";
 import { FailureWatcher } from "./failure-watcher.ts";
-import { FETCHES_FENCED } from "./fetch-rules.ts";
 import { KnownFailures } from "./known-failures.ts";
-import { LEADER_CHECKS } from "./leader-rules.ts";
 import { awaitOpenTransactions } from "./open-transactions.ts";
 import { verifyFiles } from "./replica-files.ts";
 import { MODEL_ONLY, WITHOUT_REPLICATED_TRANSACTIONS } from "./unobservable.ts";
@@ -45,11 +44,10 @@ export class RealChecks {
   readonly failures: FailureWatcher;
   readonly known: KnownFailures;
   readonly markers: SkippedMarkers;
-  /** The checks on the requests of groups. */
+  /** Derive steps from the requests of groups. */
   readonly ofGroups: readonly [OffsetsWatcher, GroupWatcher];
   readonly #parts: Parts;
   readonly #damage: DiskDamage;
-  readonly #evaluations: Evaluations;
   /** By broker, for its last process. */
   readonly #rules = new Map<number, BrokerRules>();
   #hasClockFault = false;
@@ -66,10 +64,10 @@ export class RealChecks {
       world.observe(skipped, parts.shadow.nodes.get(skipped.broker) ?? -1);
     });
     const coordinators = coordinatorsOf(parts);
-    const reportNow = (finding: Omit<Finding, "at">) => report({ ...finding, at: world.now });
-    this.#evaluations = new Evaluations(reportNow);
-    const groups = new GroupWatcher(coordinators, this.#evaluations);
-    this.ofGroups = [new OffsetsWatcher(coordinators, this.#evaluations), groups];
+    const observe = (step: Observation & { readonly broker: number }): void =>
+      world.observeStep(step, parts.shadow.nodes.get(step.broker) ?? -1);
+    const groups = new GroupWatcher(coordinators, observe);
+    this.ofGroups = [new OffsetsWatcher(coordinators, observe), groups];
     world.observers.on<BrokerStarting>("BrokerStarting", ({ broker }, node) => {
       groups.started(broker);
       this.#started(broker, world.node(node));
@@ -93,7 +91,6 @@ export class RealChecks {
     const { world, shadow, brokers, scenario, configOf } = this.#parts;
     const rules = new BrokerRules({
       ...{ id, node, world, shadow, ...brokers.sourcesOf(id) },
-      evaluations: this.#evaluations,
       checkIntervalMs: configOf(id)["transaction.abort.timed.out.transaction.cleanup.interval.ms"],
       mayBeCompacted: (topic) => mayBeCompacted(scenario, topic),
     });
@@ -103,29 +100,16 @@ export class RealChecks {
 
   /** The reason why each check was skipped, or null if it was evaluated. */
   get coverage(): [string, string | null][] {
-    const noFetch = "no built-in consumer fetched such an offset";
-    const noRequest = "no request of a built-in consumer exercised it";
-    const unless =
-      (reason: string) =>
-      (check: string): [string, string | null] => [
-        check,
-        this.#evaluations.evaluated.has(check) ? null : reason,
-      ];
     return [
       ...MODEL_ONLY,
       ...(this.#parts.brokers.seesTransactions ? [] : WITHOUT_REPLICATED_TRANSACTIONS),
-      ...GROUP_CHECKS.map(unless(noRequest)),
-      ...[...LEADER_CHECKS, FETCHES_FENCED].map(unless("no leader was in such a situation")),
       [REPLICA_FILES_INTACT.name, this.#filesSkipped],
-      ...OFFSETS_CHECKS.map(unless(noFetch)),
     ];
   }
 
   finish(): void {
-    const { world, shadow, brokers, report } = this.#parts;
-    const overdue = awaitOpenTransactions(world, shadow.partitions);
-    // Otherwise the invariant itself reports every open transaction.
-    if (brokers.seesTransactions) for (const finding of overdue) report(finding);
+    const { world, shadow } = this.#parts;
+    for (const step of awaitOpenTransactions(world, shadow.partitions)) world.observeStep(step, -1);
     this.#filesSkipped = "no running broker with an undamaged disk had any records";
     for (const partitions of this.#parts.view.topics.values()) {
       for (const partition of partitions) if (partition !== undefined) this.#verify(partition);
@@ -173,7 +157,7 @@ function coordinatorsOf({
   const replicaOf = (broker: number, home: number) =>
     shadow.partition(OFFSETS_TOPIC, home).replica(broker);
   return {
-    hasResigned: watchResignations(world),
+    resignedFor: watchResignations(world),
     topicId: (topic) => view.topics.get(topic)?.[0]?.topicId ?? null,
     homeOf: (group) => javaHash(group) % (view.topics.get(OFFSETS_TOPIC)?.length || 1),
     epochOf(broker, home) {
@@ -187,14 +171,14 @@ function coordinatorsOf({
       const batch = log.batchAt(highWatermark - 1);
       return (other) => batch !== null && replicaOf(other, home).log.has(batch);
     },
-    leftOpenBy(broker, home, producerId) {
+    lastWriteOf(broker, home, producerId) {
       const batch = replicaOf(broker, home).log.batches.findLast(
         (one) => one.producerId === producerId,
       );
-      return (other) => {
-        const { log } = replicaOf(other, home);
-        return batch?.isControl === false && log.has(batch) && markerAfter(log, batch) === null;
-      };
+      return (other) =>
+        batch?.isControl === false && replicaOf(other, home).log.has(batch)
+          ? batch.baseOffset
+          : null;
     },
     // Half of the retention leaves room for clocks that run fast.
     mayHaveExpired: () =>

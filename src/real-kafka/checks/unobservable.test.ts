@@ -18,3 +18,15 @@ test("the reason is reported unless the invariant was evaluated after all", () =
   const reason = "only the model reports each protocol step";
   expect(skipped).toContainEqual({ check: "HighWatermarkFollowsIsr", reason });
 });
+
+test("an evaluated check is partial on real Kafka if a part of it needs the model", () => {
+  const partial = (isRealKafka) => {
+    const recorder = new CoverageRecorder();
+    const stats = ["WritesNeedLeaderAndIsr", "LogMatching"].map((name) => ({ name, evaluated: 1 }));
+    recorder.recordInvariants({ stats }, isRealKafka);
+    return recorder.coverage(NO_EXPOSURE).partial;
+  };
+  const except = expect.stringContaining("that only a leader appends");
+  expect(partial(true)).toEqual([{ check: "WritesNeedLeaderAndIsr", except }]);
+  expect(partial(false)).toEqual([]);
+});

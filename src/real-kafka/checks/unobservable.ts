@@ -4,12 +4,11 @@ import { CONSUMER_STEPS } from "../../checks/invariants/steps/consumer.ts";
 import { FOLLOWER_STEPS } from "../../checks/invariants/steps/follower.ts";
 import { STEP_RULES } from "../../checks/invariants/steps/index.ts";
 import { LOG_STATE } from "../../checks/invariants/steps/log-state.ts";
-import { FETCHES_FENCED } from "./fetch-rules.ts";
-import { LEADER_CHECKS } from "./leader-rules.ts";
 
 /** Invariants that would run on real Kafka, but on data that cannot show a violation or is incomplete. */
 export const UNOBSERVABLE: ReadonlyMap<string, string> = new Map([
   ["TornBatchesCut", "a torn batch cannot be told from other damage in a real log"],
+  ["OneOwnerPerPartition", "a real coordinator does not show which members are in a generation"],
   ["OnlyVotersStand", "on real Kafka, all controllers are voters"],
   [
     "ZabTotalOrder",
@@ -29,7 +28,8 @@ const OBSERVED_STEPS = [
   ...["QuorumElectionsValid", "MetadataFollowsLeader", "GroupRequestsFenced"],
   ...["OnlyActiveBrokersChosen", "FencedLeadersReplaced", "RecoveryPointSynced"],
   ...["RetentionAsConfigured", "TransactionsFenced", "OverdueTransactionsAborted"],
-  ...[...LEADER_CHECKS, FETCHES_FENCED, "OffsetsWaitForCommitMarker"],
+  ...["HighWatermarkFromFetches", "WritesNeedLeaderAndIsr", "LaggingFollowersLeave"],
+  ...["RequestsFencedByEpoch", "OffsetsWaitForCommitMarker"],
 ];
 
 type Skipped = readonly [check: string, reason: string][];

@@ -1,28 +1,26 @@
 import { describe, expect, it } from "vitest";
 import type { RequestFrame } from "../../model/protocol/frame.ts";
-import { Evaluations } from "../checks/evaluations.ts";
+import { SECOND } from "../../sim/index.ts";
+import { sharedRules } from "../checks/testing/shared-rules.ts";
 import { type GroupCoordinators, GroupWatcher } from "./group-watcher.ts";
 
 function group(coordinators: Partial<GroupCoordinators> = {}) {
-  const found: string[] = [];
+  const { observe, take } = sharedRules();
   const sound: GroupCoordinators = {
     homeOf: () => 0,
     epochOf: () => 1,
     committedBy: () => () => true,
-    hasResigned: () => false,
+    resignedFor: () => 0,
     topicId: () => "id",
   };
-  const watcher = new GroupWatcher(
-    { ...sound, ...coordinators },
-    new Evaluations(({ check }) => found.push(check)),
-  );
+  const watcher = new GroupWatcher({ ...sound, ...coordinators }, observe);
   /** Sends a request. The returned function responds with success, and returns the failed checks. */
   const send = (api: string, body: object) => {
     const request = { api, body: { groupId: "billing", memberId: "m", ...body } } as RequestFrame;
     watcher.requested(1, request);
     return (response: object = {}) => {
       watcher.responded(1, request, { errorCode: 0, ...response } as never);
-      return found.splice(0).join();
+      return take("check");
     };
   };
   const join = (generationId: number) => send("JoinGroup", {})({ generationId });
@@ -46,7 +44,7 @@ describe("a classic group", () => {
     const inFlight = commit(1);
     join(2);
     expect([inFlight(), commit(2)(), commit(1)(22)]).toEqual(["", "", ""]);
-    expect(commit(1)()).toBe("CommitsFenced");
+    expect(commit(1)()).toBe("CommitsFenced,GroupRequestsFenced");
     expect(send("Heartbeat", { generationId: 1 })()).toBe("GroupRequestsFenced");
   });
 
@@ -57,12 +55,14 @@ describe("a classic group", () => {
     join(3);
     watcher.started(1);
     expect([commit(2)(), join(2)]).toEqual(["", ""]);
-    expect(join(1)).toBe("GroupSteps");
+    expect(send("SyncGroup", { generationId: 2 })()).toBe("");
+    join(1);
+    expect(send("SyncGroup", { generationId: 1 })()).toBe("GroupSteps");
   });
 
   it("must not be served by a broker that resigned long ago", () => {
-    const { join } = group({ epochOf: () => null, hasResigned: () => true });
-    expect(join(1)).toBe("OneCoordinatorPerEpoch");
+    const joinAfter = (time) => group({ epochOf: () => null, resignedFor: () => time }).join(1);
+    expect([joinAfter(2 * SECOND), joinAfter(3 * SECOND)]).toEqual(["", "OneCoordinatorPerEpoch"]);
   });
 });
 

@@ -1,28 +1,35 @@
 /**
- * The invariants for group coordinators on real Kafka, from the requests and responses of the built-in
- * clients. Each successful response is compared with what the coordinator had already told the members
- * when the request arrived.
+ * Derives the steps of real group coordinators from the requests and responses of the built-in clients.
+ * A step pairs a successful response with what the coordinator had already told the members when the
+ * request arrived. It may have moved on since then, so that is a lower bound of its state.
  */
+import type {
+  AssignmentStored,
+  GroupRequestServed,
+  MemberEpochAccepted,
+  MemberEpochAssigned,
+  MemberRequestAccepted,
+  MemberState,
+} from "../../model/kafka/coordinator/steps.ts";
 import type { RequestFrame } from "../../model/protocol/frame.ts";
-import { OFFSETS_TOPIC } from "../../model/protocol/internal-topics.ts";
 import type { ApiName, RequestBody, ResponseBody } from "../../protocol/apis.ts";
 import { ErrorCode } from "../../protocol/errors.ts";
-import type { Evaluations } from "../checks/evaluations.ts";
+import type { Micros } from "../../sim/index.ts";
 import type { Coordinators } from "./offsets-watcher.ts";
 
-export const GROUP_CHECKS = [
-  "CommitsFenced",
-  "GroupRequestsFenced",
-  "GroupSteps",
-  "MemberEpochsFenced",
-  "OneCoordinatorPerEpoch",
-] as const;
-type GroupCheck = (typeof GROUP_CHECKS)[number];
+type Observe = (
+  step:
+    | AssignmentStored
+    | GroupRequestServed
+    | MemberEpochAccepted
+    | MemberEpochAssigned
+    | MemberRequestAccepted,
+) => void;
 
 export interface GroupCoordinators
   extends Pick<Coordinators, "homeOf" | "epochOf" | "committedBy"> {
-  /** True if the broker has long known that another one leads the partition. Null if that is not known. */
-  hasResigned(broker: number, home: number): boolean | null;
+  /** How long the broker has known that another one leads the partition, or 0. Null if unknown. */
+  resignedFor(broker: number, home: number): Micros | null;
   topicId(topic: string): string | null;
 }
 
@@ -48,24 +55,21 @@ interface Term {
 
 /** A generation whose assignment a member has received, which means that it was stored. */
 interface Stored {
+  readonly broker: number;
   readonly generation: number;
   readonly isInLogOf: (broker: number) => boolean;
 }
 
 /** What was known when a request arrived. */
 interface Arrival {
-  readonly group: string;
-  readonly home: number;
-  readonly hasResigned: boolean | null;
+  readonly place: { readonly broker: number; readonly group: string; readonly home: number };
+  readonly resignedFor: Micros | null;
   /** Null unless the broker was the current leader. */
   readonly term: Term | null;
   readonly generation: number | null;
   readonly member: Member | undefined;
   readonly stored: Stored | undefined;
 }
-
-/** Records an evaluation. `problem` is null if the check held. */
-type Judge = (check: GroupCheck, problem: string | null) => void;
 
 const APIS = [
   "JoinGroup",
@@ -80,7 +84,7 @@ type GroupResponse = ResponseBody[GroupRequest["api"]];
 
 export class GroupWatcher {
   readonly #coordinators: GroupCoordinators;
-  readonly #evaluations: Evaluations;
+  readonly #observe: Observe;
   readonly #arrivals = new WeakMap<RequestFrame, Arrival>();
   readonly #terms = new Map<string, Term>();
   /** By member ID. */
@@ -88,9 +92,9 @@ export class GroupWatcher {
   /** The groups that have used the consumer protocol. Their classic members have separate generations. */
   readonly #consumerGroups = new Set<string>();
 
-  constructor(coordinators: GroupCoordinators, evaluations: Evaluations) {
+  constructor(coordinators: GroupCoordinators, observe: Observe) {
     this.#coordinators = coordinators;
-    this.#evaluations = evaluations;
+    this.#observe = observe;
   }
 
   /** A new process loads its groups again, even if the leader epoch stays the same. */
@@ -120,8 +124,9 @@ export class GroupWatcher {
       member.unreleased = member.unreleased.filter((one) => owned?.includes(one) ?? true);
     }
     this.#arrivals.set(request, {
-      ...{ group, home, term },
-      hasResigned: this.#coordinators.hasResigned(broker, home),
+      place: { broker, group, home },
+      term,
+      resignedFor: this.#coordinators.resignedFor(broker, home),
       generation: term?.generation ?? null,
       member,
       stored: this.#stored.get(memberId),
@@ -132,74 +137,103 @@ export class GroupWatcher {
     const arrival = this.#arrivals.get(request);
     if (arrival === undefined || !isGroupRequest(request)) return;
     if (!isSuccess(response as GroupResponse)) return;
-    const { group, home, term, hasResigned } = arrival;
-    const judge: Judge = (check, problem) => {
-      const place = { topic: OFFSETS_TOPIC, partition: home, brokers: [broker] };
-      this.#evaluations.add(check, problem && `${group}: b${broker} ${problem}`, place);
-    };
-    if (hasResigned !== null) {
-      const isStale = hasResigned && this.#coordinators.hasResigned(broker, home) === true;
-      const problem = `accepted ${request.api} long after it stopped leading ${OFFSETS_TOPIC}-${home}`;
-      judge("OneCoordinatorPerEpoch", isStale ? problem : null);
+    const { place, term } = arrival;
+    const { group, home } = place;
+    if (arrival.resignedFor !== null) {
+      // It may have become the leader again while the request waited.
+      const resignedFor = Math.min(
+        arrival.resignedFor,
+        this.#coordinators.resignedFor(broker, home) ?? 0,
+      );
+      this.#observe({ kind: "GroupRequestServed", ...place, api: request.api, resignedFor });
     }
     if (term === null || term !== this.#termOf(broker, group, home)) return;
     if (request.api === "ConsumerGroupHeartbeat") {
-      const answer = response as ResponseBody["ConsumerGroupHeartbeat"];
-      judge("MemberEpochsFenced", heartbeatProblem(request.body, answer, arrival.member));
-      const current = term.members.get(request.body.memberId);
-      judge("MemberEpochsFenced", revocationProblem(request.body, answer, current));
-      remember(term, request.body, answer);
-    } else if (!this.#consumerGroups.has(group)) {
-      this.#classic(broker, request, response as GroupResponse, { ...arrival, term }, judge);
-    } else if (request.api === "OffsetCommit" && arrival.member !== undefined) {
-      const answer = response as ResponseBody["OffsetCommit"];
-      judge("MemberEpochsFenced", this.#commitProblem(request.body, answer, arrival.member));
-    }
+      const body = response as ResponseBody["ConsumerGroupHeartbeat"];
+      this.#heartbeat(request.body, body, arrival, term);
+      remember(term, request.body, body);
+    } else if (this.#consumerGroups.has(group)) {
+      if (request.api !== "OffsetCommit") return;
+      this.#committed(request.body, response as ResponseBody["OffsetCommit"], arrival);
+    } else if (request.api === "JoinGroup") {
+      term.generation = (response as ResponseBody["JoinGroup"]).generationId;
+    } else this.#classic(request, arrival);
   }
 
   #classic(
-    broker: number,
-    { api, body }: Exclude<GroupRequest, { api: "ConsumerGroupHeartbeat" }>,
-    response: GroupResponse,
-    { home, term, generation: current, stored }: Arrival & { readonly term: Term },
-    judge: Judge,
+    { api, body }: Exclude<GroupRequest, { api: "ConsumerGroupHeartbeat" | "JoinGroup" }>,
+    { place, generation: known, stored }: Arrival,
   ): void {
-    if (api === "JoinGroup") {
-      const { generationId } = response as ResponseBody["JoinGroup"];
-      term.generation = generationId;
-      // If the log has lost the assignment, the replication invariants report that.
-      if (!stored?.isInLogOf(broker)) return;
-      const problem = `put ${body.memberId} in generation ${generationId}, after generation ${stored.generation} had been stored`;
-      judge("GroupSteps", generationId < stored.generation ? problem : null);
-      return;
-    }
+    const { broker, home } = place;
+    const { memberId } = body;
     const generation = api === "OffsetCommit" ? body.generationIdOrMemberEpoch : body.generationId;
     if (api === "SyncGroup") {
       const isInLogOf = this.#coordinators.committedBy(broker, home);
-      this.#stored.set(body.memberId, { generation, isInLogOf });
-    }
-    if (generation < 0 || current === null) return;
-    const problem = `accepted ${api} for generation ${generation} from ${body.memberId} in generation ${current}`;
-    const check = api === "OffsetCommit" ? "CommitsFenced" : "GroupRequestsFenced";
-    judge(check, generation < current ? problem : null);
-  }
-
-  /** A member may commit with an old epoch, but only the partitions that it has kept since (KIP-1251). */
-  #commitProblem(
-    { generationIdOrMemberEpoch: epoch, memberId }: RequestBody["OffsetCommit"],
-    { topics }: ResponseBody["OffsetCommit"],
-    { epoch: current, entered }: Member,
-  ): string | null {
-    if (epoch < 0 || epoch >= current || entered === null) return null;
-    for (const { name, partitions } of topics) {
-      const topicId = this.#coordinators.topicId(name);
-      for (const { partitionIndex, errorCode } of topicId === null ? [] : partitions) {
-        if (errorCode !== ErrorCode.NONE || entered.includes(`${topicId}/${partitionIndex}`))
-          continue;
-        return `accepted a commit of ${name}-${partitionIndex} with epoch ${epoch} from ${memberId}, which entered epoch ${current} without that partition`;
+      this.#stored.set(memberId, { broker, generation, isInLogOf });
+      // A member that rejoins a stable group receives the same assignment again.
+      if (generation !== stored?.generation) {
+        // If the log has lost the assignment, the replication invariants report that.
+        const previous = stored?.isInLogOf(broker) ? stored : undefined;
+        this.#observe({ kind: "AssignmentStored", ...place, generation, previous });
       }
     }
-    return null;
+    if (generation < 0 || known === null) return;
+    const admittedIn = Math.max(generation, known);
+    this.#observe({
+      kind: "MemberRequestAccepted",
+      ...place,
+      api,
+      memberId,
+      generation,
+      admittedIn,
+    });
+  }
+
+  /** An epoch of 0 joins the group, and a lower one leaves it. */
+  #heartbeat(
+    { memberId, memberEpoch: epoch }: RequestBody["ConsumerGroupHeartbeat"],
+    { memberEpoch: to, assignment }: ResponseBody["ConsumerGroupHeartbeat"],
+    { place, member: known }: Arrival,
+    term: Term,
+  ): void {
+    if (epoch <= 0) return;
+    const member = stateOf(memberId, epoch, known, []);
+    this.#observe({
+      kind: "MemberEpochAccepted",
+      ...place,
+      memberId,
+      epoch,
+      committed: null,
+      member,
+    });
+    const current = term.members.get(memberId);
+    const assigned = keysOf(assignment?.topicPartitions) ?? current?.assigned;
+    // Another response may have moved it to this epoch in the meantime.
+    const held = current !== undefined && to > current.epoch ? current.unreleased : [];
+    const revoking = held.filter((one) => assigned?.includes(one) === false);
+    this.#observe({
+      kind: "MemberEpochAssigned",
+      ...place,
+      memberId,
+      from: member.epoch,
+      to,
+      revoking,
+    });
+  }
+
+  #committed(
+    { generationIdOrMemberEpoch: epoch, memberId }: RequestBody["OffsetCommit"],
+    { topics }: ResponseBody["OffsetCommit"],
+    { place, member: known }: Arrival,
+  ): void {
+    if (epoch < 0 || known === undefined || known.entered === null) return;
+    const committed = topics.flatMap(({ name, partitions }) => {
+      const topicId = this.#coordinators.topicId(name);
+      const accepted = partitions.filter(({ errorCode }) => errorCode === ErrorCode.NONE);
+      return topicId === null ? [] : accepted.map((one) => `${topicId}/${one.partitionIndex}`);
+    });
+    const member = stateOf(memberId, epoch, known, known.entered);
+    this.#observe({ kind: "MemberEpochAccepted", ...place, memberId, epoch, committed, member });
   }
 
   #termOf(broker: number, group: string, home: number): Term | null {
@@ -222,30 +256,20 @@ function isSuccess(response: GroupResponse): boolean {
   return results.some(({ errorCode }) => errorCode === ErrorCode.NONE);
 }
 
-/** A member that has missed one response may still use its previous epoch. 0 joins, and less leaves. */
-function heartbeatProblem(
-  { memberId, memberEpoch: used }: RequestBody["ConsumerGroupHeartbeat"],
-  { memberEpoch: given }: ResponseBody["ConsumerGroupHeartbeat"],
-  member: Member | undefined,
-): string | null {
-  if (used <= 0) return null;
-  const current = Math.max(used, member?.epoch ?? 0);
-  if (given < current) return `moved ${memberId} from epoch ${current} back to ${given}`;
-  if (used >= (member?.before ?? 0)) return null;
-  return `accepted a heartbeat with epoch ${used} from ${memberId}, which has since been in epochs ${member?.before} and ${current}`;
-}
-
-/** A member enters a new epoch only after it has released the partitions that it loses in it. */
-function revocationProblem(
-  { memberId, memberEpoch: used }: RequestBody["ConsumerGroupHeartbeat"],
-  { memberEpoch: given, assignment }: ResponseBody["ConsumerGroupHeartbeat"],
-  member: Member | undefined,
-): string | null {
-  if (used <= 0 || member === undefined || given <= member.epoch) return null;
-  const assigned = keysOf(assignment?.topicPartitions) ?? member.assigned;
-  const kept = member.unreleased.find((one) => assigned?.includes(one) === false);
-  if (kept === undefined) return null;
-  return `moved ${memberId} to epoch ${given} before it had released partition ${kept}`;
+/** A member that uses an epoch has been in it, even if no response has shown that epoch. */
+function stateOf(
+  clientId: string,
+  used: number,
+  known: Member | undefined,
+  partitions: readonly string[],
+): MemberState {
+  const before = known?.before ?? null;
+  return {
+    clientId,
+    epoch: Math.max(used, known?.epoch ?? 0),
+    before: before === null ? null : Math.max(used, before),
+    since: new Map(partitions.map((key) => [key, 0])),
+  };
 }
 
 function remember(

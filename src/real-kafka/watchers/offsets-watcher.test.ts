@@ -1,22 +1,41 @@
 import { describe, expect, it } from "vitest";
 import type { RequestFrame } from "../../model/protocol/frame.ts";
 import { ErrorCode } from "../../protocol/errors.ts";
-import { Evaluations } from "../checks/evaluations.ts";
+import { newBatch, stampBatch } from "../../protocol/records.ts";
+import { sharedRules } from "../checks/testing/shared-rules.ts";
 import { type Coordinators, OffsetsWatcher } from "./offsets-watcher.ts";
 
 const TIMED_OUT = 7;
 
 function group(coordinators: Partial<Coordinators> = {}) {
-  const found: string[] = [];
+  const { stream, observe, take } = sharedRules();
+  // Broker 1 coordinates the group in epoch 1, and its log has a write of an open transaction.
+  const home = { broker: 1, topic: "__consumer_offsets", partition: 0, leaderEpoch: 1 };
+  const log = { logEndOffset: 0, highWatermark: 0, prefixHash: 0 };
+  const record = { timestamp: 0, key: null, value: "", headers: [] };
+  const batch = stampBatch(
+    newBatch({ records: [record], producerId: 7, isTransactional: true }),
+    0,
+    1,
+  );
+  stream.state({ kind: "BecameLeader", ...home, ...log, partitionEpoch: 0, isr: [1] });
+  stream.state({
+    kind: "LogAppended",
+    ...home,
+    batch,
+    asLeader: true,
+    prefixHashBefore: 0,
+    prefixHash: 0,
+  });
+  take("check");
   const sound: Coordinators = {
     homeOf: () => 0,
     epochOf: () => 1,
     committedBy: () => () => true,
-    leftOpenBy: () => () => true,
+    lastWriteOf: () => () => 0,
     mayHaveExpired: () => false,
   };
-  const evaluations = new Evaluations((one) => found.push(one.observed));
-  const watcher = new OffsetsWatcher({ ...sound, ...coordinators }, evaluations);
+  const watcher = new OffsetsWatcher({ ...sound, ...coordinators }, observe);
   /** Sends a request, and returns the function that responds to it. */
   const send = (api: string, body: object) => {
     const request = { api, body: { groupId: "billing", ...body } } as RequestFrame;
@@ -36,7 +55,7 @@ function group(coordinators: Partial<Coordinators> = {}) {
     const respond = send("OffsetFetch", { requireStable: true });
     return (offset: number, errorCode = 0) => {
       respond(topics(offset, errorCode));
-      return found.splice(0).join();
+      return take("observed");
     };
   };
   commit(5)();
@@ -48,8 +67,8 @@ describe("a committed offset", () => {
   it("must not go back or vanish", () => {
     const { fetch } = group();
     expect(fetch()(9)).toBe("");
-    expect(fetch()(5)).toMatch(/returned offset 5 for orders-0, although 9 had been committed/);
-    expect(fetch()(-1)).toMatch(/returned no offset/);
+    expect(fetch()(5)).toMatch(/got offset 5 for orders-0, although 9 had been committed/);
+    expect(fetch()(-1)).toMatch(/got no offset/);
   });
 
   it("is not stable while a transaction that changes it is open", () => {
@@ -58,8 +77,8 @@ describe("a committed offset", () => {
     commit(12, "TxnOffsetCommit")();
     expect(early(9)).toBe("");
     expect(fetch()(-1, ErrorCode.UNSTABLE_OFFSET_COMMIT)).toBe("");
-    expect(fetch()(9)).toMatch(/as stable, although an open transaction has committed 12/);
-    const ended = group({ leftOpenBy: () => () => false });
+    expect(fetch()(9)).toMatch(/returned a stable offset of orders-0 for billing/);
+    const ended = group({ lastWriteOf: () => () => null });
     ended.commit(12, "TxnOffsetCommit")();
     expect(ended.fetch()(9)).toBe("");
   });

@@ -1,20 +1,19 @@
 /**
- * CommittedOffsetsKept on real Kafka, from the requests and responses of the built-in clients: a
- * group never gets an offset below its last acknowledged commit, unless it committed that as well.
- * OffsetsWaitForCommitMarker: it gets no stable offset while a transaction is about to change it.
+ * Derives the steps of real group coordinators from the built-in clients' commits and offset fetches.
  *
- * As in the model, this compares a coordinator with its own log. If the log loses a commit, the
+ * As in the model, a coordinator is compared with its own log. If the log loses a commit, the
  * replication invariants report that, and their waivers apply.
  */
+import type {
+  CommittedOffsetReturned,
+  StableOffsetStep,
+} from "../../model/kafka/coordinator/steps.ts";
 import type { RequestFrame } from "../../model/protocol/frame.ts";
-import { OFFSETS_TOPIC } from "../../model/protocol/internal-topics.ts";
 import type { ApiName, RequestBody, ResponseBody } from "../../protocol/apis.ts";
 
-import type { Evaluations } from "../checks/evaluations.ts";
+type Observe = (step: CommittedOffsetReturned | StableOffsetStep) => void;
 
-export const OFFSETS_CHECKS = ["CommittedOffsetsKept", "OffsetsWaitForCommitMarker"] as const;
-
-/** What the check needs to know about the brokers. */
+/** What the watcher needs to know about the brokers. */
 export interface Coordinators {
   /** The group's partition of `__consumer_offsets`. */
   homeOf(group: string): number;
@@ -22,8 +21,8 @@ export interface Coordinators {
   epochOf(broker: number, home: number): number | null;
   /** Returns a test of whether a broker's log has what this broker has committed so far. */
   committedBy(broker: number, home: number): (other: number) => boolean;
-  /** Returns a test of whether a broker's log has the producer's last batch on this one, and no marker after it. */
-  leftOpenBy(broker: number, home: number, producerId: number): (other: number) => boolean;
+  /** Returns a function that finds the offset of the producer's last batch on this broker in another's log. */
+  lastWriteOf(broker: number, home: number, producerId: number): (other: number) => number | null;
   /** True if `offsets.retention.minutes` may have passed on a broker's clock. */
   mayHaveExpired(): boolean;
 }
@@ -36,7 +35,7 @@ interface Commit {
   acknowledgedAt: number;
   isInLogOf: (broker: number) => boolean;
   /** For a commit in a transaction, once the coordinator has accepted it. */
-  pending?: { readonly since: number; readonly isOpenOn: (broker: number) => boolean };
+  pending?: { readonly since: number; readonly offsetOn: (broker: number) => number | null };
 }
 
 interface Request {
@@ -48,7 +47,7 @@ const NONE = 0;
 
 export class OffsetsWatcher {
   readonly #coordinators: Coordinators;
-  readonly #evaluations: Evaluations;
+  readonly #observe: Observe;
   readonly #commits = new Map<string, Commit[]>();
   readonly #requests = new WeakMap<RequestFrame, Request>();
   /** Offsets are removed some time after the request, so these may vanish from then on. */
@@ -58,9 +57,9 @@ export class OffsetsWatcher {
   readonly #shared = new Set<string>();
   #clock = 0;
 
-  constructor(coordinators: Coordinators, evaluations: Evaluations) {
+  constructor(coordinators: Coordinators, observe: Observe) {
     this.#coordinators = coordinators;
-    this.#evaluations = evaluations;
+    this.#observe = observe;
   }
 
   requested(broker: number, request: RequestFrame): void {
@@ -119,7 +118,7 @@ export class OffsetsWatcher {
         ? {
             pending: {
               since: now,
-              isOpenOn: this.#coordinators.leftOpenBy(broker, home, request.producerId),
+              offsetOn: this.#coordinators.lastWriteOf(broker, home, request.producerId),
             },
           }
         : { acknowledgedAt: now, isInLogOf: this.#coordinators.committedBy(broker, home) };
@@ -139,36 +138,35 @@ export class OffsetsWatcher {
     response: ResponseBody["OffsetFetch"],
   ): void {
     const home = this.#coordinators.homeOf(group);
-    const isCurrent =
-      sent.epoch !== null && sent.epoch === this.#coordinators.epochOf(broker, home);
+    const coordinatorEpoch = this.#coordinators.epochOf(broker, home);
+    if (coordinatorEpoch === null || coordinatorEpoch !== sent.epoch) return;
     // Without requireStable, a new coordinator responds as of its high watermark, which may lag.
-    if (!isCurrent || !requireStable || response.errorCode !== NONE) return;
+    if (!requireStable || response.errorCode !== NONE) return;
     if (this.#shared.has(group)) return;
-    const place = { topic: OFFSETS_TOPIC, partition: home, brokers: [broker] };
     for (const { name: topic, partitions } of response.topics) {
-      for (const { partitionIndex, committedOffset: offset, errorCode } of partitions) {
-        const commits = this.#commitsOf(group, topic, partitionIndex);
-        const got = offset < 0 ? "no offset" : `offset ${offset}`;
-        const returned = `${group}: broker ${broker} returned ${got} for ${topic}-${partitionIndex}`;
-        const open = commits.findLast(
-          ({ pending }) => pending !== undefined && pending.since < sent.at,
+      for (const { partitionIndex: partition, committedOffset: offset, errorCode } of partitions) {
+        if (errorCode !== NONE) continue;
+        const place = { broker, home, group, topic, partition };
+        const commits = this.#commitsOf(group, topic, partition);
+        const mayBeRemoved = this.#mayBeRemoved(group, topic);
+        const transactional = commits.findLast(
+          ({ pending }) => (pending?.since ?? Infinity) < sent.at,
         );
-        if (open?.pending?.isOpenOn(broker) && !this.#mayBeRemoved(group, topic)) {
-          const problem = `${returned} as stable, although an open transaction has committed ${open.offset}`;
-          this.#evaluations.add(
-            "OffsetsWaitForCommitMarker",
-            errorCode === NONE ? problem : null,
-            place,
-          );
+        const pendingAt = transactional?.pending?.offsetOn(broker) ?? null;
+        if (pendingAt !== null && !mayBeRemoved) {
+          // The commit is reported only now, because it binds only the fetches that arrived after it.
+          const step = { kind: "StableOffsetStep", ...place, coordinatorEpoch } as const;
+          this.#observe({ ...step, pendingAt });
+          this.#observe({ ...step, pendingAt: null });
         }
         const last = commits.findLast(({ acknowledgedAt }) => acknowledgedAt < sent.at);
-        if (errorCode !== NONE || last === undefined || !last.isInLogOf(broker)) continue;
-        if (offset < 0 && this.#mayBeRemoved(group, topic)) continue;
-        const mayBeNewer = (one: Commit) =>
-          one.offset === offset && one.acknowledgedAt > last.sentAt;
-        const isKept = offset >= last.offset || commits.some(mayBeNewer);
-        const problem = `${returned}, although ${last.offset} had been committed`;
-        this.#evaluations.add("CommittedOffsetsKept", isKept ? null : problem, place);
+        if (last === undefined || !last.isInLogOf(broker) || (offset < 0 && mayBeRemoved)) continue;
+        this.#observe({
+          kind: "CommittedOffsetReturned",
+          ...place,
+          returned: { offset, position: latestPosition(offset, commits, last) },
+          acknowledged: { offset: last.offset, position: last.sentAt },
+        });
       }
     }
   }
@@ -184,4 +182,13 @@ export class OffsetsWatcher {
     this.#commits.set(key, commits);
     return commits;
   }
+}
+
+/** The latest time at which `offset` can have been written. A higher one may come from an unseen client. */
+function latestPosition(offset: number, commits: readonly Commit[], last: Commit): number {
+  if (offset > last.offset) return Infinity;
+  return commits.reduce(
+    (latest, one) => (one.offset === offset ? Math.max(latest, one.acknowledgedAt) : latest),
+    -1,
+  );
 }

@@ -2,17 +2,14 @@
 import type { BecameFollower, BecameLeader } from "../../model/kafka/observations.ts";
 import type { MetadataApplied } from "../../model/kafka/quorum/observations.ts";
 import { OFFSETS_TOPIC } from "../../model/protocol/internal-topics.ts";
-import { type Micros, SECOND, type World } from "../../sim/index.ts";
+import type { Micros, World } from "../../sim/index.ts";
 import type { GroupCoordinators } from "./group-watcher.ts";
-
-/** Unloading a partition waits for other work on the same thread. */
-const PATIENCE = 3 * SECOND;
 
 /**
  * A broker tells its coordinator only after it has applied all role changes, which a slow disk delays. The
  * end of that is visible only in KRaft mode.
  */
-export function watchResignations(world: World): GroupCoordinators["hasResigned"] {
+export function watchResignations(world: World): GroupCoordinators["resignedFor"] {
   const { observers } = world;
   /** By broker and partition. `since` is null until the coordinator has been told. */
   const following = new Map<string, { readonly node: number; since: Micros | null }>();
@@ -35,6 +32,6 @@ export function watchResignations(world: World): GroupCoordinators["hasResigned"
   }
   return (broker, home) => {
     const since = following.get(`${broker}/${home}`)?.since ?? world.now;
-    return isVisible ? world.now - since >= PATIENCE : null;
+    return isVisible ? world.now - since : null;
   };
 }

@@ -16,14 +16,21 @@ const OFFSETS_TOPIC: typeof OffsetsTopic = "__consumer_offsets";
 
 export const GROUP_COORDINATOR_STEPS: Invariants = {
   guarantees: {
-    GroupRequestsFenced: stepRule(
-      "A group coordinator accepts heartbeats, assignments and commits only from current members, in the current generation, for groups that it has loaded.",
-      "[GRP-40], [GRP-45], [GRP-50], [TXN-67], KIP-447",
-    ),
-    OffsetsWaitForCommitMarker: stepRule(
-      "An offset that was committed in a transaction takes effect only after the commit marker, and the partition has no stable offset until then.",
-      "[TXN-25], [TXN-62]",
-    ),
+    GroupRequestsFenced: {
+      ...stepRule(
+        "A group coordinator accepts heartbeats, assignments and commits only from current members, in the current generation, for groups that it has loaded.",
+        "[GRP-40], [GRP-45], [GRP-50], [TXN-67], KIP-447",
+      ),
+      modelOnly:
+        "for removed members, future generations, unfinished rebalances and groups that are not loaded",
+    },
+    OffsetsWaitForCommitMarker: {
+      ...stepRule(
+        "An offset that was committed in a transaction takes effect only after the commit marker, and the partition has no stable offset until then.",
+        "[TXN-25], [TXN-62]",
+      ),
+      modelOnly: "that the offset of an open or aborted transaction does not take effect",
+    },
   },
   watch(context) {
     watchRequests(context);
@@ -38,6 +45,10 @@ interface GroupState {
   generation: number | null;
   phase: "joining" | "assigning" | "stable";
   readonly removed: Set<string>;
+}
+
+function stableIn(generation: number | null): GroupState {
+  return { generation, phase: "stable", removed: new Set() };
 }
 
 function requestProblem(step: MemberRequestAccepted, group: GroupState): string | null {
@@ -57,8 +68,7 @@ function watchRequests({ observers, check }: CheckContext): void {
   const nodes = new Map<number, Map<number, Map<string, GroupState>>>();
   const groupOf = (node: number, { home, group }: { home: number; group: string }) => {
     const groups = nodes.get(node)?.get(home);
-    if (groups?.has(group) === false)
-      groups.set(group, { generation: null, phase: "stable", removed: new Set() });
+    if (groups?.has(group) === false) groups.set(group, stableIn(null));
     return groups?.get(group);
   };
   const update = <O extends Extract<GroupObservation, { home: number }>>(
@@ -97,7 +107,7 @@ function watchRequests({ observers, check }: CheckContext): void {
   );
   observers.onStep<MemberRequestAccepted>("MemberRequestAccepted", (step, node, at) => {
     if (!nodes.has(node)) return;
-    const group = groupOf(node, step);
+    const group = step.admittedIn === undefined ? groupOf(node, step) : stableIn(step.admittedIn);
     const problem =
       group === undefined ? "although it has not loaded the group" : requestProblem(step, group);
     const observed =

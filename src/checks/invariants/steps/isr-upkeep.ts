@@ -8,10 +8,13 @@ import { list, replicaRule, stepRule } from "./step-rule.ts";
 
 export const ISR_UPKEEP_STEPS: Invariants = {
   guarantees: {
-    LaggingFollowersLeave: stepRule(
-      "A leader proposes to remove exactly the ISR members that have lagged for replica.lag.time.max.ms or are no longer replicas.",
-      "[REP-51], [REP-52]",
-    ),
+    LaggingFollowersLeave: {
+      ...stepRule(
+        "A leader proposes to remove exactly the ISR members that have lagged for replica.lag.time.max.ms or are no longer replicas.",
+        "[REP-51], [REP-52]",
+      ),
+      modelOnly: "that followers that keep up stay in the ISR, and that former replicas leave it",
+    },
     HighWatermarkFollowsIsr: stepRule(
       "When its ISR changes, a leader commits everything that the remaining followers have fetched.",
       "[REP-41], [REP-57]",

@@ -15,7 +15,9 @@ import type {
 import type {
   AssignmentApplied,
   FetchRead,
+  HighWatermarkRaised,
   IsrProposalFailed,
+  LeaderState,
   OffsetListed,
   ReplicaStep,
   WriteAdmitted,
@@ -27,14 +29,21 @@ import { haveSameMembers, list, replicaOf, replicaRule, stepRule } from "./step-
 
 export const LEADER_STEPS: Invariants = {
   guarantees: {
-    HighWatermarkFromFetches: stepRule(
-      "A leader raises its high watermark only to offsets that its whole ISR, including pending changes, has fetched.",
-      "[REP-41], [REP-42], [REP-44], KIP-497",
-    ),
-    WritesNeedLeaderAndIsr: stepRule(
-      "Only a leader appends, and acks=all needs min.insync.replicas before the append and the high watermark after it.",
-      "[REP-32], [REP-34]",
-    ),
+    HighWatermarkFromFetches: {
+      ...stepRule(
+        "A leader raises its high watermark only to offsets that its whole ISR, including pending changes, has fetched.",
+        "[REP-41], [REP-42], [REP-44], KIP-497",
+      ),
+      modelOnly: "while a leader's epoch, ISR or settings change",
+    },
+    WritesNeedLeaderAndIsr: {
+      ...stepRule(
+        "Only a leader appends, and acks=all needs min.insync.replicas before the append and the high watermark after it.",
+        "[REP-32], [REP-34]",
+      ),
+      modelOnly:
+        "that only a leader appends, and min.insync.replicas for writes that are not idempotent or that coincide with an ISR change",
+    },
     IsrProposalsJustified: stepRule(
       "A leader proposes one ISR change at a time, and adds only a follower that has fetched up to its high watermark and epoch start.",
       "[REP-53], [REP-56], [ISR-6], KAFKA-7128",
@@ -44,18 +53,15 @@ export const LEADER_STEPS: Invariants = {
 };
 
 /** What a replica knows in its role as leader. */
-interface Leader {
+interface Leader extends LeaderState {
   replicas: readonly number[];
   /** -1 while the replica is not the leader. */
   epoch: number;
   epochStart: number;
   isr: readonly number[];
-  /** The proposed ISR while the controller may still commit it. */
   pending: readonly number[] | null;
-  /** By broker id: the offset of the last accepted fetch since this replica became leader. */
+  /** Only the fetches since this replica became leader. */
   fetched: (number | undefined)[];
-  /** The highest high watermark that it has had as leader. */
-  committed: number;
 }
 
 type LeaderOf = (step: ReplicaStep) => Leader | undefined;
@@ -70,6 +76,7 @@ function watchLeaders(context: CheckContext): void {
   const leaderOf = trackLeaders(context);
   watchHighWatermarks(context, leaderOf);
   watchWrites(context, leaderOf);
+  watchAcknowledgments(context);
   watchProposals(context, leaderOf);
   watchEndOffsets(context, leaderOf);
 }
@@ -86,7 +93,7 @@ function trackLeaders({ observers, kafka }: CheckContext): LeaderOf {
     const leader = leaderOf(step);
     if (leader !== undefined) leader.replicas = replicas;
     else {
-      const unknown = { epoch: -1, epochStart: 0, isr: [], pending: null, committed: 0 };
+      const unknown = { epoch: -1, epochStart: 0, isr: [], pending: null };
       leaders.set(replicaOf(kafka, step), { replicas, fetched: [], ...unknown });
     }
   });
@@ -98,7 +105,6 @@ function trackLeaders({ observers, kafka }: CheckContext): LeaderOf {
     leader.epoch = o.leaderEpoch;
     leader.isr = o.isr;
     leader.pending = null;
-    leader.committed = Math.max(leader.committed, o.highWatermark);
   });
   observers.on<BecameFollower>("BecameFollower", (o) => {
     const leader = leaderOf(o);
@@ -123,14 +129,17 @@ function trackLeaders({ observers, kafka }: CheckContext): LeaderOf {
   return leaderOf;
 }
 
-function requiredIsr({ facts }: CheckContext, leader: Leader, configured: number): number {
+function requiredIsr({ facts }: CheckContext, leader: LeaderState, configured: number): number {
   const isCapped = facts.features.minIsrCapped ?? true;
   return isCapped ? Math.min(configured, leader.replicas.length) : configured;
 }
 
 function watchHighWatermarks(context: CheckContext, leaderOf: LeaderOf): void {
   const rule = replicaRule(context.kafka, context.check("HighWatermarkFromFetches"));
-  const problemOf = (o: HighWatermarkMoved, leader: Leader): string | null => {
+  const problemOf = (
+    o: HighWatermarkMoved | HighWatermarkRaised,
+    leader: LeaderState,
+  ): string | null => {
     const { isr, pending, fetched } = leader;
     const required = requiredIsr(context, leader, o.minInsyncReplicas ?? 1);
     if (context.facts.features.hwGatedByMinIsr && isr.length < required) {
@@ -147,9 +156,10 @@ function watchHighWatermarks(context: CheckContext, leaderOf: LeaderOf): void {
   };
   context.observers.on<HighWatermarkMoved>("HighWatermarkMoved", (o, _node, at) => {
     const leader = o.isLeader && o.to > o.from ? leaderOf(o) : undefined;
-    if (leader === undefined) return;
-    if (o.to > leader.committed) leader.committed = o.to;
-    rule(o, at, problemOf(o, leader));
+    if (leader !== undefined) rule(o, at, problemOf(o, leader));
+  });
+  context.observers.onStep<HighWatermarkRaised>("HighWatermarkRaised", (step, _node, at) => {
+    rule(step, at, problemOf(step, step.leader));
   });
 }
 
@@ -157,8 +167,9 @@ function watchWrites(context: CheckContext, leaderOf: LeaderOf): void {
   const { observers, kafka, check } = context;
   const rule = replicaRule(kafka, check("WritesNeedLeaderAndIsr"));
   observers.onStep<WriteAdmitted>("WriteAdmitted", (step, _node, at) => {
-    const leader = leaderOf(step);
-    if (leader === undefined || leader.epoch < 0) {
+    const tracked = leaderOf(step);
+    const leader = tracked !== undefined && tracked.epoch >= 0 ? tracked : step.leader;
+    if (leader === undefined) {
       rule(step, at, "accepted a write although it is not the leader");
       return;
     }
@@ -169,12 +180,27 @@ function watchWrites(context: CheckContext, leaderOf: LeaderOf): void {
         : null;
     rule(step, at, problem);
   });
+}
+
+function watchAcknowledgments({ observers, kafka, check }: CheckContext): void {
+  const rule = replicaRule(kafka, check("WritesNeedLeaderAndIsr"));
+  /** The highest high watermark that each replica has had as leader. */
+  const committed = new Map<ReplicaShadow, number>();
+  const reach = (o: ReplicaStep, highWatermark: number): void => {
+    const replica = replicaOf(kafka, o);
+    committed.set(replica, Math.max(highWatermark, committed.get(replica) ?? 0));
+  };
+  observers.on<BecameLeader>("BecameLeader", (o) => reach(o, o.highWatermark));
+  observers.on<HighWatermarkMoved>("HighWatermarkMoved", (o) => {
+    if (o.isLeader && o.to > o.from) reach(o, o.to);
+  });
   observers.on<ProduceAnswered>("ProduceAnswered", (o, _node, at) => {
-    const leader = o.acks === -1 && o.errorCode === ErrorCode.NONE ? leaderOf(o) : undefined;
-    if (leader === undefined) return;
+    if (o.acks !== -1 || o.errorCode !== ErrorCode.NONE) return;
+    const reached = committed.get(replicaOf(kafka, o));
+    if (reached === undefined) return;
     const problem =
-      o.lastOffset >= leader.committed
-        ? `acknowledged offset ${o.lastOffset} with acks=all, but its high watermark as leader only reached ${leader.committed}`
+      o.lastOffset >= reached
+        ? `acknowledged offset ${o.lastOffset} with acks=all, but its high watermark as leader only reached ${reached}`
         : null;
     rule(o, at, problem);
   });

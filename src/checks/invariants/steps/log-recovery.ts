@@ -11,10 +11,14 @@ import { replicaOf, replicaRule, stepRule } from "./step-rule.ts";
 
 export const LOG_RECOVERY: Invariants = {
   guarantees: {
-    RecoveryPointSynced: stepRule(
-      "The recovery point never passes what has been synced, and recovery validates everything above it.",
-      "[LOG-25], [LOG-26], [LOG-30], KAFKA-3330",
-    ),
+    RecoveryPointSynced: {
+      ...stepRule(
+        "The recovery point never passes what has been synced, and recovery validates everything above it.",
+        "[LOG-25], [LOG-26], [LOG-30], KAFKA-3330",
+      ),
+      modelOnly:
+        "that recovery validates everything above the recovery point, and that a truncation lowers it",
+    },
   },
   watch: watchLogRecovery,
 };

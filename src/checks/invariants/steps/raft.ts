@@ -20,15 +20,22 @@ import { evaluate, list, stepRule } from "./step-rule.ts";
 
 export const RAFT_STEPS: Invariants = {
   guarantees: {
-    QuorumElectionsValid: stepRule(
-      "A controller votes only for a log at least as recent as its own, leads only after a majority voted for its candidacy, and accepts votes and fetches only for its own epoch.",
-      "[KRA-6], [KRA-12], [KRA-14], [KRA-18]",
-    ),
-    MetadataFollowsLeader: stepRule(
-      "A follower of the metadata log appends a batch only after the batch that precedes it on the leader, and treats only committed metadata as committed.",
-      "[KRA-18], [KRA-20], [KRA-21]",
-      METADATA_KEPT,
-    ),
+    QuorumElectionsValid: {
+      ...stepRule(
+        "A controller votes only for a log at least as recent as its own, leads only after a majority voted for its candidacy, and accepts votes and fetches only for its own epoch.",
+        "[KRA-6], [KRA-12], [KRA-14], [KRA-18]",
+      ),
+      modelOnly: "that a controller accepts votes and fetches only for its own epoch",
+    },
+    MetadataFollowsLeader: {
+      ...stepRule(
+        "A follower of the metadata log appends a batch only after the batch that precedes it on the leader, and treats only committed metadata as committed.",
+        "[KRA-18], [KRA-20], [KRA-21]",
+        METADATA_KEPT,
+      ),
+      modelOnly:
+        "that a follower appends a batch only after the one that precedes it on the leader",
+    },
   },
   watch(context) {
     watchElections(context);

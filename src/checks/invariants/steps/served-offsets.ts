@@ -2,6 +2,7 @@
 import type {
   EpochEnd,
   EpochEndServed,
+  FetchEpochChecked,
   FetchRead,
   OffsetListed,
 } from "../../../model/kafka/steps.ts";
@@ -11,10 +12,14 @@ import { epochEnd, replicaOf, replicaRule, stepRule } from "./step-rule.ts";
 
 export const SERVED_OFFSETS: Invariants = {
   guarantees: {
-    RequestsFencedByEpoch: stepRule(
-      "A broker serves a request only in the leader epoch that it names, and serves followers and offset queries only as leader.",
-      "[REP-10], [REP-63], KIP-320",
-    ),
+    RequestsFencedByEpoch: {
+      ...stepRule(
+        "A broker serves a request only in the leader epoch that it names, and serves followers and offset queries only as leader.",
+        "[REP-10], [REP-63], KIP-320",
+      ),
+      modelOnly:
+        "for ListOffsets and OffsetForLeaderEpoch, and that only a leader serves followers",
+    },
     ServedOffsetsMatchLog: stepRule(
       "Epoch end offsets, divergence, out-of-range errors and listed offsets follow from the log of the broker that serves them.",
       "[REP-60], [REP-64], [REP-70], [EPO-3], KIP-207, KIP-279",
@@ -35,6 +40,10 @@ function watchServedOffsets({ observers, kafka, check }: CheckContext): void {
     );
     served(step, at, fetchProblem(step, replica));
   });
+  observers.onStep<FetchEpochChecked>("FetchEpochChecked", (step, _node, at) => {
+    const { isServed, currentLeaderEpoch, leaderEpoch } = step;
+    fenced(step, at, isServed ? epochProblem("Fetch", currentLeaderEpoch, leaderEpoch) : null);
+  });
   observers.onStep<EpochEndServed>("EpochEndServed", (step, _node, at) => {
     const replica = replicaOf(kafka, step);
     fenced(
@@ -52,15 +61,19 @@ function watchServedOffsets({ observers, kafka, check }: CheckContext): void {
   });
 }
 
+function epochProblem(api: string, requested: number, leaderEpoch: number): string | null {
+  if (requested < 0 || requested === leaderEpoch) return null;
+  return `served ${api} for leader epoch ${requested} while in epoch ${leaderEpoch}`;
+}
+
 function fencingProblem(
   api: string,
   requested: number,
   needsLeader: boolean,
   { broker, leader, leaderEpoch }: ReplicaShadow,
 ): string | null {
-  if (requested >= 0 && requested !== leaderEpoch) {
-    return `served ${api} for leader epoch ${requested} while in epoch ${leaderEpoch}`;
-  }
+  const problem = epochProblem(api, requested, leaderEpoch);
+  if (problem !== null) return problem;
   return needsLeader && leader !== broker ? `served ${api} although it is not the leader` : null;
 }
 

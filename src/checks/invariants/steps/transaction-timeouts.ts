@@ -5,10 +5,13 @@ import { evaluate, stepRule } from "./step-rule.ts";
 
 export const TRANSACTION_TIMEOUT_STEPS: Invariants = {
   guarantees: {
-    OverdueTransactionsAborted: stepRule(
-      "A coordinator's periodic check aborts exactly the transactions that have been open for longer than their timeout.",
-      "[TXN-30]",
-    ),
+    OverdueTransactionsAborted: {
+      ...stepRule(
+        "A coordinator's periodic check aborts exactly the transactions that have been open for longer than their timeout.",
+        "[TXN-30]",
+      ),
+      modelOnly: "that no transaction is aborted before its timeout",
+    },
   },
   watch({ observers, check }) {
     const rule = check("OverdueTransactionsAborted");

@@ -1,6 +1,7 @@
 /** Steps of the group and transaction coordinators. See ../steps.ts. Types only. */
 import type { TopicPartitions } from "../../../protocol/messages/transactions.ts";
 import type { Bytes } from "../../../protocol/records.ts";
+import type { Micros } from "../../../sim/index.ts";
 import type { ReplicaStep } from "../steps.ts";
 
 /** A member's request passed the group coordinator's checks. */
@@ -14,6 +15,52 @@ export interface MemberRequestAccepted {
   readonly memberId: string;
   /** From the request; -1 if the client is not a member. */
   readonly generation: number;
+  /** The lowest generation that a real group can have been in. The model reports each generation instead. */
+  readonly admittedIn?: number;
+}
+
+/** A real coordinator accepted a request for one of its groups. */
+export interface GroupRequestServed {
+  readonly kind: "GroupRequestServed";
+  readonly broker: number;
+  readonly home: number;
+  readonly group: string;
+  readonly api: string;
+  /** How long it had known that another broker leads `home`, or 0. */
+  readonly resignedFor: Micros;
+}
+
+/** A real coordinator stored the assignment of a classic group. */
+export interface AssignmentStored {
+  readonly kind: "AssignmentStored";
+  readonly broker: number;
+  readonly home: number;
+  readonly group: string;
+  readonly generation: number;
+  /** An earlier assignment of the group that is still in this broker's log, if one is known. */
+  readonly previous: { readonly broker: number; readonly generation: number } | undefined;
+}
+
+/** A member of a consumer group (KIP-848), as its coordinator knows it. */
+export interface MemberState {
+  readonly clientId: string;
+  readonly epoch: number;
+  /** Its epoch before the current one, or null if that is not known. */
+  readonly before: number | null;
+  /** The epoch since which it has had each partition. 0 if that is not known. */
+  readonly since: ReadonlyMap<string, number>;
+}
+
+/** A real coordinator responded to a member's heartbeat with an epoch, which may be unchanged. */
+export interface MemberEpochAssigned {
+  readonly kind: "MemberEpochAssigned";
+  readonly broker: number;
+  readonly group: string;
+  readonly memberId: string;
+  readonly from: number;
+  readonly to: number;
+  /** The partitions that it has lost and not released, as topic ID and number. */
+  readonly revoking: readonly string[];
 }
 
 /** A consumer group (KIP-848) accepted a heartbeat or a commit with this member epoch. */
@@ -25,6 +72,8 @@ export interface MemberEpochAccepted {
   readonly epoch: number;
   /** The committed partitions, as topic ID and number. Null for a heartbeat. */
   readonly committed: readonly string[] | null;
+  /** The member, on real Kafka. The model reports each state of the group instead. */
+  readonly member?: MemberState;
 }
 
 /** The coordinator of a consumer group responded to a classic join that it had tried to write. */
@@ -106,6 +155,33 @@ export interface OffsetInEffect {
   readonly offset: number;
   /** Its offset in `__consumer_offsets`. */
   readonly appendedAt: number;
+}
+
+/** A committed offset. Of two commits, the one with the higher `position` may have been written later. */
+export interface OrderedCommit {
+  readonly offset: number;
+  readonly position: number;
+}
+
+/** A real coordinator returned a group's offset, and its log has an acknowledged commit for that partition. */
+export interface CommittedOffsetReturned {
+  readonly kind: "CommittedOffsetReturned";
+  readonly broker: number;
+  readonly home: number;
+  readonly group: string;
+  readonly topic: string;
+  readonly partition: number;
+  readonly returned: OrderedCommit;
+  readonly acknowledged: OrderedCommit;
+}
+
+/** A transaction on a real partition is still open, although it has had time to end or to time out. */
+export interface TransactionOverdue {
+  readonly kind: "TransactionOverdue";
+  readonly topic: string;
+  readonly partition: number;
+  readonly firstOffset: number;
+  readonly waited: Micros;
 }
 
 /** The transaction coordinator compared the age of an open transaction with its timeout. */

@@ -43,6 +43,10 @@ export function detailLines(result: TrialResult, details: Details, colors: Paint
     ...groupLines(result.groups ?? [], colors),
     ...section("CHECKS", [
       field("Evaluated", coverage.evaluated.join(", ") || "none"),
+      ...items(
+        "In part",
+        coverage.partial?.map(({ check, except }) => `${check}, except ${except}`) ?? [],
+      ),
       ...items("Skipped", formatSkipped(coverage)),
     ]),
     ...section("RUN", [

@@ -1,4 +1,5 @@
-/** Follows the Fetch requests that one real broker process receives, and checks their leader epochs. */
+/** Derives steps from the Fetch requests that one real broker process receives. */
+import type { FetchEpochChecked } from "../../model/kafka/steps.ts";
 import { type AnyApi, WIRE_APIS } from "../../protocol/apis.ts";
 import { ErrorCode } from "../../protocol/errors.ts";
 import { readRequestHeader, readResponseBody } from "../../protocol/frame.ts";
@@ -6,9 +7,6 @@ import type { FetchRequest, FetchResponse } from "../../protocol/messages/data.t
 import { Reader } from "../../protocol/reader.ts";
 import type { ReplicaState } from "../decode/probe-reports.ts";
 import type { Message } from "../network/broker-traffic.ts";
-import type { Evaluations } from "./evaluations.ts";
-
-export const FETCHES_FENCED = "RequestsFencedByEpoch";
 
 const { Fetch } = WIRE_APIS;
 const LENGTH = 4;
@@ -26,10 +24,10 @@ interface Mismatch {
   readonly state: ReplicaState;
 }
 
-export class FetchRules {
+export class FetchSteps {
   readonly #broker: number;
   readonly #replicas: ReadonlyMap<string, ReplicaState>;
-  readonly #evaluations: Evaluations;
+  readonly #observe: (step: FetchEpochChecked) => void;
   /** The highest fetch offset, by follower, topic and partition. */
   readonly #fetched = new Map<string, number>();
   readonly #mismatches = new WeakMap<object, readonly Mismatch[]>();
@@ -38,11 +36,11 @@ export class FetchRules {
   constructor(
     broker: number,
     replicas: ReadonlyMap<string, ReplicaState>,
-    evaluations: Evaluations,
+    observe: (step: FetchEpochChecked) => void,
   ) {
     this.#broker = broker;
     this.#replicas = replicas;
-    this.#evaluations = evaluations;
+    this.#observe = observe;
   }
 
   /** The leader may have rejected that fetch, so this is an upper bound of what it knows. */
@@ -102,9 +100,15 @@ export class FetchRules {
         .find(({ partitionIndex }) => partitionIndex === partition);
       // A broker refers a consumer to its preferred replica without checking the epoch.
       const isServed = result?.errorCode === ErrorCode.NONE && (result.records?.length ?? 0) > 0;
-      const problem = `${topic}-${partition}: broker ${this.#broker} served Fetch for leader epoch ${requested} while in epoch ${before.leaderEpoch}`;
-      const place = { topic, partition, brokers: [this.#broker] };
-      this.#evaluations.add(FETCHES_FENCED, isServed ? problem : null, place);
+      this.#observe({
+        kind: "FetchEpochChecked",
+        broker: this.#broker,
+        topic,
+        partition,
+        currentLeaderEpoch: requested,
+        leaderEpoch: before.leaderEpoch,
+        isServed,
+      });
     }
   }
 

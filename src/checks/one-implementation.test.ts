@@ -1,0 +1,36 @@
+/** A backend derives steps for the invariants. It never evaluates one itself. */
+import { readdirSync, readFileSync } from "node:fs";
+import { join } from "node:path";
+import { expect, it } from "vitest";
+import { INVARIANTS } from "./invariants/index.ts";
+
+const SRC = join(import.meta.dirname, "..");
+const SOURCES = readdirSync(SRC, { recursive: true })
+  .filter((path) => path.endsWith(".ts") && !/\.test\.ts$|\/testing\//.test(path))
+  .map((path) => ({ path, text: readFileSync(join(SRC, path), "utf8") }));
+
+const namesIn = (text, pattern) =>
+  [...text.matchAll(pattern)].map(([, name]) => name).filter((name) => name in INVARIANTS);
+
+it("no two files define the same invariant", () => {
+  const defined = SOURCES.filter(({ path }) => path.startsWith("checks/invariants/")).flatMap(
+    ({ text }) => namesIn(text, /^ {4}(\w+): (?:\{|stepRule\()$/gm),
+  );
+  expect(defined.sort()).toEqual(Object.keys(INVARIANTS).sort());
+});
+
+it("no backend names an invariant or reads its description, which a finding needs", () => {
+  const backends = SOURCES.filter(
+    ({ path }) =>
+      /^(real-kafka|cluster|runtime|apps|stories)\//.test(path) &&
+      // This file only lists what real Kafka does and does not show.
+      path !== "real-kafka/checks/unobservable.ts",
+  );
+  const copies = backends.flatMap(({ path, text }) =>
+    [
+      ...namesIn(text, /(?<!excusedAs: )["'`](\w+)["'`]/g),
+      ...(text.match(/\bINVARIANTS\[|\bnew Check\(/g) ?? []),
+    ].map((name) => `${path}: ${name}`),
+  );
+  expect(copies).toEqual([]);
+});
