@@ -1,6 +1,7 @@
 /** The types of catalog entries. Each describes one checked property and when Kafka guarantees it. */
 import type { VariantId } from "../model/variants/registry.ts";
 import type { WithFormerNames } from "../util/former-names.ts";
+import type { Clause } from "./clauses.ts";
 
 /**
  * `always` must never be violated, `eventually` must become true, and `sometimes` should be reached
@@ -9,7 +10,7 @@ import type { WithFormerNames } from "../util/former-names.ts";
 export type Modality = "always" | "eventually" | "sometimes";
 
 /** The documentation of a check. */
-export interface Guarantee {
+export interface Guarantee<Code extends string = Clause> {
   /** What must hold, in one sentence. */
   readonly description: string;
   /** KIP, specification, paper or Jepsen. */
@@ -17,12 +18,12 @@ export interface Guarantee {
   /** The conditions under which Kafka guarantees it. */
   readonly promisedWhen: string;
   /** The exemptions that most often apply, such as `C-8`. This is informational; the waivers decide. */
-  readonly clauses: readonly string[];
+  readonly clauses: readonly Code[];
   /** The part that is not evaluated on real Kafka, if the rest is. It reads well after "except". */
   readonly modelOnly?: string;
 }
 
-export interface Description extends Guarantee {
+export interface Description extends Guarantee<string> {
   /** The variants that this check must catch, which list it in `caughtBy`. */
   readonly breaks: readonly VariantId[];
 }

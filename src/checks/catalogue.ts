@@ -8,13 +8,22 @@
 import { VARIANT_IDS, VARIANTS } from "../model/variants/registry.ts";
 import { withFormerNames } from "../util/former-names.ts";
 import type { CatalogueEntry, Guarantee, Modality } from "./catalogue-entry.ts";
-import { ANOMALIES } from "./checkers/anomaly.ts";
+import { ANOMALIES, type AnomalyName } from "./checkers/anomaly.ts";
 import { GOALS } from "./goal-descriptions.ts";
-import { INVARIANTS } from "./invariants/index.ts";
+import { INVARIANTS, type InvariantName } from "./invariants/index.ts";
 import { LIVENESS } from "./liveness.ts";
 
 export type { CatalogueEntry, Description, Modality } from "./catalogue-entry.ts";
 export { INVARIANTS } from "./invariants/index.ts";
+
+/** The name of any check in the catalog. Goals are not checks. */
+export type CheckName =
+  | InvariantName
+  | AnomalyName
+  | keyof typeof LIVENESS
+  | "protocol-assertion"
+  | typeof KAFKA_STAYS_UP.name
+  | typeof REPLICA_FILES_INTACT.name;
 
 const SOUGHT = { promisedWhen: "not a guarantee: campaigns try to reach it", clauses: [] };
 
@@ -27,7 +36,7 @@ const ASSERTIONS: Guarantee = {
 };
 
 /** Checked by the real Kafka backend, on its processes' output and exits. */
-export const KAFKA_STAYS_UP: CatalogueEntry = entry("KafkaStaysUp", "always", {
+export const KAFKA_STAYS_UP = entry("KafkaStaysUp", "always", {
   description:
     "No broker or controller exits on its own, has a fatal fault or an uncaught exception, loses a thread, or responds with UNKNOWN_SERVER_ERROR.",
   source: "Kafka's fault handlers and exit codes",
@@ -36,7 +45,7 @@ export const KAFKA_STAYS_UP: CatalogueEntry = entry("KafkaStaysUp", "always", {
 });
 
 /** Checked by the real Kafka backend at the end of a trial. */
-export const REPLICA_FILES_INTACT: CatalogueEntry = entry("ReplicaFilesIntact", "always", {
+export const REPLICA_FILES_INTACT = entry("ReplicaFilesIntact", "always", {
   description:
     "Every replica's segments have valid checksums and no gaps, and in-sync replicas have the same batches.",
   source: "Kafka's log format and recovery",
@@ -44,7 +53,11 @@ export const REPLICA_FILES_INTACT: CatalogueEntry = entry("ReplicaFilesIntact", 
   clauses: [],
 });
 
-function entry(name: string, modality: Modality, guarantee: Guarantee): CatalogueEntry {
+function entry<Name extends string>(
+  name: Name,
+  modality: Modality,
+  guarantee: Guarantee,
+): CatalogueEntry & { readonly name: Name } {
   const breaks = VARIANT_IDS.filter((id) => VARIANTS[id].caughtBy.some((check) => check === name));
   return withFormerNames({ name, modality, ...guarantee, breaks });
 }

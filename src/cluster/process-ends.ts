@@ -5,7 +5,7 @@
 import type { Micros, SimNode, World } from "../sim/index.ts";
 
 export function onProcessEnd(world: World, node: SimNode, settle: (at: Micros) => void): void {
-  for (const kind of ["NodeKilled", "NodePoweredOff", "NodeExited"]) {
+  for (const kind of ["NodeKilled", "NodePoweredOff", "NodeExited"] as const) {
     world.observers.on(kind, (_, id, at) => {
       if (id === node.id) settle(at);
     });

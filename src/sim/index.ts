@@ -20,7 +20,13 @@ export { drawLatency, type LatencyProfile } from "./latency.ts";
 export { DEFAULT_LIMITS, LimitReached, type Limits } from "./limits.ts";
 export { ActiveRule, type MessageRule } from "./message-rule.ts";
 export { DATA_CENTRE_LATENCY } from "./network.ts";
-export { type Observation, type ObservationListener, Observers } from "./observation.ts";
+export {
+  type Observation,
+  type ObservationKind,
+  type ObservationListener,
+  type ObservationOf,
+  Observers,
+} from "./observation.ts";
 export { type Process, ProcessContext, type ProcessFactory } from "./process.ts";
 export { RandomStream, RandomStreams, type Ratio, ratio } from "./random.ts";
 export {

@@ -12,6 +12,23 @@ export interface Observation {
   readonly kind: string;
 }
 
+/**
+ * A program declares the unions `observation` and `step` here, by merging, to have its subscriptions
+ * checked. Until then, any kind is accepted.
+ */
+// biome-ignore lint/suspicious/noEmptyInterface: only an interface can be merged
+export interface RegisteredTypes {}
+
+type Registered<Channel extends string> =
+  RegisteredTypes extends Record<Channel, infer Union extends Observation> ? Union : Observation;
+
+export type ObservationKind = Registered<"observation">["kind"];
+export type ObservationOf<Kind extends ObservationKind> = Registered<"observation"> & {
+  readonly kind: Kind;
+};
+export type StepKind = Registered<"step">["kind"];
+export type StepOf<Kind extends StepKind> = Registered<"step"> & { readonly kind: Kind };
+
 /** Called synchronously. `node` is the ID of the node that emitted the observation. */
 export type ObservationListener<O extends Observation> = (
   observation: O,
@@ -30,7 +47,7 @@ interface KindEntry {
  *
  * @example
  * ```ts
- * observers.on<LogTruncated>("LogTruncated", ({ broker, to }, node, at) => {
+ * observers.on("LogTruncated", ({ broker, to }, node, at) => {
  *   // `at` is the virtual time in microseconds
  * });
  * ```
@@ -53,7 +70,16 @@ export class Observers {
   }
 
   /** Subscribes to one kind. Listeners are called in registration order. */
-  on<O extends Observation>(kind: O["kind"], listener: ObservationListener<O>): void {
+  on<Kind extends ObservationKind>(
+    kind: Kind,
+    listener: ObservationListener<ObservationOf<Kind>>,
+  ): void;
+  /** Subscribes with an explicit type. */
+  on<O extends Observation>(
+    kind: O["kind"] & ObservationKind,
+    listener: ObservationListener<O>,
+  ): void;
+  on(kind: string, listener: ObservationListener<never>): void {
     this.#entry(kind).listeners.push(listener as ObservationListener<Observation>);
   }
 
@@ -64,7 +90,10 @@ export class Observers {
   }
 
   /** Listens to one kind of step. Steps are a separate channel that `onAny` does not receive. */
-  onStep<O extends Observation>(kind: O["kind"], listener: ObservationListener<O>): void {
+  onStep<Kind extends StepKind>(kind: Kind, listener: ObservationListener<StepOf<Kind>>): void;
+  /** Listens with an explicit type. */
+  onStep<O extends Observation>(kind: O["kind"] & StepKind, listener: ObservationListener<O>): void;
+  onStep(kind: string, listener: ObservationListener<never>): void {
     const listeners = this.#steps.get(kind) ?? [];
     this.#steps.set(kind, [...listeners, listener as ObservationListener<Observation>]);
   }

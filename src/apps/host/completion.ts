@@ -1,6 +1,5 @@
 /** Decides when the applications have finished their work, after the load has ended. */
 import type { Liveness } from "../../cluster/liveness.ts";
-import type { OffsetCommitAnswered } from "../../model/kafka/coordinator/observations.ts";
 import { GroupStates } from "../../observe/state/group-states.ts";
 import { ErrorCode } from "../../protocol/errors.ts";
 import { type Micros, SECOND, type World } from "../../sim/index.ts";
@@ -26,7 +25,7 @@ export class Completion {
     this.#world = world;
     this.#liveness = liveness;
     this.#groups = new GroupStates(world.observers);
-    world.observers.on<OffsetCommitAnswered>("OffsetCommitAnswered", (o) => {
+    world.observers.on("OffsetCommitAnswered", (o) => {
       if (o.errorCode !== ErrorCode.NONE) return;
       const topics = entryOf(this.#committed, o.group, () => new Map());
       const offsets = entryOf(topics, o.topic, () => new Map<number, number>());

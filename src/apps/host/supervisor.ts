@@ -39,7 +39,7 @@ export class Supervisor {
   constructor(world: World, hasActiveFault: () => boolean) {
     this.#world = world;
     this.#hasActiveFault = hasActiveFault;
-    for (const kind of ["FaultStarted", "FaultEnded"]) {
+    for (const kind of ["FaultStarted", "FaultEnded"] as const) {
       world.observers.on(kind, (_observation, _node, at) => {
         this.#calmFrom = at + RECOVERY;
       });

@@ -13,7 +13,7 @@ const SAFE_COPIES =
   "as for NoAcknowledgedWriteLost: acks=all, and some ISR member always has the record";
 const IDEMPOTENT = "the producer is idempotent, and the application does not resend records itself";
 const TRANSACTIONS = "transactions, read_committed";
-const NOT_ISOLATED = { promisedWhen: "never: writes are not isolated", clauses: ["C-55"] };
+const NOT_ISOLATED = { promisedWhen: "never: writes are not isolated", clauses: ["C-55"] } as const;
 
 export const ANOMALIES = {
   "lost-write": {

@@ -6,7 +6,7 @@ import { SECOND } from "../../sim/index.ts";
 import type { CheckContext, Invariants } from "./invariant.ts";
 import { QuietPeriod } from "./quiet-period.ts";
 
-export const ASSIGNED_REPLICAS: Invariants = {
+export const ASSIGNED_REPLICAS = {
   guarantees: {
     ReplicasAsAssigned: {
       description:
@@ -17,7 +17,7 @@ export const ASSIGNED_REPLICAS: Invariants = {
     },
   },
   watch: watchAssignedReplicas,
-};
+} satisfies Invariants;
 
 /** Ample time for all brokers to apply the committed metadata. */
 const PATIENCE = 5 * SECOND;

@@ -12,7 +12,7 @@ import type { Check, CheckContext, Invariants } from "./invariant.ts";
 import { isRealLoss, type PartitionShadow } from "./partition-shadow.ts";
 import { KEPT_COPIES, NO_DATA_LOSS } from "./premises.ts";
 
-export const COMMITTED_RECORDS: Invariants = {
+export const COMMITTED_RECORDS = {
   guarantees: {
     NoAcknowledgedWriteLost: {
       description:
@@ -36,7 +36,7 @@ export const COMMITTED_RECORDS: Invariants = {
     },
   },
   watch: (context) => void new CommittedRecords(context),
-};
+} satisfies Invariants;
 
 class CommittedRecords {
   readonly #committed: Check;

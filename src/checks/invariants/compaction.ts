@@ -8,7 +8,6 @@
  */
 import type {
   HighWatermarkMoved,
-  LogCleaned,
   LogLoaded,
   LogTruncated,
 } from "../../model/kafka/observations.ts";
@@ -20,7 +19,7 @@ import type { ReplicaShadow } from "./partition-shadow.ts";
 import { ALWAYS } from "./premises.ts";
 import { commits, markerAfter, transactionOf } from "./transactions.ts";
 
-export const COMPACTION: Invariants = {
+export const COMPACTION = {
   guarantees: {
     CompactionKeepsLatest: {
       description:
@@ -44,7 +43,7 @@ export const COMPACTION: Invariants = {
     },
   },
   watch: watchCompaction,
-};
+} satisfies Invariants;
 
 /** The longest time that cleaning one group of segments takes. */
 const CLEANING = SECOND;
@@ -57,11 +56,11 @@ function watchCompaction(context: CheckContext): void {
   const fallen = watchFalls(observers, kafka);
   /** Time of each log's last truncation, if it has not been cleaned since. */
   const cut = new Map<ReplicaShadow, Micros>();
-  observers.on<LogTruncated>("LogTruncated", (o, _node, at) => {
+  observers.on("LogTruncated", (o, _node, at) => {
     cut.set(kafka.partition(o.topic, o.partition).replica(o.broker), at);
   });
 
-  observers.on<LogCleaned>("LogCleaned", (o, _node, at) => {
+  observers.on("LogCleaned", (o, _node, at) => {
     const partition = kafka.partition(o.topic, o.partition);
     const replica = partition.replica(o.broker);
     const highWatermark = Math.max(replica.highWatermark, fallen.get(replica) ?? 0);
@@ -137,17 +136,17 @@ function watchFalls(observers: Observers, kafka: KafkaShadow): ReadonlyMap<Repli
   const fallen = new Map<ReplicaShadow, number>();
   const replicaOf = (o: HighWatermarkMoved | LogTruncated | LogLoaded) =>
     kafka.partition(o.topic, o.partition).replica(o.broker);
-  observers.on<HighWatermarkMoved>("HighWatermarkMoved", (o) => {
+  observers.on("HighWatermarkMoved", (o) => {
     if (o.to >= o.from) return;
     const replica = replicaOf(o);
     fallen.set(replica, Math.max(o.from, fallen.get(replica) ?? 0));
   });
-  observers.on<LogTruncated>("LogTruncated", (o) => {
+  observers.on("LogTruncated", (o) => {
     const replica = replicaOf(o);
     const highest = fallen.get(replica);
     if (highest !== undefined && highest > o.to) fallen.set(replica, o.to);
   });
-  observers.on<LogLoaded>("LogLoaded", (o) => {
+  observers.on("LogLoaded", (o) => {
     fallen.delete(replicaOf(o));
   });
   return fallen;

@@ -2,7 +2,6 @@
  * MemberEpochsFenced, and OneOwnerPerPartition for consumer groups (KIP-848). Both follow the state
  * that each coordinator reports, so they hold even if its log has lost records.
  */
-import type { AssignmentChanged } from "../../model/clients/observations.ts";
 import type {
   ConsumerGroupUpdated,
   MemberEpochAccepted,
@@ -17,7 +16,7 @@ type Reported = ConsumerGroupUpdated["members"][number];
 
 type Members = ReadonlyMap<string, MemberState>;
 
-export const MEMBER_EPOCHS: Invariants = {
+export const MEMBER_EPOCHS = {
   guarantees: {
     MemberEpochsFenced: {
       description:
@@ -29,7 +28,7 @@ export const MEMBER_EPOCHS: Invariants = {
     },
   },
   watch: watchMemberEpochs,
-};
+} satisfies Invariants;
 
 function follow(old: MemberState | undefined, now: Reported, isNew: boolean): MemberState {
   // A static member's new process takes over partitions without having received them.
@@ -87,7 +86,7 @@ function watchMemberEpochs({ observers, check: checkOf }: CheckContext): void {
   const check = checkOf("MemberEpochsFenced");
   /** By broker and group. */
   const groups = new Map<string, { state: ConsumerGroupUpdated; members: Members }>();
-  observers.onStep<ConsumerGroupUpdated>("ConsumerGroupUpdated", (state, _node, at) => {
+  observers.onStep("ConsumerGroupUpdated", (state, _node, at) => {
     const { broker, group, isNew } = state;
     const last = isNew ? undefined : groups.get(`${broker} ${group}`);
     const members = state.members.map(
@@ -98,13 +97,13 @@ function watchMemberEpochs({ observers, check: checkOf }: CheckContext): void {
     const problem = epochProblem(state, last?.state);
     if (problem !== null) check.fail(at, `${group}: b${broker} ${problem}`, { brokers: [broker] });
   });
-  observers.onStep<MemberEpochAssigned>("MemberEpochAssigned", (step, _node, at) => {
+  observers.onStep("MemberEpochAssigned", (step, _node, at) => {
     const { broker, group, memberId } = step;
     check.evaluated++;
     const problem = transitionProblem(memberId, step);
     if (problem !== null) check.fail(at, `${group}: b${broker} ${problem}`, { brokers: [broker] });
   });
-  observers.onStep<MemberEpochAccepted>("MemberEpochAccepted", (step, _node, at) => {
+  observers.onStep("MemberEpochAccepted", (step, _node, at) => {
     const { broker, group, memberId, epoch, committed } = step;
     check.evaluated++;
     const member = step.member ?? groups.get(`${broker} ${group}`)?.members.get(memberId);
@@ -120,7 +119,7 @@ function watchMemberEpochs({ observers, check: checkOf }: CheckContext): void {
 function watchReaders(observers: Observers): ReadonlyMap<string, ReadonlyMap<string, Micros>> {
   const readers = new Map<string, Map<string, Micros>>();
   const clients = new Map<number, string>();
-  observers.on<AssignmentChanged>("AssignmentChanged", (o, node, at) => {
+  observers.on("AssignmentChanged", (o, node, at) => {
     const own = readers.get(o.consumer) ?? new Map<string, Micros>();
     readers.set(o.consumer, own);
     clients.set(node, o.consumer);
@@ -130,7 +129,8 @@ function watchReaders(observers: Observers): ReadonlyMap<string, ReadonlyMap<str
     }
   });
   const gone = (_: Observation, node: number) => void readers.delete(clients.get(node) ?? "");
-  for (const kind of ["NodeKilled", "NodeExited", "NodePoweredOff"]) observers.on(kind, gone);
+  for (const kind of ["NodeKilled", "NodeExited", "NodePoweredOff"] as const)
+    observers.on(kind, gone);
   return readers;
 }
 
@@ -143,7 +143,7 @@ export function watchConsumerGroupOwners({ observers, kafka, check: checkOf }: C
   const readers = watchReaders(observers);
   /** By broker and group. */
   const states = new Map<string, { readonly state: ConsumerGroupUpdated; readonly at: Micros }>();
-  observers.onStep<ConsumerGroupUpdated>("ConsumerGroupUpdated", (state, _node, at) => {
+  observers.onStep("ConsumerGroupUpdated", (state, _node, at) => {
     const { broker, group, members, isNew } = state;
     const last = isNew ? undefined : states.get(`${broker} ${group}`);
     states.set(`${broker} ${group}`, { state, at });

@@ -5,19 +5,10 @@
  * The history cannot show either problem. A consumer that moved needlessly may read the same
  * records, and skips after a deleted position are waived.
  */
-import type {
-  AssignmentChanged,
-  ConsumerReset,
-  ConsumerSought,
-  RecordsPolled,
-  TruncationDetected,
-} from "../../model/clients/observations.ts";
-import type { OffsetsServed } from "../../model/kafka/coordinator/observations.ts";
-import type { BecameLeader, LogCleaned } from "../../model/kafka/observations.ts";
 import type { CheckContext, Invariants } from "./invariant.ts";
 import type { PartitionShadow } from "./partition-shadow.ts";
 
-export const CONSUMER_POSITIONS: Invariants = {
+export const CONSUMER_POSITIONS = {
   guarantees: {
     TruncationIsReal: {
       description:
@@ -38,7 +29,7 @@ export const CONSUMER_POSITIONS: Invariants = {
     watchTruncations(context, isIntact);
     watchResets(context, isIntact);
   },
-};
+} satisfies Invariants;
 
 /** True if every leader so far has had the same committed records below an offset. */
 type IsIntact = (partition: PartitionShadow, below: number) => boolean;
@@ -56,7 +47,7 @@ function watchIntact({ kafka, observers }: CheckContext): IsIntact {
   kafka.onLoss((partition, { from }) => void lacks(partition, from));
   // A leader that was deposed before it learned of its election causes no loss, but still responds
   // to consumers.
-  observers.on<BecameLeader>("BecameLeader", (o) => {
+  observers.on("BecameLeader", (o) => {
     const partition = kafka.partition(o.topic, o.partition);
     const { log, end } = partition.committed;
     if (!partition.has(o.broker, end))
@@ -70,7 +61,7 @@ function watchIntact({ kafka, observers }: CheckContext): IsIntact {
 
 function watchTruncations(context: CheckContext, isIntact: IsIntact): void {
   const check = context.check("TruncationIsReal");
-  context.observers.on<TruncationDetected>("TruncationDetected", (o, _node, at) => {
+  context.observers.on("TruncationDetected", (o, _node, at) => {
     const partition = context.kafka.partition(o.topic, o.partition);
     check.evaluated++;
     // An operator may commit any offset for a group, even one beyond the log end.
@@ -92,18 +83,18 @@ function watchResets(context: CheckContext, isIntact: IsIntact): void {
   const forget = (consumer: string, at: { topic: string; partition: number }) =>
     resets.get(kafka.partition(at.topic, at.partition))?.delete(consumer);
 
-  observers.on<LogCleaned>("LogCleaned", ({ topic }) => compacted.add(topic));
-  observers.on<ConsumerReset>("ConsumerReset", (o) => {
+  observers.on("LogCleaned", ({ topic }) => compacted.add(topic));
+  observers.on("ConsumerReset", (o) => {
     const partition = kafka.partition(o.topic, o.partition);
     resets.set(partition, (resets.get(partition) ?? new Map()).set(o.consumer, o.to));
   });
-  observers.on<ConsumerSought>("ConsumerSought", (o) => forget(o.consumer, o));
-  observers.on<TruncationDetected>("TruncationDetected", (o) => forget(o.consumer, o));
-  observers.on<OffsetsServed>("OffsetsServed", (o) => forget(o.client, o));
-  observers.on<AssignmentChanged>("AssignmentChanged", ({ consumer, partitions }) => {
+  observers.on("ConsumerSought", (o) => forget(o.consumer, o));
+  observers.on("TruncationDetected", (o) => forget(o.consumer, o));
+  observers.on("OffsetsServed", (o) => forget(o.client, o));
+  observers.on("AssignmentChanged", ({ consumer, partitions }) => {
     for (const partition of partitions) forget(consumer, partition);
   });
-  observers.on<RecordsPolled>("RecordsPolled", (o, _node, at) => {
+  observers.on("RecordsPolled", (o, _node, at) => {
     const partition = kafka.partition(o.topic, o.partition);
     const to = resets.get(partition)?.get(o.consumer);
     if (to === undefined) return;

@@ -16,7 +16,7 @@ export function onTransactionsLoaded(
 ): void {
   /** By partition of `__transaction_state`. */
   const epochs = new Map<number, number>();
-  observers.on<TransactionsLoaded>("TransactionsLoaded", (o, _node, at) => {
+  observers.on("TransactionsLoaded", (o, _node, at) => {
     if (o.leaderEpoch < (epochs.get(o.partition) ?? -1)) return;
     epochs.set(o.partition, o.leaderEpoch);
     listen(o, at);
@@ -33,7 +33,7 @@ export function onTransactionChanged(
   onTransactionsLoaded(observers, ({ partition, leaderEpoch }) => {
     epochs.set(partition, leaderEpoch);
   });
-  observers.on<TransactionChanged>("TransactionChanged", (o, _node, at) => {
+  observers.on("TransactionChanged", (o, _node, at) => {
     if (o.coordinatorEpoch >= (epochs.get(o.home) ?? -1)) listen(o, at);
   });
 }

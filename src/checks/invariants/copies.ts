@@ -2,10 +2,9 @@
  * EnoughCopies: an acks=all write is acknowledged only when `min.insync.replicas` replicas have it
  * [REP-32]. Other invariants check that later leaders keep it.
  */
-import type { ProduceAnswered } from "../../model/kafka/observations.ts";
 import type { CheckContext, Invariants } from "./invariant.ts";
 
-export const COPIES: Invariants = {
+export const COPIES = {
   guarantees: {
     EnoughCopies: {
       description:
@@ -16,12 +15,12 @@ export const COPIES: Invariants = {
     },
   },
   watch: watchCopies,
-};
+} satisfies Invariants;
 
 function watchCopies(context: CheckContext): void {
   const { facts, kafka, observers } = context;
   const check = context.check("EnoughCopies");
-  observers.on<ProduceAnswered>("ProduceAnswered", (o, _node, at) => {
+  observers.on("ProduceAnswered", (o, _node, at) => {
     if (o.acks !== -1 || o.errorCode !== 0 || o.baseOffset < 0) return;
     const topic = facts.topics.find(({ name }) => name === o.topic);
     const least = topic ? Math.min(topic.minInsyncReplicas, topic.replicationFactor) : 1;

@@ -24,7 +24,7 @@ interface Decision {
   readonly isFinal: boolean;
 }
 
-export const DECISIONS: Invariants = {
+export const DECISIONS = {
   guarantees: {
     DecisionsCarriedOut: {
       description:
@@ -35,7 +35,7 @@ export const DECISIONS: Invariants = {
     },
   },
   watch: (context) => void new Decisions(context),
-};
+} satisfies Invariants;
 
 /** Checks that all partitions get the same decision, before the transaction completes. */
 class Decisions {
@@ -52,11 +52,11 @@ class Decisions {
     const { observers } = context;
     this.#context = context;
     this.#check = context.check("DecisionsCarriedOut");
-    observers.on<BecameLeader>("BecameLeader", (o) => {
+    observers.on("BecameLeader", (o) => {
       this.#noteIsr(o);
       this.#elected(o);
     });
-    observers.on<IsrCommitted>("IsrCommitted", (o) => this.#noteIsr(o));
+    observers.on("IsrCommitted", (o) => this.#noteIsr(o));
     onTransactionsLoaded(observers, ({ transactions }, at) => {
       // The next coordinator may act on a decision that its predecessor never saw replicated
       // [TXN-32].
@@ -72,7 +72,7 @@ class Decisions {
       this.#decide(o, o.to, at, null);
       if (o.to === "CompleteCommit" || o.to === "CompleteAbort") this.#complete(o, at);
     });
-    observers.on<LogAppended>("LogAppended", (o, _node, at) => {
+    observers.on("LogAppended", (o, _node, at) => {
       if (o.asLeader && o.batch.isControl) this.#marked(o, at);
     });
     context.onFinish((at) => this.#checkEnd(at));

@@ -3,16 +3,11 @@
  * partitions [PRD-12]. Leaders reject any other start, so the bug never reaches a log. It costs the
  * producer time or its transaction.
  */
-import type {
-  ProducerIdAssigned,
-  RecordAcknowledged,
-  RecordFailed,
-  RecordSent,
-} from "../../model/clients/observations.ts";
+import type { RecordAcknowledged, RecordFailed } from "../../model/clients/observations.ts";
 import type { CheckContext, Invariants } from "./invariant.ts";
 import type { PartitionShadow } from "./partition-shadow.ts";
 
-export const FIRST_SEQUENCES: Invariants = {
+export const FIRST_SEQUENCES = {
   guarantees: {
     SequencesBeginAtZero: {
       description: "In each of its epochs a producer numbers the records of a partition from 0.",
@@ -23,7 +18,7 @@ export const FIRST_SEQUENCES: Invariants = {
     },
   },
   watch: watchFirstSequences,
-};
+} satisfies Invariants;
 
 /** What a producer has sent to one partition. */
 interface Sends {
@@ -38,7 +33,7 @@ function watchFirstSequences({ kafka, observers, check: checkOf }: CheckContext)
   /** By node and name, because the next owner of a transactional id has the same name. */
   const nodes: (Map<string, Map<PartitionShadow, Sends>> | undefined)[] = [];
 
-  observers.on<ProducerIdAssigned>("ProducerIdAssigned", ({ producer }, node) => {
+  observers.on("ProducerIdAssigned", ({ producer }, node) => {
     const own = nodes[node]?.get(producer) ?? new Map<PartitionShadow, Sends>();
     nodes[node] = (nodes[node] ?? new Map()).set(producer, own);
     for (const sends of own.values()) sends.isFirst = sends.open.length === 0;
@@ -49,9 +44,9 @@ function watchFirstSequences({ kafka, observers, check: checkOf }: CheckContext)
     const index = open?.indexOf(o.value) ?? -1;
     if (index >= 0) open?.splice(index, 1);
   };
-  observers.on<RecordAcknowledged>("RecordAcknowledged", settled);
-  observers.on<RecordFailed>("RecordFailed", settled);
-  observers.on<RecordSent>("RecordSent", (o, node, at) => {
+  observers.on("RecordAcknowledged", settled);
+  observers.on("RecordFailed", settled);
+  observers.on("RecordSent", (o, node, at) => {
     const own = nodes[node]?.get(o.producer);
     if (own === undefined || o.attempt > 1 || o.sequence < 0) return;
     const partition = kafka.partition(o.topic, o.partition);

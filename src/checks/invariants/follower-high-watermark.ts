@@ -6,22 +6,13 @@
  * committed, because the follower starts from it when elected. Checkpoints are periodic [REP-100],
  * so a value known one interval before a crash must survive it.
  */
-import type {
-  HighWatermarkMoved,
-  KafkaObservation,
-  LogLoaded,
-  LogTruncated,
-  ReplicaStopped,
-} from "../../model/kafka/observations.ts";
+import type { HighWatermarkMoved, LogTruncated } from "../../model/kafka/observations.ts";
 import { MILLISECOND, type Micros, type Observers, formatTime as time } from "../../sim/index.ts";
-import type { FaultFact } from "../waivers/disks.ts";
 import type { CheckContext, Invariants } from "./invariant.ts";
 import type { PartitionShadow, ReplicaShadow } from "./partition-shadow.ts";
 import { NO_DATA_LOSS } from "./premises.ts";
 
-type DirectoryFailed = Extract<KafkaObservation, { kind: "LogDirectoryFailed" }>;
-
-export const FOLLOWER_HIGH_WATERMARK: Invariants = {
+export const FOLLOWER_HIGH_WATERMARK = {
   guarantees: {
     FollowerHighWatermark: {
       description:
@@ -32,12 +23,12 @@ export const FOLLOWER_HIGH_WATERMARK: Invariants = {
     },
   },
   watch: watchFollowerHighWatermark,
-};
+} satisfies Invariants;
 
 function watchFollowerHighWatermark(context: CheckContext): void {
   const { kafka, observers } = context;
   const check = context.check("FollowerHighWatermark");
-  observers.on<HighWatermarkMoved>("HighWatermarkMoved", (o, _node, at) => {
+  observers.on("HighWatermarkMoved", (o, _node, at) => {
     if (o.isLeader || o.to <= o.from) return;
     const partition = kafka.partition(o.topic, o.partition);
     const { committed } = partition;
@@ -89,7 +80,7 @@ interface Mark {
 /** Allows for clock drift and write latency. */
 const LATENESS = 100 * MILLISECOND;
 
-export const HIGH_WATERMARK_CHECKPOINTS: Invariants = {
+export const HIGH_WATERMARK_CHECKPOINTS = {
   guarantees: {
     HighWatermarkRemembered: {
       description: "A restarted broker's high watermarks are at least the checkpointed ones.",
@@ -99,7 +90,7 @@ export const HIGH_WATERMARK_CHECKPOINTS: Invariants = {
     },
   },
   watch: watchHighWatermarkCheckpoints,
-};
+} satisfies Invariants;
 
 /**
  * A checkpoint counts only once it is synced. Returns a function that gives the last time up to `at` at
@@ -114,9 +105,9 @@ function watchSlowDisks(
     readonly from: Micros;
     readonly to: Micros;
   }[] = [];
-  observers.on<FaultFact>("FaultStarted", ({ fault, targets }, _node, from) => {
+  observers.on("FaultStarted", ({ fault, targets }, _node, from) => {
     if (fault.kind !== "slow-disk" && fault.kind !== "disk-stall") return;
-    const lastSync = typeof fault.by === "number" ? fault.by : 0;
+    const lastSync = fault.kind === "slow-disk" ? fault.by : 0;
     const to = from + (fault.duration ?? Number.POSITIVE_INFINITY) + lastSync;
     spans.push({ targets, from, to });
   });
@@ -145,11 +136,11 @@ class LastWrites {
       this.#pauses.set(node, { from: this.#pauses.get(node)?.from ?? at, to: at });
     });
     observers.on("NodeStopping", (_, node, at) => void this.#stopping.set(node, at));
-    for (const kind of ["NodeKilled", "NodeExited", "NodePoweredOff"]) {
+    for (const kind of ["NodeKilled", "NodeExited", "NodePoweredOff"] as const) {
       observers.on(kind, (_, node, at) => this.#ends(node, at));
     }
     // A process that ends before it has a log writes no checkpoint.
-    for (const kind of ["LogLoaded", "BecameLeader", "BecameFollower"]) {
+    for (const kind of ["LogLoaded", "BecameLeader", "BecameFollower"] as const) {
       observers.on(kind, (_, node) => void this.#down.delete(node));
     }
   }
@@ -179,10 +170,10 @@ function watchHighWatermarkCheckpoints(context: CheckContext): void {
   /** Recent high watermarks of each running replica, going back one checkpoint interval. */
   const marks = new Map<ReplicaShadow, Mark[]>();
   // A failed log directory never gets another checkpoint.
-  observers.on<DirectoryFailed>("LogDirectoryFailed", ({ broker }) => {
+  observers.on("LogDirectoryFailed", ({ broker }) => {
     for (const replica of marks.keys()) if (replica.broker === broker) marks.delete(replica);
   });
-  observers.on<ReplicaStopped>("ReplicaStopped", (o) => {
+  observers.on("ReplicaStopped", (o) => {
     if (o.deleted) marks.delete(kafka.partition(o.topic, o.partition).replica(o.broker));
   });
 
@@ -200,10 +191,10 @@ function watchHighWatermarkCheckpoints(context: CheckContext): void {
     const recent = known.findIndex((mark) => mark.at > at - interval);
     if (recent > 1) known.splice(0, recent - 1);
   };
-  observers.on<HighWatermarkMoved>("HighWatermarkMoved", (o, _node, at) => note(o, o.to, at));
-  observers.on<LogTruncated>("LogTruncated", (o, _node, at) => note(o, o.highWatermark, at));
+  observers.on("HighWatermarkMoved", (o, _node, at) => note(o, o.to, at));
+  observers.on("LogTruncated", (o, _node, at) => note(o, o.highWatermark, at));
 
-  observers.on<LogLoaded>("LogLoaded", (o, node, at) => {
+  observers.on("LogLoaded", (o, node, at) => {
     const partition = kafka.partition(o.topic, o.partition);
     const replica = partition.replica(o.broker);
     const known = marks.get(replica) ?? [];

@@ -2,16 +2,8 @@
  * OneOwnerPerPartition, FencedByReplacement and OneCoordinatorPerEpoch: partition ownership and
  * coordination in consumer groups [I-13].
  */
-import type { AssignmentChanged, InstanceFenced } from "../../model/clients/observations.ts";
-import type {
-  CoordinatorLoaded,
-  GenerationBegan,
-  GroupAssigned,
-  GroupObservation,
-  MemberRemoved,
-} from "../../model/kafka/coordinator/observations.ts";
+import type { GenerationBegan, MemberRemoved } from "../../model/kafka/coordinator/observations.ts";
 import type { GroupRequestServed } from "../../model/kafka/coordinator/steps.ts";
-import type { BecameFollower } from "../../model/kafka/observations.ts";
 import type { OFFSETS_TOPIC as OffsetsTopic } from "../../model/protocol/internal-topics.ts";
 import { type Micros, type Observation, SECOND } from "../../sim/index.ts";
 import { watchConsumerGroupOwners } from "./consumer-groups.ts";
@@ -23,7 +15,7 @@ const OFFSETS_TOPIC: typeof OffsetsTopic = "__consumer_offsets";
 /** A consumer's partitions, each with the generation in which it was assigned. */
 type Held = Map<string, number>;
 
-export const GROUP_OWNERS: Invariants = {
+export const GROUP_OWNERS = {
   guarantees: {
     OneOwnerPerPartition: {
       description:
@@ -37,7 +29,7 @@ export const GROUP_OWNERS: Invariants = {
     watchGroupOwners(context);
     watchConsumerGroupOwners(context);
   },
-};
+} satisfies Invariants;
 
 function watchGroupOwners({ observers, kafka, check: checkOf }: CheckContext): void {
   const check = checkOf("OneOwnerPerPartition");
@@ -46,40 +38,38 @@ function watchGroupOwners({ observers, kafka, check: checkOf }: CheckContext): v
   /** The clients that joined the last generation. Static members stay without rejoining [GRP-37]. */
   const joined = new Map<string, { generation: number; clients: ReadonlySet<string> }>();
 
-  observers.on<GenerationBegan>("GenerationBegan", ({ group, generation, ...o }) => {
+  observers.on("GenerationBegan", ({ group, generation, ...o }) => {
     // The members of a consumer group (KIP-848) do not join a generation together.
     const members = o.groupProtocol === undefined ? o.members : [];
     const dynamic = members.filter(({ groupInstanceId }) => groupInstanceId === null);
     joined.set(group, { generation, clients: new Set(dynamic.map(({ clientId }) => clientId)) });
   });
 
-  observers.on<GroupAssigned>(
-    "GroupAssigned",
-    ({ group, generation, members, broker }, _node, at) => {
-      check.evaluated++;
-      const owners = new Map<string, string>();
-      for (const { clientId, partitions } of members) {
-        for (const { topic, partition } of partitions ?? []) {
-          const name = `${topic}-${partition}`;
-          const other = owners.get(name);
-          owners.set(name, clientId);
-          if (other === undefined) continue;
-          const observed = `${group}: generation ${generation} assigns ${name} to both ${other} and ${clientId}`;
-          check.fail(at, observed, {
-            partition: kafka.partition(topic, partition),
-            brokers: [broker],
-          });
-        }
+  observers.on("GroupAssigned", ({ group, generation, members, broker }, _node, at) => {
+    check.evaluated++;
+    const owners = new Map<string, string>();
+    for (const { clientId, partitions } of members) {
+      for (const { topic, partition } of partitions ?? []) {
+        const name = `${topic}-${partition}`;
+        const other = owners.get(name);
+        owners.set(name, clientId);
+        if (other === undefined) continue;
+        const observed = `${group}: generation ${generation} assigns ${name} to both ${other} and ${clientId}`;
+        check.fail(at, observed, {
+          partition: kafka.partition(topic, partition),
+          brokers: [broker],
+        });
       }
-    },
-  );
+    }
+  });
 
   const gone = (_: Observation, node: number) => {
     for (const [client, holder] of holders) if (holder.node === node) holders.delete(client);
   };
-  for (const kind of ["NodeKilled", "NodeExited", "NodePoweredOff"]) observers.on(kind, gone);
+  for (const kind of ["NodeKilled", "NodeExited", "NodePoweredOff"] as const)
+    observers.on(kind, gone);
 
-  observers.on<AssignmentChanged>("AssignmentChanged", (o, node, at) => {
+  observers.on("AssignmentChanged", (o, node, at) => {
     const { consumer, group, generation, change, partitions } = o;
     let own = holders.get(consumer);
     if (own === undefined) {
@@ -110,7 +100,7 @@ function watchGroupOwners({ observers, kafka, check: checkOf }: CheckContext): v
   });
 }
 
-export const FENCED_INSTANCES: Invariants = {
+export const FENCED_INSTANCES = {
   guarantees: {
     FencedByReplacement: {
       description: "A static member is fenced only after another instance has replaced it.",
@@ -120,7 +110,7 @@ export const FENCED_INSTANCES: Invariants = {
     },
   },
   watch: watchFencedInstances,
-};
+} satisfies Invariants;
 
 function watchFencedInstances({ observers, kafka, check: checkOf }: CheckContext): void {
   const check = checkOf("FencedByReplacement");
@@ -128,11 +118,11 @@ function watchFencedInstances({ observers, kafka, check: checkOf }: CheckContext
   const replaced = new Set<string>();
   /** Each group's partition of `__consumer_offsets`. */
   const homes = new Map<string, number>();
-  observers.on<GenerationBegan>("GenerationBegan", ({ group, home }) => homes.set(group, home));
-  observers.on<MemberRemoved>("MemberRemoved", ({ member, reason }) => {
+  observers.on("GenerationBegan", ({ group, home }) => homes.set(group, home));
+  observers.on("MemberRemoved", ({ member, reason }) => {
     if (reason === "replaced") replaced.add(member.memberId);
   });
-  observers.on<InstanceFenced>("InstanceFenced", (o, _node, at) => {
+  observers.on("InstanceFenced", (o, _node, at) => {
     check.evaluated++;
     if (o.memberId === "" || replaced.has(o.memberId)) return;
     const observed =
@@ -148,7 +138,7 @@ const PATIENCE: Micros = 3 * SECOND;
 
 type Acting = GenerationBegan | MemberRemoved;
 
-export const COORDINATORS: Invariants = {
+export const COORDINATORS = {
   guarantees: {
     OneCoordinatorPerEpoch: {
       description:
@@ -160,7 +150,7 @@ export const COORDINATORS: Invariants = {
     },
   },
   watch: watchCoordinators,
-};
+} satisfies Invariants;
 
 function watchCoordinators(context: CheckContext): void {
   const { observers, kafka } = context;
@@ -170,7 +160,7 @@ function watchCoordinators(context: CheckContext): void {
   /** When each broker became a follower of an offsets partition, by partition and broker. */
   const following = new Map<string, { readonly node: number; since: Micros }>();
 
-  observers.on<CoordinatorLoaded>("CoordinatorLoaded", (o, _node, at) => {
+  observers.on("CoordinatorLoaded", (o, _node, at) => {
     check.evaluated++;
     const partition = kafka.partition(OFFSETS_TOPIC, o.partition);
     const epoch = `${o.partition}/${o.leaderEpoch}`;
@@ -180,18 +170,17 @@ function watchCoordinators(context: CheckContext): void {
     const observed = `b${o.broker} coordinates ${partition.name} in epoch ${o.leaderEpoch}, as b${other} did`;
     check.fail(at, observed, { partition, brokers: [o.broker, other] });
   });
-  observers.on<BecameFollower>("BecameFollower", ({ topic, partition, broker }, node, at) => {
+  observers.on("BecameFollower", ({ topic, partition, broker }, node, at) => {
     if (topic !== OFFSETS_TOPIC) return;
     const place = `${partition}/${broker}`;
     if (!following.has(place)) following.set(place, { node, since: at });
   });
   // A paused broker had no chance to unload.
-  observers.on("NodeResumed", (_: Observation, node, at) => {
+  observers.on("NodeResumed", (_, node, at) => {
     for (const place of following.values()) if (place.node === node) place.since = at;
   });
-  observers.on<GroupObservation & { readonly kind: "CoordinatorLoaded" }>(
-    "CoordinatorLoaded",
-    ({ partition, broker }) => following.delete(`${partition}/${broker}`),
+  observers.on("CoordinatorLoaded", ({ partition, broker }) =>
+    following.delete(`${partition}/${broker}`),
   );
   const checkStopped = (o: Acting | GroupRequestServed, resignedFor: Micros, at: Micros) => {
     check.evaluated++;
@@ -203,9 +192,9 @@ function watchCoordinators(context: CheckContext): void {
   };
   const acts = (o: Acting, _node: number, at: Micros) =>
     checkStopped(o, at - (following.get(`${o.home}/${o.broker}`)?.since ?? at), at);
-  observers.onStep<GroupRequestServed>("GroupRequestServed", (step, _node, at) =>
+  observers.onStep("GroupRequestServed", (step, _node, at) =>
     checkStopped(step, step.resignedFor, at),
   );
-  observers.on<GenerationBegan>("GenerationBegan", acts);
-  observers.on<MemberRemoved>("MemberRemoved", acts);
+  observers.on("GenerationBegan", acts);
+  observers.on("MemberRemoved", acts);
 }

@@ -5,25 +5,13 @@
  * These compare the coordinator with its own log. The replication invariants check the log itself,
  * as for any topic.
  */
-
 import type {
-  AssignmentChanged,
-  ConsumerReset,
-  OffsetsCommitted,
-  RecordsPolled,
-  TruncationDetected,
-} from "../../model/clients/observations.ts";
-import type {
-  CoordinatorLoaded,
-  GroupAssigned,
   OffsetCommitAnswered,
   OffsetsRemoved,
   OffsetsServed,
-  RebalanceBegan,
 } from "../../model/kafka/coordinator/observations.ts";
 import type {
   CommittedOffsetReturned,
-  MemberRequestAccepted,
   OrderedCommit,
 } from "../../model/kafka/coordinator/steps.ts";
 import type { OFFSETS_TOPIC as OffsetsTopic } from "../../model/protocol/internal-topics.ts";
@@ -42,7 +30,7 @@ interface Acknowledged extends OrderedCommit {
 
 const NONE = 0;
 
-export const COMMITTED_OFFSETS: Invariants = {
+export const COMMITTED_OFFSETS = {
   guarantees: {
     CommittedOffsetsKept: {
       description:
@@ -63,7 +51,7 @@ export const COMMITTED_OFFSETS: Invariants = {
     },
   },
   watch: (context) => void new CommittedOffsets(context),
-};
+} satisfies Invariants;
 
 class CommittedOffsets {
   readonly #kafka: KafkaShadow;
@@ -87,26 +75,26 @@ class CommittedOffsets {
     this.#kafka = kafka;
     this.#kept = check("CommittedOffsetsKept");
     this.#fenced = check("CommitsFenced");
-    observers.on<CoordinatorLoaded>("CoordinatorLoaded", ({ partition, leaderEpoch }) => {
+    observers.on("CoordinatorLoaded", ({ partition, leaderEpoch }) => {
       this.#epochs.set(partition, Math.max(leaderEpoch, this.#epochs.get(partition) ?? -1));
     });
-    observers.on<RebalanceBegan>("RebalanceBegan", ({ group }) => this.#read.delete(group));
-    observers.on<GroupAssigned>("GroupAssigned", ({ group, members }) => {
+    observers.on("RebalanceBegan", ({ group }) => this.#read.delete(group));
+    observers.on("GroupAssigned", ({ group, members }) => {
       const all = members.flatMap(({ partitions }) => partitions ?? []);
       this.#read.set(group, new Set(all.map(({ topic, partition }) => `${topic}-${partition}`)));
     });
-    observers.on<OffsetCommitAnswered>("OffsetCommitAnswered", (o, _node, at) => {
+    observers.on("OffsetCommitAnswered", (o, _node, at) => {
       if (o.errorCode === NONE) this.#committed(o, at);
     });
-    observers.on<OffsetsServed>("OffsetsServed", (o, _node, at) => this.#served(o, at));
-    observers.on<OffsetsRemoved>("OffsetsRemoved", (o, _node, at) => this.#removed(o, at));
-    observers.onStep<MemberRequestAccepted>("MemberRequestAccepted", (step, _node, at) => {
+    observers.on("OffsetsServed", (o, _node, at) => this.#served(o, at));
+    observers.on("OffsetsRemoved", (o, _node, at) => this.#removed(o, at));
+    observers.onStep("MemberRequestAccepted", (step, _node, at) => {
       const { api, group, memberId, broker, generation, admittedIn } = step;
       if (api !== "OffsetCommit" || admittedIn === undefined) return;
       const what = `${group}: a commit by ${memberId}`;
       this.#checkGeneration(what, broker, generation, admittedIn, at);
     });
-    observers.onStep<CommittedOffsetReturned>("CommittedOffsetReturned", (step, _node, at) =>
+    observers.onStep("CommittedOffsetReturned", (step, _node, at) =>
       this.#checkReturned(step, "a consumer", at),
     );
   }
@@ -195,7 +183,7 @@ function keyOf(o: { group: string; topic: string; partition: number }): string {
   return `${o.group}/${o.topic}-${o.partition}`;
 }
 
-export const COMMITS_FOLLOW_READING: Invariants = {
+export const COMMITS_FOLLOW_READING = {
   guarantees: {
     CommitsFollowReading: {
       description:
@@ -207,7 +195,7 @@ export const COMMITS_FOLLOW_READING: Invariants = {
     },
   },
   watch: watchCommitsFollowReading,
-};
+} satisfies Invariants;
 
 /** Checks that a consumer never returns records below an offset that it committed or started at. */
 function watchCommitsFollowReading(context: CheckContext): void {
@@ -218,7 +206,7 @@ function watchCommitsFollowReading(context: CheckContext): void {
   const forget = (o: { consumer: string; topic: string; partition: number }) =>
     committed.get(o.consumer)?.delete(`${o.topic}-${o.partition}`);
 
-  observers.on<AssignmentChanged>("AssignmentChanged", ({ consumer, partitions }) => {
+  observers.on("AssignmentChanged", ({ consumer, partitions }) => {
     for (const { topic, partition } of partitions) forget({ consumer, topic, partition });
   });
   /**
@@ -226,13 +214,13 @@ function watchCommitsFollowReading(context: CheckContext): void {
    * complete.
    */
   const sentBack = new Map<string, number>();
-  observers.on<ConsumerReset>("ConsumerReset", (o) => {
+  observers.on("ConsumerReset", (o) => {
     // Without a position, the reset policy applies only if nothing is committed.
     if (o.from < 0) return;
     forget(o);
     sentBack.set(`${o.consumer} ${o.topic}-${o.partition}`, o.to);
   });
-  observers.on<TruncationDetected>("TruncationDetected", (o) => {
+  observers.on("TruncationDetected", (o) => {
     forget(o);
     sentBack.set(`${o.consumer} ${o.topic}-${o.partition}`, o.divergentOffset);
   });
@@ -244,10 +232,10 @@ function watchCommitsFollowReading(context: CheckContext): void {
     }
     own.set(`${topic}-${partition}`, offset);
   };
-  observers.on<OffsetsServed>("OffsetsServed", ({ client, topic, partition, offset }) => {
+  observers.on("OffsetsServed", ({ client, topic, partition, offset }) => {
     reached(client, topic, partition, offset);
   });
-  observers.on<OffsetsCommitted>("OffsetsCommitted", ({ consumer, by, offsets, error }) => {
+  observers.on("OffsetsCommitted", ({ consumer, by, offsets, error }) => {
     // An application may commit any offset manually.
     if (error !== null || by !== "automatic") return;
     for (const { topic, partition, offset } of offsets) {
@@ -255,7 +243,7 @@ function watchCommitsFollowReading(context: CheckContext): void {
       if (offset <= back) reached(consumer, topic, partition, offset);
     }
   });
-  observers.on<RecordsPolled>("RecordsPolled", (o, _node, at) => {
+  observers.on("RecordsPolled", (o, _node, at) => {
     if (sentBack.size > 0) {
       const place = `${o.consumer} ${o.topic}-${o.partition}`;
       if (sentBack.has(place)) sentBack.set(place, o.lastOffset + 1);

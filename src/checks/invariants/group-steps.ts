@@ -2,7 +2,7 @@
  * GroupSteps: the generations stored in `__consumer_offsets` only increase. Generations fence
  * former members, so a new coordinator must continue from the last stored one [GRP-60].
  */
-import type { GenerationBegan, GroupAssigned } from "../../model/kafka/coordinator/observations.ts";
+import type { GroupAssigned } from "../../model/kafka/coordinator/observations.ts";
 import type { AssignmentStored } from "../../model/kafka/coordinator/steps.ts";
 import type { OFFSETS_TOPIC as OffsetsTopic } from "../../model/protocol/internal-topics.ts";
 import type { Micros } from "../../sim/index.ts";
@@ -10,7 +10,7 @@ import type { CheckContext, Invariants } from "./invariant.ts";
 
 const OFFSETS_TOPIC: typeof OffsetsTopic = "__consumer_offsets";
 
-export const GROUP_STEPS: Invariants = {
+export const GROUP_STEPS = {
   guarantees: {
     GroupSteps: {
       description:
@@ -23,7 +23,7 @@ export const GROUP_STEPS: Invariants = {
     },
   },
   watch: watchGroupSteps,
-};
+} satisfies Invariants;
 
 function watchGroupSteps({ observers, kafka, check: checkOf }: CheckContext): void {
   const check = checkOf("GroupSteps");
@@ -41,12 +41,12 @@ function watchGroupSteps({ observers, kafka, check: checkOf }: CheckContext): vo
     const partition = kafka.partition(OFFSETS_TOPIC, o.home);
     check.fail(at, observed, { partition, brokers: [o.broker] });
   };
-  observers.on<GenerationBegan>("GenerationBegan", ({ group, members, groupProtocol }) => {
+  observers.on("GenerationBegan", ({ group, members, groupProtocol }) => {
     // An empty group may expire or be deleted, and a new group with its name starts at generation
     // 0. MemberEpochsFenced covers consumer groups (KIP-848).
     if (members.length === 0 || groupProtocol !== undefined) stored.delete(group);
   });
-  observers.on<GroupAssigned>("GroupAssigned", (o, _node, at) => {
+  observers.on("GroupAssigned", (o, _node, at) => {
     if (o.groupProtocol !== undefined) return;
     const last = stored.get(o.group);
     // A deposed coordinator may learn late that its record was committed.
@@ -54,7 +54,5 @@ function watchGroupSteps({ observers, kafka, check: checkOf }: CheckContext): vo
     stored.set(o.group, o);
     checkOrder(o, last, at);
   });
-  observers.onStep<AssignmentStored>("AssignmentStored", (step, _node, at) =>
-    checkOrder(step, step.previous, at),
-  );
+  observers.onStep("AssignmentStored", (step, _node, at) => checkOrder(step, step.previous, at));
 }

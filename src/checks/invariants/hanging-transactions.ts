@@ -5,7 +5,6 @@
  */
 import type { TransactionOverdue } from "../../model/kafka/coordinator/steps.ts";
 import type { TransactionChanged } from "../../model/kafka/coordinator/transaction/observations.ts";
-import type { LogAppended } from "../../model/kafka/observations.ts";
 import type { RecordBatch } from "../../protocol/records.ts";
 import { SECOND } from "../../sim/index.ts";
 import { isIn, onTransactionChanged, onTransactionsLoaded } from "./coordinator-terms.ts";
@@ -14,7 +13,7 @@ import type { PartitionShadow } from "./partition-shadow.ts";
 
 type Known = Pick<TransactionChanged, "topics"> & { readonly state: TransactionChanged["to"] };
 
-export const HANGING_TRANSACTIONS: Invariants = {
+export const HANGING_TRANSACTIONS = {
   guarantees: {
     NoHangingTransactions: {
       description:
@@ -26,7 +25,7 @@ export const HANGING_TRANSACTIONS: Invariants = {
     },
   },
   watch: watchHangingTransactions,
-};
+} satisfies Invariants;
 
 function watchHangingTransactions({ observers, kafka, check, onFinish }: CheckContext): void {
   const hanging = check("NoHangingTransactions");
@@ -43,10 +42,10 @@ function watchHangingTransactions({ observers, kafka, check, onFinish }: CheckCo
       transactions.set(producerId, { topics, state });
     }
   });
-  observers.on<LogAppended>("LogAppended", ({ batch, topic, partition }) => {
+  observers.on("LogAppended", ({ batch, topic, partition }) => {
     if (batch.isTransactional) written.add(kafka.partition(topic, partition));
   });
-  observers.onStep<TransactionOverdue>("TransactionOverdue", (step) => overdue.push(step));
+  observers.onStep("TransactionOverdue", (step) => overdue.push(step));
 
   onFinish((at) => {
     for (const partition of written) {

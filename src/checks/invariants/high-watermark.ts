@@ -7,7 +7,6 @@
  */
 import type {
   BecameLeader,
-  FetchServed,
   HighWatermarkMoved,
   LogLoaded,
   LogTruncated,
@@ -16,7 +15,7 @@ import type { Micros } from "../../sim/index.ts";
 import type { CheckContext, Invariants } from "./invariant.ts";
 import { ALWAYS } from "./premises.ts";
 
-export const HIGH_WATERMARK: Invariants = {
+export const HIGH_WATERMARK = {
   guarantees: {
     MonotonicHighWatermark: {
       description: "A leader's high watermark never decreases within its epoch.",
@@ -39,7 +38,7 @@ export const HIGH_WATERMARK: Invariants = {
     },
   },
   watch: watchHighWatermark,
-};
+} satisfies Invariants;
 
 function watchHighWatermark(context: CheckContext): void {
   watchFalls(context);
@@ -49,7 +48,7 @@ function watchHighWatermark(context: CheckContext): void {
 
 function watchFalls({ kafka, observers, check }: CheckContext): void {
   const monotonic = check("MonotonicHighWatermark");
-  observers.on<HighWatermarkMoved>("HighWatermarkMoved", (o, _node, at) => {
+  observers.on("HighWatermarkMoved", (o, _node, at) => {
     if (!o.isLeader) return;
     monotonic.evaluated++;
     if (o.to >= o.from) return;
@@ -80,18 +79,18 @@ function watchBounds({ kafka, observers, check }: CheckContext): void {
       `outside its log from ${start} to ${end}`;
     inLog.fail(at, observed, { partition, offset: mark, brokers: [broker] });
   };
-  observers.on<HighWatermarkMoved>("HighWatermarkMoved", (o, _node, at) => {
+  observers.on("HighWatermarkMoved", (o, _node, at) => {
     const { log, logStartOffset: start } = kafka.partition(o.topic, o.partition).replica(o.broker);
     judge(o, { start, end: Math.min(o.logEndOffset, log.end), mark: o.to }, at);
   });
-  observers.on<LogLoaded>("LogLoaded", (o, _node, at) => {
+  observers.on("LogLoaded", (o, _node, at) => {
     judge(o, { start: o.logStartOffset, end: o.logEndOffset, mark: o.highWatermark }, at);
   });
-  observers.on<LogTruncated>("LogTruncated", (o, _node, at) => {
+  observers.on("LogTruncated", (o, _node, at) => {
     // A full truncation may move the log start, which is reported separately.
     judge(o, { start: 0, end: o.to, mark: o.highWatermark }, at);
   });
-  observers.on<BecameLeader>("BecameLeader", (o, _node, at) => {
+  observers.on("BecameLeader", (o, _node, at) => {
     const { logStartOffset: start } = kafka.partition(o.topic, o.partition).replica(o.broker);
     judge(o, { start, end: o.logEndOffset, mark: o.highWatermark }, at);
   });
@@ -99,7 +98,7 @@ function watchBounds({ kafka, observers, check }: CheckContext): void {
 
 function watchReads({ kafka, observers, check }: CheckContext): void {
   const readBelow = check("ReadBelowHighWatermark");
-  observers.on<FetchServed>("FetchServed", (o, _node, at) => {
+  observers.on("FetchServed", (o, _node, at) => {
     if (o.lastOffset < o.fetchOffset) return;
     readBelow.evaluated++;
     const partition = kafka.partition(o.topic, o.partition);

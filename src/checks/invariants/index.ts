@@ -57,7 +57,7 @@ import { ZOOKEEPER_SESSIONS } from "./zookeeper-sessions.ts";
 export type { ClusterFacts, ProducerFacts, TopicFacts } from "./facts.ts";
 
 /** In the order in which they run and are listed. */
-const ALL: readonly Invariants[] = [
+const ALL = [
   COMMITTED_RECORDS,
   COPIES,
   LOG_MATCHING,
@@ -108,7 +108,11 @@ const ALL: readonly Invariants[] = [
   ZOOKEEPER_READS,
   ZOOKEEPER_SESSIONS,
   ...STEP_RULES,
-];
+] satisfies readonly Invariants[];
+
+type NamesOf<One> = One extends Invariants ? keyof One["guarantees"] : never;
+
+export type InvariantName = NamesOf<(typeof ALL)[number]>;
 
 /** The guarantee of each invariant, by name. */
 export const INVARIANTS: { readonly [name: string]: Guarantee } = Object.assign(

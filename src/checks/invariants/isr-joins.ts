@@ -7,7 +7,6 @@
  * the leader epoch [REP-80]. A follower that has lost records since the election is therefore
  * skipped.
  */
-import type { BecameLeader, IsrProposed } from "../../model/kafka/observations.ts";
 import type { Micros } from "../../sim/index.ts";
 import type { CheckContext, Invariants } from "./invariant.ts";
 import { beginsTopic, type PartitionShadow, type StateWrite } from "./partition-shadow.ts";
@@ -19,7 +18,7 @@ interface Term {
   readonly since: Micros;
 }
 
-export const ISR_JOINS: Invariants = {
+export const ISR_JOINS = {
   guarantees: {
     JoinsCaughtUp: {
       description:
@@ -30,7 +29,7 @@ export const ISR_JOINS: Invariants = {
     },
   },
   watch: watchIsrJoins,
-};
+} satisfies Invariants;
 
 function watchIsrJoins(context: CheckContext): void {
   const { kafka, observers } = context;
@@ -42,7 +41,7 @@ function watchIsrJoins(context: CheckContext): void {
     // A new topic with the same name starts at epoch 0 again.
     if (beginsTopic(write)) terms.delete(partition);
   });
-  observers.on<BecameLeader>("BecameLeader", (o, _node, at) => {
+  observers.on("BecameLeader", (o, _node, at) => {
     const partition = kafka.partition(o.topic, o.partition);
     let known = terms.get(partition);
     if (known === undefined) {
@@ -57,7 +56,7 @@ function watchIsrJoins(context: CheckContext): void {
     if (reported && partition.replica(o.broker).loadedAt <= before.since) return;
     known.set(o.broker, { leaderEpoch, startOffset, since: at });
   });
-  observers.on<IsrProposed>("IsrProposed", (o, _node, at) => {
+  observers.on("IsrProposed", (o, _node, at) => {
     if (o.proposed.length <= o.isr.length) return;
     const partition = kafka.partition(o.topic, o.partition);
     const term = terms.get(partition)?.get(o.broker);

@@ -6,14 +6,13 @@
  * truncates. This is an early warning: no record is lost until the incomplete member is elected.
  * Each gap is reported once, until the member catches up.
  */
-import type { HighWatermarkMoved, LogTruncated } from "../../model/kafka/observations.ts";
 import { type Micros, formatTime as time } from "../../sim/index.ts";
 import type { Check, CheckContext, Invariants } from "./invariant.ts";
 import type { PartitionShadow, ReplicaShadow } from "./partition-shadow.ts";
 import { NO_DATA_LOSS } from "./premises.ts";
 import type { ReplicaLog } from "./replica-log.ts";
 
-export const ISR_PREFIX: Invariants = {
+export const ISR_PREFIX = {
   guarantees: {
     HighWatermarkBelowIsr: {
       description:
@@ -24,13 +23,13 @@ export const ISR_PREFIX: Invariants = {
     },
   },
   watch: watchIsrPrefix,
-};
+} satisfies Invariants;
 
 function watchIsrPrefix(context: CheckContext): void {
   const { kafka, observers } = context;
   const check = context.check("HighWatermarkBelowIsr");
 
-  observers.on<HighWatermarkMoved>("HighWatermarkMoved", (o, _node, at) => {
+  observers.on("HighWatermarkMoved", (o, _node, at) => {
     if (!o.isLeader || o.to <= o.from) return;
     const partition = kafka.partition(o.topic, o.partition);
     const { state } = partition;
@@ -60,7 +59,7 @@ function watchIsrPrefix(context: CheckContext): void {
       judge(check, partition, member, { log, end, what, at: write.at });
     }
   });
-  observers.on<LogTruncated>("LogTruncated", (o, _node, at) => {
+  observers.on("LogTruncated", (o, _node, at) => {
     const partition = kafka.partition(o.topic, o.partition);
     const { log, end } = partition.committed;
     if (o.to >= end || !partition.state?.isr.includes(o.broker)) return;

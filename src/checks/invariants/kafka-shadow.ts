@@ -7,14 +7,10 @@
  * crash preserves the log, so a log that is shorter after loading has lost data.
  */
 import type {
-  BecameFollower,
   BecameLeader,
   HighWatermarkMoved,
-  KafkaObservation,
   LogAppended,
-  LogCleaned,
   LogLoaded,
-  LogStartMoved,
   LogTruncated,
   ProduceAnswered,
   ReplicaStopped,
@@ -28,8 +24,6 @@ import { noteDeleted, noteLogStart } from "./log-starts.ts";
 import { isDeposed, orphans } from "./orphans.ts";
 import { PartitionShadow } from "./partition-shadow.ts";
 import { type StateListener, StoredPartitions } from "./stored-partitions.ts";
-
-type Of<K extends KafkaObservation["kind"]> = Extract<KafkaObservation, { kind: K }>;
 
 export type LossListener = (partition: PartitionShadow, loss: Loss) => void;
 
@@ -53,16 +47,16 @@ export class KafkaShadow {
     this.#stored = new StoredPartitions(view, ({ topic, partition }) =>
       this.partition(topic, partition),
     );
-    observers.on<Of<"BrokerStarting">>("BrokerStarting", (o, node) => {
+    observers.on("BrokerStarting", (o, node) => {
       this.nodes.set(o.broker, node);
     });
-    observers.on<LogLoaded>("LogLoaded", (o, _node, at) => this.#loaded(o, at));
-    observers.on<LogAppended>("LogAppended", (o) => this.#appended(o));
-    observers.on<LogTruncated>("LogTruncated", (o, _node, at) => this.#truncated(o, at));
-    observers.on<LogCleaned>("LogCleaned", (o) => {
+    observers.on("LogLoaded", (o, _node, at) => this.#loaded(o, at));
+    observers.on("LogAppended", (o) => this.#appended(o));
+    observers.on("LogTruncated", (o, _node, at) => this.#truncated(o, at));
+    observers.on("LogCleaned", (o) => {
       this.partition(o.topic, o.partition).replica(o.broker).emptied.cleaned(o.removed);
     });
-    observers.on<LogStartMoved>("LogStartMoved", (o) => {
+    observers.on("LogStartMoved", (o) => {
       const partition = this.partition(o.topic, o.partition);
       const replica = partition.replica(o.broker);
       if (o.reason === "retention") replica.deletedByItself = o.logStartOffset;
@@ -70,17 +64,15 @@ export class KafkaShadow {
       noteLogStart(partition, replica, o.logStartOffset);
       foldDeleted(partition);
     });
-    observers.on<HighWatermarkMoved>("HighWatermarkMoved", (o, _node, at) =>
-      this.#highWatermark(o, at),
-    );
-    observers.on<BecameLeader>("BecameLeader", (o, _node, at) => this.#becameLeader(o, at));
-    observers.on<BecameFollower>("BecameFollower", (o) => {
+    observers.on("HighWatermarkMoved", (o, _node, at) => this.#highWatermark(o, at));
+    observers.on("BecameLeader", (o, _node, at) => this.#becameLeader(o, at));
+    observers.on("BecameFollower", (o) => {
       const partition = this.partition(o.topic, o.partition);
       partition.replica(o.broker).stray = partition.assigned === null;
     });
-    observers.on<ReplicaStopped>("ReplicaStopped", (o, _node, at) => this.#stopped(o, at));
-    observers.on<ProduceAnswered>("ProduceAnswered", (o, _node, at) => this.#answered(o, at));
-    observers.on<Of<"TopicDeletionStarted">>("TopicDeletionStarted", ({ topic }) => {
+    observers.on("ReplicaStopped", (o, _node, at) => this.#stopped(o, at));
+    observers.on("ProduceAnswered", (o, _node, at) => this.#answered(o, at));
+    observers.on("TopicDeletionStarted", ({ topic }) => {
       for (const partition of this.#topics.get(topic) ?? []) {
         // KRaft deletes a topic in one record, which has been applied by now.
         if (partition.assigned === null) continue;

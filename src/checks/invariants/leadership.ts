@@ -2,7 +2,7 @@
  * Invariants for a partition's committed leader and ISR, and for the brokers that act on them [I-1,
  * I-2]. Checked at each committed state write and each BecameLeader.
  */
-import type { BecameLeader, IsrProposed } from "../../model/kafka/observations.ts";
+import type { IsrProposed } from "../../model/kafka/observations.ts";
 import { isElectable } from "../../observe/state/partition-view.ts";
 import type { Micros } from "../../sim/index.ts";
 import type { CheckContext, Invariants } from "./invariant.ts";
@@ -11,7 +11,7 @@ import { ALWAYS } from "./premises.ts";
 
 const NO_LEADER = -1;
 
-export const LEADERSHIP: Invariants = {
+export const LEADERSHIP = {
   guarantees: {
     SingleLeaderPerEpoch: {
       description: "A partition has at most one leader in a leader epoch.",
@@ -45,7 +45,7 @@ export const LEADERSHIP: Invariants = {
     },
   },
   watch: watchLeadership,
-};
+} satisfies Invariants;
 
 function watchLeadership(context: CheckContext): void {
   watchEpochs(context);
@@ -74,7 +74,7 @@ function watchEpochs({ kafka, observers, check }: CheckContext): void {
       known.set(epoch, broker);
     }
   };
-  observers.on<BecameLeader>("BecameLeader", (o, _node, at) => {
+  observers.on("BecameLeader", (o, _node, at) => {
     const partition = kafka.partition(o.topic, o.partition);
     if (!partition.isFormer(o.topicId)) claim(partition, o.leaderEpoch, o.broker, at);
   });
@@ -140,7 +140,7 @@ function watchElections({ kafka, observers, facts, check }: CheckContext): void 
    */
   const asked = new Map<PartitionShadow, IsrProposed>();
   if (facts.zookeeperServers.length === 0) {
-    observers.on<IsrProposed>("IsrProposed", (o) => {
+    observers.on("IsrProposed", (o) => {
       asked.set(kafka.partition(o.topic, o.partition), o);
     });
   }

@@ -18,7 +18,7 @@ import type { PartitionShadow, ReplicaShadow } from "./partition-shadow.ts";
 import { ALWAYS } from "./premises.ts";
 import { endOf } from "./replica-log.ts";
 
-export const LOG_MATCHING: Invariants = {
+export const LOG_MATCHING = {
   guarantees: {
     LogMatching: {
       description: "Two logs with a record of the same offset and leader epoch are equal up to it.",
@@ -34,7 +34,7 @@ export const LOG_MATCHING: Invariants = {
     },
   },
   watch: (context) => void new LogMatching(context),
-};
+} satisfies Invariants;
 
 class LogMatching {
   readonly #matching: Check;
@@ -47,7 +47,7 @@ class LogMatching {
     this.#immutable = check("OffsetImmutability");
     this.#epochs = check("EpochCache");
     this.#epochsKept = facts.features.truncation === "epoch";
-    observers.on<LogAppended>("LogAppended", (o, _node, at) => {
+    observers.on("LogAppended", (o, _node, at) => {
       const partition = kafka.partition(o.topic, o.partition);
       const replica = partition.replica(o.broker);
       this.#checkPosition(o, partition, replica, at);

@@ -95,7 +95,7 @@ class SendOrder {
   }
 }
 
-export const PRODUCER_ORDER: Invariants = {
+export const PRODUCER_ORDER = {
   guarantees: {
     OrderPerKey: {
       description:
@@ -106,7 +106,7 @@ export const PRODUCER_ORDER: Invariants = {
     },
   },
   watch: watchProducerOrder,
-};
+} satisfies Invariants;
 
 function watchProducerOrder(context: CheckContext): void {
   const { kafka, observers } = context;

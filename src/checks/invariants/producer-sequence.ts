@@ -6,7 +6,7 @@
  * new producer epoch starts at 0. A producer that the log does not know may start anywhere (known
  * weakness, [PID-2].5). Producer id expiry takes a day and is not modeled [PID-12].
  */
-import type { LogAppended, LogLoaded, LogTruncated } from "../../model/kafka/observations.ts";
+import type { LogAppended } from "../../model/kafka/observations.ts";
 import type { RecordBatch } from "../../protocol/records.ts";
 import type { Micros } from "../../sim/index.ts";
 import type { Check, CheckContext, Invariants } from "./invariant.ts";
@@ -21,7 +21,7 @@ export function lastSequenceOf(batch: RecordBatch): number {
   return (batch.baseSequence + batch.lastOffsetDelta) % SEQUENCES;
 }
 
-export const PRODUCER_SEQUENCES: Invariants = {
+export const PRODUCER_SEQUENCES = {
   guarantees: {
     SequenceContinuity: {
       description: "In each log, a producer's sequence numbers have no gaps or repeats.",
@@ -31,13 +31,13 @@ export const PRODUCER_SEQUENCES: Invariants = {
     },
   },
   watch: watchProducerSequences,
-};
+} satisfies Invariants;
 
 function watchProducerSequences(context: CheckContext): void {
   const { kafka, observers } = context;
   const check = context.check("SequenceContinuity");
 
-  observers.on<LogAppended>("LogAppended", (o, _node, at) => {
+  observers.on("LogAppended", (o, _node, at) => {
     const { batch } = o;
     const partition = kafka.partition(o.topic, o.partition);
     const replica = partition.replica(o.broker);
@@ -53,14 +53,14 @@ function watchProducerSequences(context: CheckContext): void {
     }
     appended(check, partition, o, at);
   });
-  observers.on<LogTruncated>("LogTruncated", (o) => {
+  observers.on("LogTruncated", (o) => {
     const replica = kafka.partition(o.topic, o.partition).replica(o.broker);
     // A follower that starts over has an empty log and no producer state [REP-88].
     replica.sequences.truncate(o.reason === "reset" ? 0 : replica.log.end);
     // A truncation rebuilds the producer state, as a load does.
     if (o.to < o.from) replica.sequences.forgetBelow(replica.logStartOffset);
   });
-  observers.on<LogLoaded>("LogLoaded", (o) => {
+  observers.on("LogLoaded", (o) => {
     const replica = kafka.partition(o.topic, o.partition).replica(o.broker);
     replica.sequences.truncate(replica.log.end);
     // Rebuilt from what the log still has [PID-11].

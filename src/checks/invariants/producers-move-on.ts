@@ -2,8 +2,6 @@
  * ProducersMoveOn: a producer that is rejected by a non-leader refreshes its metadata and moves to
  * the leader [PRD-6, CLI-4]. So it is not rejected repeatedly while the cluster is healthy.
  */
-import type { RecordSent } from "../../model/clients/observations.ts";
-import type { ProduceAnswered } from "../../model/kafka/observations.ts";
 import { type Micros, SECOND, formatTime as time } from "../../sim/index.ts";
 import type { CheckContext, Invariants } from "./invariant.ts";
 import type { PartitionShadow } from "./partition-shadow.ts";
@@ -14,7 +12,7 @@ const NOT_LEADER_OR_FOLLOWER = 6;
 /** Longer than the backoff between two attempts. */
 const GAP = 1.5 * SECOND;
 
-export const REFUSALS: Invariants = {
+export const REFUSALS = {
   guarantees: {
     ProducersMoveOn: {
       description:
@@ -25,7 +23,7 @@ export const REFUSALS: Invariants = {
     },
   },
   watch: watchRefusals,
-};
+} satisfies Invariants;
 
 function watchRefusals({ check: checkOf, facts, kafka, observers }: CheckContext): void {
   const check = checkOf("ProducersMoveOn");
@@ -41,33 +39,30 @@ function watchRefusals({ check: checkOf, facts, kafka, observers }: CheckContext
     if (state.leader !== before?.leader) elected.set(partition, at);
   });
 
-  observers.on<ProduceAnswered>("ProduceAnswered", (o, _node, at) => {
+  observers.on("ProduceAnswered", (o, _node, at) => {
     if (o.errorCode !== NOT_LEADER_OR_FOLLOWER) return;
     refusals.set(kafka.partition(o.topic, o.partition), { broker: o.broker, at });
   });
-  observers.on<RecordSent>(
-    "RecordSent",
-    ({ producer, topic, partition: index, attempt }, _n, at) => {
-      if (attempt === 1) return;
-      const partition = kafka.partition(topic, index);
-      const refusal = refusals.get(partition);
-      if (refusal === undefined || at - refusal.at > GAP) return;
-      const key = `${producer} ${partition.name}`;
-      const run = runs.get(key);
-      if (run === undefined || at - run.last > GAP) {
-        runs.set(key, { from: at, last: at });
-        return;
-      }
-      run.last = at;
-      check.evaluated++;
-      const since = Math.max(run.from, calm.since, elected.get(partition) ?? 0);
-      const leader = partition.state?.leader ?? -1;
-      if (at - since <= bound || leader < 0 || leader === refusal.broker) return;
-      const observed =
-        `broker ${refusal.broker} has rejected the writes of ${producer} to ${partition.name} since ${time(run.from)}; ` +
-        `broker ${leader} leads, and no fault has been active since ${time(calm.since)}`;
-      check.fail(at, observed, { partition, brokers: [refusal.broker] });
-      runs.delete(key);
-    },
-  );
+  observers.on("RecordSent", ({ producer, topic, partition: index, attempt }, _n, at) => {
+    if (attempt === 1) return;
+    const partition = kafka.partition(topic, index);
+    const refusal = refusals.get(partition);
+    if (refusal === undefined || at - refusal.at > GAP) return;
+    const key = `${producer} ${partition.name}`;
+    const run = runs.get(key);
+    if (run === undefined || at - run.last > GAP) {
+      runs.set(key, { from: at, last: at });
+      return;
+    }
+    run.last = at;
+    check.evaluated++;
+    const since = Math.max(run.from, calm.since, elected.get(partition) ?? 0);
+    const leader = partition.state?.leader ?? -1;
+    if (at - since <= bound || leader < 0 || leader === refusal.broker) return;
+    const observed =
+      `broker ${refusal.broker} has rejected the writes of ${producer} to ${partition.name} since ${time(run.from)}; ` +
+      `broker ${leader} leads, and no fault has been active since ${time(calm.since)}`;
+    check.fail(at, observed, { partition, brokers: [refusal.broker] });
+    runs.delete(key);
+  });
 }

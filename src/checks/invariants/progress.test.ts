@@ -66,9 +66,9 @@ describe("WritesProceed", () => {
   });
 
   it("gives a controller with slow links more time, since it sends a request per partition", () => {
-    const slow = running().fault("latency", "zk1", { by: 200_000 });
+    const slow = running().fault("latency", "zk1", { by: 200_000, jitter: 0 });
     expect(commits(slow, 10.2)).toEqual([]);
-    expect(commits(running().fault("latency", "zk1", { by: 200_000 }), 12)).toEqual([
+    expect(commits(running().fault("latency", "zk1", { by: 200_000, jitter: 0 }), 12)).toEqual([
       "WritesProceed",
     ]);
   });

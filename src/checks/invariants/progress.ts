@@ -39,7 +39,7 @@ interface PartitionProgress {
 
 const NEVER = Number.POSITIVE_INFINITY;
 
-export const PROGRESS: Invariants = {
+export const PROGRESS = {
   guarantees: {
     WritesProceed: {
       description:
@@ -52,7 +52,7 @@ export const PROGRESS: Invariants = {
     },
   },
   watch: (context) => void new Progress(context),
-};
+} satisfies Invariants;
 
 class Progress {
   readonly #context: CheckContext;
@@ -72,18 +72,18 @@ class Progress {
     };
     context.onFinish((at) => this.#sound.onChange(at));
     kafka.onStateWritten((partition, write) => this.#written(partition, write));
-    observers.on<BecameLeader>("BecameLeader", (o, _node, at) => {
+    observers.on("BecameLeader", (o, _node, at) => {
       const place = this.#ledBy(o);
       if (place === undefined) return;
       place.termSince = at;
       progressed(place, o.highWatermark < o.logEndOffset ? at : NEVER);
     });
-    observers.on<LogAppended>("LogAppended", (o, _node, at) => {
+    observers.on("LogAppended", (o, _node, at) => {
       if (!o.asLeader) return;
       const place = this.#ledBy(o);
       if (place?.waitingSince === NEVER) place.waitingSince = at;
     });
-    observers.on<HighWatermarkMoved>("HighWatermarkMoved", (o, _node, at) => {
+    observers.on("HighWatermarkMoved", (o, _node, at) => {
       if (!o.isLeader) return;
       const place = this.#ledBy(o);
       if (place === undefined) return;

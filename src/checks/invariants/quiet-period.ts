@@ -1,9 +1,6 @@
 /** Tracks how long the cluster has been free of faults. */
 import type { Micros, Observers } from "../../sim/index.ts";
 
-/** Repeats the fault injector's type, which the checks' layer may not import. */
-type FaultStarted = { readonly kind: string; readonly fault: { readonly duration?: unknown } };
-
 export class QuietPeriod {
   #faults = 0;
   #since: Micros = 0;
@@ -13,7 +10,7 @@ export class QuietPeriod {
    * ended.
    */
   constructor(observers: Observers, onFault: (at: Micros) => void = () => {}) {
-    observers.on<FaultStarted>("FaultStarted", ({ fault }, _node, at) => {
+    observers.on("FaultStarted", ({ fault }, _node, at) => {
       onFault(at);
       // An instantaneous fault has no FaultEnded.
       if (fault.duration !== 0) this.#faults++;

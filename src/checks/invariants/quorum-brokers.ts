@@ -3,21 +3,10 @@
  * while it sends heartbeats [BRK-10], and lets it shut down once the others know that it leads
  * nothing [BRK-8].
  */
-import type { KafkaObservation } from "../../model/kafka/observations.ts";
-import type {
-  BrokerFenced,
-  HeartbeatExpired,
-  MetadataApplied,
-  QuorumClockSetBack,
-  QuorumRoleChanged,
-  ShutdownDelayed,
-} from "../../model/kafka/quorum/observations.ts";
 import { MILLISECOND, type Micros, SECOND, formatTime as time } from "../../sim/index.ts";
 import type { CheckContext, Invariants } from "./invariant.ts";
 import { machineOf } from "./machines.ts";
 import { ServerHealth } from "./server-health.ts";
-
-type Of<K extends KafkaObservation["kind"]> = Extract<KafkaObservation, { kind: K }>;
 
 /** A broker that has been fenced since it registered. */
 interface Outside {
@@ -31,7 +20,7 @@ interface Outside {
 
 const NEVER = Number.POSITIVE_INFINITY;
 
-export const COMING_AND_GOING: Invariants = {
+export const COMING_AND_GOING = {
   guarantees: {
     BrokersComeAndGo: {
       description:
@@ -42,7 +31,7 @@ export const COMING_AND_GOING: Invariants = {
     },
   },
   watch: watchComingAndGoing,
-};
+} satisfies Invariants;
 
 function watchComingAndGoing(context: CheckContext): void {
   watchComing(context);
@@ -60,8 +49,8 @@ function watchComing({ observers, kafka, facts, check }: CheckContext): void {
   let term: Micros = NEVER;
 
   // Its next incarnation registers again.
-  observers.on<Of<"BrokerStarting">>("BrokerStarting", ({ broker }) => outside.delete(broker));
-  observers.on<Of<"ControllerElected">>("ControllerElected", (_o, _node, at) => {
+  observers.on("BrokerStarting", ({ broker }) => outside.delete(broker));
+  observers.on("ControllerElected", (_o, _node, at) => {
     term = at;
   });
   const vacant = () => {
@@ -69,15 +58,15 @@ function watchComing({ observers, kafka, facts, check }: CheckContext): void {
   };
   /** When the last clock that was set back catches up. Timers based on it resume then. */
   let caughtUp: Micros = 0;
-  observers.on<QuorumClockSetBack>("QuorumClockSetBack", ({ by }, _node, at) => {
+  observers.on("QuorumClockSetBack", ({ by }, _node, at) => {
     caughtUp = Math.max(caughtUp, at + by * MILLISECOND);
   });
   observers.on("ControllerResigned", vacant);
   // A crashed controller does not resign. The next quorum leader becomes active a little later.
-  observers.on<QuorumRoleChanged>("QuorumRoleChanged", ({ role }) => {
+  observers.on("QuorumRoleChanged", ({ role }) => {
     if (role === "leader") vacant();
   });
-  observers.on<MetadataApplied>("MetadataApplied", ({ broker, offset }, _node, at) => {
+  observers.on("MetadataApplied", ({ broker, offset }, _node, at) => {
     const one = outside.get(broker);
     if (one !== undefined && offset >= one.offset) one.readySince = Math.min(one.readySince, at);
   });
@@ -116,10 +105,10 @@ function watchStaying({ observers, facts, check }: CheckContext): void {
   const session = 0.9 * facts.patience.session;
   /** Each broker's last heartbeat that expired in the queue. It still counts as contact. */
   const heard = new Map<number, Micros>();
-  observers.on<HeartbeatExpired>("HeartbeatExpired", ({ broker }, _node, at) => {
+  observers.on("HeartbeatExpired", ({ broker }, _node, at) => {
     heard.set(broker, at);
   });
-  observers.on<BrokerFenced>("BrokerFenced", ({ broker, reason }, _node, at) => {
+  observers.on("BrokerFenced", ({ broker, reason }, _node, at) => {
     if (reason !== "session") return;
     comeAndGo.evaluated++;
     const last = heard.get(broker) ?? Number.NEGATIVE_INFINITY;
@@ -143,7 +132,7 @@ function watchGoing({ observers, kafka, check }: CheckContext): void {
       if (record.inControlledShutdown) decided.set(record.brokerId, baseOffset + records.length);
     }
   });
-  observers.on<ShutdownDelayed>("ShutdownDelayed", ({ broker, offset }, _node, at) => {
+  observers.on("ShutdownDelayed", ({ broker, offset }, _node, at) => {
     const end = decided.get(broker);
     if (end === undefined) return;
     comeAndGo.evaluated++;

@@ -4,16 +4,11 @@
  * Nothing is committed while the ISR is below `min.insync.replicas`. A replica that leaves the ISR
  * then has all committed records, and may be elected unless it loses data.
  */
-import type {
-  KafkaObservation,
-  LogDirectoryFailed,
-  LogLoaded,
-} from "../../model/kafka/observations.ts";
-import type { Micros, NodeObservation } from "../../sim/index.ts";
+import type { Micros } from "../../sim/index.ts";
 import type { CheckContext, Invariants } from "./invariant.ts";
 import { beginsTopic, type PartitionShadow, type PartitionState } from "./partition-shadow.ts";
 
-export const ELIGIBLE: Invariants = {
+export const ELIGIBLE = {
   guarantees: {
     EligibleReplicasApart: {
       description:
@@ -42,10 +37,7 @@ export const ELIGIBLE: Invariants = {
     watchUncleanRestarts(context);
     watchDepartures(context);
   },
-};
-
-type NodeStarted = Extract<NodeObservation, { kind: "NodeStarted" }>;
-type BrokerStarting = Extract<KafkaObservation, { kind: "BrokerStarting" }>;
+} satisfies Invariants;
 
 function watchUncleanRestarts({ kafka, facts, observers, check }: CheckContext): void {
   const rule = check("UncleanRestartsNotEligible");
@@ -53,10 +45,10 @@ function watchUncleanRestarts({ kafka, facts, observers, check }: CheckContext):
   /** Whether each incarnation of a broker, by its name such as `b1-2`, started after a clean shutdown. */
   const isClean = new Map<string, boolean>();
   const incarnations = new Map<number, number>();
-  observers.on<NodeStarted>("NodeStarted", ({ incarnation }, node) => {
+  observers.on("NodeStarted", ({ incarnation }, node) => {
     incarnations.set(node, incarnation);
   });
-  observers.on<BrokerStarting>("BrokerStarting", ({ broker, clean }, node) => {
+  observers.on("BrokerStarting", ({ broker, clean }, node) => {
     isClean.set(`b${broker}-${incarnations.get(node)}`, clean);
   });
   kafka.view.quorum.onCommitted(({ records }, at) => {
@@ -81,11 +73,8 @@ function watchDepartures({ kafka, facts, observers, check }: CheckContext): void
   let isEnabled = false;
   /** Brokers that may have lost data. One that has registered again is removed when it is unfenced. */
   const suspects = new Map<number, "started" | "registered" | "disk failed">();
-  observers.on<BrokerStarting>(
-    "BrokerStarting",
-    ({ broker }) => void suspects.set(broker, "started"),
-  );
-  observers.on<LogDirectoryFailed>("LogDirectoryFailed", ({ broker }) => {
+  observers.on("BrokerStarting", ({ broker }) => void suspects.set(broker, "started"));
+  observers.on("LogDirectoryFailed", ({ broker }) => {
     suspects.set(broker, "disk failed");
   });
   kafka.view.quorum.onCommitted(({ records }) => {
@@ -151,7 +140,7 @@ function watchEligible(context: CheckContext): void {
       for (const partition of kafka.partitions) checkLogs(partition, at);
     }
   });
-  observers.on<LogLoaded>("LogLoaded", ({ topic, partition }, _node, at) => {
+  observers.on("LogLoaded", ({ topic, partition }, _node, at) => {
     checkLogs(kafka.partition(topic, partition), at);
   });
 

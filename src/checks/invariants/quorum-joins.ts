@@ -11,7 +11,7 @@ import type { CheckContext, Invariants } from "./invariant.ts";
 import type { PartitionShadow } from "./partition-shadow.ts";
 import { CONTROLLERS_SYNCED } from "./premises.ts";
 
-export const JOINS: Invariants = {
+export const JOINS = {
   guarantees: {
     JoinsInPresentLife: {
       description: "A replica joins an ISR only based on fetches since its broker last registered.",
@@ -21,7 +21,7 @@ export const JOINS: Invariants = {
     },
   },
   watch: watchJoins,
-};
+} satisfies Invariants;
 
 function watchJoins({ observers, kafka, check }: CheckContext): void {
   const joins = check("JoinsInPresentLife");
@@ -32,7 +32,7 @@ function watchJoins({ observers, kafka, check }: CheckContext): void {
     { readonly asked: IsrProposed; readonly at: Micros }
   >();
 
-  observers.on<IsrProposed>("IsrProposed", (asked, _node, at) => {
+  observers.on("IsrProposed", (asked, _node, at) => {
     if (lives.size > 0) proposals.set(kafka.partition(asked.topic, asked.partition), { asked, at });
   });
   kafka.onStateWritten((partition, { state, previous, at: writtenAt }) => {

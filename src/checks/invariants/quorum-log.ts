@@ -3,12 +3,9 @@
  * contact.
  */
 import type {
-  MetadataAppended,
   MetadataCommitted,
   MetadataFlushed,
   MetadataLoaded,
-  MetadataSnapshotFetched,
-  MetadataTruncated,
   QuorumRoleChanged,
 } from "../../model/kafka/quorum/observations.ts";
 import type { QuorumView } from "../../observe/state/quorum-view.ts";
@@ -17,7 +14,7 @@ import { type Micros, SECOND, formatTime as time } from "../../sim/index.ts";
 import type { CheckContext, Invariants } from "./invariant.ts";
 import { ALWAYS, CONTROLLERS_SYNCED } from "./premises.ts";
 
-export const QUORUM_LOG: Invariants = {
+export const QUORUM_LOG = {
   guarantees: {
     QuorumEpochsRise: {
       description: "A controller's quorum epoch never decreases.",
@@ -58,7 +55,7 @@ export const QUORUM_LOG: Invariants = {
     },
   },
   watch: watchQuorumLog,
-};
+} satisfies Invariants;
 
 function watchQuorumLog(context: CheckContext): void {
   const { quorum } = context.kafka.view;
@@ -73,7 +70,7 @@ type Voters = ReadonlyMap<number, readonly number[]>;
 
 function votersOf({ observers }: CheckContext, quorum: QuorumView): Voters {
   const voters = new Map<number, readonly number[]>();
-  observers.on<MetadataAppended>("MetadataAppended", ({ controller, batches }) => {
+  observers.on("MetadataAppended", ({ controller, batches }) => {
     if (quorum.voter(controller).role !== "leader") return;
     for (const { records } of batches) {
       for (const record of records) {
@@ -94,11 +91,11 @@ function watchEpochs({ observers, check }: CheckContext, quorum: QuorumView): vo
   const rise = check("QuorumEpochsRise");
   const stand = check("OnlyVotersStand");
   const epochs = new Map<number, number>();
-  observers.on<MetadataLoaded>("MetadataLoaded", ({ controller }) => {
+  observers.on("MetadataLoaded", ({ controller }) => {
     // A controller that lost data from its disk may have forgotten its epoch [K-6].
     if (quorum.voter(controller).lost.length > 0) epochs.delete(controller);
   });
-  observers.on<QuorumRoleChanged>("QuorumRoleChanged", (o, _node, at) => {
+  observers.on("QuorumRoleChanged", (o, _node, at) => {
     const { controller, epoch } = o;
     const isStanding = o.role === "prospective" || o.role === "candidate";
     if (isStanding) {
@@ -129,12 +126,12 @@ function watchCopies({ observers, check }: CheckContext, quorum: QuorumView, vot
   const grows = ({ controller, logEndOffset }: MetadataFlushed | MetadataLoaded) => {
     flushed.set(controller, Math.max(logEndOffset, flushed.get(controller) ?? 0));
   };
-  observers.on<MetadataFlushed>("MetadataFlushed", grows);
-  observers.on<MetadataLoaded>("MetadataLoaded", grows);
-  observers.on<MetadataSnapshotFetched>("MetadataSnapshotFetched", ({ controller, endOffset }) => {
+  observers.on("MetadataFlushed", grows);
+  observers.on("MetadataLoaded", grows);
+  observers.on("MetadataSnapshotFetched", ({ controller, endOffset }) => {
     flushed.set(controller, endOffset);
   });
-  observers.on<MetadataTruncated>("MetadataTruncated", (o, _node, at) => {
+  observers.on("MetadataTruncated", (o, _node, at) => {
     const { controller, name, to, known } = o;
     if (controller >= 0) flushed.set(controller, Math.min(to, flushed.get(controller) ?? 0));
     stay.evaluated++;
@@ -142,11 +139,11 @@ function watchCopies({ observers, check }: CheckContext, quorum: QuorumView, vot
     const observed = `${name} truncated its metadata log to ${to}, although it knew that it was committed up to ${known}`;
     stay.fail(at, observed);
   });
-  observers.on<MetadataAppended>("MetadataAppended", ({ controller, batches }, _node, at) => {
+  observers.on("MetadataAppended", ({ controller, batches }, _node, at) => {
     if (quorum.voter(controller).role === "leader") return;
     checkFlushed(controller, batches[0]?.baseOffset ?? 0, at);
   });
-  observers.on<MetadataCommitted>("MetadataCommitted", (o, _node, at) => {
+  observers.on("MetadataCommitted", (o, _node, at) => {
     const { controller, epoch, highWatermark, batches } = o;
     const all = voters.get(controller) ?? [];
     // A single voter flushes only after it commits (known weakness) [KRA-3].
@@ -198,9 +195,9 @@ function watchContact(
 
   const begins = ({ controller }: QuorumRoleChanged | MetadataCommitted) =>
     void terms.delete(controller);
-  observers.on<QuorumRoleChanged>("QuorumRoleChanged", begins);
-  observers.on<MetadataCommitted>("MetadataCommitted", begins);
-  observers.on<MetadataAppended>("MetadataAppended", ({ controller, epoch }, _node, at) => {
+  observers.on("QuorumRoleChanged", begins);
+  observers.on("MetadataCommitted", begins);
+  observers.on("MetadataAppended", ({ controller, epoch }, _node, at) => {
     if (quorum.voter(controller).role !== "leader") return;
     // With a single voter the leader never resigns, even if it has removed itself from the voters
     // (known weakness) [KRA-16].

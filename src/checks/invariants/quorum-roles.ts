@@ -5,15 +5,11 @@
  * Checked once per incarnation, shortly after the broker has registered and applied its first
  * metadata.
  */
-import type { KafkaObservation, LogDirectoryFailed } from "../../model/kafka/observations.ts";
-import type { MetadataApplied } from "../../model/kafka/quorum/observations.ts";
 import { type Micros, SECOND } from "../../sim/index.ts";
 import type { CheckContext, Invariants } from "./invariant.ts";
 import type { PartitionShadow } from "./partition-shadow.ts";
 
-type BrokerRegistered = Extract<KafkaObservation, { kind: "BrokerRegistered" }>;
-
-export const ROLES: Invariants = {
+export const ROLES = {
   guarantees: {
     BrokersTakeTheirRoles: {
       description: "After startup, a broker hosts every replica that its metadata assigns to it.",
@@ -23,7 +19,7 @@ export const ROLES: Invariants = {
     },
   },
   watch: watchRoles,
-};
+} satisfies Invariants;
 
 function watchRoles({ observers, kafka, check }: CheckContext): void {
   const roles = check("BrokersTakeTheirRoles");
@@ -36,20 +32,26 @@ function watchRoles({ observers, kafka, check }: CheckContext): void {
   const assigned = new Map<string, number>();
 
   observers.on("NodeStarted", (_o, node) => forget(node));
-  for (const kind of ["NodeKilled", "NodePoweredOff", "NodeExited", "NodeStopping", "NodePaused"]) {
+  for (const kind of [
+    "NodeKilled",
+    "NodePoweredOff",
+    "NodeExited",
+    "NodeStopping",
+    "NodePaused",
+  ] as const) {
     observers.on(kind, (_o, node) => forget(node));
   }
-  observers.on<LogDirectoryFailed>("LogDirectoryFailed", ({ broker }) => {
+  observers.on("LogDirectoryFailed", ({ broker }) => {
     begun.delete(broker);
     // The directory may fail before the broker has any metadata.
     known.add(broker);
   });
-  observers.on<MetadataApplied>("MetadataApplied", ({ broker, offset }, _node, at) => {
+  observers.on("MetadataApplied", ({ broker, offset }, _node, at) => {
     if (known.has(broker)) return;
     known.add(broker);
     begun.set(broker, { offset, at });
   });
-  observers.on<BrokerRegistered>("BrokerRegistered", ({ broker }, _node, at) => {
+  observers.on("BrokerRegistered", ({ broker }, _node, at) => {
     registered.set(broker, at);
   });
   kafka.view.quorum.onCommitted(({ baseOffset, records }, at) => {

@@ -1,10 +1,4 @@
 /** Invariants for KRaft's elections, the metadata that brokers apply, and broker registrations. */
-import type {
-  MetadataApplied,
-  MetadataCommitted,
-  QuorumRoleChanged,
-  QuorumVoteGranted,
-} from "../../model/kafka/quorum/observations.ts";
 import type { MetadataRecord } from "../../model/protocol/metadata-records.ts";
 import type { QuorumView } from "../../observe/state/quorum-view.ts";
 import { controllerName } from "../../observe/state/roles.ts";
@@ -12,7 +6,7 @@ import type { Micros } from "../../sim/index.ts";
 import type { CheckContext, Invariants } from "./invariant.ts";
 import { CONTROLLERS_SYNCED } from "./premises.ts";
 
-export const QUORUM: Invariants = {
+export const QUORUM = {
   guarantees: {
     QuorumLeaderPerEpoch: {
       description: "At most one controller leads the quorum in each of its epochs.",
@@ -55,7 +49,7 @@ export const QUORUM: Invariants = {
     },
   },
   watch: watchQuorum,
-};
+} satisfies Invariants;
 
 function watchQuorum(context: CheckContext): void {
   const { quorum } = context.kafka.view;
@@ -75,11 +69,11 @@ function watchElections({ observers, check }: CheckContext, quorum: QuorumView):
    * followers.
    */
   let committedIn = 0;
-  observers.on<MetadataCommitted>("MetadataCommitted", ({ epoch }) => {
+  observers.on("MetadataCommitted", ({ epoch }) => {
     committedIn = Math.max(committedIn, epoch);
   });
 
-  observers.on<QuorumVoteGranted>("QuorumVoteGranted", (o, _node, at) => {
+  observers.on("QuorumVoteGranted", (o, _node, at) => {
     once.evaluated++;
     const key = `${o.controller} ${o.epoch}`;
     const other = votes.get(key);
@@ -89,7 +83,7 @@ function watchElections({ observers, check }: CheckContext, quorum: QuorumView):
     once.fail(at, `${voter} voted for both ${one} and ${two} in epoch ${o.epoch}`);
   });
 
-  observers.on<QuorumRoleChanged>("QuorumRoleChanged", (o, _node, at) => {
+  observers.on("QuorumRoleChanged", (o, _node, at) => {
     if (o.role !== "leader") return;
     single.evaluated++;
     const other = leaders.get(o.epoch) ?? o.controller;
@@ -113,11 +107,8 @@ function watchAppliedMetadata({ observers, check }: CheckContext, quorum: Quorum
   const applied = check("BrokersApplyCommitted");
   /** By broker, for the current incarnation. */
   const offsets = new Map<number, number>();
-  observers.on<{ readonly kind: "BrokerStarting"; readonly broker: number }>(
-    "BrokerStarting",
-    ({ broker }) => void offsets.delete(broker),
-  );
-  observers.on<MetadataApplied>("MetadataApplied", ({ broker, offset, prefixHash }, _node, at) => {
+  observers.on("BrokerStarting", ({ broker }) => void offsets.delete(broker));
+  observers.on("MetadataApplied", ({ broker, offset, prefixHash }, _node, at) => {
     applied.evaluated++;
     const before = offsets.get(broker) ?? 0;
     offsets.set(broker, offset);

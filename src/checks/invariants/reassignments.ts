@@ -7,13 +7,13 @@
  * or cancels another one waits for nothing [CTL-80]. Since 4.3 it waits only for the added
  * replicas, unless the replica set shrinks [QCT-40].
  */
-import type { ReassignmentCompleted, ReassignmentStarted } from "../../model/kafka/observations.ts";
+import type { ReassignmentStarted } from "../../model/kafka/observations.ts";
 import type { Micros } from "../../sim/index.ts";
 import type { CheckContext, Invariants } from "./invariant.ts";
 import type { PartitionShadow } from "./partition-shadow.ts";
 import { ALWAYS } from "./premises.ts";
 
-export const REASSIGNMENTS: Invariants = {
+export const REASSIGNMENTS = {
   guarantees: {
     ReassignmentInSync: {
       description:
@@ -24,7 +24,7 @@ export const REASSIGNMENTS: Invariants = {
     },
   },
   watch: watchReassignments,
-};
+} satisfies Invariants;
 
 function watchReassignments(context: CheckContext): void {
   const { kafka, observers, facts } = context;
@@ -34,13 +34,13 @@ function watchReassignments(context: CheckContext): void {
   /** Partitions with an unfinished reassignment that adds or removes replicas. */
   const moving = new Map<PartitionShadow, ReassignmentStarted>();
 
-  observers.on<ReassignmentStarted>("ReassignmentStarted", (o) => {
+  observers.on("ReassignmentStarted", (o) => {
     const partition = kafka.partition(o.topic, o.partition);
     if (o.addingReplicas.length + o.removingReplicas.length > 0) moving.set(partition, o);
     else moving.delete(partition);
   });
 
-  observers.on<ReassignmentCompleted>("ReassignmentCompleted", (o, _node, at) => {
+  observers.on("ReassignmentCompleted", (o, _node, at) => {
     const partition = kafka.partition(o.topic, o.partition);
     const since = completed.get(partition) ?? 0;
     completed.set(partition, at);

@@ -3,10 +3,9 @@
  * truncates at the first torn batch [LOG-25, LOG-30]. A torn batch that survives means that the
  * recovery point was too high.
  */
-import type { LogLoaded } from "../../model/kafka/observations.ts";
 import type { CheckContext, Invariants } from "./invariant.ts";
 
-export const RECOVERY: Invariants = {
+export const RECOVERY = {
   guarantees: {
     TornBatchesCut: {
       description: "On startup, a broker truncates the batches that a power loss left torn.",
@@ -16,11 +15,11 @@ export const RECOVERY: Invariants = {
     },
   },
   watch: watchRecovery,
-};
+} satisfies Invariants;
 
 function watchRecovery({ check: checkOf, kafka, observers }: CheckContext): void {
   const check = checkOf("TornBatchesCut");
-  observers.on<LogLoaded>("LogLoaded", (o, _node, at) => {
+  observers.on("LogLoaded", (o, _node, at) => {
     if (o.logEndOffset === 0) return;
     check.evaluated++;
     if (o.holes === undefined) return;

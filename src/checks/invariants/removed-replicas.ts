@@ -3,18 +3,10 @@
  * deletes its replica [CTL-84, CTL-82]. The controller retries until the broker responds or dies,
  * so this is due if neither was replaced and no fault has been active for a while.
  */
-import type {
-  KafkaObservation,
-  ReassignmentCompleted,
-  ReassignmentStarted,
-  ReplicaStopped,
-} from "../../model/kafka/observations.ts";
 import { type Micros, SECOND, formatTime as time } from "../../sim/index.ts";
 import type { CheckContext, Invariants } from "./invariant.ts";
 import type { PartitionShadow } from "./partition-shadow.ts";
 import { QuietPeriod } from "./quiet-period.ts";
-
-type Kafka<K extends KafkaObservation["kind"]> = Extract<KafkaObservation, { kind: K }>;
 
 interface Leaving {
   readonly partition: PartitionShadow;
@@ -23,7 +15,7 @@ interface Leaving {
   since: Micros | null;
 }
 
-export const REMOVED_REPLICAS: Invariants = {
+export const REMOVED_REPLICAS = {
   guarantees: {
     RemovedReplicasGo: {
       description: "A broker that was removed from a partition deletes its replica.",
@@ -34,7 +26,7 @@ export const REMOVED_REPLICAS: Invariants = {
     },
   },
   watch: watchRemovedReplicas,
-};
+} satisfies Invariants;
 
 function watchRemovedReplicas(context: CheckContext): void {
   const { facts, kafka, observers } = context;
@@ -59,7 +51,7 @@ function watchRemovedReplicas(context: CheckContext): void {
   };
   const calm = new QuietPeriod(observers, judge);
 
-  observers.on<ReassignmentStarted>("ReassignmentStarted", (o) => {
+  observers.on("ReassignmentStarted", (o) => {
     const partition = kafka.partition(o.topic, o.partition);
     forget((one) => one.partition === partition);
     // Replicas that a canceled reassignment was adding are in neither list.
@@ -68,18 +60,18 @@ function watchRemovedReplicas(context: CheckContext): void {
       if (role !== "none" && !stays) leaving.push({ partition, broker, since: null });
     }
   });
-  observers.on<ReassignmentCompleted>("ReassignmentCompleted", (o, _node, at) => {
+  observers.on("ReassignmentCompleted", (o, _node, at) => {
     const partition = kafka.partition(o.topic, o.partition);
     for (const one of leaving) if (one.partition === partition) one.since = at;
   });
-  observers.on<ReplicaStopped>("ReplicaStopped", (o) => {
+  observers.on("ReplicaStopped", (o) => {
     if (!o.deleted) return;
     const partition = kafka.partition(o.topic, o.partition);
     forget((one) => one.partition === partition && one.broker === o.broker);
   });
   // The controller stops retrying for a broker that restarted or has a new session.
   for (const kind of ["BrokerStarting", "BrokerRegistered", "LogDirectoryFailed"] as const) {
-    observers.on<Kafka<typeof kind>>(kind, ({ broker }) => forget((one) => one.broker === broker));
+    observers.on(kind, ({ broker }) => forget((one) => one.broker === broker));
   }
   for (const kind of ["ControllerElected", "ControllerResigned", "TopicDeletionStarted"] as const) {
     observers.on(kind, () => forget(() => true));

@@ -7,20 +7,17 @@
  */
 
 import { controllerName } from "../../observe/state/roles.ts";
-import { type Micros, type NodeObservation, type Observers, SECOND } from "../../sim/index.ts";
+import {
+  type Micros,
+  type NodeObservation,
+  type ObservationOf,
+  type Observers,
+  SECOND,
+} from "../../sim/index.ts";
 import type { KafkaShadow } from "./kafka-shadow.ts";
 
 /** Repeats the fault injector's type, which the checks' layer may not import. */
-interface FaultFact {
-  readonly kind: "FaultStarted" | "FaultEnded";
-  readonly fault: {
-    readonly kind: string;
-    readonly duration?: Micros | null;
-    readonly by?: Micros;
-    readonly jitter?: Micros;
-  };
-  readonly targets: readonly string[];
-}
+type FaultFact = ObservationOf<"FaultStarted" | "FaultEnded">;
 
 const HARMLESS: ReadonlySet<string> = new Set([
   "clock-offset",
@@ -71,8 +68,8 @@ export class ServerHealth {
   constructor(observers: Observers, shadow: KafkaShadow, tolerable: Micros) {
     this.#shadow = shadow;
     this.#tolerable = tolerable;
-    observers.on<FaultFact>("FaultStarted", (o, _node, at) => this.#started(o, at));
-    observers.on<FaultFact>("FaultEnded", (o, _node, at) => this.#ended(o, at));
+    observers.on("FaultStarted", (o, _node, at) => this.#started(o, at));
+    observers.on("FaultEnded", (o, _node, at) => this.#ended(o, at));
     const lives = [
       "NodeStarted",
       "NodeStopping",
@@ -145,17 +142,18 @@ export class ServerHealth {
   }
 
   #disturbed({ fault, targets }: FaultFact): readonly string[] {
-    const { kind, by = 0, jitter = 0 } = fault;
+    const { kind } = fault;
     if (HARMLESS.has(kind)) return [];
-    if (kind === "latency" && by + 5 * jitter <= this.#tolerable) return [];
+    if (kind === "latency" && fault.by + 5 * fault.jitter <= this.#tolerable) return [];
     return EVERYBODYS.has(kind) ? [EVERYBODY] : targets;
   }
 
   #started(fact: FaultFact, at: Micros): void {
     const names = this.#disturbed(fact);
-    const { by = 0, jitter = 0 } = fact.fault;
-    const isSlow = names.length === 0 && fact.fault.kind === "latency";
-    if (isSlow) this.#slow.push({ by: by + 5 * jitter, until: Number.POSITIVE_INFINITY });
+    const { fault } = fact;
+    if (names.length === 0 && fault.kind === "latency") {
+      this.#slow.push({ by: fault.by + 5 * fault.jitter, until: Number.POSITIVE_INFINITY });
+    }
     if (names.length === 0) return;
     this.onChange(at);
     const { kind, duration } = fact.fault;
@@ -169,9 +167,13 @@ export class ServerHealth {
 
   #ended(fact: FaultFact, at: Micros): void {
     const names = this.#disturbed(fact);
-    const { by = 0, jitter = 0 } = fact.fault;
-    const slow = this.#slow.find((one) => one.until > at && one.by === by + 5 * jitter);
-    if (names.length === 0 && fact.fault.kind === "latency" && slow !== undefined) slow.until = at;
+    const { fault } = fact;
+    if (names.length === 0 && fault.kind === "latency") {
+      const slow = this.#slow.find(
+        (one) => one.until > at && one.by === fault.by + 5 * fault.jitter,
+      );
+      if (slow !== undefined) slow.until = at;
+    }
     if (names.length === 0) return;
     this.onChange(at);
     for (const name of names) {

@@ -5,16 +5,8 @@
  * records. Comparing that chain with the input shows which records count twice or not at all. The
  * history of task ownership explains why.
  */
-import type {
-  AssignmentChanged,
-  RecordsPolled,
-  RecordTooLate,
-  ResultMade,
-  TaskBegan,
-  TaskEnded,
-} from "../../model/clients/observations.ts";
-import type { LogAppended } from "../../model/kafka/observations.ts";
-import type { Micros, Observation, Observers } from "../../sim/index.ts";
+import type { RecordsPolled, RecordTooLate, ResultMade } from "../../model/clients/observations.ts";
+import type { Micros, Observers } from "../../sim/index.ts";
 import type { StreamFacts } from "./facts.ts";
 
 interface Assigned {
@@ -85,35 +77,35 @@ export class StreamLedger {
 
   constructor(observers: Observers, facts: StreamFacts) {
     this.facts = facts;
-    observers.on<AssignmentChanged>("AssignmentChanged", (fact, _node, at) => {
+    observers.on("AssignmentChanged", (fact, _node, at) => {
       const { consumer, generation, change } = fact;
       if (change === "assigned") this.#assigned.set(consumer, { at, generation });
     });
-    observers.on<TaskBegan>("TaskBegan", ({ member, topic, partition }, node, began) => {
+    observers.on("TaskBegan", ({ member, topic, partition }, node, began) => {
       const assigned = this.#assigned.get(member) ?? null;
       const task = { member, node, topic, partition, began, assigned };
       listIn(this.#lives, partition).push({ ...task, first: -1, ended: null });
     });
-    observers.on<TaskEnded>("TaskEnded", ({ member, partition, why }, _node, at) => {
+    observers.on("TaskEnded", ({ member, partition, why }, _node, at) => {
       this.#end(({ member: of, partition: its }) => of === member && its === partition, why, at);
     });
     for (const [kind, why] of ENDS) {
-      observers.on(kind, (_: Observation, node, at) => {
+      observers.on(kind, (_, node, at) => {
         this.#end((life) => life.node === node, why, at);
       });
     }
-    observers.on<ResultMade>("ResultMade", (fact, _node, at) => this.#result(fact, at));
-    observers.on<RecordTooLate>("RecordTooLate", (fact) => {
+    observers.on("ResultMade", (fact, _node, at) => this.#result(fact, at));
+    observers.on("RecordTooLate", (fact) => {
       const life = this.#lifeOf(fact);
       if (life !== null) mapIn(this.late, fact.partition).set(fact.offset, { life, fact });
     });
-    observers.on<LogAppended>("LogAppended", ({ topic, partition, asLeader, batch }) => {
+    observers.on("LogAppended", ({ topic, partition, asLeader, batch }) => {
       if (topic !== facts.to || !asLeader || batch.isControl) return;
       for (const [i, { value }] of batch.records.entries()) {
         if (value !== null) this.places.set(value, { partition, offset: batch.baseOffset + i });
       }
     });
-    observers.on<RecordsPolled>("RecordsPolled", (fact) => {
+    observers.on("RecordsPolled", (fact) => {
       if (fact.consumer === READER) this.#read(fact);
     });
   }

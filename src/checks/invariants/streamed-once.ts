@@ -10,7 +10,7 @@ import { StreamEffects } from "./stream-effects.ts";
 import { StreamLedger } from "./stream-ledger.ts";
 import { hasMore } from "./sum-of-transfers.ts";
 
-export const STREAMS: Invariants = {
+export const STREAMS = {
   guarantees: {
     StreamedOnce: {
       description:
@@ -21,7 +21,7 @@ export const STREAMS: Invariants = {
     },
   },
   watch: watchStreams,
-};
+} satisfies Invariants;
 
 function watchStreams(context: CheckContext): void {
   const { observers, facts, kafka } = context;

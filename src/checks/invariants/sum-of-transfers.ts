@@ -2,7 +2,6 @@
  * SumKept: the final read_committed reader must find both sides of each transfer between accounts.
  * One side alone means that a transaction was not atomic.
  */
-import type { LogAppended } from "../../model/kafka/observations.ts";
 import type { CheckContext, Invariants } from "./invariant.ts";
 import { beginsTopic, type PartitionShadow } from "./partition-shadow.ts";
 import { NO_DATA_LOSS } from "./premises.ts";
@@ -12,7 +11,7 @@ import { SIDE, type Side, TransferLedger } from "./transfer-ledger.ts";
 
 type Written = Pick<Side, "partition" | "offset" | "value">;
 
-export const TRANSFERS: Invariants = {
+export const TRANSFERS = {
   guarantees: {
     SumKept: {
       description: "Transfers between accounts leave the total balance unchanged.",
@@ -22,7 +21,7 @@ export const TRANSFERS: Invariants = {
     },
   },
   watch: watchTransfers,
-};
+} satisfies Invariants;
 
 function watchTransfers({
   observers,
@@ -77,7 +76,7 @@ function watchTransfers({
 /** Every side that reached a log, even if aborted, by transfer and value. */
 function watchWritten(observers: CheckContext["observers"]): Map<string, Map<string, Written>> {
   const written = new Map<string, Map<string, Written>>();
-  observers.on<LogAppended>("LogAppended", ({ asLeader, batch, partition }) => {
+  observers.on("LogAppended", ({ asLeader, batch, partition }) => {
     if (!batch.isTransactional || batch.isControl || !asLeader) return;
     for (const [i, { value }] of batch.records.entries()) {
       const [, transfer] = SIDE.exec(value ?? "") ?? [];

@@ -28,7 +28,7 @@ const BEFORE: { readonly [S in State]: readonly State[] } = {
   PrepareEpochFence: [],
 };
 
-export const TRANSACTION_STEPS: Invariants = {
+export const TRANSACTION_STEPS = {
   guarantees: {
     TransactionSteps: {
       description:
@@ -39,7 +39,7 @@ export const TRANSACTION_STEPS: Invariants = {
     },
   },
   watch: watchTransactionSteps,
-};
+} satisfies Invariants;
 
 function watchTransactionSteps({ observers, kafka, check: checkOf }: CheckContext): void {
   const check = checkOf("TransactionSteps");

@@ -1,6 +1,4 @@
 /** Finds transactions in the logs, and checks what read_committed consumers may see. */
-import type { RecordsPolled } from "../../model/clients/observations.ts";
-import type { FetchServed, LogAppended } from "../../model/kafka/observations.ts";
 import type { readMarker as ReadMarker } from "../../model/protocol/transaction-marker.ts";
 import type { RecordBatch } from "../../protocol/records.ts";
 import type { CheckContext, Invariants } from "./invariant.ts";
@@ -51,7 +49,7 @@ export function coordinatorEpochOf(marker: RecordBatch): Marker["coordinatorEpoc
   return [2, 3, 4, 5].reduce((epoch, i) => epoch * 256 + value.charCodeAt(i), 0);
 }
 
-export const COMMITTED_READS: Invariants = {
+export const COMMITTED_READS = {
   guarantees: {
     OpenTransactionsHidden: {
       description:
@@ -68,7 +66,7 @@ export const COMMITTED_READS: Invariants = {
     },
   },
   watch: watchCommittedReads,
-};
+} satisfies Invariants;
 
 /** A read_committed consumer gets no open or aborted records [TXN-40, TXN-42]. */
 function watchCommittedReads(context: CheckContext): void {
@@ -77,11 +75,11 @@ function watchCommittedReads(context: CheckContext): void {
   const unread = context.check("AbortedNotRead");
   const transactional = new Set<PartitionShadow>();
 
-  observers.on<LogAppended>("LogAppended", ({ batch, topic, partition }) => {
+  observers.on("LogAppended", ({ batch, topic, partition }) => {
     if (batch.isTransactional) transactional.add(kafka.partition(topic, partition));
   });
 
-  observers.on<FetchServed>("FetchServed", (o, _node, at) => {
+  observers.on("FetchServed", (o, _node, at) => {
     const partition = kafka.partition(o.topic, o.partition);
     if (o.readCommitted !== true || !transactional.has(partition)) return;
     const { log } = partition.replica(o.broker);
@@ -103,7 +101,7 @@ function watchCommittedReads(context: CheckContext): void {
     }
   });
 
-  observers.on<RecordsPolled>("RecordsPolled", (o, _node, at) => {
+  observers.on("RecordsPolled", (o, _node, at) => {
     const partition = kafka.partition(o.topic, o.partition);
     if (o.readCommitted !== true || !transactional.has(partition)) return;
     const log = longest(partition);

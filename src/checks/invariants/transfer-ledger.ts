@@ -2,13 +2,9 @@
  * Tracks each transfer between accounts: its client's outcome, the coordinator's decision, and what
  * the final reader finds.
  */
-import type {
-  RecordsPolled,
-  TransferBegan,
-  TransferEnded,
-} from "../../model/clients/observations.ts";
+import type { RecordsPolled } from "../../model/clients/observations.ts";
 import type { TransactionChanged } from "../../model/kafka/coordinator/transaction/observations.ts";
-import type { Micros, Observation, Observers } from "../../sim/index.ts";
+import type { Micros, Observers } from "../../sim/index.ts";
 import { onTransactionsLoaded } from "./coordinator-terms.ts";
 import { ENDS, READER } from "./stream-ledger.ts";
 
@@ -63,23 +59,23 @@ export class TransferLedger {
   readonly #starts = new Map<number, Micros>();
 
   constructor(observers: Observers) {
-    observers.on<TransferBegan>("TransferBegan", ({ client, topic, transfer }, node, began) => {
+    observers.on("TransferBegan", ({ client, topic, transfer }, node, began) => {
       this.topic = topic;
       this.#begin({ name: transfer, client, node, began });
     });
-    observers.on<TransferEnded>("TransferEnded", ({ transfer, how, code }, _node, at) => {
+    observers.on("TransferEnded", ({ transfer, how, code }, _node, at) => {
       const known = this.transfers.get(transfer);
       if (known !== undefined) known.ended = { at, how, code };
     });
     for (const [kind, how] of ENDS) {
-      observers.on(kind, (_: Observation, node, at) => {
+      observers.on(kind, (_, node, at) => {
         for (const one of this.#latest.values()) {
           if (one.node === node) one.ended ??= { at, how, code: null };
         }
       });
     }
-    observers.on("NodeStarted", (_: Observation, node, at) => void this.#starts.set(node, at));
-    observers.on<TransactionChanged>("TransactionChanged", (fact, _node, at) => {
+    observers.on("NodeStarted", (_, node, at) => void this.#starts.set(node, at));
+    observers.on("TransactionChanged", (fact, _node, at) => {
       const { transactionalId: id, to, producerEpoch } = fact;
       if (to === "Ongoing") this.#opened(id, producerEpoch);
       if (to === "CompleteCommit" || to === "CompleteAbort") this.#deciding.delete(id);
@@ -92,7 +88,7 @@ export class TransferLedger {
         if (!this.#deciding.has(id)) this.#decide(id, state, producerEpoch, at);
       }
     });
-    observers.on<RecordsPolled>("RecordsPolled", (fact) => {
+    observers.on("RecordsPolled", (fact) => {
       if (fact.consumer === READER && fact.readCommitted === true) this.#read(fact);
     });
   }

@@ -5,12 +5,11 @@
  * At each truncation, the followed broker must have become leader in that epoch, although it may
  * have been deposed since. Responses from older epochs do not count [REP-81].
  */
-import type { BecameLeader, LogTruncated } from "../../model/kafka/observations.ts";
 import type { CheckContext, Invariants } from "./invariant.ts";
 import { beginsTopic, type PartitionShadow } from "./partition-shadow.ts";
 import { ALWAYS } from "./premises.ts";
 
-export const TRUNCATIONS: Invariants = {
+export const TRUNCATIONS = {
   guarantees: {
     TruncationByLeader: {
       description: "A follower truncates its log only as instructed by the leader of its epoch.",
@@ -20,7 +19,7 @@ export const TRUNCATIONS: Invariants = {
     },
   },
   watch: watchTruncations,
-};
+} satisfies Invariants;
 
 function watchTruncations(context: CheckContext): void {
   const { kafka, observers } = context;
@@ -32,7 +31,7 @@ function watchTruncations(context: CheckContext): void {
     // A new topic with the same name starts at epoch 0 again.
     if (beginsTopic(write)) leaders.delete(partition);
   });
-  observers.on<BecameLeader>("BecameLeader", ({ topic, partition, leaderEpoch, broker }) => {
+  observers.on("BecameLeader", ({ topic, partition, leaderEpoch, broker }) => {
     const shadow = kafka.partition(topic, partition);
     let known = leaders.get(shadow);
     if (known === undefined) {
@@ -41,7 +40,7 @@ function watchTruncations(context: CheckContext): void {
     }
     known.set(leaderEpoch, broker);
   });
-  observers.on<LogTruncated>("LogTruncated", (o, _node, at) => {
+  observers.on("LogTruncated", (o, _node, at) => {
     if (o.reason !== "divergence") return;
     const partition = kafka.partition(o.topic, o.partition);
     const { leader, leaderEpoch } = partition.replica(o.broker);

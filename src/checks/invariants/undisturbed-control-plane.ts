@@ -5,8 +5,6 @@
  * With ZooKeeper, the controller is a broker and the quorum is the ensemble. In KRaft, the
  * controller is the leader of its own quorum.
  */
-import type { KafkaObservation } from "../../model/kafka/observations.ts";
-import type { ZooKeeperObservation } from "../../model/zookeeper/observations.ts";
 import { brokerName } from "../../observe/state/roles.ts";
 import { type Micros, SECOND } from "../../sim/index.ts";
 import type { ClusterFacts } from "./facts.ts";
@@ -14,9 +12,6 @@ import type { CheckContext } from "./invariant.ts";
 import type { KafkaShadow } from "./kafka-shadow.ts";
 import { machineOf } from "./machines.ts";
 import type { ServerHealth } from "./server-health.ts";
-
-type Kafka<K extends KafkaObservation["kind"]> = Extract<KafkaObservation, { kind: K }>;
-type Keeper<K extends ZooKeeperObservation["kind"]> = Extract<ZooKeeperObservation, { kind: K }>;
 
 const NEVER = Number.POSITIVE_INFINITY;
 const ASKED_FOR_EACH = 4;
@@ -42,23 +37,23 @@ export class ControlPlane {
       sound.onChange(at);
       this.#controllerSince = NEVER;
     };
-    observers.on<Kafka<"ControllerElected">>("ControllerElected", vacant);
-    observers.on<Kafka<"ControllerResigned">>("ControllerResigned", vacant);
-    observers.on<Kafka<"ControllerTookOver">>("ControllerTookOver", ({ broker }, _node, at) => {
+    observers.on("ControllerElected", vacant);
+    observers.on("ControllerResigned", vacant);
+    observers.on("ControllerTookOver", ({ broker }, _node, at) => {
       this.#controllerSince = at;
       this.#controller = broker;
     });
-    observers.on<Keeper<"ZkLeaderServing">>("ZkLeaderServing", (_o, _node, at) => {
+    observers.on("ZkLeaderServing", (_o, _node, at) => {
       this.#ensembleSince = at;
     });
-    observers.on<Kafka<"BrokerRegistered">>("BrokerRegistered", ({ broker }, _node, at) => {
+    observers.on("BrokerRegistered", ({ broker }, _node, at) => {
       // In KRaft a broker is still fenced when it registers.
       if (!this.#isKRaft) admitted.set(broker, at);
     });
     // The next registration may be committed before the broker learns of it.
     const left = ({ broker }: { readonly broker: number }) => void admitted.set(broker, NEVER);
-    observers.on<Kafka<"BrokerStarting">>("BrokerStarting", left);
-    observers.on<Kafka<"BrokerSessionExpired">>("BrokerSessionExpired", left);
+    observers.on("BrokerStarting", left);
+    observers.on("BrokerSessionExpired", left);
     kafka.view.quorum.onCommitted(({ records }, at) => {
       for (const record of records) {
         if (record.type !== "RegisterBroker" && record.type !== "BrokerRegistrationChange")

@@ -5,16 +5,13 @@
  * A server that loaded a snapshot newer than its truncated log has uncommitted znodes [ZAB-24]. It
  * is excluded, with any server that copies its state, until it gets a clean snapshot.
  */
-import type { ZooKeeperObservation } from "../../model/zookeeper/observations.ts";
 import { type Micros, SECOND, formatTime as time } from "../../sim/index.ts";
 import type { CheckContext, Invariants } from "./invariant.ts";
 import { SERVERS_SYNCED } from "./premises.ts";
 import { QuietPeriod } from "./quiet-period.ts";
 import { zxidText } from "./zab.ts";
 
-type Of<K extends ZooKeeperObservation["kind"]> = Extract<ZooKeeperObservation, { kind: K }>;
-
-export const ZOOKEEPER_AGREEMENT: Invariants = {
+export const ZOOKEEPER_AGREEMENT = {
   guarantees: {
     ZabServersAgree: {
       description:
@@ -25,7 +22,7 @@ export const ZOOKEEPER_AGREEMENT: Invariants = {
     },
   },
   watch: watchZooKeeperAgreement,
-};
+} satisfies Invariants;
 
 function watchZooKeeperAgreement(context: CheckContext): void {
   const { facts, observers, zooKeeper } = context;
@@ -39,14 +36,14 @@ function watchZooKeeperAgreement(context: CheckContext): void {
   const roles = new Map<number, Micros>();
   const calm = new QuietPeriod(observers);
 
-  observers.on<Of<"ZkUncommittedKept">>("ZkUncommittedKept", ({ server }) => astray.add(server));
-  observers.on<Of<"ZkSnapshotInstalled">>("ZkSnapshotInstalled", ({ server, source }) => {
+  observers.on("ZkUncommittedKept", ({ server }) => astray.add(server));
+  observers.on("ZkSnapshotInstalled", ({ server, source }) => {
     if (source === "disk") return;
     const leader = [...zooKeeper.servers.values()].find(({ state }) => state === "LEADING");
     if (leader !== undefined && astray.has(leader.id)) astray.add(server);
     else astray.delete(server);
   });
-  observers.on<Of<"ZkApplied">>("ZkApplied", ({ server, index, zxid, treeDigest }, _node, at) => {
+  observers.on("ZkApplied", ({ server, index, zxid, treeDigest }, _node, at) => {
     if (treeDigest === undefined || astray.has(server)) return;
     const known = trees[index];
     if (known === undefined) trees[index] = { digest: treeDigest, server };
@@ -67,7 +64,7 @@ function watchZooKeeperAgreement(context: CheckContext): void {
   });
 
   zooKeeper.onCommitted((_txn, zxid, at) => commits.push({ zxid, at }));
-  observers.on<Of<"ZkStateChanged">>("ZkStateChanged", ({ server }, _node, at) => {
+  observers.on("ZkStateChanged", ({ server }, _node, at) => {
     roles.set(server, at);
   });
 

@@ -18,7 +18,7 @@ export function zxidText(zxid: number): string {
   return `0x${epoch.toString(16)}${(zxid - epoch * 4294967296).toString(16).padStart(8, "0")}`;
 }
 
-export const ZAB_ORDER: Invariants = {
+export const ZAB_ORDER = {
   guarantees: {
     ZabPrefixConsistency: {
       description:
@@ -35,7 +35,7 @@ export const ZAB_ORDER: Invariants = {
     },
   },
   watch: watchZabOrder,
-};
+} satisfies Invariants;
 
 function watchZabOrder(context: CheckContext): void {
   const { observers, zooKeeper } = context;
@@ -51,7 +51,7 @@ function watchZabOrder(context: CheckContext): void {
       if (!Number.isNaN(zxid)) forgotten.set(from + i + 1, zxid);
     }
   });
-  observers.on<Of<"ZkApplied">>("ZkApplied", (o, _node, at) => {
+  observers.on("ZkApplied", (o, _node, at) => {
     prefix.evaluated++;
     if (forgotten.size > 0) checkReplacement(o, at);
     const zxid = zooKeeper.zxids[o.index - 1];
@@ -84,7 +84,7 @@ function watchZabOrder(context: CheckContext): void {
       `${zxidText(zxid)} had been committed`;
     prefix.fail(at, observed, { brokers: [o.server] });
   }
-  observers.on<Of<"ZkSnapshotInstalled">>("ZkSnapshotInstalled", (o, _node, at) => {
+  observers.on("ZkSnapshotInstalled", (o, _node, at) => {
     applied.set(o.server, { zxid: o.zxid, index: o.index });
     // A log on disk may end with uncommitted proposals [ZAB-2].
     if (o.source === "disk") return;
@@ -97,15 +97,15 @@ function watchZabOrder(context: CheckContext): void {
       `${zxidText(o.zxid)}; the committed transaction at that position is ${zxidText(zxid)}`;
     prefix.fail(at, observed, { brokers: [o.server] });
   });
-  observers.on<Of<"ZkTruncated">>("ZkTruncated", (o) => {
+  observers.on("ZkTruncated", (o) => {
     applied.delete(o.server);
   });
-  observers.on<Of<"ZkLogLoaded">>("ZkLogLoaded", (o) => {
+  observers.on("ZkLogLoaded", (o) => {
     applied.delete(o.server);
   });
 }
 
-export const ZAB_LEADERS: Invariants = {
+export const ZAB_LEADERS = {
   guarantees: {
     ZabLeaderLogCompleteness: {
       description: "A ZooKeeper leader has every committed transaction in its log.",
@@ -121,7 +121,7 @@ export const ZAB_LEADERS: Invariants = {
     },
   },
   watch: watchZabLeaders,
-};
+} satisfies Invariants;
 
 function watchZabLeaders(context: CheckContext): void {
   const { observers, zooKeeper } = context;
@@ -129,7 +129,7 @@ function watchZabLeaders(context: CheckContext): void {
   const single = context.check("ZabSingleLeaderPerEpoch");
   const leaders = new Map<number, number>();
 
-  observers.on<Of<"ZkEpochEstablished">>("ZkEpochEstablished", (o, _node, at) => {
+  observers.on("ZkEpochEstablished", (o, _node, at) => {
     single.evaluated++;
     const leader = leaders.get(o.epoch);
     if (leader === undefined) leaders.set(o.epoch, o.server);
@@ -141,7 +141,7 @@ function watchZabLeaders(context: CheckContext): void {
     }
     judge(o, "took over", at);
   });
-  observers.on<Of<"ZkLeaderServing">>("ZkLeaderServing", (o, _node, at) => {
+  observers.on("ZkLeaderServing", (o, _node, at) => {
     judge(o, "started serving", at);
   });
   // The transactions that it lacks are dropped from the committed sequence.
@@ -176,7 +176,7 @@ function watchZabLeaders(context: CheckContext): void {
   }
 }
 
-export const ZAB_DURABILITY: Invariants = {
+export const ZAB_DURABILITY = {
   guarantees: {
     ZabCommittedLogDurability: {
       description:
@@ -187,7 +187,7 @@ export const ZAB_DURABILITY: Invariants = {
     },
   },
   watch: watchZabDurability,
-};
+} satisfies Invariants;
 
 function watchZabDurability(context: CheckContext): void {
   const { facts, observers, zooKeeper } = context;
@@ -200,7 +200,7 @@ function watchZabDurability(context: CheckContext): void {
   const cuts = new Map<number, { zxid: number; hash: number; did: string; at: Micros }>();
 
   for (const kind of ["ZkLogged", "ZkApplied", "ZkStateChanged"] as const) {
-    observers.on<Of<typeof kind>>(kind, (o, _node, at) => {
+    observers.on(kind, (o, _node, at) => {
       if (cuts.size > 0) settle(o.server, at);
     });
   }
@@ -208,13 +208,13 @@ function watchZabDurability(context: CheckContext): void {
     for (const id of [...cuts.keys()]) settle(id, at + 1);
   });
   zooKeeper.onCommitted((_txn, _zxid, at) => checkQuorum("when it was committed", at));
-  observers.on<Of<"ZkTruncated">>("ZkTruncated", (o, _node, at) => {
+  observers.on("ZkTruncated", (o, _node, at) => {
     checkTruncation(o.server, `truncated its log to ${zxidText(o.to)}`, at);
   });
-  observers.on<Of<"ZkSnapshotInstalled">>("ZkSnapshotInstalled", (o, _node, at) => {
+  observers.on("ZkSnapshotInstalled", (o, _node, at) => {
     if (o.source === "leader") checkTruncation(o.server, "installed its leader's snapshot", at);
   });
-  observers.on<Of<"ZkLogLoaded">>("ZkLogLoaded", (o, _node, at) => {
+  observers.on("ZkLogLoaded", (o, _node, at) => {
     const { droppedCommitted } = zooKeeper.server(o.server);
     if (droppedCommitted === 0) return;
     checkQuorum(`after server ${o.server} lost it`, at);
@@ -255,7 +255,7 @@ function watchZabDurability(context: CheckContext): void {
   }
 }
 
-export const ZOOKEEPER_READS: Invariants = {
+export const ZOOKEEPER_READS = {
   guarantees: {
     ZabMonotonicReads: {
       description: "A session never sees an older state of ZooKeeper than before.",
@@ -265,12 +265,12 @@ export const ZOOKEEPER_READS: Invariants = {
     },
   },
   watch: watchZooKeeperReads,
-};
+} satisfies Invariants;
 
 function watchZooKeeperReads(context: CheckContext): void {
   const check = context.check("ZabMonotonicReads");
   const seen = new Map<number, number>();
-  context.observers.on<Of<"ZkClientAnswer">>("ZkClientAnswer", (o, _node, at) => {
+  context.observers.on("ZkClientAnswer", (o, _node, at) => {
     if (o.session === 0 || o.zxid <= 0) return;
     check.evaluated++;
     const last = seen.get(o.session) ?? 0;

@@ -5,7 +5,6 @@
  * Ephemerals are tracked from committed transactions. If a commit was missed, znodes that it may
  * have created are not checked.
  */
-import type { ZooKeeperObservation } from "../../model/zookeeper/observations.ts";
 import type { Txn } from "../../model/zookeeper/txn.ts";
 import type { Ensemble } from "../../observe/state/ensemble.ts";
 import { eachZnodeWrite } from "../../observe/state/znodes.ts";
@@ -13,9 +12,7 @@ import type { Micros } from "../../sim/index.ts";
 import type { Check, CheckContext, Invariants } from "./invariant.ts";
 import { ALWAYS } from "./premises.ts";
 
-type Expiring = Extract<ZooKeeperObservation, { kind: "ZkSessionExpiring" }>;
-
-export const ZOOKEEPER_SESSIONS: Invariants = {
+export const ZOOKEEPER_SESSIONS = {
   guarantees: {
     EphemeralLifetime: {
       description: "An ephemeral znode is deleted with its session, neither earlier nor later.",
@@ -31,11 +28,11 @@ export const ZOOKEEPER_SESSIONS: Invariants = {
     },
   },
   watch: watchZooKeeperSessions,
-};
+} satisfies Invariants;
 
 function watchZooKeeperSessions(context: CheckContext): void {
   const lifetime = context.check("SessionLifetime");
-  context.observers.on<Expiring>("ZkSessionExpiring", (o, _node, at) => {
+  context.observers.on("ZkSessionExpiring", (o, _node, at) => {
     lifetime.evaluated++;
     if (o.sinceTouchMs >= o.timeoutMs) return;
     const observed =

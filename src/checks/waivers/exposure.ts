@@ -39,7 +39,7 @@ const SAMPLED_ON = [
   "FaultStarted",
   "FaultEnded",
   "QuorumRoleChanged",
-];
+] as const;
 
 export class ExposureMeter {
   readonly #shadow: KafkaShadow;

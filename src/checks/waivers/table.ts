@@ -8,6 +8,8 @@
  * replica that loses a record must fetch it again before it counts as in sync, and Kafka guarantees the
  * record for as long as another member of the ISR has it.
  */
+import type { CheckName } from "../catalogue.ts";
+import type { Clause } from "../clauses.ts";
 import { CLIENT_WAIVERS } from "./rows/clients.ts";
 import { KRAFT_WAIVERS } from "./rows/kraft.ts";
 import { REPLICATION_WAIVERS } from "./rows/replication.ts";
@@ -15,7 +17,18 @@ import type { WaiverRow } from "./rows/row.ts";
 
 export type { WaiverKind, WaiverRow } from "./rows/row.ts";
 
-export const WAIVERS = { ...REPLICATION_WAIVERS, ...KRAFT_WAIVERS, ...CLIENT_WAIVERS } as const;
+/** The fields of a row that refer to definitions elsewhere. */
+export interface WaiverReferences {
+  readonly clause: Clause;
+  readonly waives: readonly CheckName[];
+  readonly late?: readonly CheckName[];
+}
+
+export const WAIVERS = {
+  ...REPLICATION_WAIVERS,
+  ...KRAFT_WAIVERS,
+  ...CLIENT_WAIVERS,
+} as const satisfies { readonly [id: string]: WaiverRow & WaiverReferences };
 
 export type WaiverId = keyof typeof WAIVERS;
 

@@ -5,7 +5,7 @@
  */
 import type { LogAppended, ProduceAnswered } from "../../model/kafka/observations.ts";
 import { ErrorCode } from "../../protocol/errors.ts";
-import { MILLISECOND, type Micros } from "../../sim/index.ts";
+import { MILLISECOND, type Micros, type ObservationKind } from "../../sim/index.ts";
 import type { FaultKind } from "../plan.ts";
 import { type Moment, moment, ms, nameOf, type Scene } from "./moment.ts";
 
@@ -30,7 +30,7 @@ const isOf =
   };
 
 /** Watches observations from an application's machine, or from a service about its client. */
-function watchFacts(kind: string): Moment<Done>["watch"] {
+function watchFacts(kind: ObservationKind): Moment<Done>["watch"] {
   return ({ world }, come) =>
     world.observers.on(kind, (fact, at) => {
       const { client } = fact as { readonly client?: string };

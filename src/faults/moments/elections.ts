@@ -126,7 +126,7 @@ export const CONTROLLER_CHOSEN = moment<number>({
 
 export const NO_CONTROLLER = moment<void>({
   watch({ world, roles }, come) {
-    for (const kind of ["NodeKilled", "NodePoweredOff"]) {
+    for (const kind of ["NodeKilled", "NodePoweredOff"] as const) {
       world.observers.on(kind, (_, node) => {
         if (roles.controller()?.id === node) come();
       });

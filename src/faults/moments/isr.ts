@@ -72,7 +72,7 @@ function isrMoment(
         if (now) come();
       };
       look();
-      for (const kind of ["IsrCommitted", "BecameLeader", "ZkApplied"]) {
+      for (const kind of ["IsrCommitted", "BecameLeader", "ZkApplied"] as const) {
         world.observers.on<Observation>(kind, look);
       }
     },

@@ -58,3 +58,11 @@ export interface LeaderHintTaken {
   readonly partition: number;
   readonly leaderEpoch: number;
 }
+
+/** Every step of a producer or consumer. */
+export type ClientStep =
+  | PositionValidated
+  | CommitOffsetChosen
+  | PartitionCountsReviewed
+  | OlderEpochReceived
+  | LeaderHintTaken;

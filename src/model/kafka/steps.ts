@@ -223,3 +223,23 @@ export interface LeaderRangeReceived extends ReplicaStep {
   readonly end: "earliest" | "latest";
   readonly offset: number;
 }
+
+/** Every step of a log, a leader or a follower. */
+export type PartitionStep =
+  | LogInspected
+  | RecoveryPointSet
+  | CheckpointsTruncated
+  | SegmentsRecovered
+  | SegmentExpired
+  | AssignmentApplied
+  | HighWatermarkRaised
+  | WriteAdmitted
+  | FetchEpochChecked
+  | FetchRead
+  | EpochEndServed
+  | OffsetListed
+  | IsrProposalFailed
+  | FollowersReviewed
+  | FetchResponseApplied
+  | EpochEndReceived
+  | LeaderRangeReceived;

@@ -91,3 +91,15 @@ export interface ZkSilenceChecked {
   readonly limit: number;
   readonly givesUp: boolean;
 }
+
+/** Every step of a ZooKeeper server or client. */
+export type ZooKeeperStep =
+  | ZkMessageStep
+  | ZkEpochStored
+  | ZkCommitting
+  | ZkVoted
+  | ZkTxnPrepared
+  | ZkClientAccepted
+  | ZkWatchSet
+  | ZkWatchFired
+  | ZkSilenceChecked;

@@ -2,25 +2,10 @@
  * Tracks the state that nodes report about themselves: whether they are running, and which roles
  * each broker believes it has. A deposed leader that has not noticed still counts as a leader here.
  */
-import type {
-  BecameFollower,
-  BecameLeader,
-  FetchRefused,
-  FollowerFailed,
-  HighWatermarkMoved,
-  IsrCommitted,
-  KafkaObservation,
-  LogAppended,
-  LogLoaded,
-  LogStartMoved,
-  LogTruncated,
-  ReplicaStopped,
-} from "../../model/kafka/observations.ts";
+import type { FollowerFailed } from "../../model/kafka/observations.ts";
 import { errorName } from "../../protocol/errors.ts";
 import type { Observers } from "../../sim/index.ts";
 import type { Partitions } from "./partition-view.ts";
-
-type Of<K extends KafkaObservation["kind"]> = Extract<KafkaObservation, { kind: K }>;
 
 /** The state of a machine and its process. */
 export type Life = "running" | "paused" | "down" | "no power";
@@ -70,7 +55,8 @@ export class Beliefs {
       NodeExited: "down",
       NodePoweredOff: "no power",
     } as const;
-    for (const [kind, life] of Object.entries(lives)) {
+    for (const kind of Object.keys(lives) as (keyof typeof lives)[]) {
+      const life = lives[kind];
       observers.on(kind, (_, node) => {
         this.lives[node] = life;
         if (life === "running" || life === "paused") return;
@@ -87,28 +73,28 @@ export class Beliefs {
   }
 
   #watchBrokers(observers: Observers): void {
-    observers.on<Of<"BrokerStarting">>("BrokerStarting", (o, node) => {
+    observers.on("BrokerStarting", (o, node) => {
       this.#forget(o.broker, node, "begin");
     });
-    observers.on<Of<"BrokerRegistered">>("BrokerRegistered", (o, node) => {
+    observers.on("BrokerRegistered", (o, node) => {
       this.broker(o.broker, node).registered = true;
     });
     for (const kind of ["BrokerSessionExpired", "BrokerStopped"] as const) {
-      observers.on<Of<typeof kind>>(kind, (o, node) => {
+      observers.on(kind, (o, node) => {
         this.broker(o.broker, node).registered = false;
       });
     }
-    observers.on<Of<"ControllerElected">>("ControllerElected", (o, node) => {
+    observers.on("ControllerElected", (o, node) => {
       this.broker(o.broker, node).controllerEpoch = o.controllerEpoch;
     });
-    observers.on<Of<"ControllerResigned">>("ControllerResigned", (o, node) => {
+    observers.on("ControllerResigned", (o, node) => {
       this.broker(o.broker, node).controllerEpoch = null;
     });
   }
 
   #watchRoles(observers: Observers): void {
     const partitions = this.#partitions;
-    observers.on<BecameLeader>("BecameLeader", (o) => {
+    observers.on("BecameLeader", (o) => {
       const partition = partitions.get(o.topic, o.partition);
       const replica = partition.replica(o.broker);
       replica.role = "leader";
@@ -124,7 +110,7 @@ export class Beliefs {
       partition.newestLeader = replica;
       partition.newestLeaderEpoch = o.leaderEpoch;
     });
-    observers.on<BecameFollower>("BecameFollower", (o) => {
+    observers.on("BecameFollower", (o) => {
       const replica = partitions.get(o.topic, o.partition).replica(o.broker);
       replica.role = "follower";
       replica.refusal = null;
@@ -134,12 +120,12 @@ export class Beliefs {
       replica.isr = [];
       replica.logEndOffset = o.logEndOffset;
     });
-    observers.on<IsrCommitted>("IsrCommitted", (o) => {
+    observers.on("IsrCommitted", (o) => {
       const replica = partitions.get(o.topic, o.partition).replica(o.broker);
       replica.partitionEpoch = o.partitionEpoch;
       replica.isr = o.isr;
     });
-    observers.on<ReplicaStopped>("ReplicaStopped", (o) => {
+    observers.on("ReplicaStopped", (o) => {
       const replica = partitions.get(o.topic, o.partition).replica(o.broker);
       replica.end();
       if (!o.deleted) return;
@@ -153,12 +139,12 @@ export class Beliefs {
   /** Tracks the errors that stop a follower from replicating. */
   #watchRefusals(observers: Observers): void {
     const partitions = this.#partitions;
-    observers.on<FetchRefused>("FetchRefused", (o) => {
+    observers.on("FetchRefused", (o) => {
       const replica = partitions.get(o.topic, o.partition).replica(o.broker);
       const { leader, leaderEpoch, errorCode } = o;
       replica.refusal = `b${leader} rejects its fetches in epoch ${leaderEpoch}: ${errorName(errorCode)}`;
     });
-    observers.on<FollowerFailed>("FollowerFailed", (o) => {
+    observers.on("FollowerFailed", (o) => {
       const replica = partitions.get(o.topic, o.partition).replica(o.broker);
       replica.refusal = `it stopped fetching in epoch ${o.leaderEpoch}: ${GAVE_UP[o.reason]}`;
     });
@@ -166,27 +152,27 @@ export class Beliefs {
 
   #watchLogs(observers: Observers): void {
     const partitions = this.#partitions;
-    observers.on<LogLoaded>("LogLoaded", (o) => {
+    observers.on("LogLoaded", (o) => {
       const replica = partitions.get(o.topic, o.partition).replica(o.broker);
       replica.logStartOffset = o.logStartOffset;
       replica.logEndOffset = o.logEndOffset;
       replica.highWatermark = o.highWatermark;
     });
-    observers.on<LogAppended>("LogAppended", (o) => {
+    observers.on("LogAppended", (o) => {
       const { baseOffset, lastOffsetDelta } = o.batch;
       const replica = partitions.get(o.topic, o.partition).replica(o.broker);
       replica.logEndOffset = baseOffset + lastOffsetDelta + 1;
       replica.refusal = null;
     });
-    observers.on<LogTruncated>("LogTruncated", (o) => {
+    observers.on("LogTruncated", (o) => {
       const replica = partitions.get(o.topic, o.partition).replica(o.broker);
       replica.logEndOffset = o.to;
       replica.highWatermark = o.highWatermark;
     });
-    observers.on<LogStartMoved>("LogStartMoved", (o) => {
+    observers.on("LogStartMoved", (o) => {
       partitions.get(o.topic, o.partition).replica(o.broker).logStartOffset = o.logStartOffset;
     });
-    observers.on<HighWatermarkMoved>("HighWatermarkMoved", (o) => {
+    observers.on("HighWatermarkMoved", (o) => {
       partitions.get(o.topic, o.partition).replica(o.broker).highWatermark = o.to;
     });
   }

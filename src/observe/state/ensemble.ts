@@ -133,29 +133,29 @@ export class Ensemble {
   readonly #forgottenListeners: ForgottenListener[] = [];
 
   constructor(observers: Observers) {
-    observers.on<Of<"ZkStateChanged">>("ZkStateChanged", (o, node) => {
+    observers.on("ZkStateChanged", (o, node) => {
       const server = this.server(o.server);
       server.node = node;
       server.state = o.state;
       server.epoch = 0;
       if (o.state !== "LEADING" && this.leader === server) this.leader = null;
     });
-    for (const kind of ["NodeKilled", "NodeExited", "NodePoweredOff"]) {
+    for (const kind of ["NodeKilled", "NodeExited", "NodePoweredOff"] as const) {
       observers.on(kind, (_, node) => this.#down(node));
     }
-    observers.on<Of<"ZkEpochEstablished">>("ZkEpochEstablished", (o) => {
+    observers.on("ZkEpochEstablished", (o) => {
       this.server(o.server).epoch = o.epoch;
     });
-    observers.on<Of<"ZkLogged">>("ZkLogged", (o) => {
+    observers.on("ZkLogged", (o) => {
       this.server(o.server).logged(o.zxid, o.prefixHash);
     });
-    observers.on<Of<"ZkTruncated">>("ZkTruncated", (o) => {
+    observers.on("ZkTruncated", (o) => {
       const server = this.server(o.server);
       this.#noteDrop(server, o.to);
       server.cut(o.to);
       if (server.lastZxid > o.to) server.reset(o.to, o.prefixHash);
     });
-    observers.on<Of<"ZkLogLoaded">>("ZkLogLoaded", (o, node, at) => {
+    observers.on("ZkLogLoaded", (o, node, at) => {
       const server = this.server(o.server);
       this.#noteDrop(server, o.lastZxid);
       server.applied = 0;
@@ -165,7 +165,7 @@ export class Ensemble {
       if (server.hashAt(o.lastZxid) === o.prefixHash) server.cut(o.lastZxid);
       else server.reset(o.lastZxid, o.prefixHash);
     });
-    observers.on<Of<"ZkSnapshotInstalled">>("ZkSnapshotInstalled", (o) => {
+    observers.on("ZkSnapshotInstalled", (o) => {
       const server = this.server(o.server);
       server.applied = o.zxid;
       // For a snapshot from disk, ZkLogLoaded has already reported the contents.
@@ -173,14 +173,14 @@ export class Ensemble {
       this.#noteDrop(server, o.zxid);
       server.reset(o.zxid, o.prefixHash);
     });
-    observers.on<Of<"ZkLeaderServing">>("ZkLeaderServing", (o, node, at) => {
+    observers.on("ZkLeaderServing", (o, node, at) => {
       const server = this.server(o.server);
       server.node = node;
       server.epoch = o.epoch;
       if (this.leader === null || o.epoch >= this.leader.epoch) this.leader = server;
       this.#serving(o, at);
     });
-    observers.on<Of<"ZkApplied">>("ZkApplied", (o, _node, at) => {
+    observers.on("ZkApplied", (o, _node, at) => {
       this.server(o.server).applied = o.zxid;
       this.#applied(o, at);
     });

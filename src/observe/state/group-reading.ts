@@ -3,7 +3,6 @@
  * nothing, regardless of its assignment. A resumed consumer keeps its old partitions until it
  * learns otherwise.
  */
-import type { AssignmentChanged } from "../../model/clients/observations.ts";
 import type { Micros, Observation, Observers } from "../../sim/index.ts";
 
 export interface ReadingChange {
@@ -33,7 +32,7 @@ export function watchGroupReading(
       notify({ group, consumer, topic, partition, reads }, at);
     }
   };
-  observers.on<AssignmentChanged>("AssignmentChanged", (o, node, at) => {
+  observers.on("AssignmentChanged", (o, node, at) => {
     const { group, consumer } = o;
     let reader = readers.get(node);
     if (reader === undefined || reader.group !== group) {
@@ -54,7 +53,8 @@ export function watchGroupReading(
     readers.delete(node);
     if (!reader.paused) notifyAll(reader, false, at);
   };
-  for (const kind of ["NodeKilled", "NodeExited", "NodePoweredOff"]) observers.on(kind, gone);
+  for (const kind of ["NodeKilled", "NodeExited", "NodePoweredOff"] as const)
+    observers.on(kind, gone);
   const setPaused = (paused: boolean) => (_: Observation, node: number, at: Micros) => {
     const reader = readers.get(node);
     if (reader === undefined || reader.paused === paused) return;

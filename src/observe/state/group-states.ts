@@ -5,13 +5,7 @@
  * predecessor had started, except in a consumer group (KIP-848). Observations from a stale
  * coordinator are ignored [GRP-60, GRP-62].
  */
-import type {
-  CoordinatorLoaded,
-  GenerationBegan,
-  GroupAssigned,
-  RebalanceBegan,
-} from "../../model/kafka/coordinator/observations.ts";
-import type { Micros, Observers } from "../../sim/index.ts";
+import type { Micros, ObservationOf, Observers } from "../../sim/index.ts";
 
 interface GroupState {
   /** Client IDs in the last assignment. Empty for an empty group. */
@@ -26,7 +20,7 @@ export class GroupStates {
   constructor(observers: Observers) {
     /** The newest coordinator's leader epoch for each partition of the offsets topic. */
     const epochs = new Map<number, number>();
-    observers.on<CoordinatorLoaded>("CoordinatorLoaded", (o, _node, at) => {
+    observers.on("CoordinatorLoaded", (o, _node, at) => {
       if (o.leaderEpoch < (epochs.get(o.partition) ?? -1)) return;
       epochs.set(o.partition, o.leaderEpoch);
       for (const [index, group] of o.groups.entries()) {
@@ -39,21 +33,21 @@ export class GroupStates {
         if (!isSame) this.#groups.set(group, { stored, rebalances: continues, since: at });
       }
     });
-    const on = <F extends RebalanceBegan | GenerationBegan | GroupAssigned>(
-      kind: F["kind"],
-      listen: (fact: F, at: Micros) => void,
+    const on = <Kind extends "RebalanceBegan" | "GenerationBegan" | "GroupAssigned">(
+      kind: Kind,
+      listen: (fact: ObservationOf<Kind>, at: Micros) => void,
     ) =>
-      observers.on<F>(kind, (fact, _node, at) => {
+      observers.on(kind, (fact, _node, at) => {
         if (fact.coordinatorEpoch >= (epochs.get(fact.home) ?? -1)) listen(fact, at);
       });
-    on<RebalanceBegan>("RebalanceBegan", ({ group }, since) => {
+    on("RebalanceBegan", ({ group }, since) => {
       const stored = this.#groups.get(group)?.stored ?? [];
       this.#groups.set(group, { stored, rebalances: true, since });
     });
-    on<GenerationBegan>("GenerationBegan", ({ group, members }, since) => {
+    on("GenerationBegan", ({ group, members }, since) => {
       if (members.length === 0) this.#groups.set(group, { stored: [], rebalances: false, since });
     });
-    on<GroupAssigned>("GroupAssigned", ({ group, members }, since) => {
+    on("GroupAssigned", ({ group, members }, since) => {
       const stored = members.map(({ clientId }) => clientId).sort();
       this.#groups.set(group, { stored, rebalances: false, since });
     });

@@ -6,17 +6,7 @@
  * were wiped or ignored fsync, a later leader may have different records at those offsets. The lost
  * records are then dropped from the sequence.
  */
-import type {
-  MetadataAppended,
-  MetadataCommitted,
-  MetadataLoaded,
-  MetadataSnapshotFetched,
-  MetadataTruncated,
-  QuorumClockSetBack,
-  QuorumRole,
-  QuorumRoleChanged,
-  QuorumVotersChanged,
-} from "../../model/kafka/quorum/observations.ts";
+import type { QuorumRole } from "../../model/kafka/quorum/observations.ts";
 import { endOfBatch, type MetadataBatch } from "../../model/protocol/metadata-records.ts";
 import { MILLISECOND, type Micros, type Observers } from "../../sim/index.ts";
 
@@ -81,46 +71,46 @@ export class QuorumView {
   readonly #forgotten: ((lost: ForgottenMetadata) => void)[] = [];
 
   constructor(observers: Observers) {
-    observers.on<QuorumRoleChanged>("QuorumRoleChanged", (o, node) => {
+    observers.on("QuorumRoleChanged", (o, node) => {
       const { role, epoch, leader } = o;
       const hasVote = o.isObserver !== true;
       Object.assign(this.voter(o.controller), { node, role, epoch, leader, hasVote });
     });
-    observers.on<QuorumVotersChanged>("QuorumVotersChanged", ({ voters }) => {
+    observers.on("QuorumVotersChanged", ({ voters }) => {
       for (const id of voters) if (!this.voterIds.includes(id)) this.voter(id).hasVote = true;
       for (const voter of this.voters.values()) {
         if (!voters.includes(voter.id)) voter.hasVote = false;
       }
       this.voterIds = voters;
     });
-    observers.on<QuorumClockSetBack>("QuorumClockSetBack", ({ by }, _node, at) => {
+    observers.on("QuorumClockSetBack", ({ by }, _node, at) => {
       this.clocksCaughtUpAt = Math.max(this.clocksCaughtUpAt, at + by * MILLISECOND);
     });
-    observers.on<MetadataLoaded>("MetadataLoaded", (o, node, at) => {
+    observers.on("MetadataLoaded", (o, node, at) => {
       const voter = this.voter(o.controller);
       voter.node = node;
       voter.lost = voter.cutTo(o.logEndOffset);
       voter.loadedAt = at;
       voter.hasRole = true;
     });
-    for (const kind of ["NodeKilled", "NodeExited", "NodePoweredOff"]) {
+    for (const kind of ["NodeKilled", "NodeExited", "NodePoweredOff"] as const) {
       observers.on(kind, (_, node) => {
         for (const voter of this.voters.values()) if (voter.node === node) voter.hasRole = false;
       });
     }
-    observers.on<MetadataAppended>("MetadataAppended", ({ controller, batches }) => {
+    observers.on("MetadataAppended", ({ controller, batches }) => {
       this.voter(controller).log.push(...batches);
     });
-    observers.on<MetadataTruncated>("MetadataTruncated", ({ controller, to }) => {
+    observers.on("MetadataTruncated", ({ controller, to }) => {
       if (controller >= 0) this.voter(controller).cutTo(to);
     });
-    observers.on<MetadataSnapshotFetched>("MetadataSnapshotFetched", (o) => {
+    observers.on("MetadataSnapshotFetched", (o) => {
       if (o.controller < 0) return;
       // The snapshot stands in for the leader's records up to its end offset.
       const known = this.voter(o.leader).log.filter((batch) => endOfBatch(batch) <= o.endOffset);
       this.voter(o.controller).log.splice(0, Number.POSITIVE_INFINITY, ...known);
     });
-    observers.on<MetadataCommitted>("MetadataCommitted", ({ batches }, _node, at) => {
+    observers.on("MetadataCommitted", ({ batches }, _node, at) => {
       for (const batch of batches) this.#commit(batch, at);
     });
   }

@@ -2,8 +2,7 @@
  * Tells a group's account which offsets hold records, and which incarnation of a topic they belong to.
  * Transaction markers, aborted records and compacted records take up offsets that no member processes.
  */
-import type { RecordsPolled } from "../../model/clients/observations.ts";
-import type { BecameLeader, LogAppended, LogCleaned } from "../../model/kafka/observations.ts";
+import type { LogAppended } from "../../model/kafka/observations.ts";
 import { readMarker } from "../../model/protocol/transaction-marker.ts";
 import type { Observers } from "../../sim/index.ts";
 
@@ -21,18 +20,18 @@ export class RecordOffsets {
   readonly #offsets = new Map<string, Offsets>();
 
   watch(observers: Observers): void {
-    observers.on<BecameLeader>("BecameLeader", ({ topic, topicId }) => {
+    observers.on("BecameLeader", ({ topic, topicId }) => {
       const ids = this.#topicIds.get(topic) ?? [];
       if (!ids.includes(topicId)) this.#topicIds.set(topic, [...ids, topicId]);
     });
-    observers.on<RecordsPolled>("RecordsPolled", ({ consumer, topic }) => {
+    observers.on("RecordsPolled", ({ consumer, topic }) => {
       const incarnation = this.incarnationOf(topic);
       if (incarnation > 1) this.#polled.set(`${consumer} ${topic}`, incarnation);
     });
-    observers.on<LogAppended>("LogAppended", (o) => {
+    observers.on("LogAppended", (o) => {
       if (o.asLeader && o.batch.isTransactional) this.#appended(o);
     });
-    observers.on<LogCleaned>("LogCleaned", ({ topic, partition, removed }) => {
+    observers.on("LogCleaned", ({ topic, partition, removed }) => {
       const { hidden } = this.#of(topic, partition);
       for (const { batch, positions } of removed) {
         for (const position of positions) hidden.add(batch.baseOffset + position);

@@ -5,7 +5,6 @@
  */
 import { KAFKA_STAYS_UP } from "../../checks/catalogue.ts";
 import type { Finding } from "../../checks/finding.ts";
-import type { FaultObservation } from "../../faults/observations.ts";
 import type { SimNode, World } from "../../sim/index.ts";
 import { ASSERTION, describeError, ErrorLog, type LoggedError } from "../decode/error-log.ts";
 import type { Report } from "../decode/probe-reports.ts";
@@ -72,7 +71,7 @@ export class FailureWatcher {
     observers.on("NodeStopping", (_, id) => {
       this.#incarnation(id).isStopping = true;
     });
-    observers.on<FaultObservation>("FaultStarted", () => {
+    observers.on("FaultStarted", () => {
       this.#hasFaults = true;
     });
   }

@@ -2,7 +2,7 @@
 import type { Finding } from "../../checks/finding.ts";
 import type { KafkaShadow } from "../../checks/invariants/kafka-shadow.ts";
 import type { CoordinatorLoadFailed } from "../../model/kafka/coordinator/steps.ts";
-import type { KafkaObservation, ReassignmentStarted } from "../../model/kafka/observations.ts";
+import type { KafkaObservation } from "../../model/kafka/observations.ts";
 import { OFFSETS_TOPIC } from "../../model/protocol/internal-topics.ts";
 import type { RequestBody, ResponseBody } from "../../protocol/apis.ts";
 import type { SimNode, World } from "../../sim/index.ts";
@@ -29,7 +29,7 @@ export class KnownFailures {
       const reason = "a broker is eligible in a topic that is deleted";
       this.#possible.set("existed in isrMembers, but not in the topics map", reason);
     });
-    world.observers.on<ReassignmentStarted>("ReassignmentStarted", ({ replaces }) => {
+    world.observers.on("ReassignmentStarted", ({ replaces }) => {
       const reason = "the last known leader of a partition has no replica of it";
       if (replaces) this.#possible.set("is not assigned to this partition", reason);
     });

@@ -5,9 +5,7 @@
 import { REPLICA_FILES_INTACT } from "../../checks/catalogue.ts";
 import type { Finding } from "../../checks/finding.ts";
 import type { KafkaShadow } from "../../checks/invariants/kafka-shadow.ts";
-import type { FaultObservation } from "../../faults/observations.ts";
 import type { BrokerConfig } from "../../model/kafka/config.ts";
-import type { KafkaObservation } from "../../model/kafka/observations.ts";
 import { javaHash, OFFSETS_TOPIC } from "../../model/protocol/internal-topics.ts";
 import type { ClusterView, PartitionView } from "../../observe/state/cluster-view.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
@@ -24,8 +22,6 @@ import { KnownFailures } from "./known-failures.ts";
 import { awaitOpenTransactions } from "./open-transactions.ts";
 import { verifyFiles } from "./replica-files.ts";
 import { MODEL_ONLY, WITHOUT_REPLICATED_TRANSACTIONS } from "./unobservable.ts";
-
-type BrokerStarting = Extract<KafkaObservation, { kind: "BrokerStarting" }>;
 
 interface Parts {
   readonly world: World;
@@ -68,14 +64,14 @@ export class RealChecks {
       world.observeStep(step, parts.shadow.nodes.get(step.broker) ?? -1);
     const groups = new GroupWatcher(coordinators, observe);
     this.ofGroups = [new OffsetsWatcher(coordinators, observe), groups];
-    world.observers.on<BrokerStarting>("BrokerStarting", ({ broker }, node) => {
+    world.observers.on("BrokerStarting", ({ broker }, node) => {
       groups.started(broker);
       this.#started(broker, world.node(node));
     });
     world.observers.on("NodeStopping", (_, node) => {
       for (const [id, { time }] of this.#rules) if (parts.shadow.nodes.get(id) === node) time.end();
     });
-    world.observers.on<FaultObservation>("FaultStarted", ({ fault }) => {
+    world.observers.on("FaultStarted", ({ fault }) => {
       if (!fault.kind.startsWith("clock-")) return;
       this.#hasClockFault = true;
       for (const { time } of this.#rules.values()) time.end();
@@ -151,7 +147,7 @@ function coordinatorsOf({
   offsetsRetentionMinutes,
 }: Parts): Coordinators & GroupCoordinators {
   let hasClockJumped = false;
-  world.observers.on<FaultObservation>("FaultStarted", ({ fault }) => {
+  world.observers.on("FaultStarted", ({ fault }) => {
     if (fault.kind === "clock-jump" || fault.kind === "clock-offset") hasClockJumped = true;
   });
   const replicaOf = (broker: number, home: number) =>

@@ -1,6 +1,4 @@
 /** Tracks how long each real broker has known that it no longer coordinates a partition of `__consumer_offsets`. */
-import type { BecameFollower, BecameLeader } from "../../model/kafka/observations.ts";
-import type { MetadataApplied } from "../../model/kafka/quorum/observations.ts";
 import { OFFSETS_TOPIC } from "../../model/protocol/internal-topics.ts";
 import type { Micros, World } from "../../sim/index.ts";
 import type { GroupCoordinators } from "./group-watcher.ts";
@@ -14,18 +12,18 @@ export function watchResignations(world: World): GroupCoordinators["resignedFor"
   /** By broker and partition. `since` is null until the coordinator has been told. */
   const following = new Map<string, { readonly node: number; since: Micros | null }>();
   let isVisible = false;
-  observers.on<BecameFollower>("BecameFollower", ({ topic, broker, partition }, node) => {
+  observers.on("BecameFollower", ({ topic, broker, partition }, node) => {
     const key = `${broker}/${partition}`;
     if (topic === OFFSETS_TOPIC && !following.has(key)) following.set(key, { node, since: null });
   });
-  observers.on<BecameLeader>("BecameLeader", ({ topic, broker, partition }) => {
+  observers.on("BecameLeader", ({ topic, broker, partition }) => {
     if (topic === OFFSETS_TOPIC) following.delete(`${broker}/${partition}`);
   });
-  observers.on<MetadataApplied>("MetadataApplied", (_, node, at) => {
+  observers.on("MetadataApplied", (_, node, at) => {
     isVisible = true;
     for (const one of following.values()) if (one.node === node) one.since ??= at;
   });
-  for (const kind of ["NodeResumed", "NodeStarted"]) {
+  for (const kind of ["NodeResumed", "NodeStarted"] as const) {
     observers.on(kind, (_, node) => {
       for (const one of following.values()) if (one.node === node) one.since = null;
     });

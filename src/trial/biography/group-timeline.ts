@@ -15,7 +15,7 @@ import type {
   RebalanceReason,
 } from "../../model/kafka/coordinator/observations.ts";
 import { watchGroupReading } from "../../observe/state/group-reading.ts";
-import type { Micros, Observers } from "../../sim/index.ts";
+import type { Micros, ObservationKind, Observers } from "../../sim/index.ts";
 import { Trial, type TrialOptions } from "../trial.ts";
 
 interface TopicPartition {
@@ -142,7 +142,7 @@ export class GroupWatch {
 
   constructor(observers: Observers, group: string) {
     this.#group = group;
-    const on = <F extends { readonly kind: string; readonly group: string }>(
+    const on = <F extends { readonly kind: ObservationKind; readonly group: string }>(
       kind: F["kind"],
       listen: (fact: F, at: Micros) => void,
     ) => {

@@ -9,7 +9,7 @@ import { javaHash } from "../../model/protocol/internal-topics.ts";
 import type { ClusterView, PartitionView } from "../../observe/state/cluster-view.ts";
 import { brokerName, controllerName } from "../../observe/state/roles.ts";
 import { ErrorCode, errorName } from "../../protocol/errors.ts";
-import { type Micros, SECOND, type World } from "../../sim/index.ts";
+import { type Micros, type ObservationKind, SECOND, type World } from "../../sim/index.ts";
 import type { AdminObservation } from "../../workloads/admin.ts";
 import { GroupReaders } from "./group-readers.ts";
 import { listOf } from "./lists.ts";
@@ -34,7 +34,7 @@ export type MachineState = "running" | "down" | "paused";
 
 type Of<K extends KafkaObservation["kind"]> = Extract<KafkaObservation, { kind: K }>;
 
-const STATES: { readonly [kind: string]: MachineState } = {
+const STATES: { readonly [Kind in ObservationKind]?: MachineState } = {
   NodeStarted: "running",
   NodeResumed: "running",
   NodeKilled: "down",
@@ -105,7 +105,7 @@ export class ClusterWatch {
       this.operations.push({ at, description: `operator: ${operation}` });
     });
     for (const [kind, state] of Object.entries(STATES)) {
-      observers.on(kind, (_, node, at) => {
+      observers.on(kind as ObservationKind, (_, node, at) => {
         listOf(this.#machines, world.node(node).name).push({ at, state });
       });
     }

@@ -25,10 +25,8 @@ export function runScenario(fields: object, seed = "1", folder = FOLDER): Servic
   const file = parseSource({ argument: "services", file: join(folder, "services.yaml"), text });
   const [printed, committed]: [string[], string[]] = [[], []];
   const onWorld = ({ world }: Trial) => {
-    const collect = (kind: string, field: string, into: string[]) =>
-      world.observers.on(kind, (o) => void into.push(Reflect.get(o, field)));
-    collect("ApplicationPrinted", "text", printed);
-    collect("ServiceWritten", "what", committed);
+    world.observers.on("ApplicationPrinted", ({ text }) => void printed.push(text));
+    world.observers.on("ServiceWritten", (o) => void committed.push(Reflect.get(o, "what")));
   };
   const result = runTrial({ scenario: resolveScenario(file, seed), seed, onWorld });
   return Object.assign(result, { printed, committed });

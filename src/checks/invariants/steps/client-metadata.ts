@@ -1,9 +1,8 @@
 /** The step rule for the metadata cache of producers and consumers. */
-import type { OlderEpochReceived } from "../../../model/clients/steps.ts";
 import type { CheckContext, Invariants } from "../invariant.ts";
 import { evaluate, stepRule } from "./step-rule.ts";
 
-export const CLIENT_METADATA_STEPS: Invariants = {
+export const CLIENT_METADATA_STEPS = {
   guarantees: {
     ClientsKeepNewestEpoch: stepRule(
       "A client goes back to an older leader epoch exactly when the topic has been recreated.",
@@ -11,11 +10,11 @@ export const CLIENT_METADATA_STEPS: Invariants = {
     ),
   },
   watch: watchOlderEpochs,
-};
+} satisfies Invariants;
 
 function watchOlderEpochs({ observers, check }: CheckContext): void {
   const rule = check("ClientsKeepNewestEpoch");
-  observers.onStep<OlderEpochReceived>("OlderEpochReceived", (step, _node, at) => {
+  observers.onStep("OlderEpochReceived", (step, _node, at) => {
     const { client, topic, partition, isRecreated, known, received, cached } = step;
     const problem =
       cached === (isRecreated ? received : known)

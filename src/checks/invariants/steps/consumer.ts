@@ -1,13 +1,8 @@
 /** Step rules for consumers. */
-import type {
-  CommitOffsetChosen,
-  PartitionCountsReviewed,
-  PositionValidated,
-} from "../../../model/clients/steps.ts";
 import type { CheckContext, Invariants } from "../invariant.ts";
 import { evaluate, stepRule } from "./step-rule.ts";
 
-export const CONSUMER_STEPS: Invariants = {
+export const CONSUMER_STEPS = {
   guarantees: {
     TruncationIsNoticed: stepRule(
       "After a leader change, a consumer does not resume past the end of the epoch that it last read.",
@@ -27,11 +22,11 @@ export const CONSUMER_STEPS: Invariants = {
     watchCommits(context);
     watchPartitionCounts(context);
   },
-};
+} satisfies Invariants;
 
 function watchValidations({ observers, check }: CheckContext): void {
   const rule = check("TruncationIsNoticed");
-  observers.onStep<PositionValidated>("PositionValidated", (step, _node, at) => {
+  observers.onStep("PositionValidated", (step, _node, at) => {
     const { consumer, topic, partition, endOffset, resumesAt } = step;
     const problem =
       resumesAt !== null && resumesAt > endOffset
@@ -43,7 +38,7 @@ function watchValidations({ observers, check }: CheckContext): void {
 
 function watchCommits({ observers, check }: CheckContext): void {
   const rule = check("CommitsAtPosition");
-  observers.onStep<CommitOffsetChosen>("CommitOffsetChosen", (step, _node, at) => {
+  observers.onStep("CommitOffsetChosen", (step, _node, at) => {
     const { consumer, topic, partition, offset, position } = step;
     const problem =
       offset === position
@@ -55,7 +50,7 @@ function watchCommits({ observers, check }: CheckContext): void {
 
 function watchPartitionCounts({ observers, check }: CheckContext): void {
   const rule = check("PartitionChangesRebalance");
-  observers.onStep<PartitionCountsReviewed>("PartitionCountsReviewed", (step, _node, at) => {
+  observers.onStep("PartitionCountsReviewed", (step, _node, at) => {
     const changed = step.topics.find(({ assigned, known }) => assigned !== known);
     const problem =
       changed === undefined || step.rejoins

@@ -1,21 +1,10 @@
 /** Step rules for the fences of the ZooKeeper-based control plane: znode versions, sessions and epochs. */
-
-import type {
-  ControlRequestFenced,
-  StopReplicaFenced,
-} from "../../../model/kafka/controller/steps.ts";
-import type { KafkaObservation } from "../../../model/kafka/observations.ts";
-import type { ZkRequestSent } from "../../../model/kafka/zookeeper/access.ts";
-import type { ZooKeeperObservation } from "../../../model/zookeeper/observations.ts";
 import { brokerIdOf, CONTROLLER_EPOCH, eachZnodeWrite } from "../../../observe/state/znodes.ts";
 import type { CheckContext, Invariants } from "../invariant.ts";
 import { METADATA_KEPT, trackMetadata } from "./partition-states.ts";
 import { evaluate, replicaOf, replicaRule, stepRule } from "./step-rule.ts";
 
-type Registered = Extract<KafkaObservation, { kind: "BrokerRegistered" }>;
-type ClientState = Extract<ZooKeeperObservation, { kind: "ZkClientState" }>;
-
-export const CONTROL_FENCING_STEPS: Invariants = {
+export const CONTROL_FENCING_STEPS = {
   guarantees: {
     StateWritesConditional: stepRule(
       "Writes of partition state, the controller epoch and producer id blocks name a znode version, and a controller's writes check its epoch.",
@@ -36,7 +25,7 @@ export const CONTROL_FENCING_STEPS: Invariants = {
     watchRequests(context);
     watchRegistrations(context);
   },
-};
+} satisfies Invariants;
 
 function needsVersion(path: string): boolean {
   return (
@@ -47,7 +36,7 @@ function needsVersion(path: string): boolean {
 function watchWrites({ observers, kafka, check }: CheckContext): void {
   const rule = check("StateWritesConditional");
   let isModel = false;
-  observers.onStep<ZkRequestSent>("ZkRequestSent", ({ request }, _node, at) => {
+  observers.onStep("ZkRequestSent", ({ request }, _node, at) => {
     isModel = true;
     for (const op of request.op === "multi" ? request.ops : [request]) {
       if (op.op !== "setData" || !needsVersion(op.path)) continue;
@@ -74,11 +63,11 @@ function watchRequests({ observers, kafka, check }: CheckContext): void {
     "BrokerStarting",
     (_, node) => void known.set(node, { brokerEpoch: -1, controllerEpoch: -1 }),
   );
-  observers.on<Registered>("BrokerRegistered", ({ brokerEpoch }, node) => {
+  observers.on("BrokerRegistered", ({ brokerEpoch }, node) => {
     const own = known.get(node);
     if (own !== undefined) own.brokerEpoch = brokerEpoch;
   });
-  observers.onStep<ControlRequestFenced>("ControlRequestFenced", (step, node, at) => {
+  observers.onStep("ControlRequestFenced", (step, node, at) => {
     const own = known.get(node);
     if (own === undefined) return;
     const { broker, brokerEpoch, controllerEpoch, isAccepted } = step;
@@ -91,7 +80,7 @@ function watchRequests({ observers, kafka, check }: CheckContext): void {
     evaluate(rule, at, problem);
     if (!isStale) own.controllerEpoch = controllerEpoch;
   });
-  observers.onStep<StopReplicaFenced>("StopReplicaFenced", (step, _node, at) => {
+  observers.onStep("StopReplicaFenced", (step, _node, at) => {
     const { leaderEpoch } = replicaOf(kafka, step);
     // Negative epochs mean "any epoch" and "the topic is being deleted".
     const isStale = step.leaderEpoch >= 0 && step.leaderEpoch < leaderEpoch;
@@ -111,17 +100,14 @@ function watchRegistrations(context: CheckContext): void {
   const sessions = new Map<number, number>();
   /** The owner of each registration, by its creation zxid, which is the broker epoch. */
   const owners = new Map<number, number>();
-  observers.on<ClientState>(
-    "ZkClientState",
-    ({ session }, node) => void sessions.set(node, session),
-  );
+  observers.on("ZkClientState", ({ session }, node) => void sessions.set(node, session));
   zooKeeper.onCommitted((txn, zxid) =>
     eachZnodeWrite(txn, (write) => {
       if (write.op === "create" && brokerIdOf(write.path) !== null)
         owners.set(zxid, write.ephemeralOwner);
     }),
   );
-  observers.on<Registered>("BrokerRegistered", ({ broker, brokerEpoch }, node, at) => {
+  observers.on("BrokerRegistered", ({ broker, brokerEpoch }, node, at) => {
     const session = sessions.get(node);
     if (session === undefined || !isKnown()) return;
     const problem = `broker ${broker} took broker epoch ${brokerEpoch} from a registration that its session did not create`;

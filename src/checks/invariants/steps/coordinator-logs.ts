@@ -1,16 +1,11 @@
 /** Step rules for how coordinators write and load their logs. */
-import type {
-  CoordinatorLogRead,
-  CoordinatorWriteCompleted,
-  OffsetsLoaded,
-} from "../../../model/kafka/coordinator/steps.ts";
 import type { Bytes, RecordBatch } from "../../../protocol/records.ts";
 import type { CheckContext, Invariants } from "../invariant.ts";
 import type { ReplicaShadow } from "../partition-shadow.ts";
 import { commits } from "../transactions.ts";
 import { replicaOf, replicaRule, stepRule } from "./step-rule.ts";
 
-export const COORDINATOR_LOG_STEPS: Invariants = {
+export const COORDINATOR_LOG_STEPS = {
   guarantees: {
     CoordinatorWritesReplicated: stepRule(
       "Offset commits, assignments, transaction states and markers count as written only when they are below the high watermark.",
@@ -22,12 +17,12 @@ export const COORDINATOR_LOG_STEPS: Invariants = {
     ),
   },
   watch: watchCoordinatorLogs,
-};
+} satisfies Invariants;
 
 function watchCoordinatorLogs({ observers, kafka, check }: CheckContext): void {
   const written = replicaRule(kafka, check("CoordinatorWritesReplicated"));
   const loaded = replicaRule(kafka, check("CoordinatorLoadsWholeLog"));
-  observers.onStep<CoordinatorWriteCompleted>("CoordinatorWriteCompleted", (step, _node, at) => {
+  observers.onStep("CoordinatorWriteCompleted", (step, _node, at) => {
     const { highWatermark } = replicaOf(kafka, step);
     const problem =
       step.offset < highWatermark
@@ -37,7 +32,7 @@ function watchCoordinatorLogs({ observers, kafka, check }: CheckContext): void {
   });
   /** When each replica was last read without hitting a damaged batch. */
   const readAt = new Map<ReplicaShadow, number>();
-  observers.onStep<CoordinatorLogRead>("CoordinatorLogRead", (step, _node, at) => {
+  observers.onStep("CoordinatorLogRead", (step, _node, at) => {
     const replica = replicaOf(kafka, step);
     readAt.set(replica, at);
     const { end } = replica.log;
@@ -49,7 +44,7 @@ function watchCoordinatorLogs({ observers, kafka, check }: CheckContext): void {
         : `loaded up to offset ${step.endOffset}, but its log ends at ${end}`,
     );
   });
-  observers.onStep<OffsetsLoaded>("OffsetsLoaded", (step, _node, at) => {
+  observers.onStep("OffsetsLoaded", (step, _node, at) => {
     const replica = replicaOf(kafka, step);
     if (readAt.get(replica) !== at || replica.shortenings.some(({ kind }) => kind === "hole"))
       return;

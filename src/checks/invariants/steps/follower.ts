@@ -1,22 +1,15 @@
 /** Step rules for a follower: which Fetch responses it applies, and where it truncates [REP-80..91]. */
-import type {
-  BecameFollower,
-  HighWatermarkMoved,
-  LogStartMoved,
-  LogTruncated,
-} from "../../../model/kafka/observations.ts";
+import type { LogTruncated } from "../../../model/kafka/observations.ts";
 import type {
   EpochEndReceived,
   FetchResponseApplied,
-  LeaderRangeReceived,
-  LogInspected,
   ReplicaStep,
 } from "../../../model/kafka/steps.ts";
 import type { CheckContext, Invariants } from "../invariant.ts";
 import type { ReplicaShadow } from "../partition-shadow.ts";
 import { epochEnd, replicaOf, replicaRule, stepRule, trackStaleResponses } from "./step-rule.ts";
 
-export const FOLLOWER_STEPS: Invariants = {
+export const FOLLOWER_STEPS = {
   guarantees: {
     FollowerObeysCurrentLeader: stepRule(
       "A follower applies only responses of its current leader and epoch, and takes its high watermark and log start from them.",
@@ -34,7 +27,7 @@ export const FOLLOWER_STEPS: Invariants = {
     ),
   },
   watch: watchFollowers,
-};
+} satisfies Invariants;
 
 /** What a replica has learned from its current leader. */
 interface Follower {
@@ -61,13 +54,13 @@ function watchFollowers(context: CheckContext): void {
     followers.set(replica, { ...follower, endWithoutEpochs });
   };
   const followerOf: FollowerOf = (step) => followers.get(replicaOf(kafka, step));
-  observers.onStep<LogInspected>("LogInspected", (step) => {
+  observers.onStep("LogInspected", (step) => {
     if (step.after !== "truncation") reset(step);
     const follower = followerOf(step);
     if (follower !== undefined)
       follower.endWithoutEpochs = step.epochs.length === 0 ? step.logEndOffset : -1;
   });
-  observers.on<BecameFollower>("BecameFollower", (o) => {
+  observers.on("BecameFollower", (o) => {
     if (followerOf(o) !== undefined) reset(o);
   });
   watchResponses(context, followerOf);
@@ -80,7 +73,7 @@ function watchResponses(context: CheckContext, followerOf: FollowerOf): void {
   const reconciles = replicaRule(kafka, check("FollowerReconcilesFirst"));
   const usesEpochs = facts.features.truncation === "epoch";
   const exempt = trackStaleResponses(context);
-  observers.onStep<FetchResponseApplied>("FetchResponseApplied", (step, _node, at) => {
+  observers.onStep("FetchResponseApplied", (step, _node, at) => {
     const replica = replicaOf(kafka, step);
     const follower = followerOf(step);
     if (follower === undefined) return;
@@ -97,7 +90,7 @@ function watchResponses(context: CheckContext, followerOf: FollowerOf): void {
     follower.isReconciled = true;
     follower.truncateTo = null;
   });
-  observers.on<HighWatermarkMoved>("HighWatermarkMoved", (o, _node, at) => {
+  observers.on("HighWatermarkMoved", (o, _node, at) => {
     const response = o.isLeader || o.to < o.from ? null : followerOf(o)?.response;
     if (response == null || o.to <= replicaOf(kafka, o).logStartOffset) return;
     const problem =
@@ -106,7 +99,7 @@ function watchResponses(context: CheckContext, followerOf: FollowerOf): void {
         : null;
     obeys(o, at, problem);
   });
-  observers.on<LogStartMoved>("LogStartMoved", (o, _node, at) => {
+  observers.on("LogStartMoved", (o, _node, at) => {
     const response = o.reason === "leader" ? followerOf(o)?.response : null;
     if (response == null) return;
     const problem =
@@ -166,7 +159,7 @@ function reconciliationProblem(
 function watchTruncations(context: CheckContext, followerOf: FollowerOf): void {
   const { observers, kafka, check, facts } = context;
   const rule = replicaRule(kafka, check("TruncationAsInstructed"));
-  observers.onStep<EpochEndReceived>("EpochEndReceived", (step) => {
+  observers.onStep("EpochEndReceived", (step) => {
     const follower = followerOf(step);
     if (follower === undefined) return;
     const replica = replicaOf(kafka, step);
@@ -174,13 +167,13 @@ function watchTruncations(context: CheckContext, followerOf: FollowerOf): void {
     follower.truncateTo = offset < replica.log.end ? offset : null;
     follower.isReconciled = isComplete;
   });
-  observers.onStep<LeaderRangeReceived>("LeaderRangeReceived", (step) => {
+  observers.onStep("LeaderRangeReceived", (step) => {
     const follower = followerOf(step);
     if (follower === undefined) return;
     if (step.end === "earliest") follower.leaderStart = step.offset;
     else if (step.offset < replicaOf(kafka, step).log.end) follower.truncateTo = step.offset;
   });
-  observers.on<LogTruncated>("LogTruncated", (o, _node, at) => {
+  observers.on("LogTruncated", (o, _node, at) => {
     const follower = followerOf(o);
     if (follower === undefined || facts.features.truncation !== "epoch") return;
     const problem = truncationProblem(o, follower, replicaOf(kafka, o));

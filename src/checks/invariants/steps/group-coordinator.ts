@@ -1,20 +1,19 @@
 /** Step rules for the group coordinator: generations, membership and the offsets that it serves. */
-import type { GroupObservation } from "../../../model/kafka/coordinator/observations.ts";
 import type {
   MemberRequestAccepted,
   OffsetInEffect,
-  StableOffsetStep,
 } from "../../../model/kafka/coordinator/steps.ts";
 import type { OFFSETS_TOPIC as OffsetsTopic } from "../../../model/protocol/internal-topics.ts";
+import type { ObservationOf } from "../../../sim/index.ts";
 import type { CheckContext, Invariants } from "../invariant.ts";
 import { commits, markerAfter } from "../transactions.ts";
 import { evaluate, replicaOf, replicaRule, stepRule } from "./step-rule.ts";
 
-type Observation<Kind> = Extract<GroupObservation, { kind: Kind }>;
+type ClassicGroupKind = "RebalanceBegan" | "GenerationBegan" | "GroupAssigned" | "MemberRemoved";
 
 const OFFSETS_TOPIC: typeof OffsetsTopic = "__consumer_offsets";
 
-export const GROUP_COORDINATOR_STEPS: Invariants = {
+export const GROUP_COORDINATOR_STEPS = {
   guarantees: {
     GroupRequestsFenced: {
       ...stepRule(
@@ -37,7 +36,7 @@ export const GROUP_COORDINATOR_STEPS: Invariants = {
     watchTransactionalOffsets(context);
     watchStableOffsets(context);
   },
-};
+} satisfies Invariants;
 
 /** What one coordinator has reported about a group since it loaded it. */
 interface GroupState {
@@ -71,41 +70,32 @@ function watchRequests({ observers, check }: CheckContext): void {
     if (groups?.has(group) === false) groups.set(group, stableIn(null));
     return groups?.get(group);
   };
-  const update = <O extends Extract<GroupObservation, { home: number }>>(
-    kind: O["kind"],
-    apply: (group: GroupState, o: O) => void,
+  const update = <Kind extends ClassicGroupKind>(
+    kind: Kind,
+    apply: (group: GroupState, o: ObservationOf<Kind>) => void,
   ) =>
-    observers.on<O>(kind, (o, node) => {
+    observers.on(kind, (o, node) => {
       const group = groupOf(node, o);
       // A consumer group (KIP-848) may become a classic group again, in any generation.
       if (o.groupProtocol !== undefined) nodes.get(node)?.get(o.home)?.delete(o.group);
       else if (group !== undefined) apply(group, o);
     });
   observers.on("BrokerStarting", (_, node) => void nodes.set(node, new Map()));
-  observers.on<Observation<"CoordinatorLoaded">>(
-    "CoordinatorLoaded",
-    (o, node) => void nodes.get(node)?.set(o.partition, new Map()),
-  );
-  observers.on<Observation<"CoordinatorUnloaded">>(
-    "CoordinatorUnloaded",
-    (o, node) => void nodes.get(node)?.delete(o.partition),
-  );
-  update<Observation<"RebalanceBegan">>("RebalanceBegan", (group) => {
+  observers.on("CoordinatorLoaded", (o, node) => void nodes.get(node)?.set(o.partition, new Map()));
+  observers.on("CoordinatorUnloaded", (o, node) => void nodes.get(node)?.delete(o.partition));
+  update("RebalanceBegan", (group) => {
     group.phase = "joining";
   });
-  update<Observation<"GenerationBegan">>("GenerationBegan", (group, { generation, members }) => {
+  update("GenerationBegan", (group, { generation, members }) => {
     group.generation = generation;
     group.phase = members.length > 0 ? "assigning" : "stable";
     for (const { memberId } of members) group.removed.delete(memberId);
   });
-  update<Observation<"GroupAssigned">>("GroupAssigned", (group) => {
+  update("GroupAssigned", (group) => {
     group.phase = "stable";
   });
-  update<Observation<"MemberRemoved">>(
-    "MemberRemoved",
-    (group, { member }) => void group.removed.add(member.memberId),
-  );
-  observers.onStep<MemberRequestAccepted>("MemberRequestAccepted", (step, node, at) => {
+  update("MemberRemoved", (group, { member }) => void group.removed.add(member.memberId));
+  observers.onStep("MemberRequestAccepted", (step, node, at) => {
     if (!nodes.has(node)) return;
     const group = step.admittedIn === undefined ? groupOf(node, step) : stableIn(step.admittedIn);
     const problem =
@@ -123,9 +113,9 @@ function watchStableOffsets({ observers, kafka, check }: CheckContext): void {
   const rule = replicaRule(kafka, check("OffsetsWaitForCommitMarker"));
   /** The last transactional commit, by coordinator, group and partition. */
   const pending = new Map<string, { readonly at: number; readonly topicId: string | null }>();
-  observers.on<Observation<"OffsetsRemoved">>("OffsetsRemoved", () => pending.clear());
+  observers.on("OffsetsRemoved", () => pending.clear());
   observers.on("BrokerStarting", () => pending.clear());
-  observers.onStep<StableOffsetStep>("StableOffsetStep", (step, _node, at) => {
+  observers.onStep("StableOffsetStep", (step, _node, at) => {
     const { broker, home, coordinatorEpoch, group, topic, partition, pendingAt } = step;
     const key = `${broker} ${coordinatorEpoch} ${topic}-${partition} ${group}`;
     const { deleting, view } = kafka.partition(topic, partition);
@@ -160,10 +150,7 @@ function watchTransactionalOffsets({ observers, kafka, check }: CheckContext): v
         : `uses offset ${o.offset} of ${o.topic}-${o.partition} for ${o.group}, although its transaction ${marker === null ? "is still open" : "was aborted"}`;
     rule({ broker: o.broker, topic, partition: o.home }, at, problem);
   };
-  observers.on<Observation<"OffsetsServed">>("OffsetsServed", inspect);
-  observers.on<Observation<"OffsetsCommittedByTransaction">>(
-    "OffsetsCommittedByTransaction",
-    inspect,
-  );
-  observers.onStep<OffsetInEffect>("OffsetInEffect", inspect);
+  observers.on("OffsetsServed", inspect);
+  observers.on("OffsetsCommittedByTransaction", inspect);
+  observers.onStep("OffsetInEffect", inspect);
 }

@@ -26,7 +26,7 @@ import { ZAB_STEPS } from "./zab.ts";
 import { ZNODE_STEPS } from "./znodes.ts";
 import { ZOOKEEPER_CONTROLLER_STEPS } from "./zookeeper-controller.ts";
 
-export const STEP_RULES: readonly Invariants[] = [
+export const STEP_RULES = [
   LOG_RECOVERY,
   LOG_STATE,
   RETENTION_STEPS,
@@ -48,4 +48,4 @@ export const STEP_RULES: readonly Invariants[] = [
   TRANSACTION_TIMEOUT_STEPS,
   CONSUMER_STEPS,
   CLIENT_METADATA_STEPS,
-];
+] satisfies readonly Invariants[];

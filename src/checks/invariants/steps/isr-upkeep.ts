@@ -6,7 +6,7 @@ import type { FollowersReviewed } from "../../../model/kafka/steps.ts";
 import type { CheckContext, Invariants } from "../invariant.ts";
 import { list, replicaRule, stepRule } from "./step-rule.ts";
 
-export const ISR_UPKEEP_STEPS: Invariants = {
+export const ISR_UPKEEP_STEPS = {
   guarantees: {
     LaggingFollowersLeave: {
       ...stepRule(
@@ -21,7 +21,7 @@ export const ISR_UPKEEP_STEPS: Invariants = {
     ),
   },
   watch,
-};
+} satisfies Invariants;
 
 type Follower = FollowersReviewed["followers"][number];
 
@@ -61,7 +61,7 @@ function restingProblem(step: FollowersReviewed): string | null {
 function watch({ observers, kafka, facts, check }: CheckContext): void {
   const lagging = replicaRule(kafka, check("LaggingFollowersLeave"));
   const resting = replicaRule(kafka, check("HighWatermarkFollowsIsr"));
-  observers.onStep<FollowersReviewed>("FollowersReviewed", (step, _node, at) => {
+  observers.onStep("FollowersReviewed", (step, _node, at) => {
     if (step.after === "lag check") lagging(step, at, shrinkProblem(step));
     else if (!facts.features.hwGatedByMinIsr || step.isr.length >= step.minIsr) {
       resting(step, at, restingProblem(step));

@@ -3,31 +3,14 @@
  * and proposes an ISR. They use only what the leader could know, which is the fetches it has accepted
  * and the ISR it was given, so they hold under any fault.
  */
-import type {
-  BecameFollower,
-  BecameLeader,
-  HighWatermarkMoved,
-  IsrCommitted,
-  IsrProposed,
-  LogLoaded,
-  ProduceAnswered,
-} from "../../../model/kafka/observations.ts";
-import type {
-  AssignmentApplied,
-  FetchRead,
-  HighWatermarkRaised,
-  IsrProposalFailed,
-  LeaderState,
-  OffsetListed,
-  ReplicaStep,
-  WriteAdmitted,
-} from "../../../model/kafka/steps.ts";
+import type { HighWatermarkMoved, IsrProposed } from "../../../model/kafka/observations.ts";
+import type { HighWatermarkRaised, LeaderState, ReplicaStep } from "../../../model/kafka/steps.ts";
 import { ErrorCode } from "../../../protocol/errors.ts";
 import type { CheckContext, Invariants } from "../invariant.ts";
 import type { ReplicaShadow } from "../partition-shadow.ts";
 import { haveSameMembers, list, replicaOf, replicaRule, stepRule } from "./step-rule.ts";
 
-export const LEADER_STEPS: Invariants = {
+export const LEADER_STEPS = {
   guarantees: {
     HighWatermarkFromFetches: {
       ...stepRule(
@@ -50,7 +33,7 @@ export const LEADER_STEPS: Invariants = {
     ),
   },
   watch: watchLeaders,
-};
+} satisfies Invariants;
 
 /** What a replica knows in its role as leader. */
 interface Leader extends LeaderState {
@@ -84,11 +67,11 @@ function watchLeaders(context: CheckContext): void {
 function trackLeaders({ observers, kafka }: CheckContext): LeaderOf {
   const leaders = new Map<ReplicaShadow, Leader>();
   const leaderOf: LeaderOf = (step) => leaders.get(replicaOf(kafka, step));
-  observers.on<LogLoaded>("LogLoaded", (o) => {
+  observers.on("LogLoaded", (o) => {
     const leader = leaderOf(o);
     if (leader !== undefined) leader.epoch = -1;
   });
-  observers.onStep<AssignmentApplied>("AssignmentApplied", (step) => {
+  observers.onStep("AssignmentApplied", (step) => {
     const { replicas } = step;
     const leader = leaderOf(step);
     if (leader !== undefined) leader.replicas = replicas;
@@ -97,7 +80,7 @@ function trackLeaders({ observers, kafka }: CheckContext): LeaderOf {
       leaders.set(replicaOf(kafka, step), { replicas, fetched: [], ...unknown });
     }
   });
-  observers.on<BecameLeader>("BecameLeader", (o) => {
+  observers.on("BecameLeader", (o) => {
     const leader = leaderOf(o);
     if (leader === undefined) return;
     if (leader.epoch < 0) leader.fetched = [];
@@ -106,21 +89,21 @@ function trackLeaders({ observers, kafka }: CheckContext): LeaderOf {
     leader.isr = o.isr;
     leader.pending = null;
   });
-  observers.on<BecameFollower>("BecameFollower", (o) => {
+  observers.on("BecameFollower", (o) => {
     const leader = leaderOf(o);
     if (leader !== undefined) leader.epoch = -1;
   });
-  observers.on<IsrCommitted>("IsrCommitted", (o) => {
+  observers.on("IsrCommitted", (o) => {
     const leader = leaderOf(o);
     if (leader === undefined) return;
     leader.isr = o.isr;
     leader.pending = null;
   });
-  observers.onStep<IsrProposalFailed>("IsrProposalFailed", (step) => {
+  observers.onStep("IsrProposalFailed", (step) => {
     const leader = leaderOf(step);
     if (leader !== undefined && DEFINITE_FAILURES.includes(step.errorCode)) leader.pending = null;
   });
-  observers.onStep<FetchRead>("FetchRead", (step) => {
+  observers.onStep("FetchRead", (step) => {
     if (step.replicaId < 0 || !step.isArrival || step.isOutOfRange || step.diverging !== null)
       return;
     const leader = leaderOf(step);
@@ -154,11 +137,11 @@ function watchHighWatermarks(context: CheckContext, leaderOf: LeaderOf): void {
     }
     return null;
   };
-  context.observers.on<HighWatermarkMoved>("HighWatermarkMoved", (o, _node, at) => {
+  context.observers.on("HighWatermarkMoved", (o, _node, at) => {
     const leader = o.isLeader && o.to > o.from ? leaderOf(o) : undefined;
     if (leader !== undefined) rule(o, at, problemOf(o, leader));
   });
-  context.observers.onStep<HighWatermarkRaised>("HighWatermarkRaised", (step, _node, at) => {
+  context.observers.onStep("HighWatermarkRaised", (step, _node, at) => {
     rule(step, at, problemOf(step, step.leader));
   });
 }
@@ -166,7 +149,7 @@ function watchHighWatermarks(context: CheckContext, leaderOf: LeaderOf): void {
 function watchWrites(context: CheckContext, leaderOf: LeaderOf): void {
   const { observers, kafka, check } = context;
   const rule = replicaRule(kafka, check("WritesNeedLeaderAndIsr"));
-  observers.onStep<WriteAdmitted>("WriteAdmitted", (step, _node, at) => {
+  observers.onStep("WriteAdmitted", (step, _node, at) => {
     const tracked = leaderOf(step);
     const leader = tracked !== undefined && tracked.epoch >= 0 ? tracked : step.leader;
     if (leader === undefined) {
@@ -190,11 +173,11 @@ function watchAcknowledgments({ observers, kafka, check }: CheckContext): void {
     const replica = replicaOf(kafka, o);
     committed.set(replica, Math.max(highWatermark, committed.get(replica) ?? 0));
   };
-  observers.on<BecameLeader>("BecameLeader", (o) => reach(o, o.highWatermark));
-  observers.on<HighWatermarkMoved>("HighWatermarkMoved", (o) => {
+  observers.on("BecameLeader", (o) => reach(o, o.highWatermark));
+  observers.on("HighWatermarkMoved", (o) => {
     if (o.isLeader && o.to > o.from) reach(o, o.to);
   });
-  observers.on<ProduceAnswered>("ProduceAnswered", (o, _node, at) => {
+  observers.on("ProduceAnswered", (o, _node, at) => {
     if (o.acks !== -1 || o.errorCode !== ErrorCode.NONE) return;
     const reached = committed.get(replicaOf(kafka, o));
     if (reached === undefined) return;
@@ -208,7 +191,7 @@ function watchAcknowledgments({ observers, kafka, check }: CheckContext): void {
 
 function watchProposals({ observers, kafka, check }: CheckContext, leaderOf: LeaderOf): void {
   const rule = replicaRule(kafka, check("IsrProposalsJustified"));
-  observers.on<IsrProposed>("IsrProposed", (o, _node, at) => {
+  observers.on("IsrProposed", (o, _node, at) => {
     const leader = leaderOf(o);
     if (leader === undefined) return;
     const problem = proposalProblem(o, leader, replicaOf(kafka, o).highWatermark);
@@ -232,7 +215,7 @@ function proposalProblem(o: IsrProposed, leader: Leader, highWatermark: number):
 /** End offsets never go back: a new leader withholds them until it has committed its log (KIP-207). */
 function watchEndOffsets({ observers, kafka, check }: CheckContext, leaderOf: LeaderOf): void {
   const rule = replicaRule(kafka, check("ServedOffsetsMatchLog"));
-  observers.onStep<OffsetListed>("OffsetListed", (step, _node, at) => {
+  observers.onStep("OffsetListed", (step, _node, at) => {
     const leader = leaderOf(step);
     if (leader === undefined || step.reader === "follower" || step.wanted !== "latest") return;
     const { highWatermark } = replicaOf(kafka, step);

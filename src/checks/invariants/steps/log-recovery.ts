@@ -1,15 +1,10 @@
 /** Step rules for flushing and log recovery [LOG-25, LOG-26, LOG-30]. */
-import type { ReplicaStopped } from "../../../model/kafka/observations.ts";
-import type {
-  CheckpointsTruncated,
-  RecoveryPointSet,
-  SegmentsRecovered,
-} from "../../../model/kafka/steps.ts";
+import type { CheckpointsTruncated, SegmentsRecovered } from "../../../model/kafka/steps.ts";
 import type { CheckContext, Invariants } from "../invariant.ts";
 import type { ReplicaShadow } from "../partition-shadow.ts";
 import { replicaOf, replicaRule, stepRule } from "./step-rule.ts";
 
-export const LOG_RECOVERY: Invariants = {
+export const LOG_RECOVERY = {
   guarantees: {
     RecoveryPointSynced: {
       ...stepRule(
@@ -21,14 +16,14 @@ export const LOG_RECOVERY: Invariants = {
     },
   },
   watch: watchLogRecovery,
-};
+} satisfies Invariants;
 
 function watchLogRecovery({ observers, kafka, check }: CheckContext): void {
   const rule = replicaRule(kafka, check("RecoveryPointSynced"));
   /** The highest offset that each log has synced since its last truncation. */
   const synced = new Map<ReplicaShadow, number>();
 
-  observers.onStep<RecoveryPointSet>("RecoveryPointSet", (step, _node, at) => {
+  observers.onStep("RecoveryPointSet", (step, _node, at) => {
     const { recoveryPoint, syncedEnd } = step;
     const replica = replicaOf(kafka, step);
     synced.set(replica, Math.max(syncedEnd, synced.get(replica) ?? 0));
@@ -38,17 +33,17 @@ function watchLogRecovery({ observers, kafka, check }: CheckContext): void {
         : null;
     rule(step, at, problem);
   });
-  observers.onStep<CheckpointsTruncated>("CheckpointsTruncated", (step, _node, at) => {
+  observers.onStep("CheckpointsTruncated", (step, _node, at) => {
     const replica = replicaOf(kafka, step);
     synced.set(replica, Math.min(step.logEndOffset, synced.get(replica) ?? 0));
     rule(step, at, staleCheckpoint(step));
   });
-  observers.onStep<SegmentsRecovered>("SegmentsRecovered", (step, _node, at) => {
+  observers.onStep("SegmentsRecovered", (step, _node, at) => {
     if (step.logEndOffset === 0) return;
     const known = synced.get(replicaOf(kafka, step));
     if (known !== undefined) rule(step, at, recoveryProblem(step, known));
   });
-  observers.on<ReplicaStopped>("ReplicaStopped", (o) => {
+  observers.on("ReplicaStopped", (o) => {
     if (o.deleted) synced.delete(replicaOf(kafka, o));
   });
 }

@@ -3,11 +3,6 @@
  * state and the aborted transaction index. Each is compared with the shadow log after a load, a
  * truncation and an election.
  */
-import type {
-  LogAppended,
-  LogStartMoved,
-  LogTruncated,
-} from "../../../model/kafka/observations.ts";
 import type { LogInspected, ProducerEntry } from "../../../model/kafka/steps.ts";
 import type { RecordBatch } from "../../../protocol/records.ts";
 import type { CheckContext, Invariants } from "../invariant.ts";
@@ -17,7 +12,7 @@ import { endOf } from "../replica-log.ts";
 import { commits } from "../transactions.ts";
 import { replicaOf, replicaRule, stepRule, trackStaleResponses } from "./step-rule.ts";
 
-export const LOG_STATE: Invariants = {
+export const LOG_STATE = {
   guarantees: {
     EpochCacheMatchesLog: stepRule(
       "The leader epoch cache gives each batch in the log its own epoch, and has no entry beyond the log.",
@@ -29,7 +24,7 @@ export const LOG_STATE: Invariants = {
     ),
   },
   watch: watchLogState,
-};
+} satisfies Invariants;
 
 /** Only this many batches at the end of a log are compared, to bound the cost in long trials. */
 const COMPARED_BATCHES = 1_000;
@@ -46,12 +41,12 @@ function watchLogState(context: CheckContext): void {
   const forgotten = new Map<ReplicaShadow, number>();
   const forgetBelow = (replica: ReplicaShadow, offset: number) =>
     forgotten.set(replica, Math.max(offset, forgotten.get(replica) ?? 0));
-  observers.on<LogStartMoved>("LogStartMoved", (o) => {
+  observers.on("LogStartMoved", (o) => {
     forgetBelow(replicaOf(kafka, o), o.logStartOffset);
   });
   /** No cache can describe a log whose epochs decrease. EpochCache reports such a log. */
   const disordered = new Set<ReplicaShadow>();
-  observers.on<LogAppended>("LogAppended", (o, _node, at) => {
+  observers.on("LogAppended", (o, _node, at) => {
     const epoch = o.batch.partitionLeaderEpoch;
     const replica = replicaOf(kafka, o);
     const { batches } = replica.log;
@@ -73,10 +68,10 @@ function watchLogState(context: CheckContext): void {
   });
   /** The offset at which each log has started over since it was last inspected. */
   const restarts = new Map<ReplicaShadow, number>();
-  observers.on<LogTruncated>("LogTruncated", (o) => {
+  observers.on("LogTruncated", (o) => {
     if (o.reason === "reset") restarts.set(replicaOf(kafka, o), o.to);
   });
-  observers.onStep<LogInspected>("LogInspected", (step, _node, at) => {
+  observers.onStep("LogInspected", (step, _node, at) => {
     const replica = replicaOf(kafka, step);
     const isNew = step.after === "truncation" && restarts.get(replica) === step.logEndOffset;
     restarts.delete(replica);

@@ -1,5 +1,4 @@
 /** Step rules for the decisions of the KRaft controller, as the committed metadata records show them. */
-import type { LogDirectoryFailed } from "../../../model/kafka/observations.ts";
 import type { HeartbeatAccepted, HeartbeatSent } from "../../../model/kafka/quorum/steps.ts";
 import type {
   MetadataRecord,
@@ -9,7 +8,7 @@ import type { CheckContext, Invariants } from "../invariant.ts";
 import { METADATA_KEPT } from "./partition-states.ts";
 import { evaluate, list, stepRule } from "./step-rule.ts";
 
-export const QUORUM_CONTROLLER_STEPS: Invariants = {
+export const QUORUM_CONTROLLER_STEPS = {
   guarantees: {
     OnlyActiveBrokersChosen: stepRule(
       "A broker is unfenced only after it has applied its own registration, and is elected or added to an ISR only while it is unfenced and not shutting down.",
@@ -23,7 +22,7 @@ export const QUORUM_CONTROLLER_STEPS: Invariants = {
     ),
   },
   watch: watchDecisions,
-};
+} satisfies Invariants;
 
 interface Registration {
   readonly brokerEpoch: number;
@@ -131,7 +130,7 @@ function watchDecisions({ observers, kafka, check }: CheckContext): void {
   const rule = check("OnlyActiveBrokersChosen");
   const elections = check("FencedLeadersReplaced");
   const metadata = new Metadata();
-  observers.on<LogDirectoryFailed>("LogDirectoryFailed", ({ broker }) => {
+  observers.on("LogDirectoryFailed", ({ broker }) => {
     metadata.impaired.add(broker);
   });
   let isModel = false;
@@ -144,7 +143,7 @@ function watchDecisions({ observers, kafka, check }: CheckContext): void {
     const highest = Math.max(metadataOffset, metadata.reported.get(brokerEpoch) ?? -1);
     metadata.reported.set(brokerEpoch, highest);
   };
-  observers.onStep<HeartbeatSent>("HeartbeatSent", (step) => {
+  observers.onStep("HeartbeatSent", (step) => {
     isReal = true;
     noteOffset(step);
   });
@@ -152,7 +151,7 @@ function watchDecisions({ observers, kafka, check }: CheckContext): void {
   observers.on("MetadataCommitted", (_o, _node, at) => {
     if (isReal && isIntact) evaluate(elections, at, metadata.missedElection());
   });
-  observers.onStep<HeartbeatAccepted>("HeartbeatAccepted", (step, _node, at) => {
+  observers.onStep("HeartbeatAccepted", (step, _node, at) => {
     isModel = true;
     if (!isIntact) return;
     const { broker, brokerEpoch } = step;

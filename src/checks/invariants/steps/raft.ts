@@ -1,24 +1,10 @@
 /** Step rules for the Raft protocol of the metadata quorum. */
-import type {
-  MetadataAppended,
-  MetadataCommitted,
-  MetadataLoaded,
-  QuorumRoleChanged,
-  QuorumVoteGranted,
-} from "../../../model/kafka/quorum/observations.ts";
-import type {
-  ElectionWon,
-  MetadataBatchWritten,
-  MetadataCommitLearned,
-  QuorumRequestAccepted,
-  VoteCast,
-} from "../../../model/kafka/quorum/steps.ts";
 import { controllerName } from "../../../observe/state/roles.ts";
 import type { CheckContext, Invariants } from "../invariant.ts";
 import { METADATA_KEPT } from "./partition-states.ts";
 import { evaluate, list, stepRule } from "./step-rule.ts";
 
-export const RAFT_STEPS: Invariants = {
+export const RAFT_STEPS = {
   guarantees: {
     QuorumElectionsValid: {
       ...stepRule(
@@ -42,37 +28,31 @@ export const RAFT_STEPS: Invariants = {
     watchFollowers(context);
     watchVoterChanges(context);
   },
-};
+} satisfies Invariants;
 
 function watchElections({ observers, check }: CheckContext): void {
   const rule = check("QuorumElectionsValid");
   /** By controller: the last epoch in which its current incarnation was a candidate. */
   const ballots = new Map<number, number>();
-  observers.on<QuorumRoleChanged>("QuorumRoleChanged", ({ controller, role, epoch }) => {
+  observers.on("QuorumRoleChanged", ({ controller, role, epoch }) => {
     if (role === "candidate") ballots.set(controller, epoch);
   });
-  observers.on<MetadataLoaded>(
-    "MetadataLoaded",
-    ({ controller }) => void ballots.delete(controller),
-  );
+  observers.on("MetadataLoaded", ({ controller }) => void ballots.delete(controller));
   // A vote request of an earlier incarnation can be granted late, so votes are kept across restarts.
   const granted = new Map<string, number[]>();
-  observers.on<QuorumVoteGranted>("QuorumVoteGranted", ({ controller, epoch, candidate }) => {
+  observers.on("QuorumVoteGranted", ({ controller, epoch, candidate }) => {
     const key = `${candidate} ${epoch}`;
     granted.set(key, [...(granted.get(key) ?? []), controller]);
   });
-  observers.onStep<VoteCast>(
-    "VoteCast",
-    ({ controller, candidate, candidateLog, ownLog }, _node, at) => {
-      const lead = candidateLog.epoch - ownLog.epoch || candidateLog.offset - ownLog.offset;
-      const problem =
-        lead >= 0
-          ? null
-          : `${controllerName(controller)} voted for ${controllerName(candidate)}, whose log ends at offset ${candidateLog.offset} in epoch ${candidateLog.epoch}; its own ends at ${ownLog.offset} in epoch ${ownLog.epoch}`;
-      evaluate(rule, at, problem);
-    },
-  );
-  observers.onStep<QuorumRequestAccepted>("QuorumRequestAccepted", (step, _node, at) => {
+  observers.onStep("VoteCast", ({ controller, candidate, candidateLog, ownLog }, _node, at) => {
+    const lead = candidateLog.epoch - ownLog.epoch || candidateLog.offset - ownLog.offset;
+    const problem =
+      lead >= 0
+        ? null
+        : `${controllerName(controller)} voted for ${controllerName(candidate)}, whose log ends at offset ${candidateLog.offset} in epoch ${candidateLog.epoch}; its own ends at ${ownLog.offset} in epoch ${ownLog.epoch}`;
+    evaluate(rule, at, problem);
+  });
+  observers.onStep("QuorumRequestAccepted", (step, _node, at) => {
     const { api, controller, epoch, requestEpoch } = step;
     const problem =
       requestEpoch === epoch
@@ -80,7 +60,7 @@ function watchElections({ observers, check }: CheckContext): void {
         : `${controllerName(controller)} accepted a ${api} request for epoch ${requestEpoch} in epoch ${epoch}`;
     evaluate(rule, at, problem);
   });
-  observers.onStep<ElectionWon>("ElectionWon", ({ controller, epoch, voters }, _node, at) => {
+  observers.onStep("ElectionWon", ({ controller, epoch, voters }, _node, at) => {
     const others = granted.get(`${controller} ${epoch}`) ?? [];
     const isCandidate = ballots.get(controller) === epoch;
     const votes = isCandidate
@@ -99,36 +79,30 @@ function watchFollowers({ observers, kafka, check }: CheckContext): void {
     isIntact = false;
   };
   quorum.onForgotten(lost);
-  observers.on<MetadataLoaded>("MetadataLoaded", ({ controller }) => {
+  observers.on("MetadataLoaded", ({ controller }) => {
     if (quorum.voter(controller).lost.length > 0) lost();
   });
   /** The leader writes each batch first, and followers receive the same object. */
   const predecessors = new WeakMap<object, number>();
-  observers.onStep<MetadataBatchWritten>(
-    "MetadataBatchWritten",
-    ({ name, batch, prefixHashBefore }, _node, at) => {
-      const expected = predecessors.get(batch);
-      if (expected === undefined) predecessors.set(batch, prefixHashBefore);
-      else if (isIntact) {
-        const problem =
-          expected === prefixHashBefore
-            ? null
-            : `${name} appended metadata at offset ${batch.baseOffset} to a log that differs from its leader's`;
-        evaluate(rule, at, problem);
-      }
-    },
-  );
-  observers.onStep<MetadataCommitLearned>(
-    "MetadataCommitLearned",
-    ({ name, highWatermark }, _node, at) => {
-      if (!isIntact) return;
+  observers.onStep("MetadataBatchWritten", ({ name, batch, prefixHashBefore }, _node, at) => {
+    const expected = predecessors.get(batch);
+    if (expected === undefined) predecessors.set(batch, prefixHashBefore);
+    else if (isIntact) {
       const problem =
-        highWatermark <= quorum.endOffset
+        expected === prefixHashBefore
           ? null
-          : `${name} treats metadata up to offset ${highWatermark} as committed, but the committed log ends at ${quorum.endOffset}`;
+          : `${name} appended metadata at offset ${batch.baseOffset} to a log that differs from its leader's`;
       evaluate(rule, at, problem);
-    },
-  );
+    }
+  });
+  observers.onStep("MetadataCommitLearned", ({ name, highWatermark }, _node, at) => {
+    if (!isIntact) return;
+    const problem =
+      highWatermark <= quorum.endOffset
+        ? null
+        : `${name} treats metadata up to offset ${highWatermark} as committed, but the committed log ends at ${quorum.endOffset}`;
+    evaluate(rule, at, problem);
+  });
 }
 
 /** Majorities of consecutive voter sets overlap only if the set changes one voter at a time [KRA-28]. */
@@ -143,11 +117,11 @@ function watchVoterChanges({ observers, kafka, check }: CheckContext): void {
   observers.onStep("ElectionWon", () => {
     isModel = true;
   });
-  observers.on<MetadataCommitted>("MetadataCommitted", ({ controller, highWatermark }) => {
+  observers.on("MetadataCommitted", ({ controller, highWatermark }) => {
     const term = terms.get(controller);
     if (term !== undefined) term.committed = highWatermark;
   });
-  observers.on<MetadataAppended>("MetadataAppended", ({ controller, batches }, _node, at) => {
+  observers.on("MetadataAppended", ({ controller, batches }, _node, at) => {
     for (const { baseOffset, records } of batches) {
       const [first] = records;
       if (first?.type !== "LeaderChange" && first?.type !== "Voters") continue;

@@ -6,7 +6,7 @@ import type { SegmentExpired } from "../../../model/kafka/steps.ts";
 import type { CheckContext, Invariants } from "../invariant.ts";
 import { replicaRule, stepRule } from "./step-rule.ts";
 
-export const RETENTION_STEPS: Invariants = {
+export const RETENTION_STEPS = {
   guarantees: {
     RetentionAsConfigured: stepRule(
       "Retention deletes only committed segments that are below the log start offset, older than retention.ms, or in excess of retention.bytes.",
@@ -14,11 +14,11 @@ export const RETENTION_STEPS: Invariants = {
     ),
   },
   watch: watchRetention,
-};
+} satisfies Invariants;
 
 function watchRetention({ observers, kafka, check }: CheckContext): void {
   const rule = replicaRule(kafka, check("RetentionAsConfigured"));
-  observers.onStep<SegmentExpired>("SegmentExpired", (step, _node, at) => {
+  observers.onStep("SegmentExpired", (step, _node, at) => {
     const problem = retentionProblem(step);
     rule(
       step,

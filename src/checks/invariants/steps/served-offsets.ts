@@ -1,16 +1,10 @@
 /** Step rules for a broker's responses to Fetch, ListOffsets and OffsetForLeaderEpoch. */
-import type {
-  EpochEnd,
-  EpochEndServed,
-  FetchEpochChecked,
-  FetchRead,
-  OffsetListed,
-} from "../../../model/kafka/steps.ts";
+import type { EpochEnd, FetchRead, OffsetListed } from "../../../model/kafka/steps.ts";
 import type { CheckContext, Invariants } from "../invariant.ts";
 import type { ReplicaShadow } from "../partition-shadow.ts";
 import { epochEnd, replicaOf, replicaRule, stepRule } from "./step-rule.ts";
 
-export const SERVED_OFFSETS: Invariants = {
+export const SERVED_OFFSETS = {
   guarantees: {
     RequestsFencedByEpoch: {
       ...stepRule(
@@ -26,12 +20,12 @@ export const SERVED_OFFSETS: Invariants = {
     ),
   },
   watch: watchServedOffsets,
-};
+} satisfies Invariants;
 
 function watchServedOffsets({ observers, kafka, check }: CheckContext): void {
   const fenced = replicaRule(kafka, check("RequestsFencedByEpoch"));
   const served = replicaRule(kafka, check("ServedOffsetsMatchLog"));
-  observers.onStep<FetchRead>("FetchRead", (step, _node, at) => {
+  observers.onStep("FetchRead", (step, _node, at) => {
     const replica = replicaOf(kafka, step);
     fenced(
       step,
@@ -40,11 +34,11 @@ function watchServedOffsets({ observers, kafka, check }: CheckContext): void {
     );
     served(step, at, fetchProblem(step, replica));
   });
-  observers.onStep<FetchEpochChecked>("FetchEpochChecked", (step, _node, at) => {
+  observers.onStep("FetchEpochChecked", (step, _node, at) => {
     const { isServed, currentLeaderEpoch, leaderEpoch } = step;
     fenced(step, at, isServed ? epochProblem("Fetch", currentLeaderEpoch, leaderEpoch) : null);
   });
-  observers.onStep<EpochEndServed>("EpochEndServed", (step, _node, at) => {
+  observers.onStep("EpochEndServed", (step, _node, at) => {
     const replica = replicaOf(kafka, step);
     fenced(
       step,
@@ -54,7 +48,7 @@ function watchServedOffsets({ observers, kafka, check }: CheckContext): void {
     const expected = epochEnd(step.epochs, step.requestedEpoch, replica.log.end);
     served(step, at, epochEndProblem(step.requestedEpoch, step.response, expected));
   });
-  observers.onStep<OffsetListed>("OffsetListed", (step, _node, at) => {
+  observers.onStep("OffsetListed", (step, _node, at) => {
     const replica = replicaOf(kafka, step);
     fenced(step, at, fencingProblem("ListOffsets", step.currentLeaderEpoch, true, replica));
     served(step, at, listingProblem(step, replica));

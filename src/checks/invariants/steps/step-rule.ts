@@ -1,6 +1,6 @@
 /** Helpers that the step rules share. */
 import type { EpochEntry } from "../../../model/kafka/log/leader-epoch-cache.ts";
-import type { EpochEnd, FetchResponseApplied, ReplicaStep } from "../../../model/kafka/steps.ts";
+import type { EpochEnd, ReplicaStep } from "../../../model/kafka/steps.ts";
 import type { Micros } from "../../../sim/index.ts";
 import type { Guarantee } from "../../catalogue-entry.ts";
 import type { Check, CheckContext } from "../invariant.ts";
@@ -63,7 +63,7 @@ export function trackStaleResponses({
   kafka,
 }: CheckContext): ReadonlySet<ReplicaShadow> {
   const affected = new Set<ReplicaShadow>();
-  observers.onStep<FetchResponseApplied>("FetchResponseApplied", (step) => {
+  observers.onStep("FetchResponseApplied", (step) => {
     if (step.fencesResponses || step.currentLeaderEpoch < 0) return;
     const replica = replicaOf(kafka, step);
     if (step.currentLeaderEpoch !== replica.leaderEpoch) affected.add(replica);

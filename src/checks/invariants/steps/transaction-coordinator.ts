@@ -4,14 +4,13 @@ import type {
   TransactionChanged,
   TransactionsLoaded,
 } from "../../../model/kafka/coordinator/transaction/observations.ts";
-import type { LogAppended } from "../../../model/kafka/observations.ts";
 import type { TopicPartitions } from "../../../protocol/messages/transactions.ts";
 import type { RecordBatch } from "../../../protocol/records.ts";
 import type { CheckContext, Invariants } from "../invariant.ts";
 import { coordinatorEpochOf } from "../transactions.ts";
 import { evaluate, replicaOf, replicaRule, stepRule } from "./step-rule.ts";
 
-export const TRANSACTION_COORDINATOR_STEPS: Invariants = {
+export const TRANSACTION_COORDINATOR_STEPS = {
   guarantees: {
     TransactionsFenced: stepRule(
       "Transactional requests and writes succeed only in the current epoch and as the logged state allows, and an abort that the producer did not request bumps its epoch once.",
@@ -22,7 +21,7 @@ export const TRANSACTION_COORDINATOR_STEPS: Invariants = {
     watchCoordinators(context);
     watchPartitions(context);
   },
-};
+} satisfies Invariants;
 
 type Logged = TransactionsLoaded["transactions"][number];
 
@@ -83,7 +82,7 @@ function watchCoordinators({ observers, check }: CheckContext): void {
   const transactions = new Map<string, Known>();
   /** The ids whose requests are visible. On real Kafka, those of applications are not. */
   const watched = new Set<string>();
-  observers.on<TransactionsLoaded>("TransactionsLoaded", (o) => {
+  observers.on("TransactionsLoaded", (o) => {
     for (const logged of o.transactions) {
       transactions.set(`${o.broker} ${logged.transactionalId}`, {
         ...logged,
@@ -92,7 +91,7 @@ function watchCoordinators({ observers, check }: CheckContext): void {
       });
     }
   });
-  observers.on<TransactionChanged>("TransactionChanged", (o, _node, at) => {
+  observers.on("TransactionChanged", (o, _node, at) => {
     const { transactionalId, to: state, producerId, producerEpoch, topics } = o;
     const key = `${o.broker} ${transactionalId}`;
     const known = transactions.get(key);
@@ -117,7 +116,7 @@ function watchCoordinators({ observers, check }: CheckContext): void {
         : `broker ${o.broker} moved ${transactionalId} to ${state} ${problem}`,
     );
   });
-  observers.onStep<TransactionRequestStep>("TransactionRequestStep", (step, _node, at) => {
+  observers.onStep("TransactionRequestStep", (step, _node, at) => {
     watched.add(step.transactionalId);
     const known = transactions.get(`${step.broker} ${step.transactionalId}`);
     if (step.step === "end requested") known?.endRequests.push(step);
@@ -139,7 +138,7 @@ const SEARCHED_BATCHES = 50;
 
 function watchPartitions({ observers, kafka, check }: CheckContext): void {
   const rule = replicaRule(kafka, check("TransactionsFenced"));
-  observers.on<LogAppended>("LogAppended", (o, _node, at) => {
+  observers.on("LogAppended", (o, _node, at) => {
     const { batch } = o;
     if (!o.asLeader || !batch.isTransactional) return;
     const { log, logStartOffset } = replicaOf(kafka, o);

@@ -1,9 +1,8 @@
 /** The step rule for a transaction coordinator's periodic search for timed-out transactions. */
-import type { TransactionTimeoutChecked } from "../../../model/kafka/coordinator/steps.ts";
 import type { Invariants } from "../invariant.ts";
 import { evaluate, stepRule } from "./step-rule.ts";
 
-export const TRANSACTION_TIMEOUT_STEPS: Invariants = {
+export const TRANSACTION_TIMEOUT_STEPS = {
   guarantees: {
     OverdueTransactionsAborted: {
       ...stepRule(
@@ -15,7 +14,7 @@ export const TRANSACTION_TIMEOUT_STEPS: Invariants = {
   },
   watch({ observers, check }) {
     const rule = check("OverdueTransactionsAborted");
-    observers.onStep<TransactionTimeoutChecked>("TransactionTimeoutChecked", (step, _node, at) => {
+    observers.onStep("TransactionTimeoutChecked", (step, _node, at) => {
       const { broker, transactionalId, ageMs, timeoutMs, isAborted } = step;
       const problem =
         isAborted === ageMs > timeoutMs
@@ -24,4 +23,4 @@ export const TRANSACTION_TIMEOUT_STEPS: Invariants = {
       evaluate(rule, at, problem);
     });
   },
-};
+} satisfies Invariants;

@@ -3,13 +3,10 @@
  * disk, and each decision of a leader with the messages that it has received.
  */
 
-import type { ZooKeeperObservation } from "../../../model/zookeeper/observations.ts";
 import type {
   ServerState,
-  ZkCommitting,
   ZkEpochStored,
   ZkMessageStep,
-  ZkSilenceChecked,
   ZkVoted,
 } from "../../../model/zookeeper/steps.ts";
 import { epochOf } from "../../../model/zookeeper/txn.ts";
@@ -18,9 +15,7 @@ import type { CheckContext, Invariants } from "../invariant.ts";
 import { zxidText } from "../zab.ts";
 import { stepRule } from "./step-rule.ts";
 
-type Of<K extends ZooKeeperObservation["kind"]> = Extract<ZooKeeperObservation, { kind: K }>;
-
-export const ZAB_STEPS: Invariants = {
+export const ZAB_STEPS = {
   guarantees: {
     ZabDurableBeforeAck: stepRule(
       "A ZooKeeper server acknowledges an epoch, a history or a proposal only when it is on its disk.",
@@ -50,7 +45,7 @@ export const ZAB_STEPS: Invariants = {
     watchVotes(context);
     watchSilence(context);
   },
-};
+} satisfies Invariants;
 
 type Rule = (server: number, at: Micros, problem: string | null) => void;
 
@@ -67,7 +62,7 @@ function ruleOf(context: CheckContext, name: string): Rule {
 
 function watchSilence(context: CheckContext): void {
   const rule = ruleOf(context, "ZabSilentLeaderLeft");
-  context.observers.onStep<ZkSilenceChecked>("ZkSilenceChecked", (step, _node, at) => {
+  context.observers.onStep("ZkSilenceChecked", (step, _node, at) => {
     const { server, silentFor, limit, givesUp } = step;
     const action = givesUp ? "left" : "still follows";
     const problem = `${action} a leader that was silent for ${silentFor} microseconds, with a limit of ${limit} microseconds`;
@@ -83,26 +78,23 @@ function watchHistories(context: CheckContext): Histories {
   const histories = new Map<object, ServerState>();
   /** By leader and follower: the last transaction that the follower knows to be committed. */
   const committed = new Map<number, Map<number, number>>();
-  context.observers.onStep<ZkMessageStep>(
-    "ZkLeaderSent",
-    ({ state, follower, message }, _node, at) => {
-      const followers = committed.get(state.server) ?? new Map<number, number>();
-      committed.set(state.server, followers);
-      if (message.type === "newLeader") {
-        histories.set(message, state);
-        followers.set(follower, state.appliedZxid);
-        return;
-      }
-      const last = followers.get(follower);
-      if (message.type === "commit") followers.set(follower, message.zxid);
-      // A commit is sent just before the leader applies it, so both kinds follow the last applied one.
-      const problem =
-        last === state.appliedZxid
-          ? null
-          : `did not send the commit of ${zxidText(state.appliedZxid)} to server ${follower}`;
-      keepsUp(state.server, at, problem);
-    },
-  );
+  context.observers.onStep("ZkLeaderSent", ({ state, follower, message }, _node, at) => {
+    const followers = committed.get(state.server) ?? new Map<number, number>();
+    committed.set(state.server, followers);
+    if (message.type === "newLeader") {
+      histories.set(message, state);
+      followers.set(follower, state.appliedZxid);
+      return;
+    }
+    const last = followers.get(follower);
+    if (message.type === "commit") followers.set(follower, message.zxid);
+    // A commit is sent just before the leader applies it, so both kinds follow the last applied one.
+    const problem =
+      last === state.appliedZxid
+        ? null
+        : `did not send the commit of ${zxidText(state.appliedZxid)} to server ${follower}`;
+    keepsUp(state.server, at, problem);
+  });
   return histories;
 }
 
@@ -120,8 +112,8 @@ function watchFollowers(context: CheckContext, histories: Histories): void {
   const durable = ruleOf(context, "ZabDurableBeforeAck");
   const keepsUp = ruleOf(context, "ZabFollowerKeepsUp");
   const sessions = new Map<number, Session>();
-  observers.on<Of<"ZkStateChanged">>("ZkStateChanged", (o) => void sessions.delete(o.server));
-  observers.onStep<ZkMessageStep>("ZkFollowerReceived", ({ state, message }, _node, at) => {
+  observers.on("ZkStateChanged", (o) => void sessions.delete(o.server));
+  observers.onStep("ZkFollowerReceived", ({ state, message }, _node, at) => {
     if (message.type === "leaderInfo") {
       const start = { history: null, lastCommit: 0, isUpToDate: false };
       sessions.set(state.server, {
@@ -138,7 +130,7 @@ function watchFollowers(context: CheckContext, histories: Histories): void {
     else if (message.type === "commit")
       session.lastCommit = Math.max(session.lastCommit, message.zxid);
   });
-  observers.onStep<ZkMessageStep>("ZkFollowerSent", (step, _node, at) => {
+  observers.onStep("ZkFollowerSent", (step, _node, at) => {
     const { state, message } = step;
     const session = sessions.get(state.server);
     if (session === undefined || !message.type.startsWith("ack")) return;
@@ -151,7 +143,7 @@ function watchFollowers(context: CheckContext, histories: Histories): void {
     const problem = `finished synchronizing with a log up to ${zxidText(state.loggedZxid)} that differs from its leader's history up to ${zxidText(loggedZxid)}`;
     keepsUp(state.server, at, isSame ? null : problem);
   });
-  observers.onStep<ZkEpochStored>("ZkEpochStored", (step, _node, at) => {
+  observers.onStep("ZkEpochStored", (step, _node, at) => {
     const history = sessions.get(step.state.server)?.history ?? step.state;
     durable(step.state.server, at, epochProblem(step, history.loggedZxid));
   });
@@ -214,8 +206,8 @@ interface Term {
 
 function trackTerms({ observers }: CheckContext): ReadonlyMap<number, Term> {
   const terms = new Map<number, Term>();
-  observers.on<Of<"ZkStateChanged">>("ZkStateChanged", (o) => void terms.delete(o.server));
-  observers.onStep<ZkMessageStep>("ZkLeaderReceived", ({ state, follower, message }) => {
+  observers.on("ZkStateChanged", (o) => void terms.delete(o.server));
+  observers.onStep("ZkLeaderReceived", ({ state, follower, message }) => {
     let term = terms.get(state.server);
     if (term === undefined) {
       term = {
@@ -247,7 +239,7 @@ function watchLeaders(context: CheckContext): void {
   /** Servers that report steps. Real servers report only ZkLeaderServing. */
   const reporting = new Set<number>();
 
-  observers.onStep<ZkEpochStored>("ZkEpochStored", ({ state, file, epoch }, _node, at) => {
+  observers.onStep("ZkEpochStored", ({ state, file, epoch }, _node, at) => {
     const { server } = state;
     reporting.add(server);
     if (zooKeeper.server(server).state !== "LEADING") return;
@@ -270,7 +262,7 @@ function watchLeaders(context: CheckContext): void {
     );
     needsQuorum(server, at, 1 + notAhead.length, `established epoch ${epoch}`);
   });
-  observers.on<Of<"ZkLeaderServing">>("ZkLeaderServing", ({ server, epoch }, _node, at) => {
+  observers.on("ZkLeaderServing", ({ server, epoch }, _node, at) => {
     if (!reporting.has(server)) return;
     needsQuorum(
       server,
@@ -279,7 +271,7 @@ function watchLeaders(context: CheckContext): void {
       `started to serve epoch ${epoch}`,
     );
   });
-  observers.onStep<ZkCommitting>("ZkCommitting", ({ state, zxid }, _node, at) => {
+  observers.onStep("ZkCommitting", ({ state, zxid }, _node, at) => {
     let votes = state.durableZxid >= zxid ? 1 : 0;
     for (const acked of terms.get(state.server)?.acks.values() ?? []) if (acked >= zxid) votes++;
     needsQuorum(state.server, at, votes, 2 * votes > size ? "" : `committed ${zxidText(zxid)}`);
@@ -291,11 +283,8 @@ function watchLeaders(context: CheckContext): void {
 function watchVotes(context: CheckContext): void {
   const rule = ruleOf(context, "ZabVotesForNewestHistory");
   const lastVotes = new Map<number, ZkVoted>();
-  context.observers.on<Of<"ZkStateChanged">>(
-    "ZkStateChanged",
-    (o) => void lastVotes.delete(o.server),
-  );
-  context.observers.onStep<ZkVoted>("ZkVoted", (step, _node, at) => {
+  context.observers.on("ZkStateChanged", (o) => void lastVotes.delete(o.server));
+  context.observers.onStep("ZkVoted", (step, _node, at) => {
     const { state, vote, round } = step;
     const last = lastVotes.get(state.server);
     lastVotes.set(state.server, step);

@@ -1,23 +1,14 @@
 /** Step rules for what ZooKeeper guarantees its clients: conditional writes, watches and ordered reads. */
 import type { MultiOp } from "../../../model/zookeeper/client-api.ts";
-import type { ZooKeeperObservation } from "../../../model/zookeeper/observations.ts";
-import type {
-  ZkClientAccepted,
-  ZkTxnPrepared,
-  ZkWatchFired,
-  ZkWatchSet,
-} from "../../../model/zookeeper/steps.ts";
 import type { Txn } from "../../../model/zookeeper/txn.ts";
 import { eachZnodeWrite } from "../../../observe/state/znodes.ts";
 import type { CheckContext, Invariants } from "../invariant.ts";
 import { zxidText } from "../zab.ts";
 import { evaluate, stepRule } from "./step-rule.ts";
 
-type Of<K extends ZooKeeperObservation["kind"]> = Extract<ZooKeeperObservation, { kind: K }>;
-
 const HISTORY_KEPT = "the ensemble has lost no committed transaction and kept no uncommitted one";
 
-export const ZNODE_STEPS: Invariants = {
+export const ZNODE_STEPS = {
   guarantees: {
     ZnodeWritesSerialize: stepRule(
       "Each committed write is valid after the writes before it, and succeeds only at the version that the client named.",
@@ -36,7 +27,7 @@ export const ZNODE_STEPS: Invariants = {
     watchWatches(context, isReliable);
     watchConnections(context);
   },
-};
+} satisfies Invariants;
 
 /** True if the committed transactions still describe the tree of every server. */
 function trackReliability({ observers, zooKeeper }: CheckContext): () => boolean {
@@ -51,7 +42,7 @@ function watchWrites(context: CheckContext, isReliable: () => boolean): void {
   const check = context.check("ZnodeWritesSerialize");
   const versions = new Map([["/", 0]]);
   let isModel = false;
-  context.observers.onStep<ZkTxnPrepared>("ZkTxnPrepared", ({ operation, txn }, _node, at) => {
+  context.observers.onStep("ZkTxnPrepared", ({ operation, txn }, _node, at) => {
     isModel = true;
     if (operation.op === "setData") evaluate(check, at, conditionProblem(operation, txn));
     if (operation.op !== "multi" || txn.type !== "multi") return;
@@ -128,7 +119,7 @@ function watchWatches(
         changed(`child ${path.slice(0, path.lastIndexOf("/")) || "/"}`, zxid, false);
     }),
   );
-  observers.onStep<ZkWatchSet>("ZkWatchSet", ({ session, watch, path, zxid }) => {
+  observers.onStep("ZkWatchSet", ({ session, watch, path, zxid }) => {
     const watches = sessions.get(session) ?? {
       waiting: new Set(),
       due: new Map(),
@@ -142,7 +133,7 @@ function watchWatches(
     if (lastChange <= zxid) watches.waiting.add(key);
     else if (watch !== "exist") watches.due.set(key, lastChange);
   });
-  observers.onStep<ZkWatchFired>("ZkWatchFired", ({ session, event: { type, path } }) => {
+  observers.onStep("ZkWatchFired", ({ session, event: { type, path } }) => {
     const watches = sessions.get(session);
     const kinds =
       type === "NodeDeleted"
@@ -152,7 +143,7 @@ function watchWatches(
       for (const table of Object.values(watches ?? {})) table.delete(`${kind} ${path}`);
     }
   });
-  observers.on<Of<"ZkClientAnswer">>("ZkClientAnswer", ({ session, zxid }, _node, at) => {
+  observers.on("ZkClientAnswer", ({ session, zxid }, _node, at) => {
     const due = sessions.get(session)?.due;
     if (due === undefined || !isReliable()) return;
     rule.evaluated++;
@@ -169,14 +160,11 @@ function watchWatches(
 /** A server refuses a client that has seen a later state than its own [SES-5]. */
 function watchConnections({ observers, check }: CheckContext): void {
   const rule = check("ZabMonotonicReads");
-  observers.onStep<ZkClientAccepted>(
-    "ZkClientAccepted",
-    ({ server, clientZxid, serverZxid }, _node, at) => {
-      const problem =
-        clientZxid > serverZxid
-          ? `ZooKeeper server ${server} is at ${zxidText(serverZxid)} and accepted a client that has seen ${zxidText(clientZxid)}`
-          : null;
-      evaluate(rule, at, problem);
-    },
-  );
+  observers.onStep("ZkClientAccepted", ({ server, clientZxid, serverZxid }, _node, at) => {
+    const problem =
+      clientZxid > serverZxid
+        ? `ZooKeeper server ${server} is at ${zxidText(serverZxid)} and accepted a client that has seen ${zxidText(clientZxid)}`
+        : null;
+    evaluate(rule, at, problem);
+  });
 }

@@ -1,19 +1,11 @@
 /** Step rules for the ZooKeeper-based controller: what it sends to brokers and which leaders it elects. */
-import type {
-  BrokerChangeHandled,
-  ControllerDeposed,
-  ControlRequestDequeued,
-  ControlRequestQueued,
-} from "../../../model/kafka/controller/steps.ts";
-import type { KafkaObservation } from "../../../model/kafka/observations.ts";
+import type { ControlRequestQueued } from "../../../model/kafka/controller/steps.ts";
 import type { CheckContext, Invariants } from "../invariant.ts";
 import type { PartitionShadow, StateWrite } from "../partition-shadow.ts";
 import { METADATA_KEPT, trackMetadata, wasCommitted } from "./partition-states.ts";
 import { evaluate, haveSameMembers, list, stepRule } from "./step-rule.ts";
 
-type Of<K extends KafkaObservation["kind"]> = Extract<KafkaObservation, { kind: K }>;
-
-export const ZOOKEEPER_CONTROLLER_STEPS: Invariants = {
+export const ZOOKEEPER_CONTROLLER_STEPS = {
   guarantees: {
     ControllerSendsCurrentState: stepRule(
       "A controller sends requests only in its own term, with committed state that is not older than its election, until each is answered, and resigns when deposed.",
@@ -39,7 +31,7 @@ export const ZOOKEEPER_CONTROLLER_STEPS: Invariants = {
     watchLiveness(context, terms, isKnown);
     watchElections(context, terms, isKnown);
   },
-};
+} satisfies Invariants;
 
 /** What is known about a broker's term as controller. */
 interface Term {
@@ -62,35 +54,32 @@ type Terms = ReadonlyMap<number, Term>;
 
 function trackTerms({ observers, kafka }: CheckContext): Terms {
   const terms = new Map<number, Term>();
-  observers.on<Of<"ControllerElected">>(
-    "ControllerElected",
-    ({ broker, controllerEpoch }, node) => {
-      // A controller's reads after its election reflect every write of its predecessors.
-      const newest = new Map<PartitionShadow, StateWrite>();
-      for (const partition of kafka.partitions) {
-        const write = partition.writes.findLast(
-          ({ byController, state }) => byController && state.controllerEpoch < controllerEpoch,
-        );
-        if (write !== undefined && partition.state !== null) newest.set(partition, write);
-      }
-      const unknown = { live: null, stopping: new Set<number>(), checksLiveness: false };
-      terms.set(node, {
-        broker,
-        epoch: controllerEpoch,
-        newest,
-        told: new Map(),
-        brokerEpochs: new Map(),
-        ...unknown,
-      });
-    },
-  );
-  for (const kind of ["ControllerResigned", "BrokerStarting"]) {
+  observers.on("ControllerElected", ({ broker, controllerEpoch }, node) => {
+    // A controller's reads after its election reflect every write of its predecessors.
+    const newest = new Map<PartitionShadow, StateWrite>();
+    for (const partition of kafka.partitions) {
+      const write = partition.writes.findLast(
+        ({ byController, state }) => byController && state.controllerEpoch < controllerEpoch,
+      );
+      if (write !== undefined && partition.state !== null) newest.set(partition, write);
+    }
+    const unknown = { live: null, stopping: new Set<number>(), checksLiveness: false };
+    terms.set(node, {
+      broker,
+      epoch: controllerEpoch,
+      newest,
+      told: new Map(),
+      brokerEpochs: new Map(),
+      ...unknown,
+    });
+  });
+  for (const kind of ["ControllerResigned", "BrokerStarting"] as const) {
     observers.on(kind, (_, node) => void terms.delete(node));
   }
-  observers.on<Of<"ControlledShutdownServed">>("ControlledShutdownServed", (o, node) => {
+  observers.on("ControlledShutdownServed", (o, node) => {
     terms.get(node)?.stopping.add(o.stopping);
   });
-  observers.on<Of<"TopicDeletionStarted">>("TopicDeletionStarted", ({ topic }) => {
+  observers.on("TopicDeletionStarted", ({ topic }) => {
     for (const { newest } of terms.values()) {
       for (const partition of kafka.partitionsOf(topic)) newest.delete(partition);
     }
@@ -100,7 +89,7 @@ function trackTerms({ observers, kafka }: CheckContext): Terms {
 
 function watchRequests(context: CheckContext, terms: Terms, isKnown: () => boolean): void {
   const rule = context.check("ControllerSendsCurrentState");
-  context.observers.onStep<ControllerDeposed>("ControllerDeposed", (_step, node, at) => {
+  context.observers.onStep("ControllerDeposed", (_step, node, at) => {
     const term = terms.get(node);
     const problem =
       term === undefined
@@ -108,7 +97,7 @@ function watchRequests(context: CheckContext, terms: Terms, isKnown: () => boole
         : `broker ${term.broker} learned that its term as controller of epoch ${term.epoch} is over, but did not resign`;
     evaluate(rule, at, problem);
   });
-  context.observers.onStep<ControlRequestQueued>("ControlRequestQueued", (step, node, at) => {
+  context.observers.onStep("ControlRequestQueued", (step, node, at) => {
     const { controllerId, controllerEpoch, brokerEpoch } = step.body;
     const term = terms.get(node);
     let problem: string | null = null;
@@ -123,7 +112,7 @@ function watchRequests(context: CheckContext, terms: Terms, isKnown: () => boole
     const request = `broker ${controllerId} sent ${step.api} to broker ${step.to}`;
     evaluate(rule, at, problem === null ? null : `${request} ${problem}`);
   });
-  context.observers.onStep<ControlRequestDequeued>("ControlRequestDequeued", (step, _node, at) => {
+  context.observers.onStep("ControlRequestDequeued", (step, _node, at) => {
     const problem = step.hasResponse
       ? null
       : `the controller gave up on an unanswered ${step.api} request`;
@@ -169,7 +158,7 @@ function watchTakeovers(
   isKnown: () => boolean,
 ): void {
   const rule = check("ControllerSendsCurrentState");
-  observers.on<Of<"ControllerTookOver">>("ControllerTookOver", (_o, node, at) => {
+  observers.on("ControllerTookOver", (_o, node, at) => {
     const term = terms.get(node);
     if (term?.live == null || !isKnown()) return;
     const { live, told, broker, epoch } = term;
@@ -191,21 +180,18 @@ function watchTakeovers(
 function watchLiveness(context: CheckContext, terms: Terms, isKnown: () => boolean): void {
   const { observers, kafka } = context;
   const rule = context.check("ControllerTracksLiveBrokers");
-  observers.onStep<BrokerChangeHandled>(
-    "BrokerChangeHandled",
-    ({ registered, cached }, _node, at) => {
-      if (!isKnown()) return;
-      const text = (brokers: typeof cached) =>
-        brokers.map(({ id, epoch }) => `${id} (epoch ${epoch})`).join(", ");
-      const [read, kept] = [text(registered), text(cached)];
-      evaluate(
-        rule,
-        at,
-        read === kept ? null : `the controller read brokers ${read} but continues with ${kept}`,
-      );
-    },
-  );
-  observers.onStep<ControlRequestQueued>("ControlRequestQueued", ({ api, body, to }, node) => {
+  observers.onStep("BrokerChangeHandled", ({ registered, cached }, _node, at) => {
+    if (!isKnown()) return;
+    const text = (brokers: typeof cached) =>
+      brokers.map(({ id, epoch }) => `${id} (epoch ${epoch})`).join(", ");
+    const [read, kept] = [text(registered), text(cached)];
+    evaluate(
+      rule,
+      at,
+      read === kept ? null : `the controller read brokers ${read} but continues with ${kept}`,
+    );
+  });
+  observers.onStep("ControlRequestQueued", ({ api, body, to }, node) => {
     // A request with a newer broker epoch shows that the controller has seen the broker restart.
     const term = terms.get(node);
     if (api === "UpdateMetadata" && term !== undefined) noteBrokerEpoch(term, to, body.brokerEpoch);
@@ -229,7 +215,7 @@ function watchLiveness(context: CheckContext, terms: Terms, isKnown: () => boole
 
 function watchElections(context: CheckContext, terms: Terms, isKnown: () => boolean): void {
   const rule = context.check("DeadLeadersReplaced");
-  context.observers.onStep<BrokerChangeHandled>("BrokerChangeHandled", (step, node, at) => {
+  context.observers.onStep("BrokerChangeHandled", (step, node, at) => {
     const { offline, registered } = step;
     const term = terms.get(node);
     // An election is abandoned when the controller's session expires.

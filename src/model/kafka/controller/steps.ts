@@ -69,3 +69,13 @@ export interface ProducerIdsReceived {
   readonly start: number;
   readonly length: number;
 }
+
+/** Every step of the ZooKeeper-based controller, and of the brokers that it controls. */
+export type ControllerStep =
+  | ControlRequestQueued
+  | ControlRequestDequeued
+  | ControllerDeposed
+  | ControlRequestFenced
+  | StopReplicaFenced
+  | BrokerChangeHandled
+  | ProducerIdsReceived;

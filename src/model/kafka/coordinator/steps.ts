@@ -205,3 +205,23 @@ export interface StableOffsetStep extends Omit<OffsetInEffect, "kind" | "offset"
 export interface CoordinatorLoadFailed extends ReplicaStep {
   readonly kind: "CoordinatorLoadFailed";
 }
+
+/** Every step of a group or transaction coordinator. */
+export type CoordinatorStep =
+  | MemberRequestAccepted
+  | GroupRequestServed
+  | AssignmentStored
+  | MemberEpochAssigned
+  | MemberEpochAccepted
+  | ClassicJoinEnded
+  | ConsumerGroupUpdated
+  | CoordinatorWriteCompleted
+  | CoordinatorLogRead
+  | OffsetsLoaded
+  | TransactionRequestStep
+  | OffsetInEffect
+  | CommittedOffsetReturned
+  | TransactionOverdue
+  | TransactionTimeoutChecked
+  | StableOffsetStep
+  | CoordinatorLoadFailed;

@@ -76,3 +76,14 @@ export interface IsrProposalAccepted {
     readonly registeredEpoch: number;
   }[];
 }
+
+/** Every step of the metadata quorum. */
+export type QuorumStep =
+  | VoteCast
+  | QuorumRequestAccepted
+  | ElectionWon
+  | MetadataBatchWritten
+  | MetadataCommitLearned
+  | HeartbeatAccepted
+  | HeartbeatSent
+  | IsrProposalAccepted;

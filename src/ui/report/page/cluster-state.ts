@@ -37,13 +37,12 @@ function factsUntil(timeline: Timeline, lane: PartitionLane, until: number): Fac
   const observers = new Observers();
   const view = new ClusterView(observers);
   let reported: Told | null = null;
-  observers.on<Observation & { readonly partitions: readonly Told[] }>(
-    "LeaderAndIsrSent",
-    ({ partitions }, by) => {
-      const own = partitions.find(({ name }) => name === lane.name);
-      if (own !== undefined) reported = { ...own, by };
-    },
-  );
+  // Only the recorder emits this kind.
+  observers.onAny((fact: Observation & { readonly partitions?: readonly Told[] }, by) => {
+    if (fact.kind !== "LeaderAndIsrSent") return;
+    const own = fact.partitions?.find(({ name }) => name === lane.name);
+    if (own !== undefined) reported = { ...own, by };
+  });
   for (const [at, node, fact] of timeline.recording.facts) {
     if (at > until) break;
     observers.emit(fact, node, at);

@@ -1,0 +1,22 @@
+/** Every protocol step that the invariants and waivers can subscribe to. Types only. */
+import type { ResponseOverdue } from "./clients/observations.ts";
+import type { ClientStep } from "./clients/steps.ts";
+import type { ControllerStep } from "./kafka/controller/steps.ts";
+import type { AssignmentReceived, AssignmentSkipped } from "./kafka/coordinator/observations.ts";
+import type { CoordinatorStep } from "./kafka/coordinator/steps.ts";
+import type { QuorumStep } from "./kafka/quorum/steps.ts";
+import type { PartitionStep } from "./kafka/steps.ts";
+import type { ZkRequestSent } from "./kafka/zookeeper/access.ts";
+import type { ZooKeeperStep } from "./zookeeper/steps.ts";
+
+export type KnownStep =
+  | AssignmentReceived
+  | AssignmentSkipped
+  | ClientStep
+  | ControllerStep
+  | CoordinatorStep
+  | PartitionStep
+  | QuorumStep
+  | ResponseOverdue
+  | ZkRequestSent
+  | ZooKeeperStep;
