@@ -1,9 +1,10 @@
 /** Reads what a project's Compose files say about its applications, databases and topics. */
 import { posix } from "node:path";
 import { parseEnv } from "node:util";
-import { parseDocument } from "yaml";
-import { interpolate, type Variables } from "../scenario/settings/variables.ts";
-import { type Json, listOf, objectOf, type ProjectFiles } from "./project-files.ts";
+import { ScenarioError } from "../scenario/scenario-error.ts";
+import { type ComposeDefinition, readCompose } from "../scenario/settings/compose-file.ts";
+import { yamlTrees } from "../scenario/settings/tree.ts";
+import type { ProjectFiles } from "./project-files.ts";
 
 export type Environment = { readonly [name: string]: string };
 
@@ -26,76 +27,71 @@ export function envFile(files: ProjectFiles, path: string): Environment {
   return parseEnv(files.text(path)) as Environment;
 }
 
-/** If several files define a service, the one nearest to the root wins. */
-export function composeServices(files: ProjectFiles): ComposeService[] {
+/**
+ * If several files define a service, the one nearest to the root wins. `warn` is called for each part
+ * that cannot be read.
+ */
+export function composeServices(
+  files: ProjectFiles,
+  warn: (text: string) => void,
+): ComposeService[] {
   const services = new Map<string, ComposeService>();
   for (const path of files.matching(COMPOSE_FILE).sort((a, b) => a.length - b.length)) {
-    const folder = posix.dirname(path);
-    const document = parseDocument(files.text(path), { merge: true });
-    if (document.errors.length > 0) continue;
-    const variables = envFile(files, posix.join(folder, ".env"));
-    for (const [name, fields] of Object.entries(objectOf(objectOf(document.toJS())["services"]))) {
-      if (!services.has(name))
-        services.set(name, serviceOf(name, objectOf(fields), { files, folder, variables }));
+    for (const service of servicesIn(files, path, warn)) {
+      if (!services.has(service.name)) services.set(service.name, service);
     }
   }
   return [...services.values()];
 }
 
-interface Source {
-  readonly files: ProjectFiles;
-  readonly folder: string;
-  readonly variables: Variables;
+function servicesIn(
+  files: ProjectFiles,
+  path: string,
+  warn: (text: string) => void,
+): ComposeService[] {
+  const inProject = (other: string): string =>
+    posix.join(posix.dirname(path), other).replace(/\/$/, "");
+  try {
+    const [root] = yamlTrees(files.text(path), path);
+    if (root === undefined) return [];
+    return readCompose(root, {
+      variables: envFile(files, inProject(".env")),
+      read: (other) => (files.has(inProject(other)) ? files.text(inProject(other)) : null),
+      // These values are passed on as written, because a password may contain a dollar sign.
+      parseEnv: (text) =>
+        Object.entries(parseEnv(text)).map(([name, value = ""]) => ({
+          name,
+          value: value.split("$").join("$$"),
+        })),
+      warn: (line, text) => warn(`${path}:${line}: ${text}`),
+    }).map((one) => serviceOf(one, files, inProject));
+  } catch (error) {
+    if (!(error instanceof ScenarioError)) throw error;
+    warn(`${path} is not read: ${error.message.split("\n")[0]}`);
+    return [];
+  }
 }
 
 function serviceOf(
-  name: string,
-  fields: Json,
-  { files, folder, variables }: Source,
+  service: ComposeDefinition,
+  files: ProjectFiles,
+  inProject: (path: string) => string,
 ): ComposeService {
-  const text = (value: unknown): string =>
-    interpolate(String(value ?? ""), variables, "compose").text;
-  const inProject = (...parts: string[]): string => posix.join(folder, ...parts).replace(/\/$/, "");
-  const { build, environment } = fields;
-  const { context = ".", dockerfile = "Dockerfile" } =
-    typeof build === "string" ? { context: build } : objectOf(build);
-  const built =
-    build === undefined
-      ? []
-      : [posix.dirname(inProject(text(context), text(dockerfile))), inProject(text(context))];
-  const mounts = listOf(fields["volumes"]).map((volume) => {
-    const { source, target } = objectOf(volume);
-    const [from = "", to = ""] =
-      typeof volume === "string" ? text(volume).split(":") : [text(source), text(target)];
-    return { from: inProject(from), to };
-  });
-  const pairs = Array.isArray(environment)
-    ? environment.map((line) => text(line).split(/=(.*)/s, 2))
-    : Object.entries(objectOf(environment)).flatMap(([key, value]) =>
-        value === null ? [] : [[key, text(value)]],
-      );
-  const fromFiles = listOf(fields["env_file"]).map((one) =>
-    envFile(files, inProject(text(objectOf(one)["path"] ?? one))),
-  );
-  const ports = listOf(fields["ports"]).map((port): [number, number] => {
-    const { published, target } = objectOf(port);
-    const numbers =
-      typeof port === "object" ? [text(published), text(target)] : text(port).split(":");
-    return [Number.parseInt(numbers.at(-2) ?? "", 10), Number.parseInt(numbers.at(-1) ?? "", 10)];
-  });
+  const { name, build, mounts, ports } = service;
+  const built = build === null ? [] : [posix.dirname(build.dockerfile), build.context];
+  const variables = service
+    .environment()
+    .entries.map(({ name, value, isUnset }) => [name, isUnset ? service.expand(value) : value]);
   return {
     name,
-    image: text(fields["image"]),
-    folders: [...built, ...mounts.map(({ from }) => from)],
-    env: Object.assign(
-      {},
-      ...fromFiles,
-      Object.fromEntries(pairs.filter((pair) => pair.length === 2)),
-    ),
-    ports: new Map(ports),
+    image: service.text("image"),
+    folders: [...built, ...mounts.map(({ source }) => source)].map(inProject),
+    env: Object.fromEntries(variables),
+    ports,
     initScripts: mounts
-      .filter(({ to }) => to.startsWith(INIT_FOLDER))
-      .flatMap(({ from }) => (files.has(from) ? [from] : files.matching(/./, from)))
+      .filter(({ target }) => target.startsWith(INIT_FOLDER))
+      .map(({ source }) => inProject(source))
+      .flatMap((path) => (files.has(path) ? [path] : files.matching(/./, path)))
       .filter((path) => path.endsWith(".sql")),
   };
 }

@@ -68,7 +68,8 @@ class Inference {
     this.#draft = new Draft(files.root);
     const probe = (what: string, fields: Json): FullProbe =>
       probeFully(this.#prepare(what, fields));
-    this.#context = { files, modules, compose: composeServices(files), draft: this.#draft, probe };
+    const compose = composeServices(files, (text) => this.#draft.summary.push(["Compose", text]));
+    this.#context = { files, modules, compose, draft: this.#draft, probe };
   }
 
   run(): Draft {

@@ -101,7 +101,7 @@ it("Compose gives environments, ports, init scripts and topics", () => {
   kafka: { image: kafka, environment: { KAFKA_CREATE_TOPICS: "a:3:1" } }`,
     "README.md": "kafka-topics --create \\\r\n  --topic b --partitions 6",
   });
-  const services = composeServices(files);
+  const services = composeServices(files, expect.fail);
   expect(serviceOfModule(services, "api", "api")).toMatchObject({
     name: "orders",
     env: { A: "1", B: "shop", URL: "a=b" },
@@ -112,6 +112,46 @@ it("Compose gives environments, ports, init scripts and topics", () => {
   expect([...declaredTopics(files, services)]).toEqual([
     ["a", 3],
     ["b", 6],
+  ]);
+});
+
+it("Compose services come from the files that they extend and include", () => {
+  const files = project({
+    "compose.yaml": `include: [infra/stack.yml]
+services:
+  orders: { extends: { file: base/apps.yml, service: app }, environment: { B: own } }`,
+    "base/apps.yml": `services:
+  app: { build: ../api, env_file: app.env, environment: [A=1, B=2], ports: ["8090:8080"] }`,
+    "base/app.env": "PASSWORD='pa$word'",
+    "infra/.env": "TAG=16",
+    "infra/sql/1.sql": "",
+    "infra/stack.yml": `services:
+  db: { image: "postgres:$TAG", volumes: ["./sql:/docker-entrypoint-initdb.d", "data:/data"] }`,
+  });
+  expect(composeServices(files, expect.fail)).toMatchObject([
+    { name: "db", image: "postgres:16", folders: ["infra/sql"], initScripts: ["infra/sql/1.sql"] },
+    {
+      name: "orders",
+      folders: ["api", "api"],
+      env: { A: "1", B: "own", PASSWORD: "pa$word" },
+      ports: new Map([[8090, 8080]]),
+    },
+  ]);
+});
+
+it("what cannot be read of a Compose file is reported", () => {
+  const warnings = [];
+  const files = project({
+    "compose.yaml":
+      "include: [gone.yml]\nservices:\n  orders: { extends: app, image: shop, environment: A=1 }",
+    "compose.dev.yaml": "services: [",
+  });
+  expect(composeServices(files, (text) => warnings.push(text))).toMatchObject([{ image: "shop" }]);
+  expect(warnings).toEqual([
+    "compose.yaml:1: the included file gone.yml is not read",
+    "compose.yaml:3: the service that orders extends is not read",
+    "compose.yaml:3: the environment of orders is neither a list nor a map",
+    expect.stringMatching(/^compose.dev.yaml is not read: compose.dev.yaml:1/),
   ]);
 });
 

@@ -2,7 +2,8 @@
  * Reads Kafka settings from YAML: Compose files, Kubernetes resources, Helm values, Spring's
  * `application.yaml`, and ConfigMaps that embed settings. A setting's location determines its owner.
  */
-import { addCompose, isCompose } from "./compose.ts";
+import { addCompose } from "./compose.ts";
+import { isCompose } from "./compose-file.ts";
 import type { FileContents } from "./contents.ts";
 import { addHelmValues } from "./helm.ts";
 import { isSettingVariable } from "./images.ts";

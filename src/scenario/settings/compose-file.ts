@@ -1,0 +1,217 @@
+/** Reads the services of a Compose file, with the files that they extend and include. */
+import { folderOf, pathIn } from "./contents.ts";
+import type { Entry } from "./properties.ts";
+import { at, fieldsOf, itemsOf, onLine, type Tree, textAt, yamlTrees } from "./tree.ts";
+import { interpolate, type Variables } from "./variables.ts";
+
+/** The surroundings of a Compose file. Paths here and in the services are relative to its folder. */
+export interface ComposeSource {
+  readonly variables: Variables;
+  /** Returns null if there is no such file. */
+  read(path: string): string | null;
+  /** Parses a file of environment variables. */
+  parseEnv(text: string): readonly Pick<Entry, "name" | "value">[];
+  warn(line: number, text: string): void;
+}
+
+/** A file or folder of the host that a container sees. */
+export interface Mount {
+  readonly source: string;
+  readonly target: string;
+  readonly line: number;
+}
+
+/** A service's own definition, or one that it extends. */
+interface Layer {
+  readonly tree: Tree;
+  /** The folder of the file that it is in. */
+  readonly folder: string;
+}
+
+/** Limits chains of `extends` and `include`, which may be circular. */
+const DEPTH_MAX = 8;
+
+/** A service, merged with those that it extends. */
+export class ComposeDefinition {
+  readonly name: string;
+  /** The service's own definition is the last. */
+  readonly #layers: readonly Layer[];
+  readonly #source: ComposeSource;
+
+  constructor(name: string, layers: readonly Layer[], source: ComposeSource) {
+    this.name = name;
+    this.#layers = layers;
+    this.#source = source;
+  }
+
+  get line(): number {
+    return (this.#layers.at(-1) as Layer).tree.line;
+  }
+
+  /** Returns the value of a field that replaces, rather than adds to, the one that it extends. */
+  field(...path: string[]): Tree | undefined {
+    return this.#layers.map(({ tree }) => at(tree, ...path)).findLast(Boolean);
+  }
+
+  /** Returns such a value with its variables expanded, or "" if it is absent. */
+  text(...path: string[]): string {
+    return this.expand(textAt(this.field(...path)));
+  }
+
+  expand(text: string | undefined): string {
+    return expand(text, this.#source);
+  }
+
+  /** Null if the service is not built. */
+  get build(): { readonly context: string; readonly dockerfile: string } | null {
+    const contextOf = ({ tree }: Layer) =>
+      textAt(tree, "build") ?? textAt(tree, "build", "context");
+    const built = this.#layers.filter(({ tree }) => at(tree, "build") !== undefined);
+    const layer = built.findLast(contextOf) ?? built[0];
+    if (layer === undefined) return null;
+    const context = pathIn(layer.folder, this.expand(contextOf(layer) ?? "."));
+    return {
+      context,
+      dockerfile: pathIn(context, this.text("build", "dockerfile") || "Dockerfile"),
+    };
+  }
+
+  /** Container ports by published port. */
+  get ports(): Map<number, number> {
+    const ports = this.#items("ports").map(({ item }): [number, number] => {
+      const spec = item.text ?? `${textAt(item, "published")}:${textAt(item, "target")}`;
+      const numbers = this.expand(spec)
+        .split(":")
+        .map((one) => Number.parseInt(one, 10));
+      return [numbers.at(-2) ?? Number.NaN, numbers.at(-1) ?? Number.NaN];
+    });
+    return new Map(ports.filter(([published]) => !Number.isNaN(published)));
+  }
+
+  /** Named volumes are left out. */
+  get mounts(): Mount[] {
+    return this.#items("volumes").flatMap(({ item, folder }) => {
+      const spec = item.text ?? `${textAt(item, "source")}:${textAt(item, "target")}`;
+      const [source = "", target = ""] = this.expand(spec.replace(/^\$\{?PWD\}?/, ".")).split(":");
+      const isOfHost = /^[.~]|\/./.test(source) || textAt(item, "type") === "bind";
+      return isOfHost ? { source: pathIn(folder, source), target, line: item.line } : [];
+    });
+  }
+
+  /** `environment` takes precedence over `env_file`. `missing` lists the required files that do not exist. */
+  environment(): { readonly entries: Entry[]; readonly missing: string[] } {
+    const { variables, read, parseEnv } = this.#source;
+    const missing: string[] = [];
+    const ofFiles = this.#items("env_file").flatMap(({ item, folder }) => {
+      const path = this.expand(item.text ?? textAt(item, "path"));
+      const text = read(pathIn(folder, path));
+      if (text === null && textAt(item, "required") !== "false") missing.push(path);
+      return parseEnv(text ?? "").map((one) => ({ ...one, line: item.line }));
+    });
+    const written = this.#layers.flatMap(({ tree }) => {
+      const environment = at(tree, "environment");
+      if (environment?.text !== undefined) {
+        this.#source.warn(
+          environment.line,
+          `the environment of ${this.name} is neither a list nor a map`,
+        );
+      }
+      const listed = (environment?.items ?? []).map(({ text = "", line }) => {
+        const [, name = "", value] = /^([^=]*)(?:=(.*))?$/s.exec(text) ?? [];
+        return { name: name.trim(), value, line };
+      });
+      const mapped = fieldsOf(environment).map(([name, one]) => ({
+        name,
+        value: textAt(one),
+        line: one.line,
+      }));
+      // A variable without a value is passed on from the shell.
+      return [...listed, ...mapped].flatMap(({ name, value = variables[name], line }) =>
+        value === undefined ? [] : { name, value, line },
+      );
+    });
+    const byName = new Map([...ofFiles, ...written].map((one) => [one.name, one]));
+    const entries = [...byName.values()].map((one) => {
+      const { text, unset } = interpolate(one.value, variables, "compose");
+      return unset.length > 0 ? { ...one, isUnset: true } : { ...one, value: text };
+    });
+    return { entries, missing };
+  }
+
+  /** The items of a list that adds to the one that it extends. */
+  #items(key: string): { readonly item: Tree; readonly folder: string }[] {
+    return this.#layers.flatMap(({ tree, folder }) =>
+      itemsOf(at(tree, key)).map((item) => ({ item, folder })),
+    );
+  }
+}
+
+/** The first format of Compose files had the services at the top. */
+function servicesIn(root: Tree | undefined): Tree | undefined {
+  const isService = ([, one]: [string, Tree]) => textAt(one, "image") ?? at(one, "build");
+  const all = fieldsOf(root);
+  const isFirstFormat =
+    all.length > 0 && all.every(isService) && all.some(([, one]) => at(one, "environment"));
+  return at(root, "services") ?? (isFirstFormat ? root : undefined);
+}
+
+export function isCompose(root: Tree): boolean {
+  const isService = ([, one]: [string, Tree]) =>
+    ["image", "build", "environment", "command", "extends", "env_file"].some((key) => at(one, key));
+  return fieldsOf(servicesIn(root)).some(isService) || at(root, "include")?.items !== undefined;
+}
+
+function expand(text: string | undefined, { variables }: ComposeSource): string {
+  return interpolate(text ?? "", variables, "compose").text;
+}
+
+/** Reads another Compose file. Its values get the line that refers to it. */
+function otherFile(path: string, line: number, source: ComposeSource): Tree | undefined {
+  const text = source.read(path);
+  const [root] = text === null ? [] : yamlTrees(text, path);
+  return root && onLine(root, line);
+}
+
+/** Returns the included services first. Throws ScenarioError if another file is malformed. */
+export function readCompose(
+  root: Tree,
+  source: ComposeSource,
+  folder = ".",
+  depth = 0,
+): ComposeDefinition[] {
+  const included = itemsOf(at(root, "include")).flatMap((item) =>
+    itemsOf(at(item, "path") ?? item).flatMap(({ text, line }) => {
+      const path = pathIn(folder, expand(text, source));
+      const other = depth < DEPTH_MAX ? otherFile(path, line, source) : undefined;
+      if (other === undefined) {
+        source.warn(line, `the included file ${text} is not read`);
+        return [];
+      }
+      // The `.env` next to an included file supplies the variables that have no value yet.
+      const defaults = source
+        .parseEnv(source.read(pathIn(folderOf(path), ".env")) ?? "")
+        .map(({ name, value }) => [name, expand(value, source)]);
+      const variables = { ...Object.fromEntries(defaults), ...source.variables };
+      return readCompose(other, { ...source, variables }, folderOf(path), depth + 1);
+    }),
+  );
+  const own = fieldsOf(servicesIn(root)).map(([name, tree]) => {
+    const layers: Layer[] = [{ tree, folder }];
+    for (let file: Tree | undefined = root; layers.length <= DEPTH_MAX; ) {
+      const layer = layers[0] as Layer;
+      const base = at(layer.tree, "extends");
+      if (base === undefined) break;
+      const other = textAt(base, "file");
+      const path = pathIn(layer.folder, expand(other, source));
+      if (other !== undefined) file = otherFile(path, base.line, source);
+      const found = at(servicesIn(file), base.text ?? textAt(base, "service") ?? "");
+      if (found === undefined) {
+        source.warn(base.line, `the service that ${name} extends is not read`);
+        break;
+      }
+      layers.unshift({ tree: found, folder: other === undefined ? layer.folder : folderOf(path) });
+    }
+    return new ComposeDefinition(name, layers, source);
+  });
+  return [...included, ...own];
+}
