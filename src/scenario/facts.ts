@@ -1,11 +1,13 @@
 /** Extracts the configuration that the checks need, because it determines which guarantees apply. */
 import type { StreamFacts } from "../checks/invariants/facts.ts";
 import type { ClusterFacts } from "../checks/invariants/index.ts";
+import type { ConfiguredLimits } from "../checks/waivers/misconfigurations.ts";
 import { PRODUCER_DEFAULTS, type ProducerConfig } from "../model/clients/config.ts";
 import { type BrokerConfig, brokerConfig, topicConfig } from "../model/kafka/config.ts";
 import { MILLISECOND, parseDuration } from "../sim/index.ts";
 import { nameOfModule } from "./apps-schema.ts";
 import { brokerIds } from "./broker-ids.ts";
+import { configuredLimits, type Writers } from "./misconfigurations.ts";
 import { patienceOf } from "./patience.ts";
 import type { ParsedScenario as Scenario } from "./scenario-schema.ts";
 import { changelogOf } from "./streams.ts";
@@ -13,7 +15,7 @@ import { TIMEOUTS } from "./timeouts.ts";
 
 type Streams = NonNullable<Scenario["streams"]>;
 
-export function clusterFacts(scenario: Scenario): ClusterFacts {
+export function clusterFacts(scenario: Scenario): ClusterFacts & ConfiguredLimits {
   const broker = brokerConfig(scenario.cluster.config as Partial<BrokerConfig>);
   const each = brokerConfigs(scenario);
   const producers: ClusterFacts["producers"][number][] = [];
@@ -43,6 +45,9 @@ export function clusterFacts(scenario: Scenario): ClusterFacts {
     topics: scenario.topics.map((topic) => weakest(topic, scenario, broker)),
     producers,
     ...transactionFacts(scenario),
+    ...configuredLimits(scenario, each, writersOf(scenario), (one, { config }) =>
+      topicConfig(one, stringify(config)),
+    ),
     features: {
       transactionsVerified: each.every((one) => one["transaction.partition.verification.enable"]),
       // In a mixed-version cluster, only the weakest broker's guarantees apply.
@@ -64,6 +69,23 @@ export function clusterFacts(scenario: Scenario): ClusterFacts {
     brokers: scenario.cluster.brokers,
     zookeeperServers: Array.from({ length: scenario.cluster.zookeeper }, (_, i) => i + 1),
   };
+}
+
+function writersOf(scenario: Scenario): Writers[] {
+  const { producers, transfers, streams } = scenario;
+  const ofStreams = [streams?.to ?? [], changelogOf(scenario) ?? []].flat();
+  return [
+    ...producers.map(({ topics, config }, i) => ({
+      names: producerNames(scenario, i),
+      topics,
+      config: config as Partial<ProducerConfig>,
+    })),
+    {
+      names: transferNames(scenario),
+      config: (transfers?.config ?? {}) as Partial<ProducerConfig>,
+    },
+    { names: streamNames(scenario), topics: ofStreams, config: {} },
+  ].filter(({ names }) => names.length > 0);
 }
 
 function transactionFacts(scenario: Scenario): Pick<ClusterFacts, "streams" | "transactions"> {
@@ -141,7 +163,7 @@ function weakest(
 }
 
 /** Returns every broker's effective configuration, plus one for each `reconfigure` operation. */
-function brokerConfigs(scenario: Scenario): BrokerConfig[] {
+export function brokerConfigs(scenario: Scenario): BrokerConfig[] {
   const { brokerConfig: own } = scenario.cluster;
   const config = { ...TIMEOUTS[scenario.timeouts].broker, ...scenario.cluster.config };
   const each = brokerIds(scenario.cluster).map((id) =>

@@ -2,6 +2,7 @@
 import { type BrokerConfig, brokerConfig } from "../model/kafka/config.ts";
 import { assignorNames } from "../model/kafka/coordinator/consumer/assignors.ts";
 import { CLASSIC_ONLY } from "./group-protocol.ts";
+import { sessionOutOfBounds } from "./misconfigurations.ts";
 import type { ParsedScenario as Scenario } from "./scenario-schema.ts";
 import { TIMEOUTS } from "./timeouts.ts";
 
@@ -84,14 +85,10 @@ function sessionRefusal({ config }: Consumer, scenario: Scenario): Wrong | null 
   const own = { ...TIMEOUTS[scenario.timeouts].consumer, ...config } as { [key: string]: number };
   const session = own["session.timeout.ms"] ?? 45_000;
   const heartbeat = own["heartbeat.interval.ms"] ?? 3_000;
-  const broker = configOf(scenario);
-  const least = broker["group.min.session.timeout.ms"];
-  const most = broker["group.max.session.timeout.ms"];
   if (heartbeat >= session) {
     const message = `heartbeat.interval.ms (${heartbeat}) must be below session.timeout.ms (${session})`;
     return { field: "config", message };
   }
-  if (session >= least && session <= most) return null;
-  const message = `session.timeout.ms is ${session}; the coordinator accepts ${least} to ${most}`;
-  return { field: "config", message };
+  const message = sessionOutOfBounds(session, configOf(scenario));
+  return message === null ? null : { field: "config", message };
 }

@@ -46,7 +46,7 @@ faults: [{ power-off: b1, at: 3s, for: 500ms, unsynced: lost }]
 `;
   const scenario = resolveScenario(parseScenarioFile(text, "alone.yaml"), "1");
   const { outside } = runTrial({ scenario, seed: "1" });
-  const { because } = outside.find(({ waiver }) => waiver === "restart-unnoticed");
+  const { because } = outside.find(({ waiver }) => waiver === "only-replica-restarted");
   const [lostAt, registeredAt] = because.match(/[\d.]+(?=s)/g).map(Number);
   expect(registeredAt).toBeGreaterThan(lostAt);
 });

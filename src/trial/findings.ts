@@ -14,9 +14,11 @@ export class Found {
   readonly counts = new Map<string, number>();
   readonly #listed = new Map<string, number>();
 
-  /** True if the cluster failed to converge for a reason that a waiver covers. */
+  /** True if the cluster failed to converge, or took no writes, for a reason that a waiver covers. */
   get excusesStalling(): boolean {
-    return this.outside.some(({ check }) => check === "Convergence");
+    return this.outside.some(
+      ({ check, waiver }) => check === "Convergence" || waiver === "misconfigured",
+    );
   }
 
   /** `outside` is the waiver that covers the finding, or null for a violation. */

@@ -2,7 +2,10 @@
  * Liveness of consumer groups: after healing, each group must be stable, with every partition
  * assigned to a running member.
  */
+
+import type { Finding } from "../checks/finding.ts";
 import { type Episode, type GroupAccount, GroupAccounts } from "../checks/group-accounts.ts";
+import { UNFORMED_GROUP } from "../checks/waivers/misconfigurations.ts";
 import type { Liveness, Pending } from "../cluster/liveness.ts";
 import type { TopicPartition } from "../model/clients/api.ts";
 import { CONSUMER_DEFAULTS, type ConsumerConfig } from "../model/clients/config.ts";
@@ -19,7 +22,7 @@ import type { TrialResult } from "./result.ts";
 const TO_SETTLE = 10 * SECOND;
 
 /** A member retries an offset fetch within this time. */
-const ASKS_AGAIN = 5 * SECOND;
+const OFFSET_FETCH_RETRY = 5 * SECOND;
 
 interface GroupState {
   readonly topics: ReadonlySet<string>;
@@ -154,15 +157,18 @@ class GroupLiveness {
   }
 
   /** Returns the first reason why a group is not stable, or null. */
-  pending(): Pending | null {
+  pending(): (Pending & Pick<Finding, "excusedAs">) | null {
     if (!this.#load.stopped) return null;
     for (const [group, { topics, members, read }] of this.#groups) {
-      if (this.#states.rebalances(group)) return { reason: `group ${group} is rebalancing` };
+      if (this.#states.rebalances(group)) {
+        return { reason: `group ${group} is rebalancing`, excusedAs: UNFORMED_GROUP };
+      }
       const all = new Set([...read.values()].flatMap((own) => [...own]));
       for (const { topic, partition } of this.#liveness.partitions()) {
         if (!topics.has(topic) || all.has(`${topic}-${partition}`)) continue;
         return {
           reason: `no member of group ${group} reads ${topic}-${partition}`,
+          excusedAs: UNFORMED_GROUP,
           topic,
           partition,
         };
@@ -188,7 +194,7 @@ class GroupLiveness {
 
   #waitsForOffsets(): Pending | null {
     for (const { client, topic, partition, at } of this.#withheld.values()) {
-      if (this.#world.now - at > ASKS_AGAIN) continue;
+      if (this.#world.now - at > OFFSET_FETCH_RETRY) continue;
       const what = `the committed offset of ${topic}-${partition}`;
       return { reason: `${client} waits for ${what} (UNSTABLE_OFFSET_COMMIT)`, topic, partition };
     }

@@ -13,6 +13,7 @@ import {
 } from "../checks/checkers/index.ts";
 import type { Finding } from "../checks/finding.ts";
 import type { ClusterFacts } from "../checks/invariants/index.ts";
+import type { Waivers } from "../checks/waivers/waivers.ts";
 import type { HistoryTable } from "../observe/history/table.ts";
 import type { Micros } from "../sim/index.ts";
 import { withoutStrangers } from "./external-records.ts";
@@ -35,13 +36,14 @@ export interface HistoryFindings {
 interface JudgedTrial {
   readonly facts: ClusterFacts;
   readonly phases: readonly TrialPhase[];
+  readonly cluster?: { readonly waivers: Pick<Waivers, "blockedWrites"> | null };
   /** Set if the trial has external clients. */
   readonly options: { readonly outside?: unknown };
 }
 
 export function historyFindings(
   history: HistoryTable,
-  { facts, phases, options }: JudgedTrial,
+  { facts, phases, options, cluster }: JudgedTrial,
   lives: TopicIncarnations | null = null,
 ): HistoryFindings {
   const ops = options.outside === undefined ? history : withoutStrangers(history);
@@ -58,7 +60,7 @@ export function historyFindings(
     atomicOps: facts.transactions === true,
   };
   const verdict = checkHistory(ops, checkOptions);
-  const findings: Finding[] = [];
+  const findings = cluster?.waivers?.blockedWrites() ?? [];
   const counts = new Map<string, number>();
   const end = phases[phases.length - 1]?.to ?? 0;
   const placeOf = (key: string): FindingScope => {

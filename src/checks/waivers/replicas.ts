@@ -18,7 +18,7 @@ import type { Disks } from "./disks.ts";
 import { hasDivergedReplica, isInSync } from "./divergence.ts";
 import { Flushes } from "./flushes.ts";
 import { GONE, LACKS, LOGS_DIFFER, MISSED, SKIPS, STALLED } from "./groups-of-checks.ts";
-import { usesZooKeeper } from "./known-bugs.ts";
+import { hasBug, usesZooKeeper } from "./known-bugs.ts";
 import type { Ledger, OffsetsReached, Waiver } from "./ledger.ts";
 import { Restarts } from "./restarts.ts";
 import type { WaiverId } from "./table.ts";
@@ -61,7 +61,7 @@ interface ReplicaTrouble {
   /** By broker, before 0.11 only: a high watermark that must have been checkpointed by now. */
   readonly marks: Map<number, Mark>;
   /** By broker: when a leader last proposed adding it to the ISR. */
-  readonly asked: Map<number, Micros>;
+  readonly proposedAt: Map<number, Micros>;
   /** By broker: why its log was last shortened, by a failure or for lack of leader epochs [REP-85]. */
   readonly shortened: Map<number, { readonly from: number; readonly cause: string }>;
   /** Brokers that were added to the ISR after their session had ended, with an explanation. */
@@ -91,12 +91,12 @@ export class ReplicaFacts {
       }
     });
     observers.on<IsrProposed>("IsrProposed", (o, _node, at) => {
-      const { asked } = this.#trouble(shadow.partition(o.topic, o.partition));
+      const { proposedAt } = this.#trouble(shadow.partition(o.topic, o.partition));
       for (const id of o.proposed) {
         if (o.isr.includes(id)) continue;
         // In KRaft the controller rejects a stale proposal, unless it lacks the broker epoch [K-36].
-        if (usesZooKeeper(facts) || o.withoutEpoch?.includes(id)) asked.set(id, at);
-        else asked.delete(id);
+        if (usesZooKeeper(facts) || o.withoutEpoch?.includes(id)) proposedAt.set(id, at);
+        else proposedAt.delete(id);
       }
     });
     observers.on<LogLoaded>("LogLoaded", (o, node, at) => {
@@ -140,7 +140,7 @@ export class ReplicaFacts {
         lost: [],
         shortened: new Map(),
         marks: new Map(),
-        asked: new Map(),
+        proposedAt: new Map(),
         joinedDead: new Map(),
       };
       this.#troubles.set(partition, known);
@@ -288,7 +288,7 @@ export class ReplicaFacts {
     { state, at, byController }: StateWrite,
     id: number,
   ): boolean {
-    const { asked, joinedDead, lost } = this.#trouble(partition);
+    const { proposedAt, joinedDead, lost } = this.#trouble(partition);
     const registered = this.#restarts.registered.get(id);
     // The controller accepts it only if it has not yet seen the session end.
     if (registered === undefined && !byController && usesZooKeeper(this.#facts)) {
@@ -298,8 +298,8 @@ export class ReplicaFacts {
       joinedDead.set(id, cause);
     }
     const loss = lost.findLast((one) => one.broker === id);
-    const askedAt = asked.get(id);
-    asked.delete(id);
+    const proposed = proposedAt.get(id);
+    proposedAt.delete(id);
     // A broker that enters the ISR by being elected was not proposed by anyone.
     if (loss === undefined || state.leader === id) return false;
     // Until the broker registers again, the leader may still be acting on fetches from before the
@@ -312,9 +312,9 @@ export class ReplicaFacts {
       loss.reported.delete("disk-lost-records");
       return true;
     }
-    if (askedAt === undefined || (isBack && askedAt > registered)) return false;
+    if (proposed === undefined || (isBack && proposed > registered)) return false;
     const because =
-      `${loss.cause}; it was proposed for the ISR of ${partition.name} at ${time(askedAt)}, before it had ` +
+      `${loss.cause}; it was proposed for the ISR of ${partition.name} at ${time(proposed)}, before it had ` +
       `registered again, and was added at ${time(at)}`;
     const { from, to, epochs } = loss;
     this.#open("joined-on-former-log", { at, because, partition, from, to, epochs });
@@ -331,8 +331,11 @@ export class ReplicaFacts {
         const { id, ...what } = found;
         if (reported.has(id)) continue;
         const extent = { at, partition, from, ...what };
-        if (id === "restart-unnoticed") reported.set(id, this.#unnoticed(extent));
-        else reported.set(id, this.#open(id, { ...extent, to, epochs }));
+        const keepsEpoch = id === "restart-unnoticed" || id === "only-replica-restarted";
+        reported.set(
+          id,
+          keepsEpoch ? this.#unnoticed(id, extent) : this.#open(id, { ...extent, to, epochs }),
+        );
       }
     }
   }
@@ -341,10 +344,10 @@ export class ReplicaFacts {
    * The broker may continue in its leader epoch, in which other replicas hold different records at the same
    * offsets. They keep them even in the ISR, and cannot fetch while their logs differ.
    */
-  #unnoticed(extent: OffsetsReached): Waiver {
+  #unnoticed(id: WaiverId, extent: OffsetsReached): Waiver {
     const { partition } = extent;
     const isReached = (): boolean => hasDivergedReplica(partition);
-    this.#ledger.open("restart-unnoticed", {
+    this.#ledger.open(id, {
       ...extent,
       checks: STALLED,
       isReached,
@@ -352,7 +355,7 @@ export class ReplicaFacts {
     });
     const epochs = partition.state?.leaderEpoch ?? 0;
     const checks = [...LACKS, ...LOGS_DIFFER];
-    return this.#ledger.open("restart-unnoticed", { ...extent, epochs, checks });
+    return this.#ledger.open(id, { ...extent, epochs, checks });
   }
 
   /** Opens a waiver that lasts until all replicas are in sync, and excludes records of later epochs. */
@@ -377,8 +380,10 @@ export class ReplicaFacts {
     const required = Math.min(minInsyncReplicas, replicationFactor);
     if (this.#facts.features.hwGatedByMinIsr && required > 1) return;
     const because =
-      `${cause}; it had the only copy of offset ${single} of ${partition.name} when that was ` +
-      `committed, which min.insync.replicas=${minInsyncReplicas} allows`;
+      partition.assigned?.length === 1
+        ? `${cause}; ${partition.name} has one replica, so it had the only copy of offset ${single}`
+        : `${cause}; it had the only copy of offset ${single} of ${partition.name} when that was ` +
+          `committed, which min.insync.replicas=${minInsyncReplicas} allows`;
     // It may rewrite offsets in the same epoch, and then differs from its own past.
     const checks = this.#isWipedAlone(partition, broker) ? [...LACKS, ...LOGS_DIFFER] : LACKS;
     yield { id: "only-copy-lost", because, from: single, checks };
@@ -398,7 +403,10 @@ export class ReplicaFacts {
       const because =
         `${cause}; it registered again at ${time(back)} before any controller noticed, so ` +
         `it stayed in the ISR [${isr.join(", ")}]`;
-      yield { id: "restart-unnoticed", because };
+      // With one replica, the records are gone whether or not a controller notices.
+      if (partition.assigned?.length !== 1) yield { id: "restart-unnoticed", because };
+      else if (hasBug(this.#facts, "restart-unnoticed"))
+        yield { id: "only-replica-restarted", because };
     }
     if (others.length === 0) {
       const single = firstSingle(partition, from);

@@ -21,6 +21,7 @@ import { LostMetadata } from "./lost-metadata.ts";
 import { LostZnodes } from "./lost-znodes.ts";
 import { watchMemberIds } from "./member-ids.ts";
 import { watchMembers } from "./members.ts";
+import { type ConfiguredLimits, Misconfigurations } from "./misconfigurations.ts";
 import { classify, type Outside } from "./outside.ts";
 import { watchProducers } from "./producers.ts";
 import { watchQuorum } from "./quorum.ts";
@@ -40,12 +41,13 @@ export type { Outside } from "./outside.ts";
 export class Waivers {
   readonly #ledger: Ledger;
   readonly #meter: ExposureMeter;
+  readonly #misconfigurations: Misconfigurations;
 
   /**
    * Construct this after `shadow` and before the checks, which ask about findings as soon as they
    * happen.
    */
-  constructor(observers: Observers, facts: ClusterFacts, shadow: KafkaShadow) {
+  constructor(observers: Observers, facts: ClusterFacts & ConfiguredLimits, shadow: KafkaShadow) {
     const ledger = new Ledger(shadow, facts);
     this.#ledger = ledger;
     this.#meter = new ExposureMeter(observers, shadow, ledger);
@@ -71,6 +73,12 @@ export class Waivers {
     watchRot(observers, shadow, ledger);
     watchTransactions(observers, shadow, ledger, facts);
     watchForgottenBegins(observers, shadow, ledger);
+    this.#misconfigurations = new Misconfigurations(observers, facts, ledger);
+  }
+
+  /** The producers that a setting kept from writing to a topic. Call it at the end of the trial. */
+  blockedWrites(): Finding[] {
+    return this.#misconfigurations.blockedWrites();
   }
 
   /** Marks the start of the fault phase, over which `exposure` samples loss and stall. */

@@ -12,6 +12,15 @@ import {
 import type { WaiverRows } from "./row.ts";
 
 export const CLIENT_WAIVERS = {
+  misconfigured: {
+    kind: "by-design",
+    clause: "C-3",
+    reason: "the cluster cannot work as configured",
+    fact: "a topic has fewer replicas than `min.insync.replicas` before Kafka 3.7, or a size limit or compaction rejects every record of a producer",
+    reach:
+      "that producer's writes to that topic; for `__consumer_offsets`, groups that cannot finish a rebalance",
+    waives: ["Convergence", "WritesProceed"],
+  },
   "acks-0": {
     kind: "by-design",
     clause: "C-5",

@@ -65,6 +65,14 @@ export const REPLICATION_WAIVERS = {
     reach: UNTIL_IN_SYNC,
     waives: LACKS,
   },
+  "only-replica-restarted": {
+    kind: "by-design",
+    clause: "C-1d",
+    reason: "the only replica lost records that Kafka had not flushed",
+    fact: "the only replica of a partition lost records and continued in its leader epoch, because no controller noticed that it had been down",
+    reach: UNTIL_IN_SYNC,
+    waives: [...LACKS, ...LOGS_DIFFER, ...STALLED],
+  },
   "restart-unnoticed": {
     kind: "known-bug",
     bugs: ["restart-unnoticed"],

@@ -123,6 +123,14 @@ export const REPLICATION_PREMISES: PremiseCases<typeof REPLICATION_WAIVERS> = {
       return loss(stream.isr(1, 0, [1, 2, 3]), 3, 1);
     },
   },
+  "only-replica-restarted": {
+    "no controller was active": (premise) => {
+      const stream = assigned(cluster(), [1]).isr(1, 1, [1]).lead(1, 1, [1]).powerOff(1);
+      if (premise) stream.kill(3);
+      stream.expire(1).restart(1, 1).register(1);
+      return waiverOf(stream, "LogMatching", { offset: 1 });
+    },
+  },
   "restart-unnoticed": {
     "no controller was active": (premise) => loss(restarted(premise), 1, 1),
     "no controller was active, and the logs of a wiped disk are created after the registration": (

@@ -1,0 +1,95 @@
+/**
+ * Settings under which a client can never make progress, whatever the faults. The waiver covers only
+ * findings that are marked as its own, so it hides no other stall.
+ */
+import type {
+  RecordAcknowledged,
+  RecordFailed,
+  RecordSent,
+} from "../../model/clients/observations.ts";
+import type { Micros, Observers } from "../../sim/index.ts";
+import type { Finding } from "../finding.ts";
+import type { Ledger } from "./ledger.ts";
+
+/** The `excusedAs` of a finding about a group that does not finish its rebalance. */
+export const UNFORMED_GROUP = "unformed-group";
+
+/** The most bytes that a batch of one record needs, besides the key and the value. */
+const RECORD_OVERHEAD = 87;
+const TOO_LARGE = ["MESSAGE_TOO_LARGE", "RECORD_TOO_LARGE"];
+
+/** A setting that makes some or all writes of these producers to a topic fail. */
+export interface WriteLimit {
+  readonly topic: string;
+  readonly producers: readonly string[];
+  readonly rejects: "all" | "keyless" | { readonly largerThan: number };
+  /** Names the setting and its value. */
+  readonly because: string;
+}
+
+/** What follows from the settings alone. Only settings that never change during the trial count. */
+export interface ConfiguredLimits {
+  readonly writeLimits?: readonly WriteLimit[];
+  /** Why the coordinator cannot store any group. Absent if it can. */
+  readonly groupLimit?: string;
+}
+
+export class Misconfigurations {
+  /** The first write that a limit rejects, by producer and topic. */
+  readonly #blocked = new Map<string, Finding & { readonly producer: string }>();
+  /** By topic: the producers that have had a record acknowledged. */
+  readonly #writers = new Map<string, Set<string>>();
+
+  constructor(observers: Observers, limits: ConfiguredLimits, ledger: Ledger) {
+    const { writeLimits = [], groupLimit } = limits;
+    if (groupLimit !== undefined) {
+      ledger.open("misconfigured", { at: 0, because: groupLimit, checks: [UNFORMED_GROUP] });
+    }
+    for (const { topic } of writeLimits) this.#writers.set(topic, new Set());
+    observers.on<RecordAcknowledged>("RecordAcknowledged", ({ topic, producer }) => {
+      this.#writers.get(topic)?.add(producer);
+    });
+    const attempted = (record: RecordSent | RecordFailed, _node: number, at: Micros) => {
+      const { producer, topic } = record;
+      const excusedAs = `writes of ${producer} to ${topic}`;
+      if (this.#blocked.has(excusedAs)) return;
+      const limit = writeLimits.find((one) => explains(one, record));
+      if (limit === undefined) return;
+      ledger.open("misconfigured", { at, because: limit.because, checks: [excusedAs] });
+      this.#blocked.set(excusedAs, {
+        check: "WritesProceed",
+        at,
+        description: "A healthy cluster accepts writes",
+        observed: `${producer} could not write any record to ${topic}`,
+        topic,
+        excusedAs,
+        producer,
+      });
+    };
+    observers.on<RecordFailed>("RecordFailed", attempted);
+    // Such a record is retried, perhaps beyond the end of the trial.
+    if (writeLimits.some(({ rejects }) => rejects === "all")) {
+      observers.on<RecordSent>("RecordSent", attempted);
+    }
+  }
+
+  /** Returns a finding for each producer that a setting kept from writing anything to a topic. */
+  blockedWrites(): Finding[] {
+    return [...this.#blocked.values()].flatMap(({ producer, ...finding }) =>
+      this.#writers.get(finding.topic ?? "")?.has(producer) ? [] : [finding],
+    );
+  }
+}
+
+function explains(
+  { topic, producers, rejects }: WriteLimit,
+  record: RecordSent | RecordFailed,
+): boolean {
+  if (topic !== record.topic || !producers.includes(record.producer)) return false;
+  if (rejects === "all") return true;
+  if (record.kind !== "RecordFailed") return false;
+  const { key, value, code } = record;
+  if (rejects === "keyless") return key === null && code === "INVALID_RECORD";
+  const size = (key?.length ?? 0) + (value?.length ?? 0) + RECORD_OVERHEAD;
+  return TOO_LARGE.includes(code) && size > rejects.largerThan;
+}
