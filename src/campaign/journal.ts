@@ -37,6 +37,8 @@ export interface JournalHeader extends KafkaChanges {
   /** The `expect:` block of each scenario, so that a summary does not need the files. */
   readonly expectations?: readonly Expected[];
   readonly overrides?: readonly Override[];
+  /** True if no scenario was named, so that all shipped ones run. Historical ones then keep their release. */
+  readonly isTour?: boolean;
   /** The warnings from reading the settings files. */
   readonly warnings?: readonly string[];
   readonly budgetMs?: number | null;

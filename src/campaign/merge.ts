@@ -18,6 +18,7 @@ const SAME = {
   variant: "its variant",
   scenarios: "its scenarios",
   overrides: "its settings",
+  isTour: "whether its scenarios were named",
   failOn: "its --fail-on conditions",
   real: "the Kafka that it ran on",
   jvmStart: "how its JVMs started (see --cold)",

@@ -3,7 +3,7 @@ import type { Scenario } from "../scenario/scenario.ts";
 import { parseDuration } from "../sim/index.ts";
 
 /** The most instructive scenarios. They run first, since a short campaign may not reach the rest. */
-const MOST_TELLING: readonly string[] = [
+const MOST_INSTRUCTIVE: readonly string[] = [
   "jepsen-2013",
   "acks-1-loss",
   "min-isr-one",
@@ -22,8 +22,8 @@ export function inOrderOfWorth<T extends { readonly name: string; readonly cost:
   scenarios: readonly T[],
 ): T[] {
   const rank = ({ name }: T) => {
-    const at = MOST_TELLING.indexOf(name);
-    return at < 0 ? MOST_TELLING.length : at;
+    const at = MOST_INSTRUCTIVE.indexOf(name);
+    return at < 0 ? MOST_INSTRUCTIVE.length : at;
   };
   return [...scenarios].sort((a, b) => rank(a) - rank(b) || a.cost - b.cost);
 }

@@ -26,3 +26,16 @@ export function parseSeedRange(text: string): SeedRange {
   }
   return { from, to };
 }
+
+/** Writes a range as `--seeds` accepts it. */
+export function formatSeedRange({ from, to }: SeedRange): string {
+  if (to === Number.POSITIVE_INFINITY) return `${from}..`;
+  return from === to ? String(from) : `${from}..${to}`;
+}
+
+/** Says how `--seeds` was understood. A single number is a seed here, but a count for `trial claims`. */
+export function describeSeeds(range: SeedRange): string {
+  const { from, to } = range;
+  if (from !== to) return `seeds ${formatSeedRange(range)}`;
+  return `only seed ${from}${from > 1 ? ` (for ${from} seeds, use --seeds 1..${from})` : ""}`;
+}

@@ -5,8 +5,9 @@
 
 import { GOALS } from "../checks/goal-descriptions.ts";
 import type { KnownBug } from "../checks/waivers/known-bugs.ts";
-import { waiversOf } from "../checks/waivers/table.ts";
+import { isUnder, waiversOf } from "../checks/waivers/table.ts";
 import type { Loss } from "../trial/losses.ts";
+import type { OutsideFinding } from "../trial/result.ts";
 import {
   knownBugsOf,
   noStatuses,
@@ -121,6 +122,12 @@ export class CampaignSummary {
   canary: Canary | null = null;
   /** The results of shrinking, by failure file. */
   readonly needs = new Map<string, FailureNeeds>();
+  /** True for a campaign over all shipped scenarios, some of which exist to show a loss or a bug. */
+  isTour = false;
+  /** In a tour: the trials whose only known bugs are those that their scenario exists to show. */
+  demonstrations = 0;
+  /** The fingerprints of the trials that serve as examples, by scenario and seed. */
+  readonly #fingerprints = new Map<string, string>();
 
   constructor(
     scenarios: readonly { readonly name: string; readonly expectedOutside: readonly string[] }[],
@@ -150,9 +157,18 @@ export class CampaignSummary {
     return this.change?.coverage().executed === "none";
   }
 
-  /** The worst status of any trial. A campaign that cannot be trusted is at best inconclusive. */
+  /** The number of trials that hit a known bug without being written to show it. */
+  get unplannedBugs(): number {
+    return this.statuses["known-bug"] - this.demonstrations;
+  }
+
+  /**
+   * The worst status of any trial, where a demonstration counts as expected. A campaign that cannot be
+   * trusted is at best inconclusive.
+   */
   get status(): Status {
-    const status = worstStatus(this.statuses);
+    const expected = this.statuses.expected + this.demonstrations;
+    const status = worstStatus({ ...this.statuses, "known-bug": this.unplannedBugs, expected });
     const isUntrusted =
       this.nondeterministic > 0 || this.canary?.caught === false || this.hasMissedChange;
     return isUntrusted && status !== "violated" ? "inconclusive" : status;
@@ -171,6 +187,7 @@ export class CampaignSummary {
       if (trial.outcome !== null) counts.outcomes.add(trial.outcome);
     }
     scenario.wallMs += trial.wallMs;
+    if (this.isTour && isDemonstration(trial, scenario)) this.demonstrations++;
     if (trial.error !== null) this.errors++;
     if (trial.secondFingerprint !== null) this.verified++;
     if (isNondeterministic(trial)) this.nondeterministic++;
@@ -196,13 +213,27 @@ export class CampaignSummary {
     entries: Map<string, Occurrences & Entry>,
     key: string,
     initial: Entry,
-    { scenario, seed }: TrialSummary,
+    trial: TrialSummary,
   ): Occurrences & Entry {
+    const { scenario, seed } = trial;
     const entry = entries.get(key) ?? { ...initial, trials: 0, scenario, seed };
     entries.set(key, entry);
     entry.trials++;
-    if (this.#compare({ scenario, seed }, entry) < 0) Object.assign(entry, { scenario, seed });
+    if (this.#compare({ scenario, seed }, entry) <= 0) {
+      Object.assign(entry, { scenario, seed });
+      this.#keepFingerprint(trial);
+    }
     return entry;
+  }
+
+  /** A trial that `--verdict-only` cut short has another fingerprint than a full run. */
+  #keepFingerprint({ scenario, seed, fingerprint, outcome }: TrialSummary): void {
+    if (outcome !== null) this.#fingerprints.set(`${scenario} ${seed}`, fingerprint);
+  }
+
+  /** The fingerprint of an example or a failure, if it ran to its end. */
+  fingerprintOf({ scenario, seed }: Omit<Occurrences, "trials">): string | undefined {
+    return this.#fingerprints.get(`${scenario} ${seed}`);
   }
 
   #compare(a: Omit<Occurrences, "trials">, b: Omit<Occurrences, "trials">): number {
@@ -236,7 +267,8 @@ export class CampaignSummary {
         seen.add(clause);
         entry.trials++;
         scenario.clauses.set(clause, (scenario.clauses.get(clause) ?? 0) + 1);
-        if (compareSeeds(trial.seed, entry.seed) < 0) {
+        if (compareSeeds(trial.seed, entry.seed) <= 0) {
+          this.#keepFingerprint(trial);
           entry.seed = trial.seed;
           entry.waiver = waiver;
           entry.observed = observed;
@@ -248,6 +280,7 @@ export class CampaignSummary {
 
   #addFailure(trial: TrialSummary, file: string | null): void {
     const violation = trial.violations[0];
+    this.#keepFingerprint(trial);
     const { scenario, seed, error, logged } = trial;
     const kind =
       error !== null
@@ -330,6 +363,12 @@ export class CampaignSummary {
     }
     return missing;
   }
+}
+
+function isDemonstration({ status, outside }: TrialSummary, scenario: ScenarioCounts): boolean {
+  const isPlanned = (finding: OutsideFinding) =>
+    finding.bug === undefined || scenario.expectedOutside.some((code) => isUnder(finding, code));
+  return status === "known-bug" && outside.every(isPlanned);
 }
 
 /** Orders numeric seeds by value, followed by all other seeds alphabetically. */

@@ -105,13 +105,14 @@ export class SweepSums {
     for (const one of round) this.#count(one);
   }
 
-  #count({ scenario: name, outcome, seed, status }: TrialSummary): void {
+  #count({ scenario: name, outcome, seed, status, fingerprint }: TrialSummary): void {
     const sum = this.#sums.get(name) as AlternativeSum;
     sum.statuses[status]++;
     if (outcome === null) return;
     sum.outcomes.add(outcome);
     const isFirst = sum.lossSeed === null || compareSeeds(seed, sum.lossSeed) < 0;
-    if (outcome.lost > 0 && isFirst) sum.lossSeed = seed;
+    if (outcome.lost > 0 && isFirst)
+      Object.assign(sum, { lossSeed: seed, lossFingerprint: fingerprint });
   }
 }
 
@@ -120,4 +121,5 @@ export interface AlternativeSum {
   readonly statuses: StatusCounts;
   /** The lowest seed that lost a record. */
   lossSeed: string | null;
+  lossFingerprint?: string;
 }

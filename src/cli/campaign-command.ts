@@ -6,6 +6,7 @@ import { ChangeSum } from "../campaign/change-sum.ts";
 import { type JournalTrial, readJournalTrials } from "../campaign/journal.ts";
 import { createRunner, realRunner } from "../campaign/runners.ts";
 import { REMOTE_BATCH_MS, Schedule } from "../campaign/schedule.ts";
+import { describeSeeds } from "../campaign/seeds.ts";
 import { formatShard } from "../campaign/shard.ts";
 import { Store } from "../campaign/store.ts";
 import { CampaignSummary } from "../campaign/summary.ts";
@@ -21,12 +22,7 @@ import { plural, screenWidth, wrap } from "../ui/report/terminal/text.ts";
 import { UsageError } from "../util/usage-error.ts";
 import { backendFor } from "./backend.ts";
 import { BackgroundJobs } from "./background-jobs.ts";
-import {
-  type CampaignPlan,
-  formatSeedRange,
-  type PlanOptions,
-  planCampaign,
-} from "./campaign-plan.ts";
+import { type CampaignPlan, type PlanOptions, planCampaign } from "./campaign-plan.ts";
 import { CampaignRequirements } from "./campaign-requirements.ts";
 import { failedLines, readFailOn, reportFailures } from "./ci-output.ts";
 import { Confirmation } from "./confirm.ts";
@@ -103,6 +99,7 @@ export async function campaignCommandLine(
     confirmation: options.confirm === true ? new Confirmation() : null,
     trials: [],
   };
+  session.summary.isTour = plan.header.isTour === true;
   if (resumed !== null) {
     readJournalTrials(resumed.path, resumed.shown, (trial, at) => count(session, trial, at));
   }
@@ -217,6 +214,9 @@ async function print(
     overrides: [...overrides, ...realOverrides(realKafkaOf(plan.header))],
     argumentOf: (name: string) =>
       scenarios.find((one) => one.name === name)?.source.argument ?? name,
+    historical: scenarios.flatMap(({ name, historical: release, overrides: own = [] }) =>
+      release === undefined ? [] : [{ name, release, overrides: own }],
+    ),
     title: titleOf(session),
     notes: plan.notes,
     journal,
@@ -352,7 +352,7 @@ function titleOf({ plan, options }: Session): string {
   const build = resumed?.header.tool.build ?? TOOL.build;
   return [
     names.length > SCENARIOS_NAMED ? plural(names.length, "scenario") : names.join(", "),
-    `seeds ${formatSeedRange(range)}`,
+    describeSeeds(range),
     shard === null ? "" : `shard ${formatShard(shard)}`,
     variant === null ? "" : `planted bug ${variant}`,
     header.real === undefined ? "" : `real Kafka ${header.real}`,

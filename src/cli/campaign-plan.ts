@@ -20,13 +20,15 @@ import {
 import { costOf, inOrderOfWorth, loadWithin } from "../campaign/quick-campaign.ts";
 import { contentDigest, hasChanged, textDigest } from "../campaign/scenario-digest.ts";
 import type { CampaignScenario } from "../campaign/schedule.ts";
-import { parseSeedRange, type SeedRange } from "../campaign/seeds.ts";
+import { formatSeedRange, parseSeedRange, type SeedRange } from "../campaign/seeds.ts";
 import { formatShard, parseShard, type Shard } from "../campaign/shard.ts";
 import type { Store } from "../campaign/store.ts";
 import type { RealKafka } from "../cluster/backend.ts";
+import { historicalRelease } from "../scenario/historical.ts";
 import type { Override } from "../scenario/overrides.ts";
 import { type Expected, resolveScenario } from "../scenario/scenario.ts";
 import { ScenarioError } from "../scenario/scenario-error.ts";
+import type { ScenarioFile } from "../scenario/scenario-file.ts";
 import { type SettingNote, warningNote } from "../scenario/settings/read-settings.ts";
 import { settingWarnings } from "../scenario/settings/relevance.ts";
 import { UsageError } from "../util/usage-error.ts";
@@ -56,6 +58,8 @@ export interface LoadedScenario extends CampaignScenario {
   readonly cost: number;
   readonly expectedOutside: readonly string[];
   readonly expected: Expected;
+  /** In a tour: the older Kafka that it runs as, whatever `--kafka` says. */
+  readonly historical?: string;
   /** The engines that run its services on this machine. */
   readonly engines?: readonly ServiceEngine[];
 }
@@ -115,7 +119,9 @@ export function planCampaign(
   const sources = findAll(names.length === 0 ? shippedScenarios() : names, io.cwd);
   const overrides = options.brief === true ? [loadFor(sources, budgetMs), ...settings] : settings;
   const { code = null } = options;
-  const loaded = load(sources, { range, variant, overrides, store: code === null ? store : null });
+  const isTour = names.length === 0 && code === null;
+  const known = code === null ? store : null;
+  const loaded = load(sources, { range, variant, overrides, isTour, store: known });
   const warnings = settingWarnings(notes);
   const ordered = names.length === 0 ? inOrderOfWorth(loaded) : loaded;
   const scenarios = ordered.map((one) => ({ ...one, warnings }));
@@ -129,7 +135,12 @@ export function planCampaign(
     shard,
     budgetMs: budgetMs ?? (isOpen ? DEFAULT_BUDGET_MS : null),
   };
-  const header = { ...headerOf(plan), ...(warnings.length === 0 ? {} : { warnings }), ...code };
+  const header = {
+    ...headerOf(plan),
+    ...(warnings.length === 0 ? {} : { warnings }),
+    ...(isTour && { isTour }),
+    ...code,
+  };
   return { ...plan, resumed: null, header };
 }
 
@@ -155,11 +166,6 @@ function headerOf(plan: Omit<CampaignPlan, "header" | "resumed">): JournalHeader
   };
 }
 
-export function formatSeedRange({ from, to }: SeedRange): string {
-  if (to === Number.POSITIVE_INFINITY) return `${from}..`;
-  return from === to ? String(from) : `${from}..${to}`;
-}
-
 /** Removes duplicates, since several arguments may match the same file. */
 function findAll(names: readonly string[], cwd: string): ScenarioSource[] {
   const found = new Map<string, ScenarioSource>();
@@ -180,13 +186,18 @@ function load(
      * apply.
      */
     readonly store: Store | null;
+    readonly isTour: boolean;
   },
 ): LoadedScenario[] {
-  const { range, variant, overrides, store } = under;
+  const { range, variant, store } = under;
   const scenarios: LoadedScenario[] = [];
   for (const source of sources) {
     const seed = String(range.from);
     const file = parseOnce(source);
+    const historical = under.isTour ? releaseShownBy(file) : null;
+    const overrides = under.overrides.filter(
+      ({ key }) => historical === null || (key !== "kafka" && key !== "mode"),
+    );
     const { scenario, expected = {} } = resolveScenario(file, seed, overrides, [], variant);
     const { name, expect, nemesis } = scenario;
     if (scenarios.some((other) => other.name === name)) {
@@ -202,9 +213,16 @@ function load(
       knownSeeds: store?.knownSeeds(name, variant, overrides) ?? [],
       expectedOutside: expect.outside,
       expected,
+      ...(historical !== null && { historical }),
     });
   }
   return scenarios;
+}
+
+/** The older Kafka that a scenario is about, or null. One that varies its features by seed is about none. */
+function releaseShownBy(file: ScenarioFile): string | null {
+  const { scenario, drawn } = resolveScenario(file, "1");
+  return drawn.some(({ path }) => path.includes("feature.")) ? null : historicalRelease(scenario);
 }
 
 /** Options that a resumed campaign takes from its journal. */
@@ -232,11 +250,11 @@ function resumedPlan(
   const header = readJournalHeader(path, shown);
   refuseRunning(path, shown);
   const range = parseSeedRange(header.seeds);
-  const { overrides = [], failOn = [], warnings = [] } = header;
+  const { overrides = [], failOn = [], warnings = [], isTour = false } = header;
   const variant = readVariant(header.variant ?? undefined);
   const known = header.real === undefined ? store : null;
   const loadAll = (all: readonly string[]) =>
-    load(findAll(all, io.cwd), { range, variant, overrides, store: known });
+    load(findAll(all, io.cwd), { range, variant, overrides, isTour, store: known });
   const loaded =
     options.runs === false
       ? summarized(header, loadAll, io)
@@ -279,6 +297,13 @@ function summarized(
   return header.scenarios.map((name, i) => {
     const argument = header.arguments?.[i] ?? name;
     let expected = header.expectations?.[i];
+    let release: Pick<LoadedScenario, "overrides" | "historical"> = {
+      overrides: header.overrides ?? [],
+    };
+    if (header.isTour === true && shippedScenarios().includes(argument)) {
+      const [{ overrides = [], historical }] = loadAll([argument]) as [LoadedScenario];
+      release = { overrides, ...(historical !== undefined && { historical }) };
+    }
     try {
       expected ??= loadAll([argument])[0]?.expected;
     } catch (error) {
@@ -288,7 +313,7 @@ function summarized(
     const source = { argument, file: argument, text: "" };
     const unused = { cost: 0, weight: 1, knownSeeds: [] };
     const expects = { expected: expected ?? {}, expectedOutside: expected?.outside ?? [] };
-    return { name, source, overrides: header.overrides ?? [], ...unused, ...expects };
+    return { name, source, ...release, ...unused, ...expects };
   });
 }
 

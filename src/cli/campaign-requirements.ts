@@ -79,7 +79,15 @@ export class CampaignRequirements {
       ...unexpected(each as Expected, trial),
     ];
     const isExpected = expected.verdict === verdict;
-    const named = { scenario: source.argument, seed, variant: this.#variant, overrides };
+    // A trial that `--verdict-only` cut short has another fingerprint than a full run.
+    const fingerprint = trial.outcome === null ? undefined : trial.fingerprint;
+    const named = {
+      scenario: source.argument,
+      seed,
+      variant: this.#variant,
+      overrides,
+      fingerprint,
+    };
     this.#cases.push({
       scenario: position,
       seed,

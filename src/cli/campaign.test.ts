@@ -78,14 +78,16 @@ test("settings apply to every trial, and appear in the command that reproduces o
   const { code, out } = await folder.trial(...line.split(" "));
   expect(code).toBe(0);
   const settings = "--config server.properties --set duration=1s";
-  expect(out).toContain(`small; seeds 1; ${settings}\n`);
+  expect(out).toContain(`small; only seed 1; ${settings}\n`);
   expect(out).toMatch(/^ {2}Records +(19|20|21) acknowledged/m);
   folder.write(
     "small.yaml",
     `${SMALL}faults: [{ power-off: b1, unsynced: lost, at: 900ms, for: 1s }]`,
   );
   const lossy = await folder.trial(...line.split(" "));
-  expect(lossy.out).toContain(`Reproduce    npx trial run ./small.yaml --seed 1 ${settings}\n`);
+  expect(lossy.out).toContain(
+    `Reproduce    npx trial run ./small.yaml --seed 1 ${settings} --fingerprint `,
+  );
   const bad = await folder.trial(
     ..."campaign ./small.yaml --seeds 1 --set durration=1s".split(" "),
   );
@@ -97,7 +99,7 @@ test("a pattern matches shipped scenarios or files, and a miss suggests the near
     folder.write(`${name}.yaml`, SMALL.replace("small", name));
   }
   const { out } = await folder.trial(..."campaign ./a-*.yaml --seeds 1 --workers 0".split(" "));
-  expect(out).toMatch(/^ {2}Campaign +a-1, a-2; seeds 1$/m);
+  expect(out).toMatch(/^ {2}Campaign +a-1, a-2; only seed 1$/m);
   const shipped = await folder.trial("campaign", "jepson*", "--seeds", "1");
   expect(shipped).toMatchObject({
     code: 64,

@@ -21,6 +21,13 @@ export function drawSeed(): number {
   return process.getBuiltinModule("node:crypto").randomInt(1, 4_294_967_296);
 }
 
+/** Returns null if the option is absent. Throws UsageError. */
+export function readFingerprint(fingerprint: string | undefined): string | null {
+  if (fingerprint === undefined) return null;
+  if (/^[0-9a-f]{16}$/i.test(fingerprint)) return fingerprint.toLowerCase();
+  throw new UsageError(`--fingerprint ${fingerprint}: expected sixteen hex digits`);
+}
+
 export function readVariant(variant: string | undefined): string | null {
   if (variant === undefined) return null;
   const names = Object.keys(VARIANTS);

@@ -94,6 +94,7 @@ export function registerRunning({ command, end, io }: Registrar): void {
     .addOption(repeated("--set <key=value>", SET_HELP))
     .addOption(repeated("--config <file>", CONFIG_HELP))
     .option("--variant <name>", VARIANT_HELP)
+    .option("--fingerprint <hex>", "say so if the trial differs from the one with this fingerprint")
     .option("--log [form]", "short: one line per state transition; full: every observation")
     .option("--verbose", "show every setting, fault, finding and check")
     .option("--verify", "run twice and report the first event that differs")
@@ -129,7 +130,7 @@ export function registerRunning({ command, end, io }: Registrar): void {
       "trial campaign --resume                     continue after a crash or Ctrl-C",
     ],
   )
-    .option("--seeds <range>", "A..B, or A.. with a budget (default: start at a random seed)")
+    .option("--seeds <range>", "A..B, one seed, or A.. with a budget (default: a random start)")
     .option("--budget <duration>", "time limit, such as 60s or 10m (default: 60s without --seeds)")
     .option("--brief", "reduce the load, so that every scenario runs within the budget")
     .option(

@@ -20,9 +20,18 @@ describe("run", () => {
     expect(out).toMatch(/^ {2}Scenario +healthy, seed 7$/m);
     const set = "--set duration=5s";
     expect(out.trimEnd().split("\n").slice(-2)).toEqual([
-      `  Reproduce    npx trial run healthy --seed 7 ${set}`,
+      `  Reproduce    npx trial run healthy --seed 7 ${set} --fingerprint ${/Fingerprint +(\w+)/.exec(out)[1]}`,
       `  Details      npx trial run healthy --seed 7 ${set} --verbose`,
     ]);
+  });
+
+  test("the Reproduce command says first of all when it runs a different trial", async () => {
+    const { out } = await folder.trial("run", "healthy", "--seed", "7", ...SHORT);
+    const command = /Reproduce +npx trial (.*)/.exec(out)[1].split(" ");
+    expect((await folder.trial(...command)).out).toBe(out);
+    const changed = await folder.trial(...command, "--set", "duration=4s");
+    expect(changed.out).toMatch(new RegExp(`^DIFFERENT TRIAL [^]*${command.at(-1)}[^]*\nPASSED`));
+    expect((await folder.trial("run", "healthy", "--fingerprint", "12")).code).toBe(64);
   });
 
   test("a generated trial with many faults fits on one screen, and --verbose shows everything", async () => {

@@ -6,6 +6,7 @@ import { availableParallelism } from "node:os";
 import { Campaign } from "../campaign/campaign.ts";
 import { parseSource } from "../campaign/library.ts";
 import { createRunner } from "../campaign/runners.ts";
+import { describeSeeds } from "../campaign/seeds.ts";
 import { Store } from "../campaign/store.ts";
 import { CampaignSummary } from "../campaign/summary.ts";
 import { type Alternative, namedRunner, SweepSchedule, SweepSums } from "../campaign/sweep.ts";
@@ -28,7 +29,7 @@ import { sweepFailureLines, sweepLines } from "../ui/report/terminal/sweep-lines
 import { paint } from "../ui/report/terminal/text.ts";
 import { UsageError } from "../util/usage-error.ts";
 import { type CampaignCommandOptions, conduct, exitCodeOf } from "./campaign-command.ts";
-import { type CampaignPlan, formatSeedRange, planCampaign } from "./campaign-plan.ts";
+import { type CampaignPlan, planCampaign } from "./campaign-plan.ts";
 import { CampaignRequirements } from "./campaign-requirements.ts";
 import { failedLines, readFailOn, reportFailures } from "./ci-output.ts";
 import type { ExitCode } from "./exit-code.ts";
@@ -62,7 +63,7 @@ export async function sweepCommandLine(
   const colors = paint(io.color && options.json !== true);
   const given = [...overrideArguments(plan.overrides), ...values.map((value) => `--with ${value}`)];
   const scenarios = plan.scenarios.map(({ name }) => name).join(", ");
-  const title = `${scenarios} ${given.join(" ")}, seeds ${formatSeedRange(range)}`;
+  const title = `${scenarios} ${given.join(" ")}, ${describeSeeds(range)}`;
   const summary = new CampaignSummary(alternatives);
   const sums = new SweepSums(alternatives);
   const requirements = new CampaignRequirements(failOn, alternatives, variant);
@@ -114,7 +115,7 @@ export async function sweepCommandLine(
     const { writeSweepReport } = await import("./report-option.ts");
     report = writeSweepReport(
       options.report,
-      { title: formatSeedRange(range), warnings, tables },
+      { title: describeSeeds(range), warnings, tables },
       io,
     );
     say(commandLines([["Report", report]]));

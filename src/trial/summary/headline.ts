@@ -4,7 +4,7 @@ import type { Finding } from "../../checks/finding.ts";
 import { clusterFacts } from "../../scenario/facts.ts";
 import { formatTime } from "../../sim/index.ts";
 import { grouped, plural } from "../../util/numbers.ts";
-import { isLoss } from "../losses.ts";
+import { isLoss, lossesOf } from "../losses.ts";
 import type { OutsideFinding, TrialResult } from "../result.ts";
 import { isGap } from "../status.ts";
 import { topicOfKey } from "../topic-incarnations.ts";
@@ -29,12 +29,16 @@ export function mainWaivedFinding(result: FindingsInput): OutsideFinding | undef
   const hasMissing = outcome.lost + outcome.skipped + outcome.unreadable > 0;
   const candidates = bugs.length > 0 ? bugs : outside.filter((one) => hasMissing || !isGap(one));
   const loss = outcome.lost > 0 ? candidates.find(isLoss) : undefined;
-  return loss ?? candidates.find(isStall) ?? candidates[0];
+  return loss ?? candidates.find(isMisconfigured) ?? candidates.find(isStall) ?? candidates[0];
 }
 
 /** Returns the finding that a summary is about, if there is one. */
 export function mainFinding(result: FindingsInput): Finding | undefined {
   return result.violations[0] ?? mainWaivedFinding(result);
+}
+
+function isMisconfigured({ waiver }: OutsideFinding): boolean {
+  return waiver === "misconfigured";
 }
 
 function isStall({ check }: Finding): boolean {
@@ -49,7 +53,7 @@ export function headlineOf(result: SummaryInput): string {
     const failed = isCustomCheck(violation)
       ? `${violation.check}: ${shortened(violation.observed)}`
       : `${violation.check} failed at ${formatTime(violation.at)}`;
-    return joined([failed, lossPhrase(result)]);
+    return joined([failed, ownLossPhrase(result)]);
   }
   if (status === "inconclusive") {
     const allFailed = outcome.acknowledged === 0 && outcome.refused + outcome.indeterminate > 0;
@@ -58,18 +62,19 @@ export function headlineOf(result: SummaryInput): string {
   }
   const [loss, others] = [lossPhrase(result), otherDamage(result)];
   const waived = mainWaivedFinding(result);
+  // A known bug must not take the blame for a loss that has another cause.
+  const ownLoss = status === "known-bug" ? ownLossPhrase(result) : loss;
+  if (waived !== undefined && isMisconfigured(waived)) {
+    return joined([`${waived.reason}: ${waived.because}`, loss]);
+  }
   if (waived !== undefined && isStall(waived)) {
-    return joined([`the cluster did not recover: ${shortened(waived.observed)}`, loss]);
+    return joined([`the cluster did not recover: ${shortened(waived.observed)}`, ownLoss]);
   }
-  // Do not let a known bug take the blame for a loss that has another cause.
-  const isHarmless = loss === "" && others.length === 0;
-  const explainsDamage =
-    waived !== undefined && (loss === "" ? !isHarmless : isLoss(waived) || !waived.bug);
-  if (waived !== undefined && !explainsDamage) {
-    const failed = `${waived.check} failed at ${formatTime(waived.at)}`;
-    return joined([failed, ...others, loss === "" ? "no records were lost" : loss]);
+  if (ownLoss !== "") return ownLoss;
+  if (waived !== undefined && loss !== "") return waived.reason;
+  if (waived !== undefined && others.length === 0) {
+    return `no records were lost, although ${waived.reason}`;
   }
-  if (loss !== "") return loss;
   if (outcome.acknowledged === 0) return "no records were written";
   const records = plural(outcome.acknowledged, "acknowledged record");
   if (others.length > 0) return `${others.join(", ")}; none of ${records} was lost`;
@@ -90,6 +95,15 @@ function otherDamage({ outcome, streams, transfers }: SummaryInput): string[] {
     ...transferFlaws(transfers),
     ...damagePhrases({ ...outcome, reprocessed }),
   ];
+}
+
+/** Like `lossPhrase`, but leaves out the records that were lost for a less serious reason. */
+function ownLossPhrase(result: SummaryInput): string {
+  const own = lossesOf(result).filter(({ status }) => status === result.status);
+  const records = own.reduce((sum, loss) => sum + loss.records, 0);
+  if (records === result.outcome.lost) return lossPhrase(result);
+  if (records === 0) return "";
+  return `${plural(records, "acknowledged record")} lost to ${own.map(({ cause }) => cause).join(" and ")}`;
 }
 
 /** For example `54 of 240 acknowledged records were lost (acks=all, min.insync.replicas=2)`. */

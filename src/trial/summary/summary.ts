@@ -138,7 +138,8 @@ function causeRows(result: SummaryInput, limits: Limits): SummaryRow[] {
     bug === undefined ? `${waiverName(main)}: ${reason}` : `${formatBug(bug)}: ${reason}`;
   return [
     { label: "Cause", lines: [cause] },
-    { label: "Evidence", lines: [because] },
+    // The headline of a misconfiguration already has its cause.
+    { label: "Evidence", lines: [headlineOf(result).includes(because) ? main.observed : because] },
     { label: "Bug report", lines: bug === undefined ? [] : [bug.report] },
     { label: "Also waived", lines: others.length === 0 ? [] : [formatNames(others, limits.names)] },
   ];

@@ -157,6 +157,7 @@ function incidentReport(incident: AuditedIncident, shown: readonly Measure[]): I
       seed: own.worst.seed,
       variant: null,
       overrides,
+      fingerprint: own.worst.fingerprint,
     }),
   });
   return {

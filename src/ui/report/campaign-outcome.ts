@@ -14,7 +14,7 @@ import {
   shortened,
 } from "../../trial/summary/format-outcome.ts";
 import { isCustomCheck } from "../../trial/summary/headline.ts";
-import type { Summary, SummaryRow } from "../../trial/summary/summary.ts";
+import { formatNames, type Summary, type SummaryRow } from "../../trial/summary/summary.ts";
 import { grouped, plural } from "../../util/numbers.ts";
 
 export interface CampaignOutcome extends Summary {
@@ -55,7 +55,13 @@ function statusPhrase(summary: CampaignSummary): string {
   if (canary?.caught === false) return `the checks missed a planted bug (${canary.variant})`;
   if (summary.hasMissedChange) return `your change never ran in ${plural(trials, "trial")}`;
   if (status === "inconclusive") return `${share(statuses.inconclusive)} could not be checked`;
-  if (status === "known-bug") return `${share(statuses["known-bug"])} hit a known bug`;
+  if (status === "known-bug") {
+    const hit = `${share(summary.unplannedBugs)} hit a known bug`;
+    return summary.isTour ? `${hit}, and no other guarantee was violated` : hit;
+  }
+  if (summary.demonstrations > 0) {
+    return `no guarantee was violated in ${plural(trials, "trial")}, except by old bugs that scenarios show on purpose`;
+  }
   return `no guarantee was violated in ${plural(trials, "trial")}`;
 }
 
@@ -71,10 +77,18 @@ function violationPhrase(summary: CampaignSummary): string | undefined {
   return `${first.check} failed in ${where}: ${shortened(first.observed)}`;
 }
 
-function damagePhrase({ outcomes, status }: CampaignSummary): string {
+/** A headline counts only the losses that its status explains. The table has the others. */
+function damagePhrase({ outcomes, status, losses, isTour }: CampaignSummary): string {
   const sum = outcomes.summary();
   if (sum.lost > 0) {
-    const lost = `${plural(sum.lost, "acknowledged record")} lost`;
+    if (isTour && status !== "violated") return "";
+    const own = [...losses.values()].filter((loss) => loss.status === status);
+    const records =
+      status === "expected" ? sum.lost : own.reduce((all, loss) => all + loss.records, 0);
+    if (records === 0) return "";
+    const lost = `${plural(records, "acknowledged record")} lost`;
+    if (records < sum.lost)
+      return `${lost} to ${formatNames(own.map(({ cause }) => cause).sort(), 2)}`;
     const where = `in ${plural(sum.trialsWithLoss, "trial")}`;
     return status === "expected"
       ? `${lost} ${where}, as these settings and faults allow`

@@ -80,8 +80,16 @@ const MEASURES: readonly Measure[] = [
     rare: true,
   },
   { name: "load not generated (maxOpen)", amount: (sum) => sum.unsent, words: grouped, rare: true },
-  { name: "time without writes", amount: (sum) => away(sum.available.writes), words: share },
-  { name: "time without reads", amount: (sum) => away(sum.available.reads), words: share },
+  {
+    name: "time without writes",
+    amount: (sum) => unavailableShare(sum.available.writes),
+    words: share,
+  },
+  {
+    name: "time without reads",
+    amount: (sum) => unavailableShare(sum.available.reads),
+    words: share,
+  },
   { name: "longest outage", amount: ({ longestOutage }) => longestOutage, words: duration },
   { name: "largest lag", amount: ({ largestLag }) => largestLag, words: grouped, rare: true },
   { name: "longest failover", amount: ({ failover }) => failover.longest, words: duration },
@@ -89,7 +97,7 @@ const MEASURES: readonly Measure[] = [
   { name: "latency p99", amount: ({ latency }) => latency.p99, words: duration },
 ];
 
-function away(available: number | null): number {
+function unavailableShare(available: number | null): number {
   return available === null ? 0 : 1 - available;
 }
 
@@ -139,10 +147,13 @@ function sweepTable(
     keys: (alternatives[0] as Alternative).settings.map(({ key }) => key),
     seeds,
     status,
-    headline: joined([failurePhrase(status, names, counts), headline(names, summaries, status)]),
+    headline:
+      status === "violated"
+        ? failurePhrase(status, names, counts)
+        : joined([failurePhrase(status, names, counts), headline(names, summaries, status)]),
     effects: effectsOf(alternatives, rows),
     columns: alternatives.map((one, i) => {
-      const { lossSeed: seed } = sums.of(one);
+      const { lossSeed: seed, lossFingerprint: fingerprint } = sums.of(one);
       const { source, overrides } = one;
       return {
         values: one.settings.map(({ value }) => value),
@@ -150,7 +161,7 @@ function sweepTable(
         command:
           seed === null
             ? null
-            : runCommand({ scenario: source.argument, seed, variant, overrides }),
+            : runCommand({ scenario: source.argument, seed, variant, overrides, fingerprint }),
       };
     }),
     rows: rows.filter(({ isShown }) => isShown).map(({ name, cells }) => ({ name, cells })),
@@ -158,7 +169,7 @@ function sweepTable(
 }
 
 /** Ratios below this are treated as noise. */
-const TELLING = 1.2;
+const NOTABLE_RATIO = 1.2;
 
 const FAILURES: { readonly [S in Status]?: string } = {
   violated: "violated a guarantee",
@@ -191,7 +202,7 @@ function effectsOf(alternatives: readonly Alternative[], rows: readonly SweepRow
     for (const { name, cells } of rows) {
       const amount = ({ index }: (typeof columns)[number]) => cells[index]?.amount ?? 0;
       const [pair] = pairs
-        .filter(([high, low]) => amount(high) > amount(low) * TELLING)
+        .filter(([high, low]) => amount(high) > amount(low) * NOTABLE_RATIO)
         .sort(([a, b], [c, d]) => amount(c) - amount(d) - (amount(a) - amount(b)));
       if (pair === undefined) continue;
       const [high, low] = pair.map(
@@ -213,7 +224,7 @@ function experimentRows(resolved: readonly ResolvedScenario[], seeds: number): S
       ? first
       : ["depends on the settings"];
   };
-  const isDrawn = resolved.some(({ drawn }) => drawn.length > 0);
+  const isGenerated = resolved.some(({ drawn }) => drawn.length > 0);
   const loadOf = ({ producers, consumers, duration }: Scenario) => {
     const rate = producers.reduce((sum, { count, rate }) => sum + count * rate, 0);
     const readers = consumers.reduce((sum, { count }) => sum + count, 0);
@@ -234,7 +245,7 @@ function experimentRows(resolved: readonly ResolvedScenario[], seeds: number): S
   ];
   return [
     { label: "Scenario", lines: common(({ name, description }) => [`${name}: ${description}`]) },
-    ...(isDrawn ? [{ label: "Cluster", lines: ["partly chosen by each seed"] }] : fixed),
+    ...(isGenerated ? [{ label: "Cluster", lines: ["partly chosen by each seed"] }] : fixed),
     {
       label: "Method",
       lines: [`The same ${plural(seeds, "seed")} ran with each setting. Counts are totals.`],
@@ -257,8 +268,7 @@ function headline(
     const least = best.amount === 0 ? "none" : grouped(best.amount);
     return `${plural(worst.amount, "acknowledged record")} lost with ${worst.name}, ${trials}; ${least} with ${best.name}`;
   }
-  const isUnsure = status === "violated" || status === "inconclusive";
-  if (worst.amount === 0 && isUnsure) return "";
+  if (worst.amount === 0 && status === "inconclusive") return "";
   const damage = extremes(
     names,
     sums,
@@ -275,7 +285,7 @@ function headline(
     { words: "longest outage", ...extremes(names, sums, (sum) => sum.longestOutage) },
     { words: "latency p99", ...extremes(names, sums, ({ latency }) => latency.p99) },
     { words: "latency p50", ...extremes(names, sums, ({ latency }) => latency.p50) },
-  ].find((one) => one.worst.amount > one.best.amount * TELLING);
+  ].find((one) => one.worst.amount > one.best.amount * NOTABLE_RATIO);
   if (slower === undefined) return `${same}, and no significant difference in timing`;
   const [low, high] = [slower.best, slower.worst];
   const least = low.amount === 0 ? "none" : briefly(low.amount);

@@ -27,7 +27,8 @@ export function AuditPage({ report }: { readonly report: AuditReport }) {
           <header>
             <h2>Incidents</h2>
             <span class="muted">
-              The worst of seeds {seeds}. Indented rows ran the same seeds with other settings.
+              {seeds.includes("..") ? "The worst of seeds" : "Only seed"} {seeds}. Indented rows ran
+              the same seeds with other settings.
             </span>
           </header>
           <Table report={report} />

@@ -13,7 +13,7 @@ export function SweepPage({ report }: { readonly report: SweepReport }) {
     <>
       <header class="top">
         <span class="name">settings compared</span>
-        <span class="seed">seeds {title}</span>
+        <span class="seed">{title}</span>
         <span class="brand">
           kafka-trial {tool.version} ({tool.build})
         </span>

@@ -25,7 +25,7 @@ export function readingLines({ warnings, rows, settings }: AuditReading): string
 }
 
 function tableLines({ columns, incidents, seeds }: AuditReport, colors: Paint): string[] {
-  const corner = `worst of seeds ${seeds}`;
+  const corner = seeds.includes("..") ? `worst of seeds ${seeds}` : `only seed ${seeds}`;
   const first = Math.max(corner.length, ...incidents.map(({ title }) => title.length));
   const widths = columns.map(({ label }, i) =>
     Math.max(label.length, ...incidents.map(({ result }) => result?.cells[i]?.length ?? 0)),

@@ -91,7 +91,9 @@ function screen(summary: CampaignSummary, verbose = false): string {
     verbose,
   };
   const text = campaignLines(options, paint(false)).join("\n");
-  expect(text.split("\n").filter((line) => line.length > 80)).toEqual([]);
+  expect(
+    text.split("\n").filter((line) => line.length > 80 && !line.includes("npx trial")),
+  ).toEqual([]);
   return text.replaceAll("\u00a0", " ");
 }
 
@@ -107,8 +109,7 @@ function lossColumn(text: string): number[] {
 
 test("failures come first, then known bugs, losses, totals and commands", () => {
   expect(screen(mixedSummary())).toMatchInlineSnapshot(`
-    "VIOLATED  2 of 11 trials violated a guarantee; 87 acknowledged records lost in 3
-              trials
+    "VIOLATED  2 of 11 trials violated a guarantee
 
       Warning      not finished: swarm seed 11
 
@@ -202,7 +203,7 @@ test("a large campaign fits on one screen, and its losses still add up", () => {
       Checked      not recorded
       Time         60 trials simulated 2m 0s in 0.0 ms
 
-      Reproduce    npx trial run scenario-1 --seed 1234567890
+      Reproduce    npx trial run scenario-1 --seed 1234567890 --fingerprint 0123456789abcdef
       Journal      store/campaigns/x.ndjson"
   `);
   expect(text.split("\n").length).toBeLessThan(25);

@@ -9,7 +9,13 @@ import { changeLines } from "../../../trial/summary/format-real.ts";
 import { formatBug } from "../../../trial/summary/summary.ts";
 import { type CampaignOutcome, campaignOutcome } from "../campaign-outcome.ts";
 import { lossTable, scenarioTable } from "./campaign-table.ts";
-import { commandLines, replayCommand, runCommand, type TrialName } from "./commands.ts";
+import {
+  type Commands,
+  commandLines,
+  replayCommand,
+  runCommand,
+  type TrialName,
+} from "./commands.ts";
 import { field, items } from "./fields.ts";
 import { settingLines } from "./setting-lines.ts";
 import { headlineLine, rowLines } from "./summary-lines.ts";
@@ -21,6 +27,12 @@ export interface CampaignScreen {
   readonly overrides: readonly Override[];
   /** Returns a scenario's shipped name or path, as the user gave it. */
   readonly argumentOf: (scenario: string) => string;
+  /** The scenarios that ran as an older Kafka, with the overrides that applied to them. */
+  readonly historical?: readonly {
+    readonly name: string;
+    readonly release: string;
+    readonly overrides: readonly Override[];
+  }[];
   /** Describes the scenarios, seeds and options. */
   readonly title: string;
   /** Notes from reading the settings files. */
@@ -39,6 +51,7 @@ export function campaignLines(screen: CampaignScreen, colors: Paint): string[] {
   const showsScenarios = summary.scenarios.size > 1 && summary.scenarios.size <= limit("scenarios");
   const blocks = [
     [headlineLine(outcome, colors)],
+    tourLines(screen),
     items("Your change", changeLines(summary.change?.coverage() ?? null, limit("methods"))),
     [...settingLines(screen.notes), ...warningLines(screen, outcome, limit("warnings"))],
     failureLines(screen, limit("failures"), colors),
@@ -48,6 +61,7 @@ export function campaignLines(screen: CampaignScreen, colors: Paint): string[] {
     [field("Campaign", screen.title), ...rowLines(outcome.rows), ...runLines(summary)],
     verbose ? detailLines(summary) : [],
     commandLines(nextCommands(screen, outcome)),
+    summary.isTour ? [colors.bold("Try next"), ...commandLines(FIRST_STEPS)] : [],
   ];
   return blocks
     .filter((block) => block.length > 0)
@@ -58,9 +72,38 @@ function nameOf(
   screen: CampaignScreen,
   { scenario, seed }: Omit<Occurrences, "trials">,
 ): TrialName {
-  const { variant, overrides, argumentOf } = screen;
-  return { scenario: argumentOf(scenario), seed, variant, overrides };
+  const { variant, argumentOf, historical = [], summary } = screen;
+  const { overrides } = historical.find(({ name }) => name === scenario) ?? screen;
+  const fingerprint = summary.fingerprintOf({ scenario, seed });
+  return { scenario: argumentOf(scenario), seed, variant, overrides, fingerprint };
 }
+
+/** Tells a new user why a campaign over all shipped scenarios loses records. */
+function tourLines({ summary, historical = [] }: CampaignScreen): string[] {
+  if (!summary.isTour) return [];
+  const byRelease = new Map<string, string[]>();
+  for (const { name, release } of historical) {
+    if (summary.scenarios.get(name)?.trials === 0) continue;
+    const version = release.replace(/ \(.*/, "");
+    byRelease.set(version, [...(byRelease.get(version) ?? []), name]);
+  }
+  const releases = [...byRelease].map(
+    ([version, names]) => `${names.join(", ")} ran as ${version}`,
+  );
+  return [
+    field(
+      "On purpose",
+      "Some scenarios lose records on purpose, to show what a setting such as acks=1 or an old Kafka bug costs. That is not a failure.",
+    ),
+    ...(releases.length === 0 ? [] : [field("Historical", releases.join("; "))]),
+  ];
+}
+
+const FIRST_STEPS: Commands = [
+  ["Watch a loss", "npx trial run jepsen-2013 --seed 1 --log short"],
+  ["Experiment", "npx trial play"],
+  ["Your cluster", "npx trial audit compose.yaml"],
+];
 
 function limited(entries: readonly string[], limit: number, noun: string): string[] {
   const more = entries.length - limit;
@@ -106,7 +149,10 @@ function failureLines(screen: CampaignScreen, limit: number, colors: Paint): str
   const lines = kinds.slice(0, limit).flatMap(({ trials, needs }) => {
     const first = trials[0] as FailureEntry;
     const { scenario, seed, kind, check, description, observed, file, logged } = first;
-    const run = runCommand(nameOf(screen, first));
+    const name = nameOf(screen, first);
+    const run = runCommand(
+      kind === "not deterministic" ? { ...name, fingerprint: undefined } : name,
+    );
     const replay = file === null ? run : replayCommand(file);
     const title = check ?? (kind === "unknown" ? "inconclusive" : kind);
     return [

@@ -11,12 +11,15 @@ export interface TrialName {
   readonly seed: string;
   readonly variant: string | null;
   readonly overrides: readonly Override[];
+  /** If given, the command announces that it ran a different trial, as it may on another build. */
+  readonly fingerprint?: string | undefined;
 }
 
 export function runCommand(trial: TrialName): string {
   const words = ["npx trial run", shellWord(trial.scenario), "--seed", shellWord(trial.seed)];
   words.push(...overrideArguments(trial.overrides));
   if (trial.variant !== null) words.push("--variant", trial.variant);
+  if (trial.fingerprint) words.push("--fingerprint", trial.fingerprint);
   return words.join(" ");
 }
 
@@ -47,11 +50,12 @@ export function replayCommand(file: string): string {
 export type Commands = readonly (readonly [label: string, command: string])[];
 
 /** `file` is null if no failure file was written. */
-export function trialCommands(trial: TrialName, file: string | null): Commands {
+export function trialCommands(name: TrialName, file: string | null): Commands {
+  const { fingerprint: _, ...trial } = name;
   const run = runCommand(trial);
   const isReal = trial.overrides.some(({ key }) => key === "real");
   return [
-    ["Reproduce", run],
+    ["Reproduce", runCommand(name)],
     ...(file === null ? [] : [["Replay", replayCommand(file)] as const]),
     ...(file === null ? [] : [shrinkCommand(file)]),
     ...(isReal ? [["Model", runCommand(inModel(trial))] as const] : []),
@@ -67,7 +71,8 @@ function shrinkCommand(file: string): Commands[number] {
 /** Selects the commands for the default screen, which points to `--verbose` for the rest. */
 export function screenCommands(commands: Commands): Commands {
   const main = commands.filter(([label]) => label !== "Verify" && label !== "Log");
-  return [...main, ["Details", `${commands[0]?.[1]} --verbose`]];
+  const first = commands[0]?.[1].replace(/ --fingerprint \w+$/, "");
+  return [...main, ["Details", `${first} --verbose`]];
 }
 
 /** Returns the equivalent trial on the model. */

@@ -1,5 +1,6 @@
 /** Describes what a trial ran: scenario, seed, cluster and settings. */
 import type { ServiceEngine } from "../../../apps/host/neighbors/service-host.ts";
+import { historicalRelease } from "../../../scenario/historical.ts";
 import { formatKafkaRelease } from "../../../scenario/kafka-release.ts";
 import type { ResolvedScenario, Scenario } from "../../../scenario/scenario.ts";
 import type { ToolVersion } from "../../../trial/failure-file.ts";
@@ -29,10 +30,12 @@ export function setupLines(setup: Setup, verbose: boolean): string[] {
   const { resolved, seed, variant, real, services = [] } = setup;
   const { scenario, drawn } = resolved;
   const planted = variant === null ? "" : `, with the planted bug ${variant}`;
+  const historical = real === null ? historicalRelease(scenario) : null;
   const description = verbose ? `. ${scenario.description}` : "";
   return [
     field("Scenario", `${scenario.name}, seed ${seed}${planted}${description}`),
     field("Cluster", formatCluster(scenario, real)),
+    ...(historical === null ? [] : [field("Behaves like", historical)]),
     ...(services.length === 0 ? [] : [field("Services", services.map(formatEngine).join("; "))]),
     ...(verbose ? generatedLines(drawn) : []),
   ];
