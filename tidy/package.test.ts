@@ -84,7 +84,12 @@ it.each(ENTRIES)("%s exports the same names to import and require", (entry) => {
 
 it("has complete declarations, against which programs for earlier releases compile", () => {
   link("fast-check", "@types/node");
-  const programs = ["programs/library.ts", "programs/testing.ts", "92f3d104/exports.ts"];
+  const programs = [
+    "programs/library.ts",
+    "programs/testing.ts",
+    "92f3d104/exports.ts",
+    "f60f75c6/exports.ts",
+  ];
   const files = programs.flatMap((program, i) =>
     ["mts", "cts"].map((extension) => {
       const file = join(project, `program${i}.${extension}`);

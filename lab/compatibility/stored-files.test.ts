@@ -5,8 +5,12 @@
 import { cpSync, mkdirSync, readdirSync, readFileSync, renameSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
+import { isMissing } from "../../src/apps/services/testing/scenarios.ts";
 import { TestFolder } from "../../src/cli/testing/captured.ts";
+import * as fastCheck from "../../src/fast-check.ts";
 import * as library from "../../src/index.ts";
+import { missing } from "../../src/runtime/jvm/testing/missing.ts";
+import * as sim from "../../src/sim.ts";
 import { runStory } from "../../src/stories/story.ts";
 import * as testing from "../../src/testing.ts";
 
@@ -31,6 +35,7 @@ describe("journals", () => {
     [["e450b7f3/journal.ndjson"], 8],
     [["92f3d104/shard-1.ndjson", "92f3d104/shard-2.ndjson"], 4],
     [["92f3d104/swarm.ndjson"], 3],
+    [["f60f75c6/journal.ndjson"], 4],
   ])("%j merge into a summary of %i trials", async (names, trials) => {
     const paths = names.map(fixture);
     expect(await json("merge", ...paths)).toMatchObject({ code: 0, trials, held: trials });
@@ -40,6 +45,7 @@ describe("journals", () => {
   test.each([
     ["e450b7f3/journal.ndjson", 8],
     ["92f3d104/shard-1.ndjson", 2],
+    ["f60f75c6/journal.ndjson", 4],
   ])("%s resumes although the scenarios were reworded", async (name, trials) => {
     folder.write("cut.ndjson", `${read(name).split("\n").slice(0, 2).join("\n")}\n`);
     const summary = await json("campaign", "--resume", "cut.ndjson", "--workers", "0");
@@ -70,9 +76,29 @@ describe("failure files and histories", () => {
   test.each([
     ["92f3d104/known-bug.json", 0],
     ["92f3d104/application.json", 1],
+    ["f60f75c6/property.json", 0],
   ])("%s replays with the same verdict", async (name, code) => {
     const replayed = await json("replay", fixture(name));
     expect(replayed).toMatchObject({ code, replay: { sameVerdict: true } });
+  });
+
+  test.each(readdirSync(fixture("f60f75c6")).filter((name) => /^(?!exports).*\.json$/.test(name)))(
+    "f60f75c6/%s opens whole",
+    (name) => {
+      const text = read(`f60f75c6/${name}`);
+      const reread = library.formatFailureFile(library.parseFailureFile(text, name));
+      expect(JSON.parse(reread)).toMatchObject(JSON.parse(text));
+    },
+  );
+
+  test.skipIf(isMissing("postgres"))("a failure with a real database replays", async () => {
+    const replayed = await json("replay", fixture("f60f75c6/real-database.json"));
+    expect(replayed).toMatchObject({ code: 1, replay: { sameVerdict: true } });
+  });
+
+  test.skipIf(missing !== "")("a trial on a warm image of real Kafka replays", async () => {
+    const replayed = await json("replay", fixture("f60f75c6/real-warm.json"));
+    expect(replayed).toMatchObject({ code: 0, jvmStart: "warm", replay: { sameVerdict: true } });
   });
 
   test("a failure file finds its applications from another working directory", async () => {
@@ -102,11 +128,16 @@ describe("failure files and histories", () => {
   });
 });
 
-test("every exported value still exists and has the same kind", () => {
+test.each(["92f3d104", "f60f75c6"])("every value that %s exported has the same kind", (release) => {
   const kinds = (module: object) =>
     Object.fromEntries(Object.entries(module).map(([name, value]) => [name, typeof value]));
-  const now = { "kafka-trial": kinds(library), "kafka-trial/testing": kinds(testing) };
-  expect(now).toMatchObject(JSON.parse(read("92f3d104/exports.json")));
+  const now = {
+    "kafka-trial": kinds(library),
+    "kafka-trial/testing": kinds(testing),
+    "kafka-trial/fast-check": kinds(fastCheck),
+    "kafka-trial/sim": kinds(sim),
+  };
+  expect(now).toMatchObject(JSON.parse(read(`${release}/exports.json`)));
 });
 
 describe("stories in the wording of 92f3d104, without declared findings", () => {
