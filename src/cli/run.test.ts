@@ -39,7 +39,9 @@ describe("run", () => {
     const { out } = await folder.trial(...run);
     const lines = out.split("\n");
     expect(lines.length).toBeLessThan(36);
-    expect(Math.max(...lines.map((line) => line.length))).toBeLessThanOrEqual(80);
+    expect(
+      Math.max(...lines.map((line) => (line.includes("npx trial") ? 0 : line.length))),
+    ).toBeLessThanOrEqual(80);
     const { out: long } = await folder.trial(...run, "--verbose");
     expect(long).toMatch(/ producers\[0\]\.rate=\d+\s/);
     expect(long).toMatch(/^ {2}Goals {8}\w+/m);
