@@ -1,4 +1,5 @@
-/** Describes a cluster's control plane. */
+/** Describes a cluster's release and control plane. */
+import { formatKafkaRelease } from "../../scenario/kafka-release.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import { plural } from "../../util/numbers.ts";
 
@@ -12,4 +13,9 @@ export function formatControlPlane({
     return voters === undefined ? all : `${all} (${plural(voters, "voter")})`;
   }
   return plural(zookeeper, "ZooKeeper server");
+}
+
+/** For example `Kafka 3.9 (model)`. `real` is a release or a folder of jars, or null for the model. */
+export function formatBackend({ kafka }: Scenario, real: string | null): string {
+  return real === null ? `${formatKafkaRelease(kafka)} (model)` : `Apache Kafka ${real} (real)`;
 }

@@ -59,6 +59,7 @@ export interface CampaignReport {
   readonly goalsNeverReached: readonly string[];
   readonly outside: readonly {
     readonly scenario: string;
+    readonly waiver: string;
     readonly clause: string;
     readonly trials: number;
     readonly seed: string;
@@ -117,12 +118,15 @@ export function campaignReport(input: CampaignReportInput): CampaignReport {
     }),
     goals: summary.goalsReached().map(({ name, trials: count }) => [name, count] as const),
     goalsNeverReached: summary.goalsNeverReached(),
-    outside: summary.sortedOutside().map(({ scenario, clause, trials: count, seed, because }) => ({
-      scenario,
-      clause,
-      trials: count,
-      seed,
-      because,
-    })),
+    outside: summary
+      .sortedOutside()
+      .map(({ scenario, waiver, clause, trials: count, seed, because }) => ({
+        scenario,
+        waiver,
+        clause,
+        trials: count,
+        seed,
+        because,
+      })),
   };
 }

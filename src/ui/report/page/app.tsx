@@ -9,6 +9,7 @@ import { ComparePanel } from "./compare-panel.tsx";
 import { GroupLanes } from "./group-lanes.tsx";
 import { Header } from "./header.tsx";
 import { Lanes, Legend } from "./lanes.tsx";
+import { WayPanel } from "./record-panel.tsx";
 import { RunPanel } from "./run-panel.tsx";
 import { SearchPanel } from "./search-panel.tsx";
 import { simulateWindow } from "./simulator-client.ts";
@@ -18,7 +19,6 @@ import { Timeline } from "./timeline.ts";
 import { Toolbar } from "./toolbar.tsx";
 import { Verdict } from "./verdict.tsx";
 import { ViewModel } from "./view-model.ts";
-import { WayPanel } from "./way-panel.tsx";
 
 export interface AppProps {
   readonly recording: Recording;

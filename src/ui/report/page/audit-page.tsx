@@ -10,7 +10,7 @@ export function AuditPage({ report }: { readonly report: AuditReport }) {
   return (
     <>
       <header class="top">
-        <Badge status={status} />
+        <Badge status={status} outage={longestOutage(incidents)} />
         <span class="name">audit</span>
         <span class="seed">{files.join(", ")}</span>
         <span class="brand">
@@ -41,6 +41,11 @@ export function AuditPage({ report }: { readonly report: AuditReport }) {
   );
 }
 
+function longestOutage(incidents: readonly IncidentReport[]): number {
+  const measures = incidents.flatMap(({ result }) => result?.measures ?? []);
+  return Math.max(0, ...measures.flatMap(({ noWrites, noReads }) => [noWrites, noReads]));
+}
+
 function Table({ report: { columns, incidents } }: { readonly report: AuditReport }) {
   const rows = incidents.flatMap(({ name, title, result, remedies }) => [
     { key: name, name, label: capitalized(title), result, isRemedy: false },
@@ -59,7 +64,7 @@ function Table({ report: { columns, incidents } }: { readonly report: AuditRepor
   );
   return (
     <div class="scroll">
-      <table>
+      <table class="stacked">
         <thead>
           <tr>
             <td />
@@ -74,10 +79,10 @@ function Table({ report: { columns, incidents } }: { readonly report: AuditRepor
           {rows.map(({ key, name, label, result, isRemedy }) => (
             <tr key={key} class={isRemedy ? "remedy" : undefined}>
               <th scope="row">{isRemedy ? label : <a href={`#${name}`}>{label}</a>}</th>
-              {columns.map(({ measure }, i) => {
+              {columns.map(({ measure, label: column }, i) => {
                 const amount = result?.measures[measure] ?? 0;
                 return (
-                  <td key={measure} class={amount > 0 ? measure : "muted"}>
+                  <td key={measure} data-label={column} class={amount > 0 ? measure : "muted"}>
                     {result?.cells[i] ?? "-"}
                     <i style={{ width: `${(100 * amount) / (most[i] ?? 1)}%` }} />
                   </td>
@@ -106,7 +111,7 @@ function Incident({ incident }: { readonly incident: IncidentReport }) {
     <section class="panel" id={name}>
       <header>
         <h2>{capitalized(title)}</h2>
-        {result !== null && <Badge status={result.status} />}
+        {result !== null && <Badge status={result.status} outage={longestOutage([incident])} />}
       </header>
       <SummaryRows rows={rows.filter(({ lines }) => lines.length > 0)} />
       <ul class="commands">

@@ -1,11 +1,12 @@
 /** A campaign's report: the summary, known bugs, losses, scenarios, failures and goals. */
 import { STATUSES, type StatusCounts, worstStatus } from "../../../trial/status.ts";
 import { briefly } from "../../../trial/summary/format-outcome.ts";
-import type { CampaignReport, CampaignTrial } from "../files/campaign-report.ts";
+import type { CampaignReport } from "../files/campaign-report.ts";
+import { grouped, plural } from "./format.ts";
 import { Badge, ThemeButton } from "./header.tsx";
 import { BugLink, capitalized, SummaryRows } from "./summary.tsx";
+import { TrialsPlot } from "./trials-plot.tsx";
 import { Command } from "./verdict.tsx";
-import { grouped, plural } from "./words.ts";
 
 export function CampaignPage({ report }: { readonly report: CampaignReport }) {
   const { totals, title, outcome } = report;
@@ -41,11 +42,9 @@ export function CampaignPage({ report }: { readonly report: CampaignReport }) {
           <Scenarios report={report} />
           <Checks report={report} />
         </div>
-        <Seeds trials={report.trials} wallMs={totals.wallMs} />
-        <div class="columns">
-          <Goals report={report} />
-          <Outside report={report} />
-        </div>
+        <TrialsPlot trials={report.trials} wallMs={totals.wallMs} />
+        <Waived report={report} />
+        <Goals report={report} />
       </main>
     </>
   );
@@ -63,15 +62,15 @@ function KnownBugs({ report }: Part) {
       <header>
         <h2>Known Kafka bugs</h2>
       </header>
-      <table>
+      <table class="stacked">
         <Head names={["bug", "versions", "trials", "example", "description"]} />
         <tbody>
           {knownBugs.map(({ name, versions, trials, scenario, seed, summary, report: link }) => (
             <tr key={name}>
               <th scope="row">{name}</th>
-              <td>{versions}</td>
-              <td>{grouped(trials)}</td>
-              <td>{`${scenario} seed ${seed}`}</td>
+              <td data-label="versions">{versions}</td>
+              <td data-label="trials">{grouped(trials)}</td>
+              <td data-label="example">{`${scenario} seed ${seed}`}</td>
               <td>
                 {summary} <BugLink report={link} />
               </td>
@@ -91,15 +90,17 @@ function Losses({ report }: Part) {
       <header>
         <h2>Lost records by cause</h2>
       </header>
-      <table>
+      <table class="stacked">
         <Head names={["cause", "status", "records", "example", "reason"]} />
         <tbody>
           {losses.map(({ cause, status, records, scenario, seed, reason }) => (
             <tr key={cause}>
               <th scope="row">{cause}</th>
-              <td>{status}</td>
-              <td class="bad">{grouped(records)}</td>
-              <td>{`${scenario} seed ${seed}`}</td>
+              <td data-label="status">{status}</td>
+              <td class="bad" data-label="records">
+                {grouped(records)}
+              </td>
+              <td data-label="example">{`${scenario} seed ${seed}`}</td>
               <td>{reason}</td>
             </tr>
           ))}
@@ -129,16 +130,20 @@ function Scenarios({ report }: Part) {
       <header>
         <h2>Scenarios</h2>
       </header>
-      <table>
+      <table class="stacked">
         <Head names={["scenario", "status", "trials", "lost", "longest outage", ""]} />
         <tbody>
           {report.scenarios.map(({ name, trials, statuses, lost, longestOutage }) => (
             <tr key={name}>
               <th scope="row">{name}</th>
-              <td>{trials === 0 ? "not run" : worstStatus(statuses)}</td>
-              <td>{grouped(trials)}</td>
-              <td class={lost > 0 ? "bad" : ""}>{grouped(lost)}</td>
-              <td>{longestOutage === 0 ? "" : briefly(longestOutage)}</td>
+              <td data-label="status">{trials === 0 ? "not run" : worstStatus(statuses)}</td>
+              <td data-label="trials">{grouped(trials)}</td>
+              <td data-label="lost" class={lost > 0 ? "bad" : ""}>
+                {grouped(lost)}
+              </td>
+              <td data-label="longest outage">
+                {longestOutage === 0 ? "-" : briefly(longestOutage)}
+              </td>
               <td class="wide">
                 <Shares statuses={statuses} trials={trials} />
               </td>
@@ -201,59 +206,13 @@ function Checks({ report }: Part) {
   return (
     <section class="panel">
       <header>
-        <h2>Failures by check</h2>
+        <h2>Violations by check</h2>
       </header>
-      {entries.length === 0 ? <p class="note">No check failed.</p> : <Bars entries={entries} />}
-    </section>
-  );
-}
-
-const WIDTH = 1000;
-const HEIGHT = 150;
-
-/** One mark per trial: when it ended, and how many events it took. */
-function Seeds({
-  trials,
-  wallMs,
-}: {
-  readonly trials: readonly CampaignTrial[];
-  readonly wallMs: number;
-}) {
-  const most = Math.max(1, ...trials.map(({ events }) => events));
-  const end = Math.max(1, wallMs, ...trials.map(({ at }) => at));
-  const order = [...trials].sort((a, b) => STATUSES.indexOf(b.status) - STATUSES.indexOf(a.status));
-  return (
-    <section class="panel">
-      <header>
-        <h2>Seeds over time</h2>
-        <span class="muted">
-          one mark per trial, by end time and number of events (up to {grouped(most)})
-        </span>
-      </header>
-      <svg
-        viewBox={`0 0 ${WIDTH} ${HEIGHT}`}
-        role="img"
-        aria-label={`${trials.length} trials over time`}
-      >
-        {order.map(({ at, events, status, scenario, seed }) => {
-          const x = 8 + (at / end) * (WIDTH - 16);
-          const y = HEIGHT - 8 - (events / most) * (HEIGHT - 16);
-          const words = `${scenario} seed ${seed}: ${status}, ${grouped(events)} events`;
-          return status !== "violated" && status !== "inconclusive" ? (
-            <circle key={`${scenario} ${seed} ${at}`} class={status} cx={x} cy={y} r={2.5}>
-              <title>{words}</title>
-            </circle>
-          ) : (
-            <path
-              key={`${scenario} ${seed} ${at}`}
-              class={status}
-              d={`M${x - 4} ${y - 4}l8 8m0 -8l-8 8`}
-            >
-              <title>{words}</title>
-            </path>
-          );
-        })}
-      </svg>
+      {entries.length === 0 ? (
+        <p class="note">No guarantee was violated.</p>
+      ) : (
+        <Bars entries={entries} />
+      )}
     </section>
   );
 }
@@ -332,13 +291,16 @@ function Goals({ report }: Part) {
       </header>
       <Bars entries={goals} />
       {goalsNeverReached.length > 0 && (
-        <p class="note">Never reached: {goalsNeverReached.join(", ")}</p>
+        <details class="note">
+          <summary>{plural(goalsNeverReached.length, "goal")} never reached</summary>
+          {goalsNeverReached.join(", ")}
+        </details>
       )}
     </section>
   );
 }
 
-function Outside({ report }: Part) {
+function Waived({ report }: Part) {
   return (
     <section class="panel">
       <header>
@@ -346,13 +308,13 @@ function Outside({ report }: Part) {
         <span class="muted">number of trials per clause and scenario</span>
       </header>
       {report.outside.length === 0 && <p class="note">None.</p>}
-      <table>
+      <table class="stacked">
         <tbody>
-          {report.outside.map(({ scenario, clause, trials, seed, because }) => (
+          {report.outside.map(({ scenario, waiver, clause, trials, seed, because }) => (
             <tr key={`${scenario} ${clause}`}>
-              <th scope="row">{clause}</th>
-              <td>{scenario}</td>
-              <td>{grouped(trials)}</td>
+              <th scope="row">{`${waiver} (${clause})`}</th>
+              <td data-label="scenario">{scenario}</td>
+              <td data-label="trials">{grouped(trials)}</td>
               <td>
                 seed {seed}: {because}
               </td>

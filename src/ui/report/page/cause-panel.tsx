@@ -4,10 +4,10 @@
  */
 import { useEffect, useMemo } from "preact/hooks";
 import { causalPast, causes, nodesOfFinding } from "./causality.ts";
+import { seconds } from "./format.ts";
 import type { Timeline } from "./timeline.ts";
 import { useView } from "./use-view.ts";
 import type { ViewModel } from "./view-model.ts";
-import { seconds } from "./words.ts";
 
 /** Earlier steps are rarely useful. */
 const STEPS_MAX = 60;

@@ -4,11 +4,11 @@ import type { Difference } from "../../../trial/verify.ts";
 import type { Recording } from "../recording/format.ts";
 import { align } from "./align.ts";
 import { inputOf, noChanges } from "./changes.ts";
+import { grouped, seconds } from "./format.ts";
 import { Lanes } from "./lanes.tsx";
 import { firstDifference } from "./simulator-client.ts";
 import { Timeline } from "./timeline.ts";
 import type { ViewModel } from "./view-model.ts";
-import { grouped, seconds } from "./words.ts";
 
 export interface ComparePanelProps {
   readonly timeline: Timeline;

@@ -7,6 +7,7 @@
 import { type ScaleLinear, scaleLinear } from "d3-scale";
 import type { Canvas, Sight } from "./canvas.ts";
 import { drawReplica } from "./draw-replica.ts";
+import { digitsFor } from "./format.ts";
 import { AXIS_HEIGHT, type Row } from "./lane-rows.ts";
 import { drawOutages } from "./outage-bars.ts";
 import { epochColor } from "./palette.ts";
@@ -20,7 +21,6 @@ import type {
   Segment,
   Timeline,
 } from "./timeline.ts";
-import { digitsFor } from "./words.ts";
 
 const STRONG_FONT = `600 ${FONT}`;
 
@@ -145,7 +145,7 @@ function drawRow(canvas: Canvas, timeline: Timeline, row: Row, sight: Sight, x: 
     case "faults":
       row.tracks.forEach((bars, i) => {
         bars.forEach((bar, n) => {
-          const next = bars[n + 1]?.from ?? Number.POSITIVE_INFINITY;
+          const next = bars[n + 1]?.from ?? sight.to;
           const color = row.kind === "faults" ? palette.bad : palette.warn;
           drawBar(canvas, bar, next, row.y + 2 + i * 17, x, sight, color);
         });
@@ -212,6 +212,8 @@ function drawSegment(
   x: Scale,
   color: string,
   alpha: number,
+  /** The segments that will be drawn over this one. Its label ends before the first. */
+  above: readonly Segment[] = [],
 ): void {
   const { context, left, width, palette } = canvas;
   const a = Math.max(left, x(segment.from));
@@ -222,11 +224,13 @@ function drawSegment(
   context.fillRect(a, y + 2, Math.max(1, b - a - 0.5), height - 4);
   context.globalAlpha = 1;
   context.fillStyle = palette.text;
-  clippedText(context, segment.label, a + 4, y + height / 2 + 0.5, b - a - 6);
+  const end = Math.min(b, ...above.filter(({ to }) => x(to) > a + 4).map(({ from }) => x(from)));
+  clippedText(context, segment.label, a + 4, y + height / 2 + 0.5, end - a - 6);
 }
 
 function drawNode(canvas: Canvas, node: LaneNode, row: Box, x: Scale): void {
   const { context, palette, left, width } = canvas;
+  const above = [...node.life, ...node.cut];
   for (const segment of node.role) {
     const leads = segment.tone === "leading" || segment.tone === "elected";
     const color = leads ? palette.accent : segment.tone === "looking" ? palette.warn : palette.good;
@@ -237,6 +241,7 @@ function drawNode(canvas: Canvas, node: LaneNode, row: Box, x: Scale): void {
       x,
       color,
       leads ? 0.3 : segment.tone === "looking" ? 0.3 : 0.13,
+      above,
     );
   }
   for (const segment of node.life) {
@@ -249,19 +254,22 @@ function drawNode(canvas: Canvas, node: LaneNode, row: Box, x: Scale): void {
     context.globalAlpha = segment.tone === "paused" ? 0.5 : 0.72;
     context.fillRect(a, row.y + row.height / 2 - 2.5, Math.max(1, b - a), 5);
     context.globalAlpha = 1;
-    if (segment.label === "" || b - a < 50) continue;
-    const words = textWidth(context, segment.label);
+    const labelWidth = textWidth(context, segment.label);
+    if (segment.label === "" || b - a < labelWidth + 16) continue;
     context.fillStyle = palette.panel;
-    context.fillRect(a + 6, row.y + 2, words + 8, row.height - 4);
+    context.fillRect(a + 6, row.y + 2, labelWidth + 8, row.height - 4);
     context.fillStyle = palette.text;
     context.fillText(segment.label, a + 10, row.y + row.height / 2 + 0.5);
   }
+  let labelEnd = Number.NEGATIVE_INFINITY;
   for (const segment of node.cut) {
-    const begin = Math.max(segment.from, x.invert(left));
-    const other = x.invert(Math.max(left, x(segment.from)) + 50);
-    // If both start at the same place, the node's own label wins.
-    const free = !node.life.some(({ from, to }) => from < other && to > begin);
-    hatch(canvas, segment, row, x, free);
+    const start = Math.max(left, x(segment.from));
+    const end = start + textWidth(context, segment.label) + 12;
+    // Where two labels would meet, the node's own label wins, and then the earlier one.
+    const isFree =
+      start >= labelEnd && !node.life.some(({ from, to }) => x(from) < end && x(to) > start);
+    if (isFree) labelEnd = end;
+    hatch(canvas, segment, row, x, isFree);
   }
 }
 
@@ -271,7 +279,7 @@ function hatch(
   segment: Segment,
   { y, height }: Box,
   x: Scale,
-  labelled: boolean,
+  labeled: boolean,
 ): void {
   const { context, palette, left, width } = canvas;
   const a = Math.max(left, x(segment.from));
@@ -291,9 +299,9 @@ function hatch(
   context.stroke();
   context.restore();
   context.fillStyle = palette.panel;
-  const words = textWidth(context, segment.label);
-  if (!labelled || b - a < words + 16) return;
-  context.fillRect(a + 5, y + 3, words + 6, height - 6);
+  const labelWidth = textWidth(context, segment.label);
+  if (!labeled || b - a < labelWidth + 16) return;
+  context.fillRect(a + 5, y + 3, labelWidth + 6, height - 6);
   context.fillStyle = palette.bad;
   context.fillText(segment.label, a + 8, y + height / 2 + 0.5);
 }

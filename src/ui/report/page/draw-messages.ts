@@ -5,14 +5,14 @@ import { AXIS_HEIGHT } from "./lane-rows.ts";
 import { classOf, type MessageClass } from "./message-filter.ts";
 import type { Palette } from "./palette.ts";
 import { lastAtOrBefore } from "./replica-log.ts";
-import { FONT, textWidth } from "./text-width.ts";
+import { FONT, fittedText, textWidth } from "./text-width.ts";
 import type { LaneNode, Timeline } from "./timeline.ts";
 import type { ViewModel } from "./view-model.ts";
 
 const LINE_HEIGHT = 38;
 /** With more visible arrows than this, they are drawn thin and without labels. */
 const SINGLE_MAX = 260;
-const WORDS_MAX = 26;
+const LABELED_MAX = 26;
 /** Labels cycle through these positions along their arrows, so that neighbors do not overlap. */
 const PLACES = [0.25, 0.45, 0.65];
 
@@ -76,8 +76,10 @@ export function drawMessages(canvas: Canvas, drawing: MessageDrawing): void {
   context.rect(left, AXIS_HEIGHT, width - left, height);
   context.clip();
   for (const node of nodes) drawLine(canvas, node, lines.get(node.id) as number, x);
-  drawArrows(canvas, drawing, lines, x);
-  drawMarks(canvas, drawing, lines, x);
+  const marks = marksOf(canvas, drawing, lines, x);
+  const labels = marks.filter(({ label }) => label !== "").map(({ box }) => box);
+  drawArrows(canvas, drawing, lines, x, labels);
+  drawMarks(canvas, marks);
   context.restore();
   context.textAlign = "right";
   for (const node of nodes) {
@@ -147,16 +149,17 @@ function drawArrows(
   drawing: MessageDrawing,
   lines: ReadonlyMap<number, number>,
   x: Scale,
+  /** The labels so far. An arrow's label must not cover them, and is added to them. */
+  boxes: Box[],
 ): void {
   const { context, palette } = canvas;
   const { view } = drawing;
   const { messages, types } = view.window;
   const visible = inSight(drawing);
   const single = visible.length <= SINGLE_MAX;
-  const worded = visible.length <= WORDS_MAX;
+  const isLabeled = visible.length <= LABELED_MAX;
   const bundles = new Map<string, Bundle>();
   const later: (() => void)[] = [];
-  const boxes: Box[] = [];
   for (const number of visible) {
     const [sentAt, arrivedAt, from, to, type] = messages[number] as (typeof messages)[number];
     const y1 = lines.get(from);
@@ -179,7 +182,7 @@ function drawArrows(
     bundle.lines.moveTo(a, y1);
     bundle.lines.lineTo(b, end);
     if (!lost && (single || strong)) addHead(bundle.heads, a, y1, b, end);
-    if (!(lost || strong || worded)) continue;
+    if (!(lost || strong || isLabeled)) continue;
     const place = PLACES[number % PLACES.length] as number;
     // Crosses, labels and the selected arrow are in the top layer.
     later.push(() => {
@@ -194,7 +197,7 @@ function drawArrows(
         context.lineTo(b, end);
         context.stroke();
       }
-      if (strong || worded) drawWords(canvas, name, strong, boxes, place, a, y1, b, end);
+      if (strong || isLabeled) drawArrowLabel(canvas, name, strong, boxes, place, a, y1, b, end);
     });
   }
   for (const { color, alpha, lines: strokes, heads } of bundles.values()) {
@@ -238,9 +241,9 @@ function drawCross(context: CanvasRenderingContext2D, x: number, y: number): voi
 }
 
 /** Labels an arrow, unless the space is taken. The selected arrow is always labeled. */
-function drawWords(
-  { context, palette }: Canvas,
-  words: string,
+function drawArrowLabel(
+  { context, palette, left: edge, width }: Canvas,
+  label: string,
   strong: boolean,
   boxes: Box[],
   share: number,
@@ -249,9 +252,9 @@ function drawWords(
   x2: number,
   y2: number,
 ): void {
-  const x = x1 + (x2 - x1) * share + 5;
+  const room = textWidth(context, label);
+  const x = Math.max(edge + 2, Math.min(x1 + (x2 - x1) * share + 5, width - 2 - room));
   const y = y1 + (y2 - y1) * share;
-  const room = textWidth(context, words);
   const covers = ([left, top, right]: Box) =>
     Math.abs(top - y) < 13 && x < right && x + room > left;
   if (!strong && boxes.some(covers)) return;
@@ -263,40 +266,62 @@ function drawWords(
   context.fillRect(x - 2, y - 7, room + 4, 14);
   context.globalAlpha = globalAlpha;
   context.fillStyle = color;
-  context.fillText(words, x, y);
+  context.fillText(label, x, y);
 }
 
-/** Draws state changes as dots, labeled where there is room. */
-function drawMarks(
-  canvas: Canvas,
-  { timeline, view, nodes }: MessageDrawing,
+/** A state change on a node's line. `label` is empty if there is no room for it. */
+interface Mark {
+  readonly x: number;
+  readonly y: number;
+  readonly isBad: boolean;
+  readonly isPast: boolean;
+  readonly label: string;
+  readonly box: Box;
+}
+
+/** Lays out the state changes. A label that does not fit to the right of its dot moves left. */
+function marksOf(
+  { context, left, width }: Canvas,
+  { timeline, view }: MessageDrawing,
   lines: ReadonlyMap<number, number>,
-  x: Scale,
-): void {
-  const { context, palette } = canvas;
+  scale: Scale,
+): Mark[] {
   const { transitions } = timeline;
+  const marks: Mark[] = [];
+  const labelEnds = new Map<number, number>();
   let index = lastAtOrBefore(timeline.transitionTimes, view.detail.from) + 1;
-  const ends = new Map<number, number>(nodes.map(({ id }) => [id, Number.NEGATIVE_INFINITY]));
   for (; index < transitions.length; index++) {
-    const [at, node, , mark, description] = transitions[index] as (typeof transitions)[number];
-    if (at > view.detail.to) return;
+    const [at, node, , sign, description] = transitions[index] as (typeof transitions)[number];
+    if (at > view.detail.to) break;
     const y = lines.get(node);
     if (y === undefined) continue;
-    const pixel = x(at);
-    const past = view.past === null || at <= (view.past[node] ?? -1);
-    context.globalAlpha = past ? 1 : 0.2;
-    context.fillStyle = mark === "<" || mark === "#" || mark === "X" ? palette.bad : palette.text;
+    const x = scale(at);
+    const earliest = labelEnds.get(node) ?? left + 4;
+    const label =
+      x + 8 < earliest ? "" : fittedText(context, description as string, width - 4 - earliest);
+    const room = textWidth(context, label);
+    const start = Math.min(x + 8, width - 4 - room);
+    if (label !== "") labelEnds.set(node, start + room + 10);
+    const isBad = sign === "<" || sign === "#" || sign === "X";
+    const isPast = view.past === null || at <= (view.past[node] ?? -1);
+    marks.push({ x, y, isBad, isPast, label, box: [start, y - 11, start + room] });
+  }
+  return marks;
+}
+
+function drawMarks({ context, palette }: Canvas, marks: readonly Mark[]): void {
+  for (const { x, y, isBad, isPast, label, box } of marks) {
+    context.globalAlpha = isPast ? 1 : 0.2;
+    context.fillStyle = isBad ? palette.bad : palette.text;
     context.beginPath();
-    context.arc(pixel, y, 3.5, 0, Math.PI * 2);
+    context.arc(x, y, 3.5, 0, Math.PI * 2);
     context.fill();
-    const words = description as string;
-    const room = textWidth(context, words);
-    if (pixel < (ends.get(node) as number)) continue;
-    ends.set(node, pixel + room + 10);
+    if (label === "") continue;
+    const [start, middle, end] = box;
     context.fillStyle = palette.panel;
-    context.fillRect(pixel + 6, y - 17, room + 4, 12);
+    context.fillRect(start - 2, middle - 6, end - start + 4, 12);
     context.fillStyle = palette.text;
-    context.fillText(words, pixel + 8, y - 11);
+    context.fillText(label, start, middle);
   }
   context.globalAlpha = 1;
 }

@@ -180,12 +180,13 @@ function drawCut(
   context.lineTo(at + 4, y(to) - 6);
   context.lineTo(at, y(to));
   context.fill();
-  const words = `−${from - to}`;
-  const room = textWidth(context, words) + 6;
+  const label = `−${from - to}`;
+  const room = textWidth(context, label) + 6;
+  const start = at + 3 + room > width ? at - 3 - room : at + 3;
   context.fillStyle = palette.panel;
   context.globalAlpha = 0.85;
-  context.fillRect(at + 3, (y(from) + y(to)) / 2 - 7, room, 14);
+  context.fillRect(start, (y(from) + y(to)) / 2 - 7, room, 14);
   context.globalAlpha = 1;
   context.fillStyle = palette.bad;
-  context.fillText(words, at + 6, (y(from) + y(to)) / 2);
+  context.fillText(label, start + 3, (y(from) + y(to)) / 2);
 }

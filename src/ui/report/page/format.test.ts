@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { formatTime } from "../../../sim/index.ts";
-import { seconds } from "./words.ts";
+import { seconds } from "./format.ts";
 
 test("the page and the command line format a time alike", () => {
   for (const at of [0, 999, 18_611_503, 61_066_999]) {

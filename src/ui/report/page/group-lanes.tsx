@@ -2,11 +2,11 @@
 import { useMemo } from "preact/hooks";
 import { drawGroups, type GroupRow, groupRows } from "./draw-groups.ts";
 import { drawCursor, timeScale } from "./draw-lanes.ts";
+import { digitsFor, grouped, seconds } from "./format.ts";
 import { committedAt, groupLanes, lagAt } from "./group-timeline.ts";
 import { TimeCanvas } from "./time-canvas.tsx";
 import type { Segment, Timeline } from "./timeline.ts";
 import type { ViewModel } from "./view-model.ts";
-import { digitsFor, grouped, seconds } from "./words.ts";
 
 export function GroupLanes({ timeline, view }: { timeline: Timeline; view: ViewModel }) {
   const groups = useMemo(() => groupLanes(timeline), [timeline]);

@@ -1,5 +1,9 @@
 /** The page header: status, scenario and seed. */
+
+import type { Micros } from "../../../sim/index.ts";
 import { STATUS_LABELS, type Status } from "../../../trial/status.ts";
+import { formatBackend } from "../../../trial/summary/format-cluster.ts";
+import { briefly } from "../../../trial/summary/format-outcome.ts";
 import type { Recording } from "../recording/format.ts";
 
 export function Header({ recording }: { readonly recording: Recording }) {
@@ -9,6 +13,7 @@ export function Header({ recording }: { readonly recording: Recording }) {
       <Badge status={trial.status} />
       <span class="name">{trial.scenario.name}</span>
       <span class="seed">seed {trial.seed}</span>
+      <span class="seed">{formatBackend(trial.scenario, trial.real ?? null)}</span>
       {trial.variant !== null && <span class="seed">planted bug {trial.variant}</span>}
       <span class="brand">kafka-trial</span>
       <ThemeButton />
@@ -16,7 +21,16 @@ export function Header({ recording }: { readonly recording: Recording }) {
   );
 }
 
-export function Badge({ status }: { readonly status: Status }) {
+interface BadgeProps {
+  readonly status: Status;
+  /** The longest outage, for a page that is about availability. A pass with one is not green. */
+  readonly outage?: Micros;
+}
+
+export function Badge({ status, outage = 0 }: BadgeProps) {
+  if (status === "passed" && outage > 0) {
+    return <strong class="badge outage">NO LOSS, {briefly(outage)} OUTAGE</strong>;
+  }
   return <strong class={`badge ${status}`}>{STATUS_LABELS[status]}</strong>;
 }
 

@@ -1,4 +1,6 @@
 /** Lays out the rows of the timeline, and describes each row at a given time. */
+
+import { duration } from "./format.ts";
 import { outageBars, outageWordsAt } from "./outage-bars.ts";
 import type { ReplicaLog } from "./replica-log.ts";
 import {
@@ -10,7 +12,6 @@ import {
   type Segment,
   type Timeline,
 } from "./timeline.ts";
-import { duration } from "./words.ts";
 
 export type Row = { readonly y: number; readonly height: number; readonly label: string } & (
   | {

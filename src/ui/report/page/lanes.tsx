@@ -1,11 +1,11 @@
 /** The timeline of a trial, with a row for each node, partition and client. */
 import { useMemo } from "preact/hooks";
 import { drawCursor, drawLanes, drawReadings, timeScale } from "./draw-lanes.ts";
+import { digitsFor, seconds } from "./format.ts";
 import { layoutRows, type Row, rowWords } from "./lane-rows.ts";
 import { TimeCanvas } from "./time-canvas.tsx";
 import type { Timeline } from "./timeline.ts";
 import type { ViewModel } from "./view-model.ts";
-import { digitsFor, seconds } from "./words.ts";
 
 export interface LanesProps {
   readonly timeline: Timeline;

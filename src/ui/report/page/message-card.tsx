@@ -1,10 +1,10 @@
 /** Shows one message as it was sent, with Kafka's field names. */
 import type { RecordedMessage } from "../recording/format.ts";
+import { seconds } from "./format.ts";
 import { messageWords } from "./message-filter.ts";
 import type { Timeline } from "./timeline.ts";
 import { useView } from "./use-view.ts";
 import type { ViewModel } from "./view-model.ts";
-import { seconds } from "./words.ts";
 
 export function MessageCard({ timeline, view }: { timeline: Timeline; view: ViewModel }) {
   useView(view, () => `${view.message} ${view.window.from}`);

@@ -1,7 +1,7 @@
 /** Filters and describes the recorded messages. */
 import type { RecordedMessage, RecordedWindow } from "../recording/format.ts";
+import { duration } from "./format.ts";
 import type { Timeline } from "./timeline.ts";
-import { duration } from "./words.ts";
 
 export interface MessageFilter {
   /** Empty for all types. */

@@ -1,10 +1,10 @@
 /** The panel that traces one offset across replicas and clients. */
 import { useMemo } from "preact/hooks";
-import { recordWay } from "./record-way.ts";
+import { seconds } from "./format.ts";
+import { recordWay } from "./record-path.ts";
 import type { Timeline } from "./timeline.ts";
 import { useView } from "./use-view.ts";
 import type { ViewModel } from "./view-model.ts";
-import { seconds } from "./words.ts";
 
 export function WayPanel({ timeline, view }: { timeline: Timeline; view: ViewModel }) {
   useView(view, () => `${view.partition} ${view.offset} ${view.cursor}`);

@@ -10,11 +10,11 @@ import {
   isChanged,
   noChanges,
 } from "./changes.ts";
+import { grouped } from "./format.ts";
 import { Badge } from "./header.tsx";
 import { simulate } from "./simulator-client.ts";
 import { SummaryRows } from "./summary.tsx";
 import { copyText } from "./verdict.tsx";
-import { grouped } from "./words.ts";
 
 export interface RunPanelProps {
   /** The file's own trial, to which the changes apply. */

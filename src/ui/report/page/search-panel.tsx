@@ -1,10 +1,10 @@
 /** The search panel. */
 import { useMemo, useState } from "preact/hooks";
+import { seconds } from "./format.ts";
 import { type Found, parseQuery, search, searchItems } from "./search.ts";
 import type { Timeline } from "./timeline.ts";
 import { useView } from "./use-view.ts";
 import type { ViewModel } from "./view-model.ts";
-import { seconds } from "./words.ts";
 
 const LIMIT = 300;
 const EXAMPLES = [

@@ -1,11 +1,11 @@
 /** Shows the cluster's state at the cursor, and highlights the latest change. */
 import { type LogCells, logCells, type StateTable, stateAt } from "./cluster-state.ts";
+import { seconds } from "./format.ts";
 import { epochColor } from "./palette.ts";
 import { lastAtOrBefore } from "./replica-log.ts";
 import type { Timeline } from "./timeline.ts";
 import { useView } from "./use-view.ts";
 import type { ViewModel } from "./view-model.ts";
-import { seconds } from "./words.ts";
 
 export interface StatePanelProps {
   readonly timeline: Timeline;

@@ -1,6 +1,6 @@
 /** The report for `--with`: a comparison table and latency distributions. */
 
-import type { SweepReport, SweepTable } from "../sweep-table.ts";
+import type { SweepReport, SweepRow, SweepTable } from "../sweep-table.ts";
 import { Badge, ThemeButton } from "./header.tsx";
 import { LatencyPlot } from "./latency-plot.tsx";
 import { capitalized, SummaryRows } from "./summary.tsx";
@@ -51,10 +51,10 @@ function Sweep({
       <section class="panel">
         <header>
           <h2>Results</h2>
-          <span class="muted">lower is better</span>
+          <span class="muted">by {keys.join(" / ")}; lower is better</span>
         </header>
         <div class="scroll">
-          <table>
+          <table class="stacked">
             <thead>
               {keys.map((key, k) => (
                 <tr key={key}>
@@ -69,7 +69,7 @@ function Sweep({
             </thead>
             <tbody>
               {rows.map((row) => (
-                <Measured key={row.name} row={row} />
+                <Measured key={row.name} row={row} columns={columns} />
               ))}
             </tbody>
           </table>
@@ -93,13 +93,16 @@ function Sweep({
 }
 
 /** One table row, with a bar for each setting. */
-function Measured({ row: { name, cells } }: { readonly row: SweepTable["rows"][number] }) {
+function Measured({
+  row: { name, cells },
+  columns,
+}: { readonly row: SweepRow } & Pick<SweepTable, "columns">) {
   const most = Math.max(...cells.map(({ amount }) => amount));
   return (
     <tr>
       <th scope="row">{name}</th>
       {cells.map(({ words, amount }, i) => (
-        <td key={i}>
+        <td key={i} data-label={columns[i]?.values.join(" / ")}>
           {words}
           <i style={{ width: `${most === 0 ? 0 : (100 * amount) / most}%` }} />
         </td>

@@ -1,8 +1,7 @@
 /** Caches text widths, because measuring is slow and frames repeat the same labels. */
 
 export const FONT = '11px system-ui, -apple-system, "Segoe UI", sans-serif';
-/** The size of the cache. */
-const WORDS_MAX = 5000;
+const CACHE_SIZE = 5000;
 
 const widths = new Map<string, number>();
 
@@ -11,12 +10,24 @@ export function textWidth(context: CanvasRenderingContext2D, text: string): numb
   const known = widths.get(text);
   if (known !== undefined) return known;
   const { width } = context.measureText(text);
-  if (widths.size >= WORDS_MAX) widths.clear();
+  if (widths.size >= CACHE_SIZE) widths.clear();
   widths.set(text, width);
   return width;
 }
 
-/** Clips the text to fit, or returns an empty string if there is hardly any room. */
+/** Shortens the text to fit, between words. Empty if not even a word fits. */
+export function fittedText(context: CanvasRenderingContext2D, text: string, room: number): string {
+  if (textWidth(context, text) <= room) return text;
+  let fitted = "";
+  for (const { index } of text.matchAll(/[ ,:]+/g)) {
+    const start = `${text.slice(0, index).replace(/ ·$/, "")}…`;
+    if (textWidth(context, start) > room) break;
+    fitted = start;
+  }
+  return fitted;
+}
+
+/** Draws as much of the text as fits into `room` pixels. */
 export function clippedText(
   context: CanvasRenderingContext2D,
   text: string,
@@ -24,13 +35,6 @@ export function clippedText(
   y: number,
   room: number,
 ): void {
-  if (room < 12) return;
-  let shown = text;
-  const width = textWidth(context, text);
-  if (width > room) {
-    const letters = Math.floor((text.length * (room - 11)) / width);
-    if (letters < 3) return;
-    shown = `${text.slice(0, letters).trimEnd()}…`;
-  }
-  context.fillText(shown, x, y);
+  const shown = room < 12 ? "" : fittedText(context, text, room);
+  if (shown !== "") context.fillText(shown, x, y);
 }

@@ -1,9 +1,9 @@
 /** The toolbar for stepping and zooming. Every button has a keyboard shortcut. */
 import { useEffect, useState } from "preact/hooks";
+import { digitsFor, seconds } from "./format.ts";
 import type { Timeline } from "./timeline.ts";
 import { useView } from "./use-view.ts";
 import type { ViewModel } from "./view-model.ts";
-import { digitsFor, seconds } from "./words.ts";
 
 export interface ToolbarProps {
   readonly timeline: Timeline;

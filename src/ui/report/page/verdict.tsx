@@ -1,11 +1,13 @@
 /** The top of a trial's report: the headline, the summary, the findings and the commands to paste. */
 import { useState } from "preact/hooks";
 import type { Finding } from "../../../checks/finding.ts";
+import { historicalRelease } from "../../../scenario/historical.ts";
+import { formatControlPlane } from "../../../trial/summary/format-cluster.ts";
 import type { Recording } from "../recording/format.ts";
+import { grouped, plural, seconds } from "./format.ts";
 import { capitalized, SummaryRows } from "./summary.tsx";
 import type { Timeline } from "./timeline.ts";
 import type { ViewModel } from "./view-model.ts";
-import { grouped, seconds } from "./words.ts";
 
 export interface VerdictProps {
   readonly timeline: Timeline;
@@ -93,11 +95,19 @@ function Moments({
 function Facts({ recording }: { readonly recording: Recording }) {
   const { trial, tool, commands } = recording;
   const { counts } = trial;
+  const { cluster } = trial.scenario;
+  const historical = trial.real === undefined ? historicalRelease(trial.scenario) : null;
   return (
     <div class="facts">
       <dl>
         <dt>scenario</dt>
         <dd title={trial.scenario.description}>{trial.scenario.name}</dd>
+        <dt>cluster</dt>
+        <dd>
+          {formatControlPlane(cluster)}, {plural(cluster.brokers, "broker")}
+        </dd>
+        {historical !== null && <dt>behaves like</dt>}
+        {historical !== null && <dd>{historical}</dd>}
         <dt>seed</dt>
         <dd class="mono">{trial.seed}</dd>
         {trial.variant !== null && <dt>variant</dt>}
@@ -134,7 +144,10 @@ export function Command({ label, command }: { readonly label: string; readonly c
   return (
     <li>
       <span class="label">{label}</span>
-      <code>{command}</code>
+      <code>
+        {/* Lines break between arguments, and not at the dashes of a flag. */}
+        {command.split(/( )/).map((part, i) => (part === " " ? part : <span key={i}>{part}</span>))}
+      </code>
       <button
         type="button"
         aria-label={`Copy the command: ${label}`}

@@ -1,10 +1,9 @@
 /** Describes what a trial ran: scenario, seed, cluster and settings. */
 import type { ServiceEngine } from "../../../apps/host/neighbors/service-host.ts";
 import { historicalRelease } from "../../../scenario/historical.ts";
-import { formatKafkaRelease } from "../../../scenario/kafka-release.ts";
 import type { ResolvedScenario, Scenario } from "../../../scenario/scenario.ts";
 import type { ToolVersion } from "../../../trial/failure-file.ts";
-import { formatControlPlane } from "../../../trial/summary/format-cluster.ts";
+import { formatBackend, formatControlPlane } from "../../../trial/summary/format-cluster.ts";
 import { field, together } from "./fields.ts";
 import { generatedLines } from "./generated-lines.ts";
 import { plural } from "./text.ts";
@@ -42,9 +41,8 @@ export function setupLines(setup: Setup, verbose: boolean): string[] {
 }
 
 export function formatCluster(scenario: Scenario, real: string | null): string {
-  const { kafka, cluster, topics, timeouts } = scenario;
-  const backend =
-    real === null ? `${formatKafkaRelease(kafka)} (model)` : `Apache Kafka ${real} (real)`;
+  const { cluster, topics, timeouts } = scenario;
+  const backend = formatBackend(scenario, real);
   const names = topics.map(({ name, partitions, replicationFactor }) =>
     together(`${name} (${partitions} x RF ${replicationFactor})`),
   );

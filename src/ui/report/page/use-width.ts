@@ -1,0 +1,21 @@
+/** Measures an element, so that a plot can be drawn at its real size and its text stays legible. */
+import type { RefObject } from "preact";
+import { useLayoutEffect, useRef, useState } from "preact/hooks";
+
+/** The width that is assumed until the element has been laid out. */
+const INITIAL_WIDTH = 1000;
+
+/** Returns a ref to attach, and the width of that element in pixels. */
+export function useWidth(): readonly [RefObject<HTMLElement | null>, number] {
+  const ref = useRef<HTMLElement>(null);
+  const [width, setWidth] = useState(INITIAL_WIDTH);
+  useLayoutEffect(() => {
+    const element = ref.current;
+    if (element === null) return;
+    setWidth(element.clientWidth);
+    const observer = new ResizeObserver(() => setWidth(element.clientWidth));
+    observer.observe(element);
+    return () => observer.disconnect();
+  }, []);
+  return [ref, width];
+}
