@@ -264,7 +264,7 @@ interface Writing {
 }
 
 /** Throws UsageError if the journal's campaign is still running. */
-export function refuseRunning(path: string, argument: string): void {
+export function rejectRunning(path: string, argument: string): void {
   const { writer } = stateOf(path);
   if (writer === null) return;
   throw new UsageError(

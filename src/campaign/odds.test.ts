@@ -1,6 +1,6 @@
 /** Tests confidence intervals against published values, and the estimates that are based on them. */
 import { expect, test } from "vitest";
-import { chanceOfNews, quietSeeds, rateOf } from "./odds.ts";
+import { chanceOfNewFailure, quietSeeds, rateOf } from "./odds.ts";
 
 test.each([
   // These values come from tables of exact binomial limits.
@@ -26,7 +26,7 @@ test("ruling out a 1 in 100 bug with 95 % confidence takes about 300 passing see
 });
 
 test("the number of kinds seen only once estimates how many are still unseen", () => {
-  expect(chanceOfNews([40, 12, 7], 1_000, 1_000)).toBe(0);
-  expect(chanceOfNews([40, 1, 1], 1_000, 1_000)).toBeCloseTo(0.865, 2);
-  expect(chanceOfNews([], 1_000, 100)).toBeCloseTo(0.26, 2);
+  expect(chanceOfNewFailure([40, 12, 7], 1_000, 1_000)).toBe(0);
+  expect(chanceOfNewFailure([40, 1, 1], 1_000, 1_000)).toBeCloseTo(0.865, 2);
+  expect(chanceOfNewFailure([], 1_000, 100)).toBeCloseTo(0.26, 2);
 });

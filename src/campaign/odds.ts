@@ -62,7 +62,7 @@ const NOTHING_SEEN = 3;
  * Estimates the probability that the next `next` trials find a new kind of result (Good-Turing).
  * `seen` has the count of each kind so far.
  */
-export function chanceOfNews(seen: readonly number[], trials: number, next: number): number {
+export function chanceOfNewFailure(seen: readonly number[], trials: number, next: number): number {
   const once = seen.filter((count) => count === 1).length;
   const each = (seen.length === 0 ? NOTHING_SEEN : once) / Math.max(1, trials);
   return 1 - (1 - Math.min(1, each)) ** next;

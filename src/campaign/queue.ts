@@ -49,7 +49,7 @@ export async function connect(url: string): Promise<Redis> {
 }
 
 /** Reports when the connection to the server is lost and restored. */
-function tellSilence(redis: Redis, url: string, tell: (text: string) => void): void {
+function reportSilence(redis: Redis, url: string, tell: (text: string) => void): void {
   let isSilent = false;
   redis.on("reconnecting", () => {
     if (!isSilent) tell(`${url} is not responding; waiting for it\n`);
@@ -89,11 +89,11 @@ export async function queueRunner(
   tell: (text: string) => void = () => {},
 ): Promise<QueueRunner> {
   const connection = await connect(url);
-  tellSilence(connection, url, tell);
+  reportSilence(connection, url, tell);
   const name = queueName(TOOL.build);
   const queue = new Queue(name, { connection });
   const events = new QueueEvents(name, { connection: connection.duplicate() });
-  // `tellSilence` already reports connection errors.
+  // `reportSilence` already reports connection errors.
   queue.on("error", () => {});
   events.on("error", () => {});
   await events.waitUntilReady();
@@ -109,8 +109,8 @@ export async function queueRunner(
     void look().catch(() => {});
     void jobs.addLost().catch(() => {});
   }, LOOK_MS);
-  const answerTo = (name: string, data: object, isUrgent: boolean) =>
-    jobs.answerTo(name, data, isUrgent);
+  const responseTo = (name: string, data: object, isUrgent: boolean) =>
+    jobs.responseTo(name, data, isUrgent);
   return {
     get threads() {
       return threads;
@@ -121,9 +121,9 @@ export async function queueRunner(
     async run(batch: Batch): Promise<readonly TrialSummary[]> {
       // Previously failing seeds run first.
       const isKnown = batch.seeds.some(({ known }) => known);
-      return trialsOf((await answerTo("batch", batch, isKnown)) as Answer);
+      return trialsOf((await responseTo("batch", batch, isKnown)) as Answer);
     },
-    cut: (task) => answerTo("cut", { cut: task }, false) as Promise<Cut | null>,
+    cut: (task) => responseTo("cut", { cut: task }, false) as Promise<Cut | null>,
     async close() {
       clearInterval(timer);
       // Remove pending jobs. A running job is locked and finishes by itself.
@@ -152,7 +152,7 @@ class Jobs {
     this.#events = events;
   }
 
-  async answerTo(name: string, data: object, isUrgent: boolean): Promise<unknown> {
+  async responseTo(name: string, data: object, isUrgent: boolean): Promise<unknown> {
     for (;;) {
       const job = await this.#queue.add(name, data, {
         jobId: `${this.#prefix}-${this.#next++}`,
@@ -215,8 +215,8 @@ export async function queueWorker(
   tell: (text: string) => void = () => {},
 ): Promise<QueueWorker> {
   const connection = await connect(url);
-  tellSilence(connection, url, tell);
-  await refuseOthers(connection, url).catch((error) => {
+  reportSilence(connection, url, tell);
+  await rejectOthers(connection, url).catch((error) => {
     connection.disconnect();
     throw error;
   });
@@ -235,7 +235,7 @@ export async function queueWorker(
   worker.on("error", () => {});
   let timer: NodeJS.Timeout | undefined;
   const refused = new Promise<never>((_, refuse) => {
-    timer = setInterval(() => void refuseOthers(connection, url).catch(refuse), LOOK_MS);
+    timer = setInterval(() => void rejectOthers(connection, url).catch(refuse), LOOK_MS);
   });
   return {
     refused,
@@ -248,7 +248,7 @@ export async function queueWorker(
   };
 }
 
-async function refuseOthers(redis: Redis, url: string): Promise<void> {
+async function rejectOthers(redis: Redis, url: string): Promise<void> {
   const builds = new Set(await valuesOf(redis, LEADS));
   if (builds.size === 0 || builds.has(TOOL.build)) return;
   const theirs = [...builds].join(", ");

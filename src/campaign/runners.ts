@@ -8,7 +8,7 @@ import { UsageError } from "../util/usage-error.ts";
 import { packageRoot } from "./library.ts";
 import type { Cut } from "./shrink-job.ts";
 import type { Batch, BatchRunner, TrialSummary } from "./task.ts";
-import work, { type WorkerAnswer } from "./worker.ts";
+import work, { type WorkerResponse } from "./worker.ts";
 
 /** Batches queued per worker, so that no worker waits for its next batch. */
 const PIPELINE = 2;
@@ -114,14 +114,14 @@ export async function workerRunner(
   return {
     concurrency: workers * (waits ? 1 : PIPELINE),
     async run(batch: Batch): Promise<readonly TrialSummary[]> {
-      return trialsOf((await pool.run(batch)) as WorkerAnswer);
+      return trialsOf((await pool.run(batch)) as WorkerResponse);
     },
     cut: (task) => pool.run({ cut: task }) as Promise<Cut | null>,
     close: () => pool.destroy(),
   };
 }
 
-function trialsOf(answer: WorkerAnswer): readonly TrialSummary[] {
-  if ("trials" in answer) return answer.trials;
-  throw new UsageError(answer.badFile.message);
+function trialsOf(response: WorkerResponse): readonly TrialSummary[] {
+  if ("trials" in response) return response.trials;
+  throw new UsageError(response.badFile.message);
 }

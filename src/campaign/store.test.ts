@@ -12,7 +12,7 @@ import {
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
-import { refuseRunning, unfinishedJournal } from "./journal.ts";
+import { rejectRunning, unfinishedJournal } from "./journal.ts";
 import { parseSeedRange } from "./seeds.ts";
 import { folderName, Store } from "./store.ts";
 
@@ -85,11 +85,11 @@ describe("journals", () => {
       path,
       text.replace(/"since":("\d+"|null)/, `"since":${JSON.stringify(since ?? null)}`),
     );
-    expect(() => refuseRunning(path, "a.ndjson")).toThrow(`still running as process ${other.pid}`);
+    expect(() => rejectRunning(path, "a.ndjson")).toThrow(`still running as process ${other.pid}`);
     expect(unfinishedJournal(join(cwd, "store/campaigns"))).not.toBe(path);
     other.kill("SIGKILL");
     await once(other, "exit");
-    expect(() => refuseRunning(path, "a.ndjson")).not.toThrow();
+    expect(() => rejectRunning(path, "a.ndjson")).not.toThrow();
     expect(unfinishedJournal(join(cwd, "store/campaigns"))).toBe(path);
   });
 });

@@ -11,7 +11,7 @@ import { type Cut, type CutTask, shrinkFailure } from "./shrink-job.ts";
 import type { Batch, TrialSummary } from "./task.ts";
 
 /** Errors lose their class when they cross threads, so an invalid file is returned as data. */
-export type WorkerAnswer =
+export type WorkerResponse =
   | { readonly trials: readonly TrialSummary[] }
   | {
       readonly badFile: {
@@ -22,7 +22,7 @@ export type WorkerAnswer =
       };
     };
 
-export default function work(job: Batch): WorkerAnswer | Promise<WorkerAnswer>;
+export default function work(job: Batch): WorkerResponse | Promise<WorkerResponse>;
 export default function work(job: { readonly hunt: HuntTask }): HuntResult;
 export default function work(job: { readonly cut: CutTask }): Cut | null;
 export default function work(job: { readonly install: string }): Promise<Installation>;
@@ -32,12 +32,12 @@ export default function work(
     | { readonly hunt: HuntTask }
     | { readonly cut: CutTask }
     | { readonly install: string },
-): WorkerAnswer | HuntResult | Cut | null | Promise<WorkerAnswer | Installation> {
+): WorkerResponse | HuntResult | Cut | null | Promise<WorkerResponse | Installation> {
   if ("install" in job) return install(job.install);
   if ("hunt" in job) return hunt(job.hunt);
   if ("cut" in job) return shrinkFailure(job.cut);
   const kafka = realKafkaOf(job);
-  return kafka === null ? answer(job) : onRealCode(job, kafka);
+  return kafka === null ? respond(job) : onRealCode(job, kafka);
 }
 
 async function install(kafka: string): Promise<Installation> {
@@ -49,7 +49,7 @@ async function install(kafka: string): Promise<Installation> {
 const installations = new Map<string, Installation>();
 
 /** The command has already installed Kafka and reported any missing tools. */
-async function onRealCode(batch: Batch, kafka: RealKafka): Promise<WorkerAnswer> {
+async function onRealCode(batch: Batch, kafka: RealKafka): Promise<WorkerResponse> {
   const { installKafka } = await import("../real-kafka/install/installation.ts");
   const { onRealKafka } = await import("./real-trial.ts");
   const key = JSON.stringify(kafka);
@@ -67,10 +67,10 @@ async function onRealCode(batch: Batch, kafka: RealKafka): Promise<WorkerAnswer>
     });
     installations.set(key, installation);
   }
-  return answer(batch, onRealKafka(installation));
+  return respond(batch, onRealKafka(installation));
 }
 
-function answer(batch: Batch, otherwise: Partial<TrialOptions> = {}): WorkerAnswer {
+function respond(batch: Batch, otherwise: Partial<TrialOptions> = {}): WorkerResponse {
   try {
     return { trials: runBatch(batch, otherwise) };
   } catch (error) {

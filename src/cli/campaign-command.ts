@@ -37,7 +37,7 @@ import {
   forRealCode,
   type RealOptions,
   realOverrides,
-  refuseChanges,
+  rejectChanges,
   wantedKafka,
 } from "./real-option.ts";
 
@@ -244,13 +244,13 @@ function settingsOf(options: CampaignCommandOptions, io: Io): PlanOptions {
   if (resume !== undefined) {
     if (real !== undefined)
       throw new UsageError("--real: cannot be changed when resuming a campaign");
-    refuseChanges(options, "cannot be changed when resuming a campaign");
+    rejectChanges(options, "cannot be changed when resuming a campaign");
     if (options.cold === true && !confirm) {
       throw new UsageError("--cold: cannot be changed when resuming a campaign");
     }
     return options;
   }
-  if (confirm) refuseChanges(options, "needs --real, and cannot be combined with --confirm");
+  if (confirm) rejectChanges(options, "needs --real, and cannot be combined with --confirm");
   const code = confirm ? null : wantedKafka(options, io);
   if (code === null && !confirm) return options;
   if (real !== undefined && confirm) {
@@ -278,7 +278,7 @@ async function provideKafka(
     own ?? (options.confirm === true ? wantedKafka({ ...options, real: true }, io) : null);
   if (wanted === null || options.runs === false) return { plan, kafka: wanted };
   if (own !== null && options.queue !== undefined) {
-    refuseChanges(options, "workers of a --queue only run unchanged releases. Use --shard instead");
+    rejectChanges(options, "workers of a --queue only run unchanged releases. Use --shard instead");
     if (!own.real.includes("/")) return { plan, kafka: own };
     throw new UsageError(
       `--queue: workers download a Kafka release and cannot use ${own.real}. Use --shard instead`,

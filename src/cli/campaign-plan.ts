@@ -7,7 +7,7 @@ import {
   type JournalHeader,
   readJournalHeader,
   readJournalTrials,
-  refuseRunning,
+  rejectRunning,
   unfinishedJournal,
   type WrittenHeader,
 } from "../campaign/journal.ts";
@@ -33,7 +33,7 @@ import { type SettingNote, warningNote } from "../scenario/settings/read-setting
 import { settingWarnings } from "../scenario/settings/relevance.ts";
 import { UsageError } from "../util/usage-error.ts";
 import type { Io } from "./io.ts";
-import { drawSeed, readBudget, readVariant } from "./options.ts";
+import { generateSeed, readBudget, readVariant } from "./options.ts";
 import { readSettingsOptions, type SettingsOptions } from "./settings-option.ts";
 
 export interface PlanOptions extends SettingsOptions {
@@ -110,7 +110,7 @@ export function planCampaign(
     throw new UsageError("--shard: needs --seeds, so that all shards use the same range");
   }
   const budgetMs = readBudget(options.budget);
-  const seeds = options.seeds ?? `${drawSeed()}..`;
+  const seeds = options.seeds ?? `${generateSeed()}..`;
   const range = parseSeedRange(seeds);
   const isOpen = range.to === Number.POSITIVE_INFINITY;
   if (options.seeds !== undefined && isOpen && budgetMs === null) {
@@ -248,7 +248,7 @@ function resumedPlan(
   }
   const shown = typeof resume === "string" ? resume : relative(io.cwd, path);
   const header = readJournalHeader(path, shown);
-  refuseRunning(path, shown);
+  rejectRunning(path, shown);
   const range = parseSeedRange(header.seeds);
   const { overrides = [], failOn = [], warnings = [], isTour = false } = header;
   const variant = readVariant(header.variant ?? undefined);

@@ -7,7 +7,7 @@ import { resolve } from "node:path";
 import { Campaign } from "../campaign/campaign.ts";
 import { readJournalHeader, readJournalTrials } from "../campaign/journal.ts";
 import { findScenario } from "../campaign/library.ts";
-import { chanceOfNews, quietSeeds, type Rate, rateOf } from "../campaign/odds.ts";
+import { chanceOfNewFailure, quietSeeds, type Rate, rateOf } from "../campaign/odds.ts";
 import { createRunner, realRunner } from "../campaign/runners.ts";
 import { Schedule } from "../campaign/schedule.ts";
 import { parseSeedRange } from "../campaign/seeds.ts";
@@ -213,7 +213,7 @@ function ofJournal(
     for (const kind of found) kinds.set(kind, (kinds.get(kind) ?? 0) + 1);
   });
   const nextHour = elapsedMs === 0 ? 0 : Math.round((trials * HOUR_MS) / elapsedMs);
-  const chance = chanceOfNews([...kinds.values()], trials, nextHour);
+  const chance = chanceOfNewFailure([...kinds.values()], trials, nextHour);
   const once = [...kinds.values()].filter((count) => count === 1).length;
   if (options.json === true) {
     io.out(jsonLine({ trials, kinds: kinds.size, once, nextHour, chance, tool: TOOL }));

@@ -10,13 +10,13 @@ export function readSeed(seed: string | undefined): {
   readonly seed: string;
   readonly drawn: boolean;
 } {
-  if (seed === undefined) return { seed: String(drawSeed()), drawn: true };
+  if (seed === undefined) return { seed: String(generateSeed()), drawn: true };
   if (seed.trim() === "") throw new UsageError("--seed: expected a number or any text");
   return { seed: seed.trim(), drawn: false };
 }
 
 /** Generates a random seed of at most ten digits. */
-export function drawSeed(): number {
+export function generateSeed(): number {
   // Load the module on demand, because it is slow to load.
   return process.getBuiltinModule("node:crypto").randomInt(1, 4_294_967_296);
 }

@@ -46,7 +46,7 @@ export function wantedKafka(options: RealOptions, io: Pick<Io, "cwd">): RealKafk
     const changes = readChanges(options, io);
     return { real: codeOf(real, options, io), jvmStart: readJvmStart(options), ...changes };
   }
-  refuseChanges(options, "needs --real, because the model has no JVMs");
+  rejectChanges(options, "needs --real, because the model has no JVMs");
   if (cold === true) throw new UsageError("--cold: needs --real, because the model has no JVMs");
   return null;
 }
@@ -71,7 +71,7 @@ function readBase(base: string, cwd: string): string {
 }
 
 /** Throws UsageError with this reason if an option changes real Kafka. */
-export function refuseChanges(options: RealOptions, reason: string): void {
+export function rejectChanges(options: RealOptions, reason: string): void {
   const [first] = changeOverrides({ ...options, jvmOptions: options.jvmOption ?? [] });
   if (first !== undefined) throw new UsageError(`--${first.key}: ${reason}`);
 }

@@ -10,7 +10,7 @@ import type { BisectOptions } from "./bisect-command.ts";
 import type { CampaignCommandOptions } from "./campaign-command.ts";
 import type { MergeOptions } from "./merge-command.ts";
 import type { OddsOptions } from "./odds-command.ts";
-import { refuseChanges } from "./real-option.ts";
+import { rejectChanges } from "./real-option.ts";
 import {
   COLD_HELP,
   CONFIG_HELP,
@@ -174,7 +174,7 @@ export function registerRunning({ command, end, io }: Registrar): void {
             "--with: a comparison of settings runs on the model only, without --real",
           );
         }
-        refuseChanges(options, "needs --real, and cannot be combined with --with");
+        rejectChanges(options, "needs --real, and cannot be combined with --with");
         const { sweepCommandLine } = await import("./sweep-command.ts");
         end(await sweepCommandLine(scenarios, options, io));
         return;

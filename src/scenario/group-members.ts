@@ -6,7 +6,7 @@ import { sessionOutOfBounds } from "./misconfigurations.ts";
 import type { ParsedScenario as Scenario } from "./scenario-schema.ts";
 import { TIMEOUTS } from "./timeouts.ts";
 
-export interface Wrong {
+export interface FieldProblem {
   readonly field: string;
   readonly message: string;
 }
@@ -14,7 +14,7 @@ export interface Wrong {
 type Consumer = Scenario["consumers"][number];
 
 /** Returns the problem with a `consumers:` entry, or null. */
-export function impossibleMember(consumer: Consumer, scenario: Scenario): Wrong | null {
+export function impossibleMember(consumer: Consumer, scenario: Scenario): FieldProblem | null {
   const { group, reassignEvery } = consumer;
   if (group === undefined) return withoutGroup(consumer);
   if (reassignEvery !== undefined) {
@@ -31,15 +31,15 @@ export function impossibleMember(consumer: Consumer, scenario: Scenario): Wrong 
       " lower it in cluster.config";
     return { field: "group", message };
   }
-  if (consumer.config["group.protocol"] === "consumer") return protocolRefusal(consumer, scenario);
+  if (consumer.config["group.protocol"] === "consumer") return protocolConflict(consumer, scenario);
   if (consumer.config["group.remote.assignor"]) {
     return { field: "config", message: "group.remote.assignor needs group.protocol=consumer" };
   }
-  return sessionRefusal(consumer, scenario);
+  return sessionConflict(consumer, scenario);
 }
 
 /** Checks what Kafka's consumer or coordinator would reject with the consumer protocol. */
-function protocolRefusal({ config, assignor }: Consumer, scenario: Scenario): Wrong | null {
+function protocolConflict({ config, assignor }: Consumer, scenario: Scenario): FieldProblem | null {
   const broker = configOf(scenario);
   const wrong = (message: string) => ({ field: "config", message });
   if (broker["group.version"] < 1) {
@@ -63,7 +63,12 @@ function protocolRefusal({ config, assignor }: Consumer, scenario: Scenario): Wr
   );
 }
 
-function withoutGroup({ static: isStatic, assignor, commit, processing }: Consumer): Wrong | null {
+function withoutGroup({
+  static: isStatic,
+  assignor,
+  commit,
+  processing,
+}: Consumer): FieldProblem | null {
   const given = {
     static: isStatic,
     assignor,
@@ -81,7 +86,7 @@ function configOf({ timeouts, cluster }: Scenario): BrokerConfig {
 }
 
 /** Checks the timeouts that the coordinator or the consumer itself would reject [GRP-30]. */
-function sessionRefusal({ config }: Consumer, scenario: Scenario): Wrong | null {
+function sessionConflict({ config }: Consumer, scenario: Scenario): FieldProblem | null {
   const own = { ...TIMEOUTS[scenario.timeouts].consumer, ...config } as { [key: string]: number };
   const session = own["session.timeout.ms"] ?? 45_000;
   const heartbeat = own["heartbeat.interval.ms"] ?? 3_000;

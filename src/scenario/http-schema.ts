@@ -55,7 +55,7 @@ function requestSchema(wrap: Wrap) {
 /** `200 {"id": "ch_1"}` */
 const SHORT = /^([2-5]\d\d)(?:\s+([\s\S]*))?$/;
 
-const longAnswer = z.strictObject({
+const longResponse = z.strictObject({
   status: z.int().min(200).max(599).default(200),
   body: body(),
   headers: headers(),
@@ -69,12 +69,12 @@ const answerSchema = z
     z
       .string()
       .regex(SHORT, 'expected a status from 200 to 599 and a body, such as 200 {"ok": true}'),
-    longAnswer,
+    longResponse,
   ])
   .transform((answer) => {
     if (typeof answer !== "string") return answer;
     const [, status, text] = SHORT.exec(answer) ?? [];
-    return longAnswer.parse({
+    return longResponse.parse({
       status: Number(status),
       ...(text === undefined ? {} : { body: text }),
     });

@@ -162,11 +162,11 @@ export function kafkaOf(
     if (from === undefined || mode === undefined) return true;
     return findRelease(value)?.modes.some((one) => one === mode);
   });
-  const asked = candidates.findLast(({ isDefault }) => isDefault !== true) ?? candidates.at(-1);
+  const requested = candidates.findLast(({ isDefault }) => isDefault !== true) ?? candidates.at(-1);
   const others = overrides.filter(({ key }) => key !== "kafka");
   const { kafka: written, ...rest } = file;
-  if (asked !== undefined) {
-    const release = releaseNamed(asked.value, asked.from ?? "--kafka");
+  if (requested !== undefined) {
+    const release = releaseNamed(requested.value, requested.from ?? "--kafka");
     return { kafka: { release, from: null }, file: withoutGenerations(rest), others };
   }
   if (written === undefined) return { kafka: null, file, others };
@@ -201,14 +201,14 @@ export function releaseNamed(word: string, where: string): KafkaRelease {
 }
 
 /** Returns the requested or required control plane, or null if the file decides. */
-export function modeOfRelease(chosen: ChosenKafka | null, asked: Mode | null): Mode | null {
-  if (chosen === null) return asked;
+export function modeOfRelease(chosen: ChosenKafka | null, requested: Mode | null): Mode | null {
+  if (chosen === null) return requested;
   const { name, modes } = chosen.release;
-  if (asked !== null && !modes.includes(asked)) {
+  if (requested !== null && !modes.includes(requested)) {
     const message = `Kafka ${name} is simulated in ${modes[0] === "kraft" ? "KRaft" : "ZooKeeper"} mode only`;
-    throw new ScenarioError("--mode", null, asked, message);
+    throw new ScenarioError("--mode", null, requested, message);
   }
-  return asked ?? (modes.length === 1 ? (modes[0] as Mode) : null);
+  return requested ?? (modes.length === 1 ? (modes[0] as Mode) : null);
 }
 
 /** Returns the release's defaults for brokers and controllers. */

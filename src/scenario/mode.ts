@@ -28,13 +28,14 @@ export function modeOf(
   readonly mode: Mode | null;
   readonly others: readonly Override[];
 } {
-  const asked = overrides.findLast(({ key }) => key === "mode");
-  if (asked === undefined) return { mode: null, others: overrides };
-  const named = MODES.find((one) => one === asked.value);
+  const requested = overrides.findLast(({ key }) => key === "mode");
+  if (requested === undefined) return { mode: null, others: overrides };
+  const named = MODES.find((one) => one === requested.value);
   if (named === undefined) {
-    throw new ScenarioError("--mode", null, asked.value, `expected ${MODES.join(" or ")}`);
+    throw new ScenarioError("--mode", null, requested.value, `expected ${MODES.join(" or ")}`);
   }
-  const mode = asked.from === undefined || possible.includes(named) ? named : (possible[0] as Mode);
+  const mode =
+    requested.from === undefined || possible.includes(named) ? named : (possible[0] as Mode);
   // Ignore what a settings file says about the other control plane.
   const strange = mode === "zookeeper" ? OF_KRAFT : ["cluster.zookeeper"];
   const others = overrides.filter(({ key, from }) => {
@@ -50,14 +51,14 @@ export function modeOf(
  */
 export function inItsMode(
   file: Fields,
-  asked: Mode | null,
+  requested: Mode | null,
   variant: string | null,
   draw: { readonly streams: RandomStreams; readonly drawn: Drawn[] },
 ): Fields {
   const { mode: written, ...scenario } = file;
-  if (written === undefined) return inMode(file, asked);
+  if (written === undefined) return inMode(file, requested);
   const isDrawn = isFields(written);
-  const needed = asked ?? (isDrawn && variant !== null ? controlPlaneOf(variant) : null);
+  const needed = requested ?? (isDrawn && variant !== null ? controlPlaneOf(variant) : null);
   if (needed !== null) return inMode(scenario, needed);
   const value = drawValues(written, draw.streams, draw.drawn, "mode");
   const mode = MODES.find((one) => one === value);
@@ -65,13 +66,13 @@ export function inItsMode(
   return mode === undefined ? { ...scenario, mode: value } : inMode(scenario, mode);
 }
 
-/** Converts the file as written, before other random choices. If `asked` is null, the file decides. */
-function inMode(scenario: Fields, asked: Mode | null): Fields {
+/** Converts the file as written, before other random choices. If `requested` is null, the file decides. */
+function inMode(scenario: Fields, requested: Mode | null): Fields {
   const cluster = isFields(scenario["cluster"]) ? scenario["cluster"] : {};
   const { zookeeper, controllers, zookeeperConfig: _, ...others } = cluster;
   const isKRaft = controllers !== undefined;
   const settings = isFields(cluster["config"]) ? kraftSettings(cluster["config"]) : null;
-  const mode = asked ?? (settings === null ? null : "kraft");
+  const mode = requested ?? (settings === null ? null : "kraft");
   if (mode === null || isKRaft === (mode === "kraft")) return scenario;
   if (mode === "zookeeper") {
     const { voters: __, combined: ___, ...common } = others;
@@ -103,9 +104,9 @@ export function withoutZooKeeper(scenario: unknown): unknown {
 
 function retargetFault(fault: unknown): unknown {
   if (!isFields(fault)) return fault;
-  const said = Object.entries(fault).map(([field, value]) => {
+  const converted = Object.entries(fault).map(([field, value]) => {
     if (typeof value !== "string") return [field, value];
     return [field, field === "type" ? messageInKRaft(value) : inKRaftWords(value)];
   });
-  return Object.fromEntries(said);
+  return Object.fromEntries(converted);
 }

@@ -19,24 +19,24 @@ export function settingConflicts(scenario: Scenario): Complaint[] {
   const { cluster, topics, producers, admin, timeouts } = scenario;
   const common = { ...TIMEOUTS[timeouts].broker, ...cluster.config } as Partial<BrokerConfig>;
   const ofBroker = (id: string, more: object = {}) =>
-    brokerRefusal(brokerConfig({ ...common, ...cluster.brokerConfig[id], ...more }));
+    brokerConflict(brokerConfig({ ...common, ...cluster.brokerConfig[id], ...more }));
   const found: [path: PropertyKey[], message: string | null][] = [
-    [["cluster", "config"], brokerRefusal(brokerConfig(common))],
-    [["cluster", "zookeeperConfig"], zooKeeperRefusal(scenario)],
+    [["cluster", "config"], brokerConflict(brokerConfig(common))],
+    [["cluster", "zookeeperConfig"], zooKeeperConflict(scenario)],
   ];
   for (const id of Object.keys(cluster.brokerConfig)) {
     found.push([["cluster", "brokerConfig", id], ofBroker(id)]);
   }
-  const ofTopic = (config: object) => lagsRefusal(brokerConfig(common), config);
+  const ofTopic = (config: object) => compactionLagConflict(brokerConfig(common), config);
   topics.forEach(({ config }, i) => {
     found.push([["topics", i, "config"], ofTopic(config)]);
   });
   producers.forEach(({ config }, i) => {
-    found.push([["producers", i, "config"], producerRefusal(config, timeouts)]);
+    found.push([["producers", i, "config"], producerConflict(config, timeouts)]);
   });
   if (scenario.transfers !== undefined) {
     const config = { ...clientDefaults(scenario, true).producer, ...scenario.transfers.config };
-    found.push([["transfers", "config"], producerRefusal(config, timeouts)]);
+    found.push([["transfers", "config"], producerConflict(config, timeouts)]);
   }
   admin.forEach(({ reconfigure, set, config }, i) => {
     if (config !== undefined) found.push([["admin", i, "config"], ofTopic(config)]);
@@ -48,7 +48,7 @@ export function settingConflicts(scenario: Scenario): Complaint[] {
 }
 
 /** Finds conflicts such as explicit idempotence with acks=1. */
-function producerRefusal(config: object, timeouts: Scenario["timeouts"]): string | null {
+function producerConflict(config: object, timeouts: Scenario["timeouts"]): string | null {
   try {
     resolveProducerConfig({ ...TIMEOUTS[timeouts].producer, ...config });
     return null;
@@ -58,7 +58,7 @@ function producerRefusal(config: object, timeouts: Scenario["timeouts"]): string
   }
 }
 
-function brokerRefusal(config: BrokerConfig): string | null {
+function brokerConflict(config: BrokerConfig): string | null {
   if (config["log.retention.ms"] === 0) {
     return "log.retention.ms must be at least 1, or -1 for no limit";
   }
@@ -66,14 +66,14 @@ function brokerRefusal(config: BrokerConfig): string | null {
     return "eligible.leader.replicas.enable needs feature.hwGatedByMinIsr to be true";
   }
   return (
-    consumerGroupsRefusal(config) ??
+    consumerGroupsConflict(config) ??
     atLeast(config, "replica.socket.timeout.ms", "replica.fetch.wait.max.ms") ??
     atLeast(config, "replica.lag.time.max.ms", "replica.fetch.wait.max.ms") ??
     atLeast(config, "log.cleaner.max.compaction.lag.ms", "log.cleaner.min.compaction.lag.ms")
   );
 }
 
-function consumerGroupsRefusal(config: BrokerConfig): string | null {
+function consumerGroupsConflict(config: BrokerConfig): string | null {
   if (config["group.version"] < 1) return null;
   if (!config["feature.coordinatorRuntime"]) return "group.version=1 needs Kafka 4.0 or later";
   const custom = assignorNames(config["group.consumer.assignors"]).find(
@@ -95,12 +95,12 @@ function consumerGroupsRefusal(config: BrokerConfig): string | null {
   );
 }
 
-function lagsRefusal(broker: BrokerConfig, own: object): string | null {
+function compactionLagConflict(broker: BrokerConfig, own: object): string | null {
   const config = topicConfig(broker, stringify(own));
   return atLeast(config, "max.compaction.lag.ms", "min.compaction.lag.ms");
 }
 
-function zooKeeperRefusal({ timeouts, cluster }: Scenario): string | null {
+function zooKeeperConflict({ timeouts, cluster }: Scenario): string | null {
   const config = zooKeeperConfig({ ...TIMEOUTS[timeouts].zookeeper, ...cluster.zookeeperConfig });
   return atLeast(config, "maxSessionTimeoutTicks", "minSessionTimeoutTicks");
 }

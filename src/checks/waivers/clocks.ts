@@ -13,7 +13,7 @@ import { MILLISECOND, type Micros, type Observers, formatTime as time } from "..
 import type { ClusterFacts } from "../invariants/facts.ts";
 import type { KafkaShadow } from "../invariants/kafka-shadow.ts";
 import type { PartitionShadow } from "../invariants/partition-shadow.ts";
-import type { Extent, Ledger, Waiver } from "./ledger.ts";
+import type { Extent, Waiver, WaiverRegistry } from "./registry.ts";
 
 const OF_REPLICAS = ["Convergence", "WritesProceed", "RemovedReplicasGo", "ReplicasAsAssigned"];
 /** A controlled shutdown also waits until every other broker has applied the metadata. */
@@ -29,7 +29,7 @@ interface Freeze {
 export function watchClocks(
   observers: Observers,
   { patience }: ClusterFacts,
-  { shadow, ledger }: { readonly shadow: KafkaShadow; readonly ledger: Ledger },
+  { shadow, registry }: { readonly shadow: KafkaShadow; readonly registry: WaiverRegistry },
 ): void {
   const { quorum } = shadow.view;
   /** What a frozen process held up still needs an election and a broker session to recover. */
@@ -44,7 +44,7 @@ export function watchClocks(
     at: Micros,
     reach: Pick<Extent, "checks" | "isReached" | "until">,
   ) => {
-    waivers.push(ledger.open("quorum-clock-set-back", { at, because, until, ...reach }));
+    waivers.push(registry.open("quorum-clock-set-back", { at, because, until, ...reach }));
   };
 
   observers.on<QuorumClockSetBack>("QuorumClockSetBack", ({ name, by }, node, at) => {

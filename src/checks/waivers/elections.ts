@@ -5,7 +5,7 @@ import type { ClusterFacts } from "../invariants/facts.ts";
 import type { KafkaShadow } from "../invariants/kafka-shadow.ts";
 import type { PartitionShadow, StateWrite } from "../invariants/partition-shadow.ts";
 import { LACKS } from "./groups-of-checks.ts";
-import type { Ledger } from "./ledger.ts";
+import type { WaiverRegistry } from "./registry.ts";
 
 interface Election {
   readonly partition: PartitionShadow;
@@ -18,16 +18,16 @@ interface Election {
 export function watchElections(
   observers: Observers,
   facts: ClusterFacts,
-  { shadow, ledger }: { readonly shadow: KafkaShadow; readonly ledger: Ledger },
+  { shadow, registry }: { readonly shadow: KafkaShadow; readonly registry: WaiverRegistry },
 ): void {
   const isRegistering = watchRegistrations(observers, shadow);
   const open = (id: "unclean-election" | "last-known-leader", election: Election): void => {
     const { partition, write, because, from } = election;
     const extent = { at: write.at, because, partition };
     // Each election needs its own reason, and what the new leader commits is guaranteed again.
-    ledger.open(id, { ...extent, checks: ["LeaderFromIsr"], until: write.at });
+    registry.open(id, { ...extent, checks: ["LeaderFromIsr"], until: write.at });
     const epochs = write.state.leaderEpoch - 1;
-    ledger.open(id, { ...extent, checks: LACKS, from, epochs, untilInSync: true });
+    registry.open(id, { ...extent, checks: LACKS, from, epochs, untilInSync: true });
   };
   shadow.onStateWritten((partition, write) => {
     const { state, previous, at, agreed } = write;

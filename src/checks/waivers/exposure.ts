@@ -10,7 +10,7 @@ import { MILLISECOND, type Micros, type Observers } from "../../sim/index.ts";
 import type { Finding } from "../finding.ts";
 import type { KafkaShadow } from "../invariants/kafka-shadow.ts";
 import type { PartitionShadow } from "../invariants/partition-shadow.ts";
-import type { Ledger, Waiver } from "./ledger.ts";
+import type { Waiver, WaiverRegistry } from "./registry.ts";
 
 /** `exempt` of `total` samples would have been waived. Counts, so that a campaign can add them up. */
 export interface Share {
@@ -43,7 +43,7 @@ const SAMPLED_ON = [
 
 export class ExposureMeter {
   readonly #shadow: KafkaShadow;
-  readonly #ledger: Ledger;
+  readonly #registry: WaiverRegistry;
   readonly #loss = { exempt: 0, total: 0 };
   readonly #stall = { exempt: 0, total: 0 };
   /** Waivers of loss or stall that have not expired. Most samples have none and cost almost nothing. */
@@ -53,11 +53,11 @@ export class ExposureMeter {
   readonly #retried = new Set<string>();
   readonly #duplicates: Finding[] = [];
 
-  constructor(observers: Observers, shadow: KafkaShadow, ledger: Ledger) {
+  constructor(observers: Observers, shadow: KafkaShadow, registry: WaiverRegistry) {
     this.#shadow = shadow;
-    this.#ledger = ledger;
+    this.#registry = registry;
     const sampled = [LOSS_CHECK, ...STALL_CHECKS];
-    ledger.onOpen((waiver) => {
+    registry.onOpen((waiver) => {
       if (sampled.some((check) => waiver.waives({ check }))) this.#candidates.push(waiver);
     });
     for (const kind of SAMPLED_ON) observers.on(kind, (_o, _node, at) => this.#sampleUntil(at));
@@ -88,7 +88,9 @@ export class ExposureMeter {
 
   /** Duplicates are checked at the end of a trial, so they count against all the waivers opened by now. */
   result(): Exposure {
-    const exempt = this.#duplicates.filter((finding) => this.#ledger.find(finding) !== null).length;
+    const exempt = this.#duplicates.filter(
+      (finding) => this.#registry.find(finding) !== null,
+    ).length;
     const duplicate = { exempt, total: this.#duplicates.length };
     return { loss: { ...this.#loss }, stall: { ...this.#stall }, duplicate };
   }
@@ -111,14 +113,14 @@ export class ExposureMeter {
     if (newest !== undefined) this.#loss.total++;
     const { topic, partition: index } = partition;
     const isWaived = (check: string, offset: number, writtenIn = -1, broker = -1): boolean => {
-      // Asking the ledger is slow, so first rule out the samples that no waiver can reach.
+      // Asking the registry is slow, so first rule out the samples that no waiver can reach.
       const mayCover = (waiver: Waiver): boolean =>
         (waiver.extent.partition ?? partition) === partition &&
         waiver.waives({ check }) &&
         waiver.reaches(offset);
       if (!this.#candidates.some(mayCover)) return false;
       const about = { topic, partition: index, offset, writtenIn, brokers: [broker] };
-      return this.#ledger.find({ check, at, description: "", observed: "", ...about }) !== null;
+      return this.#registry.find({ check, at, description: "", observed: "", ...about }) !== null;
     };
     if (STALL_CHECKS.some((check) => isWaived(check, committed.end))) this.#stall.exempt++;
     if (newest === undefined) return;

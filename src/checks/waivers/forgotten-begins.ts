@@ -15,7 +15,7 @@ import {
 import { openBatches } from "../invariants/hanging-transactions.ts";
 import type { KafkaShadow } from "../invariants/kafka-shadow.ts";
 import { waiveHanging } from "./hanging.ts";
-import type { Ledger } from "./ledger.ts";
+import type { WaiverRegistry } from "./registry.ts";
 
 const TRANSACTIONS_TOPIC: typeof TransactionsTopic = "__transaction_state";
 
@@ -35,7 +35,7 @@ interface CoordinatorTerm {
 export function watchForgottenBegins(
   observers: Observers,
   shadow: KafkaShadow,
-  ledger: Ledger,
+  registry: WaiverRegistry,
 ): void {
   /** By partition of `__transaction_state`. */
   const terms = new Map<number, CoordinatorTerm>();
@@ -60,7 +60,7 @@ export function watchForgottenBegins(
             `coordinator ${before.broker} accepted the transaction of ${transactionalId} on ${partition.name} based on an ` +
             `unreplicated record, and broker ${broker} took over without that record at ${time(at)}`;
           const extent = { at, because, partition, from: open.baseOffset };
-          waiveHanging(ledger, "begin-forgotten", extent, producerId);
+          waiveHanging(registry, "begin-forgotten", extent, producerId);
         }
       }
     }

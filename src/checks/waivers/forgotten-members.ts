@@ -9,7 +9,7 @@ import type { Record } from "../../protocol/records.ts";
 import type { Micros, Observers } from "../../sim/index.ts";
 import type { Loss } from "../invariants/committed-log.ts";
 import type { PartitionShadow } from "../invariants/partition-shadow.ts";
-import type { Cause, Ledger } from "./ledger.ts";
+import type { Cause, WaiverRegistry } from "./registry.ts";
 
 interface Forgotten extends Cause {
   readonly partition: PartitionShadow;
@@ -23,12 +23,12 @@ interface Stored {
 }
 
 export class ForgottenMembers {
-  readonly #ledger: Ledger;
+  readonly #registry: WaiverRegistry;
   /** By partition of `__consumer_offsets`: its latest loss. */
   readonly #losses = new Map<number, Forgotten>();
 
-  constructor(observers: Observers, ledger: Ledger) {
-    this.#ledger = ledger;
+  constructor(observers: Observers, registry: WaiverRegistry) {
+    this.#registry = registry;
     const homes = new Map<string, number>();
     /** The latest stored generation of each group, and the latest that includes each member ID. */
     const groups = new Map<string, Stored>();
@@ -62,7 +62,13 @@ export class ForgottenMembers {
     const { because, partition, leaderEpoch } = loss;
     if (stored !== undefined && stored.at > loss.at && stored.coordinatorEpoch >= leaderEpoch)
       return;
-    this.#ledger.open("members-forgotten", { at, because, partition, checks: [check], until: at });
+    this.#registry.open("members-forgotten", {
+      at,
+      because,
+      partition,
+      checks: [check],
+      until: at,
+    });
   }
 }
 

@@ -11,7 +11,7 @@ import type { ClusterFacts } from "../invariants/facts.ts";
 import type { KafkaShadow } from "../invariants/kafka-shadow.ts";
 import type { PartitionShadow } from "../invariants/partition-shadow.ts";
 import type { Disks } from "./disks.ts";
-import type { Ledger, Waiver } from "./ledger.ts";
+import type { Waiver, WaiverRegistry } from "./registry.ts";
 
 type Fault = Extract<KafkaObservation, { kind: "ControllerFault" }>;
 
@@ -23,11 +23,11 @@ interface Former {
 export function watchFormerReplicas(
   observers: Observers,
   facts: ClusterFacts,
-  { shadow, ledger, disks }: { shadow: KafkaShadow; ledger: Ledger; disks: Disks },
+  { shadow, registry, disks }: { shadow: KafkaShadow; registry: WaiverRegistry; disks: Disks },
 ): void {
-  watchNobodyEligible(shadow, ledger);
-  watchRemovedDisks(observers, { shadow, ledger, disks });
-  watchLockouts(observers, facts, { shadow, ledger });
+  watchNoEligibleReplica(shadow, registry);
+  watchRemovedDisks(observers, { shadow, registry, disks });
+  watchLockouts(observers, facts, { shadow, registry });
   const formers = new Map<PartitionShadow, Map<number, Former>>();
   shadow.onStateWritten((partition, { state, before, at, agreed }) => {
     const { isr, leader, eligible = [] } = state;
@@ -39,7 +39,7 @@ export function watchFormerReplicas(
         `it was added back and elected at ${time(at)}, before it had caught up`;
       const extent = { at, because, partition, from: agreed[leader] ?? 0 };
       const epochs = state.leaderEpoch - 1;
-      ledger.open("former-replica-eligible", { ...extent, epochs, untilInSync: true });
+      registry.open("former-replica-eligible", { ...extent, epochs, untilInSync: true });
     }
     for (const [id, { waiver }] of known) {
       if (eligible.includes(id)) continue;
@@ -51,7 +51,7 @@ export function watchFormerReplicas(
       const because = `broker ${id} was removed from ${partition.name} at ${time(at)} but is still eligible for leadership`;
       const checks = ["EligibleReplicasComplete"];
       const extent = { at, because, partition, brokers: [id], checks };
-      known.set(id, { at, waiver: ledger.open("former-replica-eligible", extent) });
+      known.set(id, { at, waiver: registry.open("former-replica-eligible", extent) });
       formers.set(partition, known);
     }
   });
@@ -67,7 +67,7 @@ const LOCKOUTS = [
 function watchLockouts(
   observers: Observers,
   { patience }: ClusterFacts,
-  { shadow, ledger }: { shadow: KafkaShadow; ledger: Ledger },
+  { shadow, registry }: { shadow: KafkaShadow; registry: WaiverRegistry },
 ): void {
   const lockedOut = new Map<number, Waiver>();
   const recovery = patience.election + patience.session;
@@ -76,7 +76,7 @@ function watchLockouts(
     if (bug === undefined || lockedOut.has(caller)) return;
     const request = caller < 0 ? "" : ` on a request from broker ${caller}`;
     const because = `the controller failed${request} at ${time(at)} and resigned: ${reason}`;
-    const waiver = ledger.open("broker-locked-out", { at, because, bug });
+    const waiver = registry.open("broker-locked-out", { at, because, bug });
     if (caller < 0) waiver.close(at + recovery);
     else lockedOut.set(caller, waiver);
   });
@@ -93,7 +93,7 @@ function watchLockouts(
 /** The list of eligible replicas names brokers, not their log directories. */
 function watchRemovedDisks(
   observers: Observers,
-  { shadow, ledger, disks }: { shadow: KafkaShadow; ledger: Ledger; disks: Disks },
+  { shadow, registry, disks }: { shadow: KafkaShadow; registry: WaiverRegistry; disks: Disks },
 ): void {
   observers.on<LogLoaded>("LogLoaded", ({ topic, partition: number, broker }, _node, at) => {
     const partition = shadow.partition(topic, number);
@@ -102,7 +102,7 @@ function watchRemovedDisks(
     const removal = disks.removalOf(broker, loss.since);
     if (removal === null) return;
     const because = `${removal}, so its log of ${partition.name} is empty, but it is still eligible for leadership`;
-    ledger.open("removed-disk-eligible", {
+    registry.open("removed-disk-eligible", {
       at,
       because,
       partition,
@@ -117,7 +117,7 @@ function watchRemovedDisks(
  * A partition with no leader, an empty ISR and no eligible replica needs an unclean election
  * [ELR-5, ELR-7].
  */
-function watchNobodyEligible(shadow: KafkaShadow, ledger: Ledger): void {
+function watchNoEligibleReplica(shadow: KafkaShadow, registry: WaiverRegistry): void {
   const open = new Map<PartitionShadow, Waiver>();
   shadow.onStateWritten((partition, { state, before, at }) => {
     const { isr, leader, eligible } = state;
@@ -138,7 +138,7 @@ function watchNobodyEligible(shadow: KafkaShadow, ledger: Ledger): void {
           : `the eligible brokers [${eligible.join(", ")}] are no longer replicas`;
       const because = `at ${time(at)} the ISR of ${partition.name} was empty and ${who}, so no leader can be elected`;
       const bug = areStrangers ? "only-former-replicas-eligible" : "eligible-replicas-cleared";
-      open.set(partition, ledger.open("nobody-eligible", { at, because, bug, partition }));
+      open.set(partition, registry.open("nobody-eligible", { at, because, bug, partition }));
     }
   });
 }

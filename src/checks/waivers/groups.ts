@@ -14,7 +14,7 @@ import type {
 import { type Micros, type Observers, formatTime as time } from "../../sim/index.ts";
 import type { KafkaShadow } from "../invariants/kafka-shadow.ts";
 import { beginsTopic, type PartitionShadow } from "../invariants/partition-shadow.ts";
-import type { Ledger, Waiver } from "./ledger.ts";
+import type { Waiver, WaiverRegistry } from "./registry.ts";
 
 interface Generation {
   /** The leader's instance ID, or null if it is not a static member. */
@@ -26,16 +26,16 @@ interface Generation {
 
 class Generations {
   readonly #shadow: KafkaShadow;
-  readonly #ledger: Ledger;
+  readonly #registry: WaiverRegistry;
   readonly #current = new Map<string, Generation>();
   /** The last generation with an assignment, which a new coordinator loads. */
   readonly #stored = new Map<string, Generation>();
   /** By group: every topic that it has ever been assigned. */
   readonly #topics = new Map<string, Set<string>>();
 
-  constructor(shadow: KafkaShadow, ledger: Ledger) {
+  constructor(shadow: KafkaShadow, registry: WaiverRegistry) {
     this.#shadow = shadow;
-    this.#ledger = ledger;
+    this.#registry = registry;
   }
 
   end(group: string, at: Micros): void {
@@ -80,7 +80,7 @@ class Generations {
         const because =
           `${partition.name} was not assigned in the last rebalance of group ${group}; its static leader ` +
           `${groupInstanceId} rejoined at ${time(at)} without a rebalance and assumes that it is`;
-        generation.waivers.push(this.#ledger.open("added-unnoticed", { at, because, partition }));
+        generation.waivers.push(this.#registry.open("added-unnoticed", { at, because, partition }));
       }
     }
   }
@@ -91,13 +91,17 @@ class Generations {
       const known = waivers.findLast(({ extent }) => extent.partition === partition);
       if (known === undefined) continue;
       known.until = at;
-      waivers.push(this.#ledger.open("added-unnoticed", { ...known.extent, at }));
+      waivers.push(this.#registry.open("added-unnoticed", { ...known.extent, at }));
     }
   }
 }
 
-export function watchGroups(observers: Observers, shadow: KafkaShadow, ledger: Ledger): void {
-  const generations = new Generations(shadow, ledger);
+export function watchGroups(
+  observers: Observers,
+  shadow: KafkaShadow,
+  registry: WaiverRegistry,
+): void {
+  const generations = new Generations(shadow, registry);
   observers.on<RebalanceBegan>("RebalanceBegan", ({ group }, _node, at) =>
     generations.end(group, at),
   );

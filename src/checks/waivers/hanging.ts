@@ -2,7 +2,7 @@
 import { openBatches } from "../invariants/hanging-transactions.ts";
 import type { PartitionShadow } from "../invariants/partition-shadow.ts";
 import { GONE, STALLED } from "./groups-of-checks.ts";
-import type { Ledger, OffsetsReached } from "./ledger.ts";
+import type { OffsetsReached, WaiverRegistry } from "./registry.ts";
 import { WAIVERS, type WaiverId } from "./table.ts";
 
 const UNREAD: readonly string[] = GONE;
@@ -14,7 +14,7 @@ const STALLS: readonly string[] = STALLED.filter((check) => !UNREAD.includes(che
  * wrong outcome, so the transactional checks stay waived.
  */
 export function waiveHanging(
-  ledger: Ledger,
+  registry: WaiverRegistry,
   id: WaiverId,
   extent: OffsetsReached,
   producerId: number,
@@ -26,12 +26,12 @@ export function waiveHanging(
       (batch) => batch.producerId === producerId && batch.baseOffset <= newest,
     );
   const lasting = WAIVERS[id].waives.filter((check) => !STALLS.includes(check));
-  ledger.open(id, { ...extent, checks: lasting });
-  ledger.open(id, { ...extent, checks: STALLS, isReached });
+  registry.open(id, { ...extent, checks: lasting });
+  registry.open(id, { ...extent, checks: STALLS, isReached });
   // If it was aborted and that marker commits it, the other half of a transfer is missing elsewhere.
   const { at, because, bug } = extent;
   const records = unmarkedValues(partition, producerId);
-  ledger.open(id, { at, because, bug, checks: ["SumKept"], records });
+  registry.open(id, { at, because, bug, checks: ["SumKept"], records });
 }
 
 /** The values that a producer has written since its last marker below each replica's high watermark. */

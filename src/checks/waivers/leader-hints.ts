@@ -5,9 +5,13 @@
 import type { LeaderHintTaken } from "../../model/clients/steps.ts";
 import { type Observers, formatTime as time } from "../../sim/index.ts";
 import type { KafkaShadow } from "../invariants/kafka-shadow.ts";
-import { type Ledger, topicCreatedAt } from "./ledger.ts";
+import { topicCreatedAt, type WaiverRegistry } from "./registry.ts";
 
-export function watchLeaderHints(observers: Observers, shadow: KafkaShadow, ledger: Ledger): void {
+export function watchLeaderHints(
+  observers: Observers,
+  shadow: KafkaShadow,
+  registry: WaiverRegistry,
+): void {
   observers.onStep<LeaderHintTaken>("LeaderHintTaken", (hint, _node, at) => {
     const partition = shadow.partition(hint.topic, hint.partition);
     const isReached = (): boolean => (partition.state?.leaderEpoch ?? 0) < hint.leaderEpoch;
@@ -20,6 +24,6 @@ export function watchLeaderHints(observers: Observers, shadow: KafkaShadow, ledg
     const because =
       `${hint.topic} was recreated at ${time(createdAt)}; at ${time(at)} a lagging broker told ${hint.client} ` +
       `the leader of the deleted ${partition.name} in epoch ${hint.leaderEpoch}, so it ignores lower epochs`;
-    ledger.open("hint-of-deleted-topic", { at, because, partition, isReached });
+    registry.open("hint-of-deleted-topic", { at, because, partition, isReached });
   });
 }

@@ -11,13 +11,13 @@ import type { PartitionShadow } from "../invariants/partition-shadow.ts";
 import { endOf } from "../invariants/replica-log.ts";
 import { ForgottenMembers } from "./forgotten-members.ts";
 import { GONE, REWRITTEN, SKIPS } from "./groups-of-checks.ts";
-import type { Ledger, Waiver } from "./ledger.ts";
+import type { Waiver, WaiverRegistry } from "./registry.ts";
 import type { ReplicaFacts } from "./replicas.ts";
 import { WAIVERS } from "./table.ts";
 import { TornTransactions } from "./torn-transactions.ts";
 
 export class Losses {
-  readonly #ledger: Ledger;
+  readonly #registry: WaiverRegistry;
   readonly #replicas: ReplicaFacts;
   readonly #members: ForgottenMembers;
   readonly #transactions: TornTransactions;
@@ -31,12 +31,16 @@ export class Losses {
   constructor(
     observers: Observers,
     { features, streams }: Pick<ClusterFacts, "features" | "streams">,
-    { shadow, ledger, replicas }: { shadow: KafkaShadow; ledger: Ledger; replicas: ReplicaFacts },
+    {
+      shadow,
+      registry,
+      replicas,
+    }: { shadow: KafkaShadow; registry: WaiverRegistry; replicas: ReplicaFacts },
   ) {
-    this.#ledger = ledger;
+    this.#registry = registry;
     this.#replicas = replicas;
-    this.#members = new ForgottenMembers(observers, ledger);
-    this.#transactions = new TornTransactions(observers, { shadow, ledger }, streams?.from);
+    this.#members = new ForgottenMembers(observers, registry);
+    this.#transactions = new TornTransactions(observers, { shadow, registry }, streams?.from);
     this.#cutsToHighWatermark = features.truncation === "hw";
     shadow.onLoss((partition, loss) => {
       if (loss.deleted) this.#reopened(partition, loss);
@@ -83,7 +87,7 @@ export class Losses {
         writtenIn: batch.batches[0]?.partitionLeaderEpoch ?? -1,
         brokers: [loss.leader],
       };
-      const cause = this.#ledger.find(finding);
+      const cause = this.#registry.find(finding);
       const last = parts.at(-1);
       if (cause === null) isCovered = false;
       else if (last?.cause === cause && last.loss.to === batch.from) {
@@ -106,18 +110,18 @@ export class Losses {
       const value = lostValue(loss, offset);
       if (value !== null) records.add(value);
     }
-    this.#ledger.open(id, { at, because, bug, partition, records, checks: GONE });
-    this.#ledger.open(id, { at, because, bug, partition, records, from, to, checks: REWRITTEN });
+    this.#registry.open(id, { at, because, bug, partition, records, checks: GONE });
+    this.#registry.open(id, { at, because, bug, partition, records, from, to, checks: REWRITTEN });
     // A produce response may wait for another partition of the same request, and be sent after the
     // loss.
     const epochs = loss.batches.at(-1)?.partitionLeaderEpoch ?? -1;
     const answered = { from, to, epochs, checks: ["NoAcknowledgedWriteLost"] };
-    this.#ledger.open(id, { at, because, bug, partition, ...answered });
+    this.#registry.open(id, { at, because, bug, partition, ...answered });
     const how =
       deposed === null ? "were replaced" : `were committed by stale leader ${deposed} and lost`;
     const cause = `offsets ${from} to ${to - 1} of ${partition.name} ${how} at ${time(loss.at)}`;
     const replaced = `${cause} (${WAIVERS[id].clause}): ${because}`;
-    this.#ledger.open("log-replaced", {
+    this.#registry.open("log-replaced", {
       at,
       because: replaced,
       partition,
@@ -146,7 +150,7 @@ export class Losses {
     const because =
       `${cause}; its log of ${partition.name} ends at ${from}, below the previous log start offset ${to}, ` +
       "so those offsets are reused";
-    this.#ledger.open("offsets-reopened", { at, because, partition, from, to });
+    this.#registry.open("offsets-reopened", { at, because, partition, from, to });
   }
 
   /**
@@ -165,7 +169,13 @@ export class Losses {
     const because =
       `broker ${broker} truncated ${partition.name} to offset ${to} at ${time(truncation.at)}, inside a batch that ` +
       `started at ${from}; it restarted at ${time(load.at)} with a log that ended at ${from}, and reuses the offsets as leader`;
-    this.#ledger.open("truncated-inside-batch", { at, because, partition, from: logEndOffset, to });
+    this.#registry.open("truncated-inside-batch", {
+      at,
+      because,
+      partition,
+      from: logEndOffset,
+      to,
+    });
   }
 }
 

@@ -14,7 +14,7 @@ import { machineOf } from "../invariants/machines.ts";
 import type { Disks } from "./disks.ts";
 import { isInSync } from "./divergence.ts";
 import { QUORUM, UNFOUNDED } from "./groups-of-checks.ts";
-import type { Ledger, Waiver } from "./ledger.ts";
+import type { Waiver, WaiverRegistry } from "./registry.ts";
 
 /** The cluster recovers from losing these records. It does not from losing a topic or a setting. */
 const RECOVERABLE = [
@@ -27,7 +27,7 @@ const RECOVERABLE = [
 
 interface Parts {
   readonly shadow: KafkaShadow;
-  readonly ledger: Ledger;
+  readonly registry: WaiverRegistry;
   readonly disks: Disks;
 }
 
@@ -47,7 +47,7 @@ export class LostMetadata {
 
   constructor(observers: Observers, parts: Parts) {
     this.#parts = parts;
-    const { shadow, ledger } = parts;
+    const { shadow, registry } = parts;
     const { quorum } = shadow.view;
     observers.on<MetadataLoaded>("MetadataLoaded", (o, node, at) => this.#loaded(o, node, at));
     quorum.onCommitted(({ records }, at) => {
@@ -73,12 +73,12 @@ export class LostMetadata {
       if (cause === undefined) return;
       const { because } = cause.extent;
       const epochs = undoes?.leaderEpoch ?? 0;
-      ledger.open("quorum-lost-metadata", { at, because, partition, epochs, checks: UNFOUNDED });
+      registry.open("quorum-lost-metadata", { at, because, partition, epochs, checks: UNFOUNDED });
     });
   }
 
   #loaded({ controller }: MetadataLoaded, node: number, at: Micros): void {
-    const { shadow, ledger, disks } = this.#parts;
+    const { shadow, registry, disks } = this.#parts;
     const { quorum } = shadow.view;
     const before = this.#loadedAt.get(controller) ?? 0;
     this.#loadedAt.set(controller, at);
@@ -96,8 +96,8 @@ export class LostMetadata {
       isForgotten() || (quorum.leader === null ? isSingle : !quorum.leader.has(last));
     const because = `${failure}; it restarted at ${time(at)} without committed metadata, which the quorum lost`;
     const extent = { at, because, isReached };
-    ledger.open("quorum-lost-metadata", { ...extent, checks: QUORUM });
-    this.#clusterWide.push(ledger.open("quorum-lost-metadata", { ...extent, checks: UNFOUNDED }));
+    registry.open("quorum-lost-metadata", { ...extent, checks: QUORUM });
+    this.#clusterWide.push(registry.open("quorum-lost-metadata", { ...extent, checks: UNFOUNDED }));
   }
 
   #forgotten({ lost, at }: ForgottenMetadata): void {
@@ -116,7 +116,7 @@ export class LostMetadata {
   }
 
   #closeIfRecovered(at: Micros): void {
-    const { shadow, ledger } = this.#parts;
+    const { shadow, registry } = this.#parts;
     const cause = this.#clusterWide.findLast(isInEffect);
     if (this.#misled.size + this.#unregistered.size > 0) return;
     if (!this.#isRecoverable || cause === undefined) return;
@@ -124,7 +124,7 @@ export class LostMetadata {
     this.#clusterWide = this.#clusterWide.filter(({ until }) => until > at);
     const extent = { at, because: cause.extent.because, checks: UNFOUNDED, untilInSync: true };
     for (const partition of shadow.partitions) {
-      if (!isInSync(partition)) ledger.open("quorum-lost-metadata", { ...extent, partition });
+      if (!isInSync(partition)) registry.open("quorum-lost-metadata", { ...extent, partition });
     }
   }
 }

@@ -16,7 +16,7 @@ import type { PartitionShadow, StateWrite } from "../invariants/partition-shadow
 import type { Disks } from "./disks.ts";
 import { isInSync } from "./divergence.ts";
 import { ENSEMBLE, REPEATS, SKIPS, STALLED, UNFOUNDED } from "./groups-of-checks.ts";
-import type { Ledger, Waiver } from "./ledger.ts";
+import type { Waiver, WaiverRegistry } from "./registry.ts";
 
 type ZkLogLoaded = Extract<ZooKeeperObservation, { kind: "ZkLogLoaded" }>;
 type ControllerTookOver = Extract<KafkaObservation, { kind: "ControllerTookOver" }>;
@@ -29,7 +29,7 @@ const OF_HISTORY = ["lost-write", "inconsistent-offsets", ...SKIPS, ...REPEATS];
 
 interface Parts {
   readonly shadow: KafkaShadow;
-  readonly ledger: Ledger;
+  readonly registry: WaiverRegistry;
   readonly disks: Disks;
 }
 
@@ -86,7 +86,7 @@ export class LostZnodes {
   }
 
   #loaded(server: number, node: number, at: Micros): void {
-    const { shadow, ledger, disks } = this.#parts;
+    const { shadow, registry, disks } = this.#parts;
     const { drops, forgotten } = shadow.zooKeeper;
     const drop = drops.at(-1);
     if (drop?.at !== at || drop.server !== server) return;
@@ -97,8 +97,8 @@ export class LostZnodes {
     const earlier = forgotten.length;
     const isReached = (): boolean => forgotten.length > earlier;
     this.#clusterWide.push(
-      ledger.open(ID, { at, because: cause, checks: ENSEMBLE }),
-      ledger.open(ID, { at, because: () => this.#explain(cause), isReached }),
+      registry.open(ID, { at, because: cause, checks: ENSEMBLE }),
+      registry.open(ID, { at, because: () => this.#explain(cause), isReached }),
     );
   }
 
@@ -125,7 +125,7 @@ export class LostZnodes {
   #closeIfRecovered(at: Micros): void {
     if (this.#cause === null || !this.#isRecoverable) return;
     if (this.#awaitsController || this.#unregistered.size > 0) return;
-    const { shadow, ledger } = this.#parts;
+    const { shadow, registry } = this.#parts;
     const { zooKeeper } = shadow;
     const { lastCommitted, lastCommittedHash, leader } = zooKeeper;
     if (leader === null || lastCommitted <= this.#lostZxid) return;
@@ -142,24 +142,24 @@ export class LostZnodes {
     if (!wasKafkaAffected) return;
     for (const partition of shadow.partitions) {
       if (!isInSync(partition))
-        ledger.open(ID, { at, because, partition, checks: UNFOUNDED, untilInSync: true });
+        registry.open(ID, { at, because, partition, checks: UNFOUNDED, untilInSync: true });
     }
   }
 
   #written(partition: PartitionShadow, { state, undoes, at }: StateWrite): void {
-    const { ledger } = this.#parts;
+    const { registry } = this.#parts;
     const known = this.#rolledBack.get(partition);
     if (undoes !== null && this.#cause !== null) {
       const because = this.#explain(this.#cause);
       const waiver =
-        known?.waiver ?? ledger.open(ID, { at, because, partition, checks: UNFOUNDED });
+        known?.waiver ?? registry.open(ID, { at, because, partition, checks: UNFOUNDED });
       const leaderEpoch = Math.max(undoes.leaderEpoch, known?.leaderEpoch ?? 0);
       this.#rolledBack.set(partition, { leaderEpoch, because, waiver });
       // Its clients wait for it, and clients of every topic wait for their coordinators.
       const isInternal = partition.topic.startsWith("__");
       const isReached = (other: PartitionShadow | null): boolean =>
         this.#rolledBack.has(partition) && (other === null || isInternal);
-      ledger.open(ID, { at, because, checks: STALLED, isReached });
+      registry.open(ID, { at, because, checks: STALLED, isReached });
     } else if (
       known !== undefined &&
       state.leaderEpoch > known.leaderEpoch &&
@@ -168,7 +168,7 @@ export class LostZnodes {
       this.#rolledBack.delete(partition);
       known.waiver.close(at);
       const to = Math.max(partition.committed.end, ...partition.losses.map((loss) => loss.to));
-      ledger.open(ID, {
+      registry.open(ID, {
         at: known.waiver.extent.at,
         because: known.because,
         partition,

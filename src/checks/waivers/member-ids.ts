@@ -7,9 +7,13 @@ import type { InstanceFenced } from "../../model/clients/observations.ts";
 import type { GenerationBegan, GroupAssigned } from "../../model/kafka/coordinator/observations.ts";
 import type { Observers } from "../../sim/index.ts";
 import type { KafkaShadow } from "../invariants/kafka-shadow.ts";
-import type { Ledger } from "./ledger.ts";
+import type { WaiverRegistry } from "./registry.ts";
 
-export function watchMemberIds(observers: Observers, shadow: KafkaShadow, ledger: Ledger): void {
+export function watchMemberIds(
+  observers: Observers,
+  shadow: KafkaShadow,
+  registry: WaiverRegistry,
+): void {
   /**
    * By static member ID: the first generation that included it, or null once such a generation is
    * stored.
@@ -33,13 +37,13 @@ export function watchMemberIds(observers: Observers, shadow: KafkaShadow, ledger
     const deposed = replicas.find((one) => one?.role === "leader" && one !== newestLeader);
     if (deposed !== undefined) {
       const because = `broker ${deposed.broker} has not learned that it is no longer the coordinator of ${group}`;
-      ledger.open("deposed-coordinator", { at, because, until: at });
+      registry.open("deposed-coordinator", { at, because, until: at });
     }
     const given = unstored.get(memberId);
     if (given == null) return;
     const because =
       `${consumer} got its member ID from broker ${given.broker}, which never stored generation ` +
       `${given.generation} of ${given.group}`;
-    ledger.open("member-id-not-stored", { at, because, until: at });
+    registry.open("member-id-not-stored", { at, because, until: at });
   });
 }

@@ -15,18 +15,22 @@ import { type Micros, type Observers, formatTime as time } from "../../sim/index
 import type { KafkaShadow } from "../invariants/kafka-shadow.ts";
 import type { PartitionShadow, StateWrite } from "../invariants/partition-shadow.ts";
 import { STALLED } from "./groups-of-checks.ts";
-import { type Ledger, topicCreatedAt, type Waiver } from "./ledger.ts";
+import { topicCreatedAt, type Waiver, type WaiverRegistry } from "./registry.ts";
 import { WAIVERS } from "./table.ts";
 
 type BrokerStarting = Extract<KafkaObservation, { kind: "BrokerStarting" }>;
 
-export function watchMembers(observers: Observers, shadow: KafkaShadow, ledger: Ledger): void {
-  watchLateWrites(observers, shadow, ledger);
-  watchLeaving(shadow, ledger);
-  watchOverwritten(observers, shadow, ledger);
-  watchDeletedMembers(observers, shadow, ledger);
-  watchDeposed(observers, shadow, ledger);
-  watchEmptiedLogs(observers, shadow, ledger);
+export function watchMembers(
+  observers: Observers,
+  shadow: KafkaShadow,
+  registry: WaiverRegistry,
+): void {
+  watchLateWrites(observers, shadow, registry);
+  watchLeaving(shadow, registry);
+  watchOverwritten(observers, shadow, registry);
+  watchDeletedMembers(observers, shadow, registry);
+  watchDeposed(observers, shadow, registry);
+  watchEmptiedLogs(observers, shadow, registry);
 }
 
 /** Returns the value for a key, creating it if necessary. */
@@ -43,7 +47,11 @@ function madeIn<K, V>(map: Map<K, V>, key: K, make: () => V): V {
  * An ISR update is conditional only on the znode version, which the recreated topic can reach too
  * [C-28, ISR-10].
  */
-function watchLateWrites(observers: Observers, shadow: KafkaShadow, ledger: Ledger): void {
+function watchLateWrites(
+  observers: Observers,
+  shadow: KafkaShadow,
+  registry: WaiverRegistry,
+): void {
   /** Each leader's latest proposal. */
   const asked = new Map<PartitionShadow, Map<number, { proposal: IsrProposed; at: Micros }>>();
   /** Stall waivers, which end when the leader receives a new state. */
@@ -56,22 +64,22 @@ function watchLateWrites(observers: Observers, shadow: KafkaShadow, ledger: Ledg
     unreported.get(shadow.partition(o.topic, o.partition))?.close(at);
   });
   shadow.onStateWritten((partition, { state, at, fenced }) => {
-    const { proposal, at: askedAt = at } = asked.get(partition)?.get(state.leader) ?? {};
+    const { proposal, at: requestedAt = at } = asked.get(partition)?.get(state.leader) ?? {};
     if (fenced || proposal === undefined) return;
     const isIt =
       proposal.leaderEpoch === state.leaderEpoch &&
       proposal.partitionEpoch + 1 === state.version &&
       proposal.proposed.join() === state.isr.join();
-    if (!isIt || askedAt >= topicCreatedAt(partition, at)) return;
+    if (!isIt || requestedAt >= topicCreatedAt(partition, at)) return;
     const because =
-      `broker ${state.leader} proposed the ISR [${state.isr.join(", ")}] for ${partition.name} at ${time(askedAt)}, before ` +
+      `broker ${state.leader} proposed the ISR [${state.isr.join(", ")}] for ${partition.name} at ${time(requestedAt)}, before ` +
       `the topic was deleted; the update was written at ${time(at)} to the recreated topic, ` +
       "whose state had the same version";
     const [stalled, others] = [STALLED, WAIVERS["late-isr-write"].waives] as const;
     const extent = { at, because, partition };
     const checks = others.filter((check) => !stalled.some((one) => one === check));
-    ledger.open("late-isr-write", { ...extent, checks, untilInSync: true });
-    unreported.set(partition, ledger.open("late-isr-write", { ...extent, checks: stalled }));
+    registry.open("late-isr-write", { ...extent, checks, untilInSync: true });
+    unreported.set(partition, registry.open("late-isr-write", { ...extent, checks: stalled }));
   });
 }
 
@@ -79,7 +87,7 @@ function watchLateWrites(observers: Observers, shadow: KafkaShadow, ledger: Ledg
  * The leader commits without the departing replicas, but the next controller keeps them in the ISR
  * [CTL-84].
  */
-function watchLeaving(shadow: KafkaShadow, ledger: Ledger): void {
+function watchLeaving(shadow: KafkaShadow, registry: WaiverRegistry): void {
   /** The write that told the leader to stop waiting for replicas that are still in the ISR. */
   const reported = new Map<PartitionShadow, StateWrite>();
   shadow.onStateWritten((partition, write) => {
@@ -100,7 +108,7 @@ function watchLeaving(shadow: KafkaShadow, ledger: Ledger): void {
         from: left.committedEnd,
         untilInSync: true,
       } as const;
-      ledger.open("reassignment-cut-short", extent);
+      registry.open("reassignment-cut-short", extent);
     }
     const raised = before !== null && state.leaderEpoch > before.leaderEpoch;
     if (raised && leaving.length > 0 && !reported.has(partition)) reported.set(partition, write);
@@ -108,13 +116,17 @@ function watchLeaving(shadow: KafkaShadow, ledger: Ledger): void {
 }
 
 /** Adding partitions rewrites the topic's whole assignment without checking its version [CTL-72]. */
-function watchOverwritten(observers: Observers, shadow: KafkaShadow, ledger: Ledger): void {
+function watchOverwritten(
+  observers: Observers,
+  shadow: KafkaShadow,
+  registry: WaiverRegistry,
+): void {
   const open: Waiver[] = [];
   // The next controller reads the assignment from ZooKeeper, after which the partition can recover.
   observers.on("ControllerTookOver", (_o, _node, at) => {
     for (const waiver of open.splice(0)) {
       waiver.close(at);
-      ledger.open(waiver.id, { ...waiver.extent, at, untilInSync: true });
+      registry.open(waiver.id, { ...waiver.extent, at, untilInSync: true });
     }
   });
   shadow.view.onAssigned((view, before, { at, fenced, restored }) => {
@@ -126,12 +138,16 @@ function watchOverwritten(observers: Observers, shadow: KafkaShadow, ledger: Led
     const because =
       `the write that added partitions to ${view.topic} at ${time(at)} restored the replicas [${has}] of ` +
       `${partition.name}, but the controller had reassigned it to [${had}] and keeps using those`;
-    open.push(ledger.open("reassignment-overwritten", { at, because, partition }));
+    open.push(registry.open("reassignment-overwritten", { at, because, partition }));
   });
 }
 
 /** Replicas that a canceled reassignment has deleted [C-34, CTL-82]. */
-function watchDeletedMembers(observers: Observers, shadow: KafkaShadow, ledger: Ledger): void {
+function watchDeletedMembers(
+  observers: Observers,
+  shadow: KafkaShadow,
+  registry: WaiverRegistry,
+): void {
   /** By broker: when it deleted its replica. */
   const deletions = new Map<PartitionShadow, Map<number, Micros>>();
   const open = (partition: PartitionShadow, broker: number, how: string, at: Micros) => {
@@ -139,7 +155,7 @@ function watchDeletedMembers(observers: Observers, shadow: KafkaShadow, ledger: 
     const because =
       `broker ${broker} was removed from ${partition.name} by a change of its reassignment, and deleted its ` +
       `replica at ${time(deleted)}; ${how}`;
-    ledger.open("deleted-replica-in-isr", { at, because, partition, untilInSync: true });
+    registry.open("deleted-replica-in-isr", { at, because, partition, untilInSync: true });
   };
   observers.on<ReplicaStopped>("ReplicaStopped", (o, _node, at) => {
     const partition = shadow.partition(o.topic, o.partition);
@@ -160,7 +176,7 @@ function watchDeletedMembers(observers: Observers, shadow: KafkaShadow, ledger: 
 }
 
 /** Leaders that were replaced and reelected without noticing [REP-20]. */
-function watchDeposed(observers: Observers, shadow: KafkaShadow, ledger: Ledger): void {
+function watchDeposed(observers: Observers, shadow: KafkaShadow, registry: WaiverRegistry): void {
   /** By broker: the epoch in which it believes that it leads. */
   const leaders = new Map<PartitionShadow, Map<number, number>>();
   observers.on<BecameLeader>("BecameLeader", (o, _node, at) => {
@@ -183,7 +199,7 @@ function watchDeposed(observers: Observers, shadow: KafkaShadow, ledger: Ledger)
       "relies on its followers' old log end offsets";
     // The followers' old positions cannot be beyond the end of its own log.
     const offsets = { from: election?.committedEnd ?? 0, to: o.logEndOffset };
-    ledger.open("missed-deposition", { at, because, partition, ...offsets, untilInSync: true });
+    registry.open("missed-deposition", { at, because, partition, ...offsets, untilInSync: true });
   });
   const hears = (o: BecameFollower | ReplicaStopped) => {
     leaders.get(shadow.partition(o.topic, o.partition))?.delete(o.broker);
@@ -196,7 +212,11 @@ function watchDeposed(observers: Observers, shadow: KafkaShadow, ledger: Ledger)
 }
 
 /** Logs with no leader epoch to compare, because all their records were deleted [LOG-30, EPO-4]. */
-function watchEmptiedLogs(observers: Observers, shadow: KafkaShadow, ledger: Ledger): void {
+function watchEmptiedLogs(
+  observers: Observers,
+  shadow: KafkaShadow,
+  registry: WaiverRegistry,
+): void {
   /** By broker: its log start offset. */
   const starts = new Map<PartitionShadow, Map<number, number>>();
   /**
@@ -219,7 +239,13 @@ function watchEmptiedLogs(observers: Observers, shadow: KafkaShadow, ledger: Led
       const batch = partition.committed.log.batchAt(offset);
       return batch === null || !partition.replica(o.broker).log.has(batch);
     };
-    ledger.open("restarted-log", { at, because, partition, offsets: { has }, brokers: [o.broker] });
+    registry.open("restarted-log", {
+      at,
+      because,
+      partition,
+      offsets: { has },
+      brokers: [o.broker],
+    });
   };
   observers.on<LogStartMoved>("LogStartMoved", (o, _node, at) => {
     const own = madeIn(starts, shadow.partition(o.topic, o.partition), () => new Map());

@@ -9,7 +9,7 @@ import type {
 } from "../../model/clients/observations.ts";
 import type { Micros, Observers } from "../../sim/index.ts";
 import type { Finding } from "../finding.ts";
-import type { Ledger } from "./ledger.ts";
+import type { WaiverRegistry } from "./registry.ts";
 
 /** The `excusedAs` of a finding about a group that does not finish its rebalance. */
 export const UNFORMED_GROUP = "unformed-group";
@@ -40,10 +40,10 @@ export class Misconfigurations {
   /** By topic: the producers that have had a record acknowledged. */
   readonly #writers = new Map<string, Set<string>>();
 
-  constructor(observers: Observers, limits: ConfiguredLimits, ledger: Ledger) {
+  constructor(observers: Observers, limits: ConfiguredLimits, registry: WaiverRegistry) {
     const { writeLimits = [], groupLimit } = limits;
     if (groupLimit !== undefined) {
-      ledger.open("misconfigured", { at: 0, because: groupLimit, checks: [UNFORMED_GROUP] });
+      registry.open("misconfigured", { at: 0, because: groupLimit, checks: [UNFORMED_GROUP] });
     }
     for (const { topic } of writeLimits) this.#writers.set(topic, new Set());
     observers.on<RecordAcknowledged>("RecordAcknowledged", ({ topic, producer }) => {
@@ -55,7 +55,7 @@ export class Misconfigurations {
       if (this.#blocked.has(excusedAs)) return;
       const limit = writeLimits.find((one) => explains(one, record));
       if (limit === undefined) return;
-      ledger.open("misconfigured", { at, because: limit.because, checks: [excusedAs] });
+      registry.open("misconfigured", { at, because: limit.because, checks: [excusedAs] });
       this.#blocked.set(excusedAs, {
         check: "WritesProceed",
         at,

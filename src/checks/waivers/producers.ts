@@ -11,7 +11,7 @@ import type { ClusterFacts, ProducerFacts } from "../invariants/facts.ts";
 import type { KafkaShadow } from "../invariants/kafka-shadow.ts";
 import type { PartitionShadow, StateWrite } from "../invariants/partition-shadow.ts";
 import type { FaultFact } from "./disks.ts";
-import { type Ledger, topicCreatedAt } from "./ledger.ts";
+import { topicCreatedAt, type WaiverRegistry } from "./registry.ts";
 import { METADATA_AGE, Renumberings } from "./renumberings.ts";
 import type { ReplicaFacts } from "./replicas.ts";
 import type { WaiverId } from "./table.ts";
@@ -54,11 +54,11 @@ interface ApplicationSent extends Pick<RecordSent, "topic" | "partition" | "valu
 
 /** The records that clients have sent, by partition. */
 class SentRecords {
-  readonly #ledger: Ledger;
+  readonly #registry: WaiverRegistry;
   readonly #sent = new Map<PartitionShadow, SentByProducer>();
 
-  constructor(ledger: Ledger) {
-    this.#ledger = ledger;
+  constructor(registry: WaiverRegistry) {
+    this.#registry = registry;
   }
 
   /** Undefined if no record of interest has been sent to the partition. */
@@ -89,7 +89,7 @@ class SentRecords {
     this.#sent.set(partition, own);
     const open = (id: WaiverId, records: Map<string, string>) => {
       const because = (finding: Finding) => explanationFor(records, finding);
-      this.#ledger.open(id, { at, partition, records, because });
+      this.#registry.open(id, { at, partition, records, because });
     };
     open("acks-0", own.troubled);
     open("sent-again", own.again);
@@ -101,12 +101,12 @@ class SentRecords {
 
 interface Parts {
   readonly shadow: KafkaShadow;
-  readonly ledger: Ledger;
+  readonly registry: WaiverRegistry;
   readonly replicas: ReplicaFacts;
 }
 
 export function watchProducers(observers: Observers, facts: ClusterFacts, parts: Parts): void {
-  const sent = new SentRecords(parts.ledger);
+  const sent = new SentRecords(parts.registry);
   new Renumberings(observers, parts.shadow, (partition, value, because, at) => {
     sent.of(partition, at).renumbered.set(value, because);
   });
@@ -245,7 +245,7 @@ class WeakAcknowledgments {
     }
     if (records.size === 0) return;
     const because = (finding: Finding) => explanationFor(records, finding);
-    this.#parts.ledger.open("acks-1", { at, because, partition, records, from, to });
+    this.#parts.registry.open("acks-1", { at, because, partition, records, from, to });
   }
 
   /**
@@ -279,7 +279,7 @@ class WeakAcknowledgments {
     const has = (value: string): boolean =>
       own.loose.has(value) && (own.looseUntil.get(value) ?? at) >= at;
     const extent = { at, because, partition, records: { has }, until };
-    this.#parts.ledger.open("two-leaders", extent);
+    this.#parts.registry.open("two-leaders", extent);
   }
 }
 

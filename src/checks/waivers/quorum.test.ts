@@ -47,18 +47,18 @@ it("the only remaining voter may lose committed metadata that it had not flushed
   const batch = { baseOffset: 0, epoch: 1, records: [{ type: "NoOp" }], prefixHash: 7 } as const;
   const story = (voters: number[], role = "leader") => {
     const stream = new Stream(KRAFT).wait();
-    const tell = (kind: string, fact: object, node = 0) =>
+    const notify = (kind: string, fact: object, node = 0) =>
       stream.observers.emit({ kind, ...fact } as Observation, node, (stream.at += 1000));
     const batches = [batch];
     for (const controller of [3001, 3002]) {
-      tell("MetadataAppended", { controller, batches, epoch: 1 }, controller - 3001);
+      notify("MetadataAppended", { controller, batches, epoch: 1 }, controller - 3001);
     }
-    tell("QuorumVotersChanged", { controller: 3001, voters });
-    tell("MetadataCommitted", { controller: 3001, epoch: 1, highWatermark: 1, batches });
-    tell("NodePoweredOff", { losses: [] });
-    tell("MetadataLoaded", { controller: 3001, logEndOffset: 0, prefixHash: 0 });
+    notify("QuorumVotersChanged", { controller: 3001, voters });
+    notify("MetadataCommitted", { controller: 3001, epoch: 1, highWatermark: 1, batches });
+    notify("NodePoweredOff", { losses: [] });
+    notify("MetadataLoaded", { controller: 3001, logEndOffset: 0, prefixHash: 0 });
     const leader = role === "leader" ? 3001 : -1;
-    tell("QuorumRoleChanged", { controller: 3001, role, epoch: 2, leader });
+    notify("QuorumRoleChanged", { controller: 3001, role, epoch: 2, leader });
     const standsStill = { check: "Convergence", at: stream.at, description: "", observed: "" };
     return leader < 0 ? stream.clauseOf(standsStill) : stream.clause("QuorumKeepsCommitted");
   };
@@ -146,11 +146,11 @@ it("a clock that is set back waives stalls until it has caught up and its timers
 it("a node that cannot start is waived only if its disk lied [K-1]", () => {
   const clauseAfter = (kind: string, failedStarts: number) => {
     const stream = new Stream(KRAFT);
-    const tell = (fact: object) =>
+    const notify = (fact: object) =>
       stream.observers.emit(fact as Observation, 9, (stream.at += 1000));
-    tell({ kind: "FaultStarted", fault: { kind }, targets: ["ctl1"] });
-    tell({ kind: "NodePoweredOff", losses: [] });
-    tell({
+    notify({ kind: "FaultStarted", fault: { kind }, targets: ["ctl1"] });
+    notify({ kind: "NodePoweredOff", losses: [] });
+    notify({
       kind: "QuorumNodeHalted",
       name: "ctl1",
       reason: "File ended prematurely",

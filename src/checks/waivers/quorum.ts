@@ -17,7 +17,7 @@ import type { KafkaShadow } from "../invariants/kafka-shadow.ts";
 import type { PartitionShadow } from "../invariants/partition-shadow.ts";
 import type { Disks } from "./disks.ts";
 import { watchFormerReplicas } from "./former-replicas.ts";
-import type { Ledger, Waiver } from "./ledger.ts";
+import type { Waiver, WaiverRegistry } from "./registry.ts";
 import { watchVoters } from "./voters.ts";
 
 type BrokerStarting = Extract<KafkaObservation, { kind: "BrokerStarting" }>;
@@ -29,7 +29,7 @@ const HOPELESS_STARTS = 6;
 export function watchQuorum(
   observers: Observers,
   facts: ClusterFacts,
-  { shadow, ledger, disks }: { shadow: KafkaShadow; ledger: Ledger; disks: Disks },
+  { shadow, registry, disks }: { shadow: KafkaShadow; registry: WaiverRegistry; disks: Disks },
 ): void {
   const { quorum } = shadow.view;
   observers.on<QuorumNodeHalted>("QuorumNodeHalted", ({ name, reason, failedStarts }, node, at) => {
@@ -37,12 +37,12 @@ export function watchQuorum(
     if (damage === null) return;
     const because = `${damage}, and it cannot start: ${reason}`;
     const isReached = (): boolean => disks.wipedSince(name, at) === null;
-    ledger.open("files-unreadable", { at, because, isReached });
+    registry.open("files-unreadable", { at, because, isReached });
   });
-  watchProposals(observers, { shadow, ledger });
-  watchTakeovers(observers, shadow, ledger);
-  watchVoters(observers, quorum, ledger);
-  watchFormerReplicas(observers, facts, { shadow, ledger, disks });
+  watchProposals(observers, { shadow, registry });
+  watchTakeovers(observers, shadow, registry);
+  watchVoters(observers, quorum, registry);
+  watchFormerReplicas(observers, facts, { shadow, registry, disks });
 }
 
 /**
@@ -52,7 +52,7 @@ export function watchQuorum(
  */
 function watchProposals(
   observers: Observers,
-  { shadow, ledger }: { readonly shadow: KafkaShadow; readonly ledger: Ledger },
+  { shadow, registry }: { readonly shadow: KafkaShadow; readonly registry: WaiverRegistry },
 ): void {
   const open = new Map<string, { readonly proposal: IsrProposed; readonly from: number }>();
   const keyOf = (o: IsrProposed | IsrCommitted) => `${o.broker} ${o.topic}-${o.partition}`;
@@ -75,7 +75,7 @@ function watchProposals(
     const { because, from = 0 } = waiver.extent;
     const to = partition.committed.end;
     if (from < to)
-      ledger.open("proposal-forgotten", { at, because, partition, from, to, untilInSync: true });
+      registry.open("proposal-forgotten", { at, because, partition, from, to, untilInSync: true });
   };
   observers.on<BecameLeader>("BecameLeader", (o, _node, at) => {
     hears(shadow.partition(o.topic, o.partition), at);
@@ -94,13 +94,22 @@ function watchProposals(
     const because =
       `broker ${o.broker}, the leader of ${partition.name}, had proposed the ISR [${proposed.join(", ")}]; at ${time(at)} ` +
       "it replayed a state that it already knew and forgot the proposal";
-    const waiver = ledger.open("proposal-forgotten", { at, because, partition, from: known.from });
+    const waiver = registry.open("proposal-forgotten", {
+      at,
+      because,
+      partition,
+      from: known.from,
+    });
     forgetful.set(partition, { waiver, epoch: o.partitionEpoch });
   });
 }
 
 /** The displaced broker keeps sending heartbeats that are rejected, until it is restarted [BRK-7]. */
-function watchTakeovers(observers: Observers, { view }: KafkaShadow, ledger: Ledger): void {
+function watchTakeovers(
+  observers: Observers,
+  { view }: KafkaShadow,
+  registry: WaiverRegistry,
+): void {
   /** By node: its current incarnation. */
   const starts = new Map<number, number>();
   /** By broker: the incarnation of its running process. */
@@ -127,7 +136,7 @@ function watchTakeovers(observers: Observers, { view }: KafkaShadow, ledger: Led
       const because =
         `a delayed registration from a previous incarnation of broker ${brokerId} was committed at ${time(at)}, ` +
         "so the controller rejects the running one";
-      open.set(brokerId, ledger.open("registration-taken-over", { at, because }));
+      open.set(brokerId, registry.open("registration-taken-over", { at, because }));
     }
   });
 }

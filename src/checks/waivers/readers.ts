@@ -14,8 +14,8 @@ import type { Finding } from "../finding.ts";
 import type { KafkaShadow } from "../invariants/kafka-shadow.ts";
 import type { PartitionShadow, ReplicaShadow } from "../invariants/partition-shadow.ts";
 import { REPEATS } from "./groups-of-checks.ts";
-import { type Ledger, topicCreatedAt } from "./ledger.ts";
 import { Positions } from "./positions.ts";
+import { topicCreatedAt, type WaiverRegistry } from "./registry.ts";
 import { type RemovedStart, trackRemovedStarts } from "./removed-starts.ts";
 import { WAIVERS } from "./table.ts";
 
@@ -37,18 +37,22 @@ interface Removed {
   readonly records: Map<string, string>;
 }
 
-export function watchReaders(observers: Observers, shadow: KafkaShadow, ledger: Ledger): void {
-  new Moves(observers, shadow, ledger);
-  watchOutlived(observers, shadow, ledger);
-  watchRetention(observers, shadow, ledger);
-  new Compactions(observers, shadow, ledger);
+export function watchReaders(
+  observers: Observers,
+  shadow: KafkaShadow,
+  registry: WaiverRegistry,
+): void {
+  new Moves(observers, shadow, registry);
+  watchOutlived(observers, shadow, registry);
+  watchRetention(observers, shadow, registry);
+  new Compactions(observers, shadow, registry);
 }
 
 /**
  * A consumer's position is an offset in a topic name, whichever incarnation has that name now
  * [C-28, CON-5].
  */
-function watchOutlived(observers: Observers, shadow: KafkaShadow, ledger: Ledger): void {
+function watchOutlived(observers: Observers, shadow: KafkaShadow, registry: WaiverRegistry): void {
   const positions = new Positions(observers, shadow);
   observers.on<RecordsPolled>("RecordsPolled", (o, _node, at) => {
     const partition = shadow.partition(o.topic, o.partition);
@@ -62,9 +66,9 @@ function watchOutlived(observers: Observers, shadow: KafkaShadow, ledger: Ledger
     const because =
       `${partition.name} was recreated at ${time(born)}; consumer ${consumer} kept its ` +
       `position from the deleted topic and continued at offset ${firstOffset} at ${time(at)}`;
-    ledger.open("position-of-deleted-topic", { at, because, partition, to: firstOffset });
+    registry.open("position-of-deleted-topic", { at, because, partition, to: firstOffset });
     const records = madeOf(partition);
-    ledger.open("position-of-deleted-topic", { at, because, records, checks: ["StreamedOnce"] });
+    registry.open("position-of-deleted-topic", { at, because, records, checks: ["StreamedOnce"] });
   });
 }
 
@@ -92,14 +96,14 @@ interface Move {
  * records.
  */
 class Moves {
-  readonly #ledger: Ledger;
+  readonly #registry: WaiverRegistry;
   readonly #removedStarts: (partition: PartitionShadow) => readonly RemovedStart[];
   readonly #lastReads = new Map<string, Map<PartitionShadow, LastRead>>();
   /** Each leader's log end offset when it took over. */
   readonly #begun = new Map<PartitionShadow, { broker: number; end: number; at: Micros }[]>();
 
-  constructor(observers: Observers, shadow: KafkaShadow, ledger: Ledger) {
-    this.#ledger = ledger;
+  constructor(observers: Observers, shadow: KafkaShadow, registry: WaiverRegistry) {
+    this.#registry = registry;
     observers.on<BecameLeader>("BecameLeader", (o, _node, at) => {
       const partition = shadow.partition(o.topic, o.partition);
       const terms = this.#begun.get(partition) ?? [];
@@ -142,17 +146,17 @@ class Moves {
         `the log start offset of ${partition.name} on broker ${deleted.broker} had advanced to ` +
         `${deleted.logStartOffset}; ${cause}`;
       const readers = deleted.stray ? "former" : "any";
-      this.#ledger.open("deleted-unread", { ...extent, because, readers });
+      this.#registry.open("deleted-unread", { ...extent, because, readers });
       if (move.to < move.from) {
         const records = madeOf(partition);
-        this.#ledger.open("deleted-unread", { at, because, records, checks: ["StreamedOnce"] });
+        this.#registry.open("deleted-unread", { at, because, records, checks: ["StreamedOnce"] });
       }
       return;
     }
     const because = last === undefined ? null : this.#replaced(move, last);
-    if (because !== null) this.#ledger.open("log-replaced", { ...extent, because });
+    if (because !== null) this.#registry.open("log-replaced", { ...extent, because });
     const removed = because === null ? this.#removed(move, last) : null;
-    if (removed !== null) this.#ledger.open("deleted-unread", { ...extent, because: removed });
+    if (removed !== null) this.#registry.open("deleted-unread", { ...extent, because: removed });
   }
 
   /** The replica that rejected the position may have been reassigned before the reset completed. */
@@ -207,7 +211,7 @@ function hasOther(
   return isOther || log.end < from || log.valueAt(last.offset) !== last.value;
 }
 
-function watchRetention(observers: Observers, shadow: KafkaShadow, ledger: Ledger): void {
+function watchRetention(observers: Observers, shadow: KafkaShadow, registry: WaiverRegistry): void {
   const checks = WAIVERS["deleted-unread"].waives.filter((check) => !REPEATED.has(check));
   observers.on<LogStartMoved>("LogStartMoved", (o, _node, at) => {
     if (o.reason === "leader") return;
@@ -218,18 +222,18 @@ function watchRetention(observers: Observers, shadow: KafkaShadow, ledger: Ledge
       `${time(at)} (${o.reason})`;
     const { stray } = partition.replica(o.broker);
     const former = stray ? ({ readers: "former" } as const) : {};
-    ledger.open("deleted-unread", { at, because, partition, to, checks, ...former });
+    registry.open("deleted-unread", { at, because, partition, to, checks, ...former });
   });
 }
 
 class Compactions {
-  readonly #ledger: Ledger;
+  readonly #registry: WaiverRegistry;
   readonly #removed = new Map<PartitionShadow, Removed>();
   /** The input offsets that stream applications have committed. */
   readonly #done = new Map<PartitionShadow, { readonly at: Micros; readonly to: number }>();
 
-  constructor(observers: Observers, shadow: KafkaShadow, ledger: Ledger) {
-    this.#ledger = ledger;
+  constructor(observers: Observers, shadow: KafkaShadow, registry: WaiverRegistry) {
+    this.#registry = registry;
     observers.on<OffsetsCommittedByTransaction>("OffsetsCommittedByTransaction", (o, _node, at) => {
       this.#done.set(shadow.partition(o.topic, o.partition), { at, to: o.offset });
     });
@@ -263,11 +267,11 @@ class Compactions {
     const gap = ({ offset = 0 }: Finding) => offsets.get(offset + 1) ?? "compaction left a gap";
     const there = ({ offset = 0 }: Finding) => unread.get(offset) ?? "compaction left a gap";
     const named = ({ record = "" }: Finding) => `"${record}": ${records.get(record)}`;
-    this.#ledger.open("compacted", { at, because: gap, partition, offsets });
-    this.#ledger.open("compacted-unread", { at, because: named, partition, records });
+    this.#registry.open("compacted", { at, because: gap, partition, offsets });
+    this.#registry.open("compacted-unread", { at, because: named, partition, records });
     // A stream application's missing output is reported at the offset of its input.
     const extent = { at, because: there, partition, offsets: unread };
-    this.#ledger.open("compacted-unread", { ...extent, checks: ["StreamedOnce"] });
+    this.#registry.open("compacted-unread", { ...extent, checks: ["StreamedOnce"] });
     return removed;
   }
 }

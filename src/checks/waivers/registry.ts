@@ -163,7 +163,7 @@ export class Waiver {
 /** The order of the rows. It decides which waiver is reported, never whether a finding is waived. */
 const ORDER = new Map(Object.keys(WAIVERS).map((id, index) => [id, index]));
 
-export class Ledger {
+export class WaiverRegistry {
   readonly #shadow: KafkaShadow;
   readonly #facts: ClusterFacts;
   readonly #listeners: ((waiver: Waiver) => void)[] = [];

@@ -19,7 +19,7 @@ import { hasDivergedReplica, isInSync } from "./divergence.ts";
 import { Flushes } from "./flushes.ts";
 import { GONE, LACKS, LOGS_DIFFER, MISSED, SKIPS, STALLED } from "./groups-of-checks.ts";
 import { hasBug, usesZooKeeper } from "./known-bugs.ts";
-import type { Ledger, OffsetsReached, Waiver } from "./ledger.ts";
+import type { OffsetsReached, Waiver, WaiverRegistry } from "./registry.ts";
 import { Restarts } from "./restarts.ts";
 import type { WaiverId } from "./table.ts";
 
@@ -70,7 +70,7 @@ interface ReplicaTrouble {
 
 export class ReplicaFacts {
   readonly #facts: ClusterFacts;
-  readonly #ledger: Ledger;
+  readonly #registry: WaiverRegistry;
   readonly #disks: Disks;
   readonly #flushes: Flushes;
   readonly #restarts: Restarts;
@@ -79,10 +79,10 @@ export class ReplicaFacts {
   constructor(
     observers: Observers,
     facts: ClusterFacts,
-    { shadow, ledger, disks }: { shadow: KafkaShadow; ledger: Ledger; disks: Disks },
+    { shadow, registry, disks }: { shadow: KafkaShadow; registry: WaiverRegistry; disks: Disks },
   ) {
     this.#facts = facts;
-    this.#ledger = ledger;
+    this.#registry = registry;
     this.#disks = disks;
     this.#flushes = new Flushes(observers, facts);
     this.#restarts = new Restarts(observers, shadow, (broker, at) => {
@@ -128,9 +128,9 @@ export class ReplicaFacts {
 
   /** Without leader epochs nothing ever reconciles the logs. They stall only while they really differ. */
   openTwoHistories(extent: OffsetsReached): void {
-    this.#ledger.open("two-histories", { ...extent, checks: [...LACKS, ...LOGS_DIFFER] });
+    this.#registry.open("two-histories", { ...extent, checks: [...LACKS, ...LOGS_DIFFER] });
     const isReached = (): boolean => hasDivergedReplica(extent.partition);
-    this.#ledger.open("two-histories", { ...extent, checks: STALLED, isReached });
+    this.#registry.open("two-histories", { ...extent, checks: STALLED, isReached });
   }
 
   #trouble(partition: PartitionShadow): ReplicaTrouble {
@@ -156,7 +156,7 @@ export class ReplicaFacts {
       const failure = loss.reason === "torn" ? this.#disks.failureOf(broker, node) : null;
       if (failure !== null) {
         const extent = { at, because: failure, partition, brokers: [broker] };
-        this.#ledger.open("hole-in-log", { ...extent, checks: ["TornBatchesCut"] });
+        this.#registry.open("hole-in-log", { ...extent, checks: ["TornBatchesCut"] });
       }
       const replica = { broker, topic: partition.topic, partition: partition.partition };
       const cause = this.#disks.ofBroker(
@@ -211,12 +211,12 @@ export class ReplicaFacts {
     // No replica can fetch past a torn batch, so the records after it are at risk too.
     const atRisk = reason === "torn" ? extent : inHole;
     const lacks = LACKS.filter((check) => check !== "EnoughCopies");
-    this.#ledger.open("hole-in-log", { ...atRisk, checks: lacks, untilInSync: true });
-    this.#ledger.open("hole-in-log", { ...extent, checks: ["EpochCache"], untilInSync: true });
+    this.#registry.open("hole-in-log", { ...atRisk, checks: lacks, untilInSync: true });
+    this.#registry.open("hole-in-log", { ...extent, checks: ["EpochCache"], untilInSync: true });
     const isReached = (): boolean =>
       partition.newestLeader?.broker === broker || hasDivergedReplica(partition);
     const stalls = ["Convergence", "unseen", "WritesProceed"];
-    this.#ledger.open("hole-in-log", { ...extent, checks: stalls, isReached, untilInSync: true });
+    this.#registry.open("hole-in-log", { ...extent, checks: stalls, isReached, untilInSync: true });
     // No follower gets past the hole, so the ISR can stay too small to commit even the records
     // before it [REP-41].
     const offsets = {
@@ -226,12 +226,12 @@ export class ReplicaFacts {
       },
     };
     const held = { at, because, partition, offsets, checks: ["unseen"], untilInSync: true };
-    this.#ledger.open("hole-in-log", held);
+    this.#registry.open("hole-in-log", held);
     // After the hole, the log must match the others.
-    this.#ledger.open("hole-in-log", { ...inHole, checks: ["LogMatching"], untilInSync: true });
+    this.#registry.open("hole-in-log", { ...inHole, checks: ["LogMatching"], untilInSync: true });
     if (reason === "torn") return;
     const skipped = [...SKIPS, ...GONE, ...MISSED];
-    this.#ledger.open("hole-in-log", { ...inHole, checks: skipped });
+    this.#registry.open("hole-in-log", { ...inHole, checks: skipped });
   }
 
   /** Truncating to the high watermark can drop committed records [C-16, C-17]. */
@@ -277,7 +277,7 @@ export class ReplicaFacts {
     // the next ones.
     if (isBehind || state.isr.some((id) => this.#restarts.down.has(id))) return;
     if (!isInSync(partition)) return;
-    this.#ledger.inSync(partition, at);
+    this.#registry.inSync(partition, at);
     trouble.lost.length = 0;
     trouble.joinedDead.clear();
   }
@@ -347,7 +347,7 @@ export class ReplicaFacts {
   #unnoticed(id: WaiverId, extent: OffsetsReached): Waiver {
     const { partition } = extent;
     const isReached = (): boolean => hasDivergedReplica(partition);
-    this.#ledger.open(id, {
+    this.#registry.open(id, {
       ...extent,
       checks: STALLED,
       isReached,
@@ -355,7 +355,7 @@ export class ReplicaFacts {
     });
     const epochs = partition.state?.leaderEpoch ?? 0;
     const checks = [...LACKS, ...LOGS_DIFFER];
-    return this.#ledger.open(id, { ...extent, epochs, checks });
+    return this.#registry.open(id, { ...extent, epochs, checks });
   }
 
   /** Opens a waiver that lasts until all replicas are in sync, and excludes records of later epochs. */
@@ -363,7 +363,7 @@ export class ReplicaFacts {
     const epochs = extent.partition.state?.leaderEpoch ?? 0;
     const isKRaftJoin = id === "joined-on-former-log" && !usesZooKeeper(this.#facts);
     const bug = isKRaftJoin ? "follower-without-broker-epoch" : undefined;
-    return this.#ledger.open(id, { epochs, bug, ...extent, untilInSync: true });
+    return this.#registry.open(id, { epochs, bug, ...extent, untilInSync: true });
   }
 
   /** Nothing that a controller does can help a partition whose only replica got a new disk. */

@@ -28,14 +28,14 @@ export class Restarts {
   readonly #stopped = new Map<number, Micros>();
   /** The current controller, if any. `ready` means that it has read the list of brokers. */
   #controller: { readonly broker: number; readonly epoch: number; ready: boolean } | null = null;
-  readonly #tell: (broker: number, at: Micros) => void;
+  readonly #notify: (broker: number, at: Micros) => void;
 
   constructor(
     observers: Observers,
     shadow: KafkaShadow,
-    tell: (broker: number, at: Micros) => void,
+    notify: (broker: number, at: Micros) => void,
   ) {
-    this.#tell = tell;
+    this.#notify = notify;
     observers.on<Kafka<"ControllerElected">>("ControllerElected", (o, _node, at) => {
       this.#ended(at);
       this.#controller = { broker: o.broker, epoch: o.controllerEpoch, ready: false };
@@ -86,21 +86,21 @@ export class Restarts {
    * [BRK-11].
    */
   #watchQuorum({ view }: KafkaShadow): void {
-    const lives = new Map<number, { readonly incarnation: string; fenced: boolean }>();
+    const incarnations = new Map<number, { readonly incarnation: string; fenced: boolean }>();
     view.quorum.onCommitted(({ records }, at) => {
       for (const record of records) {
         if (record.type === "RegisterBroker") {
           const { brokerId, incarnationId: incarnation, fenced } = record;
-          const before = lives.get(brokerId);
+          const before = incarnations.get(brokerId);
           if (before?.incarnation === incarnation) continue;
           // It stays in its previous incarnation's ISRs until it is explicitly fenced.
-          lives.set(brokerId, { incarnation, fenced: before?.fenced ?? fenced });
+          incarnations.set(brokerId, { incarnation, fenced: before?.fenced ?? fenced });
           this.registered.set(brokerId, at);
           this.down.delete(brokerId);
           if (before?.fenced === false) this.#missed(brokerId, at);
         } else if (record.type === "BrokerRegistrationChange" && record.fenced !== undefined) {
-          const life = lives.get(record.brokerId);
-          if (life !== undefined) life.fenced = record.fenced;
+          const current = incarnations.get(record.brokerId);
+          if (current !== undefined) current.fenced = record.fenced;
         }
       }
     });
@@ -131,6 +131,6 @@ export class Restarts {
 
   #missed(broker: number, at: Micros): void {
     this.#unnoticed.set(broker, at);
-    this.#tell(broker, at);
+    this.#notify(broker, at);
   }
 }

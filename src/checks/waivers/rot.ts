@@ -7,9 +7,13 @@ import { type Observers, formatTime as time } from "../../sim/index.ts";
 import type { KafkaShadow } from "../invariants/kafka-shadow.ts";
 import type { ReplicaShadow } from "../invariants/partition-shadow.ts";
 import type { FaultFact } from "./disks.ts";
-import type { Ledger, Waiver } from "./ledger.ts";
+import type { Waiver, WaiverRegistry } from "./registry.ts";
 
-export function watchRot(observers: Observers, shadow: KafkaShadow, ledger: Ledger): void {
+export function watchRot(
+  observers: Observers,
+  shadow: KafkaShadow,
+  registry: WaiverRegistry,
+): void {
   const open = new Map<ReplicaShadow, Waiver[]>();
   // Recovery that drops the corrupt batches repairs the log, and so does starting over with an empty one.
   observers.on<LogLoaded>("LogLoaded", (o, _node, at) => {
@@ -28,7 +32,7 @@ export function watchRot(observers: Observers, shadow: KafkaShadow, ledger: Ledg
           `the disk of broker ${broker} corrupted data at ${time(at)}, and that broker leads ` +
           `${partition.name}; records after a corrupt batch cannot be read or replicated`;
         const isReached = () => partition.newestLeader?.broker === broker;
-        const waiver = ledger.open("unreadable-batch", { at, because, partition, isReached });
+        const waiver = registry.open("unreadable-batch", { at, because, partition, isReached });
         open.set(replica, [...(open.get(replica) ?? []), waiver]);
       }
     }

@@ -7,9 +7,9 @@ import type {
   ConsumerGroupUpdated,
 } from "../../model/kafka/coordinator/steps.ts";
 import type { Observers } from "../../sim/index.ts";
-import type { Ledger, Waiver } from "./ledger.ts";
+import type { Waiver, WaiverRegistry } from "./registry.ts";
 
-export function watchSessionlessMembers(observers: Observers, ledger: Ledger): void {
+export function watchSessionlessMembers(observers: Observers, registry: WaiverRegistry): void {
   /** By member ID. */
   const open = new Map<string, { readonly group: string; readonly waiver: Waiver }>();
   observers.onStep<ClassicJoinEnded>("ClassicJoinEnded", (step, _node, at) => {
@@ -18,7 +18,7 @@ export function watchSessionlessMembers(observers: Observers, ledger: Ledger): v
     open.delete(memberId);
     if (!lacksSession) return;
     const because = `broker ${broker} added ${clientId} to ${group} but failed its join, so the member has no session that could expire`;
-    open.set(memberId, { group, waiver: ledger.open("member-without-session", { at, because }) });
+    open.set(memberId, { group, waiver: registry.open("member-without-session", { at, because }) });
   });
   observers.onStep<ConsumerGroupUpdated>("ConsumerGroupUpdated", (state, _node, at) => {
     for (const [id, { group, waiver }] of open) {

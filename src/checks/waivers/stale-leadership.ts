@@ -16,7 +16,7 @@ import type { KafkaShadow } from "../invariants/kafka-shadow.ts";
 import type { ReplicaShadow } from "../invariants/partition-shadow.ts";
 import { hasDivergedReplica } from "./divergence.ts";
 import { LACKS, LOGS_DIFFER, STALLED } from "./groups-of-checks.ts";
-import type { Ledger } from "./ledger.ts";
+import type { WaiverRegistry } from "./registry.ts";
 import type { ReplicaFacts } from "./replicas.ts";
 
 type FollowerFailed = Extract<KafkaObservation, { kind: "FollowerFailed" }>;
@@ -24,7 +24,7 @@ type FollowerFailed = Extract<KafkaObservation, { kind: "FollowerFailed" }>;
 /** If that broker is elected, its coordinator may fail to replay a log with mixed or missing records. */
 function watchFailedLoads(
   observers: Observers,
-  { shadow, ledger }: { shadow: KafkaShadow; ledger: Ledger },
+  { shadow, registry }: { shadow: KafkaShadow; registry: WaiverRegistry },
   causes: ReadonlyMap<ReplicaShadow, string>,
 ): void {
   observers.onStep<CoordinatorLoadFailed>("CoordinatorLoadFailed", (step, _node, at) => {
@@ -35,16 +35,20 @@ function watchFailedLoads(
     const because = `${cause}; at ${time(at)} its group coordinator failed to load that log`;
     // A group's consumers and transactions can stall on any partition.
     const isReached = (): boolean => partition.newestLeader === replica;
-    ledger.open("stale-leadership", { at, because, checks: STALLED, isReached });
+    registry.open("stale-leadership", { at, because, checks: STALLED, isReached });
   });
 }
 
 export function watchStaleLeadership(
   observers: Observers,
-  { shadow, ledger, replicas }: { shadow: KafkaShadow; ledger: Ledger; replicas: ReplicaFacts },
+  {
+    shadow,
+    registry,
+    replicas,
+  }: { shadow: KafkaShadow; registry: WaiverRegistry; replicas: ReplicaFacts },
 ): void {
   const causes = new Map<ReplicaShadow, string>();
-  watchFailedLoads(observers, { shadow, ledger }, causes);
+  watchFailedLoads(observers, { shadow, registry }, causes);
   const open = (o: BecameLeader | LogAppended, from: number, although: string, at: Micros) => {
     const { broker, leaderEpoch: epochs } = o;
     const partition = shadow.partition(o.topic, o.partition);
@@ -53,7 +57,7 @@ export function watchStaleLeadership(
     const because = `${lost}; at ${time(at)} it replayed old metadata and led ${partition.name} in epoch ${epochs} again, although ${although}`;
     causes.set(partition.replica(broker), because);
     const checks = [...LACKS, ...LOGS_DIFFER];
-    ledger.open("stale-leadership", { at, because, partition, from, epochs, checks });
+    registry.open("stale-leadership", { at, because, partition, from, epochs, checks });
     // A truncation inside one of its batches leaves the log end offset above its last record [REP-87].
     const has = (offset: number): boolean => {
       const { log, shortenings } = partition.replica(broker);
@@ -63,9 +67,15 @@ export function watchStaleLeadership(
       );
     };
     const gap = { offsets: { has }, brokers: [broker], checks: ["HighWatermarkInLog"] };
-    ledger.open("stale-leadership", { at, because, partition, ...gap });
+    registry.open("stale-leadership", { at, because, partition, ...gap });
     const isReached = () => stuck.has(partition.name) && hasDivergedReplica(partition);
-    ledger.open("stale-leadership", { at, because, partition, checks: ["Convergence"], isReached });
+    registry.open("stale-leadership", {
+      at,
+      because,
+      partition,
+      checks: ["Convergence"],
+      isReached,
+    });
   };
   observers.on<BecameLeader>("BecameLeader", (o, _node, at) => {
     const present = shadow.partition(o.topic, o.partition).state?.leaderEpoch ?? 0;

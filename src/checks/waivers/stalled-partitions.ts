@@ -22,7 +22,7 @@ import { type Micros, type Observers, formatTime as time } from "../../sim/index
 import type { KafkaShadow } from "../invariants/kafka-shadow.ts";
 import type { PartitionShadow } from "../invariants/partition-shadow.ts";
 import { STALLED } from "./groups-of-checks.ts";
-import type { Ledger, Waiver } from "./ledger.ts";
+import type { Waiver, WaiverRegistry } from "./registry.ts";
 import type { WaiverId } from "./table.ts";
 
 type Kafka<K extends KafkaObservation["kind"]> = Extract<KafkaObservation, { kind: K }>;
@@ -31,27 +31,31 @@ type ClientState = Extract<ZooKeeperObservation, { kind: "ZkClientState" }>;
 export function watchStalledPartitions(
   observers: Observers,
   shadow: KafkaShadow,
-  ledger: Ledger,
+  registry: WaiverRegistry,
 ): void {
-  new IdleReplicas(observers, shadow, ledger);
-  watchLeaderless(observers, shadow, ledger);
-  watchRollbacks(observers, shadow, ledger);
-  watchDeletions(observers, shadow, ledger);
-  new LostResponses(observers, shadow, ledger);
+  new IdleReplicas(observers, shadow, registry);
+  watchLeaderless(observers, shadow, registry);
+  watchRollbacks(observers, shadow, registry);
+  watchDeletions(observers, shadow, registry);
+  new LostResponses(observers, shadow, registry);
 }
 
 /**
  * Once a topic is queued for deletion, each UpdateMetadata request makes its leader reject the new
  * replicas.
  */
-function watchDeletions(observers: Observers, { view }: KafkaShadow, ledger: Ledger): void {
+function watchDeletions(
+  observers: Observers,
+  { view }: KafkaShadow,
+  registry: WaiverRegistry,
+): void {
   observers.on<Kafka<"TopicDeletionIneligible">>("TopicDeletionIneligible", (o, _node, at) => {
     if (o.reason !== "reassignment") return;
     const because = `the deletion of ${o.topic} has been waiting for a reassignment since ${time(at)}`;
     const isReached = () =>
       view.deletions.has(o.topic) &&
       (view.topics.get(o.topic) ?? []).some(({ assignment }) => assignment?.addingReplicas.length);
-    ledger.open("deleted-during-reassignment", { at, because, isReached });
+    registry.open("deleted-during-reassignment", { at, because, isReached });
   });
 }
 
@@ -78,13 +82,13 @@ interface Role {
 /** Replicas that do nothing until they are given their role again. */
 class IdleReplicas {
   readonly #shadow: KafkaShadow;
-  readonly #ledger: Ledger;
+  readonly #registry: WaiverRegistry;
   readonly #roles = new Map<PartitionShadow, Map<number, Role>>();
   readonly #deletions = new Map<string, { readonly running: boolean; readonly at: Micros }>();
 
-  constructor(observers: Observers, shadow: KafkaShadow, ledger: Ledger) {
+  constructor(observers: Observers, shadow: KafkaShadow, registry: WaiverRegistry) {
     this.#shadow = shadow;
-    this.#ledger = ledger;
+    this.#registry = registry;
     this.#watchFormerTopics(observers);
     observers.on<Kafka<"LogStartMoved">>("LogStartMoved", (o) => {
       const role = this.#role(o);
@@ -172,7 +176,7 @@ class IdleReplicas {
     const role = this.#role(o);
     role.idleWaiver?.close(fact.at);
     const partition = this.#shadow.partition(o.topic, o.partition);
-    role.idleWaiver = this.#ledger.open(id, { ...fact, partition, checks: STALLED });
+    role.idleWaiver = this.#registry.open(id, { ...fact, partition, checks: STALLED });
   }
 
   /**
@@ -185,7 +189,7 @@ class IdleReplicas {
       `a restart at ${time(at)} moved the log start offset of ${partition.name} on broker ${o.broker} back ` +
       `from ${start} to ${o.logStartOffset}, without the leader epochs in between`;
     const offsets = { from: o.logStartOffset, to: start + 1 };
-    this.#ledger.open("log-start-forgotten", {
+    this.#registry.open("log-start-forgotten", {
       at,
       because,
       partition,
@@ -240,11 +244,15 @@ function nameOf({ topic, partition }: OfReplica): string {
 }
 
 /** Partitions that have no leader, or whose leader was never announced. */
-function watchLeaderless(observers: Observers, shadow: KafkaShadow, ledger: Ledger): void {
+function watchLeaderless(
+  observers: Observers,
+  shadow: KafkaShadow,
+  registry: WaiverRegistry,
+): void {
   /** These end with the next state write. */
   const first = new Map<PartitionShadow, Waiver>();
   /** These end when one of the target replicas is in the ISR. */
-  const nobody = new Map<PartitionShadow, { waiver: Waiver; target: readonly number[] }>();
+  const leaderless = new Map<PartitionShadow, { waiver: Waiver; target: readonly number[] }>();
   /** Nodes that have lost their connection to ZooKeeper since they were last elected controller. */
   const disconnected = new Set<number>();
   observers.on("ControllerElected", (_o, node) => void disconnected.delete(node));
@@ -257,7 +265,7 @@ function watchLeaderless(observers: Observers, shadow: KafkaShadow, ledger: Ledg
     const because =
       `the controller wrote the first state of ${partition.name} and lost its connection to ZooKeeper; at ` +
       `${time(at)} its retry found the znode already there, so it never announced the leader`;
-    first.set(partition, ledger.open("first-state-unanswered", { at, because, partition }));
+    first.set(partition, registry.open("first-state-unanswered", { at, because, partition }));
   });
   observers.on<ReassignmentStarted>("ReassignmentStarted", (o, _node, at) => {
     const partition = shadow.partition(o.topic, o.partition);
@@ -267,12 +275,12 @@ function watchLeaderless(observers: Observers, shadow: KafkaShadow, ledger: Ledg
       `a reassignment of ${partition.name} was canceled or replaced at ${time(at)}, when the ISR held only ` +
       `the replicas [${isr.join(", ")}] that this removed; none of the remaining replicas ` +
       `[${o.replicas.join(", ")}] can be elected`;
-    const waiver = ledger.open("nobody-left-to-elect", { at, because, partition });
-    nobody.set(partition, { waiver, target: o.replicas });
+    const waiver = registry.open("nobody-left-to-elect", { at, because, partition });
+    leaderless.set(partition, { waiver, target: o.replicas });
   });
   shadow.onStateWritten((partition, { state, at }) => {
     if (state.version > 0) first.get(partition)?.close(at);
-    const { waiver, target } = nobody.get(partition) ?? {};
+    const { waiver, target } = leaderless.get(partition) ?? {};
     if (state.isr.some((id) => target?.includes(id))) waiver?.close(at);
   });
 }
@@ -281,7 +289,7 @@ function watchLeaderless(observers: Observers, shadow: KafkaShadow, ledger: Ledg
  * The controller waits for a replica that is both added and removed, but never counts it as caught
  * up [QCT-40].
  */
-function watchRollbacks(observers: Observers, shadow: KafkaShadow, ledger: Ledger): void {
+function watchRollbacks(observers: Observers, shadow: KafkaShadow, registry: WaiverRegistry): void {
   const endless = new Map<PartitionShadow, Waiver>();
   observers.on<ReassignmentStarted>("ReassignmentStarted", (o, _node, at) => {
     const partition = shadow.partition(o.topic, o.partition);
@@ -291,7 +299,7 @@ function watchRollbacks(observers: Observers, shadow: KafkaShadow, ledger: Ledge
     const because =
       `the reassignment of ${partition.name} was rolled back to [${o.replicas.join(", ")}] at ${time(at)}; ` +
       `broker ${both.join(", ")} is now both added and removed, so it cannot complete and has to be canceled`;
-    endless.set(partition, ledger.open("endless-rollback", { at, because, partition }));
+    endless.set(partition, registry.open("endless-rollback", { at, because, partition }));
   });
   observers.on<ReassignmentCompleted>("ReassignmentCompleted", (o, _node, at) => {
     endless.get(shadow.partition(o.topic, o.partition))?.close(at);
@@ -301,7 +309,7 @@ function watchRollbacks(observers: Observers, shadow: KafkaShadow, ledger: Ledge
 /** A leader's pending ISR update, and the waiver for a lost response. */
 interface Proposed {
   pending: { readonly proposal: IsrProposed; readonly at: Micros } | null;
-  unanswered: Waiver | null;
+  lostResponse: Waiver | null;
 }
 
 /**
@@ -309,27 +317,27 @@ interface Proposed {
  * [ZK-2, ISR-6].
  */
 class LostResponses {
-  readonly #ledger: Ledger;
+  readonly #registry: WaiverRegistry;
   readonly #proposed = new Map<PartitionShadow, Proposed>();
   /** The controller's node, when its ZooKeeper connection last broke, and when it was elected. */
   #controller = -1;
   #brokenAt = -1;
   #electedAt = -1;
 
-  constructor(observers: Observers, shadow: KafkaShadow, ledger: Ledger) {
-    this.#ledger = ledger;
+  constructor(observers: Observers, shadow: KafkaShadow, registry: WaiverRegistry) {
+    this.#registry = registry;
     observers.on<IsrProposed>("IsrProposed", (proposal, _node, at) => {
       const partition = shadow.partition(proposal.topic, proposal.partition);
       // A stale leader's proposal cannot succeed, and must not hide that of the current leader.
       if (proposal.leaderEpoch < (partition.state?.leaderEpoch ?? 0)) return;
-      const unanswered = this.#proposed.get(partition)?.unanswered ?? null;
-      this.#proposed.set(partition, { pending: { proposal, at }, unanswered });
+      const lostResponse = this.#proposed.get(partition)?.lostResponse ?? null;
+      this.#proposed.set(partition, { pending: { proposal, at }, lostResponse });
     });
     observers.on<Kafka<"IsrCommitted">>("IsrCommitted", (o, _node, at) => {
       const known = this.#proposed.get(shadow.partition(o.topic, o.partition));
       if (known === undefined) return;
       known.pending = null;
-      known.unanswered?.close(at);
+      known.lostResponse?.close(at);
     });
     observers.on<Kafka<"ControllerElected">>("ControllerElected", (_o, node, at) => {
       this.#controller = node;
@@ -354,10 +362,10 @@ class LostResponses {
    * The leader ignores any state for its current epoch [CTL-36]. This controller does not check
    * again whether a reassignment is complete, but the next one does [CTL-83].
    */
-  #settled(partition: PartitionShadow, { unanswered }: Proposed, at: Micros): void {
-    if (unanswered === null || this.#electedAt <= unanswered.extent.at) return;
-    const { epochs = 0 } = unanswered.extent;
-    if ((partition.state?.leaderEpoch ?? 0) > epochs) unanswered.close(at);
+  #settled(partition: PartitionShadow, { lostResponse }: Proposed, at: Micros): void {
+    if (lostResponse === null || this.#electedAt <= lostResponse.extent.at) return;
+    const { epochs = 0 } = lostResponse.extent;
+    if ((partition.state?.leaderEpoch ?? 0) > epochs) lostResponse.close(at);
   }
 
   #lost(partition: PartitionShadow, known: Proposed, at: Micros): void {
@@ -371,9 +379,9 @@ class LostResponses {
       `the ISR [${state.isr.join(", ")}] that broker ${proposal.broker} proposed was written, but the ` +
       `controller's connection to ZooKeeper broke at ${time(this.#brokenAt)} before the leader was told, ` +
       `so the leader of ${partition.name} waits for its next epoch`;
-    known.unanswered?.close(at);
+    known.lostResponse?.close(at);
     const epochs = proposal.leaderEpoch;
-    known.unanswered = this.#ledger.open("isr-write-unanswered", {
+    known.lostResponse = this.#registry.open("isr-write-unanswered", {
       ...{ at, because, partition, epochs },
     });
   }

@@ -7,7 +7,7 @@ import type { BecameLeader, KafkaObservation } from "../../model/kafka/observati
 import { type Observers, formatTime as time } from "../../sim/index.ts";
 import type { ClusterFacts } from "../invariants/facts.ts";
 import type { KafkaShadow } from "../invariants/kafka-shadow.ts";
-import type { Ledger, Waiver } from "./ledger.ts";
+import type { Waiver, WaiverRegistry } from "./registry.ts";
 
 type Of<K extends KafkaObservation["kind"]> = Extract<KafkaObservation, { kind: K }>;
 
@@ -19,7 +19,7 @@ interface Unseen {
 export function watchTopicConfigs(
   observers: Observers,
   facts: ClusterFacts,
-  { shadow, ledger }: { shadow: KafkaShadow; ledger: Ledger },
+  { shadow, registry }: { shadow: KafkaShadow; registry: WaiverRegistry },
 ): void {
   /** By broker, then by topic. */
   const unseen = new Map<number, Map<string, Unseen>>();
@@ -30,11 +30,11 @@ export function watchTopicConfigs(
   observers.on<Of<"TopicConfigUnseen">>("TopicConfigUnseen", (read, _node, at) => {
     const { broker, topic, minInsyncReplicas } = read;
     seen(broker, topic, at);
-    const asked = facts.topics.find(({ name }) => name === topic)?.minInsyncReplicas ?? 1;
-    if (minInsyncReplicas >= asked) return;
+    const configured = facts.topics.find(({ name }) => name === topic)?.minInsyncReplicas ?? 1;
+    if (minInsyncReplicas >= configured) return;
     const because =
       `at ${time(at)} broker ${broker} read the configuration of ${topic} from a lagging ZooKeeper server, so ` +
-      `it uses min.insync.replicas=${minInsyncReplicas} instead of ${asked}`;
+      `it uses min.insync.replicas=${minInsyncReplicas} instead of ${configured}`;
     const topics = unseen.get(broker) ?? new Map<string, Unseen>();
     unseen.set(broker, topics.set(topic, { because, waivers: [] }));
   });
@@ -42,7 +42,7 @@ export function watchTopicConfigs(
     const known = unseen.get(broker)?.get(topic);
     if (known === undefined) return;
     const extent = { at, because: known.because, partition: shadow.partition(topic, partition) };
-    known.waivers.push(ledger.open("topic-config-unseen", { ...extent, brokers: [broker] }));
+    known.waivers.push(registry.open("topic-config-unseen", { ...extent, brokers: [broker] }));
   });
   observers.on<Of<"TopicConfigApplied">>("TopicConfigApplied", ({ broker, topic }, _node, at) => {
     seen(broker, topic, at);

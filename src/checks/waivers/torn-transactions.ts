@@ -17,7 +17,7 @@ import type { KafkaShadow } from "../invariants/kafka-shadow.ts";
 import type { PartitionShadow } from "../invariants/partition-shadow.ts";
 import { endOf } from "../invariants/replica-log.ts";
 import { nextMarker } from "../invariants/transactions.ts";
-import type { Cause, Ledger, Waiver } from "./ledger.ts";
+import type { Cause, Waiver, WaiverRegistry } from "./registry.ts";
 import { WAIVERS } from "./table.ts";
 
 const ID = "transactions-torn";
@@ -28,7 +28,7 @@ const BY_OFFSET = WAIVERS[ID].waives.filter((check) => check !== DECISIONS);
 
 interface Parts {
   readonly shadow: KafkaShadow;
-  readonly ledger: Ledger;
+  readonly registry: WaiverRegistry;
 }
 
 /** The offsets of one partition that a loss can affect. */
@@ -123,7 +123,7 @@ export class TornTransactions {
   #damage(cause: Cause, scope: { readonly partition?: PartitionShadow }): Damage {
     const damage: Damage = {
       ...cause,
-      decisions: this.#parts.ledger.open(ID, { ...cause, ...scope, checks: [DECISIONS] }),
+      decisions: this.#parts.registry.open(ID, { ...cause, ...scope, checks: [DECISIONS] }),
       values: new Set(),
       ids: new Map(),
       restarted: new Set(),
@@ -131,7 +131,7 @@ export class TornTransactions {
     };
     this.#damages.add(damage);
     // The two sides of a transfer are in different partitions.
-    this.#parts.ledger.open(ID, { ...cause, records: damage.values, checks: ["SumKept"] });
+    this.#parts.registry.open(ID, { ...cause, records: damage.values, checks: ["SumKept"] });
     this.#waiveInputs(
       cause,
       (input, offset) => damage.read === null || offset < (damage.read.get(input) ?? 0),
@@ -143,7 +143,7 @@ export class TornTransactions {
     cause: Cause,
     isAffected: (input: PartitionShadow, offset: number) => boolean,
   ): void {
-    const { shadow, ledger } = this.#parts;
+    const { shadow, registry } = this.#parts;
     if (this.#streamed === undefined) return;
     const extent = { ...cause, checks: ["StreamedOnce"] };
     const isAffectedResult = (value: string): boolean => {
@@ -153,11 +153,11 @@ export class TornTransactions {
         isAffected(shadow.partition(input.topic, input.partition), input.offset)
       );
     };
-    ledger.open(ID, { ...extent, records: { has: isAffectedResult } });
+    registry.open(ID, { ...extent, records: { has: isAffectedResult } });
     // An input without a result is reported at its own offset.
     for (const partition of shadow.partitionsOf(this.#streamed)) {
       if (partition === undefined) continue;
-      ledger.open(ID, {
+      registry.open(ID, {
         ...extent,
         partition,
         offsets: { has: (offset) => isAffected(partition, offset) },
@@ -172,7 +172,7 @@ export class TornTransactions {
     producers: Set<number>,
     lost: Pick<Loss, "from" | "to">,
   ): void {
-    const { ledger } = this.#parts;
+    const { registry } = this.#parts;
     const { batches } = partition.committed.log;
     let { from } = lost;
     for (const id of producers) {
@@ -196,7 +196,7 @@ export class TornTransactions {
     this.#tears.add(tear);
     const has = (offset: number): boolean =>
       offset >= from && (offset < tear.end || this.#tears.has(tear));
-    ledger.open(ID, { ...extent, checks: BY_OFFSET, offsets: { has } });
+    registry.open(ID, { ...extent, checks: BY_OFFSET, offsets: { has } });
   }
 
   #written(partition: PartitionShadow, batch: RecordBatch): void {

@@ -24,7 +24,7 @@ import type { PartitionShadow } from "../invariants/partition-shadow.ts";
 import { endOf } from "../invariants/replica-log.ts";
 import { commits, coordinatorEpochOf, transactionOf } from "../invariants/transactions.ts";
 import { waiveHanging } from "./hanging.ts";
-import { type Ledger, topicCreatedAt } from "./ledger.ts";
+import { topicCreatedAt, type WaiverRegistry } from "./registry.ts";
 
 /** The offsets of one partition that consumers skip. */
 interface Hidden {
@@ -47,18 +47,18 @@ interface Writer {
 
 interface Parts {
   readonly shadow: KafkaShadow;
-  readonly ledger: Ledger;
+  readonly registry: WaiverRegistry;
 }
 
 export function watchTransactions(
   observers: Observers,
   shadow: KafkaShadow,
-  ledger: Ledger,
+  registry: WaiverRegistry,
   { features, startDate = 0 }: Pick<ClusterFacts, "features" | "startDate">,
 ): void {
-  const hidden = new HiddenOffsets(observers, { shadow, ledger });
+  const hidden = new HiddenOffsets(observers, { shadow, registry });
   const areVerified = features.transactionsVerified !== false;
-  const late = new DelayedRequests(observers, { shadow, ledger, areVerified, startDate });
+  const late = new DelayedRequests(observers, { shadow, registry, areVerified, startDate });
   observers.on<LogAppended>("LogAppended", (o, _node, at) => {
     const { batch, asLeader } = o;
     if (!asLeader || !batch.isTransactional) return;
@@ -78,7 +78,7 @@ export function watchTransactions(
     const because =
       `broker ${o.broker}, the coordinator of ${o.transactionalId}, ${knew} for ${partition.name} at ` +
       `${time(at)} and wrote no marker to it`;
-    waiveHanging(ledger, "taken-for-deleted", { at, because, partition, bug }, o.producerId);
+    waiveHanging(registry, "taken-for-deleted", { at, because, partition, bug }, o.producerId);
   });
 }
 
@@ -109,7 +109,7 @@ class HiddenOffsets {
     const offsets = new Set<number>();
     this.#hidden.set(partition, { at, offsets });
     const because = `consumers skip the transaction markers and aborted records in ${partition.name}`;
-    this.#parts.ledger.open("not-handed-out", { at, because, partition, offsets });
+    this.#parts.registry.open("not-handed-out", { at, because, partition, offsets });
     return offsets;
   }
 
@@ -118,7 +118,7 @@ class HiddenOffsets {
    * [PID-11].
    */
   #reloaded(o: LogLoaded | LogTruncated, at: Micros): void {
-    const { shadow, ledger } = this.#parts;
+    const { shadow, registry } = this.#parts;
     const partition = shadow.partition(o.topic, o.partition);
     if (!this.#hidden.has(partition)) return;
     const { highWatermark } = o;
@@ -134,7 +134,7 @@ class HiddenOffsets {
       const extent = { at, because, partition, from, to: marker.baseOffset };
       // A marker that an earlier leader has committed is final, so no consumer can get aborted records.
       const isFinal = marker.baseOffset < partition.committed.end;
-      ledger.open(
+      registry.open(
         "end-forgotten",
         isFinal ? { ...extent, checks: ["OpenTransactionsHidden"] } : extent,
       );
@@ -198,7 +198,7 @@ class Writers {
 /** Delayed requests that count for the next transaction [TXN-52]. */
 class DelayedRequests {
   readonly #shadow: KafkaShadow;
-  readonly #ledger: Ledger;
+  readonly #registry: WaiverRegistry;
   readonly #writers: Writers;
   /** Leaders ask the coordinator whether a record is in a transaction. */
   readonly #areVerified: boolean;
@@ -212,7 +212,7 @@ class DelayedRequests {
   ) {
     this.#startDate = parts.startDate;
     this.#shadow = parts.shadow;
-    this.#ledger = parts.ledger;
+    this.#registry = parts.registry;
     this.#areVerified = parts.areVerified;
     this.#writers = new Writers(observers);
     onTransactionChanged(observers, (o, at) => {
@@ -234,7 +234,7 @@ class DelayedRequests {
     for (const { name, partitions } of topics) {
       for (const index of partitions) {
         const partition = this.#shadow.partition(name, index);
-        this.#ledger.open("open-until-time-out", { at, because, partition, isReached });
+        this.#registry.open("open-until-time-out", { at, because, partition, isReached });
       }
     }
   }
@@ -252,7 +252,7 @@ class DelayedRequests {
     const because =
       `the transaction of ${o.transactionalId} was ended at ${time(at)} by a delayed request to ${wanted} ` +
       "an earlier one";
-    this.#ledger.open("late-end-of-transaction", { at, because, records: writer.values });
+    this.#registry.open("late-end-of-transaction", { at, because, records: writer.values });
   }
 
   /** A marker can arrive after its sender has timed out and retried. */
@@ -268,8 +268,8 @@ class DelayedRequests {
     const because =
       `a delayed marker for an earlier transaction of producer ${batch.producerId} reached ${partition.name} at ` +
       `${time(at)} and ended the current transaction there`;
-    this.#ledger.open("late-end-of-transaction", { at, because, partition, from, to: from + 1 });
-    this.#ledger.open("late-end-of-transaction", { at, because, records: writer.values });
+    this.#registry.open("late-end-of-transaction", { at, because, partition, from, to: from + 1 });
+    this.#registry.open("late-end-of-transaction", { at, because, records: writer.values });
   }
 
   /** A delayed record opens a transaction that never ends, or joins the next one (KIP-890). */
@@ -285,10 +285,10 @@ class DelayedRequests {
     const because = hangs
       ? `${when} transaction had ended, and opened another that no coordinator knows of`
       : `${when} producer was in the next transaction under the same epoch`;
-    if (hangs) this.#ledger.open(id, { at, because, partition, from: batch.baseOffset });
+    if (hangs) this.#registry.open(id, { at, because, partition, from: batch.baseOffset });
     if (writer === undefined || !isFormer) return;
     const records = writer.values;
     for (const record of batch.records) if (record.value !== null) records.add(record.value);
-    this.#ledger.open(id, { at, because, records });
+    this.#registry.open(id, { at, because, records });
   }
 }

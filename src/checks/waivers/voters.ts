@@ -10,9 +10,13 @@ import type {
 import type { QuorumView, VoterView } from "../../observe/state/quorum-view.ts";
 import { controllerName } from "../../observe/state/roles.ts";
 import { type Observers, formatTime as time } from "../../sim/index.ts";
-import type { Ledger, Waiver } from "./ledger.ts";
+import type { Waiver, WaiverRegistry } from "./registry.ts";
 
-export function watchVoters(observers: Observers, quorum: QuorumView, ledger: Ledger): void {
+export function watchVoters(
+  observers: Observers,
+  quorum: QuorumView,
+  registry: WaiverRegistry,
+): void {
   let isOpen = false;
   observers.on<QuorumRoleChanged>("QuorumRoleChanged", ({ isObserver }, _node, at) => {
     const { voterIds } = quorum;
@@ -23,9 +27,9 @@ export function watchVoters(observers: Observers, quorum: QuorumView, ledger: Le
     const because =
       `the disks of ${gone.map(controllerName).join(", ")} were replaced, and at ${time(at)} no majority of the ` +
       `voters ${voterIds.map(controllerName).join(", ")} was left`;
-    ledger.open("voters-without-disks", { at, because });
+    registry.open("voters-without-disks", { at, because });
   });
-  watchRemovals(observers, quorum, ledger);
+  watchRemovals(observers, quorum, registry);
 }
 
 /** A controller without a vote that is still listed as a voter is listed with its previous disk. */
@@ -39,7 +43,7 @@ function hasNewDisk({ id, hasVote, log }: VoterView): boolean {
  * The old leader no longer stands for election, and denies its vote to the other voter, whose log
  * lacks the removal. The other voter still needs that vote [K-12].
  */
-function watchRemovals(observers: Observers, quorum: QuorumView, ledger: Ledger): void {
+function watchRemovals(observers: Observers, quorum: QuorumView, registry: WaiverRegistry): void {
   let open: Waiver | null = null;
   observers.on<MetadataAppended>("MetadataAppended", ({ controller, batches }, _node, at) => {
     if (quorum.voterIds.length !== 2 || quorum.voter(controller).role !== "leader") return;
@@ -52,7 +56,7 @@ function watchRemovals(observers: Observers, quorum: QuorumView, ledger: Ledger)
           `${controllerName(controller)}, the leader of two voters, removed itself at ${time(at)}, and ` +
           `the change was not committed by ${controllerName(other)}`;
         const isReached = () => quorum.leader === null;
-        open = ledger.open("leader-removed-itself", { at, because, isReached });
+        open = registry.open("leader-removed-itself", { at, because, isReached });
       }
     }
   });

@@ -15,7 +15,6 @@ import { type Exposure, ExposureMeter } from "./exposure.ts";
 import { watchForgottenBegins } from "./forgotten-begins.ts";
 import { watchGroups } from "./groups.ts";
 import { watchLeaderHints } from "./leader-hints.ts";
-import { Ledger } from "./ledger.ts";
 import { Losses } from "./losses.ts";
 import { LostMetadata } from "./lost-metadata.ts";
 import { LostZnodes } from "./lost-znodes.ts";
@@ -26,6 +25,7 @@ import { classify, type Outside } from "./outside.ts";
 import { watchProducers } from "./producers.ts";
 import { watchQuorum } from "./quorum.ts";
 import { watchReaders } from "./readers.ts";
+import { WaiverRegistry } from "./registry.ts";
 import { ReplicaFacts } from "./replicas.ts";
 import { watchRot } from "./rot.ts";
 import { watchSessionlessMembers } from "./sessionless-members.ts";
@@ -39,7 +39,7 @@ import { watchZooKeeper } from "./zookeeper.ts";
 export type { Outside } from "./outside.ts";
 
 export class Waivers {
-  readonly #ledger: Ledger;
+  readonly #registry: WaiverRegistry;
   readonly #meter: ExposureMeter;
   readonly #misconfigurations: Misconfigurations;
 
@@ -48,32 +48,32 @@ export class Waivers {
    * happen.
    */
   constructor(observers: Observers, facts: ClusterFacts & ConfiguredLimits, shadow: KafkaShadow) {
-    const ledger = new Ledger(shadow, facts);
-    this.#ledger = ledger;
-    this.#meter = new ExposureMeter(observers, shadow, ledger);
+    const registry = new WaiverRegistry(shadow, facts);
+    this.#registry = registry;
+    this.#meter = new ExposureMeter(observers, shadow, registry);
     const disks = new Disks(observers);
-    const replicas = new ReplicaFacts(observers, facts, { shadow, ledger, disks });
-    watchElections(observers, facts, { shadow, ledger });
-    watchMembers(observers, shadow, ledger);
-    new LostZnodes(observers, { shadow, ledger, disks });
-    watchZooKeeper(observers, ledger);
-    watchTopicConfigs(observers, facts, { shadow, ledger });
-    watchQuorum(observers, facts, { shadow, ledger, disks });
-    new LostMetadata(observers, { shadow, ledger, disks });
-    watchClocks(observers, facts, { shadow, ledger });
-    watchStaleLeadership(observers, { shadow, ledger, replicas });
-    new Losses(observers, facts, { shadow, ledger, replicas });
-    watchProducers(observers, facts, { shadow, ledger, replicas });
-    watchReaders(observers, shadow, ledger);
-    watchGroups(observers, shadow, ledger);
-    watchLeaderHints(observers, shadow, ledger);
-    watchStalledPartitions(observers, shadow, ledger);
-    watchMemberIds(observers, shadow, ledger);
-    watchSessionlessMembers(observers, ledger);
-    watchRot(observers, shadow, ledger);
-    watchTransactions(observers, shadow, ledger, facts);
-    watchForgottenBegins(observers, shadow, ledger);
-    this.#misconfigurations = new Misconfigurations(observers, facts, ledger);
+    const replicas = new ReplicaFacts(observers, facts, { shadow, registry, disks });
+    watchElections(observers, facts, { shadow, registry });
+    watchMembers(observers, shadow, registry);
+    new LostZnodes(observers, { shadow, registry, disks });
+    watchZooKeeper(observers, registry);
+    watchTopicConfigs(observers, facts, { shadow, registry });
+    watchQuorum(observers, facts, { shadow, registry, disks });
+    new LostMetadata(observers, { shadow, registry, disks });
+    watchClocks(observers, facts, { shadow, registry });
+    watchStaleLeadership(observers, { shadow, registry, replicas });
+    new Losses(observers, facts, { shadow, registry, replicas });
+    watchProducers(observers, facts, { shadow, registry, replicas });
+    watchReaders(observers, shadow, registry);
+    watchGroups(observers, shadow, registry);
+    watchLeaderHints(observers, shadow, registry);
+    watchStalledPartitions(observers, shadow, registry);
+    watchMemberIds(observers, shadow, registry);
+    watchSessionlessMembers(observers, registry);
+    watchRot(observers, shadow, registry);
+    watchTransactions(observers, shadow, registry, facts);
+    watchForgottenBegins(observers, shadow, registry);
+    this.#misconfigurations = new Misconfigurations(observers, facts, registry);
   }
 
   /** The producers that a setting kept from writing to a topic. Call it at the end of the trial. */
@@ -97,7 +97,7 @@ export class Waivers {
 
   /** Why a finding is waived, or null if it is a violation. */
   outside(finding: Finding): Outside | null {
-    const waiver = this.#ledger.find(finding);
+    const waiver = this.#registry.find(finding);
     if (waiver === null) return null;
     const { id, bug } = waiver;
     const row = WAIVERS[id];

@@ -1,11 +1,11 @@
 /** Uncommitted state that a ZooKeeper leader kept in a snapshot [ZAB-24]. */
 import type { ZooKeeperObservation } from "../../model/zookeeper/observations.ts";
 import { type Micros, type Observers, formatTime as time } from "../../sim/index.ts";
-import type { Ledger } from "./ledger.ts";
+import type { WaiverRegistry } from "./registry.ts";
 
 type Of<K extends ZooKeeperObservation["kind"]> = Extract<ZooKeeperObservation, { kind: K }>;
 
-export function watchZooKeeper(observers: Observers, ledger: Ledger): void {
+export function watchZooKeeper(observers: Observers, registry: WaiverRegistry): void {
   /** Servers that have uncommitted znodes, and since when. */
   const astray = new Map<number, Micros>();
   observers.on<Of<"ZkUncommittedKept">>("ZkUncommittedKept", ({ server }, _node, at) => {
@@ -20,6 +20,6 @@ export function watchZooKeeper(observers: Observers, ledger: Ledger): void {
     const because =
       `ZooKeeper server ${server} truncated its log at ${time(since)} but kept a snapshot with the truncated ` +
       `transactions, and became leader at ${time(at)}`;
-    ledger.open("zookeeper-kept-uncommitted", { at, because });
+    registry.open("zookeeper-kept-uncommitted", { at, because });
   });
 }

@@ -5,8 +5,8 @@ import { newBatch, stampBatch } from "../../../protocol/records.ts";
 import type { ClusterFacts, ProducerFacts } from "../../invariants/facts.ts";
 import { KafkaShadow } from "../../invariants/kafka-shadow.ts";
 import { Stream } from "../../testing/stream.ts";
-import { Ledger } from "../ledger.ts";
 import { Misconfigurations } from "../misconfigurations.ts";
+import { WaiverRegistry } from "../registry.ts";
 import type { CLIENT_WAIVERS } from "../rows/clients.ts";
 import { crash, emit, type PremiseCases, stall, waiverOf } from "./premises.ts";
 
@@ -189,12 +189,12 @@ export const CLIENT_PREMISES: PremiseCases<typeof CLIENT_WAIVERS> = {
       const stream = cluster();
       const because = "orders has max.message.bytes=200";
       const limit = { topic: "orders", producers: ["p1"], rejects: { largerThan: 200 }, because };
-      const ledger = new Ledger(new KafkaShadow(stream.observers), {} as ClusterFacts);
-      const watcher = new Misconfigurations(stream.observers, { writeLimits: [limit] }, ledger);
+      const registry = new WaiverRegistry(new KafkaShadow(stream.observers), {} as ClusterFacts);
+      const watcher = new Misconfigurations(stream.observers, { writeLimits: [limit] }, registry);
       const value = "x".repeat(premise ? 200 : 20);
       emit(stream, "RecordFailed", { producer: "p1", key: null, value, code: "MESSAGE_TOO_LARGE" });
       const [finding] = watcher.blockedWrites();
-      return finding === undefined ? null : (ledger.find(finding)?.id ?? null);
+      return finding === undefined ? null : (registry.find(finding)?.id ?? null);
     },
   },
   "acks-0": {

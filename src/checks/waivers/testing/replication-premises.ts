@@ -67,7 +67,7 @@ const disconnected = (stream: Stream, node: number): Stream =>
   emit(stream, "ZkClientState", { session: 1, state: "disconnected" }, node);
 
 /** Broker 2 is stuck because of `kind` until the controller sends it its role again. */
-const untilTold = (kind: string) => ({
+const untilNotified = (kind: string) => ({
   "the broker has not been sent its role since": (premise: boolean) => {
     const stream = emit(cluster(), kind, { broker: 2, leader: 1 });
     return stall(premise ? stream : stream.follow(2, 1, 1));
@@ -260,15 +260,15 @@ export const REPLICATION_PREMISES: PremiseCases<typeof REPLICATION_WAIVERS> = {
       return stall(stream.recreated().isr(1, 0, [1, 2]));
     },
   },
-  "replica-left-behind": untilTold("StrayReplica"),
+  "replica-left-behind": untilNotified("StrayReplica"),
   "late-stop": {
     "the topic had been deleted": (premise) => {
       const stream = premise ? emit(cluster(), "TopicDeleted", { broker: 3 }) : cluster();
       return stall(emit(stream.follow(2, 1, 0), "ReplicaStopped", { broker: 2, deleted: false }));
     },
   },
-  "live-leader-taken-for-dead": untilTold("LeaderTakenForDead"),
-  "topic-set-back": untilTold("TopicSetBack"),
+  "live-leader-taken-for-dead": untilNotified("LeaderTakenForDead"),
+  "topic-set-back": untilNotified("TopicSetBack"),
   "log-start-forgotten": {
     "the emptied follower restarted": (premise) => {
       const stream = retention(cluster(), 2, 2);

@@ -37,7 +37,7 @@ export function changesPicture(fact: Observation): boolean {
 }
 
 /** Returns null if the observation is not shown. */
-export function newsOf(observation: Observation, node: string): Untimed | null {
+export function eventOf(observation: Observation, node: string): Untimed | null {
   const fact = observation as Fact;
   const life = LIVES[fact.kind];
   if (life !== undefined) {

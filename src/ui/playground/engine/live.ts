@@ -10,8 +10,8 @@ import { modelSession } from "../../../stories/commands/cluster.ts";
 import { execute } from "../../../stories/commands/index.ts";
 import { formatRecord, readPartition } from "../../../stories/notation.ts";
 import type { Session } from "../../../stories/session.ts";
+import { changesPicture, eventOf } from "./events.ts";
 import { drawn } from "./messages.ts";
-import { changesPicture, newsOf } from "./news.ts";
 import { Pictures } from "./picture.ts";
 import type { Action, Flight, Frame, News, Reel, Scene } from "./tape.ts";
 
@@ -164,11 +164,11 @@ export class Live {
   #watch(): void {
     const { world } = this.#driver;
     world.observers.onAny((fact, node) => {
-      const news = newsOf(fact, world.node(node).name);
+      const event = eventOf(fact, world.node(node).name);
       if (news !== null || changesPicture(fact)) this.#change();
       if (news === null) return;
       const word = news.kind === "processed" ? { word: this.#wordAt(news) } : {};
-      this.#news.push({ t: this.now, ...news, ...word });
+      this.#news.push({ t: this.now, ...event, ...word });
     });
     this.#driver.cluster.view.onState(() => this.#change());
     world.network.tap = {

@@ -118,8 +118,8 @@ function controllerTable(
         holders.map((one) => `b${one.id} (epoch ${one.controllerEpoch})`).join(", "),
       ),
       row("registered", live.map(({ id }) => `b${id}`).join(", ")),
-      { name: `${name} as sent`, cells: [`${stateWords(reported)}${by}`] },
-      { name: `${name} as committed`, cells: [stateWords(committed(states, { at }))] },
+      { name: `${name} as sent`, cells: [`${formatState(reported)}${by}`] },
+      { name: `${name} as committed`, cells: [formatState(committed(states, { at }))] },
     ],
   };
 }
@@ -128,7 +128,7 @@ function row(name: string, text: string): StateTable["rows"][number] {
   return { name, cells: [text || "none"] };
 }
 
-function stateWords(state: Leadership | null): string {
+function formatState(state: Leadership | null): string {
   if (state === null) return "–";
   const { leader, leaderEpoch, isr } = state;
   return `${leader < 0 ? "no leader" : `leader b${leader}`}, e${leaderEpoch}, ISR ${isr.join(",")}`;
@@ -141,7 +141,7 @@ function metadataTable({ name, states }: PartitionLane, at: number, { view }: Fa
     columns: ["", "state"],
     rows: [
       row("not fenced", [...view.liveBrokers].sort().map(brokerName).join(", ")),
-      { name, cells: [stateWords(committed(states, { at }))] },
+      { name, cells: [formatState(committed(states, { at }))] },
     ],
   };
 }
@@ -191,7 +191,7 @@ function keeperTable(
           zxid === undefined ? "–" : formatZxid(zxid),
           newest - number === 0 ? "0" : String(newest - number),
           controller === null ? "–" : `b${controller}`,
-          stateWords(committed(states, { txn: number })),
+          formatState(committed(states, { txn: number })),
         ],
       };
     }),

@@ -28,7 +28,7 @@ export function GroupLanes({ timeline, view }: { timeline: Timeline; view: ViewM
           const row = rows.find((one) => y >= one.y && y < one.y + one.height);
           if (row === undefined || x < canvas.left) return null;
           const at = timeScale(canvas, view).invert(x);
-          return `${seconds(at, digitsFor(view.to - view.from) + 1)}  ${rowWords(row, at)}`;
+          return `${seconds(at, digitsFor(view.to - view.from) + 1)}  ${formatRow(row, at)}`;
         }}
       />
       <p class="note">
@@ -43,7 +43,7 @@ function labelAt(segments: readonly Segment[], at: number): string {
   return segments.findLast(({ from, to }) => at >= from && at < to)?.label ?? "";
 }
 
-function rowWords(row: GroupRow, at: number): string {
+function formatRow(row: GroupRow, at: number): string {
   switch (row.kind) {
     case "group":
       return `${row.label}: ${labelAt(row.group.generations, at) || "not created yet"}`;

@@ -1,7 +1,7 @@
 /** Lays out the rows of the timeline, and describes each row at a given time. */
 
 import { duration } from "./format.ts";
-import { outageBars, outageWordsAt } from "./outage-bars.ts";
+import { outageBars, outageLabelAt } from "./outage-bars.ts";
 import type { ReplicaLog } from "./replica-log.ts";
 import {
   type ClientLane,
@@ -121,7 +121,7 @@ function labelAt(segments: readonly Segment[], at: number): string | null {
 }
 
 /** Describes a row at a given time, for tooltips and screen readers. */
-export function rowWords(timeline: Timeline, row: Row, at: number): string {
+export function formatRow(timeline: Timeline, row: Row, at: number): string {
   switch (row.kind) {
     case "outages":
     case "faults": {
@@ -142,7 +142,7 @@ export function rowWords(timeline: Timeline, row: Row, at: number): string {
       const state = committed(row.partition.states, { at });
       if (state === null) return `${row.label}: no such partition`;
       const leader = state.leader < 0 ? "no leader" : `leader b${state.leader}`;
-      const waits = outageWordsAt(timeline, { partition: row.label }, at);
+      const waits = outageLabelAt(timeline, { partition: row.label }, at);
       return `${row.label}: ${leader}, epoch ${state.leaderEpoch}, ISR ${state.isr.join(",")}${waits}`;
     }
     case "replica": {
@@ -154,13 +154,13 @@ export function rowWords(timeline: Timeline, row: Row, at: number): string {
       return `${row.label} ${row.partition.name}: ${numbers}${leads === null ? "" : `, ${leads}`}`;
     }
     case "client":
-      return `${row.label}: ${clientWords(timeline, row.client, at)}${outageWordsAt(timeline, { client: row.label }, at)}`;
+      return `${row.label}: ${formatClient(timeline, row.client, at)}${outageLabelAt(timeline, { client: row.label }, at)}`;
     case "heading":
       return row.label;
   }
 }
 
-function clientWords(timeline: Timeline, client: ClientLane, at: number): string {
+function formatClient(timeline: Timeline, client: ClientLane, at: number): string {
   const nearest = (times: readonly number[]) => {
     let best = Number.POSITIVE_INFINITY;
     for (const time of times) if (Math.abs(time - at) < Math.abs(best - at)) best = time;

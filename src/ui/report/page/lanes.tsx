@@ -2,7 +2,7 @@
 import { useMemo } from "preact/hooks";
 import { drawCursor, drawLanes, drawReadings, timeScale } from "./draw-lanes.ts";
 import { digitsFor, seconds } from "./format.ts";
-import { layoutRows, type Row, rowWords } from "./lane-rows.ts";
+import { formatRow, layoutRows, type Row } from "./lane-rows.ts";
 import { TimeCanvas } from "./time-canvas.tsx";
 import type { Timeline } from "./timeline.ts";
 import type { ViewModel } from "./view-model.ts";
@@ -36,7 +36,7 @@ export function Lanes({ timeline, view, partition, onPartition, id, title }: Lan
         if (row === undefined || x < canvas.left) return null;
         const at = timeScale(canvas, view).invert(x);
         const digits = digitsFor(view.to - view.from);
-        return `${seconds(at, digits + 1)}  ${rowWords(timeline, row, at)}`;
+        return `${seconds(at, digits + 1)}  ${formatRow(timeline, row, at)}`;
       }}
       onClick={(_x, y, canvas) => {
         const row = rowAt(y);

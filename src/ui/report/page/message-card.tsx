@@ -1,7 +1,7 @@
 /** Shows one message as it was sent, with Kafka's field names. */
 import type { RecordedMessage } from "../recording/format.ts";
 import { seconds } from "./format.ts";
-import { messageWords } from "./message-filter.ts";
+import { formatMessage } from "./message-filter.ts";
 import type { Timeline } from "./timeline.ts";
 import { useView } from "./use-view.ts";
 import type { ViewModel } from "./view-model.ts";
@@ -14,7 +14,7 @@ export function MessageCard({ timeline, view }: { timeline: Timeline; view: View
   return (
     <div class="message-card">
       <header>
-        <b>{messageWords(timeline, view.window, message)}</b>
+        <b>{formatMessage(timeline, view.window, message)}</b>
         <button type="button" aria-label="Close" onClick={() => view.set({ message: null })}>
           ×
         </button>

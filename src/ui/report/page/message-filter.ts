@@ -38,7 +38,7 @@ function passes(window: RecordedWindow, message: RecordedMessage, filter: Messag
 }
 
 /** Describes a message's type, direction and transit time. */
-export function messageWords(
+export function formatMessage(
   timeline: Timeline,
   window: RecordedWindow,
   message: RecordedMessage,

@@ -1,7 +1,7 @@
 /** Tests the outage bars of the timeline. */
 import { expect, test } from "vitest";
 import type { Outage } from "../../../trial/outcome/outcome.ts";
-import { outageBars, outageWordsAt } from "./outage-bars.ts";
+import { outageBars, outageLabelAt } from "./outage-bars.ts";
 import type { Timeline } from "./timeline.ts";
 
 const down = (from: number, to: number) => ({ from, to, error: null, reason: "b1 was down" });
@@ -33,11 +33,11 @@ test("each outage gets a bar with all of its causes, in time order", () => {
 });
 
 test("the description at a given time has the cause at that time", () => {
-  expect(outageWordsAt(timeline, { partition: "orders-0" }, 22)).toBe(
+  expect(outageLabelAt(timeline, { partition: "orders-0" }, 22)).toBe(
     "; p1 could not write: ISR 1 of 2 (NOT_ENOUGH_REPLICAS); c1 read nothing: b1 was down",
   );
-  expect(outageWordsAt(timeline, { client: "p1" }, 12)).toBe(
+  expect(outageLabelAt(timeline, { client: "p1" }, 12)).toBe(
     "; could not write to orders-0: b1 was down",
   );
-  expect(outageWordsAt(timeline, { client: "p1" }, 30)).toBe("");
+  expect(outageLabelAt(timeline, { client: "p1" }, 30)).toBe("");
 });

@@ -33,7 +33,7 @@ function outagesOf({ recording }: Timeline, of: OutagesOf): readonly Outage[] {
 }
 
 /** Returns a phrase such as `p1 could not write: b1 was down: ...`, or an empty string. */
-export function outageWordsAt(timeline: Timeline, of: OutagesOf, at: number): string {
+export function outageLabelAt(timeline: Timeline, of: OutagesOf, at: number): string {
   const words = outagesOf(timeline, of)
     .filter(({ from, to }) => from <= at && at < to)
     .map((outage) => {

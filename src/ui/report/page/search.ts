@@ -8,7 +8,7 @@
  */
 import { parseDuration } from "../../../sim/time.ts";
 import type { RecordedWindow } from "../recording/format.ts";
-import { messageWords } from "./message-filter.ts";
+import { formatMessage } from "./message-filter.ts";
 import type { Timeline } from "./timeline.ts";
 
 export interface Found {
@@ -118,7 +118,7 @@ export function searchItems(timeline: Timeline, window: RecordedWindow): Item[] 
   }
   window.messages.forEach((message, number) => {
     const [at, arrivedAt, from, to, , , body] = message;
-    const description = messageWords(timeline, window, message);
+    const description = formatMessage(timeline, window, message);
     const text = `${description} ${JSON.stringify(body)}`.toLowerCase();
     items.push({
       at,

@@ -4,16 +4,16 @@ import type { Difference } from "../../../trial/verify.ts";
 import { connectWorker, type Port } from "../../shared/worker-port.ts";
 import type { RecordedWindow, Recording } from "../recording/format.ts";
 import { DEFAULT_WINDOW } from "../recording/window-limits.ts";
-import type { SimulationAnswer, SimulationInput, SimulationRequest } from "./simulator.ts";
+import type { SimulationInput, SimulationRequest, SimulationResponse } from "./simulator.ts";
 
 type Asked<T> = T extends unknown ? Omit<T, "id"> : never;
 
 class Simulator {
-  readonly #waiting = new Map<number, (answer: SimulationAnswer) => void>();
+  readonly #waiting = new Map<number, (answer: SimulationResponse) => void>();
   #port: Promise<Port<SimulationRequest>> | null = null;
   #asked = 0;
 
-  async ask(request: Asked<SimulationRequest>): Promise<SimulationAnswer> {
+  async ask(request: Asked<SimulationRequest>): Promise<SimulationResponse> {
     this.#port ??= this.#connect();
     const port = await this.#port;
     const id = ++this.#asked;
@@ -24,11 +24,11 @@ class Simulator {
   }
 
   async #connect(): Promise<Port<SimulationRequest>> {
-    const hear = (answer: SimulationAnswer) => {
+    const hear = (answer: SimulationResponse) => {
       this.#waiting.get(answer.id)?.(answer);
       this.#waiting.delete(answer.id);
     };
-    const port = await connectWorker<SimulationRequest, SimulationAnswer>("simulator", hear);
+    const port = await connectWorker<SimulationRequest, SimulationResponse>("simulator", hear);
     if (port === null) throw new Error("this report contains no simulator");
     return port;
   }
@@ -36,7 +36,7 @@ class Simulator {
 
 const simulator = new Simulator();
 
-function failed(answer: SimulationAnswer): never {
+function failed(answer: SimulationResponse): never {
   throw new Error("error" in answer ? answer.error : "unexpected response from the simulator");
 }
 

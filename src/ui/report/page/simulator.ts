@@ -38,7 +38,7 @@ export type SimulationRequest = { readonly id: number } & (
   | { readonly ask: "compare"; readonly input: SimulationInput; readonly other: SimulationInput }
 );
 
-export type SimulationAnswer = { readonly id: number } & (
+export type SimulationResponse = { readonly id: number } & (
   | { readonly recording: Recording }
   | { readonly difference: Difference | null }
   | { readonly error: string }
@@ -63,7 +63,7 @@ function optionsOf(input: SimulationInput): TrialOptions {
   return { scenario: resolved, seed, variant, plan };
 }
 
-function answer(request: SimulationRequest): SimulationAnswer {
+function respond(request: SimulationRequest): SimulationResponse {
   const { id, input } = request;
   const trial = optionsOf(input);
   if (request.ask === "compare") {
@@ -83,16 +83,16 @@ function answer(request: SimulationRequest): SimulationAnswer {
 
 interface WorkerScope {
   onmessage: ((event: { readonly data: SimulationRequest }) => void) | null;
-  postMessage(message: SimulationAnswer): void;
+  postMessage(message: SimulationResponse): void;
 }
 
 const scope = globalThis as unknown as WorkerScope;
 scope.onmessage = ({ data }) => {
-  let said: SimulationAnswer;
+  let response: SimulationResponse;
   try {
-    said = answer(data);
+    response = respond(data);
   } catch (error) {
-    said = { id: data.id, error: error instanceof Error ? error.message : String(error) };
+    response = { id: data.id, error: error instanceof Error ? error.message : String(error) };
   }
-  scope.postMessage(said);
+  scope.postMessage(response);
 };

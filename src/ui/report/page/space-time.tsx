@@ -10,7 +10,7 @@ import {
   messagesHeight,
 } from "./draw-messages.ts";
 import { MessageCard } from "./message-card.tsx";
-import { filterMessages, messageWords } from "./message-filter.ts";
+import { filterMessages, formatMessage } from "./message-filter.ts";
 import { TimeCanvas } from "./time-canvas.tsx";
 import { SERVERS, type Timeline } from "./timeline.ts";
 import { lookClose } from "./toolbar.tsx";
@@ -142,7 +142,7 @@ export function SpaceTime({ timeline, view, onLoad, loading }: SpaceTimeProps) {
           const number = nearest(drawing, canvas, x, y);
           if (number !== view.hovered) view.set({ hovered: number });
           if (number === null) return null;
-          return messageWords(
+          return formatMessage(
             timeline,
             window,
             window.messages[number] as (typeof window.messages)[number],

@@ -87,7 +87,7 @@ export function Toolbar({ timeline, view }: ToolbarProps) {
           close-up
         </button>
       </span>
-      <SpanWords view={view} />
+      <SpanLabel view={view} />
       <span class="now">
         <b class="time">{seconds(view.cursor)}</b>{" "}
         {last !== null && view.cursor - last[0] < 1
@@ -102,7 +102,7 @@ export function Toolbar({ timeline, view }: ToolbarProps) {
 const SPAN_EVERY = 150;
 
 /** Shows the visible time range. */
-function SpanWords({ view }: { readonly view: ViewModel }) {
+function SpanLabel({ view }: { readonly view: ViewModel }) {
   const [, redraw] = useState(0);
   useEffect(() => {
     let waiting: ReturnType<typeof setTimeout> | null = null;

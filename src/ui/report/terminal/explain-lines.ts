@@ -79,7 +79,7 @@ function lifeLines(life: Life, ordinal: string, colors: Paint): string[] {
       : `producer id ${batch.producerId}, epoch ${batch.producerEpoch}, sequence ${batch.baseSequence}`;
   lines.push(field("batch", `${place}; leader epoch ${life.leaderEpoch}; ${sequence}`));
   for (const event of life.events) lines.push(eventLine(event));
-  lines.push(field("fate", formatFate(life, colors)));
+  lines.push(field("fate", formatRecordOutcome(life, colors)));
   return lines;
 }
 
@@ -128,7 +128,7 @@ function formatEvent({ kind, leaderEpoch, detail }: RecordEvent): string {
   }
 }
 
-function formatFate(life: Life, colors: Paint): string {
+function formatRecordOutcome(life: Life, colors: Paint): string {
   const { fate, heldBy, committed, acknowledged } = life;
   const promises = [
     ...(committed ? ["committed"] : []),

@@ -99,7 +99,7 @@ class Told {
         return;
       }
     } else {
-      this.#tellCounted();
+      this.#reportCounted();
       this.#seen.clear();
     }
     const last = this.#lines[this.#lines.length - 1];
@@ -109,11 +109,11 @@ class Told {
   }
 
   end(): readonly Line[] {
-    this.#tellCounted();
+    this.#reportCounted();
     return this.#lines;
   }
 
-  #tellCounted(): void {
+  #reportCounted(): void {
     if (this.#counted === 0) return;
     const description = `... repeated ${this.#counted} more times`;
     this.#lines.push({ at: this.#countedAt, description, key: null, from: 0 });

@@ -13,7 +13,7 @@ import { field } from "./fields.ts";
 import { grouped, type Paint, plural, screenWidth, wrap } from "./text.ts";
 
 /** Maximum number of faults in the headline. */
-const FAULTS_TOLD = 4;
+const FAULTS_LISTED = 4;
 
 /** The files and commands for a shrunk trial. */
 export interface Shrunk {
@@ -77,8 +77,8 @@ export function shrinkLines(screen: ShrinkScreen, colors: Paint): string[] {
 function formatNeeded({ complete, necessary, plan }: ShrinkResult): string {
   const faults = complete ? necessary : plan.faults;
   if (faults.length === 0) return "The failure needs no faults";
-  const words = faults.slice(0, FAULTS_TOLD).map(describeFault).join("; ");
-  const more = faults.length > FAULTS_TOLD ? `; and ${faults.length - FAULTS_TOLD} more` : "";
+  const words = faults.slice(0, FAULTS_LISTED).map(describeFault).join("; ");
+  const more = faults.length > FAULTS_LISTED ? `; and ${faults.length - FAULTS_LISTED} more` : "";
   const verb = complete ? "The failure needs" : "The failure needs at most";
   return `${verb} ${plural(faults.length, "fault")}: ${words}${more}`;
 }
