@@ -165,9 +165,9 @@ export class Live {
     const { world } = this.#driver;
     world.observers.onAny((fact, node) => {
       const event = eventOf(fact, world.node(node).name);
-      if (news !== null || changesPicture(fact)) this.#change();
-      if (news === null) return;
-      const word = news.kind === "processed" ? { word: this.#wordAt(news) } : {};
+      if (event !== null || changesPicture(fact)) this.#change();
+      if (event === null) return;
+      const word = event.kind === "processed" ? { word: this.#wordAt(event) } : {};
       this.#news.push({ t: this.now, ...event, ...word });
     });
     this.#driver.cluster.view.onState(() => this.#change());
