@@ -169,3 +169,19 @@ test("a journal from build 3677d361 can be resumed, but a changed scenario canno
   const changed = await folder.trial("campaign", "--resume");
   expect(changed).toMatchObject({ code: 64, err: expect.stringMatching(/small.yaml has changed/) });
 });
+
+test("a single seed is announced, with the range that the user may have meant", async () => {
+  const line = "campaign healthy --seeds 100 --workers 0 --set duration=1s";
+  const { out } = await folder.trial(...line.split(" "));
+  expect(out.replace(/\s+/g, " ")).toContain("only seed 100 (for 100 seeds, use --seeds 1..100)");
+});
+
+test("among all scenarios, a historical one keeps its release and its bug is expected", async () => {
+  // This shard has one trial, of kip-101-data-loss.
+  const line = "campaign --seeds 1 --shard 4/1000 --workers 0 --kafka 4.4";
+  const { code, out } = await folder.trial(...line.split(" "));
+  expect([code, out]).toEqual([0, expect.stringMatching(/^EXPECTED {2}no guarantee was violated/)]);
+  expect(out).toMatch(/Historical +kip-101-data-loss ran as Kafka before 0\.11/);
+  expect(out).toMatch(/On purpose.*Try next/s);
+  expect(out).toMatch(/Reproduce +npx trial run kip-101-data-loss --seed 1 --fingerprint/);
+});

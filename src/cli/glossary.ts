@@ -105,6 +105,13 @@ export const ROW_LABELS: { readonly [label: string]: string } = {
   lag: "The most acknowledged records that a consumer or group had yet to read, and when it was down to 5% of that.",
   maxOpen:
     "The most sends that a scenario's producer keeps in flight. Records that fall due beyond it are not generated. The Load row counts them, and they are not failed sends.",
+  "on purpose":
+    "Some shipped scenarios exist to show a loss or an old Kafka bug. Their losses do not fail a campaign.",
+  historical:
+    "The shipped scenarios that ran as an older Kafka. When no scenario is named, they ignore --kafka and --mode.",
+  "behaves like":
+    "The older Kafka whose behavior the scenario's feature settings bring back, whatever release it names.",
+  "in part": "The checks that were evaluated without some of their rules.",
   effect: "With --with, the most serious difference between runs that differ only in that setting.",
   audit: "Common incidents, run against the cluster that your settings files describe.",
   assumed:

@@ -208,11 +208,7 @@ function Checks({ report }: Part) {
       <header>
         <h2>Violations by check</h2>
       </header>
-      {entries.length === 0 ? (
-        <p class="note">No guarantee was violated.</p>
-      ) : (
-        <Bars entries={entries} />
-      )}
+      {entries.length === 0 ? <p class="note">None.</p> : <Bars entries={entries} />}
     </section>
   );
 }
@@ -312,7 +308,7 @@ function Waived({ report }: Part) {
         <tbody>
           {report.outside.map(({ scenario, waiver, clause, trials, seed, because }) => (
             <tr key={`${scenario} ${clause}`}>
-              <th scope="row">{`${waiver} (${clause})`}</th>
+              <th scope="row">{waiver === "" ? clause : `${waiver} (${clause})`}</th>
               <td data-label="scenario">{scenario}</td>
               <td data-label="trials">{grouped(trials)}</td>
               <td>

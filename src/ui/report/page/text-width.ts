@@ -19,7 +19,7 @@ export function textWidth(context: CanvasRenderingContext2D, text: string): numb
 export function fittedText(context: CanvasRenderingContext2D, text: string, room: number): string {
   if (textWidth(context, text) <= room) return text;
   let fitted = "";
-  for (const { index } of text.matchAll(/[ ,:]+/g)) {
+  for (const { index } of text.matchAll(/[,:]? /g)) {
     const start = `${text.slice(0, index).replace(/ ·$/, "")}…`;
     if (textWidth(context, start) > room) break;
     fitted = start;

@@ -6,6 +6,7 @@ import { exemptShares, NO_EXPOSURE } from "../../../trial/coverage.ts";
 import { fakeOutcome } from "../../../trial/outcome/testing/fake-outcome.ts";
 import type { OutsideFinding, TrialResult } from "../../../trial/result.ts";
 import { statusOf } from "../../../trial/status.ts";
+import { headlineOf } from "../../../trial/summary/headline.ts";
 import { withFormerNames } from "../../../util/former-names.ts";
 import type { Details } from "./detail-lines.ts";
 import { planLines } from "./plan-lines.ts";
@@ -185,6 +186,45 @@ describe("each status", () => {
                      orders (2 x RF 3)
         Fingerprint  00112233445566ff"
     `);
+  });
+});
+
+describe("a headline says one thing", () => {
+  const headline = (changes: Partial<TrialResult>) =>
+    screen(changes).split("\n\n")[0].replace(/\s+/g, " ");
+  const outcome = fakeOutcome({ lost: 4 });
+
+  test("a violation counts its own losses, and not those that were waived", () => {
+    const violated = { verdict: "violated" as const, outside: [LOSS], outcome };
+    const other = { ...VIOLATION, check: "LogMatching" };
+    expect(headline({ ...violated, violations: [other] })).toBe(
+      "VIOLATED LogMatching failed at 12.482s",
+    );
+    expect(headline({ ...violated, violations: [VIOLATION] })).toContain("4 of 100");
+  });
+
+  test("a known bug is not blamed for a loss that has another cause", () => {
+    const bug = { ...LOSS, check: "LogMatching", reason: "b2 was empty", bug: BUG };
+    expect(headline({ outside: [LOSS, bug], outcome })).toBe("KNOWN KAFKA BUG b2 was empty");
+  });
+
+  test("a waived finding that harmed nothing is not called a failure", () => {
+    expect(headline({ outside: [{ ...LOSS, check: "LeaderFromIsr" }] })).toBe(
+      "EXPECTED no records were lost, although unclean leader election is enabled",
+    );
+  });
+
+  test.each([" ", ","])("a long reason with %j between its words ends with a whole word", (gap) => {
+    for (let shift = 0; shift < 10; shift++) {
+      const why = `${"x".repeat(shift)}${`${gap}partition`.repeat(30)}`;
+      expect(headlineOf({ ...PASSED, status: "inconclusive", why })).toMatch(/partition \.{3}$/);
+    }
+  });
+
+  test("the load generator's limit is not a failed send", () => {
+    const text = screen({ outcome: fakeOutcome({ unsent: 7 }) });
+    expect(text).toMatch(/Load +7 records not generated/);
+    expect(text).not.toContain("Failed sends");
   });
 });
 
