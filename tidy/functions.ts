@@ -77,5 +77,5 @@ export const TOO_LONG: readonly string[] = [
   // src/scenario
   "src/scenario/contradictions.ts contradictions",
   // src/trial
-  "src/trial/biography/biography.ts constructor",
+  "src/trial/explain/record-trace.ts constructor",
 ];

@@ -122,8 +122,8 @@ describe("topics and settings", () => {
       });
     expect(newGoals(applied(3))).toEqual(["topic settings changed at run time"]);
     expect(newGoals(applied(4))).toEqual(["min.insync.replicas raised above the ISR"]);
-    const refused = ended("elect preferred leaders", "PREFERRED_LEADER_NOT_AVAILABLE");
-    expect(newGoals(refused)).toEqual(["preferred election refused"]);
+    const rejected = ended("elect preferred leaders", "PREFERRED_LEADER_NOT_AVAILABLE");
+    expect(newGoals(rejected)).toEqual(["preferred election refused"]);
     const unclean = ended("elect unclean leaders", null);
     expect(newGoals(unclean)).toEqual(["unclean election on request"]);
     ended("reconfigure b2 from its next start: x=1", null)();

@@ -150,7 +150,7 @@ export class GoalTracker {
         const partition = shadow.partition(o.topic, o.partition);
         const batch = partition.replica(o.broker).log.batchAt(o.baseOffset);
         if (batch === null || batch.producerId < 0) return;
-        if (this.#answered(partition, o.baseOffset)) {
+        if (this.#onResponse(partition, o.baseOffset)) {
           this.#reach("duplicate suppressed", at);
         }
       }
@@ -165,7 +165,7 @@ export class GoalTracker {
 
   /** Recently acknowledged base offsets by partition; enough to see a retry. */
   readonly #recent = new Map<PartitionShadow, number[]>();
-  #answered(partition: PartitionShadow, baseOffset: number): boolean {
+  #onResponse(partition: PartitionShadow, baseOffset: number): boolean {
     let recent = this.#recent.get(partition);
     if (recent === undefined) {
       recent = [];

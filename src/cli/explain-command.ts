@@ -3,9 +3,9 @@
 import { TOOL } from "../campaign/version.ts";
 import type { Scenario } from "../scenario/scenario.ts";
 import { formatTime, type Micros, parseDuration } from "../sim/index.ts";
-import { type Biography, biographyOf, type RecordName } from "../trial/biography/biography.ts";
-import { type GroupTimeline, groupTimelineOf } from "../trial/biography/group-timeline.ts";
-import { type Moment, momentOf } from "../trial/biography/moment.ts";
+import { type GroupTimeline, groupTimelineOf } from "../trial/explain/group-timeline.ts";
+import { type RecordName, type RecordTrace, traceRecord } from "../trial/explain/record-trace.ts";
+import { type Moment, momentOf } from "../trial/explain/snapshot.ts";
 import type { TrialOptions } from "../trial/trial.ts";
 import { biographyLines, momentLines } from "../ui/report/terminal/explain-lines.ts";
 import { groupTimelineLines } from "../ui/report/terminal/generation-lines.ts";
@@ -48,7 +48,7 @@ export async function explainCommandLine(
   const { scenario } = trial.scenario;
   const record = recordName === undefined ? null : readRecord(recordName, scenario);
   if (groupName !== undefined) checkGroup(groupName, scenario);
-  const biography = record === null ? null : biographyOf(trial, record);
+  const biography = record === null ? null : traceRecord(trial, record);
   if (biography !== null) checkWritten(biography, recordName as string);
   const group = groupName === undefined ? null : groupTimelineOf(trial, groupName);
   const moment = at === null ? null : momentOf(trial, at);
@@ -57,7 +57,7 @@ export async function explainCommandLine(
 }
 
 interface Told {
-  readonly biography: Biography | null;
+  readonly biography: RecordTrace | null;
   readonly group: GroupTimeline | null;
   readonly moment: Moment | null;
 }
@@ -125,7 +125,7 @@ function checkGroup(name: string, { consumers }: Scenario): void {
   throw new UsageError(`--group ${name}: no group "${name}". ${hint}`);
 }
 
-function checkWritten({ record, lives, logEnd, endedAt }: Biography, text: string): void {
+function checkWritten({ record, lives, logEnd, endedAt }: RecordTrace, text: string): void {
   if (lives.length > 0) return;
   const name = `${record.topic}-${record.partition}`;
   const had =

@@ -33,7 +33,7 @@ export interface HistoryFindings {
   readonly skipReason: (anomaly: AnomalyName) => string | null;
 }
 
-interface JudgedTrial {
+interface CheckedTrial {
   readonly facts: ClusterFacts;
   readonly phases: readonly TrialPhase[];
   readonly cluster?: { readonly waivers: Pick<Waivers, "blockedWrites"> | null };
@@ -43,8 +43,8 @@ interface JudgedTrial {
 
 export function historyFindings(
   history: HistoryTable,
-  { facts, phases, options, cluster }: JudgedTrial,
-  lives: TopicIncarnations | null = null,
+  { facts, phases, options, cluster }: CheckedTrial,
+  incarnations: TopicIncarnations | null = null,
 ): HistoryFindings {
   const ops = options.outside === undefined ? history : withoutStrangers(history);
   if (ops.length === 0) {
@@ -64,8 +64,8 @@ export function historyFindings(
   const counts = new Map<string, number>();
   const end = phases[phases.length - 1]?.to ?? 0;
   const placeOf = (key: string): FindingScope => {
-    const life = lives?.lifeOf(key) ?? null;
-    return life === null ? partitionOf(key) : { ...partitionOf(key), life };
+    const incarnation = incarnations?.incarnationOf(key) ?? null;
+    return incarnation === null ? partitionOf(key) : { ...partitionOf(key), life: incarnation };
   };
   for (const anomaly of verdict.anomalies) {
     // Skip anomalies that the settings allow. Those allowed by `acks` are reported with their

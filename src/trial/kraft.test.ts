@@ -20,10 +20,10 @@ producers: [{ rate: 20 }]
 /** Returns which seeds choose KRaft when the control plane is random. */
 function drawn(variant: string | null, mode?: string): readonly boolean[] {
   const text = `name: t\ndescription: A test.\nmode: { pick: [zookeeper, kraft] }\n${REST}`;
-  const asked = mode === undefined ? [] : [{ key: "mode", value: mode }];
+  const requested = mode === undefined ? [] : [{ key: "mode", value: mode }];
   const file = parseScenarioFile(text, "t.yaml");
   const seeds = ["1", "2", "3", "4", "5", "6", "7", "8"];
-  const trials = seeds.map((seed) => resolveScenario(file, seed, asked, [], variant).scenario);
+  const trials = seeds.map((seed) => resolveScenario(file, seed, requested, [], variant).scenario);
   return [...new Set(trials.map(({ cluster }) => cluster.controllers === 3))];
 }
 
@@ -72,9 +72,9 @@ describe("cluster: in a file", () => {
   });
 
   it("--mode switches the control plane, and faults target the new one", () => {
-    const asked = resolve("{ zookeeper: 5 }", "{ kill: zk-leader, at: 1s, for: 1s }", "kraft");
-    expect(asked.scenario.cluster.controllers).toBe(5);
-    expect(asked.scenario.faults).toMatchObject([{ target: "controller-leader" }]);
+    const requested = resolve("{ zookeeper: 5 }", "{ kill: zk-leader, at: 1s, for: 1s }", "kraft");
+    expect(requested.scenario.cluster.controllers).toBe(5);
+    expect(requested.scenario.faults).toMatchObject([{ target: "controller-leader" }]);
     expect(resolve("{ controllers: 1 }", "", "zookeeper").scenario.cluster.zookeeper).toBe(1);
     expect(() => resolve("{}", "", "craft")).toThrow(/expected zookeeper or kraft/);
   });
@@ -262,7 +262,7 @@ it("setting min.insync.replicas empties the lists of eligible leader replicas [E
 
 describe("min.insync.replicas in static broker configuration", () => {
   /** Each broker restarts with the value 3. Then one is down for ten seconds. */
-  const asked = (kafka: string) => {
+  const requested = (kafka: string) => {
     const settings = "min.insync.replicas: 3";
     const admin = [1, 2, 3].map(
       (id) => `{ at: ${id}s, reconfigure: b${id}, set: { ${settings} } }`,
@@ -276,7 +276,7 @@ admin: [${admin}]\nfaults: [${restarts}, { kill: b3, at: 30s, for: 12s }]\n`;
   };
 
   it("applies in Kafka 4.0; since 4.1 the cluster uses its first controller's value [ELR-9]", () => {
-    const [before, since] = ["4.0", "4.1"].map((kafka) => asked(kafka).outcome.longestOutage);
+    const [before, since] = ["4.0", "4.1"].map((kafka) => requested(kafka).outcome.longestOutage);
     expect(before).toBeGreaterThan(8 * SECOND);
     expect(since).toBeLessThan(5 * SECOND);
   });

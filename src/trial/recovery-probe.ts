@@ -48,9 +48,9 @@ export function probeRecovery(parts: RecoveryProbeParts, isStopped: () => boolea
   const config = TIMEOUTS[scenario.timeouts].producer as Partial<ProducerConfig>;
   const { addresses } = cluster;
   const written = awaitReaders(parts, places);
-  let asked = false;
+  let requested = false;
   run((context) => {
-    for (const ask of words.producers.values()) ask(places);
+    for (const request of words.producers.values()) request(places);
     newcomer(context, {
       addresses,
       config,
@@ -63,10 +63,10 @@ export function probeRecovery(parts: RecoveryProbeParts, isStopped: () => boolea
     });
     // Existing producers start their sends slightly later.
     context.after(SECOND / 100, () => {
-      asked = true;
+      requested = true;
     });
   });
-  const done = () => isStopped() || (asked && words.open.size + words.transacting.size === 0);
+  const done = () => isStopped() || (requested && words.open.size + words.transacting.size === 0);
   world.runUntilCondition(every(5, done), world.now + PATIENCE);
   for (const who of words.transacting) {
     words.add({ who, what: "end its transaction", place: homeOf(who, scenario) });
@@ -136,12 +136,13 @@ function awaitReaders(
   const groups = scenario.streams === undefined ? scenario.consumers : [];
   // An offset committed for a deleted topic carries that topic's leader epoch. A consumer of the
   // recreated topic waits until the epoch catches up, which is a known weakness [CLI-4, C-28].
-  const isMadeAnew = (topic: string) => scenario.admin.some((one) => one["delete-topic"] === topic);
+  const isRecreated = (topic: string) =>
+    scenario.admin.some((one) => one["delete-topic"] === topic);
   for (const { group, count, topics } of groups) {
     if (group === undefined || count === 0) continue;
     for (const place of places) {
       const { topic, partition } = place;
-      if (topics?.includes(topic) === false || isMadeAnew(topic)) continue;
+      if (topics?.includes(topic) === false || isRecreated(topic)) continue;
       if (wishes.has(nameOf(group, place))) continue;
       const waitsFor = () => {
         const reader = liveness.groups?.readerOf(group, place) ?? null;

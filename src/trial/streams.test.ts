@@ -5,7 +5,7 @@
 import { expect, it } from "vitest";
 import { resolveScenario } from "../scenario/scenario.ts";
 import { parseScenarioFile } from "../scenario/scenario-file.ts";
-import { biographyOf } from "./biography/biography.ts";
+import { traceRecord } from "./explain/record-trace.ts";
 import { runTrial, type TrialOptions } from "./trial.ts";
 
 function trial(streams: string, more = "faults: [{ kill: s1, at: 4s, for: 5s }]"): TrialOptions {
@@ -42,7 +42,7 @@ it("with at-least-once, some records are counted twice, and each is reported", (
   const episode = streams?.episodes[0];
   if (episode === undefined) throw new Error("nothing was told");
   const { partition, from: offset, description } = episode;
-  const { lives, effect } = biographyOf(options, { topic: "clicks", partition, offset });
+  const { lives, effect } = traceRecord(options, { topic: "clicks", partition, offset });
   expect(lives[0]?.events.filter(({ kind }) => kind === "counted")).toHaveLength(2);
   expect(effect).toMatchObject({ times: 2, description });
 });

@@ -56,24 +56,24 @@ test("a key identifies its topic in every incarnation", () => {
 
 test("a key identifies the incarnation if a topic with that name was deleted", () => {
   const observers = new Observers();
-  const lives = new TopicIncarnations(observers);
+  const incarnations = new TopicIncarnations(observers);
   const leads = (topic: string, topicId: string, at: number) => {
     const o = { kind: "BecameLeader", broker: 1, topic, partition: 0, topicId };
     observers.emit(o as unknown as Observation, 1, at);
   };
   leads("orders", "A", 10);
   leads("payments", "P", 11);
-  expect(lives.lifeOf("orders-0")).toBe(null);
+  expect(incarnations.incarnationOf("orders-0")).toBe(null);
   const deletion = { kind: "TopicDeletionStarted", broker: 1, topic: "orders" };
   observers.emit(deletion as unknown as Observation, 1, 15);
-  expect(lives.lifeOf("orders-0")).toEqual({ from: 10, until: null });
+  expect(incarnations.incarnationOf("orders-0")).toEqual({ from: 10, until: null });
   leads("orders", "B", 20);
-  expect(lives.lifeOf("orders-0")).toEqual({ from: 10, until: 19 });
-  expect(lives.lifeOf("orders@2-0")).toEqual({ from: 20, until: null });
-  expect(lives.lifeOf("payments-0")).toBe(null);
+  expect(incarnations.incarnationOf("orders-0")).toEqual({ from: 10, until: 19 });
+  expect(incarnations.incarnationOf("orders@2-0")).toEqual({ from: 20, until: null });
+  expect(incarnations.incarnationOf("payments-0")).toBe(null);
   // The controller died before it could report the deletion.
   leads("payments", "Q", 30);
-  expect(lives.lifeOf("payments-0")).toEqual({ from: 11, until: 29 });
+  expect(incarnations.incarnationOf("payments-0")).toEqual({ from: 11, until: 29 });
 });
 
 describe("a topic that is deleted and created again [CTL-76, C-28]", () => {

@@ -17,7 +17,7 @@ import type { Micros, Observers } from "../sim/index.ts";
 type Of<K extends KafkaObservation["kind"]> = Extract<KafkaObservation, { kind: K }>;
 
 /** One incarnation of a topic, created when it first has a leader. */
-interface Life {
+interface Incarnation {
   readonly topicId: string;
   /** Starts at 1. */
   readonly number: number;
@@ -30,7 +30,7 @@ interface Life {
 
 interface Topic {
   readonly name: string;
-  readonly lives: Life[];
+  readonly incarnations: Incarnation[];
   /** The list that receives each broker's appends as leader, by partition and broker. */
   readonly leads: (RecordBatch[] | undefined)[][];
 }
@@ -60,12 +60,12 @@ export class TopicIncarnations {
       this.#topics.get(o.topic)?.leads[o.partition]?.[o.broker]?.push(o.batch);
     });
     observers.on<Of<"TopicDeletionStarted">>("TopicDeletionStarted", (o, _node, at) => {
-      const life = this.#living(o.topic);
-      if (life !== null) life.deletionBegan ??= at;
+      const incarnation = this.#current(o.topic);
+      if (incarnation !== null) incarnation.deletionBegan ??= at;
     });
     observers.on<Of<"TopicDeleted">>("TopicDeleted", (o, _node, at) => {
-      const life = this.#living(o.topic);
-      if (life !== null) life.deletionEnded = at;
+      const incarnation = this.#current(o.topic);
+      if (incarnation !== null) incarnation.deletionEnded = at;
     });
   }
 
@@ -74,8 +74,8 @@ export class TopicIncarnations {
    * itself if no topic was deleted.
    */
   attribute(ops: HistoryTable): HistoryTable {
-    const deleted = [...this.#topics.values()].filter(({ lives }) =>
-      lives.some(({ deletionBegan }) => deletionBegan !== null),
+    const deleted = [...this.#topics.values()].filter(({ incarnations }) =>
+      incarnations.some(({ deletionBegan }) => deletionBegan !== null),
     );
     if (deleted.length === 0) return ops;
     return HistoryTable.from(new Attribution(deleted, ops.list()).run());
@@ -85,57 +85,57 @@ export class TopicIncarnations {
    * Returns the time span of the incarnation that a key refers to, or null if the topic was never
    * deleted.
    */
-  lifeOf(key: string): TopicLife | null {
-    const lives = this.#topics.get(topicOfKey(key))?.lives ?? [];
-    if (lives.every(({ deletionBegan }) => deletionBegan === null)) return null;
-    const index = lives.findIndex(
-      (life) => keyOf(topicOfKey(key), life, partitionOfKey(key)) === key,
+  incarnationOf(key: string): TopicLife | null {
+    const incarnations = this.#topics.get(topicOfKey(key))?.incarnations ?? [];
+    if (incarnations.every(({ deletionBegan }) => deletionBegan === null)) return null;
+    const index = incarnations.findIndex(
+      (incarnation) => keyOf(topicOfKey(key), incarnation, partitionOfKey(key)) === key,
     );
-    const life = lives[index];
-    if (life === undefined) return null;
-    const next = lives[index + 1];
-    return { from: life.bornAt, until: next === undefined ? null : next.bornAt - 1 };
+    const incarnation = incarnations[index];
+    if (incarnation === undefined) return null;
+    const next = incarnations[index + 1];
+    return { from: incarnation.bornAt, until: next === undefined ? null : next.bornAt - 1 };
   }
 
   #leads(o: Of<"BecameLeader">, at: Micros): void {
     let topic = this.#topics.get(o.topic);
     if (topic === undefined) {
-      topic = { name: o.topic, lives: [], leads: [] };
+      topic = { name: o.topic, incarnations: [], leads: [] };
       this.#topics.set(o.topic, topic);
     }
-    const { lives, leads } = topic;
-    let life = lives.find(({ topicId }) => topicId === o.topicId);
-    if (life === undefined) {
+    const { incarnations, leads } = topic;
+    let incarnation = incarnations.find(({ topicId }) => topicId === o.topicId);
+    if (incarnation === undefined) {
       // The controller may have died before reporting the deletion. A new topic id proves that it
       // happened.
-      for (const former of lives) {
+      for (const former of incarnations) {
         former.deletionBegan ??= at;
         former.deletionEnded ??= at;
       }
-      life = {
+      incarnation = {
         topicId: o.topicId,
-        number: lives.length + 1,
+        number: incarnations.length + 1,
         bornAt: at,
         appended: [],
         deletionBegan: null,
         deletionEnded: null,
       };
-      lives.push(life);
+      incarnations.push(incarnation);
     }
-    const appended = (life.appended[o.partition] ??= []);
+    const appended = (incarnation.appended[o.partition] ??= []);
     (leads[o.partition] ??= [])[o.broker] = appended;
   }
 
   /** Returns the newest incarnation, unless it has been deleted. */
-  #living(topic: string): Life | null {
-    const life = this.#topics.get(topic)?.lives.at(-1);
-    return life === undefined || life.deletionEnded !== null ? null : life;
+  #current(topic: string): Incarnation | null {
+    const incarnation = this.#topics.get(topic)?.incarnations.at(-1);
+    return incarnation === undefined || incarnation.deletionEnded !== null ? null : incarnation;
   }
 }
 
 /** The location of a value in one incarnation. */
 interface OffsetInIncarnation {
-  readonly life: Life;
+  readonly incarnation: Incarnation;
   readonly offset: number;
 }
 
@@ -186,17 +186,17 @@ class Attribution {
   }
 
   #index(topic: Topic): void {
-    const partitions = Math.max(...topic.lives.map(({ appended }) => appended.length));
+    const partitions = Math.max(...topic.incarnations.map(({ appended }) => appended.length));
     for (let partition = 0; partition < partitions; partition++) {
       const key = `${topic.name}-${partition}`;
       this.#topicOf.set(key, topic);
       const places = new Map<string, OffsetInIncarnation[]>();
       this.#places.set(key, places);
-      for (const life of topic.lives) {
-        for (const { baseOffset, records } of life.appended[partition] ?? []) {
+      for (const incarnation of topic.incarnations) {
+        for (const { baseOffset, records } of incarnation.appended[partition] ?? []) {
           records.forEach(({ value }, i) => {
             const text = value === null ? "" : textOf(value);
-            const place = { life, offset: baseOffset + i };
+            const place = { incarnation, offset: baseOffset + i };
             const known = places.get(text);
             if (known === undefined) places.set(text, [place]);
             else known.push(place);
@@ -204,16 +204,16 @@ class Attribution {
         }
       }
     }
-    for (const life of topic.lives) this.#addDeletion(topic, life);
+    for (const incarnation of topic.incarnations) this.#addDeletion(topic, incarnation);
   }
 
-  #addDeletion(topic: Topic, life: Life): void {
-    const { deletionBegan, deletionEnded } = life;
+  #addDeletion(topic: Topic, incarnation: Incarnation): void {
+    const { deletionBegan, deletionEnded } = incarnation;
     if (deletionBegan === null) return;
     const keys: string[] = [];
     // `forEach` skips the holes, which are partitions that never had a leader.
-    life.appended.forEach((_, partition) => {
-      keys.push(keyOf(topic.name, life, partition));
+    incarnation.appended.forEach((_, partition) => {
+      keys.push(keyOf(topic.name, incarnation, partition));
     });
     const op = { process: this.#nextProcess++, f: "delete-topic", value: [], keys } as const;
     this.#deletions.push({ at: deletionBegan, op: { ...op, type: "invoke", time: deletionBegan } });
@@ -262,56 +262,69 @@ class Attribution {
   #microOp(part: MicroOp, at: Micros): MicroOp {
     if (part.f === "poll") {
       const records = part.records.map((record) => {
-        const life = this.#lifeOf(record.key, record.value, record.offset, at);
-        return life === null ? record : { ...record, key: renamed(record.key, life) };
+        const incarnation = this.#incarnationOf(record.key, record.value, record.offset, at);
+        return incarnation === null ? record : { ...record, key: renamed(record.key, incarnation) };
       });
       return { f: "poll", records };
     }
-    const life = this.#lifeOfSend(part.key, part.value, at);
-    return life === null ? part : { ...part, key: renamed(part.key, life) };
+    const incarnation = this.#incarnationOfSend(part.key, part.value, at);
+    return incarnation === null ? part : { ...part, key: renamed(part.key, incarnation) };
   }
 
   /** Returns a send for each other incarnation that also has the record. */
   #storedElsewhere(part: MicroOp, at: Micros): MicroOp[] {
     if (part.f !== "send") return [];
     const { key, value } = part;
-    const own = this.#lifeOfSend(key, value, at);
-    const lives = new Set((this.#places.get(key)?.get(value) ?? []).map(({ life }) => life));
-    return [...lives]
-      .filter((life) => life !== own)
-      .map((life) => ({ f: "send", key: renamed(key, life), value, offset: null }));
+    const own = this.#incarnationOfSend(key, value, at);
+    const incarnations = new Set(
+      (this.#places.get(key)?.get(value) ?? []).map(({ incarnation }) => incarnation),
+    );
+    return [...incarnations]
+      .filter((incarnation) => incarnation !== own)
+      .map((incarnation) => ({ f: "send", key: renamed(key, incarnation), value, offset: null }));
   }
 
-  #lifeOfSend(key: string, value: string, at: Micros): Life | null {
-    return this.#lifeOf(key, value, this.#acknowledged.get(key)?.get(value) ?? null, at);
+  #incarnationOfSend(key: string, value: string, at: Micros): Incarnation | null {
+    return this.#incarnationOf(key, value, this.#acknowledged.get(key)?.get(value) ?? null, at);
   }
 
   /** Returns null if the key's topic was never deleted. */
-  #lifeOf(key: string, value: string, offset: number | null, at: Micros): Life | null {
+  #incarnationOf(
+    key: string,
+    value: string,
+    offset: number | null,
+    at: Micros,
+  ): Incarnation | null {
     const topic = this.#topicOf.get(key);
     if (topic === undefined) return null;
     const places = this.#places.get(key)?.get(value) ?? [];
     const exact = places.findLast((place) => place.offset === offset);
     const stored = exact ?? places.at(-1);
-    if (stored !== undefined) return stored.life;
+    if (stored !== undefined) return stored.incarnation;
     // The value was never stored, so use the incarnation that existed at the time.
-    return topic.lives.findLast(({ bornAt }) => bornAt <= at) ?? topic.lives[0] ?? null;
+    return (
+      topic.incarnations.findLast(({ bornAt }) => bornAt <= at) ?? topic.incarnations[0] ?? null
+    );
   }
 
   #allIncarnations(keys: readonly string[]): string[] {
     return keys.flatMap((key) => {
-      const lives = this.#topicOf.get(key)?.lives ?? [];
-      return lives.length === 0 ? [key] : lives.map((life) => renamed(key, life));
+      const incarnations = this.#topicOf.get(key)?.incarnations ?? [];
+      return incarnations.length === 0
+        ? [key]
+        : incarnations.map((incarnation) => renamed(key, incarnation));
     });
   }
 }
 
-function keyOf(topic: string, life: Life, partition: number): string {
-  return life.number === 1 ? `${topic}-${partition}` : `${topic}@${life.number}-${partition}`;
+function keyOf(topic: string, incarnation: Incarnation, partition: number): string {
+  return incarnation.number === 1
+    ? `${topic}-${partition}`
+    : `${topic}@${incarnation.number}-${partition}`;
 }
 
 /** Converts a partition name to the key for one incarnation. */
-function renamed(key: string, life: Life): string {
+function renamed(key: string, incarnation: Incarnation): string {
   const dash = key.lastIndexOf("-");
-  return keyOf(key.slice(0, dash), life, partitionOfKey(key));
+  return keyOf(key.slice(0, dash), incarnation, partitionOfKey(key));
 }

@@ -2,7 +2,7 @@
 import { expect, it } from "vitest";
 import { resolveScenario } from "../scenario/scenario.ts";
 import { parseScenarioFile } from "../scenario/scenario-file.ts";
-import { biographyOf } from "./biography/biography.ts";
+import { traceRecord } from "./explain/record-trace.ts";
 import { runTrial, type TrialOptions } from "./trial.ts";
 
 /** Clients spend most of their time inside a transfer, so kills and pauses hit them there. */
@@ -57,7 +57,7 @@ it("each transfer took effect at most once, and each one in doubt has a reason",
   const found = polled.find(({ value }) => value.startsWith(`${doubted}/`));
   const partition = Number(found?.key.split("-")[1]);
   const record = { topic: "accounts", partition, offset: found?.offset ?? -1 };
-  expect(biographyOf(options, record).transfer).toMatchObject({ transfer: doubted, fate: "once" });
+  expect(traceRecord(options, record).transfer).toMatchObject({ transfer: doubted, fate: "once" });
 });
 
 it("a late record leaves a hanging transaction only if leaders do not verify transactions", () => {

@@ -50,8 +50,8 @@ function fingerprints(kind: ServiceKind): string[] {
 }
 
 async function repeats(kind: ServiceKind): Promise<void> {
-  const words = [process.argv[1] as string, "--fingerprints", kind];
-  const jobs = Array.from({ length: RUNS }, () => promisify(execFile)(process.execPath, words));
+  const args = [process.argv[1] as string, "--fingerprints", kind];
+  const jobs = Array.from({ length: RUNS }, () => promisify(execFile)(process.execPath, args));
   const runs = (await Promise.all(jobs)).map(({ stdout }) => JSON.parse(stdout) as string[]);
   const bySeed = Array.from({ length: SEEDS }, (_, i) => [...new Set(runs.map((run) => run[i]))]);
   const wrong = bySeed.filter((results) => results.length > 1 || !results[0]?.startsWith("held"));
@@ -61,8 +61,8 @@ async function repeats(kind: ServiceKind): Promise<void> {
 }
 
 /** Runs the built command in a folder that receives its failure files, and returns its JSON result. */
-function command(cwd: string, words: readonly string[]) {
-  const all = [resolve("bin/trial.js"), ...words, "--json"];
+function command(cwd: string, args: readonly string[]) {
+  const all = [resolve("bin/trial.js"), ...args, "--json"];
   const { stdout } = spawnSync(process.execPath, all, { cwd, encoding: "utf8" });
   return JSON.parse(stdout.trim().split("\n").at(-1) || "{}");
 }
@@ -72,12 +72,8 @@ async function cost(cwd: string): Promise<void> {
   for (let round = 0; round < COST_ROUNDS; round++) {
     for (const engine of ["real", "embedded"] as const) {
       const before = await cpuSeconds();
-      const words = ["run", resolve("examples/outbox/fixed.yaml"), "--seed", "9"];
-      const { verdict, services } = command(cwd, [
-        ...words,
-        "--set",
-        `services.0.engine=${engine}`,
-      ]);
+      const args = ["run", resolve("examples/outbox/fixed.yaml"), "--seed", "9"];
+      const { verdict, services } = command(cwd, [...args, "--set", `services.0.engine=${engine}`]);
       if (verdict !== "held" || services[0].engine !== engine)
         throw new Error(`no pass with ${engine}`);
       best[engine] = Math.min(best[engine], (await cpuSeconds()) - before);
@@ -92,7 +88,7 @@ async function cost(cwd: string): Promise<void> {
 }
 
 function example(bug: string, cwd: string): void {
-  const trial = (...words: string[]) => command(cwd, words);
+  const trial = (...args: string[]) => command(cwd, args);
   const scenario = (name: string) => resolve(`examples/postgres/${name}.yaml`);
   for (let seed = 1; seed <= 30; seed++) {
     const found = trial("run", scenario(bug), "--seed", String(seed));
@@ -124,13 +120,13 @@ async function runPart(part: string): Promise<void> {
   }
 }
 
-const words = process.argv.slice(2);
-if (words[0] === "--fingerprints") {
-  console.log(JSON.stringify(fingerprints(words[1] as ServiceKind)));
+const args = process.argv.slice(2);
+if (args[0] === "--fingerprints") {
+  console.log(JSON.stringify(fingerprints(args[1] as ServiceKind)));
 } else {
   // The runtime's sources must be next to the bundle, as in the package.
   cpSync("src/runtime/native/lockstep", join(import.meta.dirname, "lockstep"), { recursive: true });
   const all = ["examples", "cost", "postgres", "redis", "mariadb", "mongodb"];
-  for (const part of words.length > 0 ? words : all) await runPart(part);
+  for (const part of args.length > 0 ? args : all) await runPart(part);
   console.log(`${(await cpuSeconds()).toFixed(0)} CPU seconds in total`);
 }

@@ -21,12 +21,12 @@ const LOOK_MS = 100;
 export async function killed(folder: string): Promise<number> {
   const file = join(folder, "short.yaml");
   copyFileSync("lab/bench/fleet/short.yaml", file);
-  const words = ["campaign", file, "--seeds", `1..${TRIALS}`, "--variant", VARIANT];
+  const args = ["campaign", file, "--seeds", `1..${TRIALS}`, "--variant", VARIANT];
   const alone = join(folder, "alone");
   const fleet = join(folder, "fleet");
-  tell(`${TRIALS} trials in one process`);
-  await ended(startTrial(alone, [...words, "--workers", "1"]));
-  tell(`${TRIALS} trials on ${WORKERS} workers, which are killed one after another`);
+  report(`${TRIALS} trials in one process`);
+  await ended(startTrial(alone, [...args, "--workers", "1"]));
+  report(`${TRIALS} trials on ${WORKERS} workers, which are killed one after another`);
   const redis = await startRedis(folder);
   const workers = new MortalWorkers(
     async () => {
@@ -38,7 +38,7 @@ export async function killed(folder: string): Promise<number> {
   );
   try {
     await workers.begin(WORKERS);
-    const campaign = startTrial(fleet, [...words, "--queue", redis.url]);
+    const campaign = startTrial(fleet, [...args, "--queue", redis.url]);
     const results = new ResultCount(fleet);
     const timer = setInterval(() => workers.observed(results.now()), LOOK_MS);
     await ended(campaign).finally(() => clearInterval(timer));
@@ -101,20 +101,20 @@ function compare(
     (seed) => fleet.has(seed) && fleet.get(seed)?.[0] !== alone.get(seed)?.[0],
   );
   const violated = [...alone.values()].filter(([result]) => result?.includes('"failed":true'));
-  tell(`${kills} workers were killed`);
-  tell(
+  report(`${kills} workers were killed`);
+  report(
     `${alone.size} trials in one process, ${violated.length} of them violated; ${fleet.size} over the queue`,
   );
-  tell(
+  report(
     `${missing.length} lost, ${doubled.length} duplicated, ${other.length} with a different result`,
   );
   for (const seed of other.slice(0, 3)) {
-    tell(`seed ${seed}\n  ${alone.get(seed)?.[0]}\n  ${fleet.get(seed)?.[0]}`);
+    report(`seed ${seed}\n  ${alone.get(seed)?.[0]}\n  ${fleet.get(seed)?.[0]}`);
   }
   const isEqual = missing.length + doubled.length + other.length === 0;
   return isEqual && alone.size === TRIALS && fleet.size === TRIALS ? 0 : 1;
 }
 
-function tell(line: string): void {
+function report(line: string): void {
   process.stdout.write(`${line}\n`);
 }

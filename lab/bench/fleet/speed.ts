@@ -19,10 +19,10 @@ export async function speed(folder: string): Promise<number> {
   const costs: { readonly apart: Cost; readonly fleet: Cost }[] = [];
   for (let round = 0; round < ROUNDS; round++) {
     const seeds = ["--seeds", `${round * SEEDS + 1}..${(round + 1) * SEEDS}`];
-    const words = ["campaign", SCENARIO, ...seeds];
+    const args = ["campaign", SCENARIO, ...seeds];
     const ways = {
-      apart: () => apart(join(folder, `apart${round}`), words),
-      fleet: () => fleet(join(folder, `fleet${round}`), words),
+      apart: () => apart(join(folder, `apart${round}`), args),
+      fleet: () => fleet(join(folder, `fleet${round}`), args),
     };
     // Alternate which one runs first.
     const first = round % 2 === 0 ? "apart" : "fleet";
@@ -30,11 +30,11 @@ export async function speed(folder: string): Promise<number> {
     const other = await ways[first === "apart" ? "fleet" : "apart"]();
     const cost = first === "apart" ? { apart: one, fleet: other } : { apart: other, fleet: one };
     costs.push(cost);
-    tell(`round ${round + 1}`, cost);
+    report(`round ${round + 1}`, cost);
   }
   const median = (pick: (cost: (typeof costs)[number]) => number) =>
     costs.map(pick).sort((a, b) => a - b)[Math.floor(costs.length / 2)] as number;
-  tell("median", {
+  report("median", {
     apart: { cpu: median(({ apart }) => apart.cpu), wall: median(({ apart }) => apart.wall) },
     fleet: { cpu: median(({ fleet }) => fleet.cpu), wall: median(({ fleet }) => fleet.wall) },
   });
@@ -42,13 +42,13 @@ export async function speed(folder: string): Promise<number> {
 }
 
 /** Runs independent processes that each take a share of the seeds. */
-async function apart(cwd: string, words: readonly string[]): Promise<Cost> {
+async function apart(cwd: string, args: readonly string[]): Promise<Cost> {
   const meter = new CpuMeter(`${cwd}-cpu`);
   const from = performance.now();
   const parts = Array.from({ length: PROCESSES }, (_, i) =>
     startTrial(
       join(cwd, `${i}`),
-      [...words, "--shard", `${i + 1}/${PROCESSES}`, "--workers", "1"],
+      [...args, "--shard", `${i + 1}/${PROCESSES}`, "--workers", "1"],
       meter,
     ),
   );
@@ -56,7 +56,7 @@ async function apart(cwd: string, words: readonly string[]): Promise<Cost> {
   return { cpu: meter.seconds(), wall: (performance.now() - from) / 1000 };
 }
 
-async function fleet(cwd: string, words: readonly string[]): Promise<Cost> {
+async function fleet(cwd: string, args: readonly string[]): Promise<Cost> {
   const meter = new CpuMeter(`${cwd}-cpu`);
   const redis = await startRedis(".");
   const from = performance.now();
@@ -64,7 +64,7 @@ async function fleet(cwd: string, words: readonly string[]): Promise<Cost> {
     startTrial(cwd, ["worker", "--queue", redis.url, "--workers", "1"], meter),
   );
   await Promise.all(workers.map((worker) => said(worker, "Ctrl-C ends it")));
-  await ended(startTrial(cwd, [...words, "--queue", redis.url], meter));
+  await ended(startTrial(cwd, [...args, "--queue", redis.url], meter));
   const wall = (performance.now() - from) / 1000;
   const ends = workers.map(ended);
   for (const worker of workers) worker.kill("SIGINT");
@@ -79,7 +79,7 @@ async function fleet(cwd: string, words: readonly string[]): Promise<Cost> {
   return { cpu: meter.seconds() + seconds.reduce((sum, one) => sum + one, 0), wall };
 }
 
-function tell(
+function report(
   name: string,
   { apart, fleet }: { readonly apart: Cost; readonly fleet: Cost },
 ): void {

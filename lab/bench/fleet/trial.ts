@@ -14,9 +14,9 @@ if (isMainThread) process.on("exit", () => {
   require("node:fs").writeFileSync(\`\${process.env.CPU_FOLDER}/\${process.pid}\`, String(user + system));
 });`;
 
-export function startTrial(cwd: string, words: readonly string[], cpu?: CpuMeter): ChildProcess {
+export function startTrial(cwd: string, args: readonly string[], cpu?: CpuMeter): ChildProcess {
   mkdirSync(cwd, { recursive: true });
-  return spawn(process.execPath, [...(cpu?.flags ?? []), TRIAL, ...words], {
+  return spawn(process.execPath, [...(cpu?.flags ?? []), TRIAL, ...args], {
     cwd,
     env: { ...process.env, ...cpu?.env },
     stdio: ["ignore", "pipe", "ignore"],

@@ -47,9 +47,9 @@ interface Hunt {
   readonly virtualSeconds: number;
 }
 
-function trial({ root, node }: Build, words: readonly string[], cwd: string) {
+function trial({ root, node }: Build, args: readonly string[], cwd: string) {
   const report = join(cwd, "cpu");
-  const { stdout, status, signal } = spawnSync(node, [join(root, "bin", "trial.js"), ...words], {
+  const { stdout, status, signal } = spawnSync(node, [join(root, "bin", "trial.js"), ...args], {
     cwd,
     encoding: "utf8",
     maxBuffer: 2 ** 28,
@@ -60,7 +60,7 @@ function trial({ root, node }: Build, words: readonly string[], cwd: string) {
       NODE_OPTIONS: `--import=data:text/javascript,${encodeURIComponent(REPORT)}`,
     },
   });
-  if (signal !== null) throw new Error(`${root} was ended by ${signal}: trial ${words.join(" ")}`);
+  if (signal !== null) throw new Error(`${root} was ended by ${signal}: trial ${args.join(" ")}`);
   return { stdout, status, cpuSeconds: Number(readFileSync(report, "utf8")) };
 }
 
@@ -68,17 +68,17 @@ function hunt(build: Build, variant: string, first: number): Hunt {
   // The store is relative to the working directory. A new one has no remembered seeds to try first.
   const folder = mkdtempSync(join(tmpdir(), "hunt-"));
   const seeds = `${first}..${first + MOST_SEEDS - 1}`;
-  const words = ["campaign", "swarm", "--variant", variant, "--seeds", seeds, "--json"];
+  const args = ["campaign", "swarm", "--variant", variant, "--seeds", seeds, "--json"];
   const bail = ["--bail", "1", "--workers", "1", ...(build.endsEarly ? ["--verdict-only"] : [])];
-  const { status, stdout, cpuSeconds } = trial(build, [...words, ...bail], folder);
+  const { status, stdout, cpuSeconds } = trial(build, [...args, ...bail], folder);
   rmSync(folder, { recursive: true });
   const { trials, virtualMs } = JSON.parse(stdout) as { trials: number; virtualMs: number };
   return { cpuSeconds, caught: status === 1, trials, virtualSeconds: virtualMs / 1000 };
 }
 
-function description(build: Build, words: readonly string[]): string {
+function description(build: Build, args: readonly string[]): string {
   const folder = mkdtempSync(join(tmpdir(), "hunt-"));
-  const { stdout } = trial(build, words, folder);
+  const { stdout } = trial(build, args, folder);
   rmSync(folder, { recursive: true });
   return stdout;
 }

@@ -55,8 +55,8 @@ const folder = mkdtempSync(join(tmpdir(), "phold-"));
 const skipped: string[] = [];
 
 /** Runs a command and returns its output, or null if it fails or is missing. */
-function attempt(command: string, words: string[]): string | null {
-  const { status, stdout } = spawnSync(command, words, { encoding: "utf8" });
+function attempt(command: string, args: string[]): string | null {
+  const { status, stdout } = spawnSync(command, args, { encoding: "utf8" });
   return status === 0 ? stdout : null;
 }
 
@@ -78,8 +78,8 @@ const COMPILE = ["-O3", "-march=native", "-DNDEBUG", "-std=c++17"];
 
 function compile(source: string, name: string, more: string[]): string | null {
   const outfile = join(folder, name);
-  const words = [...COMPILE, join(here, source), "-o", outfile, ...more];
-  return attempt("g++", words) === null ? null : outfile;
+  const args = [...COMPILE, join(here, source), "-o", outfile, ...more];
+  return attempt("g++", args) === null ? null : outfile;
 }
 
 function pythonWithSimpy(): string | null {
@@ -99,10 +99,10 @@ async function implementations(): Promise<{ plain: Implementation[]; cancel: Imp
     list: Implementation[],
     name: string,
     command: string,
-    words: string[],
+    args: string[],
     events = MANY,
     mostPending = MILLION,
-  ) => list.push({ name, command, arguments: words, events, mostPending });
+  ) => list.push({ name, command, arguments: args, events, mostPending });
 
   const bundle = await prepareJavaScript();
   add(plain, "**kernel API**", process.execPath, [bundle, "kernel"]);
@@ -176,7 +176,7 @@ async function implementations(): Promise<{ plain: Implementation[]; cancel: Imp
 
 function measure(section: Section, implementation: Implementation): Figure {
   const { mean, lookahead } = SPACINGS[section.spacing];
-  const words = [
+  const args = [
     ...implementation.arguments,
     join(folder, `${section.spacing}.txt`),
     String(section.pending),
@@ -184,7 +184,7 @@ function measure(section: Section, implementation: Implementation): Figure {
     String(implementation.events),
     String(TIMEOUT * (mean + lookahead)),
   ];
-  const output = execFileSync(implementation.command, words, { encoding: "utf8" });
+  const output = execFileSync(implementation.command, args, { encoding: "utf8" });
   return JSON.parse(output) as Figure;
 }
 

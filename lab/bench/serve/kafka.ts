@@ -34,8 +34,8 @@ export async function startKafka(
     const lines = Object.entries(settings).map(([key, value]) => `${key}=${value}\n`);
     writeFileSync(file, lines.join(""));
     const flags = [...FLAGS, `-Dlog4j.configuration=file:${logging}`];
-    const words = [...flags, "-cp", installation.classPath, main, file];
-    const child = spawn("java", words, { cwd: folder, detached: true, stdio: "ignore" });
+    const args = [...flags, "-cp", installation.classPath, main, file];
+    const child = spawn("java", args, { cwd: folder, detached: true, stdio: "ignore" });
     keeper.keep(child);
     return child;
   };

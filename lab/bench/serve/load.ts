@@ -81,9 +81,9 @@ export async function measure(bootstrapServers: string, topic: string, load: Loa
     const reader = async (place: LedPartition) => {
       let offset = 0;
       for (let end = 1; offset < end; ) {
-        const answer = await read(client, place, offset);
-        offset = answer.next;
-        end = answer.highWatermark;
+        const response = await read(client, place, offset);
+        offset = response.next;
+        end = response.highWatermark;
       }
       return offset;
     };
@@ -142,10 +142,10 @@ async function read(
       },
     ],
   });
-  const answer = responses[0]?.partitions[0];
-  check(answer?.errorCode ?? -1);
-  const next = endOf(answer?.records ?? new Uint8Array(0), offset);
-  return { next, highWatermark: answer?.highWatermark ?? 0 };
+  const response = responses[0]?.partitions[0];
+  check(response?.errorCode ?? -1);
+  const next = endOf(response?.records ?? new Uint8Array(0), offset);
+  return { next, highWatermark: response?.highWatermark ?? 0 };
 }
 
 /** The offset after the last complete batch. */

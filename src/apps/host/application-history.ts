@@ -27,7 +27,7 @@ import { type Micros, type ProcessContext, SECOND } from "../../sim/index.ts";
 import { type HistoryRecorder, partitionName } from "../../workloads/history-recorder.ts";
 
 /**
- * The equivalent of the model clients' record observations, used only for record biographies and
+ * The equivalent of the model clients' record observations, used only for record traces and
  * not by invariants.
  */
 export type ApplicationRecordObservation = {
@@ -301,7 +301,7 @@ class Reader {
    * The requested offset for each partition. Within a fetch session, a request lists only those
    * that changed.
    */
-  readonly #asked = new Map<string, number>();
+  readonly #requests = new Map<string, number>();
   #process = -1;
 
   constructor(recorder: HistoryRecorder, newProcess: () => number, now: () => Micros) {
@@ -312,18 +312,19 @@ class Reader {
 
   fetched(request: FetchRequest, { responses }: FetchResponse): void {
     const { topics, forgottenTopicsData, sessionEpoch, isolationLevel } = request;
-    const asked = this.#asked;
-    if (sessionEpoch <= 0) asked.clear();
+    const requested = this.#requests;
+    if (sessionEpoch <= 0) requested.clear();
     for (const { topic, partitions } of forgottenTopicsData) {
-      for (const partition of partitions) asked.delete(partitionName(topic, partition));
+      for (const partition of partitions) requested.delete(partitionName(topic, partition));
     }
     for (const { topic, partitions } of topics) {
-      for (const one of partitions) asked.set(partitionName(topic, one.partition), one.fetchOffset);
+      for (const one of partitions)
+        requested.set(partitionName(topic, one.partition), one.fetchOffset);
     }
     const read = responses.flatMap(({ topic, partitions }) =>
       partitions.flatMap((one) => {
         const key = partitionName(topic, one.partitionIndex);
-        const from = asked.get(key);
+        const from = requested.get(key);
         const records = from === undefined ? [] : recordsOf(one, from);
         return records.length === 0 ? [] : [{ key, from: from as number, records }];
       }),
@@ -334,7 +335,7 @@ class Reader {
     // assignment.
     const moved = read.filter(({ key, from }) => this.#next.get(key) !== from);
     if (moved.length > 0) {
-      const all = [...asked.keys()];
+      const all = [...requested.keys()];
       const kept = all.filter((key) => !moved.some((one) => one.key === key));
       this.#assign(kept, isolationLevel === 0);
       this.#assign(all, isolationLevel === 0);

@@ -234,13 +234,13 @@ function resolved(from: string, name: string): string {
   const question = `${dirname(from)}\0${name}`;
   let place = places.get(question);
   if (place === undefined) {
-    place = resolveAnew(nodeModule.createRequire(from), from, name);
+    place = resolveAgain(nodeModule.createRequire(from), from, name);
     places.set(question, place);
   }
   return place;
 }
 
-function resolveAnew(require: NodeJS.Require, from: string, name: string): string {
+function resolveAgain(require: NodeJS.Require, from: string, name: string): string {
   if (name.startsWith("file:")) return fileURLToPath(name);
   try {
     return require.resolve(name);

@@ -129,7 +129,7 @@ export interface Answered {
   readonly notifications: readonly { readonly channel: string; readonly bytes: Buffer }[];
 }
 
-export function answeredBy(bytes: Buffer): Answered {
+export function responseIn(bytes: Buffer): Answered {
   const tags: string[] = [];
   const notifications: { channel: string; bytes: Buffer }[] = [];
   const kept: Buffer[] = [];

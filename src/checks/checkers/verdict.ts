@@ -28,9 +28,9 @@ export interface CheckOptions extends AnalysisOptions {
   readonly allow?: Readonly<Partial<Record<AnomalyName, string>>>;
 }
 
-export type JudgedAnomaly = WithFormerNames<Judged>;
+export type JudgedAnomaly = WithFormerNames<Classified>;
 
-interface Judged {
+interface Classified {
   readonly name: AnomalyName;
   /** The property that the anomaly violates. */
   readonly description: string;
@@ -75,7 +75,7 @@ export function checkHistory(
 }
 
 export function judge(result: HistoryAnalysis, options: CheckOptions): HistoryVerdict {
-  const anomalies = judgeAnomalies(result, allowedAnomalies(options));
+  const anomalies = classifyAnomalies(result, allowedAnomalies(options));
   const violations = anomalies.filter((anomaly) => anomaly.allowed === null);
   const { statistics, broken, vacuous } = result;
   const verdict = (valid: HistoryVerdict["valid"], reason: string): HistoryVerdict => ({
@@ -151,7 +151,7 @@ export function allowedAnomalies(options: CheckOptions): ReadonlyMap<AnomalyName
   return allowed;
 }
 
-function judgeAnomalies(
+function classifyAnomalies(
   result: HistoryAnalysis,
   allowed: ReadonlyMap<AnomalyName, string>,
 ): JudgedAnomaly[] {
@@ -161,7 +161,7 @@ function judgeAnomalies(
     if (list === undefined) continue;
     const shown = list.kept.find((finding) => finding.outside === undefined) ?? list.kept[0];
     const exempt = list.outsideCount === list.count ? (list.kept[0]?.outside ?? null) : null;
-    const anomaly: Judged = {
+    const anomaly: Classified = {
       name,
       description: ANOMALIES[name].description,
       source: ANOMALIES[name].source,

@@ -176,13 +176,13 @@ export class CommittedLog {
     if (leader.has(batches.at(-1) as RecordBatch))
       this.#keep(leader, { batches, copies, acknowledged });
     const { from } = lost;
-    const answered = batches.find((batch, i) => acknowledged[i] && lacks(batch));
+    const acknowledgedBatch = batches.find((batch, i) => acknowledged[i] && lacks(batch));
     this.highWatermark = Math.min(highWatermark, agreed);
     const loss: Loss = {
       ...lost,
       replaced: leader.batchAt(from) !== null,
       committedFrom: from < highWatermark ? from : null,
-      acknowledgedFrom: answered?.baseOffset ?? null,
+      acknowledgedFrom: acknowledgedBatch?.baseOffset ?? null,
     };
     return deleted === null ? [loss] : [{ ...deleted, deleted: true }, loss];
   }

@@ -62,7 +62,7 @@ function watchFalls({ kafka, observers, check }: CheckContext): void {
 
 function watchBounds({ kafka, observers, check }: CheckContext): void {
   const inLog = check("HighWatermarkInLog");
-  const judge = (
+  const evaluate = (
     {
       broker,
       topic,
@@ -81,18 +81,18 @@ function watchBounds({ kafka, observers, check }: CheckContext): void {
   };
   observers.on("HighWatermarkMoved", (o, _node, at) => {
     const { log, logStartOffset: start } = kafka.partition(o.topic, o.partition).replica(o.broker);
-    judge(o, { start, end: Math.min(o.logEndOffset, log.end), mark: o.to }, at);
+    evaluate(o, { start, end: Math.min(o.logEndOffset, log.end), mark: o.to }, at);
   });
   observers.on("LogLoaded", (o, _node, at) => {
-    judge(o, { start: o.logStartOffset, end: o.logEndOffset, mark: o.highWatermark }, at);
+    evaluate(o, { start: o.logStartOffset, end: o.logEndOffset, mark: o.highWatermark }, at);
   });
   observers.on("LogTruncated", (o, _node, at) => {
     // A full truncation may move the log start, which is reported separately.
-    judge(o, { start: 0, end: o.to, mark: o.highWatermark }, at);
+    evaluate(o, { start: 0, end: o.to, mark: o.highWatermark }, at);
   });
   observers.on("BecameLeader", (o, _node, at) => {
     const { logStartOffset: start } = kafka.partition(o.topic, o.partition).replica(o.broker);
-    judge(o, { start, end: o.logEndOffset, mark: o.highWatermark }, at);
+    evaluate(o, { start, end: o.logEndOffset, mark: o.highWatermark }, at);
   });
 }
 

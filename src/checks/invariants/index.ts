@@ -33,7 +33,7 @@ import { LEADERSHIP } from "./leadership.ts";
 import { LOG_MATCHING } from "./log-matching.ts";
 import { PRODUCER_ORDER } from "./producer-order.ts";
 import { PRODUCER_SEQUENCES } from "./producer-sequence.ts";
-import { REFUSALS } from "./producers-move-on.ts";
+import { REJECTIONS } from "./producers-move-on.ts";
 import { PROGRESS } from "./progress.ts";
 import { QUORUM } from "./quorum.ts";
 import { COMING_AND_GOING } from "./quorum-brokers.ts";
@@ -66,7 +66,7 @@ const ALL = [
   FOLLOWER_HIGH_WATERMARK,
   HIGH_WATERMARK_CHECKPOINTS,
   RECOVERY,
-  REFUSALS,
+  REJECTIONS,
   REMOVED_REPLICAS,
   ASSIGNED_REPLICAS,
   ISR_PREFIX,
@@ -165,14 +165,14 @@ export function attachInvariants(
       checks.set(name, check);
       return check;
     },
-    onFinish(judge) {
-      endings.push(judge);
+    onFinish(finish) {
+      endings.push(finish);
     },
   };
   for (const invariants of ALL) invariants.watch(context);
   return {
     finish(at) {
-      for (const judge of endings) judge(at);
+      for (const finish of endings) finish(at);
     },
     get stats() {
       return [...checks.values()].map(({ name, evaluated, found }) => ({ name, evaluated, found }));

@@ -79,7 +79,7 @@ export interface CheckContext {
   /** Throws RangeError if no invariant has the name. */
   check(name: string): Check;
   /** Called once at the end of the trial. */
-  onFinish(judge: (at: Micros) => void): void;
+  onFinish(finish: (at: Micros) => void): void;
   /** What the invariants learned about the effects of transactions, for reports. */
   readonly effects: Effects;
 }

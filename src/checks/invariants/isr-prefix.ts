@@ -47,7 +47,7 @@ function watchIsrPrefix(context: CheckContext): void {
         continue;
       }
       const what = `broker ${o.broker} raised its high watermark to ${o.to}`;
-      judge(check, partition, member, { log, end: o.to, what, at, leader: o.broker });
+      evaluate(check, partition, member, { log, end: o.to, what, at, leader: o.broker });
     }
   });
   kafka.onStateWritten((partition, write) => {
@@ -56,7 +56,7 @@ function watchIsrPrefix(context: CheckContext): void {
     check.evaluated++;
     for (const member of write.state.isr) {
       const what = `the committed ISR became [${write.state.isr.join(", ")}]`;
-      judge(check, partition, member, { log, end, what, at: write.at });
+      evaluate(check, partition, member, { log, end, what, at: write.at });
     }
   });
   observers.on("LogTruncated", (o, _node, at) => {
@@ -65,12 +65,12 @@ function watchIsrPrefix(context: CheckContext): void {
     if (o.to >= end || !partition.state?.isr.includes(o.broker)) return;
     check.evaluated++;
     const what = `broker ${o.broker} truncated its log to ${o.to} (${o.reason})`;
-    judge(check, partition, o.broker, { log, end, what, at });
+    evaluate(check, partition, o.broker, { log, end, what, at });
   });
 }
 
 /** Checks that an ISR member has all of a log up to `end`. */
-function judge(
+function evaluate(
   check: Check,
   partition: PartitionShadow,
   member: number,

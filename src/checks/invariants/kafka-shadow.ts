@@ -71,7 +71,7 @@ export class KafkaShadow {
       partition.replica(o.broker).stray = partition.assigned === null;
     });
     observers.on("ReplicaStopped", (o, _node, at) => this.#stopped(o, at));
-    observers.on("ProduceAnswered", (o, _node, at) => this.#answered(o, at));
+    observers.on("ProduceAnswered", (o, _node, at) => this.#onResponse(o, at));
     observers.on("TopicDeletionStarted", ({ topic }) => {
       for (const partition of this.#topics.get(topic) ?? []) {
         // KRaft deletes a topic in one record, which has been applied by now.
@@ -186,7 +186,7 @@ export class KafkaShadow {
       });
     }
     if (o.to > log.end) log.reset(o.to, partition.committed.log.hashAt(o.to));
-    else if (o.reason === "reset" && o.to < log.end) log.beginAnew(o.to);
+    else if (o.reason === "reset" && o.to < log.end) log.restartAt(o.to);
     else log.truncate(o.to);
     if (o.to > 0) replica.reloads.push({ at, end: o.to });
     replica.highWatermark = o.highWatermark;
@@ -261,7 +261,7 @@ export class KafkaShadow {
     replica.highWatermark = 0;
   }
 
-  #answered(o: ProduceAnswered, at: Micros): void {
+  #onResponse(o: ProduceAnswered, at: Micros): void {
     if (o.acks !== -1 || o.errorCode !== 0 || o.baseOffset < 0) return;
     const partition = this.partition(o.topic, o.partition);
     if (partition.deleting) return;

@@ -138,10 +138,10 @@ function watchElections({ kafka, observers, facts, check }: CheckContext): void 
    * When a KRaft reassignment completes, one record can add a replica to the ISR and make it leader
    * [QCT-32].
    */
-  const asked = new Map<PartitionShadow, IsrProposed>();
+  const requested = new Map<PartitionShadow, IsrProposed>();
   if (facts.zookeeperServers.length === 0) {
     observers.on("IsrProposed", (o) => {
-      asked.set(kafka.partition(o.topic, o.partition), o);
+      requested.set(kafka.partition(o.topic, o.partition), o);
     });
   }
   kafka.onStateWritten((partition, { state, previous, agreed, at }) => {
@@ -149,7 +149,7 @@ function watchElections({ kafka, observers, facts, check }: CheckContext): void 
     if (previous === null || leader === NO_LEADER || leader === previous.leader) return;
     fromIsr.evaluated++;
     if (isElectable(previous, leader)) return;
-    const proposal = asked.get(partition);
+    const proposal = requested.get(partition);
     const joins = proposal?.proposed.includes(leader);
     const isDue = proposal?.partitionEpoch === previous.version;
     if (joins && isDue && proposal?.broker === previous.leader) return;

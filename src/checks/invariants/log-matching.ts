@@ -123,7 +123,8 @@ class LogMatching {
       replica.differsBelow = log.end;
       return;
     }
-    const tell = (offset: number) => this.#tell({ partition, replica, other, offset }, batch, at);
+    const report = (offset: number) =>
+      this.#report({ partition, replica, other, offset }, batch, at);
     // After the first difference all hashes differ, so compare batches instead.
     const newest = other === null ? null : newestDifference(replica, other);
     if (isFirst || newest !== null) {
@@ -131,7 +132,7 @@ class LogMatching {
     }
     if (!isFirst) {
       // Report each difference once, however long it is.
-      if (newest !== null && newest >= differsBelow) tell(newest);
+      if (newest !== null && newest >= differsBelow) report(newest);
       return;
     }
     const agreed = other === null ? baseOffset : log.agreedEnd(other.log);
@@ -143,13 +144,13 @@ class LogMatching {
     if (isRestarted && other !== null && log.sharedBetween(agreed, log.end, other.log)) return;
     // Followers must now match this leader, so each rewritten offset produces one finding.
     if (asLeader) partition.batchHashes.set(baseOffset, partitionLeaderEpoch, log.hash);
-    tell(agreed);
+    report(agreed);
     // A difference in records that one side has deleted is a separate finding [C-45].
     if (other === null || newest === null) return;
-    if (agreed < newest && agreed < commonStart(replica, other)) tell(newest);
+    if (agreed < newest && agreed < commonStart(replica, other)) report(newest);
   }
 
-  #tell(
+  #report(
     where: {
       readonly partition: PartitionShadow;
       readonly replica: ReplicaShadow;
@@ -160,11 +161,11 @@ class LogMatching {
     at: Micros,
   ): void {
     const { partition, replica, other, offset } = where;
-    const whom = other === null ? "" : ` from broker ${other.broker}`;
+    const source = other === null ? "" : ` from broker ${other.broker}`;
     const observed =
       `broker ${replica.broker} has the batch of epoch ${partitionLeaderEpoch} at offset ` +
       `${baseOffset} of ${partition.name} like other replicas, but different records before it: ` +
-      `its log differs${whom} starting at offset ${offset}`;
+      `its log differs${source} starting at offset ${offset}`;
     const others = other === null ? [] : [other.broker];
     this.#matching.fail(at, observed, { partition, offset, brokers: [replica.broker, ...others] });
   }

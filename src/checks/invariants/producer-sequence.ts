@@ -75,11 +75,11 @@ function appended(check: Check, partition: PartitionShadow, o: LogAppended, at: 
   const replica = partition.replica(o.broker);
   const stack = replica.sequences;
   if (batch.baseOffset < replica.endBeforeAppend) stack.truncate(batch.baseOffset);
-  if (o.asLeader) judge(check, partition, o, stack.last(batch.producerId), at);
+  if (o.asLeader) evaluate(check, partition, o, stack.last(batch.producerId), at);
   stack.push(batch);
 }
 
-function judge(
+function evaluate(
   check: Check,
   partition: PartitionShadow,
   o: LogAppended,

@@ -12,7 +12,7 @@ const NOT_LEADER_OR_FOLLOWER = 6;
 /** Longer than the backoff between two attempts. */
 const GAP = 1.5 * SECOND;
 
-export const REFUSALS = {
+export const REJECTIONS = {
   guarantees: {
     ProducersMoveOn: {
       description:
@@ -22,14 +22,14 @@ export const REFUSALS = {
       clauses: ["C-10", "C-26", "C-28", "C-65"],
     },
   },
-  watch: watchRefusals,
+  watch: watchRejections,
 } satisfies Invariants;
 
-function watchRefusals({ check: checkOf, facts, kafka, observers }: CheckContext): void {
+function watchRejections({ check: checkOf, facts, kafka, observers }: CheckContext): void {
   const check = checkOf("ProducersMoveOn");
   const bound = facts.patience.election + SECOND;
   /** The broker that last rejected a write, and when. */
-  const refusals = new Map<PartitionShadow, { readonly broker: number; readonly at: Micros }>();
+  const rejections = new Map<PartitionShadow, { readonly broker: number; readonly at: Micros }>();
   /** The start and the last attempt of each uninterrupted run of rejections. */
   const runs = new Map<string, { from: Micros; last: Micros }>();
   const calm = new QuietPeriod(observers);
@@ -41,13 +41,13 @@ function watchRefusals({ check: checkOf, facts, kafka, observers }: CheckContext
 
   observers.on("ProduceAnswered", (o, _node, at) => {
     if (o.errorCode !== NOT_LEADER_OR_FOLLOWER) return;
-    refusals.set(kafka.partition(o.topic, o.partition), { broker: o.broker, at });
+    rejections.set(kafka.partition(o.topic, o.partition), { broker: o.broker, at });
   });
   observers.on("RecordSent", ({ producer, topic, partition: index, attempt }, _n, at) => {
     if (attempt === 1) return;
     const partition = kafka.partition(topic, index);
-    const refusal = refusals.get(partition);
-    if (refusal === undefined || at - refusal.at > GAP) return;
+    const rejection = rejections.get(partition);
+    if (rejection === undefined || at - rejection.at > GAP) return;
     const key = `${producer} ${partition.name}`;
     const run = runs.get(key);
     if (run === undefined || at - run.last > GAP) {
@@ -58,11 +58,11 @@ function watchRefusals({ check: checkOf, facts, kafka, observers }: CheckContext
     check.evaluated++;
     const since = Math.max(run.from, calm.since, elected.get(partition) ?? 0);
     const leader = partition.state?.leader ?? -1;
-    if (at - since <= bound || leader < 0 || leader === refusal.broker) return;
+    if (at - since <= bound || leader < 0 || leader === rejection.broker) return;
     const observed =
-      `broker ${refusal.broker} has rejected the writes of ${producer} to ${partition.name} since ${time(run.from)}; ` +
+      `broker ${rejection.broker} has rejected the writes of ${producer} to ${partition.name} since ${time(run.from)}; ` +
       `broker ${leader} leads, and no fault has been active since ${time(calm.since)}`;
-    check.fail(at, observed, { partition, brokers: [refusal.broker] });
+    check.fail(at, observed, { partition, brokers: [rejection.broker] });
     runs.delete(key);
   });
 }

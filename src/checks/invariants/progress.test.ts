@@ -136,7 +136,7 @@ describe("WritesProceed in KRaft", () => {
 
 describe("ProducersMoveOn", () => {
   /** Broker 2 leads. A producer sends to broker 1 every half second and is rejected. */
-  const refused = (seconds: number, between: (stream: Stream) => void = () => {}) => {
+  const rejected = (seconds: number, between: (stream: Stream) => void = () => {}) => {
     const stream = running().isr(2, 1, [1, 2, 3]).lead(2, 1);
     for (let attempt = 1; attempt < 2 * seconds; attempt++) {
       stream.sent("p1", "x", attempt).answer(1, -1, -1, ErrorCode.NOT_LEADER_OR_FOLLOWER);
@@ -147,14 +147,14 @@ describe("ProducersMoveOn", () => {
   };
 
   it("catches a producer that keeps sending to a broker that rejects it [CLI-4]", () => {
-    expect(refused(4)).toEqual([]);
-    expect(refused(12)).toEqual(["ProducersMoveOn"]);
+    expect(rejected(4)).toEqual([]);
+    expect(rejected(12)).toEqual(["ProducersMoveOn"]);
   });
 
   it("allows extra time after each fault and pause", () => {
-    expect(refused(9)).toEqual(["ProducersMoveOn"]);
-    expect(refused(9, (stream) => stream.fault("reset", "b2"))).toEqual([]);
-    expect(refused(9, (stream) => stream.wait(3))).toEqual([]);
-    expect(refused(9, (stream) => stream.isr(1, 2, [1, 2, 3]).isr(2, 3, [1, 2, 3]))).toEqual([]);
+    expect(rejected(9)).toEqual(["ProducersMoveOn"]);
+    expect(rejected(9, (stream) => stream.fault("reset", "b2"))).toEqual([]);
+    expect(rejected(9, (stream) => stream.wait(3))).toEqual([]);
+    expect(rejected(9, (stream) => stream.isr(1, 2, [1, 2, 3]).isr(2, 3, [1, 2, 3]))).toEqual([]);
   });
 });

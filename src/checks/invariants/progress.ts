@@ -68,7 +68,7 @@ class Progress {
     this.#sound = new ServerHealth(observers, kafka, facts.patience.delay);
     this.#controlPlane = new ControlPlane(context, this.#sound);
     this.#sound.onChange = (at) => {
-      for (const place of this.#places.values()) this.#judge(place, at);
+      for (const place of this.#places.values()) this.#evaluate(place, at);
     };
     context.onFinish((at) => this.#sound.onChange(at));
     kafka.onStateWritten((partition, write) => this.#written(partition, write));
@@ -87,7 +87,7 @@ class Progress {
       if (!o.isLeader) return;
       const place = this.#ledBy(o);
       if (place === undefined) return;
-      if (at - place.waitingSince > facts.patience.commit) this.#judge(place, at);
+      if (at - place.waitingSince > facts.patience.commit) this.#evaluate(place, at);
       progressed(place, o.to < o.logEndOffset ? at : NEVER);
     });
   }
@@ -109,7 +109,7 @@ class Progress {
       place = { partition, topic, isr, joined: new Map(), leader, ...times, reported: false };
       this.#places.set(partition, place);
     }
-    if (place.leader !== state.leader) this.#judge(place, at);
+    if (place.leader !== state.leader) this.#evaluate(place, at);
     const { joined } = place;
     place.isr = state.isr;
     place.joined = new Map(state.isr.map((id) => [id, joined.get(id) ?? at]));
@@ -120,7 +120,7 @@ class Progress {
     progressed(place, NEVER);
   }
 
-  #judge(place: PartitionProgress, at: Micros): void {
+  #evaluate(place: PartitionProgress, at: Micros): void {
     const { partition, leader } = place;
     // No leader is elected for a topic that is being deleted, even while the deletion waits for a
     // broker.

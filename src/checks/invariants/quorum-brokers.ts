@@ -82,11 +82,11 @@ function watchComing({ observers, kafka, facts, check }: CheckContext): void {
         }
       }
     }
-    for (const [broker, one] of outside) judge(broker, one, at);
+    for (const [broker, one] of outside) evaluate(broker, one, at);
   });
 
   /** Fails once all nodes involved have been healthy long enough to retry lost requests. */
-  function judge(broker: number, one: Outside, at: Micros): void {
+  function evaluate(broker: number, one: Outside, at: Micros): void {
     if (one.reported || at - one.readySince <= 3 * heartbeat + SECOND) return;
     comeAndGo.evaluated++;
     const controllers = [...quorum.voters.keys()].map((id) => sound.since(machineOf(kafka, id)));

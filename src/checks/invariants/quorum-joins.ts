@@ -26,29 +26,35 @@ export const JOINS = {
 function watchJoins({ observers, kafka, check }: CheckContext): void {
   const joins = check("JoinsInPresentLife");
   /** Each broker's incarnation, and when it first registered. */
-  const lives = new Map<number, { readonly incarnation: string; readonly at: Micros }>();
+  const incarnations = new Map<number, { readonly incarnation: string; readonly at: Micros }>();
   const proposals = new Map<
     PartitionShadow,
     { readonly asked: IsrProposed; readonly at: Micros }
   >();
 
-  observers.on("IsrProposed", (asked, _node, at) => {
-    if (lives.size > 0) proposals.set(kafka.partition(asked.topic, asked.partition), { asked, at });
+  observers.on("IsrProposed", (requested, _node, at) => {
+    if (incarnations.size > 0)
+      proposals.set(kafka.partition(requested.topic, requested.partition), {
+        asked: requested,
+        at,
+      });
   });
   kafka.onStateWritten((partition, { state, previous, at: writtenAt }) => {
     const proposal = proposals.get(partition);
     if (proposal === undefined || previous === null) return;
-    const { asked, at } = proposal;
+    const { asked: requested, at } = proposal;
     // The controller also changes ISRs.
-    if (asked.partitionEpoch !== previous.version || asked.broker !== previous.leader) return;
+    if (requested.partitionEpoch !== previous.version || requested.broker !== previous.leader)
+      return;
     // A leader never proposes its own removal. Another replica was elected and is now the whole ISR
     // [QCT-33].
-    if (!state.isr.includes(asked.broker) && partition.assigned?.includes(asked.broker)) return;
+    if (!state.isr.includes(requested.broker) && partition.assigned?.includes(requested.broker))
+      return;
     for (const id of state.isr) {
-      if (previous.isr.includes(id) || !asked.proposed.includes(id)) continue;
-      if (asked.withoutEpoch?.includes(id)) continue;
+      if (previous.isr.includes(id) || !requested.proposed.includes(id)) continue;
+      if (requested.withoutEpoch?.includes(id)) continue;
       joins.evaluated++;
-      const since = lives.get(id)?.at ?? 0;
+      const since = incarnations.get(id)?.at ?? 0;
       if (since <= at) continue;
       const observed =
         `broker ${id} joined the ISR of ${partition.name} through a proposal from ${time(at)}, but registered again ` +
@@ -60,8 +66,8 @@ function watchJoins({ observers, kafka, check }: CheckContext): void {
     for (const record of records) {
       if (record.type !== "RegisterBroker") continue;
       const { brokerId, incarnationId: incarnation } = record;
-      if (lives.get(brokerId)?.incarnation !== incarnation)
-        lives.set(brokerId, { incarnation, at });
+      if (incarnations.get(brokerId)?.incarnation !== incarnation)
+        incarnations.set(brokerId, { incarnation, at });
     }
   });
 }

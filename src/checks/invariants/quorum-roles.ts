@@ -63,7 +63,7 @@ function watchRoles({ observers, kafka, check }: CheckContext): void {
     for (const [broker, { offset, at: since }] of begun) {
       if (at - Math.max(since, registered.get(broker) ?? at) <= SECOND) continue;
       begun.delete(broker);
-      for (const partition of kafka.partitions) judge(partition, broker, offset, at);
+      for (const partition of kafka.partitions) evaluate(partition, broker, offset, at);
     }
   });
 
@@ -76,7 +76,7 @@ function watchRoles({ observers, kafka, check }: CheckContext): void {
     }
   }
 
-  function judge(partition: PartitionShadow, broker: number, offset: number, at: Micros): void {
+  function evaluate(partition: PartitionShadow, broker: number, offset: number, at: Micros): void {
     const { view } = partition;
     const since =
       assigned.get(`${view.topicId}/${partition.partition}`) ?? Number.POSITIVE_INFINITY;

@@ -123,14 +123,14 @@ function watchAppliedMetadata({ observers, check }: CheckContext, quorum: Quorum
 function watchRegistrations({ kafka, check }: CheckContext, quorum: QuorumView): void {
   const rises = check("BrokerEpochsRise");
   const idle = check("FencedBrokersLeadNothing");
-  const lives = new Map<number, { readonly epoch: number; readonly incarnation: string }>();
+  const incarnations = new Map<number, { readonly epoch: number; readonly incarnation: string }>();
   const fenced = new Set<number>();
   /** Like `fenced`, but includes brokers that are fenced only because they just registered. */
   const outside = new Set<number>();
   let highest = -1;
 
   quorum.onForgotten(() => {
-    lives.clear();
+    incarnations.clear();
     fenced.clear();
     outside.clear();
     highest = -1;
@@ -140,7 +140,7 @@ function watchRegistrations({ kafka, check }: CheckContext, quorum: QuorumView):
     for (const record of records) {
       if (record.type === "RegisterBroker") {
         const { brokerId, brokerEpoch: epoch, incarnationId: incarnation } = record;
-        const before = lives.get(brokerId);
+        const before = incarnations.get(brokerId);
         rises.evaluated++;
         const isNew = before?.incarnation !== incarnation;
         if (isNew ? epoch <= highest : epoch !== before?.epoch) {
@@ -148,7 +148,7 @@ function watchRegistrations({ kafka, check }: CheckContext, quorum: QuorumView):
           rises.fail(at, observed, { brokers: [brokerId] });
         }
         highest = Math.max(highest, epoch);
-        lives.set(brokerId, { epoch, incarnation });
+        incarnations.set(brokerId, { epoch, incarnation });
         // If its crash went unnoticed, it is still in its old ISRs [BRK-11].
         if (isNew) fenced.delete(brokerId);
         if (record.fenced) outside.add(brokerId);

@@ -37,7 +37,7 @@ function watchRemovedReplicas(context: CheckContext): void {
   const forget = (which: (one: Leaving) => boolean) => {
     if (leaving.length > 0) leaving = leaving.filter((one) => !which(one));
   };
-  const judge = (at: Micros) => {
+  const evaluate = (at: Micros) => {
     const isDue = (since: Micros) => at - Math.max(since, calm.since) > bound;
     for (const { partition, broker, since } of leaving) {
       if (since === null || !isDue(since)) continue;
@@ -49,7 +49,7 @@ function watchRemovedReplicas(context: CheckContext): void {
     }
     forget(({ since }) => since !== null && isDue(since));
   };
-  const calm = new QuietPeriod(observers, judge);
+  const calm = new QuietPeriod(observers, evaluate);
 
   observers.on("ReassignmentStarted", (o) => {
     const partition = kafka.partition(o.topic, o.partition);
@@ -76,5 +76,5 @@ function watchRemovedReplicas(context: CheckContext): void {
   for (const kind of ["ControllerElected", "ControllerResigned", "TopicDeletionStarted"] as const) {
     observers.on(kind, () => forget(() => true));
   }
-  context.onFinish(judge);
+  context.onFinish(evaluate);
 }

@@ -95,7 +95,7 @@ export class ReplicaLog {
   }
 
   /** Empties the log and continues at `to`, without the records that others have below it [REP-88]. */
-  beginAnew(to: number): void {
+  restartAt(to: number): void {
     this.truncate(0);
     this.end = to;
   }

@@ -26,7 +26,7 @@ const HARMLESS: ReadonlySet<string> = new Set([
   "lying-fsync",
 ]);
 /** These faults affect every node that communicates with the target. */
-const EVERYBODYS: ReadonlySet<string> = new Set([
+const CLUSTER_WIDE: ReadonlySet<string> = new Set([
   "drop-messages",
   "delay-messages",
   "duplicate-messages",
@@ -34,7 +34,7 @@ const EVERYBODYS: ReadonlySet<string> = new Set([
   "half-open",
   "reset",
 ]);
-const EVERYBODY = "everybody";
+const ALL_NODES = "everybody";
 /** A half-open connection is detected within Kafka's default request timeout. */
 const HALF_OPEN = 30 * SECOND;
 
@@ -70,14 +70,14 @@ export class ServerHealth {
     this.#tolerable = tolerable;
     observers.on("FaultStarted", (o, _node, at) => this.#started(o, at));
     observers.on("FaultEnded", (o, _node, at) => this.#ended(o, at));
-    const lives = [
+    const transitions = [
       "NodeStarted",
       "NodeStopping",
       "NodeKilled",
       "NodeExited",
       "NodePoweredOff",
     ] as const satisfies readonly NodeObservation["kind"][];
-    for (const kind of lives) {
+    for (const kind of transitions) {
       observers.on(kind, (_, node, at) => {
         const health = this.#ofNode(node);
         if (health === null) return;
@@ -102,7 +102,7 @@ export class ServerHealth {
   /** Since when the node (`b1`, `zk2`, `ctl1`) has been healthy; infinite if it is not. */
   since(name: string): Micros {
     const { faults, running, damaged, since } = this.#health(name);
-    const all = this.#health(EVERYBODY);
+    const all = this.#health(ALL_NODES);
     if (faults.length + all.faults.length > 0 || !running || damaged) {
       return Number.POSITIVE_INFINITY;
     }
@@ -145,7 +145,7 @@ export class ServerHealth {
     const { kind } = fault;
     if (HARMLESS.has(kind)) return [];
     if (kind === "latency" && fault.by + 5 * fault.jitter <= this.#tolerable) return [];
-    return EVERYBODYS.has(kind) ? [EVERYBODY] : targets;
+    return CLUSTER_WIDE.has(kind) ? [ALL_NODES] : targets;
   }
 
   #started(fact: FaultFact, at: Micros): void {

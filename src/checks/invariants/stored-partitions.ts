@@ -24,7 +24,7 @@ export class StoredPartitions {
       const { state } = partition;
       if (state !== null) this.#stateWritten(shadow, state, commit);
       else if (commit.restored) shadow.state = null;
-      else beginAnew(shadow);
+      else restartAt(shadow);
     });
   }
 
@@ -90,7 +90,7 @@ function noteLeaving({ assigned, leaving }: PartitionShadow, isr: readonly numbe
  * may make a broker leader again, and another controller may restart the deletion [CTL-75].
  */
 function deleteTopic(partition: PartitionShadow): void {
-  beginAnew(partition);
+  restartAt(partition);
   for (const replica of partition.replicas) {
     if (replica !== undefined && replica.role !== "none") replica.stray = true;
   }
@@ -99,7 +99,7 @@ function deleteTopic(partition: PartitionShadow): void {
 }
 
 /** The topic is gone, and a new topic with its name starts from scratch [C-28]. */
-function beginAnew(partition: PartitionShadow): void {
+function restartAt(partition: PartitionShadow): void {
   partition.state = null;
   partition.committed = new CommittedLog();
   partition.doomed = null;

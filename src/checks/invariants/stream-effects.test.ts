@@ -2,7 +2,7 @@
 import { expect, it } from "vitest";
 import { type Observation, Observers } from "../../sim/index.ts";
 import { StreamEffects } from "./stream-effects.ts";
-import { StreamLedger } from "./stream-ledger.ts";
+import { StreamTracker } from "./stream-tracker.ts";
 
 type Fact = [at: number, node: number, fact: { readonly kind: string }];
 
@@ -25,11 +25,11 @@ const read = (topic: string, values: readonly string[], key: string) => ({
 
 function effects(results: readonly string[], ...facts: Fact[]) {
   const observers = new Observers();
-  const ledger = new StreamLedger(observers, FACTS);
+  const tracker = new StreamTracker(observers, FACTS);
   for (const [at, node, fact] of facts) observers.emit(fact as Observation, node, at * 1_000_000);
   observers.emit(read("clicks", ["x", "y", "z"], "a") as Observation, 9, 9);
   observers.emit(read("counts", results, "a@0") as Observation, 9, 9);
-  return new StreamEffects(ledger, true);
+  return new StreamEffects(tracker, true);
 }
 
 it("counts three records once each", () => {
@@ -115,7 +115,7 @@ it("explains a paused member by the rebalance", () => {
 
 it("does not count results that were deleted with their topic as missing", () => {
   const observers = new Observers();
-  const ledger = new StreamLedger(observers, { ...FACTS, window: null });
+  const tracker = new StreamTracker(observers, { ...FACTS, window: null });
   const made = (offset: number, value: string) => ({
     ...{ kind: "ResultMade", member: "s1", ...TASK, offset, value, count: null },
   });
@@ -126,9 +126,9 @@ it("does not count results that were deleted with their topic as missing", () =>
   }
   observers.emit(read("clicks", ["x", "y"], "a") as Observation, 9, 9);
   observers.emit(read("counts", ["r1"], "k") as Observation, 9, 9);
-  expect(new StreamEffects(ledger, true).account().missed).toBe(1);
-  ledger.forgetResults(0);
-  expect(new StreamEffects(ledger, true).account().missed).toBe(0);
+  expect(new StreamEffects(tracker, true).account().missed).toBe(1);
+  tracker.forgetResults(0);
+  expect(new StreamEffects(tracker, true).account().missed).toBe(0);
 });
 
 it("a changelog that lost records makes the next owner count too few", () => {
@@ -159,9 +159,9 @@ it("the next owner overwrites what a former owner keeps counting", () => {
     [6, 1, counted("s1", 1, 2, "1s10")],
     [7, 2, counted("s2", 2, 2, "1s10")],
   );
-  expect(seen.account().episodes.map(({ fate, description }) => [fate, description])).toEqual([
-    ["missed", "s1 counted them when s2 already had the partition"],
-  ]);
+  expect(
+    seen.account().episodes.map(({ fate: outcome, description }) => [outcome, description]),
+  ).toEqual([["missed", "s1 counted them when s2 already had the partition"]]);
 });
 
 it("reports late records without marking their window as wrong", () => {

@@ -4,16 +4,16 @@
  */
 import { formatTime } from "../../sim/index.ts";
 import type { RecordEffect, StreamAccount, StreamEpisode, WrongWindow } from "../stream-account.ts";
-import type { Made, StreamLedger, TaskRun } from "./stream-ledger.ts";
+import type { Made, StreamTracker, TaskRun } from "./stream-tracker.ts";
 
 /** Only the first entries are listed. */
 const WRONG_LISTED = 20;
 const EPISODES_LISTED = 20;
 
-type Fate = StreamEpisode["fate"];
+type Outcome = StreamEpisode["fate"];
 
 /** A problem with a record. */
-type Flawed = Exclude<Fate, "again">;
+type Flawed = Exclude<Outcome, "again">;
 
 /** A record that did not take effect exactly once. */
 export interface Flaw {
@@ -31,7 +31,7 @@ interface Window extends Pick<WrongWindow, "key" | "from" | "to"> {
 }
 
 export class StreamEffects {
-  readonly #ledger: StreamLedger;
+  readonly #tracker: StreamTracker;
   /** The final results that include each record, by partition and offset. */
   readonly #effects = new Map<number, Map<number, Made[]>>();
   readonly #windows = new Map<string, Window>();
@@ -47,11 +47,11 @@ export class StreamEffects {
    * `whole` is true if the results were read to the end. If not, missing records cannot be
    * identified.
    */
-  constructor(ledger: StreamLedger, whole: boolean) {
-    this.#ledger = ledger;
-    for (const [name, { value }] of ledger.found)
-      this.#follow(name, ledger.made.get(value) ?? null);
-    for (const [partition, offsets] of ledger.input) {
+  constructor(tracker: StreamTracker, whole: boolean) {
+    this.#tracker = tracker;
+    for (const [name, { value }] of tracker.found)
+      this.#follow(name, tracker.made.get(value) ?? null);
+    for (const [partition, offsets] of tracker.input) {
       const done = [...(this.#effects.get(partition)?.keys() ?? [])];
       const last = done.reduce((most, offset) => Math.max(most, offset), -1);
       for (const [offset, hasKey] of offsets) {
@@ -62,7 +62,7 @@ export class StreamEffects {
 
   /** True if each record produces its own result. */
   get #plain(): boolean {
-    return this.#ledger.facts.window === null;
+    return this.#tracker.facts.window === null;
   }
 
   #follow(name: string, result: Made | null): void {
@@ -83,38 +83,38 @@ export class StreamEffects {
     const effects = this.#effects.get(partition)?.get(offset) ?? [];
     const records = this.#records;
     if (effects.length > 0) records.effective++;
-    const fate = this.#fateOf(partition, offset, effects, isDue);
-    if (fate === null) {
+    const outcome = this.#outcomeOf(partition, offset, effects, isDue);
+    if (outcome === null) {
       const description = this.#whyAgain(partition, offset, effects);
       if (description === null) return;
       records.again++;
       this.#note("again", partition, offset, description);
       return;
     }
-    records[fate]++;
+    records[outcome]++;
     const last = this.#attempts(partition, offset).at(-1);
-    const window = fate === "late" ? undefined : this.#windowOf(effects[0] ?? last);
-    if (window !== undefined) window.right += fate === "missed" ? 1 : 1 - effects.length;
-    const description = this.#why(fate, partition, offset, effects);
-    this.flaws.push({ fate, partition, offset, description, result: last?.value ?? null });
-    this.#note(fate, partition, offset, description);
+    const window = outcome === "late" ? undefined : this.#windowOf(effects[0] ?? last);
+    if (window !== undefined) window.right += outcome === "missed" ? 1 : 1 - effects.length;
+    const description = this.#why(outcome, partition, offset, effects);
+    this.flaws.push({ fate: outcome, partition, offset, description, result: last?.value ?? null });
+    this.#note(outcome, partition, offset, description);
   }
 
   /** Every result produced from the record. */
   #attempts(partition: number, offset: number): readonly Made[] {
-    return this.#ledger.attempts.get(partition)?.get(offset) ?? [];
+    return this.#tracker.attempts.get(partition)?.get(offset) ?? [];
   }
 
-  #fateOf(
+  #outcomeOf(
     partition: number,
     offset: number,
     effects: readonly Made[],
     isDue: boolean,
   ): Flawed | null {
     if (effects.length > 0) return effects.length > 1 ? "twice" : null;
-    if (this.#ledger.late.get(partition)?.has(offset)) return "late";
+    if (this.#tracker.late.get(partition)?.has(offset)) return "late";
     const isDeleted = this.#attempts(partition, offset).some(({ value }) =>
-      this.#ledger.deleted.has(value),
+      this.#tracker.deleted.has(value),
     );
     return isDue && !isDeleted ? "missed" : null;
   }
@@ -132,13 +132,13 @@ export class StreamEffects {
     return known;
   }
 
-  #note(fate: Fate, partition: number, offset: number, description: string): void {
-    const key = `${fate} ${partition} ${description}`;
+  #note(outcome: Outcome, partition: number, offset: number, description: string): void {
+    const key = `${outcome} ${partition} ${description}`;
     const known = this.#episodes.get(key);
     if (known === undefined) {
-      const { from: topic } = this.#ledger.facts;
+      const { from: topic } = this.#tracker.facts;
       const range = { topic, partition, from: offset, to: offset, records: 1 };
-      this.#episodes.set(key, { fate, ...range, description });
+      this.#episodes.set(key, { fate: outcome, ...range, description });
       return;
     }
     known.from = Math.min(known.from, offset);
@@ -148,17 +148,17 @@ export class StreamEffects {
 
   // --- explanations ------------------------------------------------------------------------------
 
-  #why(fate: Flawed, partition: number, offset: number, effects: readonly Made[]): string {
-    if (fate === "twice") return this.#whyTwice(effects[0] as Made, effects[1] as Made);
-    if (fate === "missed") return this.#whyMissed(partition, offset);
-    const late = this.#ledger.late.get(partition)?.get(offset);
+  #why(outcome: Flawed, partition: number, offset: number, effects: readonly Made[]): string {
+    if (outcome === "twice") return this.#whyTwice(effects[0] as Made, effects[1] as Made);
+    if (outcome === "missed") return this.#whyMissed(partition, offset);
+    const late = this.#tracker.late.get(partition)?.get(offset);
     if (late === undefined) throw new Error(`no late record at offset ${offset}`);
-    const { fact, life } = late;
+    const { fact, run } = late;
     const end = formatTime(fact.window.to * 1000);
-    return `they arrived after ${life.member} had closed their window, which ended at ${end}`;
+    return `they arrived after ${run.member} had closed their window, which ended at ${end}`;
   }
 
-  #whyTwice({ life: first, at }: Made, { life: second }: Made): string {
+  #whyTwice({ run: first, at }: Made, { run: second }: Made): string {
     const state = this.#plain ? "" : ", and its store already included them";
     const again = `${second.member} started at the committed offset ${second.first}${state}`;
     const { ended } = first;
@@ -176,12 +176,12 @@ export class StreamEffects {
     const [counted] = effects;
     const vain = attempts.findLast((one) => !effects.includes(one));
     if (counted === undefined || vain === undefined) return null;
-    const { member, ended } = vain.life;
+    const { member, ended } = vain.run;
     if (attempts.indexOf(vain) > attempts.indexOf(counted)) {
       return `${member} processed them again, with no effect`;
     }
-    const { exactlyOnce } = this.#ledger.facts;
-    const { assigned, member: next } = counted.life;
+    const { exactlyOnce } = this.#tracker.facts;
+    const { assigned, member: next } = counted.run;
     const end = exactlyOnce ? "committed them" : "written their results";
     const aborted = exactlyOnce ? ", so that its transaction was aborted" : "";
     let because = `${member} had not ${end}${aborted}`;
@@ -197,7 +197,7 @@ export class StreamEffects {
   }
 
   #whyMissed(partition: number, offset: number): string {
-    const { facts, found, made } = this.#ledger;
+    const { facts, found, made } = this.#tracker;
     const last = this.#attempts(partition, offset).at(-1);
     if (last === undefined) return "no member processed them: the committed offset was past them";
     const gone = `their results are not in ${facts.to}`;
@@ -209,26 +209,26 @@ export class StreamEffects {
       if (one.at > last.at) next = one;
     }
     if (next === null) return gone;
-    return this.#whyForgotten(last, next.life);
+    return this.#whyForgotten(last, next.run);
   }
 
   /** Explains why the next owner's store lacked an earlier count. */
-  #whyForgotten({ life, at }: Made, next: TaskRun): string {
-    const { changelog } = this.#ledger.facts;
+  #whyForgotten({ run, at }: Made, next: TaskRun): string {
+    const { changelog } = this.#tracker.facts;
     const when = formatTime(next.began);
     if (at > next.began) {
-      return `${life.member} counted them when ${next.member} already had the partition`;
+      return `${run.member} counted them when ${next.member} already had the partition`;
     }
     return (
-      `${next.member} restored the store at ${when} from ${changelog}-${life.partition}, ` +
-      `which lacked the counts of ${life.member}`
+      `${next.member} restored the store at ${when} from ${changelog}-${run.partition}, ` +
+      `which lacked the counts of ${run.member}`
     );
   }
 
   // --- reports -----------------------------------------------------------------------------------
 
   account(): StreamAccount {
-    const { from, to, window, exactlyOnce } = this.#ledger.facts;
+    const { from, to, window, exactlyOnce } = this.#tracker.facts;
     const { effective, ...records } = this.#records;
     const off = ({ shows, right }: WrongWindow) => Math.abs((shows ?? 0) - right);
     const wrong = [...this.#windows.values()].filter(({ shows, right }) => shows !== right);
@@ -236,7 +236,7 @@ export class StreamEffects {
     const episodes = [...this.#episodes.values()].sort((a, b) => b.records - a.records);
     return {
       ...{ from, to, window, exactlyOnce },
-      results: this.#ledger.found.size,
+      results: this.#tracker.found.size,
       records: effective,
       ...records,
       wrong: wrong.slice(0, WRONG_LISTED),
@@ -250,13 +250,13 @@ export class StreamEffects {
     const effects = this.#effects.get(partition)?.get(offset) ?? [];
     const attempts = this.#attempts(partition, offset);
     const attempt = effects[0] ?? attempts.at(-1);
-    const late = this.#ledger.late.get(partition)?.get(offset);
+    const late = this.#tracker.late.get(partition)?.get(offset);
     if (attempt === undefined && late === undefined) return null;
-    const fate = this.#fateOf(partition, offset, effects, true);
+    const outcome = this.#outcomeOf(partition, offset, effects, true);
     const description =
-      fate === null
+      outcome === null
         ? this.#whyAgain(partition, offset, effects)
-        : this.#why(fate, partition, offset, effects);
+        : this.#why(outcome, partition, offset, effects);
     const { key, window } = attempt?.count ?? late?.fact ?? { key: null, window: null };
     const of = key === null || window === null ? null : { key, ...window };
     return { times: effects.length, processed: attempts.length, window: of, description };

@@ -7,7 +7,7 @@ import type { CheckContext, Invariants } from "./invariant.ts";
 import { beginsTopic } from "./partition-shadow.ts";
 import { NO_DATA_LOSS } from "./premises.ts";
 import { StreamEffects } from "./stream-effects.ts";
-import { StreamLedger } from "./stream-ledger.ts";
+import { StreamTracker } from "./stream-tracker.ts";
 import { hasMore } from "./sum-of-transfers.ts";
 
 export const STREAMS = {
@@ -28,26 +28,26 @@ function watchStreams(context: CheckContext): void {
   const check = context.check("StreamedOnce");
   const { streams } = facts;
   if (streams === undefined) return;
-  const ledger = new StreamLedger(observers, streams);
+  const tracker = new StreamTracker(observers, streams);
   kafka.onStateWritten((partition, write) => {
     if (!beginsTopic(write)) return;
-    if (partition.topic === streams.from) ledger.forget(partition.partition);
-    if (partition.topic === streams.to) ledger.forgetResults(partition.partition);
+    if (partition.topic === streams.from) tracker.forget(partition.partition);
+    if (partition.topic === streams.to) tracker.forgetResults(partition.partition);
   });
   context.onFinish((at) => {
     const { partitions = 0 } = facts.topics.find(({ name }) => name === streams.to) ?? {};
     const isRead = (partition: number) =>
-      !hasMore(kafka.partition(streams.to, partition), ledger.reached.get(partition) ?? 0);
+      !hasMore(kafka.partition(streams.to, partition), tracker.reached.get(partition) ?? 0);
     const whole = Array.from({ length: partitions }, (_, i) => i).every(isRead);
-    const effects = new StreamEffects(ledger, whole);
+    const effects = new StreamEffects(tracker, whole);
     context.effects.streams = effects;
     if (!streams.exactlyOnce) return;
     check.evaluated += effects.account().records;
-    for (const { fate, partition, offset, description, result } of effects.flaws) {
-      if (fate === "late") continue;
-      const came = fate === "twice" ? "took effect twice" : "had no effect";
+    for (const { fate: outcome, partition, offset, description, result } of effects.flaws) {
+      if (outcome === "late") continue;
+      const came = outcome === "twice" ? "took effect twice" : "had no effect";
       const observed = `offset ${offset} of ${streams.from}-${partition} ${came}: ${description}`;
-      const place = ledger.places.get(result ?? "");
+      const place = tracker.places.get(result ?? "");
       const where =
         place === undefined
           ? { partition: kafka.partition(streams.from, partition), offset }

@@ -7,7 +7,7 @@ import { beginsTopic, type PartitionShadow } from "./partition-shadow.ts";
 import { NO_DATA_LOSS } from "./premises.ts";
 import { commits, markerAfter } from "./transactions.ts";
 import { TransferEffects } from "./transfer-effects.ts";
-import { SIDE, type Side, TransferLedger } from "./transfer-ledger.ts";
+import { SIDE, type Side, TransferTracker } from "./transfer-tracker.ts";
 
 type Written = Pick<Side, "partition" | "offset" | "value">;
 
@@ -32,20 +32,20 @@ function watchTransfers({
   effects: reported,
 }: CheckContext): void {
   const check = checkOf("SumKept");
-  const ledger = new TransferLedger(observers);
+  const tracker = new TransferTracker(observers);
   const written = watchWritten(observers);
   kafka.onStateWritten((partition, write) => {
-    if (partition.topic !== ledger.topic || !beginsTopic(write)) return;
-    ledger.forget((transfer) => written.has(transfer));
+    if (partition.topic !== tracker.topic || !beginsTopic(write)) return;
+    tracker.forget((transfer) => written.has(transfer));
   });
   onFinish((at) => {
-    const { topic, transfers, reached } = ledger;
+    const { topic, transfers, reached } = tracker;
     if (transfers.size === 0) return;
     const { partitions = 0 } = facts.topics.find(({ name }) => name === topic) ?? {};
     const isRead = (partition: number) =>
       !hasMore(kafka.partition(topic, partition), reached.get(`${topic}-${partition}`) ?? 0);
     const whole = Array.from({ length: partitions }, (_, i) => i).every(isRead);
-    const effects = new TransferEffects(ledger, whole);
+    const effects = new TransferEffects(tracker, whole);
     reported.transfers = effects;
     // The sum means nothing unless every partition was read to the end.
     if (!whole) return;

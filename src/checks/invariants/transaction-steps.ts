@@ -46,7 +46,7 @@ function watchTransactionSteps({ observers, kafka, check: checkOf }: CheckContex
   /** For each id, the last replicated state and the states that coordinators have loaded since. */
   const known = new Map<string, readonly Known[]>();
 
-  const judge = (id: string, home: number, next: Known, loaded: boolean, at: Micros) => {
+  const evaluate = (id: string, home: number, next: Known, loaded: boolean, at: Micros) => {
     const earlier = known.get(id) ?? [];
     known.set(id, loaded ? [...earlier, next] : [next]);
     const last = earlier.at(-1);
@@ -69,7 +69,7 @@ function watchTransactionSteps({ observers, kafka, check: checkOf }: CheckContex
 
   onTransactionChanged(observers, (o, at) => {
     const { transactionalId, home, to: state, producerId, producerEpoch } = o;
-    judge(transactionalId, home, { state, producerId, producerEpoch }, false, at);
+    evaluate(transactionalId, home, { state, producerId, producerEpoch }, false, at);
   });
   onTransactionsLoaded(observers, ({ broker, partition, leaderEpoch, transactions }, at) => {
     // A stale leader with a shortened log decides nothing [K-20]. An epoch bump for the same leader
@@ -78,7 +78,7 @@ function watchTransactionSteps({ observers, kafka, check: checkOf }: CheckContex
     const { leader = broker, leaderEpoch: present = 0 } = committed ?? {};
     if (leaderEpoch < present && leader !== broker) return;
     for (const { transactionalId, state, producerId, producerEpoch } of transactions) {
-      judge(transactionalId, partition, { state, producerId, producerEpoch }, true, at);
+      evaluate(transactionalId, partition, { state, producerId, producerEpoch }, true, at);
     }
   });
 }

@@ -2,7 +2,7 @@
 import { expect, it } from "vitest";
 import { type Observation, Observers } from "../../sim/index.ts";
 import { TransferEffects } from "./transfer-effects.ts";
-import { TransferLedger } from "./transfer-ledger.ts";
+import { TransferTracker } from "./transfer-tracker.ts";
 
 const CLIENT = 7;
 const EPOCHS = { producerId: 1, coordinatorEpoch: 0, broker: 1, home: 0, topics: [] };
@@ -27,7 +27,7 @@ type Fact = { readonly kind: string };
 /** Emits one observation per second. `found` is what the final reader gets. */
 function effects(found: readonly string[], facts: readonly Fact[], whole = true): TransferEffects {
   const observers = new Observers();
-  const ledger = new TransferLedger(observers);
+  const tracker = new TransferTracker(observers);
   facts.forEach((fact, i) => {
     observers.emit(fact as Observation, CLIENT, (i + 1) * 1_000_000);
   });
@@ -38,7 +38,7 @@ function effects(found: readonly string[], facts: readonly Fact[], whole = true)
     records: found.map((value) => ({ timestamp: 0, key: "a", value, headers: [] })),
   };
   observers.emit(read as Observation, 9, 99_000_000);
-  return new TransferEffects(ledger, whole);
+  return new TransferEffects(tracker, whole);
 }
 
 const BOTH = ["t1.0/a1-5", "t1.0/a2+5"];

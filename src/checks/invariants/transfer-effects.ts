@@ -4,22 +4,22 @@
  */
 import { formatTime } from "../../sim/index.ts";
 import type { TransferAccount, TransferEffect, TransferEpisode } from "../transfer-account.ts";
-import type { Side, Transfer, TransferLedger } from "./transfer-ledger.ts";
+import type { Side, Transfer, TransferTracker } from "./transfer-tracker.ts";
 
 const EPISODES_LISTED = 20;
 const GIVEN_UP = "aborted on purpose";
-const FATES = ["half", "twice", "once", "never"] as const;
+const OUTCOMES = ["half", "twice", "once", "never"] as const;
 
 export class TransferEffects {
-  readonly #ledger: TransferLedger;
+  readonly #tracker: TransferTracker;
   readonly #whole: boolean;
 
   /**
    * `whole` is true if the accounts were read to the end. If not, missing transfers cannot be
    * identified.
    */
-  constructor(ledger: TransferLedger, whole: boolean) {
-    this.#ledger = ledger;
+  constructor(tracker: TransferTracker, whole: boolean) {
+    this.#tracker = tracker;
     this.#whole = whole;
   }
 
@@ -27,22 +27,23 @@ export class TransferEffects {
     const episodes = new Map<string, TransferEpisode & { transfers: number }>();
     const counts = { never: 0, once: 0, half: 0, twice: 0 };
     let [givenUp, sum] = [0, 0];
-    for (const transfer of this.#ledger.transfers.values()) {
+    for (const transfer of this.#tracker.transfers.values()) {
       for (const { amount } of transfer.found) sum += amount;
-      const fate = fateOf(transfer);
-      counts[fate]++;
-      const description = this.#why(transfer, fate);
+      const outcome = outcomeOf(transfer);
+      counts[outcome]++;
+      const description = this.#why(transfer, outcome);
       if (description === GIVEN_UP) givenUp++;
-      if (description === "" || (!this.#whole && (fate === "never" || fate === "half"))) continue;
-      const key = `${fate} ${description}`;
+      if (description === "" || (!this.#whole && (outcome === "never" || outcome === "half")))
+        continue;
+      const key = `${outcome} ${description}`;
       const known = episodes.get(key);
       if (known !== undefined) known.transfers++;
-      else episodes.set(key, { fate, transfers: 1, first: transfer.name, description });
+      else episodes.set(key, { fate: outcome, transfers: 1, first: transfer.name, description });
     }
     const { once, twice } = counts;
     const certain = (count: number) => (this.#whole ? count : null);
     return {
-      ...{ topic: this.#ledger.topic, transfers: this.#ledger.transfers.size },
+      ...{ topic: this.#tracker.topic, transfers: this.#tracker.transfers.size },
       ...{ once, twice, givenUp },
       ...{ never: certain(counts.never), half: certain(counts.half), sum: certain(sum) },
       episodes: [...episodes.values()]
@@ -53,24 +54,24 @@ export class TransferEffects {
 
   /** Looks up a transfer by the value of one of its records; null if there is none. */
   effectOf(value: string): TransferEffect | null {
-    const transfer = this.#ledger.transfers.get(value.replace(/\/.*$/, ""));
+    const transfer = this.#tracker.transfers.get(value.replace(/\/.*$/, ""));
     if (transfer === undefined) return null;
-    const fate = fateOf(transfer);
-    if (!this.#whole && fate !== "once") return null;
-    return { transfer: transfer.name, fate, description: this.#why(transfer, fate) };
+    const outcome = outcomeOf(transfer);
+    if (!this.#whole && outcome !== "once") return null;
+    return { transfer: transfer.name, fate: outcome, description: this.#why(transfer, outcome) };
   }
 
   /** Empty if the client committed the transfer and it took effect. */
-  #why(transfer: Transfer, fate: TransferEpisode["fate"]): string {
+  #why(transfer: Transfer, outcome: TransferEpisode["fate"]): string {
     const { ended, found, client } = transfer;
-    if (fate === "half") return formatTorn(found);
-    if (fate === "twice") return `its records appear at several offsets: ${placesOf(found)}`;
+    if (outcome === "half") return formatTorn(found);
+    if (outcome === "twice") return `its records appear at several offsets: ${placesOf(found)}`;
     if (ended?.how === "committed") {
-      return fate === "once"
+      return outcome === "once"
         ? ""
         : `${client} got a successful commit, but its records are missing`;
     }
-    if (ended?.how === "given up" && fate === "never") return GIVEN_UP;
+    if (ended?.how === "given up" && outcome === "never") return GIVEN_UP;
     return `${this.#end(transfer)}; ${this.#decision(transfer)}`;
   }
 
@@ -97,7 +98,7 @@ export class TransferEffects {
     const isRestarted =
       ended !== null &&
       ended.at <= at &&
-      (ended.code !== null || this.#ledger.startedSince(node, ended.at));
+      (ended.code !== null || this.#tracker.startedSince(node, ended.at));
     const why = isRestarted
       ? `when ${client} reinitialized its transactional id`
       : "when its transaction.timeout.ms expired";
@@ -105,11 +106,11 @@ export class TransferEffects {
   }
 }
 
-function rankOf({ fate }: TransferEpisode): number {
-  return FATES.indexOf(fate);
+function rankOf({ fate: outcome }: TransferEpisode): number {
+  return OUTCOMES.indexOf(outcome);
 }
 
-function fateOf({ found }: Transfer): TransferEpisode["fate"] {
+function outcomeOf({ found }: Transfer): TransferEpisode["fate"] {
   if (found.length === 0) return "never";
   const copies = new Map<string, number>();
   for (const { value } of found) copies.set(value, (copies.get(value) ?? 0) + 1);

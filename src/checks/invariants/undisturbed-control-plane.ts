@@ -14,8 +14,8 @@ import { machineOf } from "./machines.ts";
 import type { ServerHealth } from "./server-health.ts";
 
 const NEVER = Number.POSITIVE_INFINITY;
-const ASKED_FOR_EACH = 4;
-const ASKED_AT_ONCE = 10;
+const REQUESTS_FOR_EACH = 4;
+const REQUESTS_AT_ONCE = 10;
 
 export class ControlPlane {
   readonly #kafka: KafkaShadow;
@@ -92,7 +92,7 @@ export class ControlPlane {
     if (this.#isKRaft) return 0;
     const { topics } = this.#kafka.view;
     const partitions = [...topics.values()].reduce((sum, { length }) => sum + length, 0);
-    const rounds = Math.ceil((partitions * ASKED_FOR_EACH) / ASKED_AT_ONCE);
+    const rounds = Math.ceil((partitions * REQUESTS_FOR_EACH) / REQUESTS_AT_ONCE);
     return 2 * this.#sound.slowestSince(at) * rounds;
   }
 

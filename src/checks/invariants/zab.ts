@@ -139,15 +139,15 @@ function watchZabLeaders(context: CheckContext): void {
         brokers: [o.server, leader],
       });
     }
-    judge(o, "took over", at);
+    evaluate(o, "took over", at);
   });
   observers.on("ZkLeaderServing", (o, _node, at) => {
-    judge(o, "started serving", at);
+    evaluate(o, "started serving", at);
   });
   // The transactions that it lacks are dropped from the committed sequence.
   zooKeeper.onForgotten((o) => lacks(o, "started serving", o.zxids.at(-1) as number, o.at));
 
-  function judge(
+  function evaluate(
     o: Of<"ZkEpochEstablished"> | Of<"ZkLeaderServing">,
     did: string,
     at: Micros,

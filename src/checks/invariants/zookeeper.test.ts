@@ -147,10 +147,10 @@ describe("leaders and durability", () => {
 describe("sessions", () => {
   it("ZabMonotonicReads catches a session that goes back in time [SES-5]", () => {
     const stream = new Stream();
-    const answer = (zxid: number) => stream.state({ kind: "ZkClientAnswer", session: 5, zxid });
-    answer(3);
-    expect(answer(3).caught).toEqual([]);
-    expect(answer(2).caught).toEqual(["ZabMonotonicReads"]);
+    const respond = (zxid: number) => stream.state({ kind: "ZkClientAnswer", session: 5, zxid });
+    respond(3);
+    expect(respond(3).caught).toEqual([]);
+    expect(respond(2).caught).toEqual(["ZabMonotonicReads"]);
   });
 
   it("EphemeralLifetime reports nothing when a session's znodes are deleted with it [SES-3]", () => {

@@ -30,9 +30,9 @@ export const CreateTopics = bridge("CreateTopics", (request, version, cluster) =
       configs: newTopicSettings(configs, cluster),
     };
   };
-  const isAsked = topics.length > 0 || refused.length === 0;
+  const isRequested = topics.length > 0 || refused.length === 0;
   return {
-    requests: isAsked ? [{ topics, timeoutMs, validateOnly: version > 0 && validateOnly }] : [],
+    requests: isRequested ? [{ topics, timeoutMs, validateOnly: version > 0 && validateOnly }] : [],
     answer: ([response]) => ({
       topics: [
         ...(response?.topics ?? []).map((topic) => ({
@@ -55,9 +55,9 @@ export const DeleteTopics = bridge("DeleteTopics", (request, version, { topics: 
   const topics = known.map(({ name, topicId }) =>
     topicId === NO_UUID ? { name } : { name, topicId: ids.own(topicId) },
   );
-  const isAsked = known.length > 0 || unknown.length === 0;
+  const isRequested = known.length > 0 || unknown.length === 0;
   return {
-    requests: isAsked ? [{ topics, timeoutMs: request.timeoutMs }] : [],
+    requests: isRequested ? [{ topics, timeoutMs: request.timeoutMs }] : [],
     answer: ([response]) => ({
       responses: [
         ...(response?.responses ?? []).map((one) => ({

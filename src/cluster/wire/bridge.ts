@@ -80,8 +80,13 @@ export function bridge<A extends ClientApi>(
 ): Bridge {
   return (request, version, cluster) => {
     const planned = plan(request as RequestOf<Wire<A>>, version, cluster);
-    const { requests, answered = true, answer } = planned;
-    return { api, requests, answered, answer: (all) => answer(all as readonly ResponseBody[A][]) };
+    const { requests, answered = true, answer: toResponse } = planned;
+    return {
+      api,
+      requests,
+      answered,
+      answer: (all) => toResponse(all as readonly ResponseBody[A][]),
+    };
   };
 }
 
@@ -95,8 +100,8 @@ export function direct<A extends ClientApi>(
   ) => readonly [RequestBody[A], (response: ResponseBody[A]) => Answer<A>],
 ): Bridge {
   return bridge(api, (request, version, cluster) => {
-    const [body, answer] = plan(request, version, cluster);
-    return { requests: [body], answer: ([response]) => answer(response as ResponseBody[A]) };
+    const [body, toResponse] = plan(request, version, cluster);
+    return { requests: [body], answer: ([response]) => toResponse(response as ResponseBody[A]) };
   });
 }
 

@@ -20,9 +20,9 @@ export function commitsOf(given: readonly Resolved<{ readonly partitions: readon
       committedMetadata: one.committedMetadata ?? "",
     })),
   }));
-  const results = (answered: readonly PartitionErrors[], translate = (code: number) => code) =>
+  const results = (responses: readonly PartitionErrors[], translate = (code: number) => code) =>
     given.map((topic) => {
-      const own = answered[known.indexOf(topic)]?.partitions;
+      const own = responses[known.indexOf(topic)]?.partitions;
       const partitions = topic.partitions.map(({ partitionIndex }, i) => ({
         partitionIndex,
         errorCode: translate(own?.[i]?.errorCode ?? ErrorCode.UNKNOWN_TOPIC_ID),

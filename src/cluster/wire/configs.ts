@@ -25,11 +25,11 @@ export const DescribeConfigs = direct(
     { resources },
     ({ results }) => ({
       results: results.map((result, i) => {
-        const asked = resources[i] as Asked;
-        const isBroker = asked.resourceType === BROKER_RESOURCE;
-        const isKnown = isBroker || asked.resourceType === TOPIC_RESOURCE;
+        const requested = resources[i] as Asked;
+        const isBroker = requested.resourceType === BROKER_RESOURCE;
+        const isKnown = isBroker || requested.resourceType === TOPIC_RESOURCE;
         const isFine = result.errorCode === ErrorCode.NONE;
-        const configs = isFine ? asKafkaLists(asked, result.configs, cluster) : [];
+        const configs = isFine ? asKafkaLists(requested, result.configs, cluster) : [];
         return {
           ...result,
           errorMessage: null,
@@ -39,7 +39,7 @@ export const DescribeConfigs = direct(
             ...config,
             isDefault: config.configSource === DEFAULT_CONFIG,
             readOnly: isBroker && isReadOnly(config.name, cluster),
-            synonyms: includeSynonyms ? synonyms.filter(isTold) : [],
+            synonyms: includeSynonyms ? synonyms.filter(isReported) : [],
             configType: isBroker ? brokerSettingKind(config) : settingKind(config.name),
           })),
         };
@@ -61,7 +61,7 @@ const WITHOUT_DEFAULT = [
   "log.flush.interval.ms",
 ];
 
-function isTold({ name, source }: Config["synonyms"][number]): boolean {
+function isReported({ name, source }: Config["synonyms"][number]): boolean {
   return source !== DEFAULT_CONFIG || !WITHOUT_DEFAULT.includes(name);
 }
 
@@ -69,18 +69,22 @@ function isTold({ name, source }: Config["synonyms"][number]): boolean {
  * Matches Kafka's listing: hides testbed switches, and adds broker identity and unmodeled topic
  * configs.
  */
-function asKafkaLists(asked: Asked, configs: readonly Config[], cluster: Surroundings): Config[] {
+function asKafkaLists(
+  requested: Asked,
+  configs: readonly Config[],
+  cluster: Surroundings,
+): Config[] {
   const strange = cluster.isKRaft
     ? /^(feature\.|zookeeper\.|group\.version)/
     : /^(feature\.|group\.version)/;
   const own = configs
     .filter(({ name }) => !strange.test(name))
     .map((one) => ({ ...withKafkaNoLimit(one), synonyms: one.synonyms.map(withKafkaNoLimit) }));
-  const { resourceName, configurationKeys: wanted } = asked;
-  const isOfAll = asked.resourceType === BROKER_RESOURCE && resourceName === "";
+  const { resourceName, configurationKeys: wanted } = requested;
+  const isOfAll = requested.resourceType === BROKER_RESOURCE && resourceName === "";
   if (isOfAll) return own.sort(byName);
   const others =
-    asked.resourceType === BROKER_RESOURCE
+    requested.resourceType === BROKER_RESOURCE
       ? identityOf(resourceName, cluster)
       : unmodeledSettings(cluster);
   return [

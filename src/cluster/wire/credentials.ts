@@ -10,7 +10,7 @@ const LEAST_ITERATIONS = 4096;
 const MOST_ITERATIONS = 16_384;
 
 /** Responds without involving a broker. */
-const answered = (body: object) => ({
+const respondWith = (body: object) => ({
   api: null,
   requests: [],
   answered: true,
@@ -19,8 +19,8 @@ const answered = (body: object) => ({
 
 export const DescribeUserScramCredentials: Bridge = (request, _version, { credentials }) => {
   const { users } = request as RequestOf<typeof messages.DescribeUserScramCredentials>;
-  const asked = (users ?? []).map(({ name }) => name);
-  const results = (asked.length === 0 ? credentials.names : asked).map((user) => {
+  const requested = (users ?? []).map(({ name }) => name);
+  const results = (requested.length === 0 ? credentials.names : requested).map((user) => {
     const own = credentials.of(user);
     const wrong =
       own === undefined
@@ -28,7 +28,7 @@ export const DescribeUserScramCredentials: Bridge = (request, _version, { creden
             ErrorCode.RESOURCE_NOT_FOUND,
             `Attempt to describe a user credential that does not exist: ${user}`,
           ]
-        : asked.indexOf(user) !== asked.lastIndexOf(user)
+        : requested.indexOf(user) !== requested.lastIndexOf(user)
           ? [
               ErrorCode.DUPLICATE_RESOURCE,
               `Cannot describe SCRAM credentials for the same user twice in a single request: ${user}`,
@@ -41,7 +41,7 @@ export const DescribeUserScramCredentials: Bridge = (request, _version, { creden
       .sort((a, b) => a.mechanism - b.mechanism);
     return { user, errorCode, errorMessage, credentialInfos };
   });
-  return answered({ results });
+  return respondWith({ results });
 };
 
 type Alteration = RequestOf<typeof messages.AlterUserScramCredentials>;
@@ -61,7 +61,7 @@ export const AlterUserScramCredentials: Bridge = (request, _version, { credentia
     const [errorCode, errorMessage] = wrong ?? [ErrorCode.NONE, null];
     return { user, errorCode, errorMessage };
   });
-  return answered({ results });
+  return respondWith({ results });
 };
 
 /** Returns the error Kafka gives for one user's alterations, or null if they are valid. */

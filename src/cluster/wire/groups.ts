@@ -67,19 +67,19 @@ export const OffsetCommit = direct("OffsetCommit", ({ topics, ...request }, vers
 export const OffsetFetch = bridge("OffsetFetch", (request, version, cluster) => {
   const { groupId, topics, groups, requireStable } = request;
   const only = { groupId, memberId: null, memberEpoch: -1, topics };
-  const asked = (version < 8 ? [only] : groups).map((group) => ({
+  const requested = (version < 8 ? [only] : groups).map((group) => ({
     ...group,
     topics: group.topics && cluster.topics.resolve(group.topics, version >= 10),
   }));
   return {
-    requests: asked.map((group) => ({
+    requests: requested.map((group) => ({
       ...group,
       topics: group.topics?.filter(({ isUnknown }) => !isUnknown) ?? null,
       requireStable,
     })),
     answer(responses) {
       const all = responses.map(({ topics: found, errorCode }, i) => {
-        const { groupId: id = "", topics: wanted = null } = asked[i] ?? {};
+        const { groupId: id = "", topics: wanted = null } = requested[i] ?? {};
         const idOf = (name: string) =>
           wanted?.find((one) => one.name === name)?.topicId ?? cluster.topics.currentId(name);
         const known = found
@@ -168,6 +168,6 @@ export const ConsumerGroupDescribe = direct(
 );
 
 /** Without an authorizer everything is allowed. Kafka 4 added the operations on group configs. */
-function operations(isAsked: boolean, cluster: Surroundings) {
-  return isAsked ? { authorizedOperations: isKafka4(cluster) ? 3400 : 328 } : {};
+function operations(isRequested: boolean, cluster: Surroundings) {
+  return isRequested ? { authorizedOperations: isKafka4(cluster) ? 3400 : 328 } : {};
 }

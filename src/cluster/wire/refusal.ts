@@ -12,7 +12,7 @@ type Refuse<W extends ClientApi> = (
 const whole = (_request: unknown, errorCode: number) => ({ errorCode });
 
 /** Where each response carries its error codes. */
-const REFUSALS: { readonly [W in ClientApi]?: Refuse<W> } = {
+const REJECTIONS: { readonly [W in ClientApi]?: Refuse<W> } = {
   Produce: ({ topicData }, errorCode) => ({
     responses: topicData.map(({ name, topicId, partitionData }) => ({
       name,
@@ -78,14 +78,14 @@ const REFUSALS: { readonly [W in ClientApi]?: Refuse<W> } = {
 
 /** Keys of the APIs that can be failed, by user-facing name such as `produce` or `joinGroup`. */
 export const REFUSABLE: ReadonlyMap<string, number> = new Map(
-  (Object.keys(REFUSALS) as ClientApi[]).map((api) => [
+  (Object.keys(REJECTIONS) as ClientApi[]).map((api) => [
     api.charAt(0).toLowerCase() + api.slice(1),
     CLIENT_APIS[api].key,
   ]),
 );
 
 const BY_KEY = new Map(
-  Object.entries(REFUSALS).map(([api, refuse]) => [CLIENT_APIS[api as ClientApi].key, refuse]),
+  Object.entries(REJECTIONS).map(([api, refuse]) => [CLIENT_APIS[api as ClientApi].key, refuse]),
 );
 
 /** Creates an exchange that returns the error without involving a broker. */

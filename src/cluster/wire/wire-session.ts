@@ -113,7 +113,7 @@ export class WireSession {
         answered: true,
         answer: () => supported.body,
       };
-      this.#ask(probe, clientId, () => {
+      this.#sendRequest(probe, clientId, () => {
         return writeResponse(api, supported.version, correlationId, supported.body);
       });
       return;
@@ -121,7 +121,7 @@ export class WireSession {
     const ofLogin = this.#parts.login?.answer(apiKey, version, reader);
     if (ofLogin !== undefined) {
       const known: Exchange = { api: null, requests: [], answered: true, answer: () => ofLogin };
-      this.#ask(known, clientId, () => writeResponse(api, version, correlationId, ofLogin));
+      this.#sendRequest(known, clientId, () => writeResponse(api, version, correlationId, ofLogin));
       return;
     }
     const { cluster } = this.#parts;
@@ -135,12 +135,12 @@ export class WireSession {
       refused === undefined
         ? bridge(request, version, cluster)
         : refusalOf(apiKey, request, refused);
-    this.#ask(exchange, clientId, (responses) =>
+    this.#sendRequest(exchange, clientId, (responses) =>
       writeResponse(api, version, correlationId, exchange.answer(responses) as object),
     );
   }
 
-  #ask(exchange: Exchange, clientId: string | null, reply: Waiting["reply"]): void {
+  #sendRequest(exchange: Exchange, clientId: string | null, reply: Waiting["reply"]): void {
     const first = this.#nextCorrelationId;
     for (const body of exchange.requests) {
       const id = this.#nextCorrelationId++;

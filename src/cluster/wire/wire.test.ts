@@ -117,8 +117,8 @@ describe("frames", () => {
   });
 
   test("the ApiVersions response uses a header that every client can read", () => {
-    const answer = writeResponse(WIRE_APIS.ApiVersions as never, 3, 7, {});
-    expect(hex(answer.subarray(4, 10))).toBe("000000070000");
+    const response = writeResponse(WIRE_APIS.ApiVersions as never, 3, 7, {});
+    expect(hex(response.subarray(4, 10))).toBe("000000070000");
   });
 });
 

@@ -292,8 +292,8 @@ describe("reference scenarios", () => {
     cluster.run(2);
     expect(codes()).toEqual([ErrorCode.NONE, ErrorCode.NONE]);
     const none = { topics: [{ name: "other" }], allowAutoTopicCreation: false };
-    const answer = cluster.ask(other, "Metadata", none);
-    expect(answer.topics[0]?.errorCode).toBe(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
+    const result = cluster.ask(other, "Metadata", none);
+    expect(result.topics[0]?.errorCode).toBe(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
   });
 
   test("the same seed gives the same fingerprint, whole cluster with faults", () => {
@@ -328,8 +328,8 @@ describe("refusals", () => {
       assignments: [],
       configs: [],
     };
-    const answer = cluster.ask(1, "CreateTopics", { ...request, topics: [named] });
-    expect(answer.topics[0]?.errorCode).toBe(ErrorCode.NOT_CONTROLLER);
+    const response = cluster.ask(1, "CreateTopics", { ...request, topics: [named] });
+    expect(response.topics[0]?.errorCode).toBe(ErrorCode.NOT_CONTROLLER);
   });
 
   test("control requests with a stale broker epoch or controller epoch [CTL-36]", () => {
@@ -364,8 +364,8 @@ describe("refusals", () => {
         ...change,
       };
       const topics = [{ topicId: id, partitions: [partition] }];
-      const answer = cluster.ask(2, "AlterPartition", { brokerId: 1, brokerEpoch, topics });
-      return answer.errorCode || (answer.topics[0]?.partitions[0]?.errorCode as number);
+      const response = cluster.ask(2, "AlterPartition", { brokerId: 1, brokerEpoch, topics });
+      return response.errorCode || (response.topics[0]?.partitions[0]?.errorCode as number);
     };
     expect(propose({}, 1)).toBe(ErrorCode.STALE_BROKER_EPOCH);
     expect(propose({}, epoch, "other")).toBe(ErrorCode.UNKNOWN_TOPIC_ID);

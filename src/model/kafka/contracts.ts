@@ -92,7 +92,7 @@ export interface IsrResponse {
 /** Sends ISR proposals: AlterPartition to the controller, or the direct ZooKeeper write of old IBPs. */
 export interface IsrChanger {
   /** False when a proposal of this partition is already queued or in flight [ISR-6]. */
-  submit(proposal: IsrProposal, answered: (answer: IsrResponse) => void): boolean;
+  submit(proposal: IsrProposal, onResponse: (response: IsrResponse) => void): boolean;
 }
 
 /** An ordered connection to a broker, reopened after a failure. */
@@ -100,14 +100,14 @@ export interface BrokerChannel {
   /** If false, the next request opens a connection first. */
   readonly isConnected: boolean;
   /**
-   * Sends when possible. `answered` receives the response, or null on a connection failure or after
+   * Sends when possible. `onResponse` receives the response, or null on a connection failure or after
    * `timeoutMs`.
    */
   send<A extends keyof RequestBody>(
     api: A,
     body: RequestBody[A],
     timeoutMs: number,
-    answered: (response: ResponseBody[A] | null) => void,
+    onResponse: (response: ResponseBody[A] | null) => void,
   ): void;
   /** Closes the connection and drops all requests without calling their callbacks. */
   close(): void;

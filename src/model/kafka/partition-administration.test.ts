@@ -16,8 +16,8 @@ function list(cluster: TestCluster): ResponseBody["ListPartitionReassignments"][
 function elect(cluster: TestCluster, electionType: number, partitions: readonly number[] | null) {
   const topicPartitions = partitions === null ? null : [{ topic: "t", partitions }];
   const request = { electionType, topicPartitions, timeoutMs: 10_000 };
-  const answer = cluster.ask(cluster.controller() as number, "ElectLeaders", request);
-  return answer.replicaElectionResults.flatMap(({ partitionResult }) =>
+  const response = cluster.ask(cluster.controller() as number, "ElectLeaders", request);
+  return response.replicaElectionResults.flatMap(({ partitionResult }) =>
     partitionResult.map(({ partitionId, errorCode }) => [partitionId, errorCode]),
   );
 }
@@ -59,8 +59,8 @@ describe("reassignment", () => {
     expect(reassign(cluster, null)).toBe(ErrorCode.NO_REASSIGNMENT_IN_PROGRESS);
     const other = cluster.controller() === 1 ? 2 : 1;
     const request = { timeoutMs: 30_000, topics: null };
-    const refused = cluster.ask(other, "ListPartitionReassignments", request);
-    expect(refused.errorCode).toBe(ErrorCode.NOT_CONTROLLER);
+    const rejected = cluster.ask(other, "ListPartitionReassignments", request);
+    expect(rejected.errorCode).toBe(ErrorCode.NOT_CONTROLLER);
   });
 
   test("a reassignment to a broker that is down stays pending, is canceled and restarts [CTL-80] [CTL-85]", () => {
@@ -225,8 +225,8 @@ describe("the znodes of the old tools [ZK-43]", () => {
     cluster.run(3);
     cluster.world.start(cluster.broker(2));
     cluster.until(() => /\[\d,\d\]/.test(cluster.state("t-0")), 60);
-    const asked = encodePreferredElection([{ topic: "t", partition: 0 }]);
-    write(cluster, "/admin/preferred_replica_election", asked);
+    const requested = encodePreferredElection([{ topic: "t", partition: 0 }]);
+    write(cluster, "/admin/preferred_replica_election", requested);
     cluster.until(() => cluster.state("t-0").startsWith("2/"), 30);
     cluster.run(1);
     expect(cluster.znodes.has("/admin/preferred_replica_election")).toBe(false);

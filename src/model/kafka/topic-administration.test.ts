@@ -201,9 +201,11 @@ describe("configuration at run time", () => {
 
   test("a cluster describes itself [CTL-99]", () => {
     const cluster = booted({ racks: ["a", "b"] });
-    const answer = cluster.ask(2, "DescribeCluster", { includeClusterAuthorizedOperations: false });
-    expect(answer.controllerId).toBe(1);
-    expect(answer.brokers).toEqual([
+    const response = cluster.ask(2, "DescribeCluster", {
+      includeClusterAuthorizedOperations: false,
+    });
+    expect(response.controllerId).toBe(1);
+    expect(response.brokers).toEqual([
       { brokerId: 1, rack: "a" },
       { brokerId: 2, rack: "b" },
       { brokerId: 3, rack: "a" },

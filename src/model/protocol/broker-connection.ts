@@ -31,7 +31,7 @@ export interface ConnectionUser {
   /** The handshake is done. */
   opened(): void;
   /** A response was delivered to its listener. */
-  answered(): void;
+  onResponse(): void;
   /** The connection broke or a request timed out. The user should call `failAll`. */
   lost(timedOut: boolean): void;
 }
@@ -134,7 +134,7 @@ export class BrokerConnection implements ConnectionHandler<Frame> {
       if (request === undefined) return;
     }
     request.listener.completed(frame.body, request.token, false);
-    this.#user.answered();
+    this.#user.onResponse();
   }
 
   /** Message faults can duplicate and delay responses. */

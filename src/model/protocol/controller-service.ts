@@ -93,7 +93,7 @@ export const CONTROLLER_SERVICE: Service<ControllerFrame> = {
     if (frame.api !== "FetchMetadata" || !frame.response) {
       return finish(digestValue(hash, frame.body));
     }
-    const { records, divergingEpoch, ...answer } = frame.body as quorum.FetchMetadataResponse;
-    return finish(digestBatches(digestValue(digestValue(hash, answer), divergingEpoch), records));
+    const { records, divergingEpoch, ...result } = frame.body as quorum.FetchMetadataResponse;
+    return finish(digestBatches(digestValue(digestValue(hash, result), divergingEpoch), records));
   },
 };

@@ -7,7 +7,7 @@ import {
   nextEpoch,
 } from "./fetch-session-handler.ts";
 
-const asked = (partition: number, fetchOffset = 0): FetchPartition => ({
+const requested = (partition: number, fetchOffset = 0): FetchPartition => ({
   partition,
   currentLeaderEpoch: 0,
   fetchOffset,
@@ -16,7 +16,7 @@ const asked = (partition: number, fetchOffset = 0): FetchPartition => ({
   partitionMaxBytes: 100,
 });
 
-const answer = (sessionId: number, errorCode: number = ErrorCode.NONE) => ({
+const response = (sessionId: number, errorCode: number = ErrorCode.NONE) => ({
   errorCode,
   sessionId,
   responses: [],
@@ -38,10 +38,10 @@ function words(request: FetchSessionRequest | null): string {
 /** A handler with t-0 and t-1 in session 7. */
 function inSession(): FetchSessionHandler {
   const handler = new FetchSessionHandler(true);
-  handler.set("t", "id-t", asked(0));
-  handler.set("t", "id-t", asked(1));
+  handler.set("t", "id-t", requested(0));
+  handler.set("t", "id-t", requested(1));
   expect(words(handler.build())).toBe("0/0 t-0@0 t-1@0");
-  expect(handler.answered(answer(7))).toBe(true);
+  expect(handler.onResponse(response(7))).toBe(true);
   return handler;
 }
 
@@ -49,9 +49,9 @@ describe("the client side of a fetch session (KIP-227) [REP-67]", () => {
   it("carries what changed, after the full request that opened the session", () => {
     const handler = inSession();
     expect(words(handler.build())).toBe("7/1");
-    handler.answered(answer(7));
-    handler.set("t", "id-t", asked(1, 5));
-    handler.set("t", "id-t", asked(0));
+    handler.onResponse(response(7));
+    handler.set("t", "id-t", requested(1, 5));
+    handler.set("t", "id-t", requested(0));
     expect(words(handler.build())).toBe("7/2 t-1@5");
     expect(handler.sent("t", 1)?.fetchOffset).toBe(5);
   });
@@ -59,7 +59,7 @@ describe("the client side of a fetch session (KIP-227) [REP-67]", () => {
   it("forgets removed partitions and adds new ones", () => {
     const handler = inSession();
     handler.remove("t", 0);
-    handler.set("u", "id-u", asked(3));
+    handler.set("u", "id-u", requested(3));
     expect(words(handler.build())).toBe("7/1 u-3@0 -t-0");
     expect([handler.size, handler.sent("t", 0)]).toEqual([2, null]);
   });
@@ -67,11 +67,11 @@ describe("the client side of a fetch session (KIP-227) [REP-67]", () => {
   it("a recreated topic is forgotten under its old id and added under the new one (KIP-516)", () => {
     const handler = inSession();
     handler.remove("t", 0);
-    handler.set("t", "id-t2", asked(0));
+    handler.set("t", "id-t2", requested(0));
     const { topics, forgottenTopicsData } = handler.build() as FetchSessionRequest;
-    expect(topics).toEqual([{ topic: "t", topicId: "id-t2", partitions: [asked(0)] }]);
+    expect(topics).toEqual([{ topic: "t", topicId: "id-t2", partitions: [requested(0)] }]);
     expect(forgottenTopicsData).toEqual([{ topic: "t", topicId: "id-t", partitions: [0] }]);
-    handler.answered(answer(7));
+    handler.onResponse(response(7));
     expect(words(handler.build())).toBe("7/2");
     handler.failed();
     const full = handler.build() as FetchSessionRequest;
@@ -84,8 +84,8 @@ describe("the client side of a fetch session (KIP-227) [REP-67]", () => {
   it("omits a partition that was removed and re-added between two requests", () => {
     const handler = inSession();
     handler.remove("t", 0);
-    handler.set("t", "id-t", asked(0));
-    handler.set("t", "id-t", asked(2));
+    handler.set("t", "id-t", requested(0));
+    handler.set("t", "id-t", requested(2));
     handler.remove("t", 2);
     expect(words(handler.build())).toBe("7/1");
   });
@@ -93,17 +93,17 @@ describe("the client side of a fetch session (KIP-227) [REP-67]", () => {
   it("starts a new session with a full request if the broker does not know the old one", () => {
     const handler = inSession();
     handler.build();
-    expect(handler.answered(answer(0, ErrorCode.FETCH_SESSION_ID_NOT_FOUND))).toBe(false);
+    expect(handler.onResponse(response(0, ErrorCode.FETCH_SESSION_ID_NOT_FOUND))).toBe(false);
     expect(words(handler.build())).toBe("0/0 t-0@0 t-1@0");
   });
 
   it("closes the session and starts a new one after any other error or a lost response", () => {
     const handler = inSession();
     handler.build();
-    expect(handler.answered(answer(0, ErrorCode.INVALID_FETCH_SESSION_EPOCH))).toBe(false);
+    expect(handler.onResponse(response(0, ErrorCode.INVALID_FETCH_SESSION_EPOCH))).toBe(false);
     expect(words(handler.build())).toBe("7/0 t-0@0 t-1@0");
-    handler.answered(answer(8));
-    handler.set("t", "id-t", asked(0, 1));
+    handler.onResponse(response(8));
+    handler.set("t", "id-t", requested(0, 1));
     expect(words(handler.build())).toBe("8/1 t-0@1");
     handler.failed();
     expect(words(handler.build())).toBe("8/0 t-0@1 t-1@0");
@@ -111,20 +111,20 @@ describe("the client side of a fetch session (KIP-227) [REP-67]", () => {
 
   it("stays with full requests while the broker opens no session", () => {
     const handler = new FetchSessionHandler(true);
-    handler.set("t", "id-t", asked(0));
+    handler.set("t", "id-t", requested(0));
     const first = handler.build();
-    handler.answered(answer(0));
+    handler.onResponse(response(0));
     const second = handler.build();
     expect([words(first), words(second)]).toEqual(["0/0 t-0@0", "0/0 t-0@0"]);
     expect(second?.topics).toBe(first?.topics);
-    handler.answered(answer(0));
-    handler.set("t", "id-t", asked(0, 1));
+    handler.onResponse(response(0));
+    handler.set("t", "id-t", requested(0, 1));
     expect(words(handler.build())).toBe("0/0 t-0@1");
   });
 
   it("before 1.1 no request asks for a session", () => {
     const handler = new FetchSessionHandler(false);
-    handler.set("t", "id-t", asked(0));
+    handler.set("t", "id-t", requested(0));
     expect(words(handler.build())).toBe("0/-1 t-0@0");
   });
 
@@ -133,7 +133,7 @@ describe("the client side of a fetch session (KIP-227) [REP-67]", () => {
     handler.remove("t", 0);
     handler.remove("t", 1);
     expect(words(handler.build())).toBe("7/1 -t-0 -t-1");
-    handler.answered(answer(0));
+    handler.onResponse(response(0));
     expect(words(handler.build())).toBe("nothing");
   });
 

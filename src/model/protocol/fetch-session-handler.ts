@@ -61,7 +61,7 @@ class SessionPartition {
   }
 
   /** Marks the wanted entry as sent. */
-  tell(): void {
+  markSent(): void {
     this.sent = this.wanted;
     this.sentTopicId = this.wantedTopicId;
   }
@@ -93,19 +93,19 @@ export class FetchSessionHandler {
   }
 
   /** Adds or updates a partition for the next request. */
-  set(topic: string, topicId: string, asked: FetchPartition): void {
+  set(topic: string, topicId: string, requested: FetchPartition): void {
     let partitions = this.#topics.get(topic);
     if (partitions === undefined) {
       partitions = [];
       this.#topics.set(topic, partitions);
     }
-    let entry = partitions[asked.partition];
+    let entry = partitions[requested.partition];
     if (entry === undefined) {
-      entry = new SessionPartition(topic, asked.partition);
-      partitions[asked.partition] = entry;
+      entry = new SessionPartition(topic, requested.partition);
+      partitions[requested.partition] = entry;
     }
     if (entry.wanted === null) this.#size++;
-    entry.wanted = asked;
+    entry.wanted = requested;
     entry.wantedTopicId = topicId;
     this.#touch(entry);
   }
@@ -162,7 +162,7 @@ export class FetchSessionHandler {
       for (let i = 0; i < entries.length; i++) {
         const entry = entries[i];
         if (entry === undefined) continue;
-        entry.tell();
+        entry.markSent();
         if (entry.wanted === null) entries[i] = undefined;
         else topics = addTo(topics, topic, entry.wantedTopicId, entry.wanted);
       }
@@ -187,7 +187,7 @@ export class FetchSessionHandler {
         forgotten = addTo(forgotten, topic, entry.sentTopicId, index);
       }
       if (wanted !== null) topics = addTo(topics, topic, entry.wantedTopicId, wanted);
-      entry.tell();
+      entry.markSent();
     }
     this.#touchedCount = 0;
     return {
@@ -204,7 +204,7 @@ export class FetchSessionHandler {
   }
 
   /** Handles a response. Returns false on a session error, after which the next request is full. */
-  answered({ errorCode, sessionId }: FetchResponse): boolean {
+  onResponse({ errorCode, sessionId }: FetchResponse): boolean {
     if (errorCode !== ErrorCode.NONE) {
       if (errorCode === ErrorCode.FETCH_SESSION_ID_NOT_FOUND) this.#sessionId = NO_SESSION;
       this.#restart();

@@ -70,9 +70,9 @@ export const REPLICATION_VARIANTS = {
     replaces: {
       replica: {
         truncation: () => "beforeFetch",
-        truncationPoint: (answer, entries, logEndOffset, highWatermark) =>
-          answer.epoch === entries.at(-1)?.epoch
-            ? truncationPoint(answer, entries, logEndOffset, highWatermark)
+        truncationPoint: (response, entries, logEndOffset, highWatermark) =>
+          response.epoch === entries.at(-1)?.epoch
+            ? truncationPoint(response, entries, logEndOffset, highWatermark)
             : { offset: highWatermark, complete: true },
       },
     },

@@ -111,7 +111,7 @@ export class ClientConnection implements ConnectionHandler<ClientMessage>, Watch
     this.#timeoutMs = registry.negotiate(request.timeoutMs);
     if (request.session !== 0) {
       if (request.password !== passwordOf(request.session)) {
-        this.#refuse();
+        this.#reject();
         return;
       }
       registry.bind(request.session, this);
@@ -133,7 +133,7 @@ export class ClientConnection implements ConnectionHandler<ClientMessage>, Watch
   revalidated(valid: boolean): void {
     if (this.#established) return;
     if (!valid) {
-      this.#refuse();
+      this.#reject();
       return;
     }
     this.#timeoutMs = this.#registry.database.tree.sessions.get(this.session) ?? this.#timeoutMs;
@@ -151,7 +151,7 @@ export class ClientConnection implements ConnectionHandler<ClientMessage>, Watch
     });
   }
 
-  #refuse(): void {
+  #reject(): void {
     this.#connection.send({ type: "connected", session: 0, password: 0, timeoutMs: 0 });
     this.close();
   }

@@ -316,7 +316,7 @@ describe("sessions", () => {
   it("send the zxid of their last response when they move, ignoring pings [SES-5]", () => {
     const { ensemble } = serving();
     const client = connected(ensemble);
-    const asked = client.run((zk) => zk.create("/mine", "", "persistent"));
+    const requested = client.run((zk) => zk.create("/mine", "", "persistent"));
     connected(ensemble).run((zk) => zk.create("/other", "", "persistent"));
     ensemble.run(7);
     const seen: unknown[] = [];
@@ -329,7 +329,7 @@ describe("sessions", () => {
     };
     for (const server of ensemble.servers) ensemble.world.reset(client.node, server);
     ensemble.run(2);
-    expect(seen).toEqual([asked.zxid]);
+    expect(seen).toEqual([requested.zxid]);
     expect(client.states).toEqual(["connected", "disconnected", "connected"]);
   });
 

@@ -70,7 +70,7 @@ export class ZooKeeperSession implements ZooKeeperClient, ConnectionHandler<Clie
   #lastZxid: Zxid = 0;
   #connection: Connection<ClientMessage> | null = null;
   #lastSent: Micros = 0;
-  #lastHeard: Micros = 0;
+  #lastContact: Micros = 0;
   /** Drives pings and timeouts, which are evaluated lazily. */
   readonly #timer: Timer;
   readonly #reconnectTimer: Timer;
@@ -205,14 +205,14 @@ export class ZooKeeperSession implements ZooKeeperClient, ConnectionHandler<Clie
     if (this.#servers.length === 0) return;
     const server = this.#servers[this.#nextServer] as number;
     this.#nextServer = (this.#nextServer + 1) % this.#servers.length;
-    this.#lastHeard = this.#context.now();
+    this.#lastContact = this.#context.now();
     this.#connection = this.#context.connect(server, CLIENT_SERVICE, this);
     this.#timer.set(this.#connectTimeout);
   }
 
   onOpen(connection: Connection<ClientMessage>): void {
     // The handshake timeout starts when the connection opens [SES-4].
-    this.#lastHeard = this.#context.now();
+    this.#lastContact = this.#context.now();
     const timeoutMs = this.#options.sessionTimeoutMs;
     const session = this.#sessionId;
     const password = this.#password;
@@ -228,7 +228,7 @@ export class ZooKeeperSession implements ZooKeeperClient, ConnectionHandler<Clie
   #checkTime(): void {
     const now = this.#context.now();
     const connected = this.#state === "connected";
-    const silence = now - this.#lastHeard;
+    const silence = now - this.#lastContact;
     if (silence >= (connected ? this.#readTimeout : this.#connectTimeout)) {
       this.#abandon();
       return;
@@ -246,7 +246,7 @@ export class ZooKeeperSession implements ZooKeeperClient, ConnectionHandler<Clie
 
   #armTimer(now: Micros): void {
     const toPing = this.#lastSent + this.#pingInterval - now;
-    const toTimeout = this.#lastHeard + this.#readTimeout - now;
+    const toTimeout = this.#lastContact + this.#readTimeout - now;
     this.#timer.set(Math.min(toPing, toTimeout));
   }
 
@@ -278,7 +278,7 @@ export class ZooKeeperSession implements ZooKeeperClient, ConnectionHandler<Clie
   // --- messages -----------------------------------------------------------------------------------
 
   onMessage(_connection: Connection<ClientMessage>, message: ClientMessage): void {
-    this.#lastHeard = this.#context.now();
+    this.#lastContact = this.#context.now();
     if (message.type === "reply") this.#reply(message);
     else if (message.type === "event") this.#notified(message.event);
     else if (message.type === "connected") this.#connected(message);

@@ -43,7 +43,7 @@ export class Follower implements Role, ConnectionHandler<QuorumMessage> {
   #attempts = 0;
   #phase: Phase = "connecting";
   #epoch = 0;
-  #lastHeard: Micros = 0;
+  #lastContact: Micros = 0;
   readonly #retryTimer: Timer;
   /** Fires when the leader may have been silent for too long; rearmed lazily. */
   readonly #silenceTimer: Timer;
@@ -86,7 +86,7 @@ export class Follower implements Role, ConnectionHandler<QuorumMessage> {
   }
 
   start(): void {
-    this.#lastHeard = this.#peer.context.now();
+    this.#lastContact = this.#peer.context.now();
     this.#silenceTimer.set(this.#silenceLimit());
     this.#peer.database.log.onSynced = () => this.#acknowledge();
     this.#connect();
@@ -113,7 +113,7 @@ export class Follower implements Role, ConnectionHandler<QuorumMessage> {
 
   #checkSilence(): void {
     const { context, decisions, id: server } = this.#peer;
-    const [silentFor, limit] = [context.now() - this.#lastHeard, this.#silenceLimit()];
+    const [silentFor, limit] = [context.now() - this.#lastContact, this.#silenceLimit()];
     const givesUp = silentFor >= limit && decisions.leavesSilentLeader();
     context.observeStep<ZkSilenceChecked>({
       kind: "ZkSilenceChecked",
@@ -132,7 +132,7 @@ export class Follower implements Role, ConnectionHandler<QuorumMessage> {
   }
 
   onOpen(connection: Connection<QuorumMessage>): void {
-    this.#lastHeard = this.#peer.context.now();
+    this.#lastContact = this.#peer.context.now();
     const { id: server, database } = this.#peer;
     const { acceptedEpoch } = database;
     connection.send({ type: "followerInfo", server, acceptedEpoch });
@@ -146,7 +146,7 @@ export class Follower implements Role, ConnectionHandler<QuorumMessage> {
   }
 
   onMessage(_connection: Connection<QuorumMessage>, message: QuorumMessage): void {
-    this.#lastHeard = this.#peer.context.now();
+    this.#lastContact = this.#peer.context.now();
     this.#peer.database.reportMessage("ZkFollowerReceived", this.#peer.id, message);
     try {
       this.#dispatch(message as LeaderMessage);

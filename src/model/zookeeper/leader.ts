@@ -413,7 +413,7 @@ export class Leader implements Role, LearnerMaster {
     let heard = 1;
     for (let i = this.#handlers.length - 1; i >= 0; i--) {
       const handler = this.#handlers[i] as LearnerHandler;
-      const silent = now - handler.lastHeard > (handler.synced ? limit : initLimit);
+      const silent = now - handler.lastContact > (handler.synced ? limit : initLimit);
       const late = handler.awaited !== 0 && now - handler.awaitedSince > limit;
       if (silent || (late && handler.synced)) this.#drop(handler);
       else if (handler.synced) heard++;

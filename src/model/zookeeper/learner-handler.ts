@@ -42,7 +42,7 @@ export class LearnerHandler implements ConnectionHandler<QuorumMessage> {
   synced = false;
   /** All transactions up to this one are on the follower's disk. */
   acked: Zxid = 0;
-  lastHeard: Micros;
+  lastContact: Micros;
   /** The oldest unacknowledged proposal, or 0. */
   awaited: Zxid = 0;
   awaitedSince: Micros = 0;
@@ -52,7 +52,7 @@ export class LearnerHandler implements ConnectionHandler<QuorumMessage> {
   constructor(master: LearnerMaster, connection: Connection<QuorumMessage>) {
     this.#master = master;
     this.connection = connection;
-    this.lastHeard = master.now();
+    this.lastContact = master.now();
   }
 
   /** Sends what the follower lacks of the committed history [ZAB-21]. */
@@ -84,7 +84,7 @@ export class LearnerHandler implements ConnectionHandler<QuorumMessage> {
   }
 
   onMessage(_connection: Connection<QuorumMessage>, message: QuorumMessage): void {
-    this.lastHeard = this.#master.now();
+    this.lastContact = this.#master.now();
     this.#master.received(this, message);
     try {
       this.#dispatch(message as FollowerMessage);
@@ -99,7 +99,7 @@ export class LearnerHandler implements ConnectionHandler<QuorumMessage> {
         if (message.zxid > this.acked) this.acked = message.zxid;
         if (this.awaited !== 0 && this.acked >= this.awaited) {
           this.awaited = this.acked < this.proposed ? this.proposed : 0;
-          this.awaitedSince = this.lastHeard;
+          this.awaitedSince = this.lastContact;
         }
         this.#master.ack(this);
         return;

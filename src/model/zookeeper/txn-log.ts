@@ -113,13 +113,13 @@ export class TxnLog {
       const waiters = this.#waiters;
       const reached = this.#file.claimedLength;
       this.#waiters = waiters.filter((waiter) => waiter.length > reached);
-      for (const waiter of waiters) if (waiter.length <= reached) this.#tell(waiter);
+      for (const waiter of waiters) if (waiter.length <= reached) this.#notify(waiter);
     }
     this.onSynced?.();
   }
 
   /** The callback may write to disk too, and the server exits if that fails. */
-  #tell({ done }: Waiter): void {
+  #notify({ done }: Waiter): void {
     try {
       done();
     } catch (error) {

@@ -38,7 +38,7 @@ export class Beliefs {
     this.#watchNodes(observers);
     this.#watchBrokers(observers);
     this.#watchRoles(observers);
-    this.#watchRefusals(observers);
+    this.#watchRejections(observers);
     this.#watchLogs(observers);
   }
 
@@ -47,7 +47,7 @@ export class Beliefs {
   }
 
   #watchNodes(observers: Observers): void {
-    const lives = {
+    const statuses = {
       NodeStarted: "running",
       NodeResumed: "running",
       NodePaused: "paused",
@@ -55,11 +55,11 @@ export class Beliefs {
       NodeExited: "down",
       NodePoweredOff: "no power",
     } as const;
-    for (const kind of Object.keys(lives) as (keyof typeof lives)[]) {
-      const life = lives[kind];
+    for (const kind of Object.keys(statuses) as (keyof typeof statuses)[]) {
+      const status = statuses[kind];
       observers.on(kind, (_, node) => {
-        this.lives[node] = life;
-        if (life === "running" || life === "paused") return;
+        this.lives[node] = status;
+        if (status === "running" || status === "paused") return;
         const broker = this.brokers.find((known) => known?.node === node);
         if (broker !== undefined) this.#forget(broker.id, node, "end");
       });
@@ -137,7 +137,7 @@ export class Beliefs {
   }
 
   /** Tracks the errors that stop a follower from replicating. */
-  #watchRefusals(observers: Observers): void {
+  #watchRejections(observers: Observers): void {
     const partitions = this.#partitions;
     observers.on("FetchRefused", (o) => {
       const replica = partitions.get(o.topic, o.partition).replica(o.broker);

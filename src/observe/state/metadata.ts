@@ -20,7 +20,7 @@ export interface Metadata {
   /** A partition's leader, ISR or epochs changed, or it was deleted if `state` is null. */
   state(topic: string, partition: number, state: Leadership | null, commit: Commit): void;
   /** A topic's deletion was requested, or has completed. */
-  deletion(topic: string, asked: boolean): void;
+  deletion(topic: string, requested: boolean): void;
   /** The controller changed. `broker` is null while there is none. */
   controller(broker: number | null, commit: Commit): void;
   controllerEpoch(epoch: number | null, commit: Commit): void;

@@ -66,8 +66,8 @@ export class KnownFailures {
       const partition = partitions.find(hasServerError)?.partitionIndex;
       if (partition === undefined) continue;
       const { state, assigned } = this.#shadow.partition(topic, partition);
-      const asked = topics.find(({ name }) => name === topic)?.partitions ?? [];
-      const target = asked.find(({ partitionIndex }) => partitionIndex === partition)?.replicas;
+      const requested = topics.find(({ name }) => name === topic)?.partitions ?? [];
+      const target = requested.find(({ partitionIndex }) => partitionIndex === partition)?.replicas;
       const former = target?.find((id) => state?.eligible?.includes(id) && !assigned?.includes(id));
       if (former === undefined || state?.isr.length !== 0) return {};
       return { excusedAs: "EligibleReplicasComplete", topic, partition, brokers: [former] };

@@ -105,8 +105,8 @@ export class BrokerWatcher {
       filesChanged: () => {
         for (const { file } of broker.replicas.values()) file.markStale();
       },
-      responded: (request, answer) => this.#responded(broker, request, answer),
-      heard: (message) => this.#heard(broker, message),
+      responded: (request, response) => this.#responded(broker, request, response),
+      heard: (message) => this.#received(broker, message),
     };
   }
 
@@ -188,7 +188,7 @@ export class BrokerWatcher {
     this.#state(broker, { kind: "BrokerStarting", broker: broker.id, clean, directories });
   }
 
-  #heard(broker: Broker, { type, bytes }: Message): void {
+  #received(broker: Broker, { type, bytes }: Message): void {
     const { id, node } = broker;
     if (type === "Fetch.response") broker.hasFetched = true;
     else if (type === "AlterPartition.request") this.#proposes(broker, proposedIsrs(bytes));
@@ -373,19 +373,20 @@ export class BrokerWatcher {
     );
   }
 
-  #responded(broker: Broker, request: RequestFrame, answer: ResponseBody[ApiName]): void {
-    if (request.api === "Produce") this.#produced(broker, request.body, answer as ProduceResponse);
-    else if (request.api === "Fetch") this.#served(broker, request.body, answer as FetchResponse);
+  #responded(broker: Broker, request: RequestFrame, response: ResponseBody[ApiName]): void {
+    if (request.api === "Produce")
+      this.#produced(broker, request.body, response as ProduceResponse);
+    else if (request.api === "Fetch") this.#served(broker, request.body, response as FetchResponse);
   }
 
   #served(broker: Broker, request: RequestBody["Fetch"], { responses }: FetchResponse): void {
     for (const { topic, partitions } of responses) {
-      const asked = request.topics.find((one) => one.topic === topic)?.partitions ?? [];
+      const requested = request.topics.find((one) => one.topic === topic)?.partitions ?? [];
       for (const { partitionIndex, records } of partitions) {
         const [first, last] = [records[0], records.at(-1)];
         if (first === undefined || last === undefined) continue;
         const replica = this.#replica(broker, topic, partitionIndex);
-        const own = asked.find(({ partition }) => partition === partitionIndex);
+        const own = requested.find(({ partition }) => partition === partitionIndex);
         this.#state(broker, {
           kind: "FetchServed",
           ...replica.place,
@@ -401,9 +402,9 @@ export class BrokerWatcher {
     }
   }
 
-  #produced(broker: Broker, request: RequestBody["Produce"], answer: ProduceResponse): void {
+  #produced(broker: Broker, request: RequestBody["Produce"], response: ProduceResponse): void {
     const { acks, topicData } = request;
-    for (const { name: topic, partitionResponses } of answer.responses) {
+    for (const { name: topic, partitionResponses } of response.responses) {
       const sent = topicData.find(({ name }) => name === topic)?.partitionData ?? [];
       for (const { index: partition, errorCode, baseOffset } of partitionResponses) {
         const replica = this.#replica(broker, topic, partition);

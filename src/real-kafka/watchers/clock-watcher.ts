@@ -1,6 +1,6 @@
 /** Emits an observation when a KRaft node's clock is set back, which stalls its timers. [KRA-8] */
 import type { QuorumClockSetBack } from "../../model/kafka/quorum/observations.ts";
-import { SetBacks } from "../../model/kafka/quorum/wall-timer.ts";
+import { BackwardJumps } from "../../model/kafka/quorum/wall-timer.ts";
 import type { Watcher } from "../nodes/real-machine.ts";
 
 export function withClock(watcher: Watcher): Watcher {
@@ -8,9 +8,9 @@ export function withClock(watcher: Watcher): Watcher {
   return {
     ...watcher,
     started(context) {
-      const setBacks = new SetBacks();
+      const backwardJumps = new BackwardJumps();
       look = () => {
-        const by = setBacks.look(context.wallMillis());
+        const by = backwardJumps.look(context.wallMillis());
         const fact: QuorumClockSetBack = { kind: "QuorumClockSetBack", name: context.name, by };
         if (by > 0) context.observe(fact);
       };

@@ -9,7 +9,7 @@ import type { ApiName, ResponseBody } from "../../protocol/apis.ts";
 import { ErrorCode } from "../../protocol/errors.ts";
 
 /** Returns what a response means for its group's assignment, if anything. */
-export function assignmentNewsOf(
+export function assignmentStepOf(
   request: RequestFrame,
   response: ResponseBody[ApiName],
 ): AssignmentReceived | AssignmentSkipped | null {

@@ -34,7 +34,7 @@ interface Voter {
   readonly log: MetadataBatch[];
 }
 
-const NOBODY = -1;
+const NONE = -1;
 
 interface Hooks {
   /** Called for each metadata commit, before and after the observers see it. */
@@ -66,7 +66,7 @@ export class QuorumWatcher {
       id,
       name,
       file: new LogFile(log),
-      node: NOBODY,
+      node: NONE,
       state: null,
       known: 0,
       flushed: 0,
@@ -136,7 +136,7 @@ export class QuorumWatcher {
         prefixHash: voter.file.prefixHash,
       });
     }
-    if (vote !== NOBODY && (vote !== before?.vote || epoch !== before.epoch)) {
+    if (vote !== NONE && (vote !== before?.vote || epoch !== before.epoch)) {
       this.#state(voter, { kind: "QuorumVoteGranted", controller: id, epoch, candidate: vote });
       // A process starts with the vote of its predecessor, whose log may have been shorter.
       if (before !== null && vote !== id) this.#voted(voter, state);
@@ -149,12 +149,12 @@ export class QuorumWatcher {
     if (role === "leader" && highWatermark > (before?.role === role ? before.highWatermark : 0)) {
       this.#commit(voter, state);
     }
-    const wasActiveIn = before?.activeEpoch ?? NOBODY;
+    const wasActiveIn = before?.activeEpoch ?? NONE;
     if (activeEpoch === wasActiveIn) return;
-    if (wasActiveIn !== NOBODY) {
+    if (wasActiveIn !== NONE) {
       this.#state(voter, { kind: "ControllerResigned", broker: id, controllerEpoch: wasActiveIn });
     }
-    if (activeEpoch === NOBODY) return;
+    if (activeEpoch === NONE) return;
     const metadataEnd = endOfLog(this.#committed);
     const elected = { broker: id, controllerEpoch: activeEpoch, metadataEnd };
     this.#state(voter, { kind: "ControllerElected", ...elected });
@@ -183,9 +183,9 @@ export class QuorumWatcher {
   #read(voter: Voter): void {
     const { state, file } = voter;
     if (state === null || !file.isStale) return;
-    const news = file.read();
-    if (news === null) return;
-    const { cutFrom, cutTo, appended } = news;
+    const changes = file.read();
+    if (changes === null) return;
+    const { cutFrom, cutTo, appended } = changes;
     if (cutFrom !== null) {
       cut(voter, cutTo);
       this.#state(voter, {
@@ -265,7 +265,7 @@ export class QuorumWatcher {
 
 function cut(voter: Voter, offset: number): void {
   voter.flushed = Math.min(voter.flushed, offset);
-  while ((voter.log.at(-1)?.baseOffset ?? NOBODY) >= offset) voter.log.pop();
+  while ((voter.log.at(-1)?.baseOffset ?? NONE) >= offset) voter.log.pop();
 }
 
 /** Null if a snapshot has replaced the end of its log. */

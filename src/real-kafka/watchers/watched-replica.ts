@@ -44,10 +44,10 @@ export class WatchedReplica {
   /** Returns whether the log has changed. */
   read(): boolean {
     if (!this.loaded || !(this.isChanged || this.file.isStale)) return false;
-    const news = this.isChanged ? this.file.readAll() : this.file.read();
+    const changes = this.isChanged ? this.file.readAll() : this.file.read();
     this.isChanged = false;
-    if (news !== null) this.#tell(news);
-    return news !== null;
+    if (changes !== null) this.#report(changes);
+    return changes !== null;
   }
 
   /** Called when the process has ended, possibly in the middle of a turn. */
@@ -65,18 +65,18 @@ export class WatchedReplica {
    * the batches that a new leader has already appended, which the caller must report.
    */
   takeRole(role: ReplicaState, leads: boolean, folder: string): readonly Appended[] {
-    const news = this.loaded ? this.file.readAll() : null;
+    const changes = this.loaded ? this.file.readAll() : null;
     const isLater = ({ batch }: Appended) =>
       leads && batch.partitionLeaderEpoch === role.leaderEpoch;
-    if (news !== null)
-      this.#tell({ ...news, appended: news.appended.filter((one) => !isLater(one)) });
+    if (changes !== null)
+      this.#report({ ...changes, appended: changes.appended.filter((one) => !isLater(one)) });
     if (!this.loaded) this.#load(role, folder);
     this.leads = leads;
     this.leaderEpoch = role.leaderEpoch;
     this.partitionEpoch = role.partitionEpoch;
     this.isr = role.isr;
     this.topicId = role.topicId || this.topicId;
-    return news?.appended.filter(isLater) ?? [];
+    return changes?.appended.filter(isLater) ?? [];
   }
 
   get logStartOffset(): number {
@@ -127,7 +127,7 @@ export class WatchedReplica {
     });
   }
 
-  #tell({ isGone, cutFrom, cutTo, appended }: LogChanges): void {
+  #report({ isGone, cutFrom, cutTo, appended }: LogChanges): void {
     const { place, leaderEpoch } = this;
     if (isGone) {
       this.unload();

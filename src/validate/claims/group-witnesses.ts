@@ -65,7 +65,7 @@ function unreadForLong(): Witness {
 }
 
 /** A commit that never got a response takes effect after a failover [GRP-51]. */
-function unansweredCommitCounts(): Witness {
+function unacknowledgedCommitCounts(): Witness {
   return (trial) => {
     const answered = new Set<string>();
     let found: string | null = null;
@@ -87,5 +87,5 @@ export const GROUP_WITNESSES = {
   "key read out of order": keyReadOutOfOrder(),
   "a group never processed records": groupSkipped(),
   "unread for longer than a session": unreadForLong(),
-  "unanswered commit counts": unansweredCommitCounts(),
+  "unanswered commit counts": unacknowledgedCommitCounts(),
 } as const satisfies { readonly [name: string]: Witness };

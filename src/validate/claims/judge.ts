@@ -23,7 +23,7 @@ export type ClaimVerdict =
   | "not shown"
   | "not tried";
 
-export interface JudgedExhibit {
+export interface CheckedExhibit {
   readonly exhibit: Exhibit;
   readonly seed: string;
   /** Path of the scenario file. */
@@ -34,13 +34,13 @@ export interface JudgedExhibit {
   readonly observed: string | null;
 }
 
-export interface JudgedExploration {
+export interface CheckedExploration {
   readonly explored: Exploration;
   /** Length of the shortest violation, or null if the property holds. */
   readonly steps: number | null;
 }
 
-export interface JudgedSearch extends MeasuredSearch {
+export interface CheckedSearch extends MeasuredSearch {
   readonly search: ClaimSearch;
   readonly outcome: OutcomeSummary;
 }
@@ -50,9 +50,9 @@ export interface JudgedClaim {
   readonly verdict: ClaimVerdict;
   /** Total trials across the claim's searches. */
   readonly trials: number;
-  readonly searches: readonly JudgedSearch[];
-  readonly exhibits: readonly JudgedExhibit[];
-  readonly explored: readonly JudgedExploration[];
+  readonly searches: readonly CheckedSearch[];
+  readonly exhibits: readonly CheckedExhibit[];
+  readonly explored: readonly CheckedExploration[];
   /** Internal errors that occurred. */
   readonly errors: readonly string[];
 }
@@ -64,11 +64,11 @@ const turn = () => new Promise((resolve) => setImmediate(resolve));
 
 /** If stopped early, returns only the claims that have a counterexample, without exhibits. */
 export async function judgeClaims(
-  asked: readonly Claim[],
+  requested: readonly Claim[],
   measured: Measured,
   options: SearchOptions & { readonly kafka: string },
 ): Promise<JudgedClaim[]> {
-  const claims = asked.map((claim) => onRelease(claim, options.kafka));
+  const claims = requested.map((claim) => onRelease(claim, options.kafka));
   const jobs = claims.flatMap(({ searches }) => searches.map(jobOf));
   const outcomes = await runSearches(jobs, options);
   let next = 0;
@@ -81,13 +81,13 @@ export async function judgeClaims(
       const counterexample = found === null ? null : { seed: found.seed, observed: found.what };
       return { search, seeds: options.seeds, trials, counterexample, outcome };
     });
-    const exhibits: JudgedExhibit[] = [];
+    const exhibits: CheckedExhibit[] = [];
     for (const exhibit of claim.exhibits) {
       await turn();
       if (options.stopped?.() === true) break;
-      exhibits.push(judgeExhibit(exhibit, measured, claim.kafka ?? options.kafka));
+      exhibits.push(checkExhibit(exhibit, measured, claim.kafka ?? options.kafka));
     }
-    const explored: JudgedExploration[] = [];
+    const explored: CheckedExploration[] = [];
     for (const one of claim.explored ?? []) {
       await turn();
       if (options.stopped?.() === true) break;
@@ -108,7 +108,7 @@ export function onRelease(claim: Claim, release: string): Claim {
   return { ...claim, searches: searches.map((one) => ({ ...one, set: { kafka, ...one.set } })) };
 }
 
-function judgeExhibit(exhibit: Exhibit, measured: Measured, kafka: string): JudgedExhibit {
+function checkExhibit(exhibit: Exhibit, measured: Measured, kafka: string): CheckedExhibit {
   const seed = measured.exhibits[exhibit.file]?.seed ?? "1";
   const there = showExhibitOn(exhibit, seed, kafka);
   return {
@@ -123,8 +123,8 @@ function judgeExhibit(exhibit: Exhibit, measured: Measured, kafka: string): Judg
 function verdictOf(
   { truth }: Claim,
   searches: readonly MeasuredSearch[],
-  exhibits: readonly JudgedExhibit[],
-  explored: readonly JudgedExploration[],
+  exhibits: readonly CheckedExhibit[],
+  explored: readonly CheckedExploration[],
 ): ClaimVerdict {
   if (searches.some(({ counterexample }) => counterexample !== null)) return "counterexample";
   const shown =

@@ -18,7 +18,7 @@ function watchOperator(
 }
 
 /** Partitions were added, but the admin client got an error. */
-function refusedAndDone(): Witness {
+function rejectedButApplied(): Witness {
   return (trial) => {
     const before = trial.view.topics.get("orders")?.length ?? 0;
     let found: string | null = null;
@@ -43,7 +43,7 @@ function deletedWithoutBroker(): Witness {
   };
 }
 
-function refusedNewTopic(): Witness {
+function rejectedNewTopic(): Witness {
   return (trial) => {
     let created = -1;
     watchOperator(trial, (operation, error, at) => {
@@ -168,9 +168,9 @@ function gapAtTheEnd(): Witness {
 }
 
 export const METADATA_WITNESSES = {
-  "refused, and done": refusedAndDone(),
+  "refused, and done": rejectedButApplied(),
   "deleted while a broker was down": deletedWithoutBroker(),
-  "a new topic refused records": refusedNewTopic(),
+  "a new topic refused records": rejectedNewTopic(),
   "a record came into the next topic of its name": lateForFormerTopic(),
   "a longer log was passed over": longerLogPassedOver(),
   "an allowed unclean election took its time": waitedForUncleanElection(),

@@ -20,60 +20,61 @@ export interface Agreement {
 
 export function compareDecisions(state: State, a: Protocol, b: Protocol): Agreement {
   const disagreements: Disagreement[] = [];
-  let asked = 0;
-  const ask = (
+  let requested = 0;
+  const request = (
     decision: keyof Protocol,
     leader: number,
     follower: number,
-    answer: (protocol: Protocol) => unknown,
+    query: (protocol: Protocol) => unknown,
   ) => {
-    asked++;
-    const answers = [answer(a), answer(b)] as const;
-    if (answers[0] !== answers[1]) disagreements.push({ decision, leader, follower, answers });
+    requested++;
+    const responses = [query(a), query(b)] as const;
+    if (responses[0] !== responses[1])
+      disagreements.push({ decision, leader, follower, answers: responses });
   };
   for (let leader = 0; leader < state.replicas; leader++) {
-    ask("elect", leader, leader, (protocol) => protocol.elect(state, leader));
+    request("elect", leader, leader, (protocol) => protocol.elect(state, leader));
     const leads = state.presumesLeadership(leader);
     if (leads) {
-      ask("mayAdvance", leader, leader, (protocol) => protocol.mayAdvance(state, leader));
-      ask("mayWriteIsr", leader, leader, (protocol) => protocol.mayWriteIsr(state, leader));
+      request("mayAdvance", leader, leader, (protocol) => protocol.mayAdvance(state, leader));
+      request("mayWriteIsr", leader, leader, (protocol) => protocol.mayWriteIsr(state, leader));
     }
     for (let follower = 0; follower < state.replicas; follower++) {
       if (follower === leader) continue;
       for (let epoch = 0; epoch < state.nextEpoch; epoch++) {
         const own = state.leaderEpoch(follower);
-        ask("isNewer", leader, follower, (protocol) => protocol.isNewer(epoch, own));
+        request("isNewer", leader, follower, (protocol) => protocol.isNewer(epoch, own));
         if (epoch <= own || state.requestLeader(epoch) !== leader) continue;
-        ask("cutWhenFollowing", leader, follower, (protocol) =>
+        request("cutWhenFollowing", leader, follower, (protocol) =>
           protocol.cutWhenFollowing(state, leader, follower, epoch),
         );
       }
-      if (leads) askOfServing(state, leader, follower, ask);
+      if (leads) queryServing(state, leader, follower, request);
     }
   }
-  return { asked, disagreements };
+  return { asked: requested, disagreements };
 }
 
-function askOfServing(
+function queryServing(
   state: State,
   leader: number,
   follower: number,
-  ask: (
+  request: (
     decision: keyof Protocol,
     leader: number,
     follower: number,
-    answer: (protocol: Protocol) => unknown,
+    query: (protocol: Protocol) => unknown,
   ) => void,
 ): void {
   if (state.logEnd(follower) < state.logEnd(leader)) {
-    ask("mayFetch", leader, follower, ({ mayFetch }) => mayFetch(state, leader, follower));
+    request("mayFetch", leader, follower, ({ mayFetch }) => mayFetch(state, leader, follower));
   }
-  ask("cutWhenFetching", leader, follower, ({ cutWhenFetching }) =>
+  request("cutWhenFetching", leader, follower, ({ cutWhenFetching }) =>
     cutWhenFetching === null ? NOT_NOW : cutWhenFetching(state, leader, follower),
   );
   if ((state.isr(leader) & (1 << follower)) !== 0) {
-    ask("mayShrink", leader, follower, ({ mayShrink }) => mayShrink(state, leader, follower));
+    request("mayShrink", leader, follower, ({ mayShrink }) => mayShrink(state, leader, follower));
   } else {
-    ask("mayExpand", leader, follower, ({ mayExpand }) => mayExpand(state, leader, follower));
+    request("mayExpand", leader, follower, ({ mayExpand }) => mayExpand(state, leader, follower));
   }
 }

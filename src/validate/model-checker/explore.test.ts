@@ -64,19 +64,19 @@ describe("the model and the modules", () => {
   it.each(Object.keys(MODULES) as (keyof typeof MODULES)[])(
     "agree in every state of %s",
     (name) => {
-      let asked = 0;
+      let requested = 0;
       let disagreements = 0;
       explore({
         protocol: MODULES[name],
         sizes: TWO,
         visit: (state) => {
           const agreement = compareDecisions(state, MODULES[name], MODEL[name]);
-          asked += agreement.asked;
+          requested += agreement.asked;
           disagreements += agreement.disagreements.length;
         },
       });
       expect(disagreements).toBe(0);
-      expect(asked).toBeGreaterThan(10_000);
+      expect(requested).toBeGreaterThan(10_000);
     },
   );
 

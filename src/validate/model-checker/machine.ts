@@ -9,7 +9,7 @@ export interface Machine<State> {
   /** Returns the same key for equivalent states. */
   readonly keyOf: (state: State) => string;
   /** Enumerates a state's transitions. States are immutable. */
-  readonly steps: (state: State, take: (words: string, next: State) => void) => void;
+  readonly steps: (state: State, take: (description: string, next: State) => void) => void;
 }
 
 /** Stops at the first state that violates `property`. Without one, visits all states. */
@@ -20,7 +20,7 @@ export function exploreMachine<State>(
   const found = new Set([keyOf(initial)]);
   const states: State[] = [initial];
   const parents = [-1];
-  const words = [""];
+  const description = [""];
   const levels: number[] = [];
   let transitions = 0;
   let violated = property(initial) ? -1 : 0;
@@ -32,7 +32,7 @@ export function exploreMachine<State>(
     found.add(key);
     states.push(next);
     parents.push(index);
-    words.push(step);
+    description.push(step);
     if (!property(next)) violated = states.length - 1;
   };
   while (index < states.length && violated < 0) {
@@ -41,7 +41,7 @@ export function exploreMachine<State>(
     for (; index < levelEnd && violated < 0; index++) steps(states[index] as State, take);
   }
   const trace: string[] = [];
-  for (let i = violated; i > 0; i = parents[i] as number) trace.unshift(words[i] as string);
+  for (let i = violated; i > 0; i = parents[i] as number) trace.unshift(description[i] as string);
   return {
     states: states.length,
     levels,

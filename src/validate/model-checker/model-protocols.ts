@@ -204,11 +204,11 @@ function cutInRounds(whenUnknown: WhenUnknown): Lookup {
     for (;;) {
       const last = entries[entries.length - 1];
       if (last === undefined) return end;
-      const answer = endOffsetFor(leaderEpochs, last.epoch, state.logEnd(leader));
+      const response = endOffsetFor(leaderEpochs, last.epoch, state.logEnd(leader));
       let complete = false;
-      if (answer === null && whenUnknown === "ask for the epoch before") end = last.startOffset;
+      if (response === null && whenUnknown === "ask for the epoch before") end = last.startOffset;
       else {
-        const known = answer ?? { epoch: -1, endOffset: -1 };
+        const known = response ?? { epoch: -1, endOffset: -1 };
         const point = truncationPoint(known, entries, end, state.highWatermark(follower));
         end = Math.min(end, point.offset);
         complete = point.complete;
@@ -227,18 +227,18 @@ const cutByOffsetAlone: Lookup = (state, leader, follower) => {
   const found = endOffsetFor(epochsOf(state, leader), epoch, state.logEnd(leader));
   // The module cannot truncate beyond the log end, so the replica does not become a follower.
   if (found !== null && found.endOffset > state.logEnd(follower)) return NOT_NOW;
-  const answer = { epoch: -1, endOffset: found?.endOffset ?? -1 };
+  const response = { epoch: -1, endOffset: found?.endOffset ?? -1 };
   const watermark = state.highWatermark(follower);
-  return truncationPoint(answer, entries, state.logEnd(follower), watermark).offset;
+  return truncationPoint(response, entries, state.logEnd(follower), watermark).offset;
 };
 
 /** The leader responds only in its current epoch [REP-10]. */
 function fenced(lookup: Lookup): Protocol["cutWhenFollowing"] {
   return (state, leader, follower, epoch) => {
-    const answers =
+    const responses =
       state.presumesLeadership(leader) &&
       leaderEpochError(epoch, state.leaderEpoch(leader)) === ErrorCode.NONE;
-    return answers ? lookup(state, leader, follower) : NOT_NOW;
+    return responses ? lookup(state, leader, follower) : NOT_NOW;
   };
 }
 

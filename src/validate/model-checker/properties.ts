@@ -2,7 +2,7 @@
  * The properties of the TLA+ modules. Holding in every reachable state proves one for the given
  * sizes.
  */
-import { NOBODY, type State } from "./state.ts";
+import { NO_NODE, type State } from "./state.ts";
 
 export type Property = (state: State) => boolean;
 
@@ -27,7 +27,7 @@ export function strongIsr(state: State): boolean {
 /** There is either no leader, or the leader is in the ISR. The module omits the first case. */
 export function leaderInIsr(state: State): boolean {
   const { quorumLeader, quorumIsr } = state;
-  return quorumLeader === NOBODY || (quorumIsr & (1 << quorumLeader)) !== 0;
+  return quorumLeader === NO_NODE || (quorumIsr & (1 << quorumLeader)) !== 0;
 }
 
 function holdsCommitted(state: State, leader: number, members: number): boolean {

@@ -17,7 +17,7 @@ export interface Sizes {
   readonly maxLeaderEpoch: number;
 }
 
-export const NOBODY = -1;
+export const NO_NODE = -1;
 export const NO_EPOCH = -1;
 /** The value of a log slot beyond the log end. */
 const NO_RECORD = 0;
@@ -112,7 +112,7 @@ export class State {
     this.#cells = new Int8Array(layout.cellCount);
     this.#stride = layout.stride;
     this.#shared = layout.shared;
-    this.setQuorum(NO_EPOCH, NOBODY, (1 << replicas) - 1);
+    this.setQuorum(NO_EPOCH, NO_NODE, (1 << replicas) - 1);
   }
 
   copyFrom(other: State): void {

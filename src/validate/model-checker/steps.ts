@@ -3,7 +3,7 @@
  * to a protocol. Each step is encoded as a small integer for the trace.
  */
 import { NOT_NOW, type Protocol } from "./protocol.ts";
-import { NOBODY, type State } from "./state.ts";
+import { NO_NODE, type State } from "./state.ts";
 
 export const ACTIONS = [
   "controller shrinks the ISR",
@@ -66,7 +66,7 @@ export class Stepper {
     if (quorumLeader === replica) {
       // The last member stays in the ISR but is no longer the leader.
       const rest = quorumIsr === bit ? quorumIsr : quorumIsr & ~bit;
-      this.#start(state).publish(NOBODY, rest);
+      this.#start(state).publish(NO_NODE, rest);
       this.#found(this.#next, code(SHRINK_BY_CONTROLLER, replica));
     } else if ((quorumIsr & bit) !== 0) {
       this.#start(state).publish(quorumLeader, quorumIsr & ~bit);
@@ -88,7 +88,7 @@ export class Stepper {
       if (leader === replica) {
         this.#start(state).setBelief(replica, epoch, leader, state.requestIsr(epoch));
         this.#found(this.#next, code(BECOME_LEADER, replica, epoch));
-      } else if (leader !== NOBODY) {
+      } else if (leader !== NO_NODE) {
         this.#follow(state, leader, replica, epoch);
       }
     }

@@ -141,8 +141,8 @@ export function itemsOf(evidence: Evidence): Item[] {
   const { requests, calls, records, rows, output, startDate } = evidence;
   const items: Item[] = [];
   for (const { place, exchanges } of requests) {
-    for (const { path, headers, body, answer, status, at } of exchanges) {
-      const content = contentOf({ path, headers, body, response: answer }, lastWord(path));
+    for (const { path, headers, body, answer: response, status, at } of exchanges) {
+      const content = contentOf({ path, headers, body, response }, lastWord(path));
       items.push({ kind: "request", place, at, status, ...content });
     }
   }
@@ -162,9 +162,9 @@ export function itemsOf(evidence: Evidence): Item[] {
       items.push({ kind: "update", place, at: null, ids: new Map(), text: content.text });
     }
   }
-  for (const { method, url, headers, body, answer, status, at } of calls) {
+  for (const { method, url, headers, body, answer: response, status, at } of calls) {
     if (status >= 400 || method === "GET") continue;
-    const content = contentOf({ url, headers, body, response: answer }, lastWord(url));
+    const content = contentOf({ url, headers, body, response }, lastWord(url));
     items.push({ kind: "call", place: `${method} ${endpointOf(url)}`, at, ...content });
   }
   for (const { application, text, at } of output) {

@@ -83,7 +83,7 @@ export class HttpLoad {
       parts.cluster.world.addNode({
         name: `http${i + 1}`,
         group: "load",
-        factory: (context) => this.#ask(request, context),
+        factory: (context) => this.#request(request, context),
       }),
     );
   }
@@ -117,14 +117,14 @@ export class HttpLoad {
       const last = sent.findLast(({ status }) => status !== null) ?? sent.at(-1);
       if (last === undefined)
         return `${what} was never sent: ${request.to ?? this.#parts.first} was not listening when it was due`;
-      const answer = last.answer.replace(/\s+/g, " ").slice(0, MAX_QUOTED_RESPONSE);
+      const response = last.answer.replace(/\s+/g, " ").slice(0, MAX_QUOTED_RESPONSE);
       const got =
-        last.status === null ? last.error : `${last.to} responded ${last.status} ${answer}`;
+        last.status === null ? last.error : `${last.to} responded ${last.status} ${response}`;
       return `${what} never succeeded: ${got}`.trimEnd();
     });
   }
 
-  #ask(request: Request, context: ProcessContext): Process {
+  #request(request: Request, context: ProcessContext): Process {
     const method = methodOf(request);
     const path = request[method] as string;
     const body = textOfTemplate(request.body);
@@ -173,14 +173,14 @@ export class HttpLoad {
     exchange.attempts++;
     exchange.to = node.name;
     const port = request.port ?? (this.#parts.addresses.portsOf(node)[0] as number);
-    const end = (status: number | null, answer: string, error: string | null) => {
+    const end = (status: number | null, response: string, error: string | null) => {
       if (isOver) return;
       isOver = true;
       timeout.cancel();
       socket.end();
       const wantsMore = status === null || status >= 500;
       exchange.status = status;
-      exchange.answer = answer;
+      exchange.answer = response;
       exchange.error = error;
       if (wantsMore && exchange.attempts <= request.retries) {
         context.after(PAUSE, () =>
@@ -195,15 +195,15 @@ export class HttpLoad {
     const socket: VirtualSocket = openTcp(
       context,
       { node: node.id, port },
-      answered(messageOf(exchange, `${node.name}:${port}`), () => socket, end),
+      receiveResponse(messageOf(exchange, `${node.name}:${port}`), () => socket, end),
     );
   }
 }
 
-type End = (status: number | null, answer: string, error: string | null) => void;
+type End = (status: number | null, response: string, error: string | null) => void;
 
 /** Returns a socket handler that sends the request once connected and parses the response. */
-function answered(message: string, socket: () => VirtualSocket, end: End) {
+function receiveResponse(message: string, socket: () => VirtualSocket, end: End) {
   let status = 0;
   let text = "";
   const reader = new HttpReader(

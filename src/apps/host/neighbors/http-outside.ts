@@ -76,14 +76,17 @@ export class HttpOutside {
   readonly #registryPort: number | undefined;
   readonly #stuck: (why: string) => void;
 
-  constructor({ answers, schemaRegistry }: Served, { cluster, addresses, stuck }: Parts) {
+  constructor(
+    { answers: responses, schemaRegistry }: Served,
+    { cluster, addresses, stuck }: Parts,
+  ) {
     this.#cluster = cluster;
     this.#registryPort = schemaRegistry;
     this.#stuck = stuck;
-    this.#known = Object.entries(answers).map(([text, answer]) => {
+    this.#known = Object.entries(responses).map(([text, response]) => {
       const { method, host, port, path } = outsideAddress(text);
       const pattern = path.replace(/[.+^${}()|[\]\\?]/g, "\\$&").replaceAll("*", ".*");
-      return { method, host, port, answer, pattern: new RegExp(`^${pattern}$`) };
+      return { method, host, port, answer: response, pattern: new RegExp(`^${pattern}$`) };
     });
     const factory = (context: ProcessContext): Process => {
       for (const port of new Set(
@@ -124,7 +127,7 @@ export class HttpOutside {
         },
         end: () => {
           if (head !== null)
-            this.#answer(context, { head, body: decodeUtf8(body), port, client }, socket);
+            this.#respond(context, { head, body: decodeUtf8(body), port, client }, socket);
         },
       },
       "requests",
@@ -144,9 +147,9 @@ export class HttpOutside {
     };
   }
 
-  #answer(
+  #respond(
     context: ProcessContext,
-    asked: {
+    requested: {
       readonly head: HttpHead;
       readonly body: string;
       readonly port: number;
@@ -154,7 +157,7 @@ export class HttpOutside {
     },
     socket: VirtualSocket,
   ): void {
-    const { head, body, port, client } = asked;
+    const { head, body, port, client } = requested;
     const headers = Object.fromEntries(
       head.headers.map(([name, value]) => [name.toLowerCase(), value]),
     );
@@ -172,21 +175,21 @@ export class HttpOutside {
         one.pattern.test(path),
     );
     const { random } = context;
-    const answer = found?.answer;
-    const fails = answer !== undefined && random.chance(answer.errors, 100);
-    const lost = answer !== undefined && random.chance(answer.lost, 100);
-    const status = answer === undefined ? 404 : fails ? 503 : answer.status;
+    const response = found?.answer;
+    const fails = response !== undefined && random.chance(response.errors, 100);
+    const lost = response !== undefined && random.chance(response.lost, 100);
+    const status = response === undefined ? 404 : fails ? 503 : response.status;
     const number = this.calls.length + 1;
     const request = jsonOf(body);
-    const text = fails ? "" : filled(textOfTemplate(answer?.body), { random, number, request });
+    const text = fails ? "" : filled(textOfTemplate(response?.body), { random, number, request });
     const url = `${port === 443 ? "https" : "http"}://${host}${[80, 443].includes(port) ? "" : `:${port}`}${head.url}`;
     const call = { at: context.now(), from: client, method: head.method, url, headers, body };
     this.calls.push({ ...call, status, answer: text, lost });
     const what = `${head.method} ${url}`;
     const fact: OutsideAsked = { kind: "OutsideAsked", client, what, body, lost };
     if (status < 400) context.observe(fact);
-    const message = messageOf(status, text, answer?.headers ?? {}, head.method === "HEAD");
-    context.after(parseDuration(answer?.after ?? "1ms") as Micros, () => {
+    const message = messageOf(status, text, response?.headers ?? {}, head.method === "HEAD");
+    context.after(parseDuration(response?.after ?? "1ms") as Micros, () => {
       if (lost) socket.end();
       else socket.write(bytesOfText(message));
     });

@@ -48,7 +48,7 @@ const NO_BODY = new Set([204, 304]);
 
 export class HttpReader {
   readonly #listener: HttpListener;
-  readonly #answers: boolean;
+  readonly #readsResponses: boolean;
   #state: State = "head";
   #text = "";
   /** The bytes remaining in the current body or chunk. */
@@ -57,7 +57,7 @@ export class HttpReader {
 
   constructor(listener: HttpListener, of: "requests" | "answers") {
     this.#listener = listener;
-    this.#answers = of === "answers";
+    this.#readsResponses = of === "answers";
   }
 
   /** Removes and returns the unparsed input, such as data after a protocol upgrade. */
@@ -171,7 +171,7 @@ export class HttpReader {
       }
       return false;
     }
-    const head = headOf(this.#text.slice(0, end.index).split(/\r?\n/), this.#answers);
+    const head = headOf(this.#text.slice(0, end.index).split(/\r?\n/), this.#readsResponses);
     this.#text = this.#text.slice(end.index + end[0].length);
     const { status, headers } = head;
     const headerOf = (name: string) =>
@@ -187,21 +187,21 @@ export class HttpReader {
       this.#left = length;
       return this.#to("length");
     }
-    if (hasBody && this.#answers && Number.isNaN(length)) return this.#to("rest");
+    if (hasBody && this.#readsResponses && Number.isNaN(length)) return this.#to("rest");
     if (isFinal) this.#ended();
     return true;
   }
 }
 
 const REQUEST = /^([A-Z!#$%&'*+.^_`|~-]+) (\S+) HTTP\/(1\.[01])$/;
-const ANSWER = /^HTTP\/(1\.[01]) (\d{3}) ?(.*)$/;
+const STATUS_LINE = /^HTTP\/(1\.[01]) (\d{3}) ?(.*)$/;
 
-function headOf([first = "", ...lines]: readonly string[], isAnswer: boolean): HttpHead {
-  const match = (isAnswer ? ANSWER : REQUEST).exec(first);
+function headOf([first = "", ...lines]: readonly string[], isResponse: boolean): HttpHead {
+  const match = (isResponse ? STATUS_LINE : REQUEST).exec(first);
   if (match === null) {
     throw new HttpSyntaxError(
-      isAnswer ? "HPE_INVALID_CONSTANT" : "HPE_INVALID_METHOD",
-      isAnswer ? "Expected HTTP/" : "Invalid method encountered",
+      isResponse ? "HPE_INVALID_CONSTANT" : "HPE_INVALID_METHOD",
+      isResponse ? "Expected HTTP/" : "Invalid method encountered",
     );
   }
   const headers = lines.map((line): [string, string] => {
@@ -212,21 +212,21 @@ function headOf([first = "", ...lines]: readonly string[], isAnswer: boolean): H
     return [line.slice(0, colon), line.slice(colon + 1).trim()];
   });
   const [, one = "", two = "", three = ""] = match;
-  const version = isAnswer ? one : three;
+  const version = isResponse ? one : three;
   const connection = headers
     .filter(([name]) => name.toLowerCase() === "connection")
     .map(([, value]) => value.toLowerCase())
     .join(",");
   const wantsOther = connection.includes("upgrade");
   return {
-    method: isAnswer ? "" : one,
-    url: isAnswer ? "" : two,
-    status: isAnswer ? Number(two) : 0,
-    reason: isAnswer ? three : "",
+    method: isResponse ? "" : one,
+    url: isResponse ? "" : two,
+    status: isResponse ? Number(two) : 0,
+    reason: isResponse ? three : "",
     version,
     headers,
     keepAlive:
       version === "1.1" ? !connection.includes("close") : connection.includes("keep-alive"),
-    upgrade: wantsOther || (!isAnswer && one === "CONNECT"),
+    upgrade: wantsOther || (!isResponse && one === "CONNECT"),
   };
 }

@@ -33,10 +33,12 @@ export class Neighbors {
 
   constructor(parts: Parts) {
     const { scenario } = parts;
-    const { requests = [], answers = {}, schemaRegistry } = scenario.http ?? {};
+    const { requests = [], answers: responses = {}, schemaRegistry } = scenario.http ?? {};
     this.services = new Services(parts);
-    const isServed = Object.keys(answers).length > 0 || schemaRegistry !== undefined;
-    this.#outside = isServed ? new HttpOutside({ answers, schemaRegistry }, parts) : null;
+    const isServed = Object.keys(responses).length > 0 || schemaRegistry !== undefined;
+    this.#outside = isServed
+      ? new HttpOutside({ answers: responses, schemaRegistry }, parts)
+      : null;
     this.#load = requests.length === 0 ? null : new HttpLoad(requests, parts);
   }
 

@@ -18,7 +18,7 @@ it("escapes the request's fields in JSON, and keeps their types", () => {
 it.for([
   ['"200 {{uid}}"', /no placeholder "uid"/],
   ['"999 x"', /http.yaml:3: .*status/],
-] as const)("rejects the answer %s", ([answer, message]) => {
-  const text = `name: http\ndescription: A test.\nhttp: { answers: { "GET http://a/": ${answer} } }\napps: [{ module: a.js }]\ntopics: []`;
+] as const)("rejects the answer %s", ([response, message]) => {
+  const text = `name: http\ndescription: A test.\nhttp: { answers: { "GET http://a/": ${response} } }\napps: [{ module: a.js }]\ntopics: []`;
   expect(() => resolveScenario(parseScenarioFile(text, "http.yaml"), "1")).toThrow(message);
 });

@@ -143,10 +143,10 @@ class Port extends Emitter {
 
   postMessage(value: unknown): void {
     const copy = structuredClone(value);
-    for (const peer of this._peers()) this._of.timers.setImmediate(() => peer._heard(copy));
+    for (const peer of this._peers()) this._of.timers.setImmediate(() => peer._onMessage(copy));
   }
 
-  _heard(data: unknown): void {
+  _onMessage(data: unknown): void {
     this.emit("message", data);
     this.onmessage?.({ data });
   }

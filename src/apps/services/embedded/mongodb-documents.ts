@@ -119,16 +119,16 @@ export function requestOf(bytes: Buffer): Request {
     const command = plain(bson.deserialize(bytes.subarray(from))) as Document;
     const fields = Buffer.alloc(20);
     fields.writeInt32LE(1, 16);
-    const answer = (reply: Document) => head(REPLY, Buffer.concat([fields, encoded(reply)]));
-    return { command, withNumberTypes: () => command, answer };
+    const response = (reply: Document) => head(REPLY, Buffer.concat([fields, encoded(reply)]));
+    return { command, withNumberTypes: () => command, answer: response };
   }
   if (code !== MESSAGE) throw new Error(`MongoDB opcode ${code} is not supported in a trial`);
-  const answer = (reply: Document) =>
+  const response = (reply: Document) =>
     head(MESSAGE, Buffer.concat([Buffer.alloc(5), encoded(reply)]));
   return {
     command: plain(commandIn(bytes, true)) as Document,
     withNumberTypes: () => commandIn(bytes, false),
-    answer: bytes.readInt32LE(16) & MORE_TO_COME ? null : answer,
+    answer: bytes.readInt32LE(16) & MORE_TO_COME ? null : response,
   };
 }
 

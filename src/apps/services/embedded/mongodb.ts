@@ -27,7 +27,7 @@ import { NumberTypes } from "./mongodb-numbers.ts";
 import { Sessions } from "./mongodb-sessions.ts";
 
 const STARTS_IN = 200 * MILLISECOND;
-const ANSWERS_IN = 200;
+const RESPONSE_TIME = 200;
 const DATA = "mongodb/WiredTiger";
 const LARGEST = 48_000_000;
 const WRITES = new Set(["insert", "update", "delete", "findAndModify", "findandmodify"]);
@@ -60,7 +60,7 @@ export class MongoData implements ServiceData {
   }
 
   *#rows({ context }: ServiceHost): Flow<Row[]> {
-    yield* context.sleep(ANSWERS_IN);
+    yield* context.sleep(RESPONSE_TIME);
     return [...this.#catalog.collections].flatMap(([name, { documents }]) =>
       documents.map((one) => ({
         table: name.replace(/^[^.]*\./, ""),
@@ -90,7 +90,7 @@ export class MongoData implements ServiceData {
         rest = Buffer.concat([rest, bytes]);
         while (rest.length >= 16 && rest.length >= rest.readInt32LE(0)) {
           const request = requestOf(rest.subarray(0, rest.readInt32LE(0)));
-          const { command, answer } = request;
+          const { command, answer: response } = request;
           rest = rest.subarray(rest.readInt32LE(0));
           const name = Object.keys(command)[0] as string;
           const reply = replyTo(name, request);
@@ -99,7 +99,8 @@ export class MongoData implements ServiceData {
           const isWritten = commits && reply["ok"] === 1;
           if (isWritten) host.committed(client, `${name} ${command[name]}`);
           const time = isWritten ? context.disk.syncDelay(context.now()) : 0;
-          if (answer !== null) context.after(ANSWERS_IN + time, () => socket.write(answer(reply)));
+          if (response !== null)
+            context.after(RESPONSE_TIME + time, () => socket.write(response(reply)));
         }
       },
     };
@@ -141,10 +142,10 @@ export class MongoData implements ServiceData {
 function saslStep(login: Login, command: Document): Document {
   const { Binary } = mongoEngines().bson;
   const message = typed(command["payload"]);
-  const answer = message instanceof Binary ? login(message.value()) : null;
-  if (answer === null) return { ok: 0, code: 18, errmsg: "Authentication failed." };
-  const done = "saslContinue" in command || answer.length === 0;
-  return { ...OK, conversationId: 1, done, payload: plain(new Binary(answer)) };
+  const response = message instanceof Binary ? login(message.value()) : null;
+  if (response === null) return { ok: 0, code: 18, errmsg: "Authentication failed." };
+  const done = "saslContinue" in command || response.length === 0;
+  return { ...OK, conversationId: 1, done, payload: plain(new Binary(response)) };
 }
 
 const hello = (address: string): Document => ({

@@ -20,13 +20,13 @@ import type { ServiceHost } from "../../host/neighbors/service-host.ts";
 import { allRows, POSTGRES_QUERIES } from "../all-rows.ts";
 import {
   allValuesOf,
-  answeredBy,
   CANCEL_REQUEST,
   type ClientMessage,
   exchangesOf,
   GSS_REQUEST,
   message,
   parametersOf,
+  responseIn,
   SSL_REQUEST,
   type Status,
   sqlOf,
@@ -39,7 +39,7 @@ import { type PostgresEngine, postgresEngine } from "./postgres-engine.ts";
 import { MISSING_FEATURE, SessionFeatures } from "./postgres-gaps.ts";
 
 /** Statement latency, excluding disk time. */
-const ANSWERS_IN = 300;
+const RESPONSE_TIME = 300;
 /** Time from process start until connections are accepted. Recovery after a crash takes longer. */
 const STARTS_IN = 100 * MILLISECOND;
 const RECOVERS_IN = 900 * MILLISECOND;
@@ -218,8 +218,8 @@ class Server implements Process {
     this.#host.context.exit();
   }
 
-  #sql(text: string): ReturnType<typeof answeredBy> {
-    return answeredBy(this.#data.ask(this.#host, message("Q", text)).bytes);
+  #sql(text: string): ReturnType<typeof responseIn> {
+    return responseIn(this.#data.ask(this.#host, message("Q", text)).bytes);
   }
 
   /** Waits until no transaction is open, because the engine would run the query inside it. */
@@ -280,7 +280,7 @@ class Server implements Process {
       prepared: new Map(),
     };
     this.#sessions.add(session);
-    this.#send(session, this.#data.greeting(this.#host), ANSWERS_IN);
+    this.#send(session, this.#data.greeting(this.#host), RESPONSE_TIME);
     return session;
   }
 
@@ -293,11 +293,11 @@ class Server implements Process {
 
   #received(session: Session, messages: readonly ClientMessage[]): void {
     const ends = messages.some(({ type }) => type === "X");
-    const asked = messages.filter(({ type }) => type !== "X");
+    const requested = messages.filter(({ type }) => type !== "X");
     const since = this.#host.context.now();
-    const statements = asked.flatMap((one) => sqlOf(one, session.prepared) ?? []);
-    if (asked.length > 0)
-      this.#waiting.push({ session, statements, messages: asked, since, behind: null });
+    const statements = requested.flatMap((one) => sqlOf(one, session.prepared) ?? []);
+    if (requested.length > 0)
+      this.#waiting.push({ session, statements, messages: requested, since, behind: null });
     if (ends) this.#close(session);
     this.#work();
   }
@@ -323,7 +323,7 @@ class Server implements Process {
       const blocker = exchange.session.open ? this.#blockerOf(exchange) : null;
       if (blocker === null) {
         this.#waiting.splice(i, 1);
-        if (exchange.session.open) this.#answer(exchange);
+        if (exchange.session.open) this.#respond(exchange);
         i = 0;
       } else {
         this.#waits(exchange, blocker);
@@ -367,9 +367,9 @@ class Server implements Process {
     if (exchange.behind !== null) return;
     const [first] = exchange.statements;
     const behind = owner.statements.slice(-STATEMENTS_SHOWN).map(brief).join("; ");
-    const words = `"${brief(first ?? "a statement")}" of ${exchange.session.client} waited for the transaction of ${owner.client}, "${behind}"`;
-    exchange.behind = words;
-    const gap = `runs one transaction at a time: ${words}`;
+    const description = `"${brief(first ?? "a statement")}" of ${exchange.session.client} waited for the transaction of ${owner.client}, "${behind}"`;
+    exchange.behind = description;
+    const gap = `runs one transaction at a time: ${description}`;
     // Real Postgres also waits for an advisory lock that another transaction holds.
     const lock = exchange.statements.find((sql) => BLOCKING_LOCK.test(sql));
     if (lock === undefined || !owner.statements.includes(lock)) this.#host.delayed(gap);
@@ -387,7 +387,7 @@ class Server implements Process {
     this.#sql(["reset all", ...session.settings].join("; "));
   }
 
-  #answer({ session, messages, statements, since, behind }: Exchange): void {
+  #respond({ session, messages, statements, since, behind }: Exchange): void {
     const { context } = this.#host;
     const waited = context.now() - since;
     if (behind !== null && waited >= MIN_LOGGED_WAIT) {
@@ -399,7 +399,7 @@ class Server implements Process {
     (isGuest ? this.#owner : session)?.statements.push(...statements);
     const own = messages.map((one) => withOwnNames(one, `s${session.id}.`));
     const { bytes, took } = this.#data.ask(this.#host, Buffer.concat(own));
-    const answered = answeredBy(bytes);
+    const answered = responseIn(bytes);
     session.status = answered.status;
     if (!isGuest) this.#owner = answered.status === "I" ? null : session;
     session.writes += answered.tags.filter((tag) => WRITE_TAG.test(tag)).length;
@@ -413,7 +413,7 @@ class Server implements Process {
     if (answered.error !== null && MISSING_FEATURE.test(answered.error)) {
       this.#host.unsupported(`failed with: ${answered.error}`);
     }
-    let after = ANSWERS_IN + took;
+    let after = RESPONSE_TIME + took;
     if (answered.status === "I") {
       if (session.writes > 0) {
         after += context.disk.syncDelay(context.now());

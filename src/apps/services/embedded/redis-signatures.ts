@@ -62,9 +62,9 @@ const LONGEST_OPTION = 45;
 export function checkSignature(name: string, args: readonly string[]): void {
   const pattern = PATTERNS.get(name);
   if (pattern === undefined) throw new Unsupported(`has no command ${name}`);
-  const words = args.map((one) =>
+  const parts = args.map((one) =>
     one.length > LONGEST_OPTION || !/^[!-~]+$/.test(one) ? "..." : one,
   );
-  if (pattern.test(["", ...words].join(" "))) return;
-  throw new Unsupported(`does not implement ${[name, ...words.slice(0, 8)].join(" ")}`);
+  if (pattern.test(["", ...parts].join(" "))) return;
+  throw new Unsupported(`does not implement ${[name, ...parts.slice(0, 8)].join(" ")}`);
 }

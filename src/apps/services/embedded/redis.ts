@@ -30,7 +30,7 @@ import { streamReader } from "./redis-streams.ts";
 
 const DATABASES = 16;
 const STARTS_IN = 50 * MILLISECOND;
-const ANSWERS_IN = 50;
+const RESPONSE_TIME = 50;
 /** Read-only commands. */
 const READS = new RegExp(
   "^(GET|MGET|H(GET|MGET|GETALL|LEN|KEYS|VALS|EXISTS)|L(LEN|RANGE|INDEX)|S(MEMBERS|ISMEMBER|CARD)|" +
@@ -154,7 +154,7 @@ class Server {
   }
 
   #send(session: Session, reply: Reply): void {
-    this.#host.context.after(ANSWERS_IN, () => {
+    this.#host.context.after(RESPONSE_TIME, () => {
       if (session.open) session.socket.write(bytesOfText(written(reply, session.version)));
     });
   }
@@ -242,7 +242,7 @@ class Server {
           String((session.store.now % 1000) * 1000),
         ];
       case "QUIT":
-        this.#host.context.after(ANSWERS_IN + 1, () => session.socket.finish());
+        this.#host.context.after(RESPONSE_TIME + 1, () => session.socket.finish());
         return OK;
       case "SELECT": {
         const store = this.#stores[integer(args[0])];
@@ -313,10 +313,10 @@ class Server {
       const [channel = "", text = ""] = names;
       let heard = 0;
       for (const one of this.#sessions) {
-        if (one.channels.has(channel)) heard += this.#tell(one, ["message", channel, text]);
+        if (one.channels.has(channel)) heard += this.#push(one, ["message", channel, text]);
         for (const pattern of one.patterns) {
           if (matcher(pattern).test(channel))
-            heard += this.#tell(one, ["pmessage", pattern, channel, text]);
+            heard += this.#push(one, ["pmessage", pattern, channel, text]);
         }
       }
       return heard;
@@ -325,7 +325,7 @@ class Server {
     if (pattern === undefined) return undefined;
     const list = pattern === "P" ? session.patterns : session.channels;
     if (names.length + list.size === 0) {
-      this.#tell(session, [
+      this.#push(session, [
         name.toLowerCase(),
         null,
         session.channels.size + session.patterns.size,
@@ -334,12 +334,12 @@ class Server {
     for (const one of names.length > 0 ? names : [...list]) {
       if (off === undefined) list.add(one);
       else list.delete(one);
-      this.#tell(session, [name.toLowerCase(), one, session.channels.size + session.patterns.size]);
+      this.#push(session, [name.toLowerCase(), one, session.channels.size + session.patterns.size]);
     }
     return LATER;
   }
 
-  #tell(session: Session, parts: readonly Reply[]): 1 {
+  #push(session: Session, parts: readonly Reply[]): 1 {
     this.#send(session, new Push(parts));
     return 1;
   }

@@ -58,7 +58,7 @@ function endOfValue(bytes: Buffer, from: number): number {
 
 export const redisValue: Framing = (bytes) => endOfValue(bytes, 0);
 
-const encode = (words: readonly string[]) => Buffer.from(written(words, 2), "latin1");
+const encode = (args: readonly string[]) => Buffer.from(written(args, 2), "latin1");
 /** Errors, nil and zero, which mean that a command changed nothing. */
 const NO_EFFECT = /^(-|_|[$*]-1|:0\r)/;
 const SCRIPTS = ["eval", "evalsha", "fcall"];
@@ -74,12 +74,12 @@ class RedisGateway implements Gateway {
   }
 
   *initialize(): Flow<void> {
-    while ((yield* this.#ask("PING")).startsWith("-LOADING")) {
+    while ((yield* this.#request("PING")).startsWith("-LOADING")) {
       yield* this.#server.context.sleep(10 * MILLISECOND);
     }
   }
 
-  *#ask(...command: string[]): Flow<string> {
+  *#request(...command: string[]): Flow<string> {
     const channel = this.#server.connectLocally();
     const { password } = this.#spec;
     if (password !== undefined) {
@@ -94,7 +94,7 @@ class RedisGateway implements Gateway {
 
   *serve(client: Channel, from: string): Flow<void> {
     this.#writeCommands ??= new Set([
-      ...(commandOf(yield* this.#ask("ACL", "CAT", "write"))?.args ?? []),
+      ...(commandOf(yield* this.#request("ACL", "CAT", "write"))?.args ?? []),
       ...SCRIPTS,
     ]);
     const commits = new Commits(this.#writeCommands, (what) =>
@@ -104,19 +104,19 @@ class RedisGateway implements Gateway {
     const { password, config = {} } = this.#spec;
     const isOpen = password === undefined && !("requirepass" in config || "user" in config);
     client.pipe(server, redisValue, (request) => {
-      const words = commandOf(request.toString("latin1"))?.args ?? [];
-      commits.request(words);
-      return (isOpen ? asDefaultUser(words) : null) ?? request;
+      const args = commandOf(request.toString("latin1"))?.args ?? [];
+      commits.request(args);
+      return (isOpen ? asDefaultUser(args) : null) ?? request;
     });
     server.pipe(client, redisValue, (reply) => commits.reply(reply));
   }
 }
 
 /** Rewrites a login for the default user, who accepts any password. Returns null for other commands. */
-function asDefaultUser(words: readonly string[]): Buffer | null {
-  const [name = "", version = "", option = "", , ...rest] = words;
-  if (/^auth$/i.test(name) && words.length > 1)
-    return encode([name, "default", words.at(-1) as string]);
+function asDefaultUser(args: readonly string[]): Buffer | null {
+  const [name = "", version = "", option = "", , ...rest] = args;
+  if (/^auth$/i.test(name) && args.length > 1)
+    return encode([name, "default", args.at(-1) as string]);
   if (!/^hello$/i.test(name) || !/^auth$/i.test(option)) return null;
   return encode([name, version, option, "default", ...rest]);
 }

@@ -133,9 +133,9 @@ export class AdminTransport implements NetworkUser, ResponseListener {
       }
       const broker = this.#broker(target);
       if (broker !== null && this.#network.ready(broker)) {
-        const answered = new Completion<ResponseBody[A] | null>();
-        this.#network.send(broker, api, body, this, answered);
-        return yield* this.#answered(answered, deadline);
+        const responded = new Completion<ResponseBody[A] | null>();
+        this.#network.send(broker, api, body, this, responded);
+        return yield* this.#onResponse(responded, deadline);
       }
       const changed = new Completion<void>();
       this.#waiting.push(changed);
@@ -149,11 +149,11 @@ export class AdminTransport implements NetworkUser, ResponseListener {
     }
   }
 
-  *#answered<T>(answered: Completion<T>, deadline: Micros): Flow<T> {
+  *#onResponse<T>(responded: Completion<T>, deadline: Micros): Flow<T> {
     const settled = new Completion<void>();
-    answered.onSettled(() => settled.resolve());
+    responded.onSettled(() => settled.resolve());
     yield* this.#within(settled, deadline, true);
-    return yield* answered.wait();
+    return yield* responded.wait();
   }
 
   /** Waits for `event`; throws TIMEOUT when the deadline comes first. */

@@ -74,22 +74,22 @@ class KafkaAdmin implements Admin {
       if (response === null) uncertain = true;
       else {
         const retry: NewTopic[] = [];
-        for (const answer of response.topics) {
-          if (answer.errorCode === ErrorCode.NONE) continue;
-          const topic = left.find((other) => other.name === answer.name);
+        for (const result of response.topics) {
+          if (result.errorCode === ErrorCode.NONE) continue;
+          const topic = left.find((other) => other.name === result.name);
           const exhausted = attempt >= transport.retries;
-          if (topic === undefined || exhausted || !isRetriable(answer.errorCode)) {
+          if (topic === undefined || exhausted || !isRetriable(result.errorCode)) {
             const absent =
               !uncertain &&
-              answer.errorCode !== ErrorCode.REQUEST_TIMED_OUT &&
-              answer.errorCode !== ErrorCode.UNKNOWN_SERVER_ERROR;
-            const code = errorName(answer.errorCode);
-            const message = answer.errorMessage ?? code;
-            throw new KafkaClientError(code, `topic ${answer.name}: ${message}`, absent);
+              result.errorCode !== ErrorCode.REQUEST_TIMED_OUT &&
+              result.errorCode !== ErrorCode.UNKNOWN_SERVER_ERROR;
+            const code = errorName(result.errorCode);
+            const message = result.errorMessage ?? code;
+            throw new KafkaClientError(code, `topic ${result.name}: ${message}`, absent);
           }
-          if (answer.errorCode === ErrorCode.REQUEST_TIMED_OUT) uncertain = true;
+          if (result.errorCode === ErrorCode.REQUEST_TIMED_OUT) uncertain = true;
           // Make the next attempt wait for fresh metadata.
-          if (answer.errorCode === ErrorCode.NOT_CONTROLLER) transport.forgetController();
+          if (result.errorCode === ErrorCode.NOT_CONTROLLER) transport.forgetController();
           retry.push(topic);
         }
         left = retry;
@@ -307,17 +307,17 @@ class KafkaAdmin implements Admin {
     at: "earliest" | "latest" | "max-timestamp" | number,
   ): Flow<ListedOffset | null> {
     const timestamp = typeof at === "number" ? at : SPECIAL_TIMESTAMPS[at];
-    const asked = { partitionIndex: partition, currentLeaderEpoch: -1, timestamp };
+    const requested = { partitionIndex: partition, currentLeaderEpoch: -1, timestamp };
     const { topics } = yield* this.#atLeader(
       { topic, partition },
       "ListOffsets",
-      { replicaId: -1, isolationLevel: 0, topics: [{ name: topic, partitions: [asked] }] },
+      { replicaId: -1, isolationLevel: 0, topics: [{ name: topic, partitions: [requested] }] },
       (response) => only(response.topics[0]?.partitions ?? []),
     );
-    const answer = topics[0]?.partitions[0];
-    if (answer === undefined || answer.offset < 0) return null;
-    const { offset, leaderEpoch } = answer;
-    return { offset, leaderEpoch, timestamp: answer.timestamp };
+    const result = topics[0]?.partitions[0];
+    if (result === undefined || result.offset < 0) return null;
+    const { offset, leaderEpoch } = result;
+    return { offset, leaderEpoch, timestamp: result.timestamp };
   }
 
   /** Sends to the partition's leader, looking it up again after a retriable error. */
@@ -361,8 +361,8 @@ const SPECIAL_TIMESTAMPS = {
 } as const;
 
 /** The result of a single-item request. */
-function only(answers: readonly ResponseError[]): ResponseError {
-  return answers[0] ?? { errorCode: ErrorCode.UNKNOWN_SERVER_ERROR };
+function only(responses: readonly ResponseError[]): ResponseError {
+  return responses[0] ?? { errorCode: ErrorCode.UNKNOWN_SERVER_ERROR };
 }
 
 function createBody(topics: readonly NewTopic[], timeoutMs: number): RequestBody["CreateTopics"] {

@@ -36,15 +36,15 @@ export class KafkaGroupAdmin implements GroupAdmin {
       const deadline = this.#transport.deadline();
       for (let attempt = 0; ; attempt++) {
         const body = { statesFilter: [] };
-        const answer = yield* this.#transport.call(brokerId, "ListGroups", body, deadline, false);
-        const errorCode = answer?.errorCode ?? ErrorCode.NETWORK_EXCEPTION;
-        if (answer !== null && errorCode === ErrorCode.NONE) {
-          for (const { groupId: group, protocolType, groupState: state } of answer.groups) {
+        const response = yield* this.#transport.call(brokerId, "ListGroups", body, deadline, false);
+        const errorCode = response?.errorCode ?? ErrorCode.NETWORK_EXCEPTION;
+        if (response !== null && errorCode === ErrorCode.NONE) {
+          for (const { groupId: group, protocolType, groupState: state } of response.groups) {
             listed.push({ group, protocolType, state });
           }
           break;
         }
-        if (!REPEATED.has(errorCode)) throw refused("groups", errorCode);
+        if (!REPEATED.has(errorCode)) throw rejection("groups", errorCode);
         yield* this.#transport.pause(attempt, deadline, false);
       }
     }
@@ -52,7 +52,7 @@ export class KafkaGroupAdmin implements GroupAdmin {
   }
 
   *describe(group: string): Flow<GroupDescription> {
-    const { response, coordinator } = yield* this.#ask(
+    const { response, coordinator } = yield* this.#request(
       group,
       "DescribeGroups",
       { groups: [group] },
@@ -83,7 +83,7 @@ export class KafkaGroupAdmin implements GroupAdmin {
   /** Returns null unless the group uses the consumer protocol (KIP-848). */
   *#describeConsumerGroup(group: string): Flow<GroupDescription | null> {
     const absent: number[] = [ErrorCode.GROUP_ID_NOT_FOUND, ErrorCode.UNSUPPORTED_VERSION];
-    const { response, coordinator } = yield* this.#ask(
+    const { response, coordinator } = yield* this.#request(
       group,
       "ConsumerGroupDescribe",
       { groupIds: [group] },
@@ -102,7 +102,7 @@ export class KafkaGroupAdmin implements GroupAdmin {
   }
 
   *delete(group: string): Flow<void> {
-    yield* this.#ask(
+    yield* this.#request(
       group,
       "DeleteGroups",
       { groupsNames: [group] },
@@ -111,7 +111,7 @@ export class KafkaGroupAdmin implements GroupAdmin {
   }
 
   *committed(group: string): Flow<readonly OffsetAndMetadata[]> {
-    const { response } = yield* this.#ask(
+    const { response } = yield* this.#request(
       group,
       "OffsetFetch",
       { groupId: group, topics: null, requireStable: false },
@@ -130,11 +130,11 @@ export class KafkaGroupAdmin implements GroupAdmin {
 
   *deleteOffsets(group: string, partitions: readonly TopicPartition[]): Flow<void> {
     const topics = byTopic(partitions, ({ partition }) => ({ partitionIndex: partition }));
-    yield* this.#ask(
+    yield* this.#request(
       group,
       "OffsetDelete",
       { groupId: group, topics },
-      ({ errorCode, topics: answered }) => errorCode || worstOf(answered),
+      ({ errorCode, topics: onResponse }) => errorCode || worstOf(onResponse),
     );
   }
 
@@ -151,11 +151,11 @@ export class KafkaGroupAdmin implements GroupAdmin {
         committedMetadata: metadata,
       })),
     };
-    yield* this.#ask(group, "OffsetCommit", body, ({ topics }) => worstOf(topics));
+    yield* this.#request(group, "OffsetCommit", body, ({ topics }) => worstOf(topics));
   }
 
   /** Retries while the coordinator is loading, rebalancing or has moved. */
-  *#ask<A extends GroupApi>(
+  *#request<A extends GroupApi>(
     group: string,
     api: A,
     body: RequestBody[A],
@@ -182,7 +182,7 @@ export class KafkaGroupAdmin implements GroupAdmin {
         if (errorCode === ErrorCode.NONE) return { response, coordinator };
         if (!REPEATED.has(errorCode)) {
           const open = uncertain || errorCode === ErrorCode.REQUEST_TIMED_OUT;
-          throw refused(`group ${group}`, errorCode, !open);
+          throw rejection(`group ${group}`, errorCode, !open);
         }
         if (GONE.has(errorCode)) coordinator = null;
       }
@@ -194,10 +194,10 @@ export class KafkaGroupAdmin implements GroupAdmin {
     const transport = this.#transport;
     const body = { key: group, keyType: GROUP_COORDINATOR };
     for (let attempt = 0; ; attempt++) {
-      const answer = yield* transport.call("any", "FindCoordinator", body, deadline, uncertain);
-      const errorCode = answer?.errorCode ?? ErrorCode.NETWORK_EXCEPTION;
-      if (answer !== null && errorCode === ErrorCode.NONE) return answer.nodeId;
-      if (!REPEATED.has(errorCode)) throw refused(`group ${group}`, errorCode, !uncertain);
+      const response = yield* transport.call("any", "FindCoordinator", body, deadline, uncertain);
+      const errorCode = response?.errorCode ?? ErrorCode.NETWORK_EXCEPTION;
+      if (response !== null && errorCode === ErrorCode.NONE) return response.nodeId;
+      if (!REPEATED.has(errorCode)) throw rejection(`group ${group}`, errorCode, !uncertain);
       yield* transport.pause(attempt, deadline, uncertain);
     }
   }
@@ -212,7 +212,7 @@ const REPEATED = new Set<number>([
   ErrorCode.NETWORK_EXCEPTION,
 ]);
 
-function refused(what: string, errorCode: number, definite = true): KafkaClientError {
+function rejection(what: string, errorCode: number, definite = true): KafkaClientError {
   const code = errorName(errorCode);
   return new KafkaClientError(code, `${what}: ${code}`, definite);
 }

@@ -50,8 +50,8 @@ export class KafkaTransactionAdmin implements TransactionAdmin {
       if (found !== null && errorCode === ErrorCode.NONE) {
         const body = { transactionalIds: [transactionalId] };
         const to = found.nodeId;
-        const answer = yield* transport.call(to, "DescribeTransactions", body, deadline, false);
-        const described = answer?.transactionStates[0];
+        const response = yield* transport.call(to, "DescribeTransactions", body, deadline, false);
+        const described = response?.transactionStates[0];
         errorCode = described?.errorCode ?? ErrorCode.NETWORK_EXCEPTION;
         if (described !== undefined && errorCode === ErrorCode.NONE) {
           return {
@@ -68,7 +68,7 @@ export class KafkaTransactionAdmin implements TransactionAdmin {
           };
         }
       }
-      if (!isRetriable(errorCode)) throw refused(transactionalId, errorCode);
+      if (!isRetriable(errorCode)) throw rejection(transactionalId, errorCode);
       yield* transport.pause(attempt, deadline, false);
     }
   }
@@ -116,11 +116,11 @@ export class KafkaTransactionAdmin implements TransactionAdmin {
     if (of !== undefined && of.leaderId >= 0) return of.leaderId;
     const { LEADER_NOT_AVAILABLE, UNKNOWN_TOPIC_OR_PARTITION } = ErrorCode;
     const code = of === undefined ? UNKNOWN_TOPIC_OR_PARTITION : LEADER_NOT_AVAILABLE;
-    throw refused(`${topic}-${partition}`, code);
+    throw rejection(`${topic}-${partition}`, code);
   }
 }
 
-function refused(what: string, errorCode: number): KafkaClientError {
+function rejection(what: string, errorCode: number): KafkaClientError {
   const code = errorName(errorCode);
   return new KafkaClientError(code, `${what}: ${code}`, true);
 }

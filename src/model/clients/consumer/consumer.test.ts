@@ -181,8 +181,8 @@ describe("errors [CON-4]", () => {
     cluster.createTopic("t", 1);
     append("b,c");
     expect(values(poll(3000))).toBe("c");
-    const asked = cluster.requests("Fetch").map(({ topics }) => topics[0]?.topicId);
-    expect(new Set(asked)).toEqual(new Set(["id-t-0", "id-t-1"]));
+    const requested = cluster.requests("Fetch").map(({ topics }) => topics[0]?.topicId);
+    expect(new Set(requested)).toEqual(new Set(["id-t-0", "id-t-1"]));
   });
 
   test("OFFSET_OUT_OF_RANGE resets by policy, or throws without one", () => {
@@ -203,10 +203,10 @@ describe("errors [CON-4]", () => {
   test("[REP-70] OFFSET_NOT_AVAILABLE is retried", () => {
     const { cluster, client, consumer, poll, append } = harness();
     append("a");
-    let refused = 0;
+    let rejected = 0;
     cluster.script = (api, body) => {
-      if (api !== "ListOffsets" || refused >= 2) return undefined;
-      refused++;
+      if (api !== "ListOffsets" || rejected >= 2) return undefined;
+      rejected++;
       const own = cluster.answer(api, body, 0) as ResponseBody["ListOffsets"];
       const errorCode = ErrorCode.OFFSET_NOT_AVAILABLE;
       return {

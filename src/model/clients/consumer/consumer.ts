@@ -35,7 +35,7 @@ import { CONSUMER } from "./decisions.ts";
 import { Fetcher } from "./fetcher.ts";
 import { ConsumerGroupClient } from "./group/consumer-group-client.ts";
 import { GroupClient } from "./group/group-client.ts";
-import { NOBODY } from "./group/member-state.ts";
+import { NO_MEMBERSHIP } from "./group/member-state.ts";
 import { PositionKeeper } from "./position-keeper.ts";
 import { type AssignedPartition, Phase, Subscription } from "./subscription.ts";
 
@@ -155,7 +155,7 @@ class KafkaConsumer<K, V> implements Consumer<K, V>, NetworkUser {
   }
 
   get groupMetadata(): GroupMetadata {
-    const { id: generation, memberId } = this.#group?.joined ?? NOBODY;
+    const { id: generation, memberId } = this.#group?.joined ?? NO_MEMBERSHIP;
     return { ...this.#identity, generation, memberId };
   }
 

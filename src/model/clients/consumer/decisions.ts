@@ -13,7 +13,8 @@ export const CONSUMER = {
    * True if a response is used. It is only if the position has not changed since the request
    * [CON-2].
    */
-  matchesPosition: (asked: number | undefined, position: number): boolean => asked === position,
+  matchesPosition: (requested: number | undefined, position: number): boolean =>
+    requested === position,
 
   /** The position after the last record of a response [CON-3]. */
   positionBehind: (position: number, _highWatermark: number): number => position,

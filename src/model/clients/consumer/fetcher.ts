@@ -184,7 +184,7 @@ export class Fetcher implements ResponseListener<"Fetch"> {
       for (const assigned of this.#subscription.partitions) {
         if (assigned.fetchedFrom === leader) this.#positions.retryLater(assigned);
       }
-    } else if (session.answered(response)) {
+    } else if (session.onResponse(response)) {
       this.#takeAll(session, response);
     }
   }
@@ -198,8 +198,9 @@ export class Fetcher implements ResponseListener<"Fetch"> {
         // Discard the data if the position has changed since the request.
         if (assigned === null || assigned.phase !== Phase.Fetching) continue;
         if (assigned.buffered !== null) continue;
-        const asked = session.sent(topic, entry.partitionIndex)?.fetchOffset;
-        if (this.#decisions.matchesPosition(asked, assigned.position)) this.#take(assigned, entry);
+        const requested = session.sent(topic, entry.partitionIndex)?.fetchOffset;
+        if (this.#decisions.matchesPosition(requested, assigned.position))
+          this.#take(assigned, entry);
       }
     }
   }

@@ -45,22 +45,22 @@ export class PositionKeeper {
   readonly #decisions: ConsumerDecisions;
   readonly #resets: ResponseListener<"ListOffsets"> = {
     completed: (response, token) =>
-      this.#answered(token as Questions, response, (question, t, p) => {
-        const answer = response?.topics[t]?.partitions[p];
-        if (answer === undefined) throw new Error("incomplete ListOffsets response");
-        if (answer.errorCode === ErrorCode.NONE) this.#found(question, answer.offset);
-        else this.#failed(question.assigned, answer.errorCode);
+      this.#onResponse(token as Questions, response, (question, t, p) => {
+        const result = response?.topics[t]?.partitions[p];
+        if (result === undefined) throw new Error("incomplete ListOffsets response");
+        if (result.errorCode === ErrorCode.NONE) this.#found(question, result.offset);
+        else this.#failed(question.assigned, result.errorCode);
       }),
   };
   readonly #validations: ResponseListener<"OffsetForLeaderEpoch"> = {
     completed: (response, token) =>
-      this.#answered(token as Questions, response, ({ assigned }, t, p) => {
-        const answer = response?.topics[t]?.partitions[p];
-        if (answer === undefined) throw new Error("incomplete OffsetForLeaderEpoch response");
-        if (answer.errorCode === ErrorCode.NONE) {
-          this.#validated(assigned, answer.leaderEpoch, answer.endOffset);
-          this.#reportValidation(assigned, answer.endOffset);
-        } else this.#failed(assigned, answer.errorCode);
+      this.#onResponse(token as Questions, response, ({ assigned }, t, p) => {
+        const result = response?.topics[t]?.partitions[p];
+        if (result === undefined) throw new Error("incomplete OffsetForLeaderEpoch response");
+        if (result.errorCode === ErrorCode.NONE) {
+          this.#validated(assigned, result.leaderEpoch, result.endOffset);
+          this.#reportValidation(assigned, result.endOffset);
+        } else this.#failed(assigned, result.errorCode);
       }),
   };
   /** What `flush` will send. */
@@ -104,19 +104,19 @@ export class PositionKeeper {
       this.#leaderChanged(assigned, metadata.leaderId, metadata.leaderEpoch);
     }
     if (assigned.phase === Phase.Fetching) return now >= assigned.retryAt;
-    if (!assigned.pending && now >= assigned.retryAt) this.#ask(assigned);
+    if (!assigned.pending && now >= assigned.retryAt) this.#request(assigned);
     return false;
   }
 
   #leaderChanged(assigned: AssignedPartition, leaderId: number, leaderEpoch: number): void {
-    const news = leaderEpoch !== assigned.leaderEpoch;
+    const isNewEpoch = leaderEpoch !== assigned.leaderEpoch;
     const first = assigned.leaderEpoch < 0;
     assigned.leaderId = leaderId;
     assigned.leaderEpoch = leaderEpoch;
     assigned.retryAt = 0;
     const { phase } = assigned;
     if (phase !== Phase.Fetching && phase !== Phase.Validating) return;
-    if (news && !first && assigned.offsetEpoch >= 0) {
+    if (isNewEpoch && !first && assigned.offsetEpoch >= 0) {
       const position = this.#decisions.positionForLeader(assigned.position);
       if (position !== assigned.position) assigned.buffered = null;
       assigned.position = position;
@@ -128,7 +128,7 @@ export class PositionKeeper {
     assigned.phase = Phase.Validating;
   }
 
-  #ask(assigned: AssignedPartition): void {
+  #request(assigned: AssignedPartition): void {
     const { phase, topic, leaderId, generation } = assigned;
     if (phase === Phase.Unset || !this.#network.ready(leaderId)) return;
     assigned.pending = true;
@@ -189,7 +189,7 @@ export class PositionKeeper {
   }
 
   /** Calls `take` for each lookup that is still current, with its indexes in the response. */
-  #answered(
+  #onResponse(
     { topics }: Questions,
     response: object | null,
     take: (question: Question, topic: number, partition: number) => void,

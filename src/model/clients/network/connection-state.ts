@@ -142,7 +142,7 @@ export class ConnectionState implements ConnectionUser {
     this.#owner.changed();
   }
 
-  answered(): void {
+  onResponse(): void {
     this.#endWait(this.inFlight > 0);
     this.#owner.changed();
   }

@@ -167,15 +167,15 @@ export class MetadataUpdater implements ResponseListener<"Metadata"> {
     this.maintain();
   }
 
-  completed(answer: MetadataResponse | null): void {
-    this.#inProgress = answer === null && !this.#decisions.asksAgainForMetadata();
-    if (answer === null || answer.brokers.length === 0) {
+  completed(response: MetadataResponse | null): void {
+    this.#inProgress = response === null && !this.#decisions.asksAgainForMetadata();
+    if (response === null || response.brokers.length === 0) {
       this.#allow(++this.#failures);
       return;
     }
     this.#failures = 0;
     this.#tryingSince = null;
-    const { changed, incomplete } = this.metadata.update(answer, this.#body === null);
+    const { changed, incomplete } = this.metadata.update(response, this.#body === null);
     this.#equivalent = changed ? 0 : this.#equivalent + 1;
     this.#allow(this.#equivalent);
     if (this.#topicsAdded) this.#allowedAt = 0;

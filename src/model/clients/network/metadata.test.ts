@@ -13,7 +13,7 @@ import { bytesSerializer } from "../serializers.ts";
 import { FakeCluster } from "../testing/fake-cluster.ts";
 import { Metadata } from "./metadata.ts";
 
-function answer(topicId: string, leaderId: number, leaderEpoch: number): MetadataResponse {
+function response(topicId: string, leaderId: number, leaderEpoch: number): MetadataResponse {
   const partition = {
     errorCode: 0,
     partitionIndex: 0,
@@ -36,27 +36,27 @@ function answer(topicId: string, leaderId: number, leaderEpoch: number): Metadat
 describe("leader epochs [CLI-4]", () => {
   test("an older epoch is ignored, an equal or newer one taken", () => {
     const metadata = new Metadata();
-    metadata.update(answer("x", 0, 3));
-    expect(metadata.update(answer("x", 1, 2)).changed).toBe(false);
+    metadata.update(response("x", 0, 3));
+    expect(metadata.update(response("x", 1, 2)).changed).toBe(false);
     expect(metadata.partition("t", 0)?.leaderId).toBe(0);
-    metadata.update(answer("x", 1, 3));
+    metadata.update(response("x", 1, 3));
     expect(metadata.partition("t", 0)?.leaderId).toBe(1);
-    metadata.update(answer("x", 0, 4));
+    metadata.update(response("x", 0, 4));
     expect(metadata.partition("t", 0)).toMatchObject({ leaderId: 0, leaderEpoch: 4 });
   });
 
   test("a new topic id resets the epoch", () => {
     const metadata = new Metadata();
-    metadata.update(answer("x", 0, 3));
-    metadata.update(answer("y", 1, 0));
+    metadata.update(response("x", 0, 3));
+    metadata.update(response("y", 1, 0));
     expect(metadata.partition("t", 0)).toMatchObject({ leaderId: 1, leaderEpoch: 0 });
-    expect(metadata.update(answer("y", 1, 0)).changed).toBe(false);
-    expect(metadata.update(answer("z", 1, 0)).changed).toBe(true);
+    expect(metadata.update(response("y", 1, 0)).changed).toBe(false);
+    expect(metadata.update(response("z", 1, 0)).changed).toBe(true);
   });
 
   test("a hint counts only if it is newer (KIP-951)", () => {
     const metadata = new Metadata();
-    metadata.update(answer("x", 0, 3));
+    metadata.update(response("x", 0, 3));
     const partition = metadata.partition("t", 0);
     if (partition === null) throw new Error("no partition");
     expect(metadata.updateLeader(partition, { leaderId: 1, leaderEpoch: 3 })).toBe(false);
@@ -265,8 +265,8 @@ describe("admin", () => {
     create("new");
     cluster.run(3000);
     expect(outcome).toMatchObject({ error: null, done: true });
-    const asked = cluster.seen.filter((seen) => seen.api === "CreateTopics");
-    expect(asked.map((seen) => seen.broker)).toEqual([0, 1]);
+    const requested = cluster.seen.filter((seen) => seen.api === "CreateTopics");
+    expect(requested.map((seen) => seen.broker)).toEqual([0, 1]);
   });
 
   test("an existing topic is a definite error, except after a lost response", () => {

@@ -84,20 +84,20 @@ export class Metadata {
     this.controllerId = response.controllerId;
     let changed = false;
     let incomplete = false;
-    for (const answer of response.topics) {
-      let topic = this.#topics.get(answer.name);
+    for (const result of response.topics) {
+      let topic = this.#topics.get(result.name);
       if (topic === undefined) {
-        topic = new TopicMetadata(answer.name);
-        this.#topics.set(answer.name, topic);
+        topic = new TopicMetadata(result.name);
+        this.#topics.set(result.name, topic);
       }
-      if (answer.errorCode !== ErrorCode.NONE) {
-        if (refreshesMetadata(answer.errorCode)) incomplete = true;
+      if (result.errorCode !== ErrorCode.NONE) {
+        if (refreshesMetadata(result.errorCode)) incomplete = true;
         if (topic.known) changed = true;
         forget(topic);
         continue;
       }
-      if (updateTopic(topic, answer, this.#decisions, this.#report)) changed = true;
-      for (const partition of answer.partitions) {
+      if (updateTopic(topic, result, this.#decisions, this.#report)) changed = true;
+      for (const partition of result.partitions) {
         if (refreshesMetadata(partition.errorCode)) incomplete = true;
       }
     }
@@ -137,17 +137,17 @@ function forget(topic: TopicMetadata): void {
 
 function updateTopic(
   topic: TopicMetadata,
-  answer: MetadataTopic,
+  response: MetadataTopic,
   { knowsRecreated }: MetadataDecisions,
   report: ReportOlderEpoch,
 ): boolean {
-  const isRecreated = topic.topicId !== answer.topicId;
+  const isRecreated = topic.topicId !== response.topicId;
   const recreated = isRecreated && knowsRecreated();
   let changed = !topic.known || recreated;
   topic.known = true;
-  topic.topicId = answer.topicId;
+  topic.topicId = response.topicId;
   const { partitions } = topic;
-  for (const entry of answer.partitions) {
+  for (const entry of response.partitions) {
     while (partitions.length <= entry.partitionIndex) {
       partitions.push(new PartitionMetadata(topic.name, partitions.length));
       changed = true;
@@ -166,8 +166,8 @@ function updateTopic(
     const place = { topic: topic.name, partition: partition.partition };
     report({ ...place, isRecreated, known, received, cached: partition.leaderEpoch });
   }
-  if (recreated && partitions.length > answer.partitions.length) {
-    for (const gone of partitions.splice(answer.partitions.length)) gone.leaderId = NO_LEADER;
+  if (recreated && partitions.length > response.partitions.length) {
+    for (const gone of partitions.splice(response.partitions.length)) gone.leaderId = NO_LEADER;
   }
   return changed;
 }

@@ -130,14 +130,14 @@ export class NetworkClient implements ConnectionOwner {
     broker: number,
     api: A,
     body: RequestBody[A],
-    answered: (response: ResponseBody[A] | null) => void,
+    onResponse: (response: ResponseBody[A] | null) => void,
     timeoutMs = this.requestTimeoutMs,
   ): void {
-    this.#connection(broker).send(api, body, { completed: answered }, null, timeoutMs);
+    this.#connection(broker).send(api, body, { completed: onResponse }, null, timeoutMs);
   }
 
   /** Sends a request that has no response: Produce with acks=0 [REP-33]. */
-  sendUnanswered<A extends ApiName>(broker: number, api: A, body: RequestBody[A]): void {
+  sendWithoutResponse<A extends ApiName>(broker: number, api: A, body: RequestBody[A]): void {
     this.#connection(broker).send(api, body, null, null);
   }
 

@@ -18,7 +18,7 @@ export interface IdentityRequestOwner {
   /** True if a retriable error is retried. */
   readonly asksAgain: () => boolean;
   /** Called on a non-retriable error. */
-  refused(errorCode: number): void;
+  rejected(errorCode: number): void;
 }
 
 export class IdentityRequest implements ResponseListener<"InitProducerId"> {
@@ -73,15 +73,16 @@ export class IdentityRequest implements ResponseListener<"InitProducerId"> {
     this.#network.send(broker, "InitProducerId", request, this, null);
   }
 
-  completed(answer: InitProducerIdResponse | null): void {
+  completed(response: InitProducerIdResponse | null): void {
     this.#inProgress = false;
-    if (answer !== null && answer.errorCode === ErrorCode.NONE) {
+    if (response !== null && response.errorCode === ErrorCode.NONE) {
       this.#failures = 0;
-      this.#identity.assign(answer.producerId, answer.producerEpoch);
+      this.#identity.assign(response.producerId, response.producerEpoch);
       return;
     }
-    if (answer !== null && !this.#owner.asksAgain()) this.#inProgress = true;
+    if (response !== null && !this.#owner.asksAgain()) this.#inProgress = true;
     this.#allowedAt = this.#network.context.now() + this.#backoff.delay(this.#failures++);
-    if (answer !== null && !isRetriable(answer.errorCode)) this.#owner.refused(answer.errorCode);
+    if (response !== null && !isRetriable(response.errorCode))
+      this.#owner.rejected(response.errorCode);
   }
 }

@@ -35,7 +35,7 @@ export class ProducerBatch {
   /** The number of times this batch was sent. */
   sends = 0;
   /** The last response proves that the batch was not appended [C-14]. */
-  refused = false;
+  rejected = false;
   /** The batch failed and is reported as not written, regardless of the evidence. */
   assumedAbsent = false;
   /** The end of the retry backoff. */
@@ -151,7 +151,7 @@ export class ProducerBatch {
    */
   get certainlyAbsent(): boolean {
     if (this.sends === 0 || this.assumedAbsent) return true;
-    return this.sends === 1 && !this.inFlight && this.refused;
+    return this.sends === 1 && !this.inFlight && this.rejected;
   }
 }
 

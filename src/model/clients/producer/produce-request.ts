@@ -60,21 +60,21 @@ export function produceRequest(
 export function forEachResponse(
   { responses }: ProduceResponse,
   batches: readonly ProducerBatch[],
-  settle: (batch: ProducerBatch, answer: ProducePartitionResponse) => void,
+  settle: (batch: ProducerBatch, response: ProducePartitionResponse) => void,
 ): void {
   let place = 0;
   for (let t = 0; t < responses.length; t++) {
     const { name, partitionResponses } = responses[t] as ProduceTopicResponse;
     for (let p = 0; p < partitionResponses.length; p++) {
-      const answer = partitionResponses[p] as ProducePartitionResponse;
+      const response = partitionResponses[p] as ProducePartitionResponse;
       let batch = batches[place++];
-      if (batch?.partition.partition !== answer.index || batch.partition.topic !== name) {
+      if (batch?.partition.partition !== response.index || batch.partition.topic !== name) {
         batch = batches.find(
-          ({ partition }) => partition.partition === answer.index && partition.topic === name,
+          ({ partition }) => partition.partition === response.index && partition.topic === name,
         );
       }
-      if (batch === undefined) throw new Error(`unexpected response for ${name}-${answer.index}`);
-      settle(batch, answer);
+      if (batch === undefined) throw new Error(`unexpected response for ${name}-${response.index}`);
+      settle(batch, response);
     }
   }
 }

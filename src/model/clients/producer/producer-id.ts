@@ -167,7 +167,7 @@ export class ProducerIdentity {
    * The batch failed with an error or a lost response. If its retries are exhausted, its sequences
    * are never resolved and the next batch hits the gap (known weakness) [PRD-12].
    */
-  refused(batch: ProducerBatch, errorCode: number, retriesLeft: boolean): void {
+  rejected(batch: ProducerBatch, errorCode: number, retriesLeft: boolean): void {
     const { partition } = batch;
     partition.removeSequenced(batch);
     if (retriesLeft || errorCode === ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER) {

@@ -8,13 +8,13 @@ import {
   producerHarness as harness,
   PLAIN,
   QUICK,
-  refuse,
+  reject,
 } from "../testing/producer-harness.ts";
 
 describe("retries", () => {
   test("[PRD-6] a retriable error is retried with growing backoff [CLI-3]", () => {
     const { cluster, send } = harness();
-    refuse(cluster, ErrorCode.NOT_ENOUGH_REPLICAS, 3);
+    reject(cluster, ErrorCode.NOT_ENOUGH_REPLICAS, 3);
     const completion = send("a");
     cluster.run(5000);
     expect(completion.value?.offset).toBe(0);
@@ -74,7 +74,7 @@ describe("retries", () => {
     const { cluster, send } = harness(PLAIN);
     send("warm");
     cluster.run(200);
-    refuse(cluster, ErrorCode.NOT_ENOUGH_REPLICAS, 1);
+    reject(cluster, ErrorCode.NOT_ENOUGH_REPLICAS, 1);
     send("1");
     cluster.run(0);
     send("2");
@@ -104,7 +104,7 @@ describe("retries", () => {
     const { cluster, send } = harness({ ...PLAIN, "max.in.flight.requests.per.connection": 1 });
     send("warm");
     cluster.run(200);
-    refuse(cluster, ErrorCode.NOT_ENOUGH_REPLICAS, 1);
+    reject(cluster, ErrorCode.NOT_ENOUGH_REPLICAS, 1);
     send("1");
     cluster.run(0);
     send("2");
@@ -116,7 +116,7 @@ describe("retries", () => {
     const { cluster, send } = harness();
     send("warm");
     cluster.run(200);
-    refuse(cluster, ErrorCode.NOT_ENOUGH_REPLICAS, 1);
+    reject(cluster, ErrorCode.NOT_ENOUGH_REPLICAS, 1);
     const first = send("1");
     cluster.run(0);
     const second = send("2");
@@ -136,8 +136,8 @@ describe("retries", () => {
       requests++;
       // "1" is rejected, so "2" is too. The response to the retry of "1" is then delayed.
       if (requests === 3) return { delayMs: 1000 };
-      const refused = produceError(body as ProduceRequest, ErrorCode.NOT_ENOUGH_REPLICAS);
-      return requests === 1 ? { body: refused } : undefined;
+      const rejected = produceError(body as ProduceRequest, ErrorCode.NOT_ENOUGH_REPLICAS);
+      return requests === 1 ? { body: rejected } : undefined;
     };
     send("1");
     cluster.run(0);
@@ -154,7 +154,7 @@ describe("retries", () => {
   test("[A.10] [PID-2] the very first batches: the second is accepted, the first times out", () => {
     const { cluster, send } = harness(QUICK);
     cluster.run(0);
-    refuse(cluster, ErrorCode.NOT_ENOUGH_REPLICAS, 1);
+    reject(cluster, ErrorCode.NOT_ENOUGH_REPLICAS, 1);
     const first = send("1");
     const second = send(`2${"x".repeat(20_000)}`);
     cluster.run(8000);
@@ -167,7 +167,7 @@ describe("retries", () => {
     const { cluster, send } = harness({}, { variant: "retry-reorders" });
     send("warm");
     cluster.run(200);
-    refuse(cluster, ErrorCode.NOT_ENOUGH_REPLICAS, 1);
+    reject(cluster, ErrorCode.NOT_ENOUGH_REPLICAS, 1);
     send("1");
     cluster.run(0);
     send("2");

@@ -9,7 +9,7 @@ import {
   producerHarness as harness,
   PLAIN,
   QUICK,
-  refuse,
+  reject,
 } from "../testing/producer-harness.ts";
 
 describe("sending", () => {
@@ -157,7 +157,7 @@ describe("failures and what they prove [C-14]", () => {
 
   test("a rejection before the append on the only attempt is definite", () => {
     const { cluster, send } = harness({ ...PLAIN, retries: 0 });
-    refuse(cluster, ErrorCode.NOT_ENOUGH_REPLICAS, 1);
+    reject(cluster, ErrorCode.NOT_ENOUGH_REPLICAS, 1);
     const completion = send("a");
     cluster.run(500);
     expect(errorOf(completion)).toMatchObject({ code: "NOT_ENOUGH_REPLICAS", definite: true });
@@ -171,7 +171,7 @@ describe("failures and what they prove [C-14]", () => {
     "UNKNOWN_SERVER_ERROR",
   ] as const)("%s leaves the outcome unknown", (name) => {
     const { cluster, send } = harness({ ...PLAIN, retries: 0 });
-    refuse(cluster, ErrorCode[name], 1);
+    reject(cluster, ErrorCode[name], 1);
     const completion = send("a");
     cluster.run(500);
     expect(errorOf(completion)).toMatchObject({ code: name, definite: false });

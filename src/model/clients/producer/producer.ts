@@ -127,10 +127,10 @@ class KafkaProducer<K, V> implements Producer<K, V> {
     if (!this.#closed) this.#transactions?.checkSend();
     if (this.#closed) {
       const message = "the producer is closed";
-      this.#accumulator.refuse(topic, partition, wire, completion, ClientErrorCode.CLOSED, message);
+      this.#accumulator.reject(topic, partition, wire, completion, ClientErrorCode.CLOSED, message);
     } else if (recordSize(wire.key, wire.value) + BATCH_BYTES > this.#maxRecordSize) {
       const code = ClientErrorCode.RECORD_TOO_LARGE;
-      this.#accumulator.refuse(topic, partition, wire, completion, code, "the record is too large");
+      this.#accumulator.reject(topic, partition, wire, completion, code, "the record is too large");
       this.#transactions?.batchFailed(code);
     } else {
       if (this.#blocked.length === 0) {
@@ -260,7 +260,7 @@ class KafkaProducer<K, V> implements Producer<K, V> {
     this.#blockTimer.cancel();
     for (const { topic, partition, record, completion } of this.#blocked.splice(0)) {
       const message = "the producer was closed";
-      this.#accumulator.refuse(
+      this.#accumulator.reject(
         topic,
         partition,
         record,
@@ -290,16 +290,16 @@ class KafkaProducer<K, V> implements Producer<K, V> {
   #choose(topic: TopicMetadata, record: Record): number {
     if (this.#partitioner !== null) {
       const { queues } = this.#accumulator.topic(topic.name);
-      const chosen = this.#ask(this.#partitioner, topic, record);
+      const chosen = this.#request(this.#partitioner, topic, record);
       // As in Kafka, the partitioner is called a second time for each new batch [PRD-23].
       if (queues[chosen]?.waiting.at(-1)?.hasRoom(record) === true) return chosen;
-      return this.#ask(this.#partitioner, topic, record);
+      return this.#request(this.#partitioner, topic, record);
     }
     if (record.key === null || this.#ignoreKeys) return -1;
     return partitionForKey(record.key, topic.partitions.length);
   }
 
-  #ask(partitioner: Partitioner, { name, partitions }: TopicMetadata, record: Record): number {
+  #request(partitioner: Partitioner, { name, partitions }: TopicMetadata, record: Record): number {
     const chosen = partitioner.partition(name, record.key, record.value, partitions);
     if (chosen >= 0 && chosen < partitions.length) return chosen;
     throw new RangeError(`the partitioner chose ${chosen} of ${partitions.length} partitions`);
@@ -361,7 +361,7 @@ class KafkaProducer<K, V> implements Producer<K, V> {
     if (head === undefined) return;
     const { topic, partition, record, completion } = head;
     const message = "no metadata or no memory within max.block.ms";
-    this.#accumulator.refuse(
+    this.#accumulator.reject(
       topic,
       partition,
       record,

@@ -145,7 +145,7 @@ export class RecordAccumulator {
   }
 
   /** Fails a record that never entered a batch. */
-  refuse(
+  reject(
     topic: string,
     partition: number,
     record: Record,

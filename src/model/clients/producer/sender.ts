@@ -63,8 +63,8 @@ export class Sender implements NetworkUser, ResponseListener<"Produce"> {
   readonly #decisions: ProducerDecisions;
   readonly #wakeTimer: Timer;
   readonly #expiryTimer: Timer;
-  readonly #settleAnswered = (batch: ProducerBatch, answer: ProducePartitionResponse): void =>
-    this.#settle(batch, answer.errorCode, answer);
+  readonly #settleResponse = (batch: ProducerBatch, response: ProducePartitionResponse): void =>
+    this.#settle(batch, response.errorCode, response);
   /** When the wake timer is due; infinite while it is not armed. */
   #wakeTime: Micros = Number.POSITIVE_INFINITY;
   /** Leaders with something ready in this pass. */
@@ -99,8 +99,8 @@ export class Sender implements NetworkUser, ResponseListener<"Produce"> {
     this.#decisions = options.decisions;
     const { addresses, clientId } = options;
     this.#network = new NetworkClient(context, addresses, config, clientId, maxInFlight, this);
-    const news = () => this.#progressed();
-    this.updater = new MetadataUpdater(this.#network, config, true, news, this.#decisions);
+    const onProgress = () => this.#progressed();
+    this.updater = new MetadataUpdater(this.#network, config, true, onProgress, this.#decisions);
     this.transactions = config["transactional.id"] === "" ? null : this.#transactional(options);
     this.#identity =
       this.transactions?.identity ??
@@ -112,7 +112,7 @@ export class Sender implements NetworkUser, ResponseListener<"Produce"> {
         ? null
         : new IdentityRequest(this.#network, this.updater, config, this.#identity, {
             wakeAt: (time) => this.wakeAt(time),
-            refused: (errorCode) => this.#identityRefused(errorCode),
+            rejected: (errorCode) => this.#producerIdRejected(errorCode),
             asksAgain: this.#decisions.asksAgainForId,
           });
     this.#wakeTimer = context.timer(() => {
@@ -265,7 +265,7 @@ export class Sender implements NetworkUser, ResponseListener<"Produce"> {
       if (identity !== null && head.baseSequence < 0) identity.sequence(head);
       head.closed = true;
       head.sends++;
-      head.refused = false;
+      head.rejected = false;
       head.sequenceReset = false;
       head.leaderEpoch = partition.metadata.leaderEpoch;
       head.inFlight = true;
@@ -291,7 +291,7 @@ export class Sender implements NetworkUser, ResponseListener<"Produce"> {
       this.#network.send(leader, "Produce", request, this, batches);
       return;
     }
-    this.#network.sendUnanswered(leader, "Produce", request);
+    this.#network.sendWithoutResponse(leader, "Produce", request);
     for (let i = 0; i < batches.length; i++) {
       const batch = batches[i] as ProducerBatch;
       this.#leaveFlight(batch);
@@ -304,7 +304,7 @@ export class Sender implements NetworkUser, ResponseListener<"Produce"> {
 
   completed(response: ProduceResponse | null, token: unknown, timedOut: boolean): void {
     const batches = token as ProducerBatch[];
-    if (response !== null) forEachResponse(response, batches, this.#settleAnswered);
+    if (response !== null) forEachResponse(response, batches, this.#settleResponse);
     else {
       const code = timedOut ? ErrorCode.REQUEST_TIMED_OUT : ErrorCode.NETWORK_EXCEPTION;
       for (const batch of batches) this.#settle(batch, code, null);
@@ -320,21 +320,28 @@ export class Sender implements NetworkUser, ResponseListener<"Produce"> {
   }
 
   /** The outcome of one attempt [PRD-6]. */
-  #settle(batch: ProducerBatch, errorCode: number, answer: ProducePartitionResponse | null): void {
+  #settle(
+    batch: ProducerBatch,
+    errorCode: number,
+    response: ProducePartitionResponse | null,
+  ): void {
     this.#leaveFlight(batch);
     // The batch failed while in flight and kept its memory until now.
     if (batch.done) this.#accumulator.release(batch);
     const duplicate = errorCode === ErrorCode.DUPLICATE_SEQUENCE_NUMBER;
-    if ((errorCode === ErrorCode.NONE || duplicate) && answer !== null) {
-      const offset = duplicate ? -1 : answer.baseOffset;
+    if ((errorCode === ErrorCode.NONE || duplicate) && response !== null) {
+      const offset = duplicate ? -1 : response.baseOffset;
       if (this.#identity !== null) this.#identity.completed(batch, offset);
-      this.#accumulator.complete(batch, offset, answer.logAppendTimeMs);
+      this.#accumulator.complete(batch, offset, response.logAppendTimeMs);
       return;
     }
-    batch.refused = answer !== null && rejectedBeforeAppend(errorCode);
+    batch.rejected = response !== null && rejectedBeforeAppend(errorCode);
     if (this.#decisions.looksForLeader()) {
       const { metadata } = batch.partition;
-      if (answer !== null && this.updater.metadata.updateLeader(metadata, answer.currentLeader)) {
+      if (
+        response !== null &&
+        this.updater.metadata.updateLeader(metadata, response.currentLeader)
+      ) {
         const { topic, partition, leaderEpoch } = metadata;
         const hint = { client: this.#context.name, topic, partition, leaderEpoch };
         this.#context.observeStep<LeaderHintTaken>({ kind: "LeaderHintTaken", ...hint });
@@ -343,9 +350,9 @@ export class Sender implements NetworkUser, ResponseListener<"Produce"> {
     }
     if (batch.done) return;
     if (errorCode === ErrorCode.MESSAGE_TOO_LARGE && batch.records.length > 1) this.#split(batch);
-    else if (this.#mayRetry(batch, errorCode, answer)) this.#requeue(batch);
+    else if (this.#mayRetry(batch, errorCode, response)) this.#requeue(batch);
     else {
-      this.#identity?.refused(batch, errorCode, batch.attempts < this.#retries);
+      this.#identity?.rejected(batch, errorCode, batch.attempts < this.#retries);
       batch.assumedAbsent = this.#decisions.assumesNotWritten();
       const name = errorName(errorCode);
       this.#accumulator.fail(batch, name, name);
@@ -366,12 +373,16 @@ export class Sender implements NetworkUser, ResponseListener<"Produce"> {
   #mayRetry(
     batch: ProducerBatch,
     errorCode: number,
-    answer: ProducePartitionResponse | null,
+    response: ProducePartitionResponse | null,
   ): boolean {
     if (this.#context.now() - batch.createdAt >= this.#deliveryTimeout) return false;
     if (batch.attempts >= this.#retries) return false;
     if (this.#identity === null) return isRetriable(errorCode);
-    return this.#identity.mayRetry(batch, errorCode, answer === null ? -1 : answer.logStartOffset);
+    return this.#identity.mayRetry(
+      batch,
+      errorCode,
+      response === null ? -1 : response.logStartOffset,
+    );
   }
 
   /**
@@ -420,7 +431,7 @@ export class Sender implements NetworkUser, ResponseListener<"Produce"> {
   }
 
   /** InitProducerId failed permanently, so fail the batches that wait for it. */
-  #identityRefused(errorCode: number): void {
+  #producerIdRejected(errorCode: number): void {
     const name = errorName(errorCode);
     for (const batch of [...this.#accumulator.incomplete]) {
       if (batch.inFlight) continue;

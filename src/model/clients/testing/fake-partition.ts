@@ -80,8 +80,8 @@ export class FakePartition {
           return { errorCode: ErrorCode.NONE, baseOffset: known.baseOffset };
         }
       }
-      const refusal = check(state, producerEpoch, first);
-      if (refusal !== ErrorCode.NONE) return { errorCode: refusal, baseOffset: -1 };
+      const rejection = check(state, producerEpoch, first);
+      if (rejection !== ErrorCode.NONE) return { errorCode: rejection, baseOffset: -1 };
       const batches = same ? state.batches : [];
       batches.push({ first, last, baseOffset: this.logEndOffset });
       if (batches.length > 5) batches.shift();

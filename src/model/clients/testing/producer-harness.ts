@@ -63,7 +63,7 @@ export const PLAIN = { "enable.idempotence": false } as const;
 export const QUICK = { "request.timeout.ms": 1000, "delivery.timeout.ms": 5000 } as const;
 
 /** Fails the first `count` Produce requests with `errorCode` without appending. */
-export function refuse(cluster: FakeCluster, errorCode: number, count: number): void {
+export function reject(cluster: FakeCluster, errorCode: number, count: number): void {
   let left = count;
   cluster.script = (api, body) => {
     if (api !== "Produce" || left === 0) return undefined;

@@ -24,7 +24,7 @@ import { ClusterDescriptions } from "./cluster-descriptions.ts";
 import type { MetadataCache } from "./metadata-cache.ts";
 import type { MetadataWaiters } from "./metadata-waiters.ts";
 import type { TopicCreator } from "./topic-creation.ts";
-import { changedSettings, isRefusal, NOT_CONFIGURED, UNKNOWN_TOPIC } from "./topic-validation.ts";
+import { changedSettings, isRejection, NOT_CONFIGURED, UNKNOWN_TOPIC } from "./topic-validation.ts";
 
 export interface AdminApiParts {
   readonly context: ProcessContext;
@@ -38,7 +38,7 @@ export interface AdminApiParts {
   readonly clusterId: () => string;
 }
 
-type Answer = Parameters<ClientConnection["reply"]>[0];
+type AnyResponse = Parameters<ClientConnection["reply"]>[0];
 
 export class AdminApis {
   readonly #parts: AdminApiParts;
@@ -55,10 +55,10 @@ export class AdminApis {
     const { controller } = this.#parts;
     switch (frame.api) {
       case "DeleteTopics":
-        this.#answer(connection, this.#deleteTopics(frame.body));
+        this.#respond(connection, this.#deleteTopics(frame.body));
         return;
       case "CreatePartitions":
-        this.#answer(connection, this.#createPartitions(frame.body));
+        this.#respond(connection, this.#createPartitions(frame.body));
         return;
       case "ElectLeaders":
         this.#electLeaders(frame.body, connection);
@@ -70,10 +70,10 @@ export class AdminApis {
         controller.listReassignments(frame.body, (response) => connection.reply(response));
         return;
       case "IncrementalAlterConfigs":
-        this.#answer(connection, this.#alterConfigs(frame.body));
+        this.#respond(connection, this.#alterConfigs(frame.body));
         return;
       case "DescribeConfigs":
-        this.#answer(connection, this.#describeConfigs(frame.body));
+        this.#respond(connection, this.#describeConfigs(frame.body));
         return;
       case "DescribeCluster":
         connection.reply(this.#descriptions.describeCluster());
@@ -91,8 +91,8 @@ export class AdminApis {
     }
   }
 
-  #answer(connection: ClientConnection, flow: Flow<Answer>): void {
-    this.#parts.context.spawn("administration", answerWith(flow, connection));
+  #respond(connection: ClientConnection, flow: Flow<AnyResponse>): void {
+    this.#parts.context.spawn("administration", respondWith(flow, connection));
   }
 
   // --- topics -------------------------------------------------------------------------------------
@@ -154,14 +154,14 @@ export class AdminApis {
 
   #electLeaders(request: RequestBody["ElectLeaders"], connection: ClientConnection): void {
     const { controller } = this.#parts;
-    const asked =
+    const requested =
       request.topicPartitions?.flatMap(({ topic, partitions }) =>
         partitions.map((partition) => ({ topic, partition })),
       ) ?? null;
-    controller.electLeaders(asked, request.electionType, (outcomes) => {
+    controller.electLeaders(requested, request.electionType, (outcomes) => {
       if (outcomes === null) {
         connection.reply({ errorCode: ErrorCode.NOT_CONTROLLER, replicaElectionResults: [] });
-      } else this.#answer(connection, this.#elected(request, outcomes));
+      } else this.#respond(connection, this.#elected(request, outcomes));
     });
   }
 
@@ -228,7 +228,7 @@ export class AdminApis {
         ? yield* store.brokerOverrides(entity)
         : ((yield* store.topicOverrides([resourceName]))[0] ?? {});
       const changes = changedSettings(resource, present);
-      if (isRefusal(changes)) return changes;
+      if (isRejection(changes)) return changes;
       const changed = new Map<string, string | null>([...Object.entries(present), ...changes]);
       const left = Object.fromEntries([...changed].filter(([, value]) => value !== null));
       if (!validateOnly) {
@@ -268,6 +268,6 @@ export class AdminApis {
   }
 }
 
-function* answerWith(flow: Flow<Answer>, connection: ClientConnection): Flow<void> {
+function* respondWith(flow: Flow<AnyResponse>, connection: ClientConnection): Flow<void> {
   connection.reply(yield* flow);
 }

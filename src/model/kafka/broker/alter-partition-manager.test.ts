@@ -21,7 +21,7 @@ const PROPOSAL: IsrProposal = {
 };
 
 /** Counts the requests sent in one second when the first `refusals` proposals are rejected. */
-function requests(refusals: number, next: (proposal: IsrProposal) => IsrProposal): number {
+function requests(rejections: number, next: (proposal: IsrProposal) => IsrProposal): number {
   const world = new World({ seed: "alter" });
   let sent = 0;
   const node = world.addNode({
@@ -31,13 +31,13 @@ function requests(refusals: number, next: (proposal: IsrProposal) => IsrProposal
       const send = (
         _api: string,
         { topics }: AlterPartitionRequest,
-        answered: (response: unknown) => void,
+        onResponse: (response: unknown) => void,
       ) => {
-        const errorCode = ++sent > refusals ? ErrorCode.NONE : ErrorCode.NOT_CONTROLLER;
-        const answer = { errorCode, leaderId: -1, leaderEpoch: -1, isr: [], partitionEpoch: -1 };
-        const partitions = topics[0]?.partitions.map((asked) => ({ ...asked, ...answer }));
+        const errorCode = ++sent > rejections ? ErrorCode.NONE : ErrorCode.NOT_CONTROLLER;
+        const result = { errorCode, leaderId: -1, leaderEpoch: -1, isr: [], partitionEpoch: -1 };
+        const partitions = topics[0]?.partitions.map((requested) => ({ ...requested, ...result }));
         const response = { errorCode: ErrorCode.NONE, topics: [{ topicId: "id", partitions }] };
-        context.after(100, () => answered(response));
+        context.after(100, () => onResponse(response));
       };
       const controller = { send } as unknown as ControllerChannel;
       const manager = new AlterPartitionManager(context, 1, () => 1, controller, REPLICA);

@@ -23,7 +23,7 @@ const REPETITION_DELAY = 10 * MILLISECOND;
 
 interface Pending {
   readonly proposal: IsrProposal;
-  readonly answered: (answer: IsrResponse) => void;
+  readonly onResponse: (response: IsrResponse) => void;
 }
 
 export class AlterPartitionManager implements IsrChanger {
@@ -36,7 +36,7 @@ export class AlterPartitionManager implements IsrChanger {
   readonly #pending = new Map<string, Pending>();
   #inFlight = false;
   /** The proposal whose response is being delivered. */
-  #answering: IsrProposal | null = null;
+  #delivering: IsrProposal | null = null;
 
   constructor(
     context: ProcessContext,
@@ -52,11 +52,11 @@ export class AlterPartitionManager implements IsrChanger {
     this.#retry = context.timer(() => this.#send());
   }
 
-  submit(proposal: IsrProposal, answered: (answer: IsrResponse) => void): boolean {
+  submit(proposal: IsrProposal, onResponse: (response: IsrResponse) => void): boolean {
     const key = keyOf(proposal.topicId, proposal.partition);
     if (this.#pending.has(key)) return false;
-    this.#pending.set(key, { proposal, answered });
-    if (proposal === this.#answering && !this.#retry.armed) this.#retry.set(REPETITION_DELAY);
+    this.#pending.set(key, { proposal, onResponse });
+    if (proposal === this.#delivering && !this.#retry.armed) this.#retry.set(REPETITION_DELAY);
     if (!this.#inFlight && !this.#retry.armed) this.#send();
     return true;
   }
@@ -85,16 +85,16 @@ export class AlterPartitionManager implements IsrChanger {
 
   #deliver(response: AlterPartitionResponse): void {
     for (const { topicId, partitions } of response.topics) {
-      for (const answer of partitions) {
-        const key = keyOf(topicId, answer.partitionIndex);
+      for (const result of partitions) {
+        const key = keyOf(topicId, result.partitionIndex);
         const pending = this.#pending.get(key);
         if (pending === undefined) continue;
         // Remove it first, because the leader may immediately propose again.
         this.#pending.delete(key);
-        const { errorCode, leaderId, leaderEpoch, isr, partitionEpoch } = answer;
-        this.#answering = pending.proposal;
-        pending.answered({ errorCode, leaderId, leaderEpoch, isr, partitionEpoch });
-        this.#answering = null;
+        const { errorCode, leaderId, leaderEpoch, isr, partitionEpoch } = result;
+        this.#delivering = pending.proposal;
+        pending.onResponse({ errorCode, leaderId, leaderEpoch, isr, partitionEpoch });
+        this.#delivering = null;
       }
     }
   }
@@ -115,8 +115,8 @@ function groupByTopic(sent: readonly Pending[]): AlterPartitionRequest["topics"]
       partitions = [];
       topics.set(topicId, partitions);
     }
-    const asked = { partitionIndex, leaderEpoch, newIsr, leaderRecoveryState, partitionEpoch };
-    partitions.push(isrEpochs === undefined ? asked : { ...asked, isrEpochs });
+    const requested = { partitionIndex, leaderEpoch, newIsr, leaderRecoveryState, partitionEpoch };
+    partitions.push(isrEpochs === undefined ? requested : { ...requested, isrEpochs });
   }
   return [...topics].map(([topicId, partitions]) => ({ topicId, partitions }));
 }

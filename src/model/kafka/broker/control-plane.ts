@@ -30,7 +30,7 @@ export interface ControllerRequests {
   send<A extends "AlterPartition" | "AllocateProducerIds">(
     api: A,
     body: RequestBody[A],
-    answered: (response: ResponseBody[A] | null) => void,
+    onResponse: (response: ResponseBody[A] | null) => void,
   ): void;
 }
 

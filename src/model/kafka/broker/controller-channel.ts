@@ -40,18 +40,18 @@ export class ControllerChannel {
   send<A extends Api>(
     api: A,
     body: RequestBody[A],
-    answered: (response: ResponseBody[A] | null) => void,
+    onResponse: (response: ResponseBody[A] | null) => void,
   ): void {
     const channel = this.#kept.get(api) ?? this.#toController();
     if (channel === null) {
-      this.#context.after(0, () => answered(null));
+      this.#context.after(0, () => onResponse(null));
       return;
     }
     // Controlled shutdown looks up the controller for each attempt.
     if (api !== "ControlledShutdown") this.#kept.set(api, channel);
     channel.send(api, body, this.#timeoutMs, (response) => {
-      if (response === null || isRefused(response)) this.#kept.delete(api);
-      answered(response);
+      if (response === null || isRejected(response)) this.#kept.delete(api);
+      onResponse(response);
     });
   }
 
@@ -68,7 +68,7 @@ export class ControllerChannel {
 }
 
 /** True if the response, or any partition in it, has NOT_CONTROLLER. */
-function isRefused(response: Partial<ResponseBody["AlterPartition"]>): boolean {
+function isRejected(response: Partial<ResponseBody["AlterPartition"]>): boolean {
   const partitions = (response.topics ?? []).flatMap((topic) => topic.partitions);
   return [response, ...partitions].some((of) => of.errorCode === ErrorCode.NOT_CONTROLLER);
 }

@@ -52,20 +52,24 @@ export class DirectIsrWriter implements IsrChanger {
     this.#publish = context.timer(() => this.#maybePublish());
   }
 
-  submit(proposal: IsrProposal, answered: (answer: IsrResponse) => void): boolean {
+  submit(proposal: IsrProposal, onResponse: (response: IsrResponse) => void): boolean {
     const key = `${proposal.topic}/${proposal.partition}`;
     if (this.#inFlight.has(key)) return false;
     this.#inFlight.add(key);
-    this.#context.spawn("ISR write", this.#write(key, proposal, answered));
+    this.#context.spawn("ISR write", this.#write(key, proposal, onResponse));
     return true;
   }
 
-  *#write(key: string, proposal: IsrProposal, answered: (answer: IsrResponse) => void): Flow<void> {
+  *#write(
+    key: string,
+    proposal: IsrProposal,
+    onResponse: (response: IsrResponse) => void,
+  ): Flow<void> {
     const errorAndState = yield* this.#attempt(proposal);
     this.#inFlight.delete(key);
     const { errorCode, state } = errorAndState;
     if (errorCode === ErrorCode.NONE) this.#note(key, proposal);
-    answered({
+    onResponse({
       errorCode,
       leaderId: this.#brokerId,
       leaderEpoch: state.leaderEpoch,

@@ -6,7 +6,7 @@ import {
   assignReplicas,
   assignReplicasToRacks,
 } from "../controller/assignment.ts";
-import type { Refusal } from "./topic-validation.ts";
+import type { Rejection } from "./topic-validation.ts";
 
 export interface LiveBroker {
   readonly id: number;
@@ -19,7 +19,7 @@ export interface PlacementInput extends Omit<AssignmentInput, "brokers"> {
 }
 
 /** Returns the replica lists of the new partitions, or an error. */
-export function placeReplicas(input: PlacementInput): number[][] | Refusal {
+export function placeReplicas(input: PlacementInput): number[][] | Rejection {
   const { brokers, replicationFactor } = input;
   if (replicationFactor <= 0 || replicationFactor > brokers.length) {
     const message = `replication factor ${replicationFactor} with ${brokers.length} live brokers`;

@@ -20,7 +20,7 @@ function started(topics: readonly string[], loaded = topics): KnownTopicConfigs 
   const store = {
     access: { registerChildHandler() {} },
     children: (path: string) => at(path === "/config/changes" ? [name] : topics),
-    topicOverrides: (asked: readonly string[]) => at(asked.map(() => ({}))),
+    topicOverrides: (requested: readonly string[]) => at(requested.map(() => ({}))),
     notifications: (_path: string, fresh: readonly string[]) =>
       at(fresh.map((known) => ({ name: known, data }))),
     deleteChildren: () => at(undefined),

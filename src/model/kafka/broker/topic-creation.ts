@@ -30,10 +30,10 @@ import {
   badSetting,
   collidingName,
   illegalName,
-  isRefusal,
+  isRejection,
   manualAssignment,
   NAMED_TWICE,
-  type Refusal,
+  type Rejection,
   repeatedNames,
   UNKNOWN_TOPIC,
 } from "./topic-validation.ts";
@@ -64,16 +64,18 @@ export class TopicCreator {
 
   *create(request: CreateTopicsRequest): Flow<CreateTopicsResponse> {
     const counts = new Map<string, number>();
-    const answers: TopicResponse[] = [];
+    const responses: TopicResponse[] = [];
     const repeated = repeatedNames(request.topics);
     for (const topic of request.topics) {
-      const answer = repeated.has(topic.name)
-        ? refuse(topic, NAMED_TWICE)
+      const response = repeated.has(topic.name)
+        ? reject(topic, NAMED_TWICE)
         : yield* this.#createOne(topic, request.validateOnly, counts);
-      answers.push(answer);
+      responses.push(response);
     }
     if (!request.validateOnly) yield* this.#waitForLeaders(counts, request.timeoutMs);
-    return { topics: answers.map((answer) => this.#settled(answer, counts, request.timeoutMs)) };
+    return {
+      topics: responses.map((response) => this.#settled(response, counts, request.timeoutMs)),
+    };
   }
 
   /** Writes the config znode and then the topic znode, not atomically. */
@@ -85,31 +87,31 @@ export class TopicCreator {
     const { store } = this.#parts;
     try {
       const assignment = this.#assign(topic);
-      if (isRefusal(assignment)) return refuse(topic, assignment);
+      if (isRejection(assignment)) return reject(topic, assignment);
       const path = topicPath(topic.name);
       const { stat } = yield* store.access.request({ op: "exists", path });
-      if (stat !== null) return refuse(topic, alreadyExists(topic.name));
+      if (stat !== null) return reject(topic, alreadyExists(topic.name));
       const topicId = newTopicId(this.#parts.context.random);
-      const answer = { name: topic.name, topicId, errorCode: ErrorCode.NONE, errorMessage: null };
-      if (validateOnly) return answer;
+      const response = { name: topic.name, topicId, errorCode: ErrorCode.NONE, errorMessage: null };
+      if (validateOnly) return response;
       const overrides: { [key: string]: string } = {};
       for (const { name, value } of topic.configs) overrides[name] = value;
       yield* store.writeTopicOverrides(topic.name, overrides);
       const partitions = assignment.map(settledAssignment);
       if (!(yield* store.createTopic(topic.name, { topicId, partitions }))) {
-        return refuse(topic, alreadyExists(topic.name));
+        return reject(topic, alreadyExists(topic.name));
       }
       counts.set(topic.name, partitions.length);
-      return answer;
+      return response;
     } catch (error) {
       if (!(error instanceof ZooKeeperFailure)) throw error;
       const { message } = error;
-      return refuse(topic, { errorCode: ErrorCode.UNKNOWN_SERVER_ERROR, message });
+      return reject(topic, { errorCode: ErrorCode.UNKNOWN_SERVER_ERROR, message });
     }
   }
 
   /** Returns the replica lists by partition, or an error. */
-  #assign(topic: CreatableTopic): number[][] | Refusal {
+  #assign(topic: CreatableTopic): number[][] | Rejection {
     const { metadata, config } = this.#parts;
     const { name, assignments } = topic;
     const illegal = illegalName(name) ?? collidingName(name, metadata.topicNames());
@@ -145,22 +147,24 @@ export class TopicCreator {
 
   *grow(request: CreatePartitionsRequest): Flow<CreatePartitionsResponse> {
     const counts = new Map<string, number>();
-    const answers: GrowthResponse[] = [];
+    const responses: GrowthResponse[] = [];
     const repeated = repeatedNames(request.topics);
     for (const topic of request.topics) {
-      const refusal = repeated.has(topic.name)
+      const rejection = repeated.has(topic.name)
         ? NAMED_TWICE
         : yield* this.#growOne(topic, request.validateOnly);
-      if (refusal === null && !request.validateOnly) counts.set(topic.name, topic.count);
-      const errorCode = refusal?.errorCode ?? ErrorCode.NONE;
-      answers.push({ name: topic.name, errorCode, errorMessage: refusal?.message ?? null });
+      if (rejection === null && !request.validateOnly) counts.set(topic.name, topic.count);
+      const errorCode = rejection?.errorCode ?? ErrorCode.NONE;
+      responses.push({ name: topic.name, errorCode, errorMessage: rejection?.message ?? null });
     }
     yield* this.#waitForLeaders(counts, request.timeoutMs);
-    return { results: answers.map((answer) => this.#settled(answer, counts, request.timeoutMs)) };
+    return {
+      results: responses.map((response) => this.#settled(response, counts, request.timeoutMs)),
+    };
   }
 
   /** Reads and rewrites the topic znode, without fencing or a version check (known weakness). */
-  *#growOne(topic: CreatePartitionsTopic, validateOnly: boolean): Flow<Refusal | null> {
+  *#growOne(topic: CreatePartitionsTopic, validateOnly: boolean): Flow<Rejection | null> {
     const { store, isQueuedForDeletion } = this.#parts;
     const { name } = topic;
     try {
@@ -175,7 +179,7 @@ export class TopicCreator {
         return { errorCode: ErrorCode.REASSIGNMENT_IN_PROGRESS, message };
       }
       const added = this.#added(topic, node.partitions);
-      if (isRefusal(added)) return added;
+      if (isRejection(added)) return added;
       if (validateOnly) return null;
       const partitions = [...node.partitions, ...added.map(settledAssignment)];
       const written = yield* this.#admin.writeTopic(name, { ...node, partitions }, -1);
@@ -189,7 +193,7 @@ export class TopicCreator {
   #added(
     { count, assignments }: CreatePartitionsTopic,
     existing: readonly ReplicaAssignment[],
-  ): number[][] | Refusal {
+  ): number[][] | Rejection {
     const added = count - existing.length;
     const first = existing[0]?.replicas ?? [];
     if (added <= 0) {
@@ -233,19 +237,19 @@ export class TopicCreator {
 
   /** Reports a timeout if leaders are still missing. The change itself is not undone. */
   #settled<A extends { readonly name: string; readonly errorCode: number }>(
-    answer: A,
+    response: A,
     counts: ReadonlyMap<string, number>,
     timeoutMs: number,
   ): A {
-    const count = counts.get(answer.name);
-    if (count === undefined || timeoutMs <= 0) return answer;
-    if (this.#parts.metadata.hasLeaders(answer.name, count)) return answer;
-    return { ...answer, errorCode: ErrorCode.REQUEST_TIMED_OUT };
+    const count = counts.get(response.name);
+    if (count === undefined || timeoutMs <= 0) return response;
+    if (this.#parts.metadata.hasLeaders(response.name, count)) return response;
+    return { ...response, errorCode: ErrorCode.REQUEST_TIMED_OUT };
   }
 }
 
 /** Uses Kafka's messages, because its command-line tools print them. */
-function alreadyExists(name: string): Refusal {
+function alreadyExists(name: string): Rejection {
   return {
     errorCode: ErrorCode.TOPIC_ALREADY_EXISTS,
     message: `Topic '${name}' already exists.`,
@@ -256,6 +260,6 @@ function settledAssignment(replicas: readonly number[]): ReplicaAssignment {
   return { replicas, addingReplicas: [], removingReplicas: [] };
 }
 
-function refuse(topic: CreatableTopic, { errorCode, message }: Refusal): TopicResponse {
+function reject(topic: CreatableTopic, { errorCode, message }: Rejection): TopicResponse {
   return { name: topic.name, topicId: "", errorCode, errorMessage: message };
 }

@@ -14,27 +14,27 @@ import type { TopicOverrides } from "../config.ts";
 import { defaultList, listOf, wrongTopicSetting } from "../topic-settings.ts";
 
 /** An error code with a message. */
-export interface Refusal {
+export interface Rejection {
   readonly errorCode: number;
   readonly message: string;
 }
 
-export const UNKNOWN_TOPIC: Refusal = {
+export const UNKNOWN_TOPIC: Rejection = {
   errorCode: ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
   message: "no such topic",
 };
-export const NAMED_TWICE: Refusal = {
+export const NAMED_TWICE: Rejection = {
   errorCode: ErrorCode.INVALID_REQUEST,
   message: "named twice",
 };
 
 /** Group, client metrics and logger configs are not modeled. */
-export const NOT_CONFIGURED: Refusal = {
+export const NOT_CONFIGURED: Rejection = {
   errorCode: ErrorCode.INVALID_REQUEST,
   message: "only topics and brokers are configured",
 };
 
-export function isRefusal(outcome: object): outcome is Refusal {
+export function isRejection(outcome: object): outcome is Rejection {
   return "errorCode" in outcome;
 }
 
@@ -48,13 +48,13 @@ export function repeatedNames(topics: readonly { readonly name: string }[]): Set
   return repeated;
 }
 
-export function illegalName(name: string): Refusal | null {
+export function illegalName(name: string): Rejection | null {
   if (illegalTopicName(name) === null) return null;
   return { errorCode: ErrorCode.INVALID_TOPIC_EXCEPTION, message: "illegal name" };
 }
 
 /** Periods and underscores look the same in the names of metrics. */
-export function collidingName(name: string, existing: Iterable<string>): Refusal | null {
+export function collidingName(name: string, existing: Iterable<string>): Rejection | null {
   const unified = (one: string) => one.replaceAll(".", "_");
   const other = [...existing].find((one) => one !== name && unified(one) === unified(name));
   if (other === undefined) return null;
@@ -63,7 +63,7 @@ export function collidingName(name: string, existing: Iterable<string>): Refusal
 }
 
 /** Rejects an unknown key or an invalid value. */
-export function badSetting(name: string, value: string): Refusal | null {
+export function badSetting(name: string, value: string): Rejection | null {
   const message = wrongTopicSetting(name, value);
   return message === null ? null : { errorCode: ErrorCode.INVALID_CONFIG, message };
 }
@@ -72,7 +72,7 @@ type Change = AlterableResource["configs"][number];
 
 /** A configurable resource type and its validation. */
 interface Configurable {
-  readonly refusal: (name: string, value: string) => Refusal | null;
+  readonly refusal: (name: string, value: string) => Rejection | null;
   /** The default items of a list setting; null if the setting is not a list. */
   readonly list: (name: string) => readonly string[] | null;
 }
@@ -81,7 +81,7 @@ const A_TOPIC: Configurable = { refusal: badSetting, list: defaultList };
 const A_BROKER: Configurable = { refusal: badBrokerSetting, list: brokerList };
 
 /** Rejects a setting that cannot be changed on a running broker. */
-function badBrokerSetting(name: string, value: string | null): Refusal | null {
+function badBrokerSetting(name: string, value: string | null): Rejection | null {
   const message = wrongBrokerSetting(name, value);
   return message === null ? null : { errorCode: ErrorCode.INVALID_REQUEST, message };
 }
@@ -93,13 +93,13 @@ function badBrokerSetting(name: string, value: string | null): Refusal | null {
 export function changedSettings(
   { resourceType, configs }: AlterableResource,
   present: TopicOverrides,
-): ReadonlyMap<string, string | null> | Refusal {
+): ReadonlyMap<string, string | null> | Rejection {
   const what = resourceType === BROKER_RESOURCE ? A_BROKER : A_TOPIC;
   const settings = new Map<string, string | null>();
   for (const change of configs) {
     const { name } = change;
     const changed = changedSetting(change, settings.get(name) ?? present[name], what);
-    if (isRefusal(changed)) return changed;
+    if (isRejection(changed)) return changed;
     settings.set(name, changed.value);
   }
   return settings;
@@ -109,15 +109,15 @@ export function changedSettings(
 function changedSetting(
   { name, configOperation, value }: Change,
   present: string | undefined,
-  { refusal, list }: Configurable,
-): { readonly value: string | null } | Refusal {
+  { refusal: rejection, list }: Configurable,
+): { readonly value: string | null } | Rejection {
   if (configOperation === CONFIG_DELETE) return { value: null };
   if (value === null) return { errorCode: ErrorCode.INVALID_REQUEST, message: name };
-  if (configOperation === CONFIG_SET) return refusal(name, value) ?? { value };
+  if (configOperation === CONFIG_SET) return rejection(name, value) ?? { value };
   const known = list(name);
   if (known === null) {
-    const word = configOperation === CONFIG_APPEND ? "APPEND" : "SUBTRACT";
-    const message = `Can't ${word} to key ${name} because its type is not LIST.`;
+    const operationName = configOperation === CONFIG_APPEND ? "APPEND" : "SUBTRACT";
+    const message = `Can't ${operationName} to key ${name} because its type is not LIST.`;
     return { errorCode: ErrorCode.INVALID_CONFIG, message };
   }
   const items = present === undefined ? known : listOf(present);
@@ -126,14 +126,14 @@ function changedSetting(
     configOperation === CONFIG_APPEND
       ? [...new Set([...items, ...named])]
       : items.filter((item) => !named.includes(item));
-  return refusal(name, changed.join(",")) ?? { value: changed.join(",") };
+  return rejection(name, changed.join(",")) ?? { value: changed.join(",") };
 }
 
 /** Each list must have `length` distinct brokers. */
 export function badAssignment(
   lists: readonly (readonly number[])[],
   length: number,
-): Refusal | null {
+): Rejection | null {
   const index = lists.findIndex(
     (list) => list.length === 0 || list.length !== length || new Set(list).size !== list.length,
   );
@@ -143,7 +143,7 @@ export function badAssignment(
 }
 
 /** Partitions must be contiguous from 0, with equally long lists and no duplicates. */
-export function manualAssignment(topic: CreatableTopic): number[][] | Refusal {
+export function manualAssignment(topic: CreatableTopic): number[][] | Rejection {
   const { assignments } = topic;
   if (topic.numPartitions !== -1 || topic.replicationFactor !== -1) {
     const message = "counts and assignments exclude each other";

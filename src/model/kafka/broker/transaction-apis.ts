@@ -102,18 +102,18 @@ export class TransactionApis {
   /** Responds once, when all markers have settled [TXN-24]. */
   #writeMarkers(
     { markers }: WriteTxnMarkersRequest,
-    answer: (response: WriteTxnMarkersResponse) => void,
+    respond: (response: WriteTxnMarkersResponse) => void,
   ): void {
-    const answers: { producerId: number; topics: readonly PartitionErrors[] }[] = [];
+    const responses: { producerId: number; topics: readonly PartitionErrors[] }[] = [];
     let waiting = markers.length;
     for (const [place, marker] of markers.entries()) {
       this.#writeMarker(marker, (topics) => {
-        answers[place] = { producerId: marker.producerId, topics };
+        responses[place] = { producerId: marker.producerId, topics };
         waiting--;
-        if (waiting === 0) answer({ markers: answers });
+        if (waiting === 0) respond({ markers: responses });
       });
     }
-    if (markers.length === 0) answer({ markers: answers });
+    if (markers.length === 0) respond({ markers: responses });
   }
 
   #writeMarker(

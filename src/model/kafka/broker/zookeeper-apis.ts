@@ -53,7 +53,7 @@ export class ZooKeeperApis {
    * The cache holds an UpdateMetadata that arrived after a newer one. Kafka does not reject these
    * (known weakness).
    */
-  #metadataSetBack = false;
+  #metadataRegressed = false;
 
   constructor(parts: ZooKeeperApiParts) {
     this.#parts = parts;
@@ -77,7 +77,7 @@ export class ZooKeeperApis {
       case "AlterPartition":
       case "ControlledShutdown":
       case "AllocateProducerIds":
-        this.#askController(frame, connection);
+        this.#sendToController(frame, connection);
         return;
       case "CreateTopics":
         this.#createTopics(frame.body, connection);
@@ -88,12 +88,12 @@ export class ZooKeeperApis {
   }
 
   /** A separate method, because its closures would cost every request an allocation. */
-  #askController(
+  #sendToController(
     frame: RequestFrame<"AlterPartition" | "ControlledShutdown" | "AllocateProducerIds">,
     connection: ClientConnection,
   ): void {
     const { controller } = this.#parts;
-    const reply = (response: RequestAnswer) => connection.reply(response);
+    const reply = (response: AnyResponse) => connection.reply(response);
     if (frame.api === "AlterPartition") controller.alterPartition(frame.body, reply);
     else if (frame.api === "ControlledShutdown") controller.controlledShutdown(frame.body, reply);
     else controller.allocateProducerIds(frame.body, reply);
@@ -103,16 +103,16 @@ export class ZooKeeperApis {
   #fence(header: ControlHeader): number {
     const { brokerEpoch, decisions } = this.#parts;
     const known = { brokerEpoch: brokerEpoch(), controllerEpoch: this.#controllerEpoch };
-    const refused = decisions.refuseControl(header, known);
+    const rejected = decisions.refuseControl(header, known);
     this.#parts.context.observeStep<ControlRequestFenced>({
       kind: "ControlRequestFenced",
       broker: this.#parts.brokerId,
       controllerEpoch: header.controllerEpoch,
       brokerEpoch: header.brokerEpoch,
-      isAccepted: refused === ErrorCode.NONE,
+      isAccepted: rejected === ErrorCode.NONE,
     });
-    if (refused === ErrorCode.NONE) this.#controllerEpoch = header.controllerEpoch;
-    return refused;
+    if (rejected === ErrorCode.NONE) this.#controllerEpoch = header.controllerEpoch;
+    return rejected;
   }
 
   #leaderAndIsr(request: LeaderAndIsrRequest, connection: ClientConnection): void {
@@ -161,7 +161,7 @@ export class ZooKeeperApis {
       return;
     }
     const response = this.#parts.driven().replicas.becomeLeaderOrFollower(request);
-    if (this.#metadataSetBack) this.#observeIgnored(request, response);
+    if (this.#metadataRegressed) this.#observeIgnored(request, response);
     connection.reply(response);
   }
 
@@ -201,7 +201,7 @@ export class ZooKeeperApis {
     const errorCode = this.#fence(request);
     if (errorCode === ErrorCode.NONE) {
       this.#noteOrder(request, frame.correlationId);
-      if (this.#metadataSetBack) this.#observeSetBack(request);
+      if (this.#metadataRegressed) this.#observeRegression(request);
       this.#parts.metadata.update(request);
       this.#parts.driven().metadataUpdated(request);
     }
@@ -209,7 +209,7 @@ export class ZooKeeperApis {
   }
 
   /** A late update about a deleted topic erases the new topic with the same name. */
-  #observeSetBack({ topicStates }: UpdateMetadataRequest): void {
+  #observeRegression({ topicStates }: UpdateMetadataRequest): void {
     const { context, metadata, brokerId: broker } = this.#parts;
     for (const { topicName: topic, topicId } of topicStates) {
       if (metadata.topicIdOf(topic) === topicId) continue;
@@ -223,11 +223,11 @@ export class ZooKeeperApis {
   /** A controller's correlation ids increase for each incarnation of a broker. */
   #noteOrder({ controllerEpoch, brokerEpoch }: ControlHeader, correlationId: number): void {
     const newest = this.#newestUpdate;
-    this.#metadataSetBack =
+    this.#metadataRegressed =
       controllerEpoch === newest.controllerEpoch &&
       brokerEpoch === newest.brokerEpoch &&
       correlationId < newest.correlationId;
-    if (!this.#metadataSetBack)
+    if (!this.#metadataRegressed)
       this.#newestUpdate = { controllerEpoch, brokerEpoch, correlationId };
   }
 
@@ -244,12 +244,12 @@ export class ZooKeeperApis {
       });
       return;
     }
-    context.spawn("topic creation", answerWith(topicCreator.create(request), connection));
+    context.spawn("topic creation", respondWith(topicCreator.create(request), connection));
   }
 }
 
-function* answerWith(flow: Flow<RequestAnswer>, connection: ClientConnection): Flow<void> {
+function* respondWith(flow: Flow<AnyResponse>, connection: ClientConnection): Flow<void> {
   connection.reply(yield* flow);
 }
 
-type RequestAnswer = Parameters<ClientConnection["reply"]>[0];
+type AnyResponse = Parameters<ClientConnection["reply"]>[0];

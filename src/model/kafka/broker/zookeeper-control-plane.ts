@@ -272,13 +272,13 @@ export class ZooKeeperControlPlane implements ControlPlane {
     if (this.brokerEpoch === -1) return;
     let attempts = config["controlled.shutdown.max.retries"];
     for (;;) {
-      const answered = new Completion<boolean>();
+      const responded = new Completion<boolean>();
       const request = { brokerId, brokerEpoch: this.brokerEpoch };
       this.controller.send("ControlledShutdown", request, (response) => {
         const { errorCode, remainingPartitions } = response ?? FAILED_SHUTDOWN;
-        answered.resolve(errorCode === ErrorCode.NONE && remainingPartitions.length === 0);
+        responded.resolve(errorCode === ErrorCode.NONE && remainingPartitions.length === 0);
       });
-      if (yield* answered.wait()) return;
+      if (yield* responded.wait()) return;
       attempts--;
       if (attempts <= 0) return;
       yield* this.#context.sleep(config["controlled.shutdown.retry.backoff.ms"] * MILLISECOND);

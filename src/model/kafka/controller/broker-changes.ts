@@ -168,7 +168,7 @@ export class BrokerChanges {
   // --- LeaderAndIsr responses --------------------------------------------------------------------
 
   /** Replicas on failed log directories are treated like those of a failed broker [CTL-38]. */
-  leaderAndIsrAnswered(broker: number, response: ResponseBody["LeaderAndIsr"]): void {
+  onLeaderAndIsrResponse(broker: number, response: ResponseBody["LeaderAndIsr"]): void {
     const { context } = this.#runtime;
     if (response.errorCode !== ErrorCode.NONE) return;
     const failed = response.topics.some(({ partitionErrors }) =>

@@ -19,7 +19,7 @@ type ControlResponse = ResponseBody[ControlApi];
 interface QueuedRequest {
   readonly api: ControlApi;
   readonly body: RequestBody[ControlApi];
-  readonly answered: ((response: ControlResponse) => void) | null;
+  readonly onResponse: ((response: ControlResponse) => void) | null;
 }
 
 class ControlChannel {
@@ -68,7 +68,7 @@ class ControlChannel {
       });
       this.#queue.shift();
       this.#busy = false;
-      if (response !== null) request.answered?.(response);
+      if (response !== null) request.onResponse?.(response);
       if (!this.#busy) this.#sendHead();
     });
   }
@@ -119,15 +119,15 @@ export class ControllerChannelManager {
     broker: number,
     api: A,
     body: RequestBody[A],
-    answered: ((response: ResponseBody[A]) => void) | null,
+    onResponse: ((response: ResponseBody[A]) => void) | null,
   ): void {
-    const listener = answered as ((response: ControlResponse) => void) | null;
+    const listener = onResponse as ((response: ControlResponse) => void) | null;
     const channel = this.#channels.get(broker);
     if (channel === undefined) return;
     const checksLiveness = this.#config["feature.isrEligibilityByLiveness"];
     const step = { kind: "ControlRequestQueued", to: broker, api, body, checksLiveness };
     this.#context.observeStep(step as ControlRequestQueued);
-    channel.put({ api, body, answered: listener });
+    channel.put({ api, body, onResponse: listener });
   }
 
   closeAll(): void {

@@ -83,9 +83,9 @@ export class Controller {
       brokerId,
       context,
       channels,
-      (broker, response) => this.#parts.brokers.leaderAndIsrAnswered(broker, response),
+      (broker, response) => this.#parts.brokers.onLeaderAndIsrResponse(broker, response),
       (broker, response, records) =>
-        this.#parts.deletion.stopReplicaAnswered(broker, response, records),
+        this.#parts.deletion.onStopReplicaResponse(broker, response, records),
     );
     const adminStore = new AdminStore(store);
     const observe = (fact: KafkaObservation) => process.observe(fact);
@@ -172,25 +172,25 @@ export class Controller {
     request: RequestBody["AlterPartition"],
     respond: (response: ResponseBody["AlterPartition"]) => void,
   ): void {
-    const refused = { errorCode: ErrorCode.NOT_CONTROLLER, topics: [] };
-    this.#serve("AlterPartitionReceived", refused, respond, () => this.#parts.isr.alter(request));
+    const rejected = { errorCode: ErrorCode.NOT_CONTROLLER, topics: [] };
+    this.#serve("AlterPartitionReceived", rejected, respond, () => this.#parts.isr.alter(request));
   }
 
   controlledShutdown(
     request: RequestBody["ControlledShutdown"],
     respond: (response: ResponseBody["ControlledShutdown"]) => void,
   ): void {
-    const refused = { errorCode: ErrorCode.NOT_CONTROLLER, remainingPartitions: [] };
+    const rejected = { errorCode: ErrorCode.NOT_CONTROLLER, remainingPartitions: [] };
     const serve = () => shutDownBroker(this.#runtime, request);
-    this.#serve("ControlledShutdown", refused, respond, serve);
+    this.#serve("ControlledShutdown", rejected, respond, serve);
   }
 
   allocateProducerIds(
     request: RequestBody["AllocateProducerIds"],
     respond: (response: ResponseBody["AllocateProducerIds"]) => void,
   ): void {
-    const refused = { errorCode: ErrorCode.NOT_CONTROLLER, producerIdStart: -1, producerIdLen: 0 };
-    this.#serve("AllocateProducerIds", refused, respond, () =>
+    const rejected = { errorCode: ErrorCode.NOT_CONTROLLER, producerIdStart: -1, producerIdLen: 0 };
+    this.#serve("AllocateProducerIds", rejected, respond, () =>
       allocateProducerIds(this.#runtime, request),
     );
   }
@@ -199,21 +199,21 @@ export class Controller {
     request: RequestBody["AlterPartitionReassignments"],
     respond: (response: ResponseBody["AlterPartitionReassignments"]) => void,
   ): void {
-    const refused = { errorCode: ErrorCode.NOT_CONTROLLER, responses: [] };
+    const rejected = { errorCode: ErrorCode.NOT_CONTROLLER, responses: [] };
     const serve = () => this.#parts.reassignments.alter(request);
-    this.#serve("ApiPartitionReassignment", refused, respond, serve);
+    this.#serve("ApiPartitionReassignment", rejected, respond, serve);
   }
 
   listReassignments(
     request: RequestBody["ListPartitionReassignments"],
     respond: (response: ResponseBody["ListPartitionReassignments"]) => void,
   ): void {
-    const refused = { errorCode: ErrorCode.NOT_CONTROLLER, topics: [] };
+    const rejected = { errorCode: ErrorCode.NOT_CONTROLLER, topics: [] };
     this.#events.put({
       name: "ListPartitionReassignments",
-      preempt: () => respond(refused),
+      preempt: () => respond(rejected),
       run: () => {
-        respond(this.isActive ? this.#parts.reassignments.list(request) : refused);
+        respond(this.isActive ? this.#parts.reassignments.list(request) : rejected);
         return undefined;
       },
     });
@@ -221,16 +221,16 @@ export class Controller {
 
   /** The outcomes are null if this is not the active controller. */
   electLeaders(
-    asked: readonly TopicPartition[] | null,
+    requested: readonly TopicPartition[] | null,
     electionType: number,
-    answered: (outcomes: readonly ElectionOutcome[] | null) => void,
+    onResponse: (outcomes: readonly ElectionOutcome[] | null) => void,
   ): void {
-    type Answer = { readonly errorCode: number; readonly outcomes: ElectionOutcome[] | null };
-    const refused: Answer = { errorCode: ErrorCode.NOT_CONTROLLER, outcomes: null };
+    type Result = { readonly errorCode: number; readonly outcomes: ElectionOutcome[] | null };
+    const rejected: Result = { errorCode: ErrorCode.NOT_CONTROLLER, outcomes: null };
     const runtime = this.#runtime;
-    const respond = ({ outcomes }: Answer) => answered(outcomes);
-    this.#serve("ReplicaLeaderElection", refused, respond, function* () {
-      const outcomes = yield* electReplicas(runtime, asked, electionType);
+    const respond = ({ outcomes }: Result) => onResponse(outcomes);
+    this.#serve("ReplicaLeaderElection", rejected, respond, function* () {
+      const outcomes = yield* electReplicas(runtime, requested, electionType);
       return { errorCode: ErrorCode.NONE, outcomes };
     });
   }
@@ -282,16 +282,16 @@ export class Controller {
    */
   #serve<R extends { readonly errorCode: number }>(
     name: string,
-    refused: R,
+    rejected: R,
     respond: (response: R) => void,
     run: () => Flow<R>,
   ): void {
     const self = this;
     this.#events.put({
       name,
-      preempt: () => respond(refused),
+      preempt: () => respond(rejected),
       *run() {
-        let response = refused;
+        let response = rejected;
         yield* self.#guarded(function* () {
           if (self.isActive) response = yield* run();
         });

@@ -70,7 +70,7 @@ export const CONTROLLER = {
    * Whether to elect uncleanly regardless of the topic's config. Only on an administrator's request
    * [CTL-42].
    */
-  ignoresTopicConfig: (isAsked: boolean): boolean => isAsked,
+  ignoresTopicConfig: (isRequested: boolean): boolean => isRequested,
   isrOfElected: (elected: readonly number[], _before: readonly number[]) => elected,
   electPreferred,
 

@@ -10,12 +10,12 @@ describe("controlled shutdown [CTL-96]", () => {
   it("is rejected for unknown brokers and stale epochs, and by inactive controllers", () => {
     const { cluster, tap } = withTopics();
     const epoch = epochOf(cluster, 4);
-    const ask = (brokerId: number, brokerEpoch: number, to: number) =>
+    const request = (brokerId: number, brokerEpoch: number, to: number) =>
       cluster.ask(to, "ControlledShutdown", { brokerId, brokerEpoch });
-    const refused = (errorCode: number) => ({ errorCode, remainingPartitions: [] });
-    expect(ask(9, epoch, 1)).toEqual(refused(ErrorCode.BROKER_NOT_AVAILABLE));
-    expect(ask(4, epoch - 1, 1)).toEqual(refused(ErrorCode.STALE_BROKER_EPOCH));
-    expect(ask(4, epoch, 2)).toEqual(refused(ErrorCode.NOT_CONTROLLER));
+    const rejected = (errorCode: number) => ({ errorCode, remainingPartitions: [] });
+    expect(request(9, epoch, 1)).toEqual(rejected(ErrorCode.BROKER_NOT_AVAILABLE));
+    expect(request(4, epoch - 1, 1)).toEqual(rejected(ErrorCode.STALE_BROKER_EPOCH));
+    expect(request(4, epoch, 2)).toEqual(rejected(ErrorCode.NOT_CONTROLLER));
     expect(tap.take()).toEqual({});
   });
 
@@ -24,13 +24,13 @@ describe("controlled shutdown [CTL-96]", () => {
     cluster.createAssigned("s", [4]);
     cluster.run(1);
     tap.take();
-    const ask = (brokerId: number, brokerEpoch: number) => {
-      const answer = cluster.ask(1, "ControlledShutdown", { brokerId, brokerEpoch });
+    const request = (brokerId: number, brokerEpoch: number) => {
+      const response = cluster.ask(1, "ControlledShutdown", { brokerId, brokerEpoch });
       cluster.run(1);
-      return answer;
+      return response;
     };
     const moved = { errorCode: ErrorCode.NONE, remainingPartitions: [] };
-    expect(ask(4, epochOf(cluster, 4))).toEqual(moved);
+    expect(request(4, epochOf(cluster, 4))).toEqual(moved);
     expect(tap.take()).toEqual({
       b1: [
         "LeaderAndIsr u-0 1/1/1 [1] of 4,1; leaders 1",
@@ -54,7 +54,7 @@ describe("controlled shutdown [CTL-96]", () => {
         "StopReplica t-0 epoch 0, u-1 epoch 0",
       ],
     });
-    expect(ask(4, epochOf(cluster, 4) + 1)).toEqual(moved);
+    expect(request(4, epochOf(cluster, 4) + 1)).toEqual(moved);
     expect(tap.take()).toEqual({
       b1: [
         "LeaderAndIsr u-0 1/1/1 [1] of 4,1; leaders 1",
@@ -73,7 +73,7 @@ describe("controlled shutdown [CTL-96]", () => {
         "StopReplica t-0 epoch 1, u-0 epoch 1, u-1 epoch 1",
       ],
     });
-    expect(ask(1, epochOf(cluster, 1))).toEqual({
+    expect(request(1, epochOf(cluster, 1))).toEqual({
       errorCode: ErrorCode.NONE,
       remainingPartitions: [{ topicName: "u", partitionIndex: 0 }],
     });

@@ -45,9 +45,9 @@ function alter(cluster: TestCluster, change: Partial<Proposal> = {}, topic = "t"
     brokerEpoch: epochOf(cluster, 2),
     topics: [{ topicId: topicId(cluster, topic), partitions: [{ ...AGREED, ...change }] }],
   });
-  const [answer] = response.topics[0]?.partitions ?? [];
-  if (answer === undefined) throw new Error("no response for the partition");
-  return answer;
+  const [result] = response.topics[0]?.partitions ?? [];
+  if (result === undefined) throw new Error("no response for the partition");
+  return result;
 }
 
 /** Runs a flow in its own session, like a tool that writes to ZooKeeper. */
@@ -78,15 +78,15 @@ function withZooKeeper(cluster: TestCluster, run: (session: ZooKeeperSession) =>
 describe("AlterPartition as a whole [ISR-2]", () => {
   it("is served only by the active controller, and only for the sender's current broker epoch", () => {
     const cluster = booted();
-    const ask = (to: number, brokerId: number, brokerEpoch: number) =>
+    const request = (to: number, brokerId: number, brokerEpoch: number) =>
       cluster.ask(to, "AlterPartition", { brokerId, brokerEpoch, topics: [] });
     const epoch = epochOf(cluster, 2);
-    expect(ask(3, 2, epoch)).toEqual({ errorCode: ErrorCode.NOT_CONTROLLER, topics: [] });
+    expect(request(3, 2, epoch)).toEqual({ errorCode: ErrorCode.NOT_CONTROLLER, topics: [] });
     const stale = { errorCode: ErrorCode.STALE_BROKER_EPOCH, topics: [] };
-    expect(ask(1, 2, epoch - 1)).toEqual(stale);
-    expect(ask(1, 2, epoch + 1)).toEqual(stale);
-    expect(ask(1, 9, epoch)).toEqual(stale);
-    expect(ask(1, 2, epoch)).toEqual({ errorCode: ErrorCode.NONE, topics: [] });
+    expect(request(1, 2, epoch - 1)).toEqual(stale);
+    expect(request(1, 2, epoch + 1)).toEqual(stale);
+    expect(request(1, 9, epoch)).toEqual(stale);
+    expect(request(1, 2, epoch)).toEqual({ errorCode: ErrorCode.NONE, topics: [] });
   });
 });
 
@@ -163,8 +163,8 @@ describe("proposals for a partition [ISR-3]", () => {
     const cluster = booted();
     const recovering = { leaderRecoveryState: RECOVERING };
     for (const newIsr of [[2], [2, 3]]) {
-      const refused = { ...REFUSED, errorCode: ErrorCode.INVALID_REQUEST };
-      expect(alter(cluster, { ...recovering, newIsr })).toEqual(refused);
+      const rejected = { ...REFUSED, errorCode: ErrorCode.INVALID_REQUEST };
+      expect(alter(cluster, { ...recovering, newIsr })).toEqual(rejected);
     }
     expect(cluster.history("t-0")).toHaveLength(1);
   });
@@ -176,12 +176,12 @@ describe("proposals for a partition [ISR-3]", () => {
         brokerId,
         brokerEpoch: epochOf(cluster, brokerId),
       });
-    const refused = { ...REFUSED, errorCode: ErrorCode.INELIGIBLE_REPLICA };
-    expect(alter(since, { newIsr: [2, 3, 9] })).toEqual(refused);
+    const rejected = { ...REFUSED, errorCode: ErrorCode.INELIGIBLE_REPLICA };
+    expect(alter(since, { newIsr: [2, 3, 9] })).toEqual(rejected);
     shutDown(since, 4);
     expect(since.state("t-0")).toBe("2/1/1 [2,3]");
     const now = { leaderEpoch: 1, partitionEpoch: 1 };
-    expect(alter(since, { ...now, newIsr: [2, 4] })).toEqual(refused);
+    expect(alter(since, { ...now, newIsr: [2, 4] })).toEqual(rejected);
     expect(alter(since, { ...now, newIsr: [2] }).errorCode).toBe(ErrorCode.NONE);
     const before = booted({ config: { "feature.isrEligibilityByLiveness": false } });
     expect(alter(before, { newIsr: [2, 3, 9] })).toMatchObject({ isr: [2, 3, 9] });

@@ -42,18 +42,18 @@ export class IsrChanges {
       return { errorCode: ErrorCode.STALE_BROKER_EPOCH, topics: [] };
     }
     /** By topic and position in the request; null if the write below decides. */
-    const answers: (PartitionResponse | null)[][] = [];
+    const responses: (PartitionResponse | null)[][] = [];
     const writes: { record: PartitionRecord; state: Leadership }[] = [];
     for (const { topicId, partitions } of request.topics) {
       const topic = context.topicById(topicId);
-      answers.push(
+      responses.push(
         partitions.map((proposal) => {
           const record = topic?.partitions[proposal.partitionIndex];
-          const answer = this.#judge(record, proposal, topic === undefined);
-          if (answer === null && record !== undefined) {
+          const response = this.#judge(record, proposal, topic === undefined);
+          if (response === null && record !== undefined) {
             writes.push({ record, state: this.#proposed(record, proposal) });
           }
-          return answer;
+          return response;
         }),
       );
     }
@@ -67,12 +67,12 @@ export class IsrChanges {
     const topics = request.topics.map(({ topicId, partitions }, t) => ({
       topicId,
       partitions: partitions.map((proposal, p) => {
-        const judged = answers[t]?.[p] ?? null;
+        const judged = responses[t]?.[p] ?? null;
         if (judged !== null) return judged;
         const { record } = writes[position] as { record: PartitionRecord };
         const { code, state } = results[position] as { code: ZkCode; state: Leadership | null };
         position++;
-        if (state === null) return refuse(proposal, writeError(code));
+        if (state === null) return reject(proposal, writeError(code));
         record.leadership = state;
         touched.push(record);
         return accept(proposal, state);
@@ -98,7 +98,7 @@ export class IsrChanges {
   ): PartitionResponse | null {
     const current = record?.leadership ?? null;
     if (record === undefined || current === null) {
-      return refuse(
+      return reject(
         proposal,
         unknownTopic ? ErrorCode.UNKNOWN_TOPIC_ID : ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
       );
@@ -106,20 +106,20 @@ export class IsrChanges {
     const { leaderEpoch, partitionEpoch, leaderRecoveryState, newIsr } = proposal;
     const { context, decisions } = this.#runtime;
     if (partitionEpoch > current.partitionEpoch || leaderEpoch > current.leaderEpoch) {
-      return refuse(proposal, decisions.errorOfNewerLeader());
+      return reject(proposal, decisions.errorOfNewerLeader());
     }
-    if (leaderEpoch < current.leaderEpoch) return refuse(proposal, ErrorCode.FENCED_LEADER_EPOCH);
+    if (leaderEpoch < current.leaderEpoch) return reject(proposal, ErrorCode.FENCED_LEADER_EPOCH);
     if (leaderRecoveryState === current.leaderRecoveryState && sameMembers(newIsr, current.isr)) {
       return accept(proposal, current);
     }
     if (decisions.isOutdatedProposal(partitionEpoch, current.partitionEpoch)) {
-      return refuse(proposal, ErrorCode.INVALID_UPDATE_VERSION);
+      return reject(proposal, ErrorCode.INVALID_UPDATE_VERSION);
     }
     const recoveringMany = leaderRecoveryState === RECOVERING && newIsr.length > 1;
     const relapse = leaderRecoveryState === RECOVERING && current.leaderRecoveryState === RECOVERED;
-    if (recoveringMany || relapse) return refuse(proposal, ErrorCode.INVALID_REQUEST);
+    if (recoveringMany || relapse) return reject(proposal, ErrorCode.INVALID_REQUEST);
     const areEligible = newIsr.every((broker) => decisions.isEligible(context.isLive(broker)));
-    return areEligible ? null : refuse(proposal, ErrorCode.INELIGIBLE_REPLICA);
+    return areEligible ? null : reject(proposal, ErrorCode.INELIGIBLE_REPLICA);
   }
 
   #proposed(record: PartitionRecord, proposal: PartitionProposal): Leadership {
@@ -180,7 +180,7 @@ function accept(proposal: PartitionProposal, state: Leadership): PartitionRespon
   };
 }
 
-function refuse(proposal: PartitionProposal, errorCode: number): PartitionResponse {
+function reject(proposal: PartitionProposal, errorCode: number): PartitionResponse {
   return {
     partitionIndex: proposal.partitionIndex,
     errorCode,

@@ -44,12 +44,12 @@ export class Reassignments {
     const { context } = this.#runtime;
     const responses: ResponseBody["AlterPartitionReassignments"]["responses"][number][] = [];
     for (const { name, partitions } of request.topics) {
-      const answers: { partitionIndex: number; errorCode: number }[] = [];
+      const results: { partitionIndex: number; errorCode: number }[] = [];
       for (const { partitionIndex, replicas } of partitions) {
         const record = context.partition(name, partitionIndex);
-        answers.push({ partitionIndex, errorCode: yield* this.#alterOne(record, replicas) });
+        results.push({ partitionIndex, errorCode: yield* this.#alterOne(record, replicas) });
       }
-      responses.push({ name, partitions: answers });
+      responses.push({ name, partitions: results });
     }
     return { errorCode: ErrorCode.NONE, responses };
   }
@@ -99,7 +99,7 @@ export class Reassignments {
     request: RequestBody["ListPartitionReassignments"],
   ): ResponseBody["ListPartitionReassignments"] {
     const { context } = this.#runtime;
-    const asked = (topic: string, partition: number) =>
+    const isRequested = (topic: string, partition: number) =>
       request.topics === null ||
       request.topics.some(
         ({ name, partitionIndexes }) => name === topic && partitionIndexes.includes(partition),
@@ -108,7 +108,8 @@ export class Reassignments {
       name,
       partitions: partitions
         .filter(
-          ({ assignment, partition }) => isBeingReassigned(assignment) && asked(name, partition),
+          ({ assignment, partition }) =>
+            isBeingReassigned(assignment) && isRequested(name, partition),
         )
         .map(({ partition, assignment }) => ({ partitionIndex: partition, ...assignment })),
     }));

@@ -17,16 +17,16 @@ export interface ElectionOutcome extends TopicPartition {
 /** ReplicaLeaderElection. null means all partitions. */
 export function* electReplicas(
   runtime: ControllerRuntime,
-  asked: readonly TopicPartition[] | null,
+  requested: readonly TopicPartition[] | null,
   electionType: number,
 ): Flow<ElectionOutcome[]> {
   const { context, partitions } = runtime;
   const unclean = electionType === UNCLEAN_ELECTION;
   const outcomes: ElectionOutcome[] = [];
   const electable: PartitionRecord[] = [];
-  for (const { topic, partition } of asked ?? context.allPartitions()) {
+  for (const { topic, partition } of requested ?? context.allPartitions()) {
     const record = context.partition(topic, partition);
-    const errorCode = refusal(runtime, record, unclean);
+    const errorCode = rejection(runtime, record, unclean);
     if (record !== undefined && errorCode === ErrorCode.NONE) electable.push(record);
     else outcomes.push({ topic, partition, errorCode, leader: -1 });
   }
@@ -50,7 +50,7 @@ export function* electReplicas(
   return outcomes;
 }
 
-function refusal(
+function rejection(
   { context }: ControllerRuntime,
   record: PartitionRecord | undefined,
   unclean: boolean,
@@ -68,8 +68,8 @@ function refusal(
  */
 export function* electFromZooKeeper(runtime: ControllerRuntime): Flow<void> {
   const { adminStore, context } = runtime;
-  const asked = yield* adminStore.preferredElection();
-  if (asked === null) return;
-  yield* electReplicas(runtime, asked, 0);
+  const requested = yield* adminStore.preferredElection();
+  if (requested === null) return;
+  yield* electReplicas(runtime, requested, 0);
   yield* adminStore.deletePreferredElection(context.epochVersion);
 }

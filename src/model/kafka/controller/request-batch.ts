@@ -16,9 +16,9 @@ import type { ControllerChannelManager } from "./channel-manager.ts";
 import type { ControllerContext, PartitionRecord } from "./context.ts";
 
 /** Receives the per-partition errors of LeaderAndIsr responses [CTL-38]. */
-export type LeaderAndIsrAnswered = (broker: number, response: ResponseBody["LeaderAndIsr"]) => void;
+export type LeaderAndIsrListener = (broker: number, response: ResponseBody["LeaderAndIsr"]) => void;
 /** Receives the responses to StopReplica requests that delete `records`. */
-export type DeletionAnswered = (
+export type DeletionListener = (
   broker: number,
   response: ResponseBody["StopReplica"],
   records: readonly PartitionRecord[],
@@ -63,8 +63,8 @@ export class RequestBatch {
   readonly #controllerId: number;
   readonly #context: ControllerContext;
   readonly #channels: ControllerChannelManager;
-  readonly #onLeaderAndIsr: LeaderAndIsrAnswered;
-  readonly #onDeletion: DeletionAnswered;
+  readonly #onLeaderAndIsr: LeaderAndIsrListener;
+  readonly #onDeletion: DeletionListener;
   readonly #leaderAndIsr = new Map<number, PartitionStates<LeaderAndIsrPartitionState>>();
   readonly #stopReplica = new Map<number, PartitionStates<StopState>>();
   readonly #metadataBrokers = new Set<number>();
@@ -74,8 +74,8 @@ export class RequestBatch {
     controllerId: number,
     context: ControllerContext,
     channels: ControllerChannelManager,
-    onLeaderAndIsr: LeaderAndIsrAnswered,
-    onDeletion: DeletionAnswered,
+    onLeaderAndIsr: LeaderAndIsrListener,
+    onDeletion: DeletionListener,
   ) {
     this.#controllerId = controllerId;
     this.#context = context;

@@ -178,7 +178,7 @@ export class TopicDeletion {
   // --- responses ---------------------------------------------------------------------------------
 
   /** TopicDeletionStopReplicaResponseReceived. */
-  stopReplicaAnswered(
+  onStopReplicaResponse(
     broker: number,
     response: ResponseBody["StopReplica"],
     records: readonly PartitionRecord[],

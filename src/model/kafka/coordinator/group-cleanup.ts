@@ -109,8 +109,8 @@ export class GroupCleanup {
 
   /** Returns the group or an error code. */
   #find(groupId: string): Group | number {
-    const refused = this.#table.admit(groupId, true);
-    if (refused !== ErrorCode.NONE) return refused;
+    const rejected = this.#table.admit(groupId, true);
+    if (rejected !== ErrorCode.NONE) return rejected;
     const group = this.#table.get(groupId);
     return group === undefined || group.is("Dead") ? ErrorCode.GROUP_ID_NOT_FOUND : group;
   }

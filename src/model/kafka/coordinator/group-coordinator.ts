@@ -50,7 +50,7 @@ export interface GroupCoordinatorOptions {
   readonly replicas: ReplicaManager;
 }
 
-export type Answer = (response: ResponseBody[GroupApi]) => void;
+export type Respond = (response: ResponseBody[GroupApi]) => void;
 
 export class GroupCoordinator {
   readonly topic: OffsetsTopic;
@@ -122,9 +122,9 @@ export class GroupCoordinator {
   /** Handles TxnOffsetCommit. The offsets take effect at the commit marker. */
   commitInTransaction(
     request: TxnOffsetCommitRequest,
-    answer: (response: TxnOffsetCommitResponse) => void,
+    respond: (response: TxnOffsetCommitResponse) => void,
   ): void {
-    this.#transactions.commit(request, answer);
+    this.#transactions.commit(request, respond);
   }
 
   /** A transaction marker was written to a partition of `__consumer_offsets`. */
@@ -143,45 +143,45 @@ export class GroupCoordinator {
   // --- requests -------------------------------------------------------------------------------------
 
   /** Responds immediately, or later if the request waits for other members or replication. */
-  handle(frame: RequestFrame<GroupApi>, caller: Caller, answer: Answer): void {
-    const response = this.#respond(frame, caller, answer);
-    if (response !== null) answer(response);
+  handle(frame: RequestFrame<GroupApi>, caller: Caller, respond: Respond): void {
+    const response = this.#respond(frame, caller, respond);
+    if (response !== null) respond(response);
   }
 
-  /** Returns null if the response is sent later through `answer`. */
+  /** Returns null if the response is sent later through `respond`. */
   #respond(
     frame: RequestFrame<GroupApi>,
     caller: Caller,
-    answer: Answer,
+    respond: Respond,
   ): ResponseBody[GroupApi] | null {
     switch (frame.api) {
       case "JoinGroup":
-        return this.#join(frame.body, caller, answer);
+        return this.#join(frame.body, caller, respond);
       case "SyncGroup": {
         const change = this.#changeOf(frame.body);
-        if (change === null) return this.#members.sync(frame.body, answer);
-        return this.#classicMembers.sync(change, frame.body, answer);
+        if (change === null) return this.#members.sync(frame.body, respond);
+        return this.#classicMembers.sync(change, frame.body, respond);
       }
       case "Heartbeat": {
         const change = this.#changeOf(frame.body);
-        if (change === null) return this.#members.heartbeat(frame.body, answer);
-        return this.#classicMembers.heartbeat(change, frame.body, answer);
+        if (change === null) return this.#members.heartbeat(frame.body, respond);
+        return this.#classicMembers.heartbeat(change, frame.body, respond);
       }
       case "LeaveGroup": {
         const change = this.#changeOf(frame.body);
-        if (change === null) return this.#members.leave(frame.body, answer);
-        return this.#classicMembers.leave(change, frame.body, answer);
+        if (change === null) return this.#members.leave(frame.body, respond);
+        return this.#classicMembers.leave(change, frame.body, respond);
       }
       case "ConsumerGroupHeartbeat":
-        return this.#heartbeats.handle(frame.body, caller, answer);
+        return this.#heartbeats.handle(frame.body, caller, respond);
       case "ConsumerGroupDescribe": {
         const describe = (id: string) => describeConsumerGroup(this.#parts, this.#table, id);
         return { groups: frame.body.groupIds.map(describe) };
       }
       case "OffsetCommit":
-        return this.#offsets.commit(frame.body, caller.clientId, answer);
+        return this.#offsets.commit(frame.body, caller.clientId, respond);
       case "OffsetFetch":
-        return this.#offsets.fetch(frame.body, caller.clientId, answer);
+        return this.#offsets.fetch(frame.body, caller.clientId, respond);
       case "ListGroups":
         return this.#list(frame.body);
       case "DescribeGroups":
@@ -203,13 +203,13 @@ export class GroupCoordinator {
     return change !== null && this.#table.admit(groupId) === ErrorCode.NONE ? change : null;
   }
 
-  #join(request: JoinGroupRequest, caller: Caller, answer: Answer): JoinGroupResponse | null {
+  #join(request: JoinGroupRequest, caller: Caller, respond: Respond): JoinGroupResponse | null {
     const change = hasValidSession(request, this.#parts.config) ? this.#changeOf(request) : null;
     if (change !== null && change.group.members.size > 0) {
-      return this.#classicMembers.join(change, request, caller, answer);
+      return this.#classicMembers.join(change, request, caller, respond);
     }
     if (change !== null) this.#consumerGroups.vacate(change, request.memberId === "");
-    return this.#members.join(request, caller, answer);
+    return this.#members.join(request, caller, respond);
   }
 
   #list({ statesFilter }: ListGroupsRequest): ListGroupsResponse {

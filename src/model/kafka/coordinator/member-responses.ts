@@ -3,7 +3,7 @@
  * waits until all earlier records of the group's partition are replicated, and fails on timeout
  * [CRT-1, CRT-4].
  *
- * Each method returns the response, or null if it is sent later through `answer`.
+ * Each method returns the response, or null if it is sent later through `respond`.
  */
 import type { ResponseBody } from "../../../protocol/apis.ts";
 import { ErrorCode } from "../../../protocol/errors.ts";
@@ -22,7 +22,7 @@ import { failedSync, type Membership } from "./membership.ts";
 import { failedJoin } from "./rebalances.ts";
 
 type HeartbeatResponse = ResponseBody["Heartbeat"];
-type Answer<Response> = (response: Response) => void;
+type Respond<Response> = (response: Response) => void;
 
 export class MemberResponses {
   readonly #parts: CoordinatorParts;
@@ -39,8 +39,8 @@ export class MemberResponses {
    * The response is not delayed, but a waiting join can fail on a replication timeout. The member
    * still counts as joined.
    */
-  join(request: JoinGroupRequest, caller: Caller, answer: JoinCallback): JoinGroupResponse | null {
-    const first = once(answer);
+  join(request: JoinGroupRequest, caller: Caller, respond: JoinCallback): JoinGroupResponse | null {
+    const first = once(respond);
     const response = this.#membership.join(request, caller, first);
     if (response !== null || !this.#waits(request)) return response;
     return this.#afterwards(request, (errorCode) => {
@@ -49,8 +49,8 @@ export class MemberResponses {
   }
 
   /** Works like `join`. */
-  sync(request: SyncGroupRequest, answer: SyncCallback): SyncGroupResponse | null {
-    const first = once(answer);
+  sync(request: SyncGroupRequest, respond: SyncCallback): SyncGroupResponse | null {
+    const first = once(respond);
     const response = this.#membership.sync(request, first);
     if (response !== null || !this.#waits(request)) return response;
     return this.#afterwards(request, (errorCode) => {
@@ -60,21 +60,25 @@ export class MemberResponses {
 
   heartbeat(
     request: HeartbeatRequest,
-    answer: Answer<HeartbeatResponse>,
+    respond: Respond<HeartbeatResponse>,
   ): HeartbeatResponse | null {
     const errorCode = this.#membership.heartbeat(request);
-    const isHeard = errorCode === ErrorCode.NONE || errorCode === ErrorCode.REBALANCE_IN_PROGRESS;
-    if (!isHeard || !this.#waits(request)) return { errorCode };
+    const beginsSession =
+      errorCode === ErrorCode.NONE || errorCode === ErrorCode.REBALANCE_IN_PROGRESS;
+    if (!beginsSession || !this.#waits(request)) return { errorCode };
     return this.#afterwards(request, (code) =>
-      answer({ errorCode: code === ErrorCode.NONE ? errorCode : code }),
+      respond({ errorCode: code === ErrorCode.NONE ? errorCode : code }),
     );
   }
 
-  leave(request: LeaveGroupRequest, answer: Answer<LeaveGroupResponse>): LeaveGroupResponse | null {
+  leave(
+    request: LeaveGroupRequest,
+    respond: Respond<LeaveGroupResponse>,
+  ): LeaveGroupResponse | null {
     const response = this.#membership.leave(request);
     if (response.errorCode !== ErrorCode.NONE || !this.#waits(request)) return response;
     return this.#afterwards(request, (errorCode) =>
-      answer(errorCode === ErrorCode.NONE ? response : { errorCode, members: [] }),
+      respond(errorCode === ErrorCode.NONE ? response : { errorCode, members: [] }),
     );
   }
 
@@ -85,7 +89,7 @@ export class MemberResponses {
     return topic.replicatedEnd(home) < topic.writtenEnd(home);
   }
 
-  #afterwards({ groupId }: { readonly groupId: string }, done: Answer<number>): null {
+  #afterwards({ groupId }: { readonly groupId: string }, done: Respond<number>): null {
     const { decisions, topic } = this.#parts;
     topic.whenReplicated(topic.partitionOf(groupId), (code) =>
       done(decisions.errorOfAssignment(code)),
@@ -94,11 +98,11 @@ export class MemberResponses {
   }
 }
 
-function once<Response>(answer: Answer<Response>): Answer<Response> {
-  let isAnswered = false;
+function once<Response>(respond: Respond<Response>): Respond<Response> {
+  let hasResponded = false;
   return (response) => {
-    if (isAnswered) return;
-    isAnswered = true;
-    answer(response);
+    if (hasResponded) return;
+    hasResponded = true;
+    respond(response);
   };
 }

@@ -32,19 +32,19 @@ export class Membership {
 
   // --- join -----------------------------------------------------------------------------------------
 
-  /** Returns the response, or null if it is sent later through `answer`. */
-  join(request: JoinGroupRequest, caller: Caller, answer: JoinCallback): JoinGroupResponse | null {
+  /** Returns the response, or null if it is sent later through `respond`. */
+  join(request: JoinGroupRequest, caller: Caller, respond: JoinCallback): JoinGroupResponse | null {
     const { groupId, memberId } = request;
-    const refuse = (errorCode: number) => failedJoin(memberId, errorCode);
-    const refused = this.#table.admit(groupId);
-    if (refused !== ErrorCode.NONE) return refuse(refused);
+    const reject = (errorCode: number) => failedJoin(memberId, errorCode);
+    const rejected = this.#table.admit(groupId);
+    if (rejected !== ErrorCode.NONE) return reject(rejected);
     if (!hasValidSession(request, this.#parts.config)) {
-      return refuse(ErrorCode.INVALID_SESSION_TIMEOUT);
+      return reject(ErrorCode.INVALID_SESSION_TIMEOUT);
     }
     const known = this.#table.get(groupId);
-    if (known === undefined && memberId !== "") return refuse(ErrorCode.UNKNOWN_MEMBER_ID);
+    if (known === undefined && memberId !== "") return reject(ErrorCode.UNKNOWN_MEMBER_ID);
     const group = known ?? this.#table.getOrCreate(groupId);
-    const response = this.#join(group, request, caller, answer);
+    const response = this.#join(group, request, caller, respond);
     const { storesNewGroups, completesAfterRefusal } = this.#parts.decisions;
     if (response === null || completesAfterRefusal()) this.#rebalances.tryComplete(group);
     if (known === undefined && storesNewGroups()) this.#rebalances.storeNew(group);
@@ -55,21 +55,21 @@ export class Membership {
     group: Group,
     request: JoinGroupRequest,
     caller: Caller,
-    answer: JoinCallback,
+    respond: JoinCallback,
   ): JoinGroupResponse | null {
     const { memberId } = request;
-    const refuse = (errorCode: number, id = memberId) => failedJoin(id, errorCode);
+    const reject = (errorCode: number, id = memberId) => failedJoin(id, errorCode);
     if (!this.#hasRoom(group, memberId)) {
       group.remove(memberId);
-      return refuse(ErrorCode.GROUP_MAX_SIZE_REACHED, "");
+      return reject(ErrorCode.GROUP_MAX_SIZE_REACHED, "");
     }
-    if (group.is("Dead")) return refuse(ErrorCode.COORDINATOR_NOT_AVAILABLE);
+    if (group.is("Dead")) return reject(ErrorCode.COORDINATOR_NOT_AVAILABLE);
     if (!group.supports(request.protocolType, request.protocols)) {
-      return refuse(ErrorCode.INCONSISTENT_GROUP_PROTOCOL);
+      return reject(ErrorCode.INCONSISTENT_GROUP_PROTOCOL);
     }
     return memberId === ""
-      ? this.#joinNew(group, request, caller, answer)
-      : this.#joinKnown(group, request, caller, answer);
+      ? this.#joinNew(group, request, caller, respond)
+      : this.#joinKnown(group, request, caller, respond);
   }
 
   /** True if the member fits within `group.max.size` [GRP-30]. */
@@ -85,7 +85,7 @@ export class Membership {
     group: Group,
     request: JoinGroupRequest,
     caller: Caller,
-    answer: JoinCallback,
+    respond: JoinCallback,
   ): JoinGroupResponse | null {
     const { groupInstanceId, sessionTimeoutMs } = request;
     const memberId = `${groupInstanceId ?? caller.clientId}-${this.#uuid()}`;
@@ -94,8 +94,8 @@ export class Membership {
       return failedJoin(memberId, ErrorCode.MEMBER_ID_REQUIRED);
     }
     const former = group.staticMembers.get(groupInstanceId ?? "");
-    if (former === undefined) this.#add(group, memberId, request, caller, answer);
-    else this.#replace(group, group.member(former), memberId, request, answer);
+    if (former === undefined) this.#add(group, memberId, request, caller, respond);
+    else this.#replace(group, group.member(former), memberId, request, respond);
     return null;
   }
 
@@ -115,11 +115,11 @@ export class Membership {
     memberId: string,
     request: JoinGroupRequest,
     caller: Caller,
-    answer: JoinCallback,
+    respond: JoinCallback,
   ): void {
     const member = new Member(memberId, caller, request);
     member.isNew = true;
-    member.respondToJoin = answer;
+    member.respondToJoin = respond;
     group.add(member, request.protocolType);
     this.#rebalances.welcome(group, member);
     this.#rebalances.prepare(group, "member joined", member.clientId);
@@ -131,7 +131,7 @@ export class Membership {
     member: Member,
     memberId: string,
     request: JoinGroupRequest,
-    answer: JoinCallback,
+    respond: JoinCallback,
   ): void {
     const { decisions } = this.#parts;
     const formerId = member.memberId;
@@ -147,7 +147,7 @@ export class Membership {
     });
     // This first session timeout still uses the previous instance's value.
     this.#rename(group, member, memberId);
-    this.#update(member, request, answer);
+    this.#update(member, request, respond);
     if (group.is("PreparingRebalance")) return;
     const { rebalancesOnStaticRejoin, storesReplaced } = decisions;
     const isBetween = group.is("CompletingRebalance") && rebalancesOnStaticRejoin();
@@ -175,7 +175,7 @@ export class Membership {
       Object.assign(member, before);
       if (!isCurrent) return;
       this.#rename(group, member, formerId);
-      answer({ ...failedJoin("", errorCode), generationId: group.generation });
+      respond({ ...failedJoin("", errorCode), generationId: group.generation });
     };
     if (storesReplaced()) this.#rebalances.store(group, assignments, stored);
     else stored(ErrorCode.NONE);
@@ -191,14 +191,14 @@ export class Membership {
     member.respondToSync = null;
     respondToSync?.(failedSync(ErrorCode.FENCED_INSTANCE_ID));
     member.isNew &&= this.#parts.decisions.reusesReplacedMember();
-    this.#rebalances.heard(group, member);
+    this.#rebalances.renewSession(group, member);
   }
 
-  #update(member: Member, request: JoinGroupRequest, answer: JoinCallback): void {
+  #update(member: Member, request: JoinGroupRequest, respond: JoinCallback): void {
     member.protocols = request.protocols;
     member.rebalanceTimeoutMs = request.rebalanceTimeoutMs;
     member.sessionTimeoutMs = request.sessionTimeoutMs;
-    member.respondToJoin = answer;
+    member.respondToJoin = respond;
   }
 
   /**
@@ -209,11 +209,11 @@ export class Membership {
     group: Group,
     request: JoinGroupRequest,
     caller: Caller,
-    answer: JoinCallback,
+    respond: JoinCallback,
   ): JoinGroupResponse | null {
     const { memberId, groupInstanceId, protocols } = request;
     if (group.pendingMembers.has(memberId)) {
-      this.#add(group, memberId, request, caller, answer);
+      this.#add(group, memberId, request, caller, respond);
       return null;
     }
     const invalid = memberError(group, memberId, groupInstanceId);
@@ -224,20 +224,20 @@ export class Membership {
     if (group.is("Empty")) return failedJoin(memberId, ErrorCode.UNKNOWN_MEMBER_ID);
     if (group.is("CompletingRebalance") && same) return joined(group, member);
     if (group.is("Stable") && same && !leads) return joined(group, member, false);
-    this.#update(member, request, answer);
+    this.#update(member, request, respond);
     this.#rebalances.prepare(group, "member joined again", member.clientId);
     return null;
   }
 
   // --- sync -----------------------------------------------------------------------------------------
 
-  /** Returns the response, or null if it is sent later through `answer` [GRP-40]. */
-  sync(request: SyncGroupRequest, answer: SyncCallback): SyncGroupResponse | null {
+  /** Returns the response, or null if it is sent later through `respond` [GRP-40]. */
+  sync(request: SyncGroupRequest, respond: SyncCallback): SyncGroupResponse | null {
     const { groupId, memberId, generationId } = request;
-    const refused = this.#table.admit(groupId);
-    if (refused !== ErrorCode.NONE) {
-      const loading = refused === ErrorCode.COORDINATOR_LOAD_IN_PROGRESS;
-      return failedSync(loading ? ErrorCode.REBALANCE_IN_PROGRESS : refused);
+    const rejected = this.#table.admit(groupId);
+    if (rejected !== ErrorCode.NONE) {
+      const loading = rejected === ErrorCode.COORDINATOR_LOAD_IN_PROGRESS;
+      return failedSync(loading ? ErrorCode.REBALANCE_IN_PROGRESS : rejected);
     }
     const group = this.#table.get(groupId);
     if (group === undefined) return failedSync(ErrorCode.UNKNOWN_MEMBER_ID);
@@ -247,12 +247,13 @@ export class Membership {
     const member = group.member(memberId);
     group.pendingSync.delete(memberId);
     if (group.is("Stable")) {
-      if (this.#parts.decisions.countsLateSyncAsHeartbeat()) this.#rebalances.heard(group, member);
+      if (this.#parts.decisions.countsLateSyncAsHeartbeat())
+        this.#rebalances.renewSession(group, member);
       const { protocolType, protocolName } = group;
       const { assignment } = member;
       return { errorCode: ErrorCode.NONE, protocolType, protocolName, assignment };
     }
-    member.respondToSync = answer;
+    member.respondToSync = respond;
     if (group.leaderId !== memberId) return null;
     const assignments = new Map(request.assignments.map((one) => [one.memberId, one.assignment]));
     this.#rebalances.store(group, assignments, (errorCode) => {
@@ -294,10 +295,10 @@ export class Membership {
 
   /** Returns NONE or the error that makes the member rejoin [GRP-45]. */
   heartbeat({ groupId, generationId, memberId, groupInstanceId }: HeartbeatRequest): number {
-    const refused = this.#table.admit(groupId);
+    const rejected = this.#table.admit(groupId);
     // Heartbeats succeed while the partition is loading.
-    if (refused === ErrorCode.COORDINATOR_LOAD_IN_PROGRESS) return ErrorCode.NONE;
-    if (refused !== ErrorCode.NONE) return refused;
+    if (rejected === ErrorCode.COORDINATOR_LOAD_IN_PROGRESS) return ErrorCode.NONE;
+    if (rejected !== ErrorCode.NONE) return rejected;
     const group = this.#table.get(groupId);
     if (group === undefined) return ErrorCode.UNKNOWN_MEMBER_ID;
     if (group.is("Dead")) return ErrorCode.COORDINATOR_NOT_AVAILABLE;
@@ -306,14 +307,14 @@ export class Membership {
     if (generationId !== group.generation) return ErrorCode.ILLEGAL_GENERATION;
     if (group.is("Empty")) return ErrorCode.UNKNOWN_MEMBER_ID;
     this.#table.reportAccepted(group, "Heartbeat", memberId, generationId);
-    this.#rebalances.heard(group, group.member(memberId));
+    this.#rebalances.renewSession(group, group.member(memberId));
     return group.is("PreparingRebalance") ? ErrorCode.REBALANCE_IN_PROGRESS : ErrorCode.NONE;
   }
 
   /** Members leave, and the others rebalance [GRP-47]. */
   leave({ groupId, members }: LeaveGroupRequest): LeaveGroupResponse {
-    const refused = this.#table.admit(groupId);
-    if (refused !== ErrorCode.NONE) return { errorCode: refused, members: [] };
+    const rejected = this.#table.admit(groupId);
+    if (rejected !== ErrorCode.NONE) return { errorCode: rejected, members: [] };
     const group = this.#table.get(groupId);
     if (group?.is("Dead")) return { errorCode: ErrorCode.COORDINATOR_NOT_AVAILABLE, members: [] };
     return {

@@ -54,20 +54,20 @@ export class OffsetRequests {
 
   // --- commit ---------------------------------------------------------------------------------------
 
-  /** Returns the response, or null if it is sent later through `answer`. */
+  /** Returns the response, or null if it is sent later through `respond`. */
   commit(
     request: OffsetCommitRequest,
     client: string,
-    answer: (response: OffsetCommitResponse) => void,
+    respond: (response: OffsetCommitResponse) => void,
   ): OffsetCommitResponse | null {
     const { groupId, generationIdOrMemberEpoch: generation, topics } = request;
-    const refused = this.#table.admit(groupId, true);
-    if (refused !== ErrorCode.NONE) return answerOf(request, () => refused);
+    const rejected = this.#table.admit(groupId, true);
+    if (rejected !== ErrorCode.NONE) return responseOf(request, () => rejected);
     let group = this.#table.get(groupId);
     if (group === undefined) {
       const { GROUP_ID_NOT_FOUND, ILLEGAL_GENERATION } = ErrorCode;
       const unknown = request.knowsMemberEpochs ? GROUP_ID_NOT_FOUND : ILLEGAL_GENERATION;
-      if (generation >= 0) return answerOf(request, () => unknown);
+      if (generation >= 0) return responseOf(request, () => unknown);
       group = this.#table.getOrCreate(groupId);
     }
     const invalid = this.#invalid(group, request);
@@ -95,11 +95,11 @@ export class OffsetRequests {
       const appendedAt = (partition: OffsetCommitPartition) =>
         errorOf(partition) === ErrorCode.NONE ? baseOffset + (places.get(partition) ?? 0) : -1;
       this.#state(to, request, { client, admittedIn, errorOf, appendedAt });
-      return answerOf(request, errorOf);
+      return responseOf(request, errorOf);
     };
     if (accepted.length === 0) return finish(ErrorCode.NONE, -1);
     this.#table.reportAccepted(group, "OffsetCommit", request.memberId, generation);
-    this.#append(group, accepted, (appended, base) => answer(finish(appended, base)));
+    this.#append(group, accepted, (appended, base) => respond(finish(appended, base)));
     return null;
   }
 
@@ -119,7 +119,7 @@ export class OffsetRequests {
     if (invalid !== ErrorCode.NONE) return invalid;
     if (generation !== group.generation) return ErrorCode.ILLEGAL_GENERATION;
     if (group.is("CompletingRebalance")) return ErrorCode.REBALANCE_IN_PROGRESS;
-    if (!group.is("Empty")) this.#rebalances.heard(group, group.member(memberId));
+    if (!group.is("Empty")) this.#rebalances.renewSession(group, group.member(memberId));
     return ErrorCode.NONE;
   }
 
@@ -193,17 +193,17 @@ export class OffsetRequests {
 
   /**
    * Returns a group's committed offsets, except those with a pending commit [GRP-52]. Returns null
-   * if the response is sent later through `answer`: since Kafka 4.0, a stable read waits until the
+   * if the response is sent later through `respond`: since Kafka 4.0, a stable read waits until the
    * newest commit is replicated [CRT-2].
    */
   fetch(
     request: OffsetFetchRequest,
     client: string,
-    answer: (response: OffsetFetchResponse) => void,
+    respond: (response: OffsetFetchResponse) => void,
   ): OffsetFetchResponse | null {
     const { groupId, requireStable } = request;
-    const refused = this.#table.admit(groupId, true);
-    if (refused !== ErrorCode.NONE) return { errorCode: refused, topics: [] };
+    const rejected = this.#table.admit(groupId, true);
+    if (rejected !== ErrorCode.NONE) return { errorCode: rejected, topics: [] };
     const consumer = this.#table.get(groupId)?.consumer;
     const fenced =
       consumer && fetchError(consumer, request.memberId ?? null, request.memberEpoch ?? -1);
@@ -215,9 +215,9 @@ export class OffsetRequests {
     const end = log.writtenEnd(home);
     log.whenReplicated(home, (code) => {
       const errorCode = decisions.errorOfCommit(code);
-      if (errorCode === ErrorCode.NONE) answer(this.#read(request, client, end));
+      if (errorCode === ErrorCode.NONE) respond(this.#read(request, client, end));
       // Older clients rediscover the coordinator only after this error.
-      else answer({ errorCode: ErrorCode.NOT_COORDINATOR, topics: [] });
+      else respond({ errorCode: ErrorCode.NOT_COORDINATOR, topics: [] });
     });
     return null;
   }
@@ -284,7 +284,7 @@ function allOf(group: Group) {
 }
 
 /** Builds the per-partition response to OffsetCommit or TxnOffsetCommit. */
-export function answerOf<P extends { readonly partitionIndex: number }>(
+export function responseOf<P extends { readonly partitionIndex: number }>(
   { topics }: { readonly topics: readonly { name: string; partitions: readonly P[] }[] },
   errorOf: (partition: P) => number,
 ): { readonly topics: readonly PartitionErrors[] } {

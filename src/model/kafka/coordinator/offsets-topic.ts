@@ -120,8 +120,8 @@ export class OffsetsTopic {
       transactionVersion: 0,
       topicData,
     };
-    this.#followed(partition, ALL, appending, (acks, answered) =>
-      this.#replicas.produceAs(appender, { ...request, acks }, answered),
+    this.#followed(partition, ALL, appending, (acks, onResponse) =>
+      this.#replicas.produceAs(appender, { ...request, acks }, onResponse),
     );
   }
 
@@ -148,9 +148,9 @@ export class OffsetsTopic {
       transactionVersion: 0,
       topicData: [{ name: OFFSETS_TOPIC, partitionData: [{ index: partition, records }] }],
     };
-    const refused = () => appending.appended(ErrorCode.UNKNOWN_SERVER_ERROR, -1);
-    this.#followed(partition, acks, appending, (asked, answered) =>
-      this.#replicas.produce({ ...request, acks: asked }, answered, refused),
+    const rejected = () => appending.appended(ErrorCode.UNKNOWN_SERVER_ERROR, -1);
+    this.#followed(partition, acks, appending, (requested, onResponse) =>
+      this.#replicas.produce({ ...request, acks: requested }, onResponse, rejected),
     );
   }
 
@@ -159,7 +159,7 @@ export class OffsetsTopic {
     partition: number,
     acks: number,
     { written, appended }: Appending,
-    produce: (acks: number, answered: (response: ProduceResponse | null) => void) => void,
+    produce: (acks: number, onResponse: (response: ProduceResponse | null) => void) => void,
   ): void {
     const log = this.#logOf(partition);
     const baseOffset = log?.logEndOffset ?? -1;

@@ -238,6 +238,6 @@ export class PartitionLoader {
     if (members.length > this.#parts.config["group.max.size"]) {
       this.#rebalances.prepare(group, "above group.max.size", null);
     }
-    for (const member of members) this.#rebalances.heard(group, member);
+    for (const member of members) this.#rebalances.renewSession(group, member);
   }
 }

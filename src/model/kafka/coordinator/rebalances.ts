@@ -56,7 +56,7 @@ export class Rebalances {
   // --- liveness ----------------------------------------------------------------------------------
 
   /** Restarts the member's session timeout [GRP-46]. */
-  heard(group: Group, member: Member, timeoutMs = member.sessionTimeoutMs): void {
+  renewSession(group: Group, member: Member, timeoutMs = member.sessionTimeoutMs): void {
     member.session ??= this.#parts.context.timer(() => this.#expired(group, member));
     member.session.set(timeoutMs * MILLISECOND);
   }
@@ -69,7 +69,7 @@ export class Rebalances {
     const isDelayed = this.#joining.get(group.id)?.early === false;
     const prolongs = this.#parts.decisions.prolongsDelay(group.generation, isDelayed);
     if (group.is("PreparingRebalance") && prolongs) group.newMemberAdded = true;
-    this.heard(group, member, NEW_MEMBER_JOIN_TIMEOUT_MS);
+    this.renewSession(group, member, NEW_MEMBER_JOIN_TIMEOUT_MS);
   }
 
   #expired(group: Group, member: Member): void {
@@ -201,7 +201,7 @@ export class Rebalances {
     for (const member of [...group.members.values()]) {
       group.pendingSync.add(member.memberId);
       member.isNew = false;
-      this.heard(group, member);
+      this.renewSession(group, member);
       respondToJoin(member, joined(group, member));
     }
     this.#awaitSyncs(group);
@@ -246,11 +246,11 @@ export class Rebalances {
   respondToSyncs(group: Group, errorCode: number): void {
     const { protocolType, protocolName } = group;
     for (const member of [...group.members.values()]) {
-      const answer = member.respondToSync;
-      if (answer === null) continue;
+      const respond = member.respondToSync;
+      if (respond === null) continue;
       member.respondToSync = null;
-      this.heard(group, member);
-      answer({ errorCode, protocolType, protocolName, assignment: member.assignment });
+      this.renewSession(group, member);
+      respond({ errorCode, protocolType, protocolName, assignment: member.assignment });
     }
   }
 
@@ -322,9 +322,9 @@ export class Rebalances {
 
 /** Responds to the member's waiting JoinGroup, if any. */
 export function respondToJoin(member: Member, response: JoinGroupResponse): void {
-  const answer = member.respondToJoin;
+  const respond = member.respondToJoin;
   member.respondToJoin = null;
-  answer?.(response);
+  respond?.(response);
 }
 
 /** The JoinGroup response for the current generation. Only the leader gets the member list. */

@@ -15,9 +15,9 @@ import type { Group } from "./group.ts";
 import type { CoordinatorParts, GroupTable } from "./group-table.ts";
 import { memberError } from "./membership.ts";
 import { offsetKey, offsetValue } from "./offset-records.ts";
-import { type Accepted, accept, answerOf, unfit } from "./offset-requests.ts";
+import { type Accepted, accept, responseOf, unfit } from "./offset-requests.ts";
 
-type Answer = (response: TxnOffsetCommitResponse) => void;
+type Respond = (response: TxnOffsetCommitResponse) => void;
 type Partition = TxnOffsetCommitRequest["topics"][number]["partitions"][number];
 
 export class TransactionalCommits {
@@ -31,11 +31,11 @@ export class TransactionalCommits {
     this.#replicas = replicas;
   }
 
-  commit(request: TxnOffsetCommitRequest, answer: Answer): void {
+  commit(request: TxnOffsetCommitRequest, respond: Respond): void {
     const { groupId } = request;
-    const refused = this.#table.admit(groupId);
-    if (refused !== ErrorCode.NONE) {
-      answer(answerOf(request, () => refused));
+    const rejected = this.#table.admit(groupId);
+    if (rejected !== ErrorCode.NONE) {
+      respond(responseOf(request, () => rejected));
       return;
     }
     const group = this.#table.getOrCreate(groupId);
@@ -44,8 +44,8 @@ export class TransactionalCommits {
     this.#replicas.transactions.admitOne(request, OFFSETS_TOPIC, home, (appender) => {
       if (typeof appender === "number") {
         const errorCode = this.#parts.decisions.errorOfCommit(appender);
-        answer(answerOf(request, () => errorCode));
-      } else this.#verified(this.#successor(group), request, appender, answer);
+        respond(responseOf(request, () => errorCode));
+      } else this.#verified(this.#successor(group), request, appender, respond);
     });
   }
 
@@ -59,7 +59,7 @@ export class TransactionalCommits {
     group: Group,
     request: TxnOffsetCommitRequest,
     appender: Appender,
-    answer: Answer,
+    respond: Respond,
   ): void {
     const invalid = this.#invalid(group, request);
     const errors = new Map<Partition, number>();
@@ -77,7 +77,7 @@ export class TransactionalCommits {
         const own = errors.get(partition) ?? ErrorCode.NONE;
         return own === ErrorCode.NONE ? appended : own;
       };
-      answer(answerOf(request, errorOf));
+      respond(responseOf(request, errorOf));
     };
     if (accepted.length === 0) finish(ErrorCode.NONE);
     else this.#append(group, request, accepted, appender, finish);

@@ -35,6 +35,6 @@ export function duplicateOf(batch: RememberedBatch): AppendOutcome {
   };
 }
 
-export function refused(errorCode: number): AppendOutcome {
+export function rejected(errorCode: number): AppendOutcome {
   return { errorCode, baseOffset: -1, lastOffset: -1, logAppendTimeMs: -1, written: false };
 }

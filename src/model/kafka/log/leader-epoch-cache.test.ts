@@ -32,9 +32,9 @@ describe("leader-epoch cache [A.2]", () => {
     [4, [2, 20]],
     [5, [5, 25]],
     [6, null],
-  ])("end offset for %i with log end 25 [EPO-3]", (query, answer) => {
+  ])("end offset for %i with log end 25 [EPO-3]", (query, response) => {
     const end = endOffsetFor(CACHE, query, 25);
-    expect(end === null ? null : [end.epoch, end.endOffset]).toEqual(answer);
+    expect(end === null ? null : [end.epoch, end.endOffset]).toEqual(response);
   });
 
   it("returns the requested epoch if it is older than all entries [EPO-3]", () => {

@@ -13,7 +13,7 @@ import { behindRemoved, chainHash, traced } from "../../protocol/traced.ts";
 import { NO_LIMIT, type TopicConfig } from "../config.ts";
 import type { TopicConfigs } from "../contracts.ts";
 import type { KafkaObservation, LogStartMoved, LogTruncated } from "../observations.ts";
-import { type AppendOutcome, appended, refused } from "./append-outcome.ts";
+import { type AppendOutcome, appended, rejected } from "./append-outcome.ts";
 import { CLIENT } from "./appender.ts";
 import { stampAsLeader, validateBatch } from "./batch-validation.ts";
 import type { LogDecisions } from "./decisions.ts";
@@ -134,7 +134,7 @@ export class Log {
     const config = this.#configs.get(this.topic);
     const now = this.#context.wallMillis();
     const invalid = validateBatch(batch, config, now);
-    if (invalid !== ErrorCode.NONE) return refused(invalid);
+    if (invalid !== ErrorCode.NONE) return rejected(invalid);
     const decisions = this.#decisions;
     if (decisions.checksSequence(batch)) {
       const found = this.producers.check(batch, appender, decisions);
@@ -146,13 +146,13 @@ export class Log {
       }
       if (found.kind === "duplicate")
         return decisions.respondToDuplicate(found.of, this.#logEndOffset);
-      if (found.kind === "reject") return refused(found.errorCode);
+      if (found.kind === "reject") return rejected(found.errorCode);
     }
     const stamped = stampAsLeader(batch, this.#logEndOffset, leaderEpoch, config, now);
     this.#write(stamped, true, leaderEpoch, config);
     if (!decisions.endsBehindWritten(this.#context.random)) {
       this.#logEndOffset = stamped.baseOffset;
-      return refused(ErrorCode.UNKNOWN_SERVER_ERROR);
+      return rejected(ErrorCode.UNKNOWN_SERVER_ERROR);
     }
     return appended(stamped);
   }

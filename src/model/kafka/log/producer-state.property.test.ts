@@ -36,9 +36,9 @@ it("a log that was replayed before gives the same state as a new one", () => {
         }
         world[one]();
         const now = world.log;
-        const anew = new ProducerStates(new Disk(), now.identity.directory);
-        anew.reload({ segments: now.segments, logStart: 0, expiredAt: -1 }, now.logEndOffset);
-        expect(now.producers.active).toEqual(anew.active);
+        const reloaded = new ProducerStates(new Disk(), now.identity.directory);
+        reloaded.reload({ segments: now.segments, logStart: 0, expiredAt: -1 }, now.logEndOffset);
+        expect(now.producers.active).toEqual(reloaded.active);
       }
     }),
     { numRuns: 150, seed: 1 },

@@ -310,7 +310,7 @@ export class ProducerStates {
     if (firstOffset < 0) return;
     this.transactions.end(producerId, { firstOffset, lastOffset: baseOffset });
     if (marker.committed || !notesAborted) return;
-    const lastStableOffset = this.transactions.stableBehind(baseOffset);
+    const lastStableOffset = this.transactions.stableAfter(baseOffset);
     this.aborted.add({ producerId, firstOffset, lastOffset: baseOffset, lastStableOffset });
   }
 

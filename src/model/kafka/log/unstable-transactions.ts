@@ -45,7 +45,7 @@ export class UnstableTransactions {
   }
 
   /** The last stable offset that remains once the marker at `offset` is replicated. */
-  stableBehind(offset: number): number {
+  stableAfter(offset: number): number {
     let first = offset + 1;
     for (const start of this.#open.values()) if (start < first) first = start;
     return first;

@@ -12,11 +12,11 @@ import {
 } from "../../protocol/broker-connection.ts";
 import type { Addresses, BrokerChannel } from "../contracts.ts";
 
-type Answered = (response: ResponseBody[ApiName] | null) => void;
+type Respond = (response: ResponseBody[ApiName] | null) => void;
 
 /** The callback travels as the token, so that a request costs no closure. */
 const CALLBACK: ResponseListener = {
-  completed: (response, token) => (token as Answered)(response),
+  completed: (response, token) => (token as Respond)(response),
 };
 
 export class InterBrokerChannel implements BrokerChannel, ConnectionUser {
@@ -40,23 +40,23 @@ export class InterBrokerChannel implements BrokerChannel, ConnectionUser {
     api: A,
     body: RequestBody[A],
     timeoutMs: number,
-    answered: (response: ResponseBody[A] | null) => void,
+    onResponse: (response: ResponseBody[A] | null) => void,
   ): void {
     if (!this.#connection.exists) {
       const node = this.#addresses.nodeOf(this.#broker);
       if (node === undefined) {
         // An unknown id fails asynchronously, like an unresolvable host name.
-        this.#context.after(0, () => answered(null));
+        this.#context.after(0, () => onResponse(null));
         return;
       }
       this.#connection.connect(node);
     }
-    this.#connection.send(api, body, timeoutMs, CALLBACK, answered);
+    this.#connection.send(api, body, timeoutMs, CALLBACK, onResponse);
   }
 
   opened(): void {}
 
-  answered(): void {}
+  onResponse(): void {}
 
   lost(timedOut: boolean): void {
     this.#connection.failAll(timedOut);

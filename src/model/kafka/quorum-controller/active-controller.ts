@@ -141,16 +141,16 @@ export class ActiveController {
   handle(request: ControllerRequest<DecidedApi>, respond: Respond): void {
     const caller = "brokerId" in request.body ? request.body.brokerId : -1;
     this.#event(() => {
-      const answer = this.#answer(request);
+      const response = this.#respond(request);
       this.#whenCommitted(
-        () => respond(answer),
+        () => respond(response),
         () => respond(null),
       );
     }, caller);
     if (this.#over) respond(this.#isFaulty ? faultResponse(request.api) : null);
   }
 
-  #answer(request: ControllerRequest<DecidedApi>): ControllerResponseBody[ControllerApi] | null {
+  #respond(request: ControllerRequest<DecidedApi>): ControllerResponseBody[ControllerApi] | null {
     switch (request.api) {
       case "BrokerRegistration":
         return this.#brokers.register(request.body);
@@ -226,10 +226,10 @@ export class ActiveController {
     if (!raft.append(epoch, records)) throw new NotLeading();
     for (const record of records) this.#image.apply(record);
     if (facts.length === 0) return;
-    const tell = () => {
+    const notify = () => {
       for (const fact of facts) context.observe(fact);
     };
-    this.#waiting.push({ offset: this.#image.offset, done: tell, failed: () => {} });
+    this.#waiting.push({ offset: this.#image.offset, done: notify, failed: () => {} });
   }
 
   /**

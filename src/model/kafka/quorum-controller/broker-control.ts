@@ -95,9 +95,9 @@ export class BrokerControl {
    * `heardAt` is this incarnation's last contact. It is used if registration does not start a
    * session.
    */
-  #session(heardAt = NEVER): Session {
-    const isHeard = this.#runtime.decisions.beginsSessionWhenRegistered();
-    const lastContact = isHeard ? this.#now : heardAt;
+  #session(lastContactAt = NEVER): Session {
+    const beginsSession = this.#runtime.decisions.beginsSessionWhenRegistered();
+    const lastContact = beginsSession ? this.#now : lastContactAt;
     return { lastContact, metadataOffset: -1, shutdownOffset: -1 };
   }
 
@@ -132,8 +132,8 @@ export class BrokerControl {
       [...changes.records, { type: "RegisterBroker", ...registration, inControlledShutdown }],
       changes.facts,
     );
-    const heardAt = isSame ? this.#sessions.get(brokerId)?.lastContact : undefined;
-    this.#sessions.set(brokerId, this.#session(heardAt));
+    const lastContactAt = isSame ? this.#sessions.get(brokerId)?.lastContact : undefined;
+    this.#sessions.set(brokerId, this.#session(lastContactAt));
     this.#partitions.offline.delete(brokerId);
     this.#armCheck();
     return { errorCode: ErrorCode.NONE, brokerEpoch };

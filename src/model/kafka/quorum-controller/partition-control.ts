@@ -186,9 +186,9 @@ export class PartitionControl {
     const changes = new Changes();
     const topics = request.topics.map(({ topicId, partitions }) => ({
       topicId,
-      partitions: partitions.map((asked): Answers => {
-        const { partitionIndex } = asked;
-        const { errorCode, partition } = this.#alter(request.brokerId, topicId, asked, changes);
+      partitions: partitions.map((requested): Answers => {
+        const { partitionIndex } = requested;
+        const { errorCode, partition } = this.#alter(request.brokerId, topicId, requested, changes);
         const { leader = -1, leaderEpoch = -1, partitionEpoch = -1, isr = [] } = partition ?? {};
         const leaderRecoveryState = partition?.leaderRecoveryState ?? RECOVERED;
         const known = { leaderId: leader, leaderEpoch, isr, leaderRecoveryState, partitionEpoch };
@@ -196,31 +196,31 @@ export class PartitionControl {
       }),
     }));
     this.#runtime.write(changes.records, changes.facts);
-    const refused = topics.some(({ partitions }) =>
+    const rejected = topics.some(({ partitions }) =>
       partitions.some(({ errorCode }) => errorCode === ErrorCode.NOT_CONTROLLER),
     );
-    return refused ? null : { errorCode: ErrorCode.NONE, topics };
+    return rejected ? null : { errorCode: ErrorCode.NONE, topics };
   }
 
   #alter(
     broker: number,
     topicId: string,
-    asked: RequestBody["AlterPartition"]["topics"][number]["partitions"][number],
+    requested: RequestBody["AlterPartition"]["topics"][number]["partitions"][number],
     changes: Changes,
   ): Altered {
     const { image } = this.#runtime;
-    const partition = image.partition(topicId, asked.partitionIndex);
+    const partition = image.partition(topicId, requested.partitionIndex);
     if (partition === undefined) return { errorCode: ErrorCode.UNKNOWN_TOPIC_ID };
-    const errorCode = this.#refusalOf(broker, partition, asked);
+    const errorCode = this.#rejectionOf(broker, partition, requested);
     if (errorCode !== ErrorCode.NONE) return { errorCode };
-    const { newIsr: isr, leaderRecoveryState } = asked;
+    const { newIsr: isr, leaderRecoveryState } = requested;
     this.#runtime.context.observeStep<IsrProposalAccepted>({
       kind: "IsrProposalAccepted",
       topic: partition.topic,
       partition: partition.partition,
       members: isr.map((id, i) => ({
         broker: id,
-        proposedEpoch: asked.isrEpochs?.[i] ?? -1,
+        proposedEpoch: requested.isrEpochs?.[i] ?? -1,
         registeredEpoch: image.brokers.get(id)?.epoch ?? -1,
       })),
     });
@@ -233,13 +233,13 @@ export class PartitionControl {
     return { errorCode: moved ? ErrorCode.NEW_LEADER_ELECTED : ErrorCode.NONE, partition: after };
   }
 
-  #refusalOf(
+  #rejectionOf(
     broker: number,
     partition: PartitionImage,
-    asked: RequestBody["AlterPartition"]["topics"][number]["partitions"][number],
+    requested: RequestBody["AlterPartition"]["topics"][number]["partitions"][number],
   ): number {
     const { image, decisions } = this.#runtime;
-    const { newIsr, leaderEpoch, partitionEpoch, leaderRecoveryState } = asked;
+    const { newIsr, leaderEpoch, partitionEpoch, leaderRecoveryState } = requested;
     if (leaderEpoch > partition.leaderEpoch || partitionEpoch > partition.partitionEpoch) {
       return decisions.errorOfNewerLeader();
     }
@@ -255,7 +255,7 @@ export class PartitionControl {
     if (strange) return ErrorCode.INVALID_REQUEST;
     const isEligible = (id: number, index: number) => {
       const member = image.brokers.get(id);
-      const epoch = asked.isrEpochs?.[index] ?? -1;
+      const epoch = requested.isrEpochs?.[index] ?? -1;
       return decisions.mayJoinIsr(isActive(member), epoch === -1 || epoch === member?.epoch);
     };
     return newIsr.every(isEligible) ? ErrorCode.NONE : ErrorCode.INELIGIBLE_REPLICA;

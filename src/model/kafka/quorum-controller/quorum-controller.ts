@@ -91,8 +91,8 @@ export class QuorumController implements Process, QuorumListener, SharedQuorumNo
         this.raft.handle(request, reply);
         return;
       case "DescribeQuorum":
-        this.raft.handleVoters(request, (answer) => {
-          const described = answer as ResponseBody["DescribeQuorum"];
+        this.raft.handleVoters(request, (response) => {
+          const described = response as ResponseBody["DescribeQuorum"];
           const brokers = this.#active?.brokersBehind ?? [];
           reply({ ...described, observers: [...described.observers, ...brokers] });
         });

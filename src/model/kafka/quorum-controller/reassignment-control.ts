@@ -115,13 +115,15 @@ export class ReassignmentControl {
     request: RequestBody["ListPartitionReassignments"],
     topics: Iterable<{ readonly name: string; readonly partitions: readonly PartitionImage[] }>,
   ): ResponseBody["ListPartitionReassignments"] {
-    const isAsked = (name: string, index: number) =>
+    const isRequested = (name: string, index: number) =>
       request.topics === null ||
       request.topics.some((topic) => topic.name === name && topic.partitionIndexes.includes(index));
     const listed = [...topics].map(({ name, partitions }) => ({
       name,
       partitions: partitions
-        .filter((partition) => isBeingReassigned(partition) && isAsked(name, partition.partition))
+        .filter(
+          (partition) => isBeingReassigned(partition) && isRequested(name, partition.partition),
+        )
         .map(({ partition: partitionIndex, replicas, addingReplicas, removingReplicas }) => {
           return { partitionIndex, replicas, addingReplicas, removingReplicas };
         }),

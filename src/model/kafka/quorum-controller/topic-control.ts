@@ -20,11 +20,11 @@ import {
   changedSettings,
   collidingName,
   illegalName,
-  isRefusal,
+  isRejection,
   manualAssignment,
   NAMED_TWICE,
   NOT_CONFIGURED,
-  type Refusal,
+  type Rejection,
   repeatedNames,
   UNKNOWN_TOPIC,
 } from "../broker/topic-validation.ts";
@@ -38,12 +38,12 @@ const MIN_ISR = "min.insync.replicas";
 type Creation = ResponseBody["CreateTopics"]["topics"][number];
 
 /** The messages match Kafka's, because its command line tools print them. */
-function alreadyExists(name: string): Refusal {
+function alreadyExists(name: string): Rejection {
   const message = `Topic '${name}' already exists.`;
   return { errorCode: ErrorCode.TOPIC_ALREADY_EXISTS, message };
 }
 
-function noIncrease(name: string, present: number, wanted: number): Refusal {
+function noIncrease(name: string, present: number, wanted: number): Rejection {
   const message =
     wanted === present
       ? `Topic already has ${present} partition(s).`
@@ -51,11 +51,11 @@ function noIncrease(name: string, present: number, wanted: number): Refusal {
   return { errorCode: ErrorCode.INVALID_PARTITIONS, message };
 }
 
-const OF_ONE_BROKER: Refusal = {
+const OF_ONE_BROKER: Rejection = {
   errorCode: ErrorCode.INVALID_CONFIG,
   message: `Broker-level ${MIN_ISR} cannot be altered while ELR is enabled.`,
 };
-const REMOVED_FOR_ALL: Refusal = {
+const REMOVED_FOR_ALL: Rejection = {
   errorCode: ErrorCode.INVALID_CONFIG,
   message: `Cluster-level ${MIN_ISR} cannot be removed while ELR is enabled.`,
 };
@@ -75,7 +75,7 @@ export class TopicControl {
     const topics = request.topics.map((topic): Creation => {
       const { name } = topic;
       const made = repeated.has(name) ? NAMED_TWICE : this.#createOne(topic);
-      if (isRefusal(made)) {
+      if (isRejection(made)) {
         return { name, topicId: "", errorCode: made.errorCode, errorMessage: made.message };
       }
       records.push(...made.records);
@@ -87,7 +87,7 @@ export class TopicControl {
 
   #createOne(
     topic: CreatableTopic,
-  ): { readonly topicId: string; readonly records: readonly MetadataRecord[] } | Refusal {
+  ): { readonly topicId: string; readonly records: readonly MetadataRecord[] } | Rejection {
     const { image, context } = this.#runtime;
     const { name, configs } = topic;
     const illegal =
@@ -104,7 +104,7 @@ export class TopicControl {
     }
     const lists =
       topic.assignments.length > 0 ? this.#known(manualAssignment(topic)) : this.#place(topic);
-    if (isRefusal(lists)) return lists;
+    if (isRejection(lists)) return lists;
     const topicId = newTopicId(context.random);
     const partitions = this.#partitions(topicId, lists, 0);
     if (partitions === null) return noActiveBroker(topic.assignments.length > 0);
@@ -113,8 +113,8 @@ export class TopicControl {
   }
 
   /** Replicas may be on brokers that are down, but not on unregistered ones. */
-  #known(lists: number[][] | Refusal): number[][] | Refusal {
-    if (isRefusal(lists)) return lists;
+  #known(lists: number[][] | Rejection): number[][] | Rejection {
+    if (isRejection(lists)) return lists;
     const { brokers } = this.#runtime.image;
     const unknown = lists.flat().find((id) => !brokers.has(id));
     if (unknown === undefined) return lists;
@@ -122,7 +122,7 @@ export class TopicControl {
     return { errorCode: ErrorCode.INVALID_REPLICA_ASSIGNMENT, message };
   }
 
-  #place({ numPartitions, replicationFactor }: CreatableTopic): number[][] | Refusal {
+  #place({ numPartitions, replicationFactor }: CreatableTopic): number[][] | Rejection {
     const { config } = this.#runtime;
     const partitions = numPartitions === -1 ? config["num.partitions"] : numPartitions;
     if (partitions <= 0) {
@@ -134,7 +134,7 @@ export class TopicControl {
     return this.#striped(partitions, factor);
   }
 
-  #striped(partitions: number, replicationFactor: number): number[][] | Refusal {
+  #striped(partitions: number, replicationFactor: number): number[][] | Rejection {
     const { image, context } = this.#runtime;
     const usable = [...image.brokers.values()].filter((broker) => !broker.inControlledShutdown);
     const placed = placeStriped(usable, partitions, replicationFactor, context.random);
@@ -177,7 +177,7 @@ export class TopicControl {
     const results = request.topics.map((topic) => {
       const { name } = topic;
       const added = repeated.has(name) ? NAMED_TWICE : this.#growOne(topic);
-      if (isRefusal(added)) {
+      if (isRejection(added)) {
         return { name, errorCode: added.errorCode, errorMessage: added.message };
       }
       records.push(...added);
@@ -191,25 +191,25 @@ export class TopicControl {
     name,
     count,
     assignments,
-  }: RequestBody["CreatePartitions"]["topics"][number]): MetadataRecord[] | Refusal {
+  }: RequestBody["CreatePartitions"]["topics"][number]): MetadataRecord[] | Rejection {
     const topic = this.#runtime.image.topicNamed(name);
     if (topic === undefined) return UNKNOWN_TOPIC;
     const { partitions, topicId } = topic;
     const added = count - partitions.length;
     const factor = partitions[0]?.replicas.length ?? 1;
     if (added <= 0) return noIncrease(name, partitions.length, count);
-    let lists: number[][] | Refusal;
+    let lists: number[][] | Rejection;
     if (assignments === null) lists = this.#striped(added, factor);
     else {
       lists = assignments.map(({ brokerIds }) => [...brokerIds]);
       const message =
         `Attempted to add ${added} additional partition(s), but only ${lists.length} assignment(s) ` +
         "were specified.";
-      const refusal = { errorCode: ErrorCode.INVALID_REPLICA_ASSIGNMENT, message };
-      if (lists.length !== added) return refusal;
+      const rejection = { errorCode: ErrorCode.INVALID_REPLICA_ASSIGNMENT, message };
+      if (lists.length !== added) return rejection;
       lists = this.#known(badAssignment(lists, factor) ?? lists);
     }
-    if (isRefusal(lists)) return lists;
+    if (isRejection(lists)) return lists;
     return (
       this.#partitions(topicId, lists, partitions.length) ?? noActiveBroker(assignments !== null)
     );
@@ -248,8 +248,8 @@ export class TopicControl {
     const responses = request.resources.map((resource) => {
       const { resourceType, resourceName } = resource;
       const settings = this.#settings(resource);
-      if (!isRefusal(settings)) records.push(...settings);
-      const { errorCode, message } = isRefusal(settings)
+      if (!isRejection(settings)) records.push(...settings);
+      const { errorCode, message } = isRejection(settings)
         ? settings
         : { errorCode: ErrorCode.NONE, message: null };
       return { errorCode, errorMessage: message, resourceType, resourceName };
@@ -260,7 +260,7 @@ export class TopicControl {
 
   #settings(
     resource: RequestBody["IncrementalAlterConfigs"]["resources"][number],
-  ): MetadataRecord[] | Refusal {
+  ): MetadataRecord[] | Rejection {
     const { image } = this.#runtime;
     const { resourceType, resourceName, configs } = resource;
     const isBroker = resourceType === BROKER_RESOURCE;
@@ -268,7 +268,7 @@ export class TopicControl {
     if (!isBroker && image.topicNamed(resourceName) === undefined) return UNKNOWN_TOPIC;
     const present = (isBroker ? image.brokerConfigs : image.configs).get(resourceName) ?? {};
     const changed = changedSettings(resource, present);
-    if (isRefusal(changed)) return changed;
+    if (isRejection(changed)) return changed;
     const records: MetadataRecord[] = [];
     for (const [name, value] of changed) {
       // Deleting an unset key is a no-op.
@@ -290,7 +290,7 @@ export class TopicControl {
     resourceName: string,
     changed: ReadonlyMap<string, string | null>,
     records: MetadataRecord[],
-  ): MetadataRecord[] | Refusal {
+  ): MetadataRecord[] | Rejection {
     const isFree = !this.#runtime.config["eligible.leader.replicas.enable"];
     if (isFree || !changed.has(MIN_ISR)) return records;
     if (resourceName !== ALL_BROKERS) return OF_ONE_BROKER;
@@ -319,7 +319,7 @@ function configRecord(resourceName: string, name: string, value: string | null):
   return { type: "Config", resourceName, name, value };
 }
 
-function noActiveBroker(isManual: boolean): Refusal {
+function noActiveBroker(isManual: boolean): Rejection {
   const errorCode = isManual
     ? ErrorCode.INVALID_REPLICA_ASSIGNMENT
     : ErrorCode.INVALID_REPLICATION_FACTOR;

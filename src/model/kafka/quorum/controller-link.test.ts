@@ -4,10 +4,10 @@ import { ControllerLink } from "./controller-link.ts";
 import { listenForControllers } from "./controller-listener.ts";
 
 /** True if the first request gets a response when each message takes 200 ms. */
-function isAnswered(timeoutMs: number): boolean {
+function hasResponded(timeoutMs: number): boolean {
   const latency = { minimum: 200 * MILLISECOND, tail: 0 };
   const world = new World({ seed: "1", checked: true, latency });
-  const answers: boolean[] = [];
+  const responses: boolean[] = [];
   world.addNode({
     name: "ctl1",
     group: "controller",
@@ -23,17 +23,17 @@ function isAnswered(timeoutMs: number): boolean {
     group: "broker",
     factory: (context) => {
       const link = new ControllerLink(context, 0);
-      link.ask("ApiVersions", {}, timeoutMs, (body) => answers.push(body !== null));
+      link.ask("ApiVersions", {}, timeoutMs, (body) => responses.push(body !== null));
       return {};
     },
   });
   for (const node of world.nodes) world.start(node);
   world.runUntil(5 * SECOND);
-  expect(answers).toHaveLength(1);
-  return answers[0] as boolean;
+  expect(responses).toHaveLength(1);
+  return responses[0] as boolean;
 }
 
 it("starts a request's timeout when it is sent, not when the connection is requested", () => {
-  expect(isAnswered(600)).toBe(true);
-  expect(isAnswered(350)).toBe(false);
+  expect(hasResponded(600)).toBe(true);
+  expect(hasResponded(350)).toBe(false);
 });

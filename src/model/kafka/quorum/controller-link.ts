@@ -23,11 +23,11 @@ import {
 const FIRST_PAUSE = 50 * MILLISECOND;
 const LONGEST_PAUSE = 500 * MILLISECOND;
 
-interface Asked {
+interface PendingRequest {
   readonly frame: ControllerRequest;
   readonly timeout: Micros;
   deadline: Micros;
-  readonly answered: (body: ControllerResponseBody[ControllerApi] | null) => void;
+  readonly onResponse: (body: ControllerResponseBody[ControllerApi] | null) => void;
 }
 
 export class ControllerLink implements ConnectionHandler<ControllerFrame> {
@@ -36,7 +36,7 @@ export class ControllerLink implements ConnectionHandler<ControllerFrame> {
   readonly #clock: Timer;
   readonly #connect: Timer;
   #connection: Connection<ControllerFrame> | null = null;
-  #asked: Asked[] = [];
+  #requests: PendingRequest[] = [];
   #correlationId = 0;
   #pause = 0;
   /** The earliest time for the next connection attempt. */
@@ -49,19 +49,24 @@ export class ControllerLink implements ConnectionHandler<ControllerFrame> {
     this.#connect = context.timer(() => this.#open());
   }
 
-  /** `answered` receives null if the connection is lost or the request times out. */
+  /** `onResponse` receives null if the connection is lost or the request times out. */
   ask<A extends ControllerApi>(
     api: A,
     body: ControllerRequestBody[A],
     timeoutMs: number,
-    answered: (body: ControllerResponseBody[A] | null) => void,
+    onResponse: (body: ControllerResponseBody[A] | null) => void,
   ): void {
     const correlationId = this.#correlationId++;
     const frame = { response: false, api, correlationId, body } as unknown as ControllerRequest;
     const timeout = timeoutMs * MILLISECOND;
     const now = this.#context.now();
     const deadline = now + timeout;
-    this.#asked.push({ frame, timeout, deadline, answered: answered as Asked["answered"] });
+    this.#requests.push({
+      frame,
+      timeout,
+      deadline,
+      onResponse: onResponse as PendingRequest["onResponse"],
+    });
     if (!this.#clock.armed) this.#clock.set(timeout);
     if (this.#connection !== null) this.#connection.send(frame);
     else if (!this.#connect.armed) {
@@ -71,7 +76,7 @@ export class ControllerLink implements ConnectionHandler<ControllerFrame> {
   }
 
   close(): void {
-    this.#asked = [];
+    this.#requests = [];
     this.#clock.cancel();
     this.#connect.cancel();
     this.#connection?.close();
@@ -79,25 +84,28 @@ export class ControllerLink implements ConnectionHandler<ControllerFrame> {
   }
 
   #open(): void {
-    if (this.#asked.length === 0) return;
+    if (this.#requests.length === 0) return;
     const connection = this.#context.connect(this.#node, CONTROLLER_SERVICE, this);
     this.#connection = connection;
-    for (const { frame } of this.#asked) connection.send(frame);
+    for (const { frame } of this.#requests) connection.send(frame);
   }
 
   /** Requests are sent only now, so the handshake does not count toward their timeout. */
   onOpen(connection: Connection<ControllerFrame>): void {
     if (connection !== this.#connection) return;
-    for (const asked of this.#asked) asked.deadline = this.#context.now() + asked.timeout;
+    for (const requested of this.#requests)
+      requested.deadline = this.#context.now() + requested.timeout;
   }
 
   onMessage(connection: Connection<ControllerFrame>, frame: ControllerFrame): void {
     if (connection !== this.#connection || !frame.response) return;
     this.#pause = 0;
-    const place = this.#asked.findIndex((one) => one.frame.correlationId === frame.correlationId);
+    const place = this.#requests.findIndex(
+      (one) => one.frame.correlationId === frame.correlationId,
+    );
     if (place < 0) return;
-    const [asked] = this.#asked.splice(place, 1);
-    asked?.answered(frame.body);
+    const [requested] = this.#requests.splice(place, 1);
+    requested?.onResponse(frame.body);
   }
 
   onClose(connection: Connection<ControllerFrame>): void {
@@ -109,14 +117,14 @@ export class ControllerLink implements ConnectionHandler<ControllerFrame> {
     this.#connection = null;
     this.#pause = Math.min(LONGEST_PAUSE, Math.max(FIRST_PAUSE, 2 * this.#pause));
     this.#notBefore = this.#context.now() + this.#pause;
-    const failed = this.#asked;
-    this.#asked = [];
-    for (const { answered } of failed) answered(null);
+    const failed = this.#requests;
+    this.#requests = [];
+    for (const { onResponse } of failed) onResponse(null);
   }
 
   #checkDeadlines(): void {
-    if (this.#asked.length === 0) return;
-    const earliest = Math.min(...this.#asked.map(({ deadline }) => deadline));
+    if (this.#requests.length === 0) return;
+    const earliest = Math.min(...this.#requests.map(({ deadline }) => deadline));
     const wait = earliest - this.#context.now();
     if (wait > 0) this.#clock.set(wait);
     else this.#lost();

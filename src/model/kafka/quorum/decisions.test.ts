@@ -88,9 +88,11 @@ describe("positions", () => {
   it("before the leader's log start or oldest epoch get a snapshot [KRA-18]", () => {
     const oldest = { epoch: 3, endOffset: 50 };
     const cleaned = { ...leader, startOffset: 50, oldest };
-    const asked = (offset: number, epoch: number) => needsSnapshot(offset, epoch, cleaned);
-    expect([asked(0, 0), asked(49, 3), asked(50, 2), asked(80, 2)]).toEqual(Array(4).fill(true));
-    expect([asked(50, 3), asked(80, 3), asked(105, 5)]).toEqual(Array(3).fill(false));
+    const requested = (offset: number, epoch: number) => needsSnapshot(offset, epoch, cleaned);
+    expect([requested(0, 0), requested(49, 3), requested(50, 2), requested(80, 2)]).toEqual(
+      Array(4).fill(true),
+    );
+    expect([requested(50, 3), requested(80, 3), requested(105, 5)]).toEqual(Array(3).fill(false));
     expect(needsSnapshot(0, 0, leader)).toBe(false);
   });
 

@@ -53,7 +53,7 @@ export class Elections {
       return (role.pause ?? role.election).remaining(now);
     }
     const { lastEpoch, endOffset } = this.#quorum.log;
-    const asks = (voter: number) => ({
+    const requestTo = (voter: number) => ({
       clusterId: this.#quorum.options.clusterId,
       candidateId: this.#quorum.options.id,
       candidateEpoch: this.#quorum.epoch,
@@ -65,7 +65,7 @@ export class Elections {
     });
     const open = (voter: number) => !role.ballot.hasResponded(voter);
     const left = this.#each(open, now, (voter) =>
-      this.#peers.ask(voter, "Vote", asks(voter), (answer) => this.#voted(voter, answer)),
+      this.#peers.ask(voter, "Vote", requestTo(voter), (response) => this.#voted(voter, response)),
     );
     return Math.min(left, role.election.remaining(now));
   }
@@ -88,7 +88,9 @@ export class Elections {
       (voterId) => {
         const directory = this.#quorum.directoryOf(voterId);
         const request = { leaderId, leaderEpoch, voterId, ...directory };
-        this.#peers.ask(voterId, "BeginQuorumEpoch", request, (answer) => this.#heard(answer));
+        this.#peers.ask(voterId, "BeginQuorumEpoch", request, (response) =>
+          this.#received(response),
+        );
       },
     );
     return period;
@@ -108,26 +110,30 @@ export class Elections {
       leaderEpoch: this.#quorum.epoch,
       preferredSuccessors: successors,
     };
-    const asked = this.#each(
+    const requested = this.#each(
       (voter) => !reported.has(voter),
       now,
       (voter) =>
-        this.#peers.ask(voter, "EndQuorumEpoch", request, (answer) => {
-          const outcome = this.#heard(answer);
-          if (answer.errorCode === ErrorCode.NONE) reported.add(voter);
+        this.#peers.ask(voter, "EndQuorumEpoch", request, (response) => {
+          const outcome = this.#received(response);
+          if (response.errorCode === ErrorCode.NONE) reported.add(voter);
           return outcome;
         }),
     );
-    return Math.min(left, asked);
+    return Math.min(left, requested);
   }
 
   /** Sends to each selected voter that is ready. Returns the time until the next one is ready. */
-  #each(isMeant: (voter: number) => boolean, now: number, ask: (voter: number) => void): number {
+  #each(
+    isMeant: (voter: number) => boolean,
+    now: number,
+    request: (voter: number) => void,
+  ): number {
     let next = Number.POSITIVE_INFINITY;
     for (const voter of this.#quorum.voterIds) {
       if (voter === this.#quorum.options.id || !isMeant(voter)) continue;
       const left = this.#peers.freeIn(voter, now);
-      if (left === 0) ask(voter);
+      if (left === 0) request(voter);
       else next = Math.min(next, left);
     }
     return next;
@@ -157,17 +163,17 @@ export class Elections {
     return null;
   }
 
-  #heard(answer: QuorumResponse): ResponseOutcome {
-    return this.takeIn(answer) ?? "served";
+  #received(response: QuorumResponse): ResponseOutcome {
+    return this.takeIn(response) ?? "served";
   }
 
   /** A late vote still counts, even if the election seemed lost or the ballot was restarted. */
-  #voted(voter: number, answer: VoteResponse): ResponseOutcome {
-    const known = this.takeIn(answer);
+  #voted(voter: number, response: VoteResponse): ResponseOutcome {
+    const known = this.takeIn(response);
     if (known !== null) return known;
     const { role } = this.#quorum;
-    if (!("ballot" in role) || answer.errorCode !== ErrorCode.NONE) return "served";
-    role.ballot.record(voter, answer.voteGranted);
+    if (!("ballot" in role) || response.errorCode !== ErrorCode.NONE) return "served";
+    role.ballot.record(voter, response.voteGranted);
     if (role.ballot.isWon) this.#quorum.win();
     return "served";
   }
@@ -180,22 +186,25 @@ export class Elections {
    */
   vote(request: VoteRequest): VoteResponse {
     const quorum = this.#quorum;
-    const refuse = (errorCode: number) => ({ ...quorum.answer(errorCode), voteGranted: false });
+    const reject = (errorCode: number) => ({
+      ...quorum.responseWith(errorCode),
+      voteGranted: false,
+    });
     const { candidateId, candidateEpoch, lastOffsetEpoch, lastOffset, preVote } = request;
     if (request.clusterId !== quorum.options.clusterId) {
-      return refuse(ErrorCode.INCONSISTENT_CLUSTER_ID);
+      return reject(ErrorCode.INCONSISTENT_CLUSTER_ID);
     }
-    if (!preVote && lastOffsetEpoch >= candidateEpoch) return refuse(ErrorCode.INVALID_REQUEST);
-    if (candidateEpoch < quorum.epoch) return refuse(ErrorCode.FENCED_LEADER_EPOCH);
+    if (!preVote && lastOffsetEpoch >= candidateEpoch) return reject(ErrorCode.INVALID_REQUEST);
+    if (candidateEpoch < quorum.epoch) return reject(ErrorCode.FENCED_LEADER_EPOCH);
     if (candidateEpoch > quorum.epoch) quorum.unattach(candidateEpoch);
-    if (!quorum.isMeant(request)) return refuse(ErrorCode.INVALID_VOTER_KEY);
+    if (!quorum.isMeant(request)) return reject(ErrorCode.INVALID_VOTER_KEY);
     const end = { epoch: lastOffsetEpoch, offset: lastOffset };
     const { voting } = quorum;
     const { decisions } = quorum.options;
     if (preVote) {
       const voteGranted = decisions.grantsPreVote(voting, end);
       if (voteGranted) this.#reportVote(request);
-      return { ...quorum.answer(ErrorCode.NONE), voteGranted };
+      return { ...quorum.responseWith(ErrorCode.NONE), voteGranted };
     }
     const voteGranted = decisions.grantsVote(voting, candidateId, end);
     if (voteGranted) {
@@ -207,7 +216,7 @@ export class Elections {
       const { id: controller } = quorum.options;
       quorum.observe({ kind: "QuorumVoteGranted", controller, epoch, candidate: candidateId });
     }
-    return { ...quorum.answer(ErrorCode.NONE), voteGranted };
+    return { ...quorum.responseWith(ErrorCode.NONE), voteGranted };
   }
 
   #reportVote({ candidateId, lastOffsetEpoch, lastOffset }: VoteRequest): void {
@@ -224,9 +233,11 @@ export class Elections {
   begin(request: BeginQuorumEpochRequest): QuorumResponse {
     const { leaderId, leaderEpoch } = request;
     const quorum = this.#quorum;
-    if (leaderEpoch < quorum.epoch) return quorum.answer(ErrorCode.FENCED_LEADER_EPOCH);
+    if (leaderEpoch < quorum.epoch) return quorum.responseWith(ErrorCode.FENCED_LEADER_EPOCH);
     quorum.learn(leaderEpoch, leaderId);
-    return quorum.answer(quorum.isMeant(request) ? ErrorCode.NONE : ErrorCode.INVALID_VOTER_KEY);
+    return quorum.responseWith(
+      quorum.isMeant(request) ? ErrorCode.NONE : ErrorCode.INVALID_VOTER_KEY,
+    );
   }
 
   /**
@@ -235,7 +246,7 @@ export class Elections {
    */
   end({ leaderId, leaderEpoch, preferredSuccessors }: EndQuorumEpochRequest): QuorumResponse {
     const quorum = this.#quorum;
-    if (leaderEpoch < quorum.epoch) return quorum.answer(ErrorCode.FENCED_LEADER_EPOCH);
+    if (leaderEpoch < quorum.epoch) return quorum.responseWith(ErrorCode.FENCED_LEADER_EPOCH);
     quorum.learn(leaderEpoch, leaderId);
     const { role } = quorum;
     if (role.name === "follower" && role.leader === leaderId) {
@@ -243,7 +254,7 @@ export class Elections {
       const delay = successionDelay(preferredSuccessors, quorum.options.id, longest);
       role.fetch.reset(quorum.now, delay);
     }
-    return quorum.answer(ErrorCode.NONE);
+    return quorum.responseWith(ErrorCode.NONE);
   }
 }
 

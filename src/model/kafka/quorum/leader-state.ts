@@ -44,7 +44,7 @@ export class LeaderState {
   readonly #self: number;
   readonly #contactTimeout: number;
   /** The voters that have fetched since the timer was last reset [KRA-16]. */
-  readonly #heard = new Set<number>();
+  readonly #received = new Set<number>();
   readonly #contact: WallTimer;
   /** The time until BeginQuorumEpoch is resent [KRA-15]. */
   readonly announcement: WallTimer;
@@ -112,11 +112,11 @@ export class LeaderState {
    */
   recordFetch(voter: number, now: number): void {
     if (voter === this.#self || !this.ends.has(voter)) return;
-    this.#heard.add(voter);
+    this.#received.add(voter);
     // The leader counts itself if it is a voter.
     const others = Math.floor(this.ends.size / 2) + (this.ends.has(this.#self) ? 0 : 1);
-    if (this.#heard.size < others) return;
-    this.#heard.clear();
+    if (this.#received.size < others) return;
+    this.#received.clear();
     this.#contact.reset(now, this.#contactTimeout);
   }
 

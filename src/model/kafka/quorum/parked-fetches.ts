@@ -33,13 +33,13 @@ export class ParkedFetches {
     this.#parked.push(parked);
   }
 
-  /** Removes all parked fetches and passes each to `answer`. */
-  release(answer: (request: FetchMetadataRequest, respond: Respond) => void): void {
+  /** Removes all parked fetches and passes each to `reply`. */
+  release(reply: (request: FetchMetadataRequest, respond: Respond) => void): void {
     const released = this.#parked;
     this.#parked = [];
     for (const { request, respond, timer } of released) {
       timer.cancel();
-      answer(request, respond);
+      reply(request, respond);
     }
   }
 }

@@ -52,7 +52,7 @@ interface PeerOptions {
 export class Peers {
   readonly #options: PeerOptions;
   readonly #links = new Map<number, Link>();
-  readonly #asked = new Set<number>();
+  readonly #requests = new Set<number>();
   /** Each voter's backoff deadline on the wall clock, and whether a failure caused it. */
   readonly #pauses = new Map<number, { readonly until: number; readonly failed: boolean }>();
   /** Incremented on each reset. */
@@ -64,18 +64,18 @@ export class Peers {
 
   forget(): void {
     this.#generation++;
-    this.#asked.clear();
+    this.#requests.clear();
     this.#pauses.clear();
   }
 
   /** True if any request is in flight. */
   get waits(): boolean {
-    return this.#asked.size > 0;
+    return this.#requests.size > 0;
   }
 
   /** The milliseconds until a voter can be sent a request. Infinite while one is in flight. */
   freeIn(voter: number, now: number): number {
-    if (this.#asked.has(voter)) return Number.POSITIVE_INFINITY;
+    if (this.#requests.has(voter)) return Number.POSITIVE_INFINITY;
     return Math.max(0, (this.#pauses.get(voter)?.until ?? now) - now);
   }
 
@@ -89,16 +89,16 @@ export class Peers {
     voter: number,
     api: A,
     body: ControllerRequestBody[A],
-    answered: (body: ControllerResponseBody[A]) => ResponseOutcome,
+    onResponse: (body: ControllerResponseBody[A]) => ResponseOutcome,
   ): void {
     const { context, enter, requestTimeoutMs, retryBackoffMs, transport } = this.#options;
     const generation = this.#generation;
-    this.#asked.add(voter);
-    this.#linkTo(voter).ask(api, body, requestTimeoutMs, (answer) =>
+    this.#requests.add(voter);
+    this.#linkTo(voter).ask(api, body, requestTimeoutMs, (response) =>
       enter(() => {
         if (generation !== this.#generation) return;
-        this.#asked.delete(voter);
-        const outcome = answer === null ? "failed" : answered(answer);
+        this.#requests.delete(voter);
+        const outcome = response === null ? "failed" : onResponse(response);
         if (outcome === "served" || generation !== this.#generation) return;
         const failed = outcome === "failed";
         const until =

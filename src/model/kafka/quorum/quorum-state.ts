@@ -157,7 +157,7 @@ export class QuorumState {
     return { role: role.name, votedFor, leaderId, hasFetched, logEnd };
   }
 
-  answer(errorCode: number): QuorumResponse {
+  responseWith(errorCode: number): QuorumResponse {
     return { errorCode, leaderId: this.leaderId, leaderEpoch: this.epoch };
   }
 
@@ -257,8 +257,8 @@ export class QuorumState {
   standForElection(): void {
     const { role } = this;
     const attempt = role.name === "candidate" || role.name === "prospective" ? role.attempt + 1 : 1;
-    const asksFirst = this.options.decisions.usesPreVote(this.voterIds.length);
-    if (asksFirst && role.name !== "prospective") this.#stand("prospective", this.epoch, attempt);
+    const usesPreVote = this.options.decisions.usesPreVote(this.voterIds.length);
+    if (usesPreVote && role.name !== "prospective") this.#stand("prospective", this.epoch, attempt);
     else this.#stand("candidate", this.epoch + 1, attempt);
   }
 

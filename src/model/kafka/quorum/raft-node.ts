@@ -29,7 +29,7 @@ import { type QuorumOptions, QuorumState, type Role } from "./quorum-state.ts";
 import { Replication } from "./replication.ts";
 import { SnapshotKeeper } from "./snapshot-keeper.ts";
 import { type RespondAboutVoters, VoterChanges } from "./voter-changes.ts";
-import { SetBacks } from "./wall-timer.ts";
+import { BackwardJumps } from "./wall-timer.ts";
 
 /** A consumer of committed metadata. */
 export interface MetadataFollower {
@@ -75,7 +75,7 @@ export class RaftNode {
   /** The last epoch for which `elected` was called, or -1. */
   #announced = -1;
   #stopped: (() => void) | null = null;
-  readonly #setBacks = new SetBacks();
+  readonly #backwardJumps = new BackwardJumps();
 
   constructor(options: QuorumOptions, listener: QuorumListener) {
     const { context, voters, config } = options;
@@ -142,8 +142,8 @@ export class RaftNode {
       else if (request.api === "BeginQuorumEpoch") reply(this.#elections.begin(request.body));
       else if (request.api === "EndQuorumEpoch") reply(this.#elections.end(request.body));
       else if (request.api === "FetchMetadata") this.#replication.fetched(request.body, reply);
-      else if (request.api === "ApiVersions") reply(this.#quorum.answer(ErrorCode.NONE));
-      else reply(this.#replication.snapshotAsked(request.body));
+      else if (request.api === "ApiVersions") reply(this.#quorum.responseWith(ErrorCode.NONE));
+      else reply(this.#replication.onFetchSnapshot(request.body));
     });
   }
 
@@ -275,7 +275,7 @@ export class RaftNode {
 
   #lookAtClock(): void {
     const { now, options } = this.#quorum;
-    const by = this.#setBacks.look(now);
+    const by = this.#backwardJumps.look(now);
     if (by === 0) return;
     this.#quorum.observe({ kind: "QuorumClockSetBack", name: options.context.name, by });
   }
@@ -291,7 +291,7 @@ export class RaftNode {
       case "unattached": {
         if (!this.#mayStand) return Number.POSITIVE_INFINITY;
         const left = this.#elections.unattached(role, now);
-        return left === 0 ? 0 : Math.min(left, this.#replication.askAnyone(now));
+        return left === 0 ? 0 : Math.min(left, this.#replication.fetchFromAnyVoter(now));
       }
       case "prospective":
       case "candidate":

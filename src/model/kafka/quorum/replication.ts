@@ -56,7 +56,7 @@ export class Replication {
   /** Fails parked fetches. Not called when the leader steps down because of a Vote request [KRA-11]. */
   onLeadershipLost(): void {
     this.#parked.release((_request, respond) =>
-      respond(this.#refuse(ErrorCode.NOT_LEADER_OR_FOLLOWER)),
+      respond(this.#reject(ErrorCode.NOT_LEADER_OR_FOLLOWER)),
     );
   }
 
@@ -114,12 +114,12 @@ export class Replication {
     return this.#quorum.options.decisions.tellsCommitted();
   }
 
-  #refuse(errorCode: number): FetchMetadataResponse {
-    const answer = this.#quorum.answer(errorCode);
-    return { ...answer, highWatermark: -1, divergingEpoch: null, records: [] };
+  #reject(errorCode: number): FetchMetadataResponse {
+    const response = this.#quorum.responseWith(errorCode);
+    return { ...response, highWatermark: -1, divergingEpoch: null, records: [] };
   }
 
-  #refusalOf({ currentLeaderEpoch }: { readonly currentLeaderEpoch: number }): number {
+  #rejectionOf({ currentLeaderEpoch }: { readonly currentLeaderEpoch: number }): number {
     const { role, epoch } = this.#quorum;
     if (currentLeaderEpoch < epoch) return ErrorCode.FENCED_LEADER_EPOCH;
     if (currentLeaderEpoch > epoch) return ErrorCode.UNKNOWN_LEADER_EPOCH;
@@ -130,21 +130,21 @@ export class Replication {
   fetched(request: FetchMetadataRequest, respond: Respond): void {
     const { role, log, options } = this.#quorum;
     const { fetchOffset, lastFetchedEpoch, replicaId } = request;
-    const refusal = this.#refusalOf(request);
-    if (refusal !== ErrorCode.NONE || role.name !== "leader") {
-      respond(this.#refuse(refusal));
+    const rejection = this.#rejectionOf(request);
+    if (rejection !== ErrorCode.NONE || role.name !== "leader") {
+      respond(this.#reject(rejection));
       return;
     }
     const { latest } = log.snapshots;
     if (latest !== null && needsSnapshot(fetchOffset, lastFetchedEpoch, log)) {
       const { epoch, endOffset } = latest;
-      respond({ ...this.#refuse(ErrorCode.NONE), snapshotId: { epoch, endOffset } });
+      respond({ ...this.#reject(ErrorCode.NONE), snapshotId: { epoch, endOffset } });
       return;
     }
     const divergingEpoch = divergence(fetchOffset, lastFetchedEpoch, log);
     if (divergingEpoch !== null) {
-      const answer = this.#quorum.answer(ErrorCode.NONE);
-      respond({ ...answer, highWatermark: this.highWatermark, divergingEpoch, records: [] });
+      const result = this.#quorum.responseWith(ErrorCode.NONE);
+      respond({ ...result, highWatermark: this.highWatermark, divergingEpoch, records: [] });
       return;
     }
     const { state } = role;
@@ -160,20 +160,20 @@ export class Replication {
       state.observed(replicaId, replicaDirectoryId, fetchOffset, log.endOffset, now);
     }
     const records = log.read(fetchOffset, log.endOffset);
-    const answer = this.#quorum.answer(ErrorCode.NONE);
+    const result = this.#quorum.responseWith(ErrorCode.NONE);
     const { highWatermark } = this;
-    const response = { ...answer, highWatermark, divergingEpoch: null, records };
+    const response = { ...result, highWatermark, divergingEpoch: null, records };
     const isNews = this.#tellsCommitted && highWatermark > request.highWatermark;
     if (records.length > 0 || request.maxWaitMs === 0 || isNews) respond(response);
     else this.#parked.park(request, response, respond);
   }
 
   /** FetchSnapshot counts toward check-quorum, like Fetch [KRA-16]. */
-  snapshotAsked(request: FetchSnapshotRequest): FetchSnapshotResponse {
+  onFetchSnapshot(request: FetchSnapshotRequest): FetchSnapshotResponse {
     const { role, log, now } = this.#quorum;
-    const refusal = this.#refusalOf(request);
-    if (refusal !== ErrorCode.NONE || role.name !== "leader") {
-      return { ...this.#quorum.answer(refusal), snapshot: null };
+    const rejection = this.#rejectionOf(request);
+    if (rejection !== ErrorCode.NONE || role.name !== "leader") {
+      return { ...this.#quorum.responseWith(rejection), snapshot: null };
     }
     const { endOffset, epoch } = request.snapshotId;
     const snapshot = log.snapshots.find(endOffset, epoch);
@@ -181,7 +181,7 @@ export class Replication {
     const isVoter = log.voters.has(replicaId, replicaDirectoryId);
     if (snapshot !== null && isVoter) role.state.recordFetch(replicaId, now);
     const errorCode = snapshot === null ? ErrorCode.SNAPSHOT_NOT_FOUND : ErrorCode.NONE;
-    return { ...this.#quorum.answer(errorCode), snapshot };
+    return { ...this.#quorum.responseWith(errorCode), snapshot };
   }
 
   // --- follower ---------------------------------------------------------------------------------------
@@ -197,7 +197,8 @@ export class Replication {
     // Only one fetch is in flight, even if the last one went to another voter [KRA-22].
     if (this.#peers.waits) return left;
     if (free === 0) this.#fetch(role.leader);
-    else if (this.#peers.hasFailed(role.leader, now)) return Math.min(left, this.askAnyone(now));
+    else if (this.#peers.hasFailed(role.leader, now))
+      return Math.min(left, this.fetchFromAnyVoter(now));
     return free === 0 ? left : Math.min(left, free);
   }
 
@@ -211,14 +212,14 @@ export class Replication {
         return Number.POSITIVE_INFINITY;
       }
     }
-    return this.askAnyone(now);
+    return this.fetchFromAnyVoter(now);
   }
 
   /**
    * Fetches from a random voter to discover the leader. Returns the milliseconds until it can
    * retry.
    */
-  askAnyone(now: number): number {
+  fetchFromAnyVoter(now: number): number {
     if (this.#peers.waits) return Number.POSITIVE_INFINITY;
     const { options } = this.#quorum;
     const others = options.voters.map(({ id }) => id).filter((id) => id !== options.id);
@@ -233,7 +234,7 @@ export class Replication {
     const { epoch, log, self, role } = this.#quorum;
     if (role.name === "follower" && role.snapshot !== null && role.leader === voter) {
       const request = { ...self, currentLeaderEpoch: epoch, snapshotId: role.snapshot };
-      this.#peers.ask(voter, "FetchSnapshot", request, (answer) => this.#loaded(answer));
+      this.#peers.ask(voter, "FetchSnapshot", request, (response) => this.#loaded(response));
       return;
     }
     const request: FetchMetadataRequest = {
@@ -245,32 +246,32 @@ export class Replication {
       // 500 ms by default, so that a response arrives within the fetch timeout.
       maxWaitMs: Math.floor(this.#fetchTimeout / 4),
     };
-    this.#peers.ask(voter, "FetchMetadata", request, (answer) => this.#answered(answer));
+    this.#peers.ask(voter, "FetchMetadata", request, (response) => this.#onResponse(response));
   }
 
-  #answered(answer: FetchMetadataResponse): ResponseOutcome {
-    const known = this.#elections.takeIn(answer);
+  #onResponse(response: FetchMetadataResponse): ResponseOutcome {
+    const known = this.#elections.takeIn(response);
     if (known !== null) return known;
     const { role } = this.#quorum;
-    if (role.name !== "follower" || answer.errorCode !== ErrorCode.NONE) return "nothing new";
+    if (role.name !== "follower" || response.errorCode !== ErrorCode.NONE) return "nothing new";
     role.fetch.reset(this.#quorum.now, this.#fetchTimeout);
     role.hasFetched = true;
-    if (answer.snapshotId !== undefined) role.snapshot = answer.snapshotId;
-    else if (answer.divergingEpoch !== null)
-      this.#cut(cutAt(answer.divergingEpoch, this.#quorum.log));
-    else if (answer.records.length === 0) this.#follow(answer.highWatermark);
-    else this.#write(answer);
+    if (response.snapshotId !== undefined) role.snapshot = response.snapshotId;
+    else if (response.divergingEpoch !== null)
+      this.#cut(cutAt(response.divergingEpoch, this.#quorum.log));
+    else if (response.records.length === 0) this.#follow(response.highWatermark);
+    else this.#write(response);
     return "served";
   }
 
   /** Replaces the whole log with the fetched snapshot [KRA-25]. */
-  #loaded(answer: FetchSnapshotResponse): ResponseOutcome {
-    const known = this.#elections.takeIn(answer);
+  #loaded(response: FetchSnapshotResponse): ResponseOutcome {
+    const known = this.#elections.takeIn(response);
     if (known !== null) return known;
     const { role, log, self, now } = this.#quorum;
     if (role.name !== "follower") return "nothing new";
     role.snapshot = null;
-    const { snapshot } = answer;
+    const { snapshot } = response;
     // The leader has deleted this snapshot. The next fetch returns a newer one.
     if (snapshot === null) return "nothing new";
     role.fetch.reset(now, this.#fetchTimeout);

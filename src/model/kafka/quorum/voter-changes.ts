@@ -36,7 +36,7 @@ interface Parts {
 
 export class VoterChanges {
   readonly #parts: Parts;
-  #asked: Asked | null = null;
+  #requests: Asked | null = null;
 
   constructor(parts: Parts) {
     this.#parts = parts;
@@ -84,17 +84,17 @@ export class VoterChanges {
     const state = this.#mayChange(respond);
     if (state === null) return;
     if (quorum.voterIds.includes(voter.voterId)) {
-      respond(refusal(ErrorCode.DUPLICATE_VOTER, `The voter id for ${nameOf(voter)} is taken.`));
+      respond(rejection(ErrorCode.DUPLICATE_VOTER, `The voter id for ${nameOf(voter)} is taken.`));
       return;
     }
-    const asked = this.#begin(respond);
+    const requested = this.#begin(respond);
     if (!quorum.options.voters.some(({ id }) => id === voter.voterId)) return;
     peers.ask(voter.voterId, "ApiVersions", {}, () => {
-      if (this.#asked !== asked) return "served";
+      if (this.#requests !== requested) return "served";
       const observer = state.observers.get(voter.voterDirectoryId);
       const isAlive = observer !== undefined && quorum.now - observer.fetchedAt < HOUR;
       if (isAlive && observer.wasCaughtUp) this.#write([...quorum.log.voters.latest, voter]);
-      else this.#end(refusal(ErrorCode.REQUEST_TIMED_OUT, `${nameOf(voter)} is not caught up.`));
+      else this.#end(rejection(ErrorCode.REQUEST_TIMED_OUT, `${nameOf(voter)} is not caught up.`));
       return "served";
     });
   }
@@ -109,7 +109,7 @@ export class VoterChanges {
     );
     if (left.length === latest.length || left.length === 0) {
       const why = left.length === 0 ? "is the only voter" : "is no voter";
-      respond(refusal(ErrorCode.VOTER_NOT_FOUND, `${nameOf(voter)} ${why}.`));
+      respond(rejection(ErrorCode.VOTER_NOT_FOUND, `${nameOf(voter)} ${why}.`));
       return;
     }
     this.#begin(respond);
@@ -121,12 +121,12 @@ export class VoterChanges {
     const { quorum, highWatermark } = this.#parts;
     const { role, options, log } = quorum;
     if (role.name !== "leader") {
-      respond(refusal(ErrorCode.NOT_LEADER_OR_FOLLOWER, "This node does not lead the quorum."));
+      respond(rejection(ErrorCode.NOT_LEADER_OR_FOLLOWER, "This node does not lead the quorum."));
     } else if (options.config["kraft.version"] === 0) {
       const message = "The voters are those of the configuration: kraft.version is 0.";
-      respond(refusal(ErrorCode.UNSUPPORTED_VERSION, message));
-    } else if (this.#asked !== null || highWatermark() <= log.voters.offset) {
-      respond(refusal(ErrorCode.REQUEST_TIMED_OUT, "Another voter change is in progress."));
+      respond(rejection(ErrorCode.UNSUPPORTED_VERSION, message));
+    } else if (this.#requests !== null || highWatermark() <= log.voters.offset) {
+      respond(rejection(ErrorCode.REQUEST_TIMED_OUT, "Another voter change is in progress."));
     } else return role.state;
     return null;
   }
@@ -136,24 +136,24 @@ export class VoterChanges {
     const { context, config } = quorum.options;
     const limit = config["controller.quorum.request.timeout.ms"] * MILLISECOND;
     const timer = context.after(limit, () =>
-      enter(() => this.#end(refusal(ErrorCode.REQUEST_TIMED_OUT, "The voter change timed out."))),
+      enter(() => this.#end(rejection(ErrorCode.REQUEST_TIMED_OUT, "The voter change timed out."))),
     );
-    const asked = { respond, timer, end: null };
-    this.#asked = asked;
-    return asked;
+    const requested = { respond, timer, end: null };
+    this.#requests = requested;
+    return requested;
   }
 
   #write(voters: readonly VoterKey[]): void {
     const end = this.#parts.write([{ type: "Voters", voters }]);
-    if (this.#asked !== null) this.#asked.end = end;
+    if (this.#requests !== null) this.#requests.end = end;
   }
 
   #end(response: ResponseBody["AddRaftVoter"]): void {
-    const asked = this.#asked;
-    if (asked === null) return;
-    this.#asked = null;
-    asked.timer.cancel();
-    asked.respond(response);
+    const requested = this.#requests;
+    if (requested === null) return;
+    this.#requests = null;
+    requested.timer.cancel();
+    requested.respond(response);
   }
 
   // --- completion --------------------------------------------------------------------------------
@@ -164,18 +164,18 @@ export class VoterChanges {
    */
   look(): void {
     const { quorum, highWatermark } = this.#parts;
-    const end = this.#asked?.end ?? null;
+    const end = this.#requests?.end ?? null;
     if (end === null || highWatermark() < end) return;
     this.#end({ errorCode: ErrorCode.NONE, errorMessage: null });
     if (!quorum.isVoter) quorum.resign();
   }
 
   onLeadershipLost(): void {
-    this.#end(refusal(ErrorCode.NOT_LEADER_OR_FOLLOWER, "This node is no longer the leader."));
+    this.#end(rejection(ErrorCode.NOT_LEADER_OR_FOLLOWER, "This node is no longer the leader."));
   }
 }
 
-function refusal(errorCode: number, errorMessage: string): ResponseBody["AddRaftVoter"] {
+function rejection(errorCode: number, errorMessage: string): ResponseBody["AddRaftVoter"] {
   return { errorCode, errorMessage };
 }
 

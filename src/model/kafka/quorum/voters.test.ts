@@ -8,8 +8,8 @@ import { TestQuorum } from "./testing/quorum.ts";
 const key = (index: number, life = 1) => {
   return { voterId: index + 1, voterDirectoryId: `${index + 1}.${life}` };
 };
-const codeOf = (answer: { readonly body: { readonly errorCode: number } | null }) =>
-  answer.body?.errorCode;
+const codeOf = (response: { readonly body: { readonly errorCode: number } | null }) =>
+  response.body?.errorCode;
 
 describe("an observer controller", () => {
   it("follows, is added, and counts from then on [KRA-28]", () => {
@@ -17,9 +17,9 @@ describe("an observer controller", () => {
     const leader = quorum.leader();
     quorum.run(2);
     expect(quorum.rafts[3]?.role).toBe("follower");
-    const before = quorum.askAboutVoters(leader, "DescribeQuorum", {});
+    const before = quorum.sendVoterRequest(leader, "DescribeQuorum", {});
     expect(before.body?.observers).toMatchObject([{ replicaId: 4, replicaDirectoryId: "4.1" }]);
-    const added = quorum.askAboutVoters(leader, "AddRaftVoter", key(3));
+    const added = quorum.sendVoterRequest(leader, "AddRaftVoter", key(3));
     quorum.run(1);
     expect(codeOf(added)).toBe(ErrorCode.NONE);
     const others = [0, 1, 2, 3].filter((index) => index !== leader);
@@ -35,10 +35,10 @@ describe("an observer controller", () => {
     const leader = quorum.leader();
     quorum.world.kill(quorum.nodes[3] as SimNode);
     quorum.run(1);
-    const added = quorum.askAboutVoters(leader, "AddRaftVoter", key(3));
+    const added = quorum.sendVoterRequest(leader, "AddRaftVoter", key(3));
     quorum.run(1);
     expect(added.body).toBeNull();
-    const second = quorum.askAboutVoters(leader, "RemoveRaftVoter", key(leader));
+    const second = quorum.sendVoterRequest(leader, "RemoveRaftVoter", key(leader));
     expect(codeOf(second)).toBe(ErrorCode.REQUEST_TIMED_OUT);
     quorum.run(1.1);
     expect(codeOf(added)).toBe(ErrorCode.REQUEST_TIMED_OUT);
@@ -55,16 +55,16 @@ it("a controller with a new disk is a different voter and must replace the old o
   node.disk.wipe();
   quorum.world.start(node);
   quorum.run(2);
-  const ask = (api: "AddRaftVoter" | "RemoveRaftVoter", life: number) => {
-    const answer = quorum.askAboutVoters(leader, api, key(index, life));
+  const request = (api: "AddRaftVoter" | "RemoveRaftVoter", life: number) => {
+    const response = quorum.sendVoterRequest(leader, api, key(index, life));
     quorum.run(1);
-    return codeOf(answer);
+    return codeOf(response);
   };
-  expect(ask("AddRaftVoter", 2)).toBe(ErrorCode.DUPLICATE_VOTER);
-  expect(ask("RemoveRaftVoter", 2)).toBe(ErrorCode.VOTER_NOT_FOUND);
-  expect(ask("RemoveRaftVoter", 1)).toBe(ErrorCode.NONE);
-  expect(ask("AddRaftVoter", 2)).toBe(ErrorCode.NONE);
-  const { body } = quorum.askAboutVoters(leader, "DescribeQuorum", {});
+  expect(request("AddRaftVoter", 2)).toBe(ErrorCode.DUPLICATE_VOTER);
+  expect(request("RemoveRaftVoter", 2)).toBe(ErrorCode.VOTER_NOT_FOUND);
+  expect(request("RemoveRaftVoter", 1)).toBe(ErrorCode.NONE);
+  expect(request("AddRaftVoter", 2)).toBe(ErrorCode.NONE);
+  const { body } = quorum.sendVoterRequest(leader, "DescribeQuorum", {});
   expect(body?.currentVoters.map((one) => one.replicaDirectoryId)).toContain(`${index + 1}.2`);
 });
 
@@ -73,7 +73,7 @@ describe("a leader that is removed", () => {
     const quorum = new TestQuorum({ firstVoters: 3 });
     const leader = quorum.leader();
     quorum.run(1);
-    const removed = quorum.askAboutVoters(leader, "RemoveRaftVoter", key(leader));
+    const removed = quorum.sendVoterRequest(leader, "RemoveRaftVoter", key(leader));
     quorum.run(0.2);
     expect(codeOf(removed)).toBe(ErrorCode.NONE);
     expect(quorum.leader()).not.toBe(leader);
@@ -88,7 +88,7 @@ describe("a leader that is removed", () => {
     quorum.run(1);
     const others = [0, 1, 2].filter((index) => index !== leader);
     quorum.cut(leader, others);
-    const removed = quorum.askAboutVoters(leader, "RemoveRaftVoter", key(leader));
+    const removed = quorum.sendVoterRequest(leader, "RemoveRaftVoter", key(leader));
     quorum.run(2.1);
     expect(codeOf(removed)).toBe(ErrorCode.REQUEST_TIMED_OUT);
     quorum.cut(leader, others, false);
@@ -97,11 +97,11 @@ describe("a leader that is removed", () => {
     quorum.write(leader, "a");
     quorum.run(1);
     expect(quorum.names(leader)).toEqual(["a"]);
-    const { body } = quorum.askAboutVoters(leader, "DescribeQuorum", {});
+    const { body } = quorum.sendVoterRequest(leader, "DescribeQuorum", {});
     expect(body?.currentVoters.map((one) => one.replicaId)).toEqual(others.map((one) => one + 1));
     // The leader never fetches, so it cannot be added back while it leads.
     expect(body?.observers.map((one) => one.replicaId)).toEqual([leader + 1]);
-    const added = quorum.askAboutVoters(leader, "AddRaftVoter", key(leader));
+    const added = quorum.sendVoterRequest(leader, "AddRaftVoter", key(leader));
     quorum.run(1);
     expect(codeOf(added)).toBe(ErrorCode.REQUEST_TIMED_OUT);
   });
@@ -112,7 +112,7 @@ describe("a leader that is removed", () => {
     quorum.run(1);
     const other = 1 - leader;
     quorum.cut(leader, [other]);
-    quorum.askAboutVoters(leader, "RemoveRaftVoter", key(leader));
+    quorum.sendVoterRequest(leader, "RemoveRaftVoter", key(leader));
     quorum.run(8);
     quorum.cut(leader, [other], false);
     quorum.run(60);
@@ -124,6 +124,6 @@ it("with static voters nothing changes [KRA-26]", () => {
   const quorum = new TestQuorum();
   const leader = quorum.leader();
   quorum.run(1);
-  const removed = quorum.askAboutVoters(leader, "RemoveRaftVoter", key(leader));
+  const removed = quorum.sendVoterRequest(leader, "RemoveRaftVoter", key(leader));
   expect(codeOf(removed)).toBe(ErrorCode.UNSUPPORTED_VERSION);
 });

@@ -35,7 +35,7 @@ export class WallTimer {
 const NOTICEABLE = 1000;
 
 /** Detects backward jumps of a process's wall clock. */
-export class SetBacks {
+export class BackwardJumps {
   #last = 0;
   #latest = 0;
 
@@ -44,10 +44,10 @@ export class SetBacks {
    * jump back.
    */
   look(now: number): number {
-    const isSetBack = this.#last - now >= NOTICEABLE;
+    const hasJumpedBack = this.#last - now >= NOTICEABLE;
     this.#last = now;
     this.#latest = Math.max(this.#latest, now);
     // A timer may predate an earlier backward jump.
-    return isSetBack ? this.#latest - now : 0;
+    return hasJumpedBack ? this.#latest - now : 0;
   }
 }

@@ -105,12 +105,12 @@ export const REPLICA = {
   /** True if a leader applies the ISR in the controller's response [ISR-6]. */
   appliesIsr: (
     isAwaited: boolean,
-    answer: { readonly leaderEpoch: number; readonly partitionEpoch: number },
+    response: { readonly leaderEpoch: number; readonly partitionEpoch: number },
     known: KnownState,
   ): boolean =>
     isAwaited &&
-    answer.leaderEpoch === known.leaderEpoch &&
-    answer.partitionEpoch >= known.partitionEpoch,
+    response.leaderEpoch === known.leaderEpoch &&
+    response.partitionEpoch >= known.partitionEpoch,
 
   /** Whether to recompute the high watermark after an ISR change, since no further fetch may arrive. */
   advancesAfterIsrChange: (): boolean => true,

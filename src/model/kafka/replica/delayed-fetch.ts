@@ -53,13 +53,13 @@ export class DelayedFetch implements DelayedOperation {
     const { minBytes, isolationLevel } = this.request as FetchRequest;
     let bytes = 0;
     for (let i = 0; i < dueCount; i++) {
-      const { partition, asked } = due[i] as SessionPartition;
+      const { partition, requested } = due[i] as SessionPartition;
       if (partition === undefined) return true;
       if (partition.deleted || partition.offline) return true;
       if (isFollower && !partition.isLeader) return true;
-      if (partition.checkEpoch(asked.currentLeaderEpoch) !== 0) return true;
+      if (partition.checkEpoch(requested.currentLeaderEpoch) !== 0) return true;
       const { log } = partition;
-      const { fetchOffset, lastFetchedEpoch, partitionMaxBytes } = asked;
+      const { fetchOffset, lastFetchedEpoch, partitionMaxBytes } = requested;
       const end = isFollower
         ? log.logEndOffset
         : this.#handler.visibleEnd(partition, isolationLevel);

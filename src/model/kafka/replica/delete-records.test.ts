@@ -14,16 +14,16 @@ function running(options: ClusterOptions = {}): TestCluster {
 
 /** Sends DeleteRecords to broker `id`. The response is filled in when it arrives. */
 function deleteRecords(cluster: TestCluster, id: number, offset: number, timeoutMs = 5_000) {
-  const sent: { answer: DeleteRecordsResponse | null } = { answer: null };
+  const sent: { response: DeleteRecordsResponse | null } = { response: null };
   const topics = [{ name: "t", partitions: [{ partitionIndex: 0, offset }] }];
   cluster.member(id).node.context?.enter(() =>
-    cluster.manager(id).deleteRecords({ topics, timeoutMs }, (answer) => {
-      sent.answer = answer;
+    cluster.manager(id).deleteRecords({ topics, timeoutMs }, (response) => {
+      sent.response = response;
     }),
   );
   return {
     get outcome() {
-      const partition = sent.answer?.topics[0]?.partitions[0];
+      const partition = sent.response?.topics[0]?.partitions[0];
       return partition === undefined ? null : [partition.errorCode, partition.lowWatermark];
     },
   };
@@ -108,7 +108,7 @@ describe("DeleteRecords", () => {
     deleteRecords(cluster, 1, 11);
     cluster.run(500);
     cluster.start(3);
-    cluster.tell(3);
+    cluster.sendLeaderAndIsr(3);
     cluster.run(3000);
     expect(cluster.factsOf("LogTruncated", 3).at(-1)).toMatchObject({ reason: "reset", to: 11 });
     expect(cluster.log(3).logStartOffset).toBe(11);
@@ -121,8 +121,8 @@ describe("ListOffsets by time", () => {
   function listOffset(cluster: TestCluster, timestamp: number, currentLeaderEpoch = -1) {
     const partitions = [{ partitionIndex: 0, currentLeaderEpoch, timestamp }];
     const request = { replicaId: -1, isolationLevel: 0, topics: [{ name: "t", partitions }] };
-    const answer = cluster.manager(1).listOffsets(request).topics[0]?.partitions[0];
-    return [answer?.errorCode, answer?.offset, answer?.timestamp];
+    const response = cluster.manager(1).listOffsets(request).topics[0]?.partitions[0];
+    return [response?.errorCode, response?.offset, response?.timestamp];
   }
 
   it("finds the first record with the largest timestamp (KIP-734) [REP-70]", () => {

@@ -51,11 +51,11 @@ export class DeleteRecordsHandler {
     const statuses = request.topics.flatMap(({ name, partitions }) =>
       partitions.map(({ partitionIndex, offset }) => this.#delete(name, partitionIndex, offset)),
     );
-    const answer = () => {
+    const response = () => {
       for (const status of statuses) this.#state(status);
       respond(responseOf(request, statuses));
     };
-    const operation = new DelayedDeleteRecords(statuses, this.#options.metadata, answer);
+    const operation = new DelayedDeleteRecords(statuses, this.#options.metadata, response);
     if (!operation.tryComplete()) {
       const timer = this.#options.context.timer(() => operation.expire());
       operation.park(timer, request.timeoutMs);
@@ -102,13 +102,13 @@ export class DeleteRecordsHandler {
 class DelayedDeleteRecords implements DelayedOperation {
   readonly #statuses: readonly DeletionStatus[];
   readonly #metadata: MetadataView;
-  readonly #answer: () => void;
+  readonly #respond: () => void;
   #timer: Timer | null = null;
 
-  constructor(statuses: readonly DeletionStatus[], metadata: MetadataView, answer: () => void) {
+  constructor(statuses: readonly DeletionStatus[], metadata: MetadataView, respond: () => void) {
     this.#statuses = statuses;
     this.#metadata = metadata;
-    this.#answer = answer;
+    this.#respond = respond;
   }
 
   park(timer: Timer, timeoutMs: number): void {
@@ -156,7 +156,7 @@ class DelayedDeleteRecords implements DelayedOperation {
     for (const { partition } of this.#statuses) {
       if (partition !== null) unlist(partition.waiters.deletions, this);
     }
-    this.#answer();
+    this.#respond();
   }
 }
 

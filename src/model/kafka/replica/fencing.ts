@@ -33,8 +33,8 @@ export function refuseFetch(
 ): number {
   const fenced = leaderEpochError(currentLeaderEpoch, leaderEpoch);
   if (fenced !== ErrorCode.NONE) return fenced;
-  const isRefused = isFollower && (!isLeader || isOutdated);
-  return isRefused ? ErrorCode.NOT_LEADER_OR_FOLLOWER : ErrorCode.NONE;
+  const isRejected = isFollower && (!isLeader || isOutdated);
+  return isRejected ? ErrorCode.NOT_LEADER_OR_FOLLOWER : ErrorCode.NONE;
 }
 
 /** Returns NONE or the error for an offset query. Only leaders respond [REP-10]. */

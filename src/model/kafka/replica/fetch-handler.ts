@@ -82,7 +82,7 @@ export class FetchHandler implements FetchCompletion {
     if (atOnce) {
       const response = this.#build(session);
       if (session.isFollower) this.#noteProgress(session, request, now);
-      this.#answered(session);
+      this.#onResponse(session);
       respond(response);
     } else {
       const operation = this.#idle.pop() ?? new DelayedFetch(this.#options.context, this);
@@ -106,12 +106,12 @@ export class FetchHandler implements FetchCompletion {
     // Read again, without recording progress [REP-65].
     this.#readDue(session, request, false);
     const response = this.#build(session);
-    this.#answered(session);
+    this.#onResponse(session);
     respond(response);
   }
 
   /** After a response, settled partitions are skipped until something changes. */
-  #answered(session: FetchSession): void {
+  #onResponse(session: FetchSession): void {
     if (session.id === NO_SESSION) session.detach();
     else session.settle(this.#visibleEnd);
   }
@@ -131,7 +131,7 @@ export class FetchHandler implements FetchCompletion {
       const sound = errorCode === 0 && diverging === null;
       if (!decisions.countsFetch(sound) || replica === undefined) continue;
       replica.brokerEpoch = request.replicaState.replicaEpoch;
-      const { fetchOffset, logStartOffset } = read.asked;
+      const { fetchOffset, logStartOffset } = read.requested;
       const reached = decisions.reachedBy(fetchOffset, read.records);
       (partition as Partition).followerFetched(replica, reached, logStartOffset, now);
     }
@@ -151,15 +151,15 @@ export class FetchHandler implements FetchCompletion {
     );
     for (let i = 0; i < dueCount; i++) {
       const read = due[i] as SessionPartition;
-      const { topic, asked } = read;
+      const { topic, requested } = read;
       read.replica = undefined;
       read.highWatermark = -1;
       read.logStartOffset = -1;
       read.diverging = null;
       read.records = NO_BATCHES;
       read.bytes = 0;
-      read.attach(this.#table.get(topic, asked.partition));
-      read.errorCode = this.#readOne(read, topic, asked, replicaId, request);
+      read.attach(this.#table.get(topic, requested.partition));
+      read.errorCode = this.#readOne(read, topic, requested, replicaId, request);
       if (read.errorCode !== 0 || read.diverging !== null) this.#urgent = true;
       this.#bytes += read.bytes;
       reportFetchRead(read, replicaId, isArrival);
@@ -170,30 +170,30 @@ export class FetchHandler implements FetchCompletion {
   #readOne(
     into: SessionPartition,
     topic: string,
-    asked: FetchPartition,
+    requested: FetchPartition,
     replicaId: number,
     request: FetchRequest,
   ): number {
     const { partition } = into;
     if (partition === undefined || !this.#table.isListed(partition)) {
-      return this.#table.missingOfId(topic, into.topicId, asked.partition);
+      return this.#table.missingOfId(topic, into.topicId, requested.partition);
     }
     if (partition.offline) return ErrorCode.KAFKA_STORAGE_ERROR;
     // Checked before the epoch, because epochs of different topics are not comparable [REP-83].
     if (into.isOfOtherTopic) return this.#table.otherTopic(topic, into.topicId);
-    const { currentLeaderEpoch, fetchOffset } = asked;
+    const { currentLeaderEpoch, fetchOffset } = requested;
     const decisions = this.#decisions;
     const isFollower = replicaId >= 0;
-    const refused = decisions.refuseFetch(
+    const rejected = decisions.refuseFetch(
       partition,
       currentLeaderEpoch,
       isFollower,
       this.#isOutdated,
     );
-    if (refused !== ErrorCode.NONE) {
+    if (rejected !== ErrorCode.NONE) {
       const counted = decisions.countsFetch(false) ? partition.replica(replicaId) : undefined;
       if (counted !== undefined) counted.logEndOffset = fetchOffset;
-      return refused;
+      return rejected;
     }
     const { log } = partition;
     if (isFollower) {
@@ -207,7 +207,7 @@ export class FetchHandler implements FetchCompletion {
     into.logStartOffset = log.logStartOffset;
     // A broker that is not a replica gets an empty response, unless it was rejected above.
     if (isFollower && into.replica === undefined) return ErrorCode.NONE;
-    return this.#readLog(into, log, asked, isFollower, request);
+    return this.#readLog(into, log, requested, isFollower, request);
   }
 
   /** Reads records from the log, or finds where the reader's log diverges. */
@@ -276,11 +276,11 @@ export class FetchHandler implements FetchCompletion {
       const read = due[i] as SessionPartition;
       if (!first && !read.hasChanges) continue;
       const { topic } = read;
-      const answer = this.#answerOf(read, session);
+      const response = this.#responseOf(read, session);
       if (group?.topic !== topic) group = groupOf(responses, topic);
-      if (group !== null) group.partitions.push(answer);
+      if (group !== null) group.partitions.push(response);
       else {
-        group = { topic, partitions: [answer] };
+        group = { topic, partitions: [response] };
         responses = withItem(responses, group);
       }
       read.reported();
@@ -288,32 +288,32 @@ export class FetchHandler implements FetchCompletion {
     return { errorCode: ErrorCode.NONE, sessionId: session.id, responses: responses ?? [] };
   }
 
-  #answerOf(read: SessionPartition, session: FetchSession): FetchPartitionResponse {
-    const { errorCode, highWatermark, records, asked, topic } = read;
+  #responseOf(read: SessionPartition, session: FetchSession): FetchPartitionResponse {
+    const { errorCode, highWatermark, records, requested, topic } = read;
     if (records.length === 0 && errorCode === 0 && read.diverging === null) {
-      return emptyResponse(read, asked.partition);
+      return emptyResponse(read, requested.partition);
     }
     const committed = session.isolationLevel === READ_COMMITTED && records.length > 0;
     if (!session.isFollower && records.length > 0) {
-      this.#stateServed(read, asked.fetchOffset, committed);
+      this.#stateServed(read, requested.fetchOffset, committed);
     }
     return {
-      partitionIndex: asked.partition,
+      partitionIndex: requested.partition,
       errorCode,
       highWatermark,
       lastStableOffset: read.partition?.log.lastStableOffset ?? -1,
       logStartOffset: read.logStartOffset,
       divergingEpoch: read.diverging,
       currentLeader:
-        errorCode === 0 ? null : this.#table.leaderHint(topic, asked.partition, errorCode),
+        errorCode === 0 ? null : this.#table.leaderHint(topic, requested.partition, errorCode),
       abortedTransactions: committed ? this.#abortedIn(read) : null,
       records,
     };
   }
 
-  #abortedIn({ partition, asked, records }: SessionPartition): readonly AbortedRange[] {
+  #abortedIn({ partition, requested, records }: SessionPartition): readonly AbortedRange[] {
     const { aborted } = (partition as Partition).log.producers;
-    return this.#decisions.abortedAmong(aborted, asked.fetchOffset, records);
+    return this.#decisions.abortedAmong(aborted, requested.fetchOffset, records);
   }
 
   #stateServed(read: SessionPartition, fetchOffset: number, committed: boolean): void {

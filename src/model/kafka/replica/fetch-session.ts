@@ -32,7 +32,7 @@ export class SessionPartition {
   readonly topic: string;
   /** The id that the fetcher sent; not checked if empty. */
   readonly topicId: string;
-  asked: FetchPartition;
+  requested: FetchPartition;
   /** The hosted partition whose changes make this one due; undefined while it is not hosted. */
   partition: Partition | undefined = undefined;
   /** `partition` belongs to a different topic with the same name. */
@@ -40,8 +40,8 @@ export class SessionPartition {
   /** True if the next fetch must read this partition. */
   due = false;
   /** The last reported offsets; -1 forces them to be reported again. */
-  toldHighWatermark = -1;
-  toldLogStartOffset = -1;
+  reportedHighWatermark = -1;
+  reportedLogStartOffset = -1;
 
   replica: ReplicaProgress | undefined = undefined;
   errorCode = 0;
@@ -51,11 +51,11 @@ export class SessionPartition {
   records: readonly RecordBatch[] = NO_BATCHES;
   bytes = 0;
 
-  constructor(session: FetchSession, topic: string, topicId: string, asked: FetchPartition) {
+  constructor(session: FetchSession, topic: string, topicId: string, requested: FetchPartition) {
     this.session = session;
     this.topic = topic;
     this.topicId = topicId;
-    this.asked = asked;
+    this.requested = requested;
   }
 
   /** Marks the partition as due. */
@@ -82,8 +82,8 @@ export class SessionPartition {
       this.records.length > 0 ||
       this.errorCode !== 0 ||
       this.diverging !== null ||
-      this.highWatermark !== this.toldHighWatermark ||
-      this.logStartOffset !== this.toldLogStartOffset
+      this.highWatermark !== this.reportedHighWatermark ||
+      this.logStartOffset !== this.reportedLogStartOffset
     );
   }
 
@@ -93,24 +93,24 @@ export class SessionPartition {
    */
   reported(): void {
     const failed = this.errorCode !== 0 || this.diverging !== null;
-    this.toldHighWatermark = failed ? -1 : this.highWatermark;
-    this.toldLogStartOffset = failed ? -1 : this.logStartOffset;
+    this.reportedHighWatermark = failed ? -1 : this.highWatermark;
+    this.reportedLogStartOffset = failed ? -1 : this.logStartOffset;
   }
 
   /** True if the next fetch would find nothing new, unless something changes first. */
   isSettled(visibleEnd: number): boolean {
-    const { partition, asked, replica } = this;
+    const { partition, requested, replica } = this;
     if (partition === undefined || this.errorCode !== 0 || this.diverging !== null) return false;
     const { log } = partition;
-    if (log.highWatermark !== this.toldHighWatermark) return false;
-    if (log.logStartOffset !== this.toldLogStartOffset) return false;
-    if (!this.session.isFollower) return asked.fetchOffset >= visibleEnd;
+    if (log.highWatermark !== this.reportedHighWatermark) return false;
+    if (log.logStartOffset !== this.reportedLogStartOffset) return false;
+    if (!this.session.isFollower) return requested.fetchOffset >= visibleEnd;
     // A follower outside the ISR may join on any fetch [REP-53].
     return (
-      asked.fetchOffset === log.logEndOffset &&
+      requested.fetchOffset === log.logEndOffset &&
       replica !== undefined &&
       replica.inMaximalIsr &&
-      replica.logEndOffset === asked.fetchOffset
+      replica.logEndOffset === requested.fetchOffset
     );
   }
 }
@@ -161,21 +161,21 @@ export class FetchSession {
         this.#topics.set(topic, entries);
       }
       for (let p = 0; p < partitions.length; p++) {
-        const asked = partitions[p] as FetchPartition;
-        let entry = entries[asked.partition];
+        const requested = partitions[p] as FetchPartition;
+        let entry = entries[requested.partition];
         if (entry !== undefined && entry.topicId !== topicId) {
           // The fetcher also forgets it under the old id, which then matches nothing.
-          this.#forget(topic, entry.topicId, asked.partition);
+          this.#forget(topic, entry.topicId, requested.partition);
           entry = undefined;
         }
         if (entry === undefined) {
-          const added = new SessionPartition(this, topic, topicId, asked);
-          entries[asked.partition] = added;
+          const added = new SessionPartition(this, topic, topicId, requested);
+          entries[requested.partition] = added;
           this.size++;
           this.makeDue(added);
         } else {
           entry.changed();
-          entry.asked = asked;
+          entry.requested = requested;
         }
       }
     }
@@ -235,6 +235,6 @@ export class FetchSession {
 }
 
 /** An empty id, from the fetcher or an old log, matches any topic. */
-function sameTopic(asked: string, hosted: string): boolean {
-  return asked === hosted || asked === "" || hosted === "";
+function sameTopic(requested: string, hosted: string): boolean {
+  return requested === hosted || requested === "" || hosted === "";
 }

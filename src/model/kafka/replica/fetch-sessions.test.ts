@@ -25,9 +25,9 @@ interface Asked {
 }
 
 /** A consumer's fetch at broker 1; null while it is parked. */
-function ask(cluster: TestCluster, asked: Asked): { answer: FetchResponse | null } {
-  const { sessionId = 0, sessionEpoch = 0, asks = [], forgets = [], maxWaitMs = 0 } = asked;
-  const { topicId = "", forgottenId = topicId } = asked;
+function query(cluster: TestCluster, requested: Asked): { response: FetchResponse | null } {
+  const { sessionId = 0, sessionEpoch = 0, asks = [], forgets = [], maxWaitMs = 0 } = requested;
+  const { topicId = "", forgottenId = topicId } = requested;
   const partitions = asks.map(
     ([partition, fetchOffset]) =>
       fetchRequest({ partition, fetchOffset }, -1, 0).topics[0]!.partitions[0]!,
@@ -40,15 +40,15 @@ function ask(cluster: TestCluster, asked: Asked): { answer: FetchResponse | null
     forgottenTopicsData:
       forgets.length === 0 ? [] : [{ topic: "t", topicId: forgottenId, partitions: forgets }],
   };
-  const sent: { answer: FetchResponse | null } = { answer: null };
-  cluster.manager(1).fetch(request, (answer) => {
-    sent.answer = answer;
+  const sent: { response: FetchResponse | null } = { response: null };
+  cluster.manager(1).fetch(request, (response) => {
+    sent.response = response;
   });
   return sent;
 }
 
-const answered = (cluster: TestCluster, asked: Asked): FetchResponse =>
-  ask(cluster, asked).answer as FetchResponse;
+const onResponse = (cluster: TestCluster, requested: Asked): FetchResponse =>
+  query(cluster, requested).response as FetchResponse;
 
 /** "partition:words" or "partition!error" for each partition in the response. */
 function said({ responses }: FetchResponse): string[] {
@@ -63,61 +63,61 @@ const ALL = [0, 1, 2].map((partition) => [partition, 0] as const);
 
 /** Opens a session for all partitions at offset 0. */
 function opened(cluster: TestCluster): number {
-  const answer = answered(cluster, { asks: ALL });
-  expect(said(answer)).toEqual(["0:", "1:", "2:"]);
-  expect(answer.sessionId).toBeGreaterThan(0);
-  return answer.sessionId;
+  const response = onResponse(cluster, { asks: ALL });
+  expect(said(response)).toEqual(["0:", "1:", "2:"]);
+  expect(response.sessionId).toBeGreaterThan(0);
+  return response.sessionId;
 }
 
 describe("the broker's side of a fetch session (KIP-227) [REP-67]", () => {
   it("responds to a full request with all partitions, and to later ones with changes only", () => {
     const cluster = running();
     const sessionId = opened(cluster);
-    expect(answered(cluster, { sessionId, sessionEpoch: 1 })).toEqual({
+    expect(onResponse(cluster, { sessionId, sessionEpoch: 1 })).toEqual({
       errorCode: 0,
       sessionId,
       responses: [],
     });
     cluster.produce(1, "a", -1, 2);
     cluster.run(20);
-    expect(said(answered(cluster, { sessionId, sessionEpoch: 2 }))).toEqual(["2:a"]);
+    expect(said(onResponse(cluster, { sessionId, sessionEpoch: 2 }))).toEqual(["2:a"]);
     // The fetcher gets the same records until it advances.
-    expect(said(answered(cluster, { sessionId, sessionEpoch: 3 }))).toEqual(["2:a"]);
+    expect(said(onResponse(cluster, { sessionId, sessionEpoch: 3 }))).toEqual(["2:a"]);
     const moved = { sessionId, sessionEpoch: 4, asks: [[2, 1] as const] };
-    expect(said(answered(cluster, moved))).toEqual([]);
+    expect(said(onResponse(cluster, moved))).toEqual([]);
   });
 
   it("wakes a parked fetch for any partition of the session [REP-65]", () => {
     const cluster = running();
     const sessionId = opened(cluster);
-    const parked = ask(cluster, { sessionId, sessionEpoch: 1, maxWaitMs: 5000 });
+    const parked = query(cluster, { sessionId, sessionEpoch: 1, maxWaitMs: 5000 });
     cluster.run(1000);
-    expect(parked.answer).toBeNull();
+    expect(parked.response).toBeNull();
     cluster.produce(1, "b", -1, 1);
     cluster.run(20);
-    expect(said(parked.answer as FetchResponse)).toEqual(["1:b"]);
+    expect(said(parked.response as FetchResponse)).toEqual(["1:b"]);
   });
 
   it("reports an error on every fetch, and all offsets again once it clears", () => {
     const cluster = running();
     const sessionId = opened(cluster);
     const beyond = { sessionId, sessionEpoch: 1, asks: [[1, 9] as const] };
-    expect(said(answered(cluster, beyond))).toEqual([`1!${ErrorCode.OFFSET_OUT_OF_RANGE}`]);
-    expect(said(answered(cluster, { sessionId, sessionEpoch: 2 }))).toHaveLength(1);
+    expect(said(onResponse(cluster, beyond))).toEqual([`1!${ErrorCode.OFFSET_OUT_OF_RANGE}`]);
+    expect(said(onResponse(cluster, { sessionId, sessionEpoch: 2 }))).toHaveLength(1);
     const back = { sessionId, sessionEpoch: 3, asks: [[1, 0] as const] };
-    expect(said(answered(cluster, back))).toEqual(["1:"]);
-    expect(said(answered(cluster, { sessionId, sessionEpoch: 4 }))).toEqual([]);
+    expect(said(onResponse(cluster, back))).toEqual(["1:"]);
+    expect(said(onResponse(cluster, { sessionId, sessionEpoch: 4 }))).toEqual([]);
   });
 
   it("a consumer without an epoch keeps waiting at a deposed leader and is served [REP-63]", () => {
     const cluster = running();
     const sessionId = opened(cluster);
-    const parked = ask(cluster, { sessionId, sessionEpoch: 1, maxWaitMs: 5000 });
+    const parked = query(cluster, { sessionId, sessionEpoch: 1, maxWaitMs: 5000 });
     cluster.elect(2);
-    expect(parked.answer).toBeNull();
+    expect(parked.response).toBeNull();
     cluster.produce(2, "x", -1, 1);
     cluster.run(1000);
-    expect(said(parked.answer as unknown as FetchResponse)).toEqual(["1:x"]);
+    expect(said(parked.response as unknown as FetchResponse)).toEqual(["1:x"]);
   });
 
   it("reports a new log start", () => {
@@ -125,10 +125,12 @@ describe("the broker's side of a fetch session (KIP-227) [REP-67]", () => {
     const sessionId = opened(cluster);
     cluster.produce(1, "a b", -1, 0);
     cluster.run(20);
-    expect(said(answered(cluster, { sessionId, sessionEpoch: 1, asks: [[0, 2]] }))).toEqual(["0:"]);
+    expect(said(onResponse(cluster, { sessionId, sessionEpoch: 1, asks: [[0, 2]] }))).toEqual([
+      "0:",
+    ]);
     cluster.log(1).advanceLogStart(1, "retention");
     expect(
-      answered(cluster, { sessionId, sessionEpoch: 2 }).responses[0]!.partitions,
+      onResponse(cluster, { sessionId, sessionEpoch: 2 }).responses[0]!.partitions,
     ).toMatchObject([{ partitionIndex: 0, logStartOffset: 1 }]);
   });
 
@@ -138,28 +140,28 @@ describe("the broker's side of a fetch session (KIP-227) [REP-67]", () => {
     cluster.produce(1, "a", -1, 0);
     cluster.run(20);
     const some = { sessionId, sessionEpoch: 1, forgets: [0, 1] };
-    expect(said(answered(cluster, some))).toEqual([]);
-    const last = answered(cluster, { sessionId, sessionEpoch: 2, forgets: [2] });
+    expect(said(onResponse(cluster, some))).toEqual([]);
+    const last = onResponse(cluster, { sessionId, sessionEpoch: 2, forgets: [2] });
     expect([last.errorCode, last.sessionId, last.responses]).toEqual([0, 0, []]);
-    const { errorCode } = answered(cluster, { sessionId, sessionEpoch: 3 });
+    const { errorCode } = onResponse(cluster, { sessionId, sessionEpoch: 3 });
     expect(errorCode).toBe(ErrorCode.FETCH_SESSION_ID_NOT_FOUND);
   });
 
   it("switches to the partitions of a re-created topic and forgets the old id's (KIP-516)", () => {
     const cluster = running();
-    const before = answered(cluster, { asks: ALL, topicId: cluster.topicId });
+    const before = onResponse(cluster, { asks: ALL, topicId: cluster.topicId });
     expect(said(before)).toEqual(["0:", "1:", "2:"]);
     const { sessionId } = before;
     cluster.produce(1, "a", -1, 0);
     cluster.run(20);
     const other = { topicId: "topic-u", forgottenId: cluster.topicId, forgets: [0] };
     const replaced = { sessionId, sessionEpoch: 1, asks: [[0, 0] as const], ...other };
-    expect(said(answered(cluster, replaced))).toEqual([`0!${ErrorCode.UNKNOWN_TOPIC_ID}`]);
+    expect(said(onResponse(cluster, replaced))).toEqual([`0!${ErrorCode.UNKNOWN_TOPIC_ID}`]);
     const back = { topicId: cluster.topicId, forgottenId: "topic-u", forgets: [0] };
     const again = { sessionId, sessionEpoch: 2, asks: [[0, 0] as const], ...back };
-    expect(said(answered(cluster, again))).toEqual(["0:a"]);
+    expect(said(onResponse(cluster, again))).toEqual(["0:a"]);
     const gone = { sessionId, sessionEpoch: 3, topicId: cluster.topicId, forgets: [0] };
-    expect(said(answered(cluster, gone))).toEqual([]);
+    expect(said(onResponse(cluster, gone))).toEqual([]);
   });
 
   it("rejects an unexpected session epoch", () => {
@@ -167,15 +169,15 @@ describe("the broker's side of a fetch session (KIP-227) [REP-67]", () => {
     const sessionId = opened(cluster);
     const { INVALID_FETCH_SESSION_EPOCH } = ErrorCode;
     for (const sessionEpoch of [2, 7]) {
-      const refused = answered(cluster, { sessionId, sessionEpoch });
-      expect(refused).toEqual({
+      const rejected = onResponse(cluster, { sessionId, sessionEpoch });
+      expect(rejected).toEqual({
         errorCode: INVALID_FETCH_SESSION_EPOCH,
         sessionId: 0,
         responses: [],
       });
     }
-    expect(answered(cluster, { sessionId, sessionEpoch: 1 }).errorCode).toBe(0);
-    expect(answered(cluster, { sessionId, sessionEpoch: 1 }).errorCode).toBe(
+    expect(onResponse(cluster, { sessionId, sessionEpoch: 1 }).errorCode).toBe(0);
+    expect(onResponse(cluster, { sessionId, sessionEpoch: 1 }).errorCode).toBe(
       INVALID_FETCH_SESSION_EPOCH,
     );
   });
@@ -183,9 +185,9 @@ describe("the broker's side of a fetch session (KIP-227) [REP-67]", () => {
   it("a full request closes the session that it names", () => {
     const cluster = running();
     const sessionId = opened(cluster);
-    const next = answered(cluster, { sessionId, sessionEpoch: 0, asks: ALL });
+    const next = onResponse(cluster, { sessionId, sessionEpoch: 0, asks: ALL });
     expect(next.sessionId).not.toBe(sessionId);
-    expect(answered(cluster, { sessionId, sessionEpoch: 1 }).errorCode).toBe(
+    expect(onResponse(cluster, { sessionId, sessionEpoch: 1 }).errorCode).toBe(
       ErrorCode.FETCH_SESSION_ID_NOT_FOUND,
     );
   });
@@ -198,7 +200,7 @@ describe("the broker's side of a fetch session (KIP-227) [REP-67]", () => {
     cluster.start(1);
     cluster.elect(1);
     cluster.run(3000);
-    expect(answered(cluster, { sessionId, sessionEpoch: 1 }).errorCode).toBe(
+    expect(onResponse(cluster, { sessionId, sessionEpoch: 1 }).errorCode).toBe(
       ErrorCode.FETCH_SESSION_ID_NOT_FOUND,
     );
     cluster.produce(1, "a");
@@ -211,19 +213,19 @@ describe("the broker's side of a fetch session (KIP-227) [REP-67]", () => {
     // The two followers get their sessions with their first responses.
     cluster.run(1000);
     opened(cluster);
-    expect(answered(cluster, { asks: ALL }).sessionId).toBe(0);
+    expect(onResponse(cluster, { asks: ALL }).sessionId).toBe(0);
     // The unused session is evicted. The followers' sessions are active and more valuable than a
     // consumer's.
     cluster.run(121_000);
-    const late = answered(cluster, { asks: ALL });
+    const late = onResponse(cluster, { asks: ALL });
     expect(late.sessionId).toBeGreaterThan(0);
-    expect(answered(cluster, { asks: ALL }).sessionId).toBe(0);
+    expect(onResponse(cluster, { asks: ALL }).sessionId).toBe(0);
   });
 
   it("behaves the same, with the same timing, when sessions are disabled", () => {
     const facts = [true, false].map((on) => {
       const cluster = running({ config: { "feature.fetchSessions": on } });
-      if (!on) expect(answered(cluster, { asks: ALL }).sessionId).toBe(0);
+      if (!on) expect(onResponse(cluster, { asks: ALL }).sessionId).toBe(0);
       for (let round = 0; round < 20; round++) {
         cluster.produce(1, "a b", round % 2 === 0 ? -1 : 1, round % PARTITIONS);
         cluster.run(round * 37);

@@ -9,7 +9,7 @@ export function reportFetchRead(
   replicaId: number,
   isArrival: boolean,
 ): void {
-  const { asked, errorCode } = read;
+  const { requested, errorCode } = read;
   const isOutOfRange = errorCode === ErrorCode.OFFSET_OUT_OF_RANGE;
   if (read.partition === undefined || (errorCode !== ErrorCode.NONE && !isOutOfRange)) return;
   const { identity, epochs } = read.partition.log;
@@ -19,9 +19,9 @@ export function reportFetchRead(
     topic: identity.topic,
     partition: identity.partition,
     replicaId,
-    currentLeaderEpoch: asked.currentLeaderEpoch,
-    fetchOffset: asked.fetchOffset,
-    lastFetchedEpoch: asked.lastFetchedEpoch,
+    currentLeaderEpoch: requested.currentLeaderEpoch,
+    fetchOffset: requested.fetchOffset,
+    lastFetchedEpoch: requested.lastFetchedEpoch,
     isArrival,
     isOutOfRange,
     diverging: read.diverging,
@@ -32,7 +32,7 @@ export function reportFetchRead(
 export function reportFetchResponse(
   { identity, epochs }: Log,
   fetcher: { readonly leaderId: number; readonly fencesResponses: boolean },
-  request: SessionPartition["asked"],
+  request: SessionPartition["requested"],
   response: { highWatermark: number; logStartOffset: number; divergingEpoch: object | null },
 ): void {
   identity.context.observeStep<FetchResponseApplied>({

@@ -30,14 +30,14 @@ function* findOne(fetcher: FollowerOperations, state: FollowerState): Flow<void>
     fetcher.truncate(state, log.logStartOffset, "outOfRange");
     return;
   }
-  const latest = yield* ask(fetcher, state, LATEST_TIMESTAMP);
+  const latest = yield* request(fetcher, state, LATEST_TIMESTAMP);
   if (latest === null) return;
   if (latest.offset < log.logEndOffset) {
     if (decisions.truncation() === "never") fetcher.delay(state);
     else fetcher.truncate(state, latest.offset, "outOfRange");
     return;
   }
-  const earliest = yield* ask(fetcher, state, EARLIEST_TIMESTAMP);
+  const earliest = yield* request(fetcher, state, EARLIEST_TIMESTAMP);
   if (earliest === null) return;
   if (earliest.offset > log.logEndOffset) {
     log.resetTo(earliest.offset, earliest.prefixHash, state.partition.leaderEpoch);
@@ -47,7 +47,7 @@ function* findOne(fetcher: FollowerOperations, state: FollowerState): Flow<void>
 }
 
 /** Queries the leader's offset. On an error, handles it and returns null. */
-function* ask(
+function* request(
   fetcher: FollowerOperations,
   state: FollowerState,
   timestamp: number,
@@ -64,13 +64,13 @@ function* ask(
     topics: [{ name: partition.topic, partitions: [question] }],
   });
   if (!fetcher.follows(state)) return null;
-  const answer = response?.topics[0]?.partitions[0];
-  if (answer === undefined || answer.errorCode !== ErrorCode.NONE) {
-    if (answer?.errorCode === ErrorCode.FENCED_LEADER_EPOCH) fetcher.fenced(state);
-    else fetcher.delay(state, answer?.errorCode);
+  const result = response?.topics[0]?.partitions[0];
+  if (result === undefined || result.errorCode !== ErrorCode.NONE) {
+    if (result?.errorCode === ErrorCode.FENCED_LEADER_EPOCH) fetcher.fenced(state);
+    else fetcher.delay(state, result?.errorCode);
     return null;
   }
   const end = timestamp === LATEST_TIMESTAMP ? "latest" : "earliest";
-  reportStep(partition.log, { kind: "LeaderRangeReceived", end, offset: answer.offset });
-  return { offset: answer.offset, prefixHash: (answer as TracedOffset).prefixHash ?? 0 };
+  reportStep(partition.log, { kind: "LeaderRangeReceived", end, offset: result.offset });
+  return { offset: result.offset, prefixHash: (result as TracedOffset).prefixHash ?? 0 };
 }

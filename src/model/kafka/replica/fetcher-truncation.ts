@@ -16,29 +16,29 @@ export function* truncateByEpochs(
   fetcher: FollowerOperations,
   states: readonly FollowerState[],
 ): Flow<void> {
-  const asking: FollowerState[] = [];
+  const querying: FollowerState[] = [];
   for (const state of states) {
     const { log } = state.partition;
-    if (log.epochs.latestEpoch >= 0) asking.push(state);
+    if (log.epochs.latestEpoch >= 0) querying.push(state);
     else cut(fetcher, state, { offset: log.highWatermark, complete: true }, "highWatermark");
   }
-  if (asking.length === 0) return;
+  if (querying.length === 0) return;
   const response = yield* fetcher.request("OffsetForLeaderEpoch", {
     replicaId: fetcher.options.brokerId,
-    topics: questions(asking),
+    topics: questions(querying),
   });
-  const answers = response?.topics.flatMap(({ partitions }) => partitions) ?? [];
+  const responses = response?.topics.flatMap(({ partitions }) => partitions) ?? [];
   // The response has the same order as the request.
-  for (const [position, state] of asking.entries()) {
+  for (const [position, state] of querying.entries()) {
     if (!fetcher.follows(state)) continue;
-    const answer = answers[position];
-    if (answer === undefined || answer.errorCode !== ErrorCode.NONE) {
-      if (answer?.errorCode === ErrorCode.FENCED_LEADER_EPOCH) fetcher.fenced(state);
-      else fetcher.delay(state, answer?.errorCode);
+    const result = responses[position];
+    if (result === undefined || result.errorCode !== ErrorCode.NONE) {
+      if (result?.errorCode === ErrorCode.FENCED_LEADER_EPOCH) fetcher.fenced(state);
+      else fetcher.delay(state, result?.errorCode);
       continue;
     }
     const { log } = state.partition;
-    const end = { epoch: answer.leaderEpoch, endOffset: answer.endOffset };
+    const end = { epoch: result.leaderEpoch, endOffset: result.endOffset };
     const source = "OffsetForLeaderEpoch";
     reportStep(log, { kind: "EpochEndReceived", source, ...end, epochs: log.epochs.entries });
     const point = fetcher.options.decisions.truncationPoint(

@@ -120,14 +120,14 @@ export class ReplicaFetcher implements FollowerOperations {
   }
 
   delay(state: FollowerState, errorCode: number = ErrorCode.NONE): void {
-    if (errorCode !== ErrorCode.NONE) this.#refused(state, errorCode);
+    if (errorCode !== ErrorCode.NONE) this.#rejected(state, errorCode);
     state.delayedUntil = this.options.context.now() + this.#backoff;
     state.changed();
   }
 
-  #refused(state: FollowerState, errorCode: number): void {
-    if (state.refusedWith === errorCode) return;
-    state.refusedWith = errorCode;
+  #rejected(state: FollowerState, errorCode: number): void {
+    if (state.lastError === errorCode) return;
+    state.lastError = errorCode;
     const { topic, index: partition } = state.partition;
     const { brokerId: broker, context } = this.options;
     const leader = { leader: this.leaderId, leaderEpoch: state.leaderEpoch };
@@ -180,7 +180,7 @@ export class ReplicaFetcher implements FollowerOperations {
 
   #fetch(): void {
     const { context, config } = this.options;
-    this.#askListed(context.now());
+    this.#updateListed(context.now());
     const request = this.#session.build();
     if (request === null) {
       this.#wakeUp.set(this.#backoff);
@@ -202,7 +202,7 @@ export class ReplicaFetcher implements FollowerOperations {
         forgottenTopicsData: request.forgottenTopicsData,
       },
       this.#timeoutMs,
-      this.#answered,
+      this.#onResponse,
     );
   }
 
@@ -221,7 +221,7 @@ export class ReplicaFetcher implements FollowerOperations {
   }
 
   /** Updates the session with the changed partitions. Those that are not ready stay listed. */
-  #askListed(now: number): void {
+  #updateListed(now: number): void {
     const { config, decisions } = this.options;
     const maxBytes = config["replica.fetch.max.bytes"];
     // The leader uses the last record's epoch to detect divergence.
@@ -240,13 +240,17 @@ export class ReplicaFetcher implements FollowerOperations {
         listed[kept++] = state;
       } else {
         state.listed = false;
-        this.#session.set(topic, topicId, state.ask(maxBytes, sendsEpochs, sendsLeaderEpoch));
+        this.#session.set(
+          topic,
+          topicId,
+          state.nextRequest(maxBytes, sendsEpochs, sendsLeaderEpoch),
+        );
       }
     }
     this.#listedCount = kept;
   }
 
-  readonly #answered = (response: FetchResponse | null): void => {
+  readonly #onResponse = (response: FetchResponse | null): void => {
     this.#busy = false;
     if (this.#closed) return;
     if (response === null) {
@@ -255,7 +259,7 @@ export class ReplicaFetcher implements FollowerOperations {
       this.#next();
       return;
     }
-    if (!this.#session.answered(response)) {
+    if (!this.#session.onResponse(response)) {
       this.#next();
       return;
     }
@@ -267,11 +271,11 @@ export class ReplicaFetcher implements FollowerOperations {
       const states = this.#byTopic.get(topic);
       if (states === undefined) continue;
       for (let p = 0; p < partitions.length; p++) {
-        const answer = partitions[p] as FetchPartitionResponse;
-        const state = states[answer.partitionIndex];
+        const result = partitions[p] as FetchPartitionResponse;
+        const state = states[result.partitionIndex];
         if (state === undefined || !this.#awaits(state)) continue;
         state.changed();
-        if (this.#process(state, answer)) {
+        if (this.#process(state, result)) {
           outOfRange ??= [];
           outOfRange.push(state);
         }
@@ -285,8 +289,8 @@ export class ReplicaFetcher implements FollowerOperations {
     if (unflushed !== null) {
       this.#busy = true;
       const found = outOfRange;
-      flushAll(unflushed, () => this.#afterAnswer(found));
-    } else this.#afterAnswer(outOfRange);
+      flushAll(unflushed, () => this.#afterResponse(found));
+    } else this.#afterResponse(outOfRange);
   };
 
   /** True unless the partition was re-added or truncated while its fetch was in flight [REP-81]. */
@@ -295,7 +299,7 @@ export class ReplicaFetcher implements FollowerOperations {
     return this.options.decisions.isOfCurrentEpoch(state.requestedEpoch, state.leaderEpoch);
   }
 
-  #afterAnswer(outOfRange: readonly FollowerState[] | null): void {
+  #afterResponse(outOfRange: readonly FollowerState[] | null): void {
     this.#busy = false;
     if (this.#closed) return;
     if (outOfRange === null) this.#next();
@@ -305,11 +309,11 @@ export class ReplicaFetcher implements FollowerOperations {
   // --- responses ---------------------------------------------------------------------------------
 
   /** Applies one partition's response. Returns true if its offset is out of range [REP-82..84]. */
-  #process(state: FollowerState, answer: FetchPartitionResponse): boolean {
-    switch (answer.errorCode) {
+  #process(state: FollowerState, response: FetchPartitionResponse): boolean {
+    switch (response.errorCode) {
       case ErrorCode.NONE:
         try {
-          this.#processData(state, answer);
+          this.#processData(state, response);
         } catch (error) {
           if (!(error instanceof DiskError)) throw error;
           this.fail(state, "storage");
@@ -322,7 +326,7 @@ export class ReplicaFetcher implements FollowerOperations {
         this.fenced(state, state.requestedEpoch);
         return false;
       default:
-        this.delay(state, answer.errorCode);
+        this.delay(state, response.errorCode);
         return false;
     }
   }
@@ -332,14 +336,14 @@ export class ReplicaFetcher implements FollowerOperations {
     else this.delay(state, ErrorCode.FENCED_LEADER_EPOCH);
   }
 
-  #processData(state: FollowerState, answer: FetchPartitionResponse): void {
+  #processData(state: FollowerState, response: FetchPartitionResponse): void {
     const { partition } = state;
     const { log } = partition;
     const { decisions } = this.options;
-    const { divergingEpoch, records } = answer;
-    state.refusedWith = ErrorCode.NONE;
+    const { divergingEpoch, records } = response;
+    state.lastError = ErrorCode.NONE;
     const request = this.#session.sent(partition.topic, partition.index);
-    if (request !== null) reportFetchResponse(log, this, request, answer);
+    if (request !== null) reportFetchResponse(log, this, request, response);
     if (divergingEpoch !== null) {
       const { entries } = log.epochs;
       const end = log.logEndOffset;
@@ -374,11 +378,14 @@ export class ReplicaFetcher implements FollowerOperations {
       }
       state.fetchOffset = log.logEndOffset;
     }
-    const highWatermark = decisions.highWatermarkOfFollower(answer.highWatermark, log.logEndOffset);
+    const highWatermark = decisions.highWatermarkOfFollower(
+      response.highWatermark,
+      log.logEndOffset,
+    );
     if (log.setHighWatermark(highWatermark, false, partition.leaderEpoch)) {
       partition.waiters.followerMoved();
     }
-    log.advanceLogStart(answer.logStartOffset, "leader");
+    log.advanceLogStart(response.logStartOffset, "leader");
   }
 
   truncate(state: FollowerState, offset: number, reason: LogTruncated["reason"]): void {

@@ -48,13 +48,13 @@ export class FollowerState {
   /** Leader epoch that was sent with it. */
   requestedEpoch = -1;
   /** The error in the last response, or 0. */
-  refusedWith = 0;
+  lastError = 0;
   /** True if the fetcher will examine it for its next request. */
   listed = false;
   /** This fetcher no longer follows the partition. */
   removed = false;
   /** The last request entry, reused while nothing changes. */
-  lastAsked: FetchPartition | null = null;
+  lastRequested: FetchPartition | null = null;
 
   constructor(
     owner: FollowerOperations,
@@ -86,10 +86,10 @@ export class FollowerState {
   }
 
   /** The entry for the next request. */
-  ask(maxBytes: number, sendsEpochs: boolean, sendsLeaderEpoch: boolean): FetchPartition {
+  nextRequest(maxBytes: number, sendsEpochs: boolean, sendsLeaderEpoch: boolean): FetchPartition {
     const { log, index } = this.partition;
     const lastFetchedEpoch = sendsEpochs ? log.epochs.latestEpoch : -1;
-    const last = this.lastAsked;
+    const last = this.lastRequested;
     this.requestedOffset = this.fetchOffset;
     this.requestedEpoch = this.leaderEpoch;
     if (
@@ -100,7 +100,7 @@ export class FollowerState {
     ) {
       return last;
     }
-    this.lastAsked = new FetchPartition(
+    this.lastRequested = new FetchPartition(
       index,
       sendsLeaderEpoch ? this.leaderEpoch : -1,
       this.fetchOffset,
@@ -108,6 +108,6 @@ export class FollowerState {
       log.logStartOffset,
       maxBytes,
     );
-    return this.lastAsked;
+    return this.lastRequested;
   }
 }

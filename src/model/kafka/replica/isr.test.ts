@@ -89,7 +89,7 @@ it("effective min ISR is capped by the replicas since 3.7 [REP-32.2]", () => {
 });
 
 describe("high watermark candidate [REP-41]", () => {
-  const ask = (replicas: ReplicaProgress[], eligible = true) =>
+  const request = (replicas: ReplicaProgress[], eligible = true) =>
     highWatermarkCandidate({
       leaderLogEndOffset: 10,
       replicas,
@@ -100,20 +100,22 @@ describe("high watermark candidate [REP-41]", () => {
 
   it("is the smallest end of the maximal ISR", () => {
     const isr = { inIsr: true, inMaximalIsr: true };
-    expect(ask([replica(2, { ...isr, logEndOffset: 7 }), replica(3, { logEndOffset: 1 })])).toBe(7);
+    expect(
+      request([replica(2, { ...isr, logEndOffset: 7 }), replica(3, { logEndOffset: 1 })]),
+    ).toBe(7);
   });
 
   it("waits for an unknown member [REP-42]", () => {
-    expect(ask([replica(2, { inIsr: true, inMaximalIsr: true })])).toBe(-1);
+    expect(request([replica(2, { inIsr: true, inMaximalIsr: true })])).toBe(-1);
   });
 
   it("waits for a joining member, and for a leaving one [REP-44]", () => {
-    expect(ask([replica(2, { inMaximalIsr: true, logEndOffset: 4 })])).toBe(4);
+    expect(request([replica(2, { inMaximalIsr: true, logEndOffset: 4 })])).toBe(4);
   });
 
   it("waits for a caught-up outsider that is eligible", () => {
     const outsider = { logEndOffset: 8, lastCaughtUpTime: LAG * 2 };
-    expect(ask([replica(2, outsider)])).toBe(8);
-    expect(ask([replica(2, outsider)], false)).toBe(10);
+    expect(request([replica(2, outsider)])).toBe(8);
+    expect(request([replica(2, outsider)], false)).toBe(10);
   });
 });

@@ -31,7 +31,7 @@ describe("a deposed leader returns [A.5]", () => {
     const cluster = withLostTail();
     cluster.start(1);
     expect(cluster.member(1).logs!.get("t", 0)!.logEndOffset).toBe(3);
-    cluster.tell(1);
+    cluster.sendLeaderAndIsr(1);
     cluster.run(2000);
     for (const id of [1, 2, 3]) expect(cluster.words(id)).toBe("a d");
     expect(cluster.log(1).prefixHash).toBe(cluster.log(2).prefixHash);
@@ -44,7 +44,7 @@ describe("a deposed leader returns [A.5]", () => {
   it("joins the ISR when it has the high watermark and the epoch's start [REP-53]", () => {
     const cluster = withLostTail();
     cluster.start(1);
-    cluster.tell(1);
+    cluster.sendLeaderAndIsr(1);
     cluster.run(2000);
     expect(cluster.truth[0]).toMatchObject({ isr: [2, 3, 1], leaderEpoch: 1, partitionEpoch: 2 });
     expect(cluster.factsOf("IsrCommitted", 2)).toMatchObject([{ isr: [2, 3, 1] }]);
@@ -53,7 +53,7 @@ describe("a deposed leader returns [A.5]", () => {
   it("first requests the end of its epoch before 2.7 [REP-85]", () => {
     const cluster = withLostTail({ config: { "feature.truncationOnFetch": false } });
     cluster.start(1);
-    cluster.tell(1);
+    cluster.sendLeaderAndIsr(1);
     cluster.run(2000);
     for (const id of [1, 2, 3]) expect(cluster.words(id)).toBe("a d");
     expect(cluster.factsOf("LogTruncated")).toMatchObject([{ broker: 1, from: 3, to: 1 }]);
@@ -62,7 +62,7 @@ describe("a deposed leader returns [A.5]", () => {
   it("variant no-truncation keeps the tail: the logs differ", () => {
     const cluster = withLostTail({ variant: "no-truncation" });
     cluster.start(1);
-    cluster.tell(1);
+    cluster.sendLeaderAndIsr(1);
     cluster.run(100);
     cluster.produce(2, "e f g", 1);
     cluster.run(5000);
@@ -77,7 +77,7 @@ describe("truncation to the high watermark [REP-89, C-16]", () => {
     const cluster = running(options);
     const [sent] = cluster.produce(1, "a");
     cluster.run(20);
-    expect(sent!.answer!.errorCode).toBe(0);
+    expect(sent!.response!.errorCode).toBe(0);
     // Brokers 2 and 3 have the record but not the new high watermark.
     expect(cluster.log(3).highWatermark).toBe(0);
     cluster.kill(1);
@@ -99,8 +99,8 @@ describe("roles [CTL-36, REP-20, REP-25]", () => {
   it("LeaderAndIsr with an old or equal leader epoch is ignored", () => {
     const cluster = running();
     cluster.elect(1);
-    expect(cluster.tell(1)).toEqual([ErrorCode.STALE_CONTROLLER_EPOCH]);
-    expect(cluster.tell(1, { leaderEpoch: 0, leader: 2 })).toEqual([
+    expect(cluster.sendLeaderAndIsr(1)).toEqual([ErrorCode.STALE_CONTROLLER_EPOCH]);
+    expect(cluster.sendLeaderAndIsr(1, { leaderEpoch: 0, leader: 2 })).toEqual([
       ErrorCode.STALE_CONTROLLER_EPOCH,
     ]);
     expect(cluster.partition(1).isLeader).toBe(true);
@@ -112,9 +112,11 @@ describe("roles [CTL-36, REP-20, REP-25]", () => {
     const older = { leaderEpoch: 2, partitionEpoch: 0, leader: 2 };
     for (const id of [1, 2]) {
       const before = { leaderEpoch: 1, partitionEpoch: 1, leaderId: 1, isLeader: id === 1 };
-      expect(cluster.tell(id, older)).toEqual([ErrorCode.NONE]);
+      expect(cluster.sendLeaderAndIsr(id, older)).toEqual([ErrorCode.NONE]);
       expect(cluster.partition(id)).toMatchObject(before);
-      expect(cluster.tell(id, { ...older, partitionEpoch: 1 })).toEqual([ErrorCode.NONE]);
+      expect(cluster.sendLeaderAndIsr(id, { ...older, partitionEpoch: 1 })).toEqual([
+        ErrorCode.NONE,
+      ]);
       const after = { leaderEpoch: 2, partitionEpoch: 1, leaderId: 2, isLeader: id === 2 };
       expect(cluster.partition(id)).toMatchObject(after);
     }
@@ -124,13 +126,15 @@ describe("roles [CTL-36, REP-20, REP-25]", () => {
   it("variant unfenced-leader-and-isr goes back to an older epoch", () => {
     const cluster = running({ variant: "unfenced-leader-and-isr" });
     cluster.elect(1);
-    expect(cluster.tell(1, { leaderEpoch: 0, partitionEpoch: 0, leader: 2 })).toEqual([0]);
+    expect(cluster.sendLeaderAndIsr(1, { leaderEpoch: 0, partitionEpoch: 0, leader: 2 })).toEqual([
+      0,
+    ]);
     expect(cluster.partition(1)).toMatchObject({ isLeader: false, leaderEpoch: 0 });
   });
 
   it("rejects partitions of other brokers and of another topic id", () => {
     const cluster = running();
-    expect(cluster.tell(2, { leaderEpoch: 5, replicas: [1, 3] })).toEqual([
+    expect(cluster.sendLeaderAndIsr(2, { leaderEpoch: 5, replicas: [1, 3] })).toEqual([
       ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
     ]);
   });
@@ -141,8 +145,8 @@ describe("roles [CTL-36, REP-20, REP-25]", () => {
     cluster.elect(1, [1, 2, 3], [2]);
     expect(cluster.partition(2)).toMatchObject({ leaderEpoch: -1, isLeader: false });
     cluster.alive.add(1);
-    cluster.tell(1);
-    expect(cluster.tell(2)).toEqual([0]);
+    cluster.sendLeaderAndIsr(1);
+    expect(cluster.sendLeaderAndIsr(2)).toEqual([0]);
     cluster.run(200);
     expect(cluster.partition(2)).toMatchObject({ leaderEpoch: 0, leaderId: 1 });
   });
@@ -153,7 +157,7 @@ describe("roles [CTL-36, REP-20, REP-25]", () => {
     const [sent] = cluster.produce(1, "a");
     for (const id of [2, 3]) cluster.start(id);
     cluster.elect(2, [2, 3]);
-    expect(sent!.answer).toMatchObject({
+    expect(sent!.response).toMatchObject({
       errorCode: ErrorCode.NOT_LEADER_OR_FOLLOWER,
       currentLeader: { leaderId: 2, leaderEpoch: 1 },
     });
@@ -244,7 +248,7 @@ describe("out of range [REP-88, REP-90]", () => {
     expect(cluster.log(1).logStartOffset).toBe(6);
     cluster.member(3).node.disk.wipe();
     cluster.start(3);
-    cluster.tell(3);
+    cluster.sendLeaderAndIsr(3);
     cluster.run(3000);
     expect(cluster.log(3)).toMatchObject({ logStartOffset: 6, logEndOffset: 6, highWatermark: 6 });
     expect(cluster.log(3).prefixHash).toBe(cluster.log(1).prefixHash);
@@ -276,7 +280,7 @@ describe("out of range [REP-88, REP-90]", () => {
     cluster.produce(3, "x");
     for (const id of [1, 2]) {
       cluster.start(id);
-      cluster.tell(id);
+      cluster.sendLeaderAndIsr(id);
     }
     cluster.run(3000);
     for (const id of [1, 2, 3]) expect(cluster.words(id)).toBe("x");
@@ -300,7 +304,7 @@ it("a follower refetches what it lost in a power loss [LOG-31]", () => {
   cluster.run(100);
   cluster.powerOff(2);
   cluster.start(2);
-  cluster.tell(2, { leaderEpoch: 0 });
+  cluster.sendLeaderAndIsr(2, { leaderEpoch: 0 });
   cluster.run(2000);
   expect(cluster.words(2)).toBe("a b c d e f g h");
 });
@@ -324,11 +328,11 @@ it("a response in flight is ignored when the partition gets a new epoch [REP-81]
   // a new epoch that uses the same fetcher.
   cluster.truth[0]!.leaderEpoch++;
   cluster.truth[0]!.partitionEpoch++;
-  cluster.tell(2);
+  cluster.sendLeaderAndIsr(2);
   expect(cluster.partition(2).leaderEpoch).toBe(1);
   cluster.run(10);
   expect(cluster.words(2)).toBe("");
-  cluster.tell(1);
+  cluster.sendLeaderAndIsr(1);
   cluster.run(2500);
   expect(cluster.words(2)).toBe("a");
 });

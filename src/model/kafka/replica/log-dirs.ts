@@ -36,7 +36,7 @@ export function alterReplicaLogDirs(
   logs: Pick<LogManager, "directories" | "get">,
   { dirs }: AlterReplicaLogDirsRequest,
 ): AlterReplicaLogDirsResponse {
-  const answer = (path: string, topic: string, partition: number): number => {
+  const errorOf = (path: string, topic: string, partition: number): number => {
     const directory = logs.directories.find(({ root }) => pathOf(root) === pathOf(path));
     if (directory === undefined) return ErrorCode.LOG_DIR_NOT_FOUND;
     if (directory.offline) return ErrorCode.KAFKA_STORAGE_ERROR;
@@ -48,7 +48,7 @@ export function alterReplicaLogDirs(
     topics.map(({ name, partitions }) => ({
       topicName: name,
       partitions: partitions.map((partitionIndex) => {
-        return { partitionIndex, errorCode: answer(path, name, partitionIndex) };
+        return { partitionIndex, errorCode: errorOf(path, name, partitionIndex) };
       }),
     })),
   );

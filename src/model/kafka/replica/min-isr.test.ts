@@ -40,7 +40,7 @@ describe("ISR shrink and expand [A.8]", () => {
     cluster.truth[0]!.leader = 1;
     cluster.truth[0]!.leaderEpoch = 0;
     cluster.truth[0]!.partitionEpoch = 0;
-    for (const id of [1, 2]) cluster.tell(id, { replicas: [1, 2] });
+    for (const id of [1, 2]) cluster.sendLeaderAndIsr(id, { replicas: [1, 2] });
     // Writes do not wait for it in the meantime.
     cluster.produce(1, "a");
     cluster.run(1000);
@@ -57,22 +57,22 @@ describe("ISR shrink and expand [A.8]", () => {
     cluster.run(60_000);
     const [two] = cluster.produce(1, "b");
     cluster.run(20);
-    expect(two!.answer!.errorCode).toBe(ErrorCode.NONE);
+    expect(two!.response!.errorCode).toBe(ErrorCode.NONE);
     cluster.kill(2);
     const [pending] = cluster.produce(1, "c", -1, 0, 90_000);
     cluster.run(60_000);
     expect(cluster.truth[0]!.isr).toEqual([1]);
     const [one] = cluster.produce(1, "d");
-    expect(one!.answer!.errorCode).toBe(ErrorCode.NOT_ENOUGH_REPLICAS);
+    expect(one!.response!.errorCode).toBe(ErrorCode.NOT_ENOUGH_REPLICAS);
     const [weak] = cluster.produce(1, "e", 1);
-    expect(weak!.answer!.errorCode).toBe(ErrorCode.NONE);
+    expect(weak!.response!.errorCode).toBe(ErrorCode.NONE);
     // The high watermark does not advance, so consumers stall (since 3.7) [C-3].
     expect(cluster.log(1).highWatermark).toBe(2);
     cluster.run(31_000);
-    expect(pending!.answer!.errorCode).toBe(ErrorCode.REQUEST_TIMED_OUT);
+    expect(pending!.response!.errorCode).toBe(ErrorCode.REQUEST_TIMED_OUT);
 
     cluster.start(3);
-    cluster.tell(3);
+    cluster.sendLeaderAndIsr(3);
     cluster.run(2000);
     expect(cluster.truth[0]!.isr).toEqual([1, 3]);
     expect(cluster.consume(1)).toBe("a b c e");
@@ -87,7 +87,7 @@ describe("ISR shrink and expand [A.8]", () => {
     const [pending] = cluster.produce(1, "a", -1, 0, 90_000);
     cluster.run(60_000);
     expect(cluster.log(1).highWatermark).toBe(1);
-    expect(pending!.answer!.errorCode).toBe(ErrorCode.NOT_ENOUGH_REPLICAS_AFTER_APPEND);
+    expect(pending!.response!.errorCode).toBe(ErrorCode.NOT_ENOUGH_REPLICAS_AFTER_APPEND);
   });
 
   it("min ISR above the replication factor is capped since 3.7 [REP-32.2]", () => {
@@ -95,7 +95,7 @@ describe("ISR shrink and expand [A.8]", () => {
       const cluster = running({ ...config, topic: { "min.insync.replicas": "4" } });
       const [sent] = cluster.produce(1, "a");
       cluster.run(20);
-      return sent!.answer!.errorCode;
+      return sent!.response!.errorCode;
     };
     expect(send({})).toBe(ErrorCode.NONE);
     expect(send({ config: { "feature.effectiveMinIsrCapped": false } })).toBe(
@@ -113,7 +113,7 @@ describe("pending changes [REP-44, ISR-6, ISR-7]", () => {
     cluster.run(60_000);
     cluster.approve = () => null;
     cluster.start(3);
-    cluster.tell(3);
+    cluster.sendLeaderAndIsr(3);
     cluster.run(2000);
     expect(cluster.unanswered).toHaveLength(1);
     return cluster;
@@ -140,12 +140,12 @@ describe("pending changes [REP-44, ISR-6, ISR-7]", () => {
   it("one proposal at a time: a rejected one is dropped and a fenced one stays pending [ISR-6]", () => {
     const cluster = joining();
     const first = cluster.unanswered[0]!;
-    cluster.answer(first.proposal, first.answered, ErrorCode.INELIGIBLE_REPLICA);
+    cluster.respond(first.proposal, first.onResponse, ErrorCode.INELIGIBLE_REPLICA);
     expect(cluster.partition(1).pending).toBeNull();
     cluster.run(1000);
     // Proposed again with the next fetch.
     const second = cluster.unanswered[1]!;
-    cluster.answer(second.proposal, second.answered, ErrorCode.FENCED_LEADER_EPOCH);
+    cluster.respond(second.proposal, second.onResponse, ErrorCode.FENCED_LEADER_EPOCH);
     expect(cluster.partition(1).pending).not.toBeNull();
     cluster.run(5000);
     expect(cluster.unanswered).toHaveLength(2);
@@ -155,34 +155,34 @@ describe("pending changes [REP-44, ISR-6, ISR-7]", () => {
 
   it("a response with an older state is ignored [ISR-6]", () => {
     const cluster = joining();
-    const { answered } = cluster.unanswered[0]!;
+    const { onResponse } = cluster.unanswered[0]!;
     const old = { errorCode: 0, leaderId: 1, isr: [1], partitionEpoch: 0 };
-    answered({ ...old, leaderEpoch: 0 });
-    answered({ ...old, leaderEpoch: 7, partitionEpoch: 9 });
+    onResponse({ ...old, leaderEpoch: 0 });
+    onResponse({ ...old, leaderEpoch: 7, partitionEpoch: 9 });
     expect(cluster.partition(1)).toMatchObject({ isr: [1, 2], partitionEpoch: 1 });
     expect(cluster.partition(1).pending).not.toBeNull();
   });
 
   it("a response with the current partition epoch is applied [ISR-6]", () => {
     const cluster = joining();
-    const { answered } = cluster.unanswered[0]!;
-    answered({ errorCode: 0, leaderId: 1, leaderEpoch: 0, isr: [1, 2], partitionEpoch: 1 });
+    const { onResponse } = cluster.unanswered[0]!;
+    onResponse({ errorCode: 0, leaderId: 1, leaderEpoch: 0, isr: [1, 2], partitionEpoch: 1 });
     expect(cluster.partition(1)).toMatchObject({ isr: [1, 2], partitionEpoch: 1, pending: null });
     expect(cluster.factsOf("IsrCommitted", 1).at(-1)).toMatchObject({ isr: [1, 2] });
   });
 
   it("a response after the log directory failed does not restore leadership [REP-10]", () => {
     const cluster = joining();
-    const { proposal, answered } = cluster.unanswered[0]!;
+    const { proposal, onResponse } = cluster.unanswered[0]!;
     cluster.member(1).node.disk.failing = true;
     cluster.produce(1, "b", 1);
     const offline = { offline: true, isLeader: false, isr: [], pending: null, partitionEpoch: 1 };
     expect(cluster.partition(1)).toMatchObject(offline);
     expect(cluster.partition(1)).toMatchObject({ replicas: [], leaderEpochStartOffset: -1 });
     const before = cluster.factsOf("IsrCommitted").length;
-    cluster.answer(proposal, answered);
+    cluster.respond(proposal, onResponse);
     expect(cluster.partition(1)).toMatchObject(offline);
-    cluster.answer(proposal, answered, ErrorCode.UNKNOWN_SERVER_ERROR);
+    cluster.respond(proposal, onResponse, ErrorCode.UNKNOWN_SERVER_ERROR);
     cluster.run(100_000);
     expect(cluster.unanswered).toHaveLength(1);
     expect(cluster.factsOf("IsrCommitted")).toHaveLength(before);
@@ -191,7 +191,7 @@ describe("pending changes [REP-44, ISR-6, ISR-7]", () => {
   it("a response for a deleted replica changes nothing [ISR-6]", () => {
     const cluster = joining();
     const partition = cluster.partition(1);
-    const { proposal, answered } = cluster.unanswered[0]!;
+    const { proposal, onResponse } = cluster.unanswered[0]!;
     cluster.manager(1).stopReplicas({
       controllerId: 0,
       controllerEpoch: 1,
@@ -204,15 +204,15 @@ describe("pending changes [REP-44, ISR-6, ISR-7]", () => {
       ],
     });
     const before = cluster.factsOf("IsrCommitted").length;
-    cluster.answer(proposal, answered);
+    cluster.respond(proposal, onResponse);
     expect(partition).toMatchObject({ deleted: true, partitionEpoch: 1 });
     expect(cluster.factsOf("IsrCommitted")).toHaveLength(before);
   });
 
   it("the same proposal is retried after an unknown error [ISR-6]", () => {
     const cluster = joining();
-    const { proposal, answered } = cluster.unanswered[0]!;
-    cluster.answer(proposal, answered, ErrorCode.UNKNOWN_SERVER_ERROR);
+    const { proposal, onResponse } = cluster.unanswered[0]!;
+    cluster.respond(proposal, onResponse, ErrorCode.UNKNOWN_SERVER_ERROR);
     expect(cluster.unanswered[1]!.proposal).toBe(proposal);
   });
 
@@ -223,7 +223,7 @@ describe("pending changes [REP-44, ISR-6, ISR-7]", () => {
       cluster.produce(1, "a", 1);
       cluster.run(60_000);
       cluster.start(3);
-      cluster.tell(3);
+      cluster.sendLeaderAndIsr(3);
       cluster.alive.delete(3);
       cluster.run(2000);
       return cluster.truth[0]!.isr;
@@ -237,7 +237,7 @@ describe("pending changes [REP-44, ISR-6, ISR-7]", () => {
 describe("variants of the commit rule", () => {
   it("acknowledge-before-commit responds to acks=all immediately", () => {
     const [sent] = running({ variant: "acknowledge-before-commit" }).produce(1, "a");
-    expect(sent!.answer!.errorCode).toBe(ErrorCode.NONE);
+    expect(sent!.response!.errorCode).toBe(ErrorCode.NONE);
   });
 
   it("expose-uncommitted serves consumers up to the log end", () => {
@@ -260,7 +260,7 @@ describe("variants of the commit rule", () => {
     cluster.powerOff(2);
     cluster.member(2).node.disk.wipe();
     cluster.start(2);
-    cluster.tell(2);
+    cluster.sendLeaderAndIsr(2);
     cluster.run(1000);
     const falls = cluster.factsOf("HighWatermarkMoved", 1).filter(({ from, to }) => to < from);
     expect(falls).not.toEqual([]);

@@ -39,8 +39,8 @@ export class OffsetQueries {
     const partition = this.#table.get(topic, index);
     if (partition === undefined) return this.#table.missing(topic, index);
     if (partition.offline) return ErrorCode.KAFKA_STORAGE_ERROR;
-    const refused = this.#decisions.refuseOffsetQuery(partition, currentLeaderEpoch);
-    return refused === ErrorCode.NONE ? partition : refused;
+    const rejected = this.#decisions.refuseOffsetQuery(partition, currentLeaderEpoch);
+    return rejected === ErrorCode.NONE ? partition : rejected;
   }
 
   listOffsets(request: ListOffsetsRequest): ListOffsetsResponse {
@@ -51,21 +51,21 @@ export class OffsetQueries {
         name,
         partitions: partitions.map(({ partitionIndex, currentLeaderEpoch, timestamp }) => {
           const partition = this.#led(name, partitionIndex, currentLeaderEpoch);
-          const answer =
+          const response =
             typeof partition === "number"
               ? failure(partition)
               : listOffset(partition, timestamp, reader);
-          if (typeof partition !== "number" && answer.errorCode === ErrorCode.NONE) {
+          if (typeof partition !== "number" && response.errorCode === ErrorCode.NONE) {
             const { log } = partition;
             const wanted = WANTED.get(timestamp) ?? "timestamp";
-            const listed = { currentLeaderEpoch, reader, wanted, offset: answer.offset } as const;
+            const listed = { currentLeaderEpoch, reader, wanted, offset: response.offset } as const;
             reportStep(log, {
               kind: "OffsetListed",
               ...listed,
               lastStableOffset: log.lastStableOffset,
             });
           }
-          return { partitionIndex, ...answer };
+          return { partitionIndex, ...response };
         }),
       })),
     };
@@ -120,11 +120,11 @@ function listOffset(partition: Partition, timestamp: number, reader: Reader): Of
   const end = fromFollower ? log.logEndOffset : visible;
   if (timestamp === EARLIEST_TIMESTAMP) {
     const leaderEpoch = log.epochs.epochAt(log.logStartOffset);
-    return offsetAnswer(log, log.logStartOffset, -1, leaderEpoch, fromFollower);
+    return offsetResponse(log, log.logStartOffset, -1, leaderEpoch, fromFollower);
   }
   if (timestamp === LATEST_TIMESTAMP) {
     if (unconfirmed) return failure(ErrorCode.OFFSET_NOT_AVAILABLE);
-    return offsetAnswer(log, end, -1, partition.leaderEpoch, fromFollower);
+    return offsetResponse(log, end, -1, partition.leaderEpoch, fromFollower);
   }
   const found =
     timestamp === MAX_TIMESTAMP ? latestTimestamp(log) : firstWithTimestamp(log, timestamp);
@@ -134,13 +134,13 @@ function listOffset(partition: Partition, timestamp: number, reader: Reader): Of
   return { errorCode: ErrorCode.NONE, ...found };
 }
 
-function offsetAnswer(
+function offsetResponse(
   log: Log,
   offset: number,
   timestamp: number,
   leaderEpoch: number,
   hashed: boolean,
 ): OffsetResponse {
-  const answer = { errorCode: ErrorCode.NONE, timestamp, offset, leaderEpoch };
-  return hashed ? { ...answer, prefixHash: log.prefixHashAt(offset) } : answer;
+  const response = { errorCode: ErrorCode.NONE, timestamp, offset, leaderEpoch };
+  return hashed ? { ...response, prefixHash: log.prefixHashAt(offset) } : response;
 }

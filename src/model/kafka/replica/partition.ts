@@ -344,7 +344,9 @@ export class Partition implements HighWatermarkQuestion {
   /** Through the controller or, before 2.7, straight to ZooKeeper [REP-54]. */
   #submit(pending: PendingIsr): void {
     const { isrChanger } = this.#options;
-    const taken = isrChanger.submit(pending.proposal, (answer) => this.#answered(pending, answer));
+    const taken = isrChanger.submit(pending.proposal, (response) =>
+      this.#onResponse(pending, response),
+    );
     // An older proposal for this partition is still in flight. Retry on the next fetch.
     if (taken || this.pending !== pending) return;
     const errorCode = ErrorCode.OPERATION_NOT_ATTEMPTED;
@@ -353,16 +355,16 @@ export class Partition implements HighWatermarkQuestion {
   }
 
   /** Handles the controller's response by applying, dropping or resending the proposal [ISR-6]. */
-  #answered(pending: PendingIsr, answer: IsrResponse): void {
+  #onResponse(pending: PendingIsr, response: IsrResponse): void {
     if (this.deleted || this.offline) return;
     const isAwaited = this.pending === pending;
-    if (answer.errorCode === ErrorCode.NONE) {
-      if (this.#options.decisions.appliesIsr(isAwaited, answer, this)) this.#committed(answer);
+    if (response.errorCode === ErrorCode.NONE) {
+      if (this.#options.decisions.appliesIsr(isAwaited, response, this)) this.#committed(response);
       return;
     }
     if (!isAwaited) return;
-    reportStep(this.log, { kind: "IsrProposalFailed", errorCode: answer.errorCode });
-    switch (answer.errorCode) {
+    reportStep(this.log, { kind: "IsrProposalFailed", errorCode: response.errorCode });
+    switch (response.errorCode) {
       case ErrorCode.OPERATION_NOT_ATTEMPTED:
       case ErrorCode.INELIGIBLE_REPLICA:
         this.#setIsr(this.isr, null);
@@ -380,9 +382,9 @@ export class Partition implements HighWatermarkQuestion {
     }
   }
 
-  #committed(answer: Pick<IsrResponse, "isr" | "partitionEpoch">): void {
-    this.partitionEpoch = answer.partitionEpoch;
-    this.#setIsr(answer.isr, null);
+  #committed(response: Pick<IsrResponse, "isr" | "partitionEpoch">): void {
+    this.partitionEpoch = response.partitionEpoch;
+    this.#setIsr(response.isr, null);
     this.log.state({
       kind: "IsrCommitted",
       broker: this.#options.brokerId,

@@ -168,7 +168,7 @@ export class ProduceHandler implements ProduceCompletion {
       const operation = this.#idle.pop() ?? new DelayedProduce(this.#options.context, this);
       operation.park(request, statuses, respond);
     } else {
-      this.#answer(request, statuses, respond);
+      this.#respond(request, statuses, respond);
     }
     this.#queue.run();
   }
@@ -204,10 +204,10 @@ export class ProduceHandler implements ProduceCompletion {
     operation.respond = null;
     operation.statuses = [];
     this.#idle.push(operation);
-    if (request !== null && respond !== null) this.#answer(request, statuses, respond);
+    if (request !== null && respond !== null) this.#respond(request, statuses, respond);
   }
 
-  #answer(
+  #respond(
     request: ProduceRequest,
     statuses: readonly ProduceStatus[],
     respond: ProduceRespond,
@@ -221,14 +221,14 @@ export class ProduceHandler implements ProduceCompletion {
       for (let p = 0; p < partitionData.length; p++) {
         const { index } = partitionData[p] as (typeof partitionData)[number];
         const status = statuses[next++] as ProduceStatus;
-        partitionResponses[p] = this.#answerOf(name, index, status, request.acks);
+        partitionResponses[p] = this.#responseOf(name, index, status, request.acks);
       }
       responses[t] = { name, partitionResponses };
     }
     respond({ responses });
   }
 
-  #answerOf(
+  #responseOf(
     topic: string,
     index: number,
     status: ProduceStatus,

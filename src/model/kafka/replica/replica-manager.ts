@@ -308,12 +308,12 @@ export class ReplicaManager implements DataPlane {
     request: ProduceRequest,
     respond: (response: ProduceResponse) => void,
   ): void {
-    const answered = (response: ProduceResponse | null) => {
+    const onResponse = (response: ProduceResponse | null) => {
       if (response !== null) respond(response);
     };
     this.#produce.produce(
       request,
-      answered,
+      onResponse,
       () => {},
       () => appender,
     );

@@ -14,10 +14,10 @@ describe("normal commit [A.4]", () => {
   it("acknowledges when the high watermark has passed the record [REP-33, REP-41]", () => {
     const cluster = running();
     const [sent] = cluster.produce(1, "a");
-    expect(sent!.answer).toBeNull();
+    expect(sent!.response).toBeNull();
     expect([cluster.log(1).logEndOffset, cluster.log(1).highWatermark]).toEqual([1, 0]);
     cluster.run(20);
-    expect(sent!.answer).toMatchObject({ errorCode: 0, baseOffset: 0 });
+    expect(sent!.response).toMatchObject({ errorCode: 0, baseOffset: 0 });
     expect([cluster.words(2), cluster.words(3), cluster.consume(1)]).toEqual(["a", "a", "a"]);
   });
 
@@ -39,7 +39,7 @@ describe("normal commit [A.4]", () => {
     cluster.log(1).segments[0]!.file.damage(2);
     cluster.member(3).node.disk.wipe();
     cluster.start(3);
-    cluster.tell(3);
+    cluster.sendLeaderAndIsr(3);
     cluster.run(5000);
     expect(cluster.words(3)).toBe("");
     // The leader records each fetch, and a consumer reads up to the corrupt batch.
@@ -77,7 +77,7 @@ describe("normal commit [A.4]", () => {
     cluster.produce(1, "a b c");
     cluster.run(1000);
     const batch = cluster.log(1).read(0, 1, 1, true)?.[0]?.sizeInBytes ?? 0;
-    const ask = (most: number, least: number) => {
+    const query = (most: number, least: number) => {
       let got: string | null = null;
       const request = fetchRequest({ partitionMaxBytes: most }, -1, 5000);
       cluster.manager(1).fetch({ ...request, minBytes: least }, (response) => {
@@ -85,39 +85,39 @@ describe("normal commit [A.4]", () => {
       });
       return got;
     };
-    expect(ask(batch + 1, batch + 1)).toBe("a");
+    expect(query(batch + 1, batch + 1)).toBe("a");
     // A minimum above the partition's limit is never reached.
-    expect(ask(batch + 1, batch + 2)).toBeNull();
+    expect(query(batch + 1, batch + 2)).toBeNull();
   });
 
   it("sends an empty response when a parked fetch times out [REP-65]", () => {
     const cluster = running();
-    let answered = 0;
+    let onResponse = 0;
     cluster.manager(1).fetch(fetchRequest({}, -1, 400), () => {
-      answered++;
+      onResponse++;
     });
     cluster.run(399);
-    expect(answered).toBe(0);
+    expect(onResponse).toBe(0);
     cluster.run(2);
-    expect(answered).toBe(1);
+    expect(onResponse).toBe(1);
   });
 });
 
 describe("acks [REP-30, REP-33]", () => {
   it("1: responds after the leader's append", () => {
     const [sent] = running().produce(1, "a", 1);
-    expect(sent!.answer).toMatchObject({ errorCode: 0, baseOffset: 0 });
+    expect(sent!.response).toMatchObject({ errorCode: 0, baseOffset: 0 });
   });
 
   it("0: sends no response, and closes the connection on failure", () => {
     const cluster = running();
-    expect(cluster.produce(1, "a", 0)[0]).toEqual({ answer: null, disconnected: false });
-    expect(cluster.produce(2, "a", 0)[0]).toEqual({ answer: null, disconnected: true });
+    expect(cluster.produce(1, "a", 0)[0]).toEqual({ response: null, disconnected: false });
+    expect(cluster.produce(2, "a", 0)[0]).toEqual({ response: null, disconnected: true });
   });
 
   it("any other value is rejected", () => {
     const [sent] = running().produce(1, "a", 2);
-    expect(sent!.answer!.errorCode).toBe(ErrorCode.INVALID_REQUIRED_ACKS);
+    expect(sent!.response!.errorCode).toBe(ErrorCode.INVALID_REQUIRED_ACKS);
   });
 
   it("all: times out when a member of the ISR does not fetch; the record stays [REP-34]", () => {
@@ -125,7 +125,7 @@ describe("acks [REP-30, REP-33]", () => {
     cluster.kill(3);
     const [sent] = cluster.produce(1, "a", -1, 0, 2000);
     cluster.run(2100);
-    expect(sent!.answer!.errorCode).toBe(ErrorCode.REQUEST_TIMED_OUT);
+    expect(sent!.response!.errorCode).toBe(ErrorCode.REQUEST_TIMED_OUT);
     expect(cluster.words(1)).toBe("a");
   });
 });
@@ -133,7 +133,7 @@ describe("acks [REP-30, REP-33]", () => {
 describe("admission [REP-10]", () => {
   it("a follower returns NOT_LEADER_OR_FOLLOWER with the current leader [REP-35]", () => {
     const [sent] = running().produce(2, "a");
-    expect(sent!.answer).toMatchObject({
+    expect(sent!.response).toMatchObject({
       errorCode: ErrorCode.NOT_LEADER_OR_FOLLOWER,
       currentLeader: { leaderId: 1, leaderEpoch: 0 },
     });
@@ -182,8 +182,8 @@ describe("admission [REP-10]", () => {
 });
 
 describe("a follower's fetch", () => {
-  const fetched = (cluster: TestCluster, asked: Parameters<TestCluster["fetch"]>[1]) =>
-    cluster.fetch(1, { currentLeaderEpoch: 1, ...asked }, 3).responses[0]!.partitions[0]!;
+  const fetched = (cluster: TestCluster, requested: Parameters<TestCluster["fetch"]>[1]) =>
+    cluster.fetch(1, { currentLeaderEpoch: 1, ...requested }, 3).responses[0]!.partitions[0]!;
 
   it("gets the diverging epoch and does not count as progress [REP-50, REP-64]", () => {
     const cluster = running({ config: { "replica.fetch.wait.max.ms": 60_000 } });
@@ -192,8 +192,8 @@ describe("a follower's fetch", () => {
     cluster.elect(1);
     cluster.kill(3);
     const before = { ...cluster.partition(1).replica(3)! };
-    const answer = fetched(cluster, { fetchOffset: 2, lastFetchedEpoch: 0 });
-    expect(answer.divergingEpoch).toBeNull();
+    const response = fetched(cluster, { fetchOffset: 2, lastFetchedEpoch: 0 });
+    expect(response.divergingEpoch).toBeNull();
     cluster.produce(1, "c", 1);
     expect(fetched(cluster, { fetchOffset: 3, lastFetchedEpoch: 0 })).toMatchObject({
       divergingEpoch: { epoch: 0, endOffset: 2 },
@@ -273,9 +273,9 @@ describe("idempotence [A.11]", () => {
     const cluster = running();
     cluster.send(1, once);
     const again = cluster.send(1, once);
-    expect(again.answer).toBeNull();
+    expect(again.response).toBeNull();
     cluster.run(20);
-    expect(again.answer).toMatchObject({ errorCode: 0, baseOffset: 0 });
+    expect(again.response).toMatchObject({ errorCode: 0, baseOffset: 0 });
     expect(cluster.words(1)).toBe("ab");
   });
 
@@ -287,7 +287,7 @@ describe("idempotence [A.11]", () => {
     cluster.elect(2, [2, 3]);
     const again = cluster.send(2, once);
     cluster.run(1500);
-    expect(again.answer).toMatchObject({ errorCode: 0, baseOffset: 0 });
+    expect(again.response).toMatchObject({ errorCode: 0, baseOffset: 0 });
     expect(cluster.words(2)).toBe("ab");
   });
 
@@ -326,9 +326,9 @@ describe("idempotence [A.11]", () => {
 it("flush.messages=1: acknowledged means on every ISR member's disk [C-11]", () => {
   const cluster = running({ topic: { "flush.messages": "1" } });
   const sent = cluster.produce(1, "a b c");
-  expect(sent[0]!.answer).toBeNull();
+  expect(sent[0]!.response).toBeNull();
   cluster.run(50);
-  expect(sent.map(({ answer }) => answer!.errorCode)).toEqual([0, 0, 0]);
+  expect(sent.map(({ response }) => response!.errorCode)).toEqual([0, 0, 0]);
   for (const id of [1, 2, 3]) cluster.powerOff(id);
   for (const id of [1, 2, 3]) cluster.start(id);
   for (const id of [1, 2, 3]) {
@@ -340,12 +340,12 @@ it("a failed write takes the log directory offline with KAFKA_STORAGE_ERROR [REP
   const cluster = running();
   const [waiting] = cluster.produce(1, "a");
   cluster.member(1).node.disk.failing = true;
-  const [refused] = cluster.produce(1, "b");
-  expect(refused!.answer!.errorCode).toBe(ErrorCode.KAFKA_STORAGE_ERROR);
-  expect(waiting!.answer!.errorCode).toBe(ErrorCode.KAFKA_STORAGE_ERROR);
+  const [rejected] = cluster.produce(1, "b");
+  expect(rejected!.response!.errorCode).toBe(ErrorCode.KAFKA_STORAGE_ERROR);
+  expect(waiting!.response!.errorCode).toBe(ErrorCode.KAFKA_STORAGE_ERROR);
   expect(cluster.manager(1).logDirOffline).toBe(true);
   expect(cluster.consume(1)).toBe(ErrorCode.KAFKA_STORAGE_ERROR);
-  expect(cluster.tell(1)).toEqual([ErrorCode.KAFKA_STORAGE_ERROR]);
+  expect(cluster.sendLeaderAndIsr(1)).toEqual([ErrorCode.KAFKA_STORAGE_ERROR]);
 });
 
 it("two runs with the same seed have the same fingerprint", () => {

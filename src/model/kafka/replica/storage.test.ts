@@ -44,13 +44,13 @@ describe("leader hints (KIP-951)", () => {
     const cluster = running();
     cluster.elect(3, [1, 2, 3], [3]);
     const [reported] = cluster.produce(2, "a", 1);
-    expect(reported!.answer).toMatchObject({
+    expect(reported!.response).toMatchObject({
       errorCode: ErrorCode.NOT_LEADER_OR_FOLLOWER,
       currentLeader: { leaderId: 1, leaderEpoch: 0 },
     });
-    cluster.tell(2);
-    const [anew] = cluster.produce(2, "a", 1);
-    expect(anew!.answer!.currentLeader).toEqual({ leaderId: 3, leaderEpoch: 1 });
+    cluster.sendLeaderAndIsr(2);
+    const [reloaded] = cluster.produce(2, "a", 1);
+    expect(reloaded!.response!.currentLeader).toEqual({ leaderId: 3, leaderEpoch: 1 });
   });
 });
 

@@ -33,8 +33,8 @@ function halfRecreated(): TestCluster {
   drop(cluster, 3);
   cluster.topicId = NEW;
   Object.assign(cluster.truth[0]!, { leader: 1, leaderEpoch: 0, partitionEpoch: 0 });
-  cluster.tell(2);
-  cluster.tell(3);
+  cluster.sendLeaderAndIsr(2);
+  cluster.sendLeaderAndIsr(3);
   return cluster;
 }
 
@@ -68,31 +68,31 @@ describe("the topic id in a fetch (KIP-516) [REP-83]", () => {
     expect(cluster.factsOf("FollowerFailed")).toEqual([]);
     expect([cluster.words(1), cluster.words(2), cluster.words(3)]).toEqual(["a b", "", ""]);
     drop(cluster, 1);
-    expect(cluster.tell(1)).toEqual([ErrorCode.NONE]);
+    expect(cluster.sendLeaderAndIsr(1)).toEqual([ErrorCode.NONE]);
     const [sent] = cluster.produce(1, "c");
     cluster.run(1500);
-    expect(sent!.answer!.errorCode).toBe(ErrorCode.NONE);
+    expect(sent!.response!.errorCode).toBe(ErrorCode.NONE);
     expect([cluster.words(1), cluster.words(2), cluster.words(3)]).toEqual(["c", "c", "c"]);
   });
 
   it("changes to the new id when a follower continues with the same leader", () => {
     const cluster = halfRecreated();
     drop(cluster, 1);
-    cluster.tell(1);
+    cluster.sendLeaderAndIsr(1);
     cluster.run(1500);
     const { truth } = cluster;
     drop(cluster, 1);
     drop(cluster, 2);
     cluster.topicId = "topic-third";
     Object.assign(truth[0]!, { leaderEpoch: 0, partitionEpoch: 0, isr: [1, 2, 3] });
-    cluster.tell(1);
-    cluster.tell(2);
+    cluster.sendLeaderAndIsr(1);
+    cluster.sendLeaderAndIsr(2);
     cluster.produce(1, "d", 1);
     cluster.run(1500);
     expect([cluster.words(2), cluster.words(3)]).toEqual(["d", ""]);
     expect(cluster.factsOf("FollowerFailed")).toEqual([]);
     drop(cluster, 3);
-    cluster.tell(3);
+    cluster.sendLeaderAndIsr(3);
     cluster.run(1500);
     expect(cluster.words(3)).toBe("d");
   });

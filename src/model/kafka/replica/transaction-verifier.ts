@@ -14,8 +14,8 @@ import type { BrokerChannel, MetadataView } from "../contracts.ts";
 export type ErrorOf = (topic: string, partition: number) => number;
 
 interface Question {
-  readonly asked: AddedPartitions;
-  readonly answered: (errorOf: ErrorOf) => void;
+  readonly requested: AddedPartitions;
+  readonly onResponse: (errorOf: ErrorOf) => void;
 }
 
 interface Coordinator {
@@ -41,31 +41,31 @@ export class TransactionVerifier {
   }
 
   /**
-   * Verifies or adds the partitions [TV2-20]. `answered` is called exactly once, possibly
+   * Verifies or adds the partitions [TV2-20]. `onResponse` is called exactly once, possibly
    * synchronously.
    */
-  ask(asked: AddedPartitions, answered: (errorOf: ErrorOf) => void): void {
+  ask(requested: AddedPartitions, onResponse: (errorOf: ErrorOf) => void): void {
     const { metadata, config } = this.#parts;
-    const { transactionalId, producerEpoch } = asked;
+    const { transactionalId, producerEpoch } = requested;
     const partition = javaHash(transactionalId) % config["transaction.state.log.num.partitions"];
     const leader = metadata.leaderOf(TRANSACTIONS_TOPIC, partition);
     if (leader === null || !metadata.isAlive(leader.leaderId)) {
-      answered(() => ErrorCode.COORDINATOR_NOT_AVAILABLE);
+      onResponse(() => ErrorCode.COORDINATOR_NOT_AVAILABLE);
       return;
     }
     const coordinator = this.#coordinator(leader.leaderId);
-    const question = { asked, answered };
+    const question = { requested, onResponse };
     const earlier = coordinator.waiting.get(transactionalId);
-    if (earlier !== undefined && earlier.asked.producerEpoch > producerEpoch) {
-      answered(() => ErrorCode.INVALID_PRODUCER_EPOCH);
+    if (earlier !== undefined && earlier.requested.producerEpoch > producerEpoch) {
+      onResponse(() => ErrorCode.INVALID_PRODUCER_EPOCH);
       return;
     }
     coordinator.waiting.set(transactionalId, question);
     if (earlier !== undefined) {
       // Two requests of one producer make each other retry (known weakness).
-      const same = earlier.asked.producerEpoch === producerEpoch;
+      const same = earlier.requested.producerEpoch === producerEpoch;
       const errorCode = same ? ErrorCode.NETWORK_EXCEPTION : ErrorCode.INVALID_PRODUCER_EPOCH;
-      earlier.answered(() => errorCode);
+      earlier.onResponse(() => errorCode);
     }
     this.#send(coordinator);
   }
@@ -85,11 +85,11 @@ export class TransactionVerifier {
     const questions = [...coordinator.waiting.values()];
     coordinator.waiting.clear();
     coordinator.inFlight = true;
-    const body = { transactions: questions.map(({ asked }) => asked) };
+    const body = { transactions: questions.map(({ requested }) => requested) };
     const timeoutMs = this.#parts.config["request.timeout.ms"];
     coordinator.channel.send("AddPartitionsToTxn", body, timeoutMs, (response) => {
       coordinator.inFlight = false;
-      for (const { asked, answered } of questions) answered(errorsIn(response, asked));
+      for (const { requested, onResponse } of questions) onResponse(errorsIn(response, requested));
       this.#send(coordinator);
     });
   }

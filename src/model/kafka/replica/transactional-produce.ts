@@ -27,7 +27,7 @@ const JOIN_PAUSE = 20 * MILLISECOND;
 const JOIN_PATIENCE = 100 * MILLISECOND;
 
 type Identity = Pick<RecordBatch, "producerId" | "producerEpoch" | "baseSequence">;
-type AskedTransaction = OfTransaction & { readonly transactionVersion: number };
+type RequestedTransaction = OfTransaction & { readonly transactionVersion: number };
 
 interface Unverified {
   readonly topic: string;
@@ -62,7 +62,7 @@ export class TransactionalProduce {
     const { transactionalId, transactionVersion, topicData } = request;
     let first: RecordBatch | null = null;
     const unverified: Unverified[] = [];
-    const refused: Refused[] = [];
+    const rejected: Rejected[] = [];
     for (const { name: topic, partitionData } of topicData) {
       for (const { index: partition, records } of partitionData) {
         if (!records.isTransactional) continue;
@@ -73,31 +73,31 @@ export class TransactionalProduce {
           return;
         }
         const guard = this.#guard(topic, partition, { ...identityOf(records), transactionVersion });
-        if (typeof guard === "number") refused.push({ topic, partition, errorCode: guard });
+        if (typeof guard === "number") rejected.push({ topic, partition, errorCode: guard });
         else if (guard !== null) unverified.push({ topic, partition, guard });
       }
     }
     if (first === null || unverified.length === 0) {
-      go(except(refused, () => (this.#verifies ? UNASKED : UNCHECKED)));
+      go(except(rejected, () => (this.#verifies ? UNASKED : UNCHECKED)));
       return;
     }
     const { producerId, producerEpoch } = first;
     const of = { transactionalId: transactionalId ?? "", producerId, producerEpoch };
     const joins = raisesEpochs(transactionVersion);
-    this.#ask({ ...of, transactionVersion }, unverified, (errorOf, appenders) => {
+    this.#request({ ...of, transactionVersion }, unverified, (errorOf, appenders) => {
       const isEarly = unverified.some(
         ({ topic, partition }) => errorOf(topic, partition) === ErrorCode.CONCURRENT_TRANSACTIONS,
       );
       // Retry here, because the producer would back off longer and resend the records [TV2-21].
       if (joins && isEarly && this.#context.now() - since < JOIN_PATIENCE) {
         this.#context.after(JOIN_PAUSE, () => this.#admit(request, since, go));
-      } else go(except(refused, appenders));
+      } else go(except(rejected, appenders));
     });
   }
 
   /** Like `admit`, for a coordinator's write to one partition [TXN-67]. */
   admitOne(
-    { transactionalId, producerId, producerEpoch, transactionVersion }: AskedTransaction,
+    { transactionalId, producerId, producerEpoch, transactionVersion }: RequestedTransaction,
     topic: string,
     partition: number,
     go: (appender: Appender | number) => void,
@@ -107,7 +107,7 @@ export class TransactionalProduce {
     if (guard === null) go(this.#verifies ? COORDINATOR : { ...COORDINATOR, needsGuard: false });
     else if (typeof guard === "number") go(guard);
     else {
-      this.#ask(transaction, [{ topic, partition, guard }], (_, appenders) => {
+      this.#request(transaction, [{ topic, partition, guard }], (_, appenders) => {
         const appender = appenders(topic, partition);
         go(typeof appender === "number" ? appender : { ...appender, isCoordinator: true });
       });
@@ -120,14 +120,14 @@ export class TransactionalProduce {
    */
   #guard(topic: string, index: number, batch: VerifiedBatch): VerificationGuard | number | null {
     const partition = this.#table.get(topic, index);
-    const asks = this.#verifies || raisesEpochs(batch.transactionVersion);
-    if (!asks || partition === undefined || !partition.isLeader) return null;
+    const needsCoordinator = this.#verifies || raisesEpochs(batch.transactionVersion);
+    if (!needsCoordinator || partition === undefined || !partition.isLeader) return null;
     const { producers, identity } = partition.log;
     return producers.beginVerification(batch, this.#context.wallMillis(), identity.decisions);
   }
 
-  #ask(
-    transaction: AskedTransaction,
+  #request(
+    transaction: RequestedTransaction,
     unverified: readonly Unverified[],
     go: (errorOf: ErrorOf, appenders: Appenders) => void,
   ): void {
@@ -138,10 +138,10 @@ export class TransactionalProduce {
       if (partitions === undefined) topics.set(topic, [partition]);
       else partitions.push(partition);
     }
-    const asked: TopicPartitions[] = [];
-    for (const [name, partitions] of topics) asked.push({ name, partitions });
+    const requested: TopicPartitions[] = [];
+    for (const [name, partitions] of topics) requested.push({ name, partitions });
     const verifyOnly = !raisesEpochs(transactionVersion);
-    this.#verifier.ask({ ...transaction, verifyOnly, topics: asked }, (errorOf) => {
+    this.#verifier.ask({ ...transaction, verifyOnly, topics: requested }, (errorOf) => {
       go(errorOf, (topic, partition) => {
         const one = unverified.find(
           (other) => other.topic === topic && other.partition === partition,
@@ -167,15 +167,15 @@ const UNCHECKED: Appender = Object.freeze({ ...UNASKED, needsGuard: false });
 /** Markers, and offsets of a transaction that is open on their partition. */
 export const COORDINATOR: Appender = Object.freeze({ ...UNASKED, isCoordinator: true });
 
-interface Refused {
+interface Rejected {
   readonly topic: string;
   readonly partition: number;
   readonly errorCode: number;
 }
 
-function except(refused: readonly Refused[], appenders: Appenders): Appenders {
+function except(rejected: readonly Rejected[], appenders: Appenders): Appenders {
   return (topic, partition) =>
-    refused.find((one) => one.topic === topic && one.partition === partition)?.errorCode ??
+    rejected.find((one) => one.topic === topic && one.partition === partition)?.errorCode ??
     appenders(topic, partition);
 }
 

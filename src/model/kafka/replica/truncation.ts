@@ -24,17 +24,17 @@ export interface EpochResponse {
  * know the epoch. It is the log end with truncation on fetch, otherwise the high watermark.
  */
 export function truncationPoint(
-  answer: EpochResponse,
+  response: EpochResponse,
   entries: readonly EpochEntry[],
   logEndOffset: number,
   fallback: number,
 ): TruncationPoint {
-  if (answer.endOffset < 0) return { offset: fallback, complete: true };
-  const bounded = Math.min(answer.endOffset, logEndOffset);
-  if (answer.epoch < 0) return { offset: bounded, complete: true };
-  const local = endOffsetFor(entries, answer.epoch, logEndOffset);
+  if (response.endOffset < 0) return { offset: fallback, complete: true };
+  const bounded = Math.min(response.endOffset, logEndOffset);
+  if (response.epoch < 0) return { offset: bounded, complete: true };
+  const local = endOffsetFor(entries, response.epoch, logEndOffset);
   if (local === null) return { offset: bounded, complete: true };
-  if (local.epoch !== answer.epoch) {
+  if (local.epoch !== response.epoch) {
     return { offset: Math.min(local.endOffset, logEndOffset), complete: false };
   }
   return { offset: Math.min(local.endOffset, bounded), complete: true };

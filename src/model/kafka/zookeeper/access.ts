@@ -47,14 +47,14 @@ const BLANK: Omit<ZkResponse, "code"> = {
 };
 
 /** Spelled out for speed, because every controller request passes through here. */
-function filled(answer: Pick<ZkResponse, "code"> & Partial<ZkResponse>): ZkResponse {
+function filled(response: Pick<ZkResponse, "code"> & Partial<ZkResponse>): ZkResponse {
   return {
-    code: answer.code,
-    data: answer.data ?? null,
-    stat: answer.stat ?? null,
-    children: answer.children ?? BLANK.children,
-    path: answer.path ?? null,
-    results: answer.results ?? BLANK.results,
+    code: response.code,
+    data: response.data ?? null,
+    stat: response.stat ?? null,
+    children: response.children ?? BLANK.children,
+    path: response.path ?? null,
+    results: response.results ?? BLANK.results,
   };
 }
 

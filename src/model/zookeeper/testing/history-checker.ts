@@ -22,10 +22,10 @@ export class HistoryChecker {
   readonly #zxidOfSession = new Map<number, number>();
 
   constructor(world: World) {
-    world.observers.onAny((fact, _node, _at) => this.#judge(fact as ZooKeeperObservation));
+    world.observers.onAny((fact, _node, _at) => this.#evaluate(fact as ZooKeeperObservation));
   }
 
-  #judge(fact: ZooKeeperObservation): void {
+  #evaluate(fact: ZooKeeperObservation): void {
     switch (fact.kind) {
       case "ZkApplied": {
         const { server, zxid, index, prefixHash } = fact;

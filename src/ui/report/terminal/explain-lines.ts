@@ -1,9 +1,9 @@
 /** Formats the output of `trial explain --record` and `trial explain --at`. */
 import type { RecordEffect } from "../../../checks/stream-account.ts";
 import { formatTime } from "../../../sim/index.ts";
-import type { Biography, Life, RecordEvent } from "../../../trial/biography/biography.ts";
-import type { InFlight } from "../../../trial/biography/in-flight.ts";
-import type { Moment, PartitionMoment } from "../../../trial/biography/moment.ts";
+import type { InFlight } from "../../../trial/explain/in-flight.ts";
+import type { Life, RecordEvent, RecordTrace } from "../../../trial/explain/record-trace.ts";
+import type { Moment, PartitionMoment } from "../../../trial/explain/snapshot.ts";
 import { describeFault } from "../../../trial/summary/format-fault.ts";
 import { formatOutage, groupedOutages } from "../../../trial/summary/format-outcome.ts";
 import { formatWindow } from "../../../trial/summary/format-streams.ts";
@@ -16,7 +16,7 @@ const ORDINALS = ["FIRST", "SECOND", "THIRD", "FOURTH", "FIFTH", "SIXTH", "SEVEN
 
 // --- a record --------------------------------------------------------------------------------------
 
-export function biographyLines(biography: Biography, colors: Paint): string[] {
+export function biographyLines(biography: RecordTrace, colors: Paint): string[] {
   const { record, lives } = biography;
   const name = `${record.topic}-${record.partition}@${record.offset}`;
   const lines = wrap(`${name}: ${formatRecords(lives)}`, screenWidth(), 2)

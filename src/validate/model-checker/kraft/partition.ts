@@ -68,7 +68,7 @@ export interface PartitionState {
   readonly endedInSync: boolean;
 }
 
-type Take = (words: string, next: PartitionState) => void;
+type Take = (description: string, next: PartitionState) => void;
 
 const TOPIC = "t";
 
@@ -190,23 +190,23 @@ function stepsOf(
   function move(state: PartitionState, take: Take): void {
     const { partition, brokers, moves } = state;
     const { replicas, addingReplicas, removingReplicas } = partition;
-    const ask = (words: string, target: readonly number[] | null) => {
-      const asked = { partitionIndex: 0, replicas: target };
+    const request = (description: string, target: readonly number[] | null) => {
+      const requested = { partitionIndex: 0, replicas: target };
       const next = decide(state, (control, runtime) => {
-        const topics = [{ name: TOPIC, partitions: [asked] }];
+        const topics = [{ name: TOPIC, partitions: [requested] }];
         new ReassignmentControl(runtime, control).alter({ timeoutMs: 0, topics });
         return null;
       });
-      take(words, { ...next, moves: moves + 1 });
+      take(description, { ...next, moves: moves + 1 });
     };
     if (addingReplicas.length + removingReplicas.length > 0) {
-      ask("the operator cancels the reassignment", null);
+      request("the operator cancels the reassignment", null);
       return;
     }
     const spare = brokers.findIndex(({ id }) => !replicas.includes(id));
     for (const id of replicas) {
       const target = replicas.map((replica) => (replica === id ? spare : replica));
-      ask(`the operator moves the replica on b${id + 1} to b${spare + 1}`, target);
+      request(`the operator moves the replica on b${id + 1} to b${spare + 1}`, target);
     }
   }
 
@@ -237,8 +237,12 @@ function stepsOf(
         const left = lossy
           ? decide(state, (control) => control.withoutBroker(id, "offline", true))
           : state;
-        const life = { ...(brokers[id] as BrokerImage), epoch: epoch + brokers.length };
-        const again = { ...left, brokers: put(brokers, id, life), runs: put(runs, id, true) };
+        const incarnation = { ...(brokers[id] as BrokerImage), epoch: epoch + brokers.length };
+        const again = {
+          ...left,
+          brokers: put(brokers, id, incarnation),
+          runs: put(runs, id, true),
+        };
         take(`${name} registers again`, again);
       }
       const copies = leader >= 0 && leader !== id && partition.replicas.includes(id);
@@ -249,7 +253,7 @@ function stepsOf(
     }
     if (proposal !== null) {
       const answered = decide(state, (control) => {
-        answer(control, proposal, brokers);
+        respond(control, proposal, brokers);
         return null;
       });
       take("the controller responds to the leader", { ...answered, proposal: null });
@@ -278,20 +282,20 @@ function propose(state: PartitionState, take: Take): void {
     const proposed = isMember ? isr.filter((other) => other !== id) : [...isr, id];
     const epochs = proposed.map((member) => brokers[member]?.epoch ?? -1);
     const next = { leader, isr: proposed, epochs, leaderEpoch, partitionEpoch };
-    const words = isMember ? "out of" : "into";
-    take(`b${leader + 1} proposes moving b${id + 1} ${words} the ISR`, {
+    const description = isMember ? "out of" : "into";
+    take(`b${leader + 1} proposes moving b${id + 1} ${description} the ISR`, {
       ...state,
       proposal: next,
     });
   }
 }
 
-function answer(
+function respond(
   control: PartitionControl,
   { leader, isr, epochs, leaderEpoch, partitionEpoch }: Proposal,
   brokers: readonly BrokerImage[],
 ): void {
-  const asked = {
+  const requested = {
     partitionIndex: 0,
     leaderEpoch,
     newIsr: isr,
@@ -300,7 +304,7 @@ function answer(
     partitionEpoch,
   };
   const brokerEpoch = brokers[leader]?.epoch ?? -1;
-  const topics = [{ topicId: TOPIC, partitions: [asked] }];
+  const topics = [{ topicId: TOPIC, partitions: [requested] }];
   control.alterPartition({ brokerId: leader, brokerEpoch, topics });
 }
 

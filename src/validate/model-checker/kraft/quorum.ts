@@ -145,7 +145,7 @@ function endsOf(log: string) {
 
 const lastEpochOf = (log: string): number => Number(log.at(-1) ?? 0);
 
-type Take = (words: string, next: QuorumState) => void;
+type Take = (description: string, next: QuorumState) => void;
 
 class Steps {
   readonly #options: QuorumOptions;
@@ -160,10 +160,10 @@ class Steps {
     if (state.halted !== null) return;
     for (const [id, voter] of state.voters.entries()) {
       this.#stand(state, id, voter, take);
-      if (voter.role === "candidate") this.#ask(state, id, voter, take);
+      if (voter.role === "candidate") this.#request(state, id, voter, take);
       if (voter.role === "leader") this.#lead(state, id, voter, take);
       if (voter.role === "follower") this.#fetch(state, id, voter, take);
-      this.#hear(state, id, voter, take);
+      this.#receive(state, id, voter, take);
       this.#restart(state, id, voter, take);
     }
   }
@@ -187,26 +187,27 @@ class Steps {
   }
 
   /** A voter adopts the candidate's epoch whether or not it grants the vote [KRA-12]. */
-  #ask(state: QuorumState, id: number, candidate: Voter, take: Take): void {
+  #request(state: QuorumState, id: number, candidate: Voter, take: Take): void {
     const { epoch, log, granted } = candidate;
     const list = this.#listOf(id);
     for (const other of list) {
       const voter = state.voters[other] as Voter;
       if (other === id || granted.includes(other) || epoch < voter.epoch) continue;
-      const isNews = epoch > voter.epoch;
-      const role = isNews ? "unattached" : voter.role;
-      const votedFor = isNews ? -1 : voter.votedFor;
+      const isNewerEpoch = epoch > voter.epoch;
+      const role = isNewerEpoch ? "unattached" : voter.role;
+      const votedFor = isNewerEpoch ? -1 : voter.votedFor;
       const end = { epoch: lastEpochOf(log), offset: log.length };
       const own = { epoch: lastEpochOf(voter.log), offset: voter.log.length };
-      const leaderId = isNews ? -1 : voter.leader;
+      const leaderId = isNewerEpoch ? -1 : voter.leader;
       const voting = { role, votedFor, leaderId, hasFetched: false, logEnd: own };
       const grants = this.#decisions.grantsVote(voting, id, end);
-      if (!grants && !isNews) continue;
-      const heard = isNews ? { role, epoch, leader: -1, ...NOTHING } : {};
-      const asked = this.#with(state, other, { ...heard, votedFor: grants ? id : votedFor });
-      if (!grants) take(`${name(other)} learns of epoch ${epoch} and rejects ${name(id)}`, asked);
+      if (!grants && !isNewerEpoch) continue;
+      const heard = isNewerEpoch ? { role, epoch, leader: -1, ...NOTHING } : {};
+      const requested = this.#with(state, other, { ...heard, votedFor: grants ? id : votedFor });
+      if (!grants)
+        take(`${name(other)} learns of epoch ${epoch} and rejects ${name(id)}`, requested);
       else {
-        const next = this.#with(asked, id, { granted: [...granted, other] });
+        const next = this.#with(requested, id, { granted: [...granted, other] });
         take(`${name(other)} votes for ${name(id)} in epoch ${epoch}`, next);
       }
     }
@@ -245,8 +246,8 @@ class Steps {
     for (const [other, { role, leader: followed, log: copy }] of state.voters.entries()) {
       if (role !== "follower" || followed !== id || copy !== log) continue;
       const copied = this.#with(state, other, { log: longer });
-      const words = `${name(id)} writes a record, ${name(other)} copies it, and ${name(id)} loses power and the record`;
-      take(words, this.#started(copied, id, leader));
+      const description = `${name(id)} writes a record, ${name(other)} copies it, and ${name(id)} loses power and the record`;
+      take(description, this.#started(copied, id, leader));
     }
   }
 
@@ -270,10 +271,10 @@ class Steps {
     const diverging = divergence(log.length, lastEpochOf(log), endsOf(leader.log));
     if (diverging !== null) {
       const to = cutAt(diverging, endsOf(log));
-      const words = `${name(id)} truncates its log to ${to} to match ${name(followed)}`;
+      const description = `${name(id)} truncates its log to ${to} to match ${name(followed)}`;
       if (to < known)
-        take(words, { ...state, halted: `${name(id)} would truncate committed records` });
-      else take(words, this.#with(state, id, { log: log.slice(0, to) }));
+        take(description, { ...state, halted: `${name(id)} would truncate committed records` });
+      else take(description, this.#with(state, id, { log: log.slice(0, to) }));
       return;
     }
     if (leader.ends[id] !== log.length) {
@@ -293,15 +294,16 @@ class Steps {
   }
 
   /** A node can learn of any epoch's leader from any message. */
-  #hear(state: QuorumState, id: number, { epoch, leader }: Voter, take: Take): void {
+  #receive(state: QuorumState, id: number, { epoch, leader }: Voter, take: Take): void {
     for (const [of, leaders] of state.leaders.entries()) {
       for (const named of leaders) {
         const heard = hear({ id, epoch, leaderId: leader }, of, named);
-        const words = `${name(id)} learns that ${name(named)} leads epoch ${of}`;
+        const description = `${name(id)} learns that ${name(named)} leads epoch ${of}`;
         if (heard === "follow") {
           const follower = { role: "follower", epoch: of, leader: named, votedFor: -1 } as const;
-          take(words, this.#with(state, id, { ...follower, ...NOTHING }));
-        } else if (heard === "two leaders") take(words, { ...state, halted: `${words}: ${heard}` });
+          take(description, this.#with(state, id, { ...follower, ...NOTHING }));
+        } else if (heard === "two leaders")
+          take(description, { ...state, halted: `${description}: ${heard}` });
       }
     }
   }
@@ -318,8 +320,8 @@ class Steps {
     const node = { id, isVoter: true, voters, lastEpoch: lastEpochOf(log) };
     const first = firstRole(stored, node);
     const { role, leaderId } = first;
-    const life = { role, epoch: first.epoch, leader: leaderId, votedFor: first.votedFor };
-    const begun = this.#with(state, id, { ...life, log, known: 0, ...NOTHING });
+    const restarted = { role, epoch: first.epoch, leader: leaderId, votedFor: first.votedFor };
+    const begun = this.#with(state, id, { ...restarted, log, known: 0, ...NOTHING });
     const goesOn = role === "resigned" && !this.#decisions.resignsAtStart();
     if (!goesOn || log.length === this.#options.logSize) return begun;
     return this.#win(begun, id, begun.voters[id] as Voter);

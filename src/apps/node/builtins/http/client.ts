@@ -285,7 +285,7 @@ function makeRequest(of: Surroundings) {
     _listen(socket: Socket): void {
       const reader = new HttpReader(
         {
-          head: (head) => this._answered(head, socket, reader),
+          head: (head) => this._onResponse(head, socket, reader),
           body: (text) => void this.res?.push(Buffer.from(text, "latin1")),
           end: () => this._complete(),
         },
@@ -361,7 +361,7 @@ function makeRequest(of: Surroundings) {
       realm.nextTick(() => this.emit("close"), []);
     }
 
-    _answered(head: HttpHead, socket: Socket, reader: HttpReader): "body" | "nothing" | "other" {
+    _onResponse(head: HttpHead, socket: Socket, reader: HttpReader): "body" | "nothing" | "other" {
       if (head.status === 101 || this.method === "CONNECT") {
         const event = this.method === "CONNECT" ? "connect" : "upgrade";
         const response = new (incomingOf(of))(socket)._take(head) as IncomingMessage;

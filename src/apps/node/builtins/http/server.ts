@@ -205,14 +205,14 @@ class Exchange {
     this.#response = response;
     response.shouldKeepAlive = keepAlive;
     response.assignSocket(this.#socket);
-    response.once("finish", () => this.#answered(request, response));
+    response.once("finish", () => this.#onResponse(request, response));
     const expects = String(request.headers["expect"] ?? "").toLowerCase() === "100-continue";
     if (expects && this.#server.emit("checkContinue", request, response)) return;
     if (expects) response.writeContinue();
     this.#server.emit("request", request, response);
   }
 
-  #answered(request: IncomingMessage, response: ServerResponse): void {
+  #onResponse(request: IncomingMessage, response: ServerResponse): void {
     this.#response = null;
     response.detachSocket();
     response._close();

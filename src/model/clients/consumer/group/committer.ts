@@ -111,21 +111,21 @@ export class Committer {
       return;
     }
     const member = this.#parts.subscribed();
-    const refusal = member ? state.commitRefusal() : null;
-    if (refusal !== null) {
-      this.#state(kind, state.generation.id, offsets, refusal);
-      done(refusal);
+    const rejection = member ? state.commitError() : null;
+    if (rejection !== null) {
+      this.#state(kind, state.generation.id, offsets, rejection);
+      done(rejection);
       return;
     }
-    const asked = state.generation;
+    const requested = state.generation;
     const settle = (error: KafkaClientError | null) => {
-      this.#state(kind, member ? asked.id : NO_GENERATION, offsets, error);
+      this.#state(kind, member ? requested.id : NO_GENERATION, offsets, error);
       done(error);
     };
     const body = {
       groupId: config["group.id"],
-      generationIdOrMemberEpoch: member ? asked.id : NO_GENERATION,
-      memberId: member ? asked.memberId : NO_MEMBER_ID,
+      generationIdOrMemberEpoch: member ? requested.id : NO_GENERATION,
+      memberId: member ? requested.memberId : NO_MEMBER_ID,
       groupInstanceId: config["group.instance.id"] || null,
       topics: byTopic(offsets),
       ...(this.#usesEpochs && { knowsMemberEpochs: true as const }),
@@ -137,16 +137,18 @@ export class Committer {
         partitions.map(({ errorCode }) => errorCode),
       ) ?? [ErrorCode.NETWORK_EXCEPTION];
       const failed = codes.find((code) => code !== ErrorCode.NONE);
-      settle(failed === undefined ? null : this.#judge(failed, state.generation === asked));
+      settle(
+        failed === undefined ? null : this.#handleError(failed, state.generation === requested),
+      );
       // Wake a `leave` that is waiting for the last commit.
       if (this.pending === 0) link.changed();
     });
   }
 
   /** Maps a commit error to a retry or a lost generation [CON-7]. */
-  #judge(errorCode: number, unchanged: boolean): KafkaClientError {
+  #handleError(errorCode: number, unchanged: boolean): KafkaClientError {
     const { link, state } = this.#parts;
-    link.judge(errorCode);
+    link.handleError(errorCode);
     if (errorCode === ErrorCode.REQUEST_TIMED_OUT) link.lose();
     const fenced = state.commitRejected(errorCode, unchanged);
     if (fenced !== null) return fenced;
@@ -204,10 +206,10 @@ export class Committer {
 
   // --- committed offsets ------------------------------------------------------------------------------
 
-  /** A null entry means no committed offset. `answered` receives null for a retriable error. */
+  /** A null entry means no committed offset. `onResponse` receives null for a retriable error. */
   fetch(
     partitions: readonly TopicPartition[],
-    answered: (found: readonly (OffsetAndMetadata | null)[] | KafkaClientError | null) => void,
+    onResponse: (found: readonly (OffsetAndMetadata | null)[] | KafkaClientError | null) => void,
   ): void {
     const { link, config, state } = this.#parts;
     const { id: memberEpoch, memberId } = state.generation;
@@ -229,14 +231,14 @@ export class Committer {
         response?.errorCode || found?.find(({ errorCode }) => errorCode !== 0)?.errorCode;
       const failed = response === null ? ErrorCode.NETWORK_EXCEPTION : (code ?? ErrorCode.NONE);
       if (failed !== ErrorCode.NONE) {
-        link.judge(failed);
+        link.handleError(failed);
         const isOutdated = failed === ErrorCode.STALE_MEMBER_EPOCH;
-        answered(
+        onResponse(
           isRetriable(failed) || isOutdated ? null : brokerError(failed, "committed offsets", true),
         );
         return;
       }
-      answered(
+      onResponse(
         partitions.map(({ topic, partition }) => {
           const one = found?.find((of) => of.topic === topic && of.partitionIndex === partition);
           if (one === undefined || one.committedOffset < 0) return null;

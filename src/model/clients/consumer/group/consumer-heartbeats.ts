@@ -60,7 +60,7 @@ export class ConsumerHeartbeats implements Membership {
   }
 
   /** Commits are sent even during a rebalance [CGP-45]. */
-  commitRefusal(): null {
+  commitError(): null {
     return null;
   }
 
@@ -177,7 +177,7 @@ export class ConsumerHeartbeats implements Membership {
     const { network, config, clientId: consumer, wake } = this.#parts;
     this.#sendsAll = true;
     if (isRetriable(errorCode)) {
-      this.#link.judge(errorCode);
+      this.#link.handleError(errorCode);
       this.#sendAt = network.context.now() + this.#backoff;
       return;
     }
@@ -204,14 +204,14 @@ export class ConsumerHeartbeats implements Membership {
 
   /**
    * Sends one heartbeat that leaves the group, if there is a coordinator. A static member keeps its
-   * place [CGP-46]. Returns true if it was sent, and then calls `answered` later.
+   * place [CGP-46]. Returns true if it was sent, and then calls `onResponse` later.
    */
-  leave(answered: () => void): boolean {
-    const tells = this.phase !== "out" && this.#link.known && this.#link.ready();
+  leave(onResponse: () => void): boolean {
+    const sendsLeave = this.phase !== "out" && this.#link.known && this.#link.ready();
     const epoch = this.#parts.config["group.instance.id"] ? STATIC_LEAVE_EPOCH : LEAVE_EPOCH;
-    if (tells) this.#link.request("ConsumerGroupHeartbeat", this.#request(epoch), answered);
+    if (sendsLeave) this.#link.request("ConsumerGroupHeartbeat", this.#request(epoch), onResponse);
     this.#drop();
-    return tells;
+    return sendsLeave;
   }
 
   close(): void {

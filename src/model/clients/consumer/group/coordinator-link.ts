@@ -31,9 +31,9 @@ export class CoordinatorLink {
   #coordinator: number | null = null;
   /** A connection to the coordinator has succeeded since it was discovered. */
   #reached = false;
-  #asking = false;
+  #isRequesting = false;
   #failures = 0;
-  #askAt: Micros = 0;
+  #nextLookupAt: Micros = 0;
   #waiting: Completion<void>[] = [];
   /** A fatal discovery error, which the next poll throws. */
   fatal: KafkaClientError | null = null;
@@ -80,18 +80,18 @@ export class CoordinatorLink {
 
   #find(): void {
     const now = this.#network.context.now();
-    if (this.#asking || this.fatal !== null) return;
-    if (now < this.#askAt) {
-      if (!this.#timer.armed) this.#timer.set(this.#askAt - now);
+    if (this.#isRequesting || this.fatal !== null) return;
+    if (now < this.#nextLookupAt) {
+      if (!this.#timer.armed) this.#timer.set(this.#nextLookupAt - now);
       return;
     }
     const broker = this.#network.leastLoaded(this.#updater.candidates);
     if (broker === null) this.#wait();
     else if (this.#network.ready(broker)) {
-      this.#asking = true;
+      this.#isRequesting = true;
       const body = { key: this.#group, keyType: GROUP_COORDINATOR };
       this.#network.request(broker, "FindCoordinator", body, (response) => {
-        this.#asking = false;
+        this.#isRequesting = false;
         this.#found(response);
       });
     }
@@ -100,9 +100,9 @@ export class CoordinatorLink {
   /** True if the current or next lookup finds a coordinator. */
   *lookUp(): Flow<boolean> {
     if (this.fatal !== null) return false;
-    const answered = new Completion<boolean>();
-    this.#lookUps.push(answered);
-    return yield* answered.wait();
+    const responded = new Completion<boolean>();
+    this.#lookUps.push(responded);
+    return yield* responded.wait();
   }
 
   #found(response: ResponseBody["FindCoordinator"] | null): void {
@@ -110,19 +110,19 @@ export class CoordinatorLink {
     if (response !== null && response.errorCode === ErrorCode.NONE) {
       this.#reached = false;
       this.#coordinator = coordinatorName(response.nodeId);
-      for (const answered of lookUps) answered.resolve(true);
+      for (const responded of lookUps) responded.resolve(true);
       return;
     }
     const errorCode = response?.errorCode ?? ErrorCode.NETWORK_EXCEPTION;
     if (!isRetriable(errorCode)) this.fatal = brokerError(errorCode, this.#group, true);
     this.#updater.requestUpdate();
     this.#wait();
-    for (const answered of lookUps) answered.resolve(false);
+    for (const responded of lookUps) responded.resolve(false);
   }
 
   #wait(): void {
     const delay = this.#backoff.delay(this.#failures++);
-    this.#askAt = this.#network.context.now() + delay;
+    this.#nextLookupAt = this.#network.context.now() + delay;
     this.#timer.set(delay);
   }
 
@@ -135,7 +135,7 @@ export class CoordinatorLink {
   }
 
   /** Forgets the coordinator if the error says that it has moved. */
-  judge(errorCode: number): void {
+  handleError(errorCode: number): void {
     const gone =
       errorCode === ErrorCode.NOT_COORDINATOR || errorCode === ErrorCode.COORDINATOR_NOT_AVAILABLE;
     if (gone) this.lose();
@@ -148,14 +148,14 @@ export class CoordinatorLink {
   request<A extends GroupApi>(
     api: A,
     body: RequestBody[A],
-    answered: (response: ResponseBody[A] | null) => void,
+    responded: (response: ResponseBody[A] | null) => void,
     timeoutMs?: number,
   ): void {
     const coordinator = this.#coordinator;
     if (coordinator === null) throw new Error(`${api} without a coordinator`);
     const settle = (response: ResponseBody[A] | null) => {
       if (response === null && this.#coordinator === coordinator) this.lose();
-      answered(response);
+      responded(response);
     };
     this.#network.request(coordinator, api, body, settle, timeoutMs);
   }

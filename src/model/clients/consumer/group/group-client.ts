@@ -14,7 +14,7 @@ import { CoordinatorLink } from "./coordinator-link.ts";
 import { Heartbeats } from "./heartbeats.ts";
 import { JoinAttempt } from "./join.ts";
 import { commitOnClose, LastCommit } from "./last-commit.ts";
-import { type Generation, MemberState, NOBODY } from "./member-state.ts";
+import { type Generation, MemberState, NO_MEMBERSHIP } from "./member-state.ts";
 import { Ownership, without } from "./ownership.ts";
 import { type GroupClientParts, Starts } from "./starts.ts";
 import { isCooperative, type StrategyName, strategiesOf } from "./strategies.ts";
@@ -34,7 +34,7 @@ export class GroupClient {
   #attempt: JoinAttempt | null = null;
   #lastCommit: LastCommit | null = null;
   #retryAt: Micros = 0;
-  #joined: Generation = NOBODY;
+  #joined: Generation = NO_MEMBERSHIP;
   /** The partition counts that this member used as leader. A change triggers a rebalance [GRP-85]. */
   #assignedBy: ReadonlyMap<string, number> | null = null;
   /** True if the metadata or the assignment has changed since the counts were last reported. */
@@ -275,19 +275,19 @@ export class GroupClient {
   *leave(): Flow<void> {
     const { context } = this.#parts.network;
     const deadline = yield* commitOnClose(this.#parts, this.committer);
-    let told = false;
+    let isNotified = false;
     if (this.#topics.subscribed) {
       const { owned } = this.#ownership;
       const { generation, phase } = this.#state;
       const lost = generation.id < 0 || phase !== "stable";
       if (owned.length > 0) yield* this.#ownership.giveUp(owned, lost);
-      told = this.#heartbeats.leave(() => {
-        told = false;
+      isNotified = this.#heartbeats.leave(() => {
+        isNotified = false;
         this.#link.changed();
       });
     }
     // At the broker, LeaveGroup queues behind any JoinGroup in flight, so this waits for both.
-    while ((told || this.committer.pending > 0) && context.now() < deadline) {
+    while ((isNotified || this.committer.pending > 0) && context.now() < deadline) {
       yield* this.#link.pause(deadline - context.now());
     }
   }

@@ -79,8 +79,8 @@ describe("a group", () => {
     cluster.until(() => a.changes.length === 3, 30);
     expect(a.changes[1]).toMatch(/^lost/);
     expect(a.read.slice(1).some((record) => b.read.includes(record))).toBe(true);
-    const refused = cluster.of("OffsetCommitAnswered").filter(({ errorCode }) => errorCode !== 0);
-    expect(new Set(refused.map(({ client }) => client))).toEqual(new Set(["a"]));
+    const rejected = cluster.of("OffsetCommitAnswered").filter(({ errorCode }) => errorCode !== 0);
+    expect(new Set(rejected.map(({ client }) => client))).toEqual(new Set(["a"]));
   });
 
   test("[GRP-60] a group outlives its coordinator without a rebalance", () => {
@@ -176,7 +176,7 @@ describe("a group", () => {
   test("[CON-7] a commit without a response times out after default.api.timeout.ms with an unknown outcome", () => {
     const cluster = new MemberCluster();
     let commits = 0;
-    let unanswered: { readonly definite: boolean; readonly tookMs: number } | null = null;
+    let noResponse: { readonly definite: boolean; readonly tookMs: number } | null = null;
     const a = cluster.client("a", {
       config: { "enable.auto.commit": false, "default.api.timeout.ms": 5000 },
       after: function* (consumer) {
@@ -187,7 +187,7 @@ describe("a group", () => {
           commits++;
         } catch (error) {
           const { definite } = error as KafkaClientError;
-          unanswered ??= { definite, tookMs: (cluster.world.now - began) / 1000 };
+          noResponse ??= { definite, tookMs: (cluster.world.now - began) / 1000 };
           throw error;
         }
       },
@@ -198,7 +198,7 @@ describe("a group", () => {
     cluster.world.pause(coordinator);
     cluster.until(() => a.errors.length > 0, 20);
     expect(a.errors).toEqual(["TIMEOUT"]);
-    expect(unanswered).toEqual({ definite: false, tookMs: 5000 });
+    expect(noResponse).toEqual({ definite: false, tookMs: 5000 });
     cluster.world.resume(coordinator);
     const before = commits;
     cluster.until(() => commits > before, 60);

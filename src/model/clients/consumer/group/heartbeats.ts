@@ -115,7 +115,7 @@ export class Heartbeats {
   }
 
   #send(now: Micros): void {
-    const asked = this.#state.generation;
+    const requested = this.#state.generation;
     this.#inFlight = true;
     this.#sendAt = now + this.#config["heartbeat.interval.ms"] * MILLISECOND;
     const body = this.#state.identity(this.#config["group.id"], this.#instanceId);
@@ -124,13 +124,13 @@ export class Heartbeats {
       const errorCode = response?.errorCode ?? ErrorCode.NETWORK_EXCEPTION;
       // Ignore a response for an earlier generation.
       const isPresent =
-        asked === this.#state.generation || !this.#decisions.ignoresStaleResponses();
-      this.#answered(errorCode, isPresent);
+        requested === this.#state.generation || !this.#decisions.ignoresStaleResponses();
+      this.#onResponse(errorCode, isPresent);
       this.#run();
     });
   }
 
-  #answered(errorCode: number, unchanged: boolean): void {
+  #onResponse(errorCode: number, unchanged: boolean): void {
     const state = this.#state;
     switch (errorCode) {
       case ErrorCode.REBALANCE_IN_PROGRESS:
@@ -152,7 +152,7 @@ export class Heartbeats {
         this.fatalError = errorCode;
         return;
       default:
-        this.#link.judge(errorCode);
+        this.#link.handleError(errorCode);
         this.#sendAt = this.#context.now() + this.#retryBackoff;
     }
   }
@@ -160,20 +160,20 @@ export class Heartbeats {
   /**
    * Leaves the group after a poll timeout or on close. Static members and members that have lost
    * their generation send no LeaveGroup [GRP-82]. Returns true if it was sent, and then calls
-   * `answered` later.
+   * `onResponse` later.
    */
-  leave(answered: () => void): boolean {
+  leave(onResponse: () => void): boolean {
     const { phase, generation } = this.#state;
     const { memberId } = generation;
     const isMember = this.#instanceId === null && phase !== "unjoined" && memberId !== "";
-    const tells = isMember && this.#link.known && this.#link.ready();
-    if (tells) {
+    const sendsLeave = isMember && this.#link.known && this.#link.ready();
+    if (sendsLeave) {
       const groupId = this.#config["group.id"];
       const members = [{ memberId, groupInstanceId: null }];
-      this.#link.request("LeaveGroup", { groupId, members }, answered);
+      this.#link.request("LeaveGroup", { groupId, members }, onResponse);
     }
     this.#state.reset(true);
-    return tells;
+    return sendsLeave;
   }
 
   close(): void {

@@ -79,13 +79,13 @@ export class JoinAttempt {
   send(): void {
     const { link, state, config } = this.#parts;
     state.phase = "preparing";
-    const asked = state.generation;
+    const requested = state.generation;
     const rebalanceTimeoutMs = config["max.poll.interval.ms"];
     const body = {
       groupId: config["group.id"],
       sessionTimeoutMs: config["session.timeout.ms"],
       rebalanceTimeoutMs,
-      memberId: asked.memberId,
+      memberId: requested.memberId,
       groupInstanceId: this.#instanceId,
       protocolType: CONSUMER_PROTOCOL,
       protocols: this.#protocols(),
@@ -93,7 +93,7 @@ export class JoinAttempt {
     const take = (response: JoinGroupResponse | null) => {
       if (response === null) this.#end(ErrorCode.NETWORK_EXCEPTION);
       else if (response.errorCode === ErrorCode.NONE) this.#joined(response);
-      else this.#refused(response.errorCode, response.memberId, state.generation === asked);
+      else this.#rejected(response.errorCode, response.memberId, state.generation === requested);
     };
     const patience = Math.max(config["request.timeout.ms"], rebalanceTimeoutMs + JOIN_GRACE_MS);
     link.request("JoinGroup", body, take, patience);
@@ -115,9 +115,9 @@ export class JoinAttempt {
   }
 
   /** Handles a JoinGroup or SyncGroup error, which may reset the member id or coordinator [GRP-86]. */
-  #refused(errorCode: number, memberId: string, unchanged: boolean): void {
+  #rejected(errorCode: number, memberId: string, unchanged: boolean): void {
     const { link, state } = this.#parts;
-    link.judge(errorCode);
+    link.handleError(errorCode);
     if (errorCode === ErrorCode.MEMBER_ID_REQUIRED) {
       state.generation = { id: -1, memberId, protocol: null };
     } else if (unchanged) {
@@ -166,9 +166,9 @@ export class JoinAttempt {
     const topics = new Set(
       response.members.flatMap((one) => decodeSubscription(one.metadata).topics),
     );
-    let asked = false;
-    for (const topic of topics) if (updater.addTopic(topic)) asked = true;
-    if (asked) this.#leading = response;
+    let requested = false;
+    for (const topic of topics) if (updater.addTopic(topic)) requested = true;
+    if (requested) this.#leading = response;
     else this.#assign(response);
   }
 
@@ -205,7 +205,7 @@ export class JoinAttempt {
 
   #sync(assignments: readonly { readonly memberId: string; readonly assignment: Bytes }[]): void {
     const { link, state, config } = this.#parts;
-    const asked = state.generation;
+    const requested = state.generation;
     if (state.phase !== "completing" || !link.ready()) {
       this.#end(ErrorCode.NETWORK_EXCEPTION);
       return;
@@ -213,17 +213,17 @@ export class JoinAttempt {
     const body = {
       ...state.identity(config["group.id"], this.#instanceId),
       protocolType: CONSUMER_PROTOCOL,
-      protocolName: asked.protocol,
+      protocolName: requested.protocol,
       assignments,
     };
     link.request("SyncGroup", body, (response) => {
       if (response === null) this.#end(ErrorCode.NETWORK_EXCEPTION);
       else if (response.errorCode !== ErrorCode.NONE) {
-        this.#refused(response.errorCode, asked.memberId, state.generation === asked);
+        this.#rejected(response.errorCode, requested.memberId, state.generation === requested);
       } else {
         this.#assignment = response.assignment;
         // Skip this if a heartbeat has reset the member in the meantime.
-        if (state.generation === asked && state.phase === "completing") {
+        if (state.generation === requested && state.phase === "completing") {
           state.phase = "stable";
           state.rejoinNeeded = false;
         }

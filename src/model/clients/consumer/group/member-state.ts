@@ -12,13 +12,17 @@ export interface Generation {
   readonly protocol: string | null;
 }
 
-export const NOBODY: Generation = { id: NO_GENERATION, memberId: NO_MEMBER_ID, protocol: null };
+export const NO_MEMBERSHIP: Generation = {
+  id: NO_GENERATION,
+  memberId: NO_MEMBER_ID,
+  protocol: null,
+};
 
 /** What commits need to know about a member, whichever its protocol. */
 export interface Membership {
   readonly generation: Generation;
   /** Returns the error if the member cannot commit now. */
-  commitRefusal(): KafkaClientError | null;
+  commitError(): KafkaClientError | null;
   /**
    * Returns the application's error if the coordinator has fenced a commit. `unchanged` is true if
    * the member is still in the generation of the request [CON-7].
@@ -42,7 +46,7 @@ function rebalancing(): KafkaClientError {
 export class MemberState implements Membership {
   /** `preparing` while JoinGroup is in flight, and `completing` while SyncGroup is. */
   phase: "unjoined" | "preparing" | "completing" | "stable" = "unjoined";
-  generation: Generation = NOBODY;
+  generation: Generation = NO_MEMBERSHIP;
   /** The next poll joins again. */
   rejoinNeeded = true;
   /** The revocation step has run since the last assignment. */
@@ -55,13 +59,13 @@ export class MemberState implements Membership {
     const { memberId } = this.generation;
     if (forgetMemberId && memberId !== NO_MEMBER_ID) this.formerId = memberId;
     this.phase = "unjoined";
-    this.generation = forgetMemberId ? NOBODY : { ...NOBODY, memberId };
+    this.generation = forgetMemberId ? NO_MEMBERSHIP : { ...NO_MEMBERSHIP, memberId };
     this.rejoinNeeded = true;
     // The partitions are lost and must be dropped before the next JoinGroup [GRP-81].
     this.prepared = false;
   }
 
-  commitRefusal(): KafkaClientError | null {
+  commitError(): KafkaClientError | null {
     if (this.phase === "stable") return null;
     return this.phase === "unjoined" ? commitFailed() : rebalancing();
   }

@@ -31,7 +31,7 @@ export class Starts {
   readonly #parts: GroupClientParts;
   readonly #link: CoordinatorLink;
   readonly #committer: Committer;
-  #asking = false;
+  #isRequesting = false;
   #retryAt: Micros = 0;
 
   constructor(parts: GroupClientParts, link: CoordinatorLink, committer: Committer) {
@@ -44,14 +44,14 @@ export class Starts {
   look(): Micros {
     const { network, subscription } = this.#parts;
     const unset = subscription.partitions.filter(({ phase }) => phase === Phase.Unset);
-    if (unset.length === 0 || this.#asking) return 0;
+    if (unset.length === 0 || this.#isRequesting) return 0;
     const now = network.context.now();
     if (now < this.#retryAt) return this.#retryAt;
     if (!this.#link.ready()) return 0;
-    this.#asking = true;
+    this.#isRequesting = true;
     const generations = unset.map(({ generation }) => generation);
     this.#committer.fetch(unset, (found) => {
-      this.#asking = false;
+      this.#isRequesting = false;
       if (found instanceof KafkaClientError) this.#parts.positions.errors.push(found);
       if (found === null || found instanceof KafkaClientError) this.#retryLater();
       else {

@@ -31,8 +31,8 @@ interface Waiting {
   readonly coordinator: number;
   /** The group id, or empty for the transaction coordinator. */
   readonly key: string;
-  /** Sends the request. `answered` receives the next step. */
-  readonly send: (broker: number, answered: (next: Next) => void) => void;
+  /** Sends the request. `onResponse` receives the next step. */
+  readonly send: (broker: number, onResponse: (next: Next) => void) => void;
 }
 
 const SOON = 20 * MILLISECOND;
@@ -43,7 +43,7 @@ export interface RequestsOwner {
   /** True if the coordinator is rediscovered. */
   readonly looksForCoordinator: () => boolean;
   /** Called when coordinator discovery fails permanently. */
-  refused(errorCode: number): void;
+  rejected(errorCode: number): void;
 }
 
 export class CoordinatorRequests {
@@ -91,9 +91,9 @@ export class CoordinatorRequests {
       kind,
       coordinator: group === null ? TRANSACTION_COORDINATOR : GROUP_COORDINATOR,
       key: group ?? "",
-      send: (broker, answered) =>
+      send: (broker, onResponse) =>
         this.#network.request(broker, api, body(), (response) =>
-          answered(response === null ? "find coordinator" : handle(response)),
+          onResponse(response === null ? "find coordinator" : handle(response)),
         ),
     });
   }
@@ -170,7 +170,7 @@ export class CoordinatorRequests {
         return;
       }
       this.#pause(this.#backoff);
-      if (!isRetriable(errorCode)) this.#owner.refused(errorCode);
+      if (!isRetriable(errorCode)) this.#owner.rejected(errorCode);
     });
   }
 }

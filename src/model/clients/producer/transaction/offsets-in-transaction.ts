@@ -13,7 +13,7 @@ export interface OffsetsOwner {
   identity(): OfTransaction & { readonly transactionVersion: number };
   /** Called once the coordinator knows about the transaction. */
   started(): void;
-  judge(errorCode: number): Next;
+  handleError(errorCode: number): Next;
   abortable(code: string): void;
   done(): void;
 }
@@ -40,7 +40,7 @@ export class OffsetsInTransaction {
       "AddOffsetsToTxn",
       () => ({ ...this.#owner.identity(), groupId }),
       ({ errorCode }) => {
-        const next = this.#owner.judge(errorCode);
+        const next = this.#owner.handleError(errorCode);
         if (errorCode === ErrorCode.NONE) {
           this.#owner.started();
           this.#commit(offsets, group);
@@ -79,7 +79,7 @@ export class OffsetsInTransaction {
         const codes = topics.map(({ partitions }) => partitions[0]?.errorCode ?? ErrorCode.NONE);
         let next: Next = "done";
         for (const code of codes) {
-          const then = this.#judge(code);
+          const then = this.#handleError(code);
           if (then !== "done") next = then;
         }
         left = left.filter((_, i) => codes[i] !== ErrorCode.NONE);
@@ -90,7 +90,7 @@ export class OffsetsInTransaction {
     );
   }
 
-  #judge(errorCode: number): Next {
+  #handleError(errorCode: number): Next {
     switch (errorCode) {
       case ErrorCode.REQUEST_TIMED_OUT:
         return "find coordinator";
@@ -102,7 +102,7 @@ export class OffsetsInTransaction {
         this.#owner.abortable(errorName(errorCode));
         return "done";
       default:
-        return this.#owner.judge(errorCode);
+        return this.#owner.handleError(errorCode);
     }
   }
 }

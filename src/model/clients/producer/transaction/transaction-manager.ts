@@ -73,7 +73,7 @@ export class TransactionManager {
     this.identity = new TransactionalIdentity(network.context, options.clientId, this);
     this.#requests = new CoordinatorRequests(network, updater, options.backoffMs, {
       wakeAt: (time) => options.wakeAt(time),
-      refused: (errorCode) => this.#fatal(errorCode),
+      rejected: (errorCode) => this.#fatal(errorCode),
       looksForCoordinator: options.decisions.looksForCoordinator,
     });
     this.#offsets = new OffsetsInTransaction(this.#requests, {
@@ -81,7 +81,7 @@ export class TransactionManager {
       started: () => {
         this.#started = true;
       },
-      judge: (errorCode) => this.#judge(errorCode),
+      handleError: (errorCode) => this.#handleError(errorCode),
       abortable: (code) => this.fail(code, false),
       done: () => this.#settle("offsets"),
     });
@@ -145,7 +145,7 @@ export class TransactionManager {
     return this.#begin("init", () => {
       if (this.#state !== "Uninitialized") throw this.#misuse("initTransactions");
       this.#become("Initializing");
-      this.#askIdentity(Kind.Init, false);
+      this.#requestProducerId(Kind.Init, false);
     });
   }
 
@@ -187,7 +187,7 @@ export class TransactionManager {
           (response) => this.#ended(response),
         );
       }
-      if (this.#bumpRequired) this.#askIdentity(Kind.Bump, true);
+      if (this.#bumpRequired) this.#requestProducerId(Kind.Bump, true);
       if (unknown) this.#complete();
     });
   }
@@ -230,16 +230,16 @@ export class TransactionManager {
 
   // --- requests -------------------------------------------------------------------------------------
 
-  #askIdentity(kind: Kind, bumps: boolean): void {
+  #requestProducerId(kind: Kind, bumps: boolean): void {
     const { timeoutMs: transactionTimeoutMs, transactionalId } = this.#options;
-    const { producerId, producerEpoch } = bumps ? this.#named : NOBODY;
+    const { producerId, producerEpoch } = bumps ? this.#named : NO_PRODUCER;
     const body = { transactionalId, transactionTimeoutMs, producerId, producerEpoch };
     this.#requests.enqueue(
       kind,
       "InitProducerId",
       () => body,
       (response) => {
-        const next = this.#judge(response.errorCode);
+        const next = this.#handleError(response.errorCode);
         if (next === "done" && response.errorCode === ErrorCode.NONE) {
           this.transactionVersion = response.transactionVersion;
           this.identity.renew(response.producerId, response.producerEpoch);
@@ -278,7 +278,7 @@ export class TransactionManager {
           return "again soon";
         }
         if (errorCode === ErrorCode.OPERATION_NOT_ATTEMPTED) return "again";
-        const next = this.#judge(errorCode);
+        const next = this.#handleError(errorCode);
         if (errorCode === ErrorCode.NONE) {
           this.#started = true;
           for (const [name] of adding) this.#added.add(name);
@@ -289,7 +289,7 @@ export class TransactionManager {
   }
 
   #ended({ errorCode, producerId, producerEpoch }: EndTxnResponse): Next {
-    const next = this.#judge(errorCode);
+    const next = this.#handleError(errorCode);
     if (errorCode !== ErrorCode.NONE) return next;
     if (producerId >= 0) this.identity.renew(producerId, producerEpoch);
     this.#complete();
@@ -324,7 +324,7 @@ export class TransactionManager {
   // --- errors ---------------------------------------------------------------------------------------
 
   /** Handles a coordinator's error code [TXN-61]. */
-  #judge(errorCode: number): Next {
+  #handleError(errorCode: number): Next {
     const next = nextAfter(errorCode);
     if (next !== null) return next;
     switch (errorCode) {
@@ -385,4 +385,4 @@ export class TransactionManager {
   }
 }
 
-const NOBODY = { producerId: -1, producerEpoch: -1 };
+const NO_PRODUCER = { producerId: -1, producerEpoch: -1 };

@@ -41,7 +41,7 @@ export class TransactionalIdentity extends ProducerIdentity {
   }
 
   /** Later batches move down to close the sequence gap. */
-  override refused(batch: ProducerBatch, errorCode: number, retriesLeft: boolean): void {
+  override rejected(batch: ProducerBatch, errorCode: number, retriesLeft: boolean): void {
     batch.partition.removeSequenced(batch);
     if (retriesLeft && batch.producerEpoch === batch.partition.producerEpoch) {
       batch.partition.closeGap(batch);

@@ -47,7 +47,7 @@ export class BrokerLifecycle {
   readonly #unreported = new Set<LogHome>();
   #stops = false;
   #requestsToStop = 0;
-  #asking = false;
+  #isRequesting = false;
 
   constructor(parts: LifecycleParts) {
     this.#context = parts.context;
@@ -69,11 +69,11 @@ export class BrokerLifecycle {
     const incarnationId = `${this.#context.name}-${this.#context.incarnation}`;
     const request = { brokerId, clusterId, incarnationId, rack, previousBrokerEpoch };
     while (!isStopping() && this.#context.now() < giveUpAt) {
-      const answered = new Completion<number | null>();
+      const responded = new Completion<number | null>();
       this.#parts.forwarder.send("BrokerRegistration", request, this.#limitMs, (response) =>
-        answered.resolve(response?.errorCode === ErrorCode.NONE ? response.brokerEpoch : null),
+        responded.resolve(response?.errorCode === ErrorCode.NONE ? response.brokerEpoch : null),
       );
-      const epoch = yield* answered.wait();
+      const epoch = yield* responded.wait();
       if (epoch !== null) {
         this.#registered(epoch);
         return true;
@@ -126,13 +126,13 @@ export class BrokerLifecycle {
   }
 
   #beatNow(): void {
-    if (this.brokerEpoch >= 0 && !this.#asking) this.#heartbeat.set(0);
+    if (this.brokerEpoch >= 0 && !this.#isRequesting) this.#heartbeat.set(0);
   }
 
   /** Sends a heartbeat with the applied metadata offset [BRK-6]. */
   #beat(): void {
-    if (this.#asking) return;
-    this.#asking = true;
+    if (this.#isRequesting) return;
+    this.#isRequesting = true;
     const { brokerId, forwarder, appliedOffset, offlineReplicas } = this.#parts;
     const request = {
       brokerId,
@@ -144,7 +144,7 @@ export class BrokerLifecycle {
     };
     const reported = [...this.#unreported];
     forwarder.send("BrokerHeartbeat", request, this.#limitMs, (response) => {
-      this.#asking = false;
+      this.#isRequesting = false;
       if (response === null || response.errorCode !== ErrorCode.NONE) {
         // Even if another broker took over its id, it keeps retrying and never registers again
         // (known weakness) [BRK-7].
@@ -152,19 +152,19 @@ export class BrokerLifecycle {
         return;
       }
       for (const directory of reported) this.#unreported.delete(directory);
-      this.#answered(response, request.wantShutDown);
+      this.#onResponse(response, request.wantShutDown);
     });
   }
 
-  #answered(response: BrokerHeartbeatResponse, askedToStop: boolean): void {
+  #onResponse(response: BrokerHeartbeatResponse, requestedShutdown: boolean): void {
     if (response.isCaughtUp) this.#caughtUp.resolve();
     if (!response.isFenced) this.#unfenced.resolve();
     if (response.shouldShutDown) this.#mayStop.resolve();
-    else this.#heartbeat.set(this.#period(askedToStop));
+    else this.#heartbeat.set(this.#period(requestedShutdown));
   }
 
-  #period(askedToStop: boolean): Micros {
-    if (this.#stops && !askedToStop) return 0;
+  #period(requestedShutdown: boolean): Micros {
+    if (this.#stops && !requestedShutdown) return 0;
     // The second shutdown request follows the first quickly.
     if (this.#stops && this.#requestsToStop++ === 0) return FIRST_SHUTDOWN_PERIOD;
     if (!this.#unfenced.settled) return EAGER_PERIOD;
@@ -185,6 +185,6 @@ export class BrokerLifecycle {
   /** Stops sending heartbeats and lets the session expire. */
   stop(): void {
     this.#heartbeat.cancel();
-    this.#asking = true;
+    this.#isRequesting = true;
   }
 }

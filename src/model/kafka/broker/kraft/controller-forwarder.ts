@@ -27,7 +27,7 @@ interface Waiting {
   readonly api: ForwardedApi;
   readonly body: ControllerRequestBody[ForwardedApi];
   readonly deadline: Micros;
-  readonly answered: (response: ControllerResponseBody[ForwardedApi] | null) => void;
+  readonly onResponse: (response: ControllerResponseBody[ForwardedApi] | null) => void;
 }
 
 export class ControllerForwarder {
@@ -54,15 +54,15 @@ export class ControllerForwarder {
     this.#retry = context.timer(() => this.#next());
   }
 
-  /** `answered` gets null if no attempt succeeded within `limitMs`. */
+  /** `onResponse` gets null if no attempt succeeded within `limitMs`. */
   send<A extends ForwardedApi>(
     api: A,
     body: ControllerRequestBody[A],
     limitMs: number,
-    answered: (response: ControllerResponseBody[A] | null) => void,
+    onResponse: (response: ControllerResponseBody[A] | null) => void,
   ): void {
     const deadline = this.#context.now() + limitMs * MILLISECOND;
-    this.#queue.push({ api, body, deadline, answered: answered as Waiting["answered"] });
+    this.#queue.push({ api, body, deadline, onResponse: onResponse as Waiting["onResponse"] });
     if (!this.#busy && !this.#retry.armed) this.#next();
   }
 
@@ -71,7 +71,7 @@ export class ControllerForwarder {
     let waiting = this.#queue[0];
     while (waiting !== undefined && waiting.deadline <= now) {
       this.#queue.shift();
-      waiting.answered(null);
+      waiting.onResponse(null);
       waiting = this.#queue[0];
     }
     if (waiting === undefined || this.#busy) return;
@@ -82,15 +82,15 @@ export class ControllerForwarder {
     }
     this.#busy = true;
     this.#queue.shift();
-    const asked = waiting;
-    const left = Math.ceil((asked.deadline - now) / MILLISECOND);
-    link.ask(asked.api, asked.body, Math.min(this.#timeoutMs, left), (response) => {
+    const requested = waiting;
+    const left = Math.ceil((requested.deadline - now) / MILLISECOND);
+    link.ask(requested.api, requested.body, Math.min(this.#timeoutMs, left), (response) => {
       this.#busy = false;
       if (response !== null) {
-        asked.answered(response);
+        requested.onResponse(response);
         if (!this.#busy) this.#next();
       } else {
-        this.#queue.unshift(asked);
+        this.#queue.unshift(requested);
         // Kafka retries without this delay.
         this.#retry.set(LOOKUP_PERIOD);
       }

@@ -87,29 +87,31 @@ export class KRaftApis {
     { resources, validateOnly }: RequestBody["IncrementalAlterConfigs"],
     connection: ClientConnection,
   ): void {
-    const refused = resources.flatMap(({ resourceType, resourceName }) => {
+    const rejected = resources.flatMap(({ resourceType, resourceName }) => {
       const isBroker = resourceType === BROKER_RESOURCE;
       const errorMessage = isBroker ? this.#settings.wrongResourceError(resourceName) : null;
       const errorCode = ErrorCode.INVALID_REQUEST;
       return errorMessage === null ? [] : [{ errorCode, errorMessage, resourceType, resourceName }];
     });
-    const isRefused = ({
+    const isRejected = ({
       resourceType,
       resourceName,
     }: {
       resourceType: number;
       resourceName: string;
     }) =>
-      refused.some((one) => one.resourceType === resourceType && one.resourceName === resourceName);
-    const left = resources.filter((resource) => !isRefused(resource));
-    if (left.length === 0 && refused.length > 0) {
-      connection.reply({ responses: refused });
+      rejected.some(
+        (one) => one.resourceType === resourceType && one.resourceName === resourceName,
+      );
+    const left = resources.filter((resource) => !isRejected(resource));
+    if (left.length === 0 && rejected.length > 0) {
+      connection.reply({ responses: rejected });
       return;
     }
     const body = { resources: left, validateOnly };
     this.#forwarder.send("IncrementalAlterConfigs", body, FORWARDING_LIMIT_MS, (response) => {
       if (response === null) connection.disconnect();
-      else connection.reply({ responses: [...response.responses, ...refused] });
+      else connection.reply({ responses: [...response.responses, ...rejected] });
     });
   }
 

@@ -118,11 +118,11 @@ export class KRaftControlPlane implements ControlPlane, QuorumListener {
   }
 
   *#createTopics(request: RequestBody["CreateTopics"]): Flow<ResponseBody["CreateTopics"]> {
-    const answered = new Completion<ResponseBody["CreateTopics"] | null>();
+    const responded = new Completion<ResponseBody["CreateTopics"] | null>();
     this.#forwarder.send("CreateTopics", request, FORWARDING_LIMIT_MS, (response) =>
-      answered.resolve(response),
+      responded.resolve(response),
     );
-    const response = yield* answered.wait();
+    const response = yield* responded.wait();
     if (response !== null) return response;
     const errorCode = ErrorCode.REQUEST_TIMED_OUT;
     const topics = request.topics.map(({ name }) => {
@@ -231,6 +231,6 @@ const NOTHING = new MetadataImage();
 
 function requestsOver(forwarder: ControllerForwarder, limitMs: number): ControllerRequests {
   return {
-    send: (api, body, answered) => forwarder.send(api, body as never, limitMs, answered as never),
+    send: (api, body, responded) => forwarder.send(api, body as never, limitMs, responded as never),
   };
 }

@@ -2,7 +2,7 @@
  * Serves members that use the classic protocol in a consumer group. The coordinator assigns their
  * partitions, and makes them rejoin whenever they have to move [CGP-60, CGP-61].
  *
- * Each method returns an error response, or null if the response is sent through `answer`.
+ * Each method returns an error response, or null if the response is sent through `respond`.
  */
 import { ErrorCode } from "../../../../protocol/errors.ts";
 import type {
@@ -85,18 +85,18 @@ export class ClassicMembers {
     change: GroupChange,
     request: JoinGroupRequest,
     caller: Caller,
-    answer: JoinCallback,
+    respond: JoinCallback,
   ): JoinGroupResponse | null {
     const { config, context } = this.#parts;
     const { group } = change;
     const { groupInstanceId: instanceId } = request;
-    const refuse = (errorCode: number) => failedJoin("", errorCode);
-    const inconsistent = refuse(ErrorCode.INCONSISTENT_GROUP_PROTOCOL);
+    const reject = (errorCode: number) => failedJoin("", errorCode);
+    const inconsistent = reject(ErrorCode.INCONSISTENT_GROUP_PROTOCOL);
     if (migrationPolicy(config) === "disabled") return inconsistent;
     const isNew = request.memberId === "";
     const memberId = isNew ? newUuid(context.random) : request.memberId;
     if (isFull(group, memberId, instanceId, config)) {
-      return refuse(ErrorCode.GROUP_MAX_SIZE_REACHED);
+      return reject(ErrorCode.GROUP_MAX_SIZE_REACHED);
     }
     if (!supports(group, request)) return inconsistent;
     if (isNew && instanceId === null && request.requireKnownMemberId !== false) {
@@ -105,7 +105,7 @@ export class ClassicMembers {
     const old = staticMember(group, instanceId);
     if (instanceId !== null && !isNew) {
       const known = identify(group, memberId, instanceId);
-      if (typeof known === "number") return refuse(known);
+      if (typeof known === "number") return reject(known);
     } else if (old !== undefined) change.replace(old, memberId);
     const subscription = subscriptionOf(request);
     if (subscription === null) return inconsistent;
@@ -134,7 +134,7 @@ export class ClassicMembers {
     const done = (errorCode: number) => {
       const member = change.member(memberId);
       const isIn = errorCode === ErrorCode.NONE;
-      answer(isIn ? this.#joined(request, member, endsGroup) : refuse(errorCode));
+      respond(isIn ? this.#joined(request, member, endsGroup) : reject(errorCode));
       this.#groups.reportJoin(request.groupId, member);
     };
     const returned = { reason: "static member came back", client: caller.clientId } as const;
@@ -149,7 +149,7 @@ export class ClassicMembers {
     const { memberId, epoch: generationId } = member;
     this.#groups.cancel(groupId, memberId, "did not join");
     if (!ended) {
-      this.#groups.heard(groupId, memberId, sessionTimeoutMs);
+      this.#groups.renewSession(groupId, memberId, sessionTimeoutMs);
       this.#groups.schedule(groupId, memberId, "did not sync", rebalanceTimeoutMs);
     }
     return {
@@ -163,7 +163,7 @@ export class ClassicMembers {
   sync(
     change: GroupChange,
     request: SyncGroupRequest,
-    answer: SyncCallback,
+    respond: SyncCallback,
   ): SyncGroupResponse | null {
     const { groupId, protocolType, protocolName } = request;
     const member = current(change.group, request);
@@ -179,11 +179,11 @@ export class ClassicMembers {
       return failedSync(ErrorCode.REBALANCE_IN_PROGRESS);
     }
     const done = (errorCode: number) => {
-      if (errorCode !== ErrorCode.NONE) return answer(failedSync(errorCode));
+      if (errorCode !== ErrorCode.NONE) return respond(failedSync(errorCode));
       this.#groups.cancel(groupId, memberId, "did not sync");
-      this.#groups.heard(groupId, memberId, metadata.classic?.sessionTimeoutMs);
+      this.#groups.renewSession(groupId, memberId, metadata.classic?.sessionTimeoutMs);
       const assignment = encodeAssignment(change.topics.named(member.assigned.keys()));
-      answer({ errorCode, protocolType, protocolName, assignment });
+      respond({ errorCode, protocolType, protocolName, assignment });
     };
     this.#groups.append(change, () => {}, done);
     return null;
@@ -192,16 +192,16 @@ export class ClassicMembers {
   heartbeat(
     change: GroupChange,
     request: HeartbeatRequest,
-    answer: (response: Outcome) => void,
+    respond: (response: Outcome) => void,
   ): Outcome | null {
     const { groupId, group } = change;
     const member = current(group, request);
     if (typeof member === "number") return { errorCode: member };
-    this.#groups.heard(groupId, member.memberId, member.metadata.classic?.sessionTimeoutMs);
+    this.#groups.renewSession(groupId, member.memberId, member.metadata.classic?.sessionTimeoutMs);
     const rejoins = mustRejoin(group, member);
     if (rejoins) this.#awaitJoin(groupId, member);
     const own = rejoins ? ErrorCode.REBALANCE_IN_PROGRESS : ErrorCode.NONE;
-    const done = (errorCode: number) => answer({ errorCode: errorCode || own });
+    const done = (errorCode: number) => respond({ errorCode: errorCode || own });
     this.#groups.append(change, () => {}, done);
     return null;
   }
@@ -215,7 +215,7 @@ export class ClassicMembers {
   leave(
     change: GroupChange,
     request: LeaveGroupRequest,
-    answer: (response: LeaveGroupResponse) => void,
+    respond: (response: LeaveGroupResponse) => void,
   ): null {
     const { group } = change;
     const leaving = new Set<ConsumerMember>();
@@ -227,7 +227,7 @@ export class ClassicMembers {
       return { memberId, groupInstanceId, errorCode: ErrorCode.NONE };
     });
     this.#groups.remove(change, [...leaving], "left", (errorCode) =>
-      answer({ errorCode, members: errorCode === ErrorCode.NONE ? members : [] }),
+      respond({ errorCode, members: errorCode === ErrorCode.NONE ? members : [] }),
     );
     return null;
   }

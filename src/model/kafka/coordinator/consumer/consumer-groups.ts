@@ -87,7 +87,7 @@ export class ConsumerGroups {
   load(group: Group, state: ConsumerGroup): void {
     group.consumer = state;
     for (const member of state.members.values()) {
-      this.heard(group.id, member.memberId);
+      this.renewSession(group.id, member.memberId);
       this.awaitRevocation(group.id, member);
     }
   }
@@ -154,7 +154,7 @@ export class ConsumerGroups {
     const written = () => {
       this.#reports.removed(old, change);
       this.#table.replace(classic);
-      for (const member of members) this.#rebalances.heard(classic, member);
+      for (const member of members) this.#rebalances.renewSession(classic, member);
       if (cause !== null) this.#rebalances.prepare(classic, cause.reason, cause.client);
       else this.#rebalances.reportAssigned(classic);
     };
@@ -199,7 +199,7 @@ export class ConsumerGroups {
   // --- timers [CGP-14] ----------------------------------------------------------------------------
 
   /** Restarts the member's session. Only classic members have a session timeout of their own. */
-  heard(groupId: string, memberId: string, sessionTimeoutMs?: number): void {
+  renewSession(groupId: string, memberId: string, sessionTimeoutMs?: number): void {
     const timeoutMs = sessionTimeoutMs ?? this.#parts.config["group.consumer.session.timeout.ms"];
     this.schedule(groupId, memberId, "session expired", timeoutMs);
   }

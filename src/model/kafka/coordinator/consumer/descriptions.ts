@@ -14,12 +14,12 @@ export function describeConsumerGroup(
   table: GroupTable,
   groupId: string,
 ): DescribedConsumerGroup {
-  const refused =
+  const rejected =
     parts.config["group.version"] < 1 ? ErrorCode.UNSUPPORTED_VERSION : table.admit(groupId);
   const group = table.get(groupId)?.consumer ?? null;
-  if (refused !== ErrorCode.NONE || group === null) {
+  if (rejected !== ErrorCode.NONE || group === null) {
     const blank = { groupState: "", groupEpoch: 0, assignmentEpoch: 0, assignorName: "" };
-    return { errorCode: refused || ErrorCode.GROUP_ID_NOT_FOUND, groupId, ...blank, members: [] };
+    return { errorCode: rejected || ErrorCode.GROUP_ID_NOT_FOUND, groupId, ...blank, members: [] };
   }
   const topics = new TopicDirectory(parts.metadata);
   const described = (keys: readonly PartitionKey[]) => ({

@@ -29,7 +29,7 @@ import { type Cause, GroupChange, preferredAssignor } from "./group-change.ts";
 import { mayUpgrade, upgrade } from "./migration.ts";
 import { compilePattern } from "./patterns.ts";
 
-type Answer = (response: Response) => void;
+type Respond = (response: Response) => void;
 
 function failed(errorCode: number): Response {
   return { errorCode, memberId: null, memberEpoch: 0, heartbeatIntervalMs: 0, assignment: null };
@@ -92,16 +92,16 @@ export class ConsumerHeartbeats {
     this.#rebalances = rebalances;
   }
 
-  /** Returns an error response, or null if the response is sent through `answer`. */
-  handle(request: Request, caller: Caller, answer: Answer): Response | null {
+  /** Returns an error response, or null if the response is sent through `respond`. */
+  handle(request: Request, caller: Caller, reply: Respond): Response | null {
     const { config } = this.#parts;
     if (config["group.version"] < 1) return failed(ErrorCode.UNSUPPORTED_VERSION);
     const errorCode =
       requestError(request, config) ||
       this.#table.admit(request.groupId) ||
       (request.memberEpoch < 0
-        ? this.#leave(request, answer)
-        : this.#heartbeat(request, caller, answer));
+        ? this.#leave(request, reply)
+        : this.#heartbeat(request, caller, reply));
     return errorCode === ErrorCode.NONE ? null : failed(errorCode);
   }
 
@@ -123,7 +123,7 @@ export class ConsumerHeartbeats {
     this.#rebalances.interrupt(classic);
     if (errorCode !== ErrorCode.NONE) return errorCode;
     for (const { memberId, sessionTimeoutMs } of classic.members.values()) {
-      this.#groups.heard(classic.id, memberId, sessionTimeoutMs);
+      this.#groups.renewSession(classic.id, memberId, sessionTimeoutMs);
     }
     const change = new GroupChange(this.#parts, classic.id, conversion.group);
     change.entries.push(...conversion.entries);
@@ -154,14 +154,14 @@ export class ConsumerHeartbeats {
     return isCurrent ? ErrorCode.NONE : ErrorCode.FENCED_MEMBER_EPOCH;
   }
 
-  #heartbeat(request: Request, caller: Caller, answer: Answer): number {
+  #heartbeat(request: Request, caller: Caller, reply: Respond): number {
     const { groupId, topicPartitions, subscribedTopicRegex: pattern } = request;
     const change = this.#open(request);
     if (typeof change === "number") return change;
     // Only version 0 leaves the ID to the coordinator.
     const memberId = request.memberId || newUuid(this.#parts.context.random);
-    const refused = this.#admit(change, request, memberId);
-    if (refused !== ErrorCode.NONE) return refused;
+    const rejected = this.#admit(change, request, memberId);
+    if (rejected !== ErrorCode.NONE) return rejected;
     if (pattern && compilePattern(pattern) === null) return ErrorCode.INVALID_REGULAR_EXPRESSION;
     const before = change.member(memberId);
     const hasChanged = this.#subscribe(change, before, request, caller);
@@ -173,21 +173,21 @@ export class ConsumerHeartbeats {
       request.rebalanceTimeoutMs !== -1 &&
       (request.subscribedTopicNames !== null || pattern !== null) &&
       owned !== null;
-    const tells = isFullRequest || !sameHeld(before.assigned, member.assigned);
+    const sendsLeave = isFullRequest || !sameHeld(before.assigned, member.assigned);
     const response: Response = {
       errorCode: ErrorCode.NONE,
       memberId,
       memberEpoch: member.epoch,
       heartbeatIntervalMs: this.#parts.config["group.consumer.heartbeat.interval.ms"],
-      assignment: tells ? { topicPartitions: byTopicId(member.assigned.keys()) } : null,
+      assignment: sendsLeave ? { topicPartitions: byTopicId(member.assigned.keys()) } : null,
     };
     const written = () => {
       if (hasMoved) this.#groups.awaitRevocation(groupId, member);
-      this.#groups.heard(groupId, memberId);
+      this.#groups.renewSession(groupId, memberId);
       this.#groups.refreshPatterns(change);
     };
     this.#table.reportEpochAccepted(groupId, memberId, request.memberEpoch, null);
-    this.#groups.append(change, written, respond(answer, response));
+    this.#groups.append(change, written, respond(reply, response));
     return ErrorCode.NONE;
   }
 
@@ -214,12 +214,12 @@ export class ConsumerHeartbeats {
     return hasChanged;
   }
 
-  #leave({ groupId, memberId, memberEpoch, instanceId }: Request, answer: Answer): number {
+  #leave({ groupId, memberId, memberEpoch, instanceId }: Request, reply: Respond): number {
     const change = this.#groups.change(groupId);
     if (change === null) return ErrorCode.GROUP_ID_NOT_FOUND;
     const member = identify(change.group, memberId, instanceId);
     if (typeof member === "number") return member;
-    const done = respond(answer, { ...failed(ErrorCode.NONE), memberId, memberEpoch });
+    const done = respond(reply, { ...failed(ErrorCode.NONE), memberId, memberEpoch });
     if (memberEpoch === LEAVE_EPOCH) this.#groups.remove(change, [member], "left", done);
     else {
       // The member keeps its partitions for its next process, and its session runs on [CGP-50].
@@ -232,6 +232,6 @@ export class ConsumerHeartbeats {
   }
 }
 
-function respond(answer: Answer, response: Response): (errorCode: number) => void {
-  return (errorCode) => answer(errorCode === ErrorCode.NONE ? response : failed(errorCode));
+function respond(reply: Respond, response: Response): (errorCode: number) => void {
+  return (errorCode) => reply(errorCode === ErrorCode.NONE ? response : failed(errorCode));
 }

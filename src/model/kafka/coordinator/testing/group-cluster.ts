@@ -35,10 +35,10 @@ export class GroupCluster extends TestCluster {
   /** Retries FindCoordinator until a coordinator has loaded the groups. */
   findCoordinator(group = "g"): void {
     const found = () => {
-      const answer = this.ask(1, "FindCoordinator", { key: group, keyType: 0 });
-      if (answer.errorCode !== 0) this.run(0.2);
-      else this.coordinator = answer.nodeId;
-      return answer.errorCode === 0;
+      const response = this.ask(1, "FindCoordinator", { key: group, keyType: 0 });
+      if (response.errorCode !== 0) this.run(0.2);
+      else this.coordinator = response.nodeId;
+      return response.errorCode === 0;
     };
     while (!found());
     this.until(() => this.of("CoordinatorLoaded").at(-1)?.broker === this.coordinator, 30);
@@ -198,9 +198,9 @@ export class TestMember {
   /** Returns the offset, or the error code as text. */
   fetch(requireStable = true, partition = 0): number | string {
     const topics = [{ name: "t", partitionIndexes: [partition] }];
-    const answer = this.ask("OffsetFetch", { groupId: "g", topics, requireStable });
-    const found = answer.topics[0]?.partitions[0];
-    const errorCode = found?.errorCode ?? answer.errorCode;
+    const response = this.ask("OffsetFetch", { groupId: "g", topics, requireStable });
+    const found = response.topics[0]?.partitions[0];
+    const errorCode = found?.errorCode ?? response.errorCode;
     return errorCode === 0 ? (found?.committedOffset ?? -2) : `error ${errorCode}`;
   }
 }

@@ -165,12 +165,12 @@ export class MarkerSender {
     const body = { markers: sent.map(writable) };
     destination.channel.send("WriteTxnMarkers", body, timeoutMs, (response) => {
       destination.inFlight = false;
-      for (const [i, marker] of sent.entries()) this.#answered(marker, response, i);
+      for (const [i, marker] of sent.entries()) this.#onResponse(marker, response, i);
       this.#send(destination);
     });
   }
 
-  #answered(
+  #onResponse(
     { ending, topics }: Marker,
     response: ResponseBody["WriteTxnMarkers"] | null,
     place: number,
@@ -181,9 +181,9 @@ export class MarkerSender {
       return;
     }
     const { decisions } = this.#parts;
-    const answers = response === null ? unanswered(topics) : response.markers[place]?.topics;
+    const responses = response === null ? noResponse(topics) : response.markers[place]?.topics;
     const repeated = new Map<string, number[]>();
-    for (const { name, partitions } of answers ?? []) {
+    for (const { name, partitions } of responses ?? []) {
       for (const { partitionIndex, errorCode } of partitions) {
         if (decisions.isMarked(errorCode)) ending.transaction.remove(name, partitionIndex);
         else if (isFenced(errorCode)) {
@@ -249,7 +249,7 @@ function isFenced(errorCode: number): boolean {
 }
 
 /** Without a response the markers may or may not be written, so they are resent. */
-function unanswered(topics: Marker["topics"]) {
+function noResponse(topics: Marker["topics"]) {
   const errorCode = ErrorCode.NETWORK_EXCEPTION;
   return topics.map(({ name, partitions }) => ({
     name,

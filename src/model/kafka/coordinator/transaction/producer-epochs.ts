@@ -20,7 +20,7 @@ import {
 import { reportRequest } from "./transaction-steps.ts";
 import type { OwnedPartition, TransactionParts, TransactionTable } from "./transaction-table.ts";
 
-type Answer = (response: InitProducerIdResponse) => void;
+type Respond = (response: InitProducerIdResponse) => void;
 /** The current and previous producer id and epoch. */
 type Identity = Pick<
   TransactionRecord,
@@ -45,35 +45,35 @@ export class ProducerEpochs {
     this.#ending = ending;
   }
 
-  init(request: InitProducerIdRequest, answer: Answer): void {
+  init(request: InitProducerIdRequest, respond: Respond): void {
     const { producerId, producerEpoch, transactionTimeoutMs } = request;
     const transactionalId = request.transactionalId ?? "";
     const half = (producerId === NO_PRODUCER_ID) !== (producerEpoch === NO_PRODUCER_EPOCH);
     if (transactionalId === "" || half) {
-      answer(refusal(ErrorCode.INVALID_REQUEST));
+      respond(rejection(ErrorCode.INVALID_REQUEST));
       return;
     }
     const most = this.#parts.config["transaction.max.timeout.ms"];
     if (transactionTimeoutMs > most || transactionTimeoutMs <= 0) {
-      answer(refusal(ErrorCode.INVALID_TRANSACTION_TIMEOUT));
+      respond(rejection(ErrorCode.INVALID_TRANSACTION_TIMEOUT));
       return;
     }
     const home = this.#table.home(transactionalId);
     const transaction = typeof home === "number" ? home : this.#find(home, request);
     if (typeof home === "number" || typeof transaction === "number") {
-      answer(refusal(transaction as number));
+      respond(rejection(transaction as number));
       return;
     }
     const expected = producerId === NO_PRODUCER_ID ? null : { producerId, producerEpoch };
-    const refused = admission(transaction, expected);
-    if (refused !== ErrorCode.NONE) answer(refusal(refused));
+    const rejected = admission(transaction, expected);
+    if (rejected !== ErrorCode.NONE) respond(rejection(rejected));
     else if (transaction.is("Ongoing") && this.#parts.decisions.abortsOnInit()) {
       // The client retries and then gets an epoch above the fencing epoch.
       this.#ending.fence(home, transaction, (errorCode) => {
         const none = errorCode === ErrorCode.NONE;
-        answer(refusal(none ? ErrorCode.CONCURRENT_TRANSACTIONS : errorCode));
+        respond(rejection(none ? ErrorCode.CONCURRENT_TRANSACTIONS : errorCode));
       });
-    } else this.#raise(home, transaction, expected, transactionTimeoutMs, answer);
+    } else this.#raise(home, transaction, expected, transactionTimeoutMs, respond);
   }
 
   /** An unknown id is added to the cache before anything is logged. */
@@ -105,11 +105,11 @@ export class ProducerEpochs {
     transaction: Transaction,
     expected: Expected | null,
     timeoutMs: number,
-    answer: Answer,
+    respond: Respond,
   ): void {
     const identity = this.#next(transaction.current, expected);
     if (typeof identity === "number") {
-      answer(refusal(identity));
+      respond(rejection(identity));
       return;
     }
     const empty = { state: "Empty", topics: [], startTimestamp: -1 } as const;
@@ -130,10 +130,10 @@ export class ProducerEpochs {
           isNewProducer: expected === null,
         });
       }
-      answer(
+      respond(
         errorCode === ErrorCode.NONE
           ? { errorCode, producerId, producerEpoch, transactionVersion }
-          : refusal(errorCode),
+          : rejection(errorCode),
       );
     });
   }
@@ -184,7 +184,7 @@ function admission(transaction: Transaction, expected: Expected | null): number 
   return decided ? ErrorCode.CONCURRENT_TRANSACTIONS : ErrorCode.NONE;
 }
 
-function refusal(errorCode: number): InitProducerIdResponse {
+function rejection(errorCode: number): InitProducerIdResponse {
   const nobody = { producerId: NO_PRODUCER_ID, producerEpoch: NO_PRODUCER_EPOCH };
   return { errorCode, ...nobody, transactionVersion: 0 };
 }

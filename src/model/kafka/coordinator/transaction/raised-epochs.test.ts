@@ -94,10 +94,10 @@ describe("[TV2-12] an EndTxn", () => {
     ["CompleteCommit", INVALID_TXN_STATE, "end", NONE, INVALID_TXN_STATE],
     ["CompleteAbort", INVALID_TXN_STATE, "end", INVALID_TXN_STATE, NONE],
   ] as const)("at %s", (state, ...expected) => {
-    const asked = [5, 4].flatMap((epoch) =>
+    const requested = [5, 4].flatMap((epoch) =>
       [true, false].map((commit) => [epoch, commit] as const),
     );
-    expect(asked.map(([epoch, commit]) => outcome(state, epoch, commit))).toEqual(expected);
+    expect(requested.map(([epoch, commit]) => outcome(state, epoch, commit))).toEqual(expected);
   });
 
   test("is treated as a retry if the lost response carried a new producer id [TV2-11]", () => {

@@ -88,31 +88,31 @@ export class TransactionCoordinator {
 
   initProducerId(
     request: InitProducerIdRequest,
-    answer: (response: InitProducerIdResponse) => void,
+    respond: (response: InitProducerIdResponse) => void,
   ): void {
-    this.#epochs.init(request, answer);
+    this.#epochs.init(request, respond);
   }
 
   handle(
     frame: RequestFrame<CoordinatedApi>,
-    answer: (response: ResponseBody[CoordinatedApi]) => void,
+    respond: (response: ResponseBody[CoordinatedApi]) => void,
   ): void {
-    const reported = (errorCode: number) => answer({ errorCode });
+    const reported = (errorCode: number) => respond({ errorCode });
     switch (frame.api) {
       case "AddPartitionsToTxn":
-        this.#partitions.add(frame.body, answer);
+        this.#partitions.add(frame.body, respond);
         return;
       case "AddOffsetsToTxn":
         this.#partitions.addOffsets(frame.body, reported);
         return;
       case "EndTxn":
-        this.#ending.end(frame.body, answer);
+        this.#ending.end(frame.body, respond);
         return;
       case "ListTransactions":
-        answer(this.#list(frame.body));
+        respond(this.#list(frame.body));
         return;
       default:
-        answer({ transactionStates: frame.body.transactionalIds.map((id) => this.#describe(id)) });
+        respond({ transactionStates: frame.body.transactionalIds.map((id) => this.#describe(id)) });
     }
   }
 

@@ -19,7 +19,7 @@ import {
 import { reportRequest } from "./transaction-steps.ts";
 import type { OwnedPartition, TransactionParts, TransactionTable } from "./transaction-table.ts";
 
-export type Answered = (errorCode: number) => void;
+export type Respond = (errorCode: number) => void;
 
 interface Decision {
   readonly committed: boolean;
@@ -27,7 +27,7 @@ interface Decision {
   readonly transactionVersion: number;
 }
 
-const NOBODY = { producerId: NO_PRODUCER_ID, producerEpoch: NO_PRODUCER_EPOCH };
+const NO_PRODUCER = { producerId: NO_PRODUCER_ID, producerEpoch: NO_PRODUCER_EPOCH };
 /** Used only in markers. A producer gets a new id before reaching this epoch. */
 const LAST_EPOCH = 32_767;
 
@@ -50,7 +50,7 @@ export class TransactionEnding {
   }
 
   /** Handles EndTxn. */
-  end(request: EndTxnRequest, answer: (response: EndTxnResponse) => void): void {
+  end(request: EndTxnRequest, respond: (response: EndTxnResponse) => void): void {
     const { transactionalId, committed, transactionVersion } = request;
     reportRequest(this.#parts, request, { step: "end requested", committed });
     const home = this.#table.home(transactionalId);
@@ -59,10 +59,10 @@ export class TransactionEnding {
     /** Returns the producer's next epoch. With version 0 the epoch does not change. */
     const reported = (errorCode: number, next?: TransactionRecord) => {
       const raised = errorCode === ErrorCode.NONE && raisesEpochs(transactionVersion);
-      const { producerId, producerEpoch } = (raised ? next : undefined) ?? NOBODY;
+      const { producerId, producerEpoch } = (raised ? next : undefined) ?? NO_PRODUCER;
       if (errorCode === ErrorCode.NONE)
         reportRequest(this.#parts, request, { step: "ended", committed });
-      answer({ errorCode, producerId, producerEpoch });
+      respond({ errorCode, producerId, producerEpoch });
     };
     if (transactionalId === "") reported(ErrorCode.INVALID_REQUEST);
     else if (typeof home === "number") reported(home);
@@ -79,7 +79,7 @@ export class TransactionEnding {
    * Bumps the epoch of an open transaction and aborts it. The producer is fenced even if the write
    * fails. `done` receives NONE once the abort is logged.
    */
-  fence(home: OwnedPartition, transaction: Transaction, done: Answered): void {
+  fence(home: OwnedPartition, transaction: Transaction, done: Respond): void {
     const transactionVersion = this.#parts.config["transaction.version"];
     if (raisesEpochs(transactionVersion)) {
       // The abort bumps the epoch, and only if it is written [TV2-13].
@@ -102,11 +102,11 @@ export class TransactionEnding {
     home: OwnedPartition,
     transaction: Transaction,
     { committed, transactionVersion }: Decision,
-    answer: (errorCode: number, next?: TransactionRecord) => void,
+    respond: (errorCode: number, next?: TransactionRecord) => void,
   ): void {
     const raised = raisesEpochs(transactionVersion) ? this.#raised(transaction) : {};
     if (raised === null) {
-      answer(ErrorCode.COORDINATOR_LOAD_IN_PROGRESS);
+      respond(ErrorCode.COORDINATOR_LOAD_IN_PROGRESS);
       return;
     }
     const next = transaction.prepare({
@@ -117,12 +117,12 @@ export class TransactionEnding {
     });
     this.#log.append(home, transaction, next, (errorCode) => {
       if (errorCode !== ErrorCode.NONE) {
-        answer(errorCode);
+        respond(errorCode);
         return;
       }
       // The outcome is final, and the response is sent before any marker is written [TXN-21].
       const complete = prepareComplete(transaction, this.#parts.context.wallMillis());
-      answer(ErrorCode.NONE, complete);
+      respond(ErrorCode.NONE, complete);
       this.#markers.begin(home, transaction, complete);
     });
   }

@@ -104,11 +104,11 @@ export class TransactionLog {
     replicas.produce(
       { transactionalId: null, acks, timeoutMs, transactionVersion: 0, topicData },
       (response) => {
-        const answer = response?.responses[0]?.partitionResponses[0];
+        const result = response?.responses[0]?.partitionResponses[0];
         const log = replicas.partition(TRANSACTIONS_TOPIC, partition)?.log;
-        if (answer?.errorCode === ErrorCode.NONE && log !== undefined)
-          reportStep(log, { kind: "CoordinatorWriteCompleted", offset: answer.baseOffset });
-        appended(answer?.errorCode ?? ErrorCode.NONE);
+        if (result?.errorCode === ErrorCode.NONE && log !== undefined)
+          reportStep(log, { kind: "CoordinatorWriteCompleted", offset: result.baseOffset });
+        appended(result?.errorCode ?? ErrorCode.NONE);
       },
       () => appended(ErrorCode.UNKNOWN_SERVER_ERROR),
     );

@@ -33,31 +33,31 @@ export class TransactionPartitions {
   /** Responds once every transaction in the request has a result. */
   add(
     { transactions }: AddPartitionsToTxnRequest,
-    answer: (response: AddPartitionsToTxnResponse) => void,
+    respond: (response: AddPartitionsToTxnResponse) => void,
   ): void {
     const resultsByTransaction: AddedResults[] = [];
     let waiting = transactions.length;
     const settle = (place: number, results: AddedResults) => {
       resultsByTransaction[place] = results;
       waiting--;
-      if (waiting === 0) answer({ resultsByTransaction });
+      if (waiting === 0) respond({ resultsByTransaction });
     };
-    for (const [place, asked] of transactions.entries()) {
+    for (const [place, requested] of transactions.entries()) {
       const settled = (errorOf: ErrorOf) => {
-        this.#reportAdded(asked, errorOf);
-        settle(place, resultsOf(asked, errorOf));
+        this.#reportAdded(requested, errorOf);
+        settle(place, resultsOf(requested, errorOf));
       };
-      if (asked.verifyOnly) settled(this.#verify(asked));
-      else this.#addChecked(asked, settled);
+      if (requested.verifyOnly) settled(this.#verify(requested));
+      else this.#addChecked(requested, settled);
     }
-    if (transactions.length === 0) answer({ resultsByTransaction });
+    if (transactions.length === 0) respond({ resultsByTransaction });
   }
 
   /** Adds the group's partition of `__consumer_offsets` to the transaction. */
-  addOffsets(request: AddOffsetsToTxnRequest, answer: (errorCode: number) => void): void {
+  addOffsets(request: AddOffsetsToTxnRequest, respond: (errorCode: number) => void): void {
     const { groupId } = request;
     if (groupId === "") {
-      answer(ErrorCode.INVALID_GROUP_ID);
+      respond(ErrorCode.INVALID_GROUP_ID);
       return;
     }
     const count = this.#parts.config["offsets.topic.num.partitions"];
@@ -66,7 +66,7 @@ export class TransactionPartitions {
     const topics = [{ name: OFFSETS_TOPIC, partitions }];
     this.#add(producer, topics, (errorCode) => {
       this.#reportAdded({ ...request, topics }, () => errorCode);
-      answer(errorCode);
+      respond(errorCode);
     });
   }
 
@@ -80,13 +80,13 @@ export class TransactionPartitions {
   }
 
   /** If any partition is missing from the metadata, none is added. */
-  #addChecked(asked: AddedPartitions, settled: (errorOf: ErrorOf) => void): void {
+  #addChecked(requested: AddedPartitions, settled: (errorOf: ErrorOf) => void): void {
     const { metadata } = this.#parts;
     const isKnown = (topic: string, partition: number) => metadata.contains(topic, partition);
-    const allKnown = asked.topics.every(({ name, partitions }) =>
+    const allKnown = requested.topics.every(({ name, partitions }) =>
       partitions.every((partition) => isKnown(name, partition)),
     );
-    if (allKnown) this.#add(asked, asked.topics, (errorCode) => settled(() => errorCode));
+    if (allKnown) this.#add(requested, requested.topics, (errorCode) => settled(() => errorCode));
     else {
       const { OPERATION_NOT_ATTEMPTED, UNKNOWN_TOPIC_OR_PARTITION } = ErrorCode;
       settled((topic, partition) =>
@@ -98,22 +98,22 @@ export class TransactionPartitions {
   #add(
     producer: OfTransaction & { readonly transactionVersion: number },
     topics: readonly TopicPartitions[],
-    answer: (errorCode: number) => void,
+    respond: (errorCode: number) => void,
   ): void {
     const { transactionVersion } = producer;
     // Checked first, because the producer may already have the pending producer id [TV2-14].
     if (raisesEpochs(transactionVersion) && this.#isPending(producer.transactionalId)) {
-      answer(ErrorCode.CONCURRENT_TRANSACTIONS);
+      respond(ErrorCode.CONCURRENT_TRANSACTIONS);
       return;
     }
     const found = this.#admit(producer);
     if (typeof found === "number") {
-      answer(found);
+      respond(found);
       return;
     }
     const [home, transaction] = found;
     if (transaction.pending !== null || transaction.is("PrepareCommit", "PrepareAbort")) {
-      answer(ErrorCode.CONCURRENT_TRANSACTIONS);
+      respond(ErrorCode.CONCURRENT_TRANSACTIONS);
       return;
     }
     const isOpen = transaction.is("Ongoing");
@@ -121,7 +121,7 @@ export class TransactionPartitions {
       partitions.every((partition) => transaction.contains(name, partition)),
     );
     if (isOpen && all) {
-      answer(ErrorCode.NONE);
+      respond(ErrorCode.NONE);
       return;
     }
     const now = this.#parts.context.wallMillis();
@@ -132,7 +132,7 @@ export class TransactionPartitions {
       startTimestamp: isOpen ? transaction.current.startTimestamp : now,
       lastUpdateTimestamp: now,
     });
-    this.#log.append(home, transaction, next, answer);
+    this.#log.append(home, transaction, next, respond);
   }
 
   #isPending(transactionalId: string): boolean {
@@ -142,8 +142,8 @@ export class TransactionPartitions {
   }
 
   /** Verification: a partition leader asks before it accepts a transaction's first record. */
-  #verify(asked: AddedPartitions): ErrorOf {
-    const found = this.#admit(asked);
+  #verify(requested: AddedPartitions): ErrorOf {
+    const found = this.#admit(requested);
     if (typeof found === "number") return () => found;
     const [, transaction] = found;
     if (transaction.is("PrepareCommit", "PrepareAbort")) {

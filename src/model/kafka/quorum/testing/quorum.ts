@@ -126,18 +126,18 @@ export class TestQuorum {
   }
 
   /** Sends an admin request about the voters. The result's `body` is set when the response arrives. */
-  askAboutVoters<A extends VoterApi>(at: number, api: A, body: ControllerRequestBody[A]) {
-    const answer: { body: ControllerResponseBody[A] | null } = { body: null };
+  sendVoterRequest<A extends VoterApi>(at: number, api: A, body: ControllerRequestBody[A]) {
+    const result: { body: ControllerResponseBody[A] | null } = { body: null };
     const request = { response: false, api, correlationId: 0, body };
     this.inProcess(at, () => {
       this.rafts[at]?.handleVoters(
         request as unknown as ControllerRequest<VoterApi>,
         (response) => {
-          answer.body = response as ControllerResponseBody[A];
+          result.body = response as ControllerResponseBody[A];
         },
       );
     });
-    return answer;
+    return result;
   }
 
   inProcess(at: number, action: () => void): void {

@@ -48,7 +48,7 @@ interface Member {
 }
 
 export interface PendingProduce {
-  answer: ProducePartitionResponse | null;
+  response: ProducePartitionResponse | null;
   disconnected: boolean;
 }
 
@@ -73,7 +73,8 @@ export class TestCluster {
   /** The controller's error code for a proposal; null sends no response. */
   approve: (broker: number, proposal: IsrProposal) => number | null = () => ErrorCode.NONE;
   /** Proposals that got no response. */
-  readonly unanswered: { proposal: IsrProposal; answered: (answer: IsrResponse) => void }[] = [];
+  readonly unanswered: { proposal: IsrProposal; onResponse: (response: IsrResponse) => void }[] =
+    [];
   readonly #options: ClusterOptions;
   readonly config: BrokerConfig;
 
@@ -131,7 +132,7 @@ export class TestCluster {
         },
       },
       topicConfigs,
-      isrChanger: { submit: (proposal, answered) => this.#propose(id, proposal, answered) },
+      isrChanger: { submit: (proposal, onResponse) => this.#propose(id, proposal, onResponse) },
       channelTo: (broker) =>
         new InterBrokerChannel(context, { nodeOf: (node) => node }, broker, ""),
       brokerEpoch: () => member.node.incarnation,
@@ -146,21 +147,21 @@ export class TestCluster {
   #propose(
     broker: number,
     proposal: IsrProposal,
-    answered: (answer: IsrResponse) => void,
+    onResponse: (response: IsrResponse) => void,
   ): boolean {
     const errorCode = this.approve(broker, proposal);
     if (errorCode === null) {
-      this.unanswered.push({ proposal, answered });
+      this.unanswered.push({ proposal, onResponse });
       return true;
     }
-    this.world.at(this.world.now + 2000, () => this.answer(proposal, answered, errorCode));
+    this.world.at(this.world.now + 2000, () => this.respond(proposal, onResponse, errorCode));
     return true;
   }
 
   /** Commits a proposal, or rejects it with an error. */
-  answer(
+  respond(
     proposal: IsrProposal,
-    answered: (answer: IsrResponse) => void,
+    onResponse: (response: IsrResponse) => void,
     errorCode: number = ErrorCode.NONE,
   ): void {
     const truth = this.truth[proposal.partition] as Truth;
@@ -168,7 +169,7 @@ export class TestCluster {
       truth.isr = proposal.newIsr;
       truth.partitionEpoch++;
     }
-    answered({
+    onResponse({
       errorCode,
       leaderId: truth.leader,
       leaderEpoch: truth.leaderEpoch,
@@ -201,18 +202,22 @@ export class TestCluster {
   // --- the controller -------------------------------------------------------------------------------
 
   /** Elects a leader in the next epoch and notifies the given brokers, by default all live ones. */
-  elect(leader: number, isr: readonly number[] = this.truth[0]!.isr, tell = [...this.alive]): void {
+  elect(
+    leader: number,
+    isr: readonly number[] = this.truth[0]!.isr,
+    sendLeaderAndIsr = [...this.alive],
+  ): void {
     for (const truth of this.truth) {
       truth.leader = leader;
       truth.leaderEpoch++;
       truth.partitionEpoch++;
       truth.isr = isr;
     }
-    for (const id of tell.sort()) this.tell(id);
+    for (const id of sendLeaderAndIsr.sort()) this.sendLeaderAndIsr(id);
   }
 
   /** Sends the current state to one broker, modified by `change`. */
-  tell(id: number, change: Partial<LeaderAndIsrPartitionState> = {}): number[] {
+  sendLeaderAndIsr(id: number, change: Partial<LeaderAndIsrPartitionState> = {}): number[] {
     const response = this.manager(id).becomeLeaderOrFollower({
       controllerId: 0,
       controllerEpoch: 1,
@@ -265,7 +270,7 @@ export class TestCluster {
   }
 
   send(id: number, records: RecordBatch, acks = -1, index = 0, timeoutMs = 30_000): PendingProduce {
-    const sent: PendingProduce = { answer: null, disconnected: false };
+    const sent: PendingProduce = { response: null, disconnected: false };
     const request: ProduceRequest = {
       transactionalId: null,
       acks,
@@ -277,7 +282,7 @@ export class TestCluster {
       this.manager(id).produce(
         request,
         (response) => {
-          sent.answer = response?.responses[0]?.partitionResponses[0] ?? null;
+          sent.response = response?.responses[0]?.partitionResponses[0] ?? null;
         },
         () => {
           sent.disconnected = true;
@@ -289,17 +294,17 @@ export class TestCluster {
 
   /** Words below the high watermark, as a consumer gets them; or the error code. */
   consume(id: number, offset = 0, index = 0): string | number {
-    const answer = this.fetch(id, { fetchOffset: offset, partition: index });
-    const partition = answer.responses[0]!.partitions[0]!;
+    const response = this.fetch(id, { fetchOffset: offset, partition: index });
+    const partition = response.responses[0]!.partitions[0]!;
     if (partition.errorCode !== 0) return partition.errorCode;
     return wordsOf(partition.records);
   }
 
   /** A consumer's fetch without waiting. */
-  fetch(id: number, asked: Partial<AskedPartition>, from = -1): FetchResponse {
+  fetch(id: number, requested: Partial<RequestedPartition>, from = -1): FetchResponse {
     let response: FetchResponse | null = null;
-    this.manager(id).fetch(fetchRequest(asked, from, 0), (answer) => {
-      response = answer;
+    this.manager(id).fetch(fetchRequest(requested, from, 0), (result) => {
+      response = result;
     });
     return response as unknown as FetchResponse;
   }
@@ -331,10 +336,10 @@ export class TestCluster {
   }
 }
 
-type AskedPartition = FetchRequest["topics"][number]["partitions"][number];
+type RequestedPartition = FetchRequest["topics"][number]["partitions"][number];
 
 export function fetchRequest(
-  asked: Partial<AskedPartition>,
+  requested: Partial<RequestedPartition>,
   replicaId: number,
   maxWaitMs: number,
 ): FetchRequest {
@@ -359,7 +364,7 @@ export function fetchRequest(
             lastFetchedEpoch: -1,
             logStartOffset: 0,
             partitionMaxBytes: 1_000_000,
-            ...asked,
+            ...requested,
           },
         ],
       },

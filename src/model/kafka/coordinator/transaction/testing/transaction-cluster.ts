@@ -27,9 +27,9 @@ export class TransactionCluster extends TestCluster {
   /** The broker that has loaded the transactions. */
   get coordinator(): number {
     const named = () => {
-      const answer = this.ask(1, "FindCoordinator", { key: "x", keyType: 1 });
-      if (answer.errorCode !== 0) this.run(0.2);
-      return answer.errorCode === 0 ? answer.nodeId : 0;
+      const response = this.ask(1, "FindCoordinator", { key: "x", keyType: 1 });
+      if (response.errorCode !== 0) this.run(0.2);
+      return response.errorCode === 0 ? response.nodeId : 0;
     };
     let found = named();
     while (found === 0) found = named();
@@ -43,30 +43,30 @@ export class TransactionCluster extends TestCluster {
 
   /** Fetches a partition's values and its aborted transactions. */
   read(partition = 0, isolationLevel = 1) {
-    const answer = this.#fetch(partition, isolationLevel);
-    const batches = answer?.records ?? [];
+    const response = this.#fetch(partition, isolationLevel);
+    const batches = response?.records ?? [];
     return {
       values: batches
         .map(({ isControl, records }) =>
           isControl ? "|" : records.map(({ value }) => value).join(""),
         )
         .join(""),
-      aborted: answer?.abortedTransactions ?? null,
-      lastStableOffset: answer?.lastStableOffset ?? -1,
+      aborted: response?.abortedTransactions ?? null,
+      lastStableOffset: response?.lastStableOffset ?? -1,
     };
   }
 
   /** The values that a read_committed consumer returns. */
   committed(partition = 0): (string | null)[] {
-    const answer = this.#fetch(partition, 1);
-    const reads = new CommittedReads(answer?.abortedTransactions ?? []);
-    const shown = (answer?.records ?? []).filter((batch) => !reads.skips(batch));
+    const response = this.#fetch(partition, 1);
+    const reads = new CommittedReads(response?.abortedTransactions ?? []);
+    const shown = (response?.records ?? []).filter((batch) => !reads.skips(batch));
     return shown.flatMap(({ records }) => records.map(({ value }) => value));
   }
 
   #fetch(partition: number, isolationLevel: number) {
     const leader = this.leaderOf("t", partition);
-    const asked = new FetchPartition(partition, -1, 0, -1, -1, 1_000_000);
+    const requested = new FetchPartition(partition, -1, 0, -1, -1, 1_000_000);
     const response = this.ask(leader, "Fetch", {
       replicaState: { replicaId: -1, replicaEpoch: -1 },
       maxWaitMs: 0,
@@ -75,7 +75,7 @@ export class TransactionCluster extends TestCluster {
       isolationLevel,
       sessionId: 0,
       sessionEpoch: -1,
-      topics: [{ topic: "t", topicId: "", partitions: [asked] }],
+      topics: [{ topic: "t", topicId: "", partitions: [requested] }],
       forgottenTopicsData: [],
     });
     return response.responses[0]?.partitions[0];
@@ -103,20 +103,20 @@ export class TestProducer {
 
   /** Sends InitProducerId and returns the error code. Retries until the broker has producer ids. */
   init(options: Partial<InitProducerIdRequest> = {}): number {
-    const answer = this.#cluster.ask(this.#cluster.coordinator, "InitProducerId", {
+    const response = this.#cluster.ask(this.#cluster.coordinator, "InitProducerId", {
       transactionalId: this.id,
       transactionTimeoutMs: 60_000,
       producerId: -1,
       producerEpoch: -1,
       ...options,
     });
-    const { errorCode, producerId, producerEpoch } = answer;
+    const { errorCode, producerId, producerEpoch } = response;
     if (errorCode === ErrorCode.COORDINATOR_LOAD_IN_PROGRESS) {
       this.#cluster.run(0.1);
       return this.init(options);
     }
     if (errorCode === ErrorCode.NONE) {
-      this.transactionVersion = answer.transactionVersion;
+      this.transactionVersion = response.transactionVersion;
       this.take(producerId, producerEpoch);
     }
     return errorCode;
@@ -133,10 +133,10 @@ export class TestProducer {
   /** Sends AddPartitionsToTxn, as version 0 producers do. */
   add(...partitions: number[]): number {
     const topics = [{ name: "t", partitions }];
-    const answer = this.#cluster.ask(this.#cluster.coordinator, "AddPartitionsToTxn", {
+    const response = this.#cluster.ask(this.#cluster.coordinator, "AddPartitionsToTxn", {
       transactions: [{ ...this.#identity, transactionVersion: 0, verifyOnly: false, topics }],
     });
-    const of = answer.resultsByTransaction[0]?.topicResults[0];
+    const of = response.resultsByTransaction[0]?.topicResults[0];
     return of?.resultsByPartition[0]?.partitionErrorCode ?? -2;
   }
 
@@ -152,14 +152,14 @@ export class TestProducer {
       isTransactional: true,
     });
     const leader = this.#cluster.leaderOf("t", partition);
-    const answer = this.#cluster.ask(leader, "Produce", {
+    const response = this.#cluster.ask(leader, "Produce", {
       transactionalId: this.id,
       acks: -1,
       timeoutMs: 30_000,
       transactionVersion,
       topicData: [{ name: "t", partitionData: [{ index: partition, records }] }],
     });
-    const errorCode = answer.responses[0]?.partitionResponses[0]?.errorCode ?? -2;
+    const errorCode = response.responses[0]?.partitionResponses[0]?.errorCode ?? -2;
     if (errorCode === 0) this.#sequences.set(partition, baseSequence + 1);
     return errorCode;
   }
@@ -167,16 +167,16 @@ export class TestProducer {
   /** Sends EndTxn and returns the error code. Adopts the new epoch unless the response is `lost`. */
   end(committed: boolean, lost = false): number {
     const { coordinator } = this.#cluster;
-    const answer = this.#cluster.ask(coordinator, "EndTxn", { ...this.#identity, committed });
-    if (answer.producerId >= 0 && !lost) this.take(answer.producerId, answer.producerEpoch);
-    return answer.errorCode;
+    const response = this.#cluster.ask(coordinator, "EndTxn", { ...this.#identity, committed });
+    if (response.producerId >= 0 && !lost) this.take(response.producerId, response.producerEpoch);
+    return response.errorCode;
   }
 
   get state(): string {
     const { coordinator } = this.#cluster;
     const transactionalIds = [this.id];
-    const answer = this.#cluster.ask(coordinator, "DescribeTransactions", { transactionalIds });
-    return answer.transactionStates[0]?.transactionState ?? "";
+    const response = this.#cluster.ask(coordinator, "DescribeTransactions", { transactionalIds });
+    return response.transactionStates[0]?.transactionState ?? "";
   }
 
   /** Waits until the transaction is complete. */

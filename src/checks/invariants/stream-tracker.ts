@@ -30,7 +30,7 @@ export interface TaskRun {
 
 export interface Made {
   readonly value: string;
-  readonly life: TaskRun;
+  readonly run: TaskRun;
   readonly at: Micros;
   readonly partition: number;
   readonly offset: number;
@@ -40,7 +40,7 @@ export interface Made {
 }
 
 export interface Late {
-  readonly life: TaskRun;
+  readonly run: TaskRun;
   readonly fact: RecordTooLate;
 }
 
@@ -53,7 +53,7 @@ export interface Found {
 /** The consumer that reads everything at the end of a trial. */
 export const READER = "final";
 
-export class StreamLedger {
+export class StreamTracker {
   readonly facts: StreamFacts;
   /** By result value. */
   readonly made = new Map<string, Made>();
@@ -71,7 +71,7 @@ export class StreamLedger {
   /** The final reader's position in each result partition. */
   readonly reached = new Map<number, number>();
   /** By partition. */
-  readonly #lives = new Map<number, TaskRun[]>();
+  readonly #runs = new Map<number, TaskRun[]>();
   /** Each member's last assignment. */
   readonly #assigned = new Map<string, Assigned>();
 
@@ -84,20 +84,20 @@ export class StreamLedger {
     observers.on("TaskBegan", ({ member, topic, partition }, node, began) => {
       const assigned = this.#assigned.get(member) ?? null;
       const task = { member, node, topic, partition, began, assigned };
-      listIn(this.#lives, partition).push({ ...task, first: -1, ended: null });
+      listIn(this.#runs, partition).push({ ...task, first: -1, ended: null });
     });
     observers.on("TaskEnded", ({ member, partition, why }, _node, at) => {
       this.#end(({ member: of, partition: its }) => of === member && its === partition, why, at);
     });
     for (const [kind, why] of ENDS) {
       observers.on(kind, (_, node, at) => {
-        this.#end((life) => life.node === node, why, at);
+        this.#end((run) => run.node === node, why, at);
       });
     }
     observers.on("ResultMade", (fact, _node, at) => this.#result(fact, at));
     observers.on("RecordTooLate", (fact) => {
-      const life = this.#lifeOf(fact);
-      if (life !== null) mapIn(this.late, fact.partition).set(fact.offset, { life, fact });
+      const run = this.#runOf(fact);
+      if (run !== null) mapIn(this.late, fact.partition).set(fact.offset, { run, fact });
     });
     observers.on("LogAppended", ({ topic, partition, asLeader, batch }) => {
       if (topic !== facts.to || !asLeader || batch.isControl) return;
@@ -128,25 +128,25 @@ export class StreamLedger {
     }
   }
 
-  #end(which: (life: TaskRun) => boolean, why: string, at: Micros): void {
-    for (const lives of this.#lives.values()) {
-      for (const life of lives) if (life.ended === null && which(life)) life.ended = { at, why };
+  #end(which: (run: TaskRun) => boolean, why: string, at: Micros): void {
+    for (const runs of this.#runs.values()) {
+      for (const run of runs) if (run.ended === null && which(run)) run.ended = { at, why };
     }
   }
 
   /** Finds the member's current run of the task and records its first offset. */
-  #lifeOf({ member, partition, offset }: ResultMade | RecordTooLate): TaskRun | null {
-    const life = this.#lives.get(partition)?.findLast((one) => one.member === member) ?? null;
-    if (life !== null && life.first < 0) life.first = offset;
-    return life;
+  #runOf({ member, partition, offset }: ResultMade | RecordTooLate): TaskRun | null {
+    const run = this.#runs.get(partition)?.findLast((one) => one.member === member) ?? null;
+    if (run !== null && run.first < 0) run.first = offset;
+    return run;
   }
 
   #result(fact: ResultMade, at: Micros): void {
-    const life = this.#lifeOf(fact);
-    if (life === null) return;
+    const run = this.#runOf(fact);
+    if (run === null) return;
     const { partition, offset, value, count } = fact;
     const before = count?.before == null ? null : (this.made.get(count.before) ?? null);
-    const made: Made = { value, life, at, partition, offset, count, before };
+    const made: Made = { value, run, at, partition, offset, count, before };
     this.made.set(value, made);
     listIn(mapIn(this.attempts, partition), offset).push(made);
   }

@@ -1,10 +1,10 @@
-/** Tests biographies and moments on a trial in which an offset is reused [REP-42, C-8]. */
+/** Tests record traces and snapshots on a trial in which an offset is reused [REP-42, C-8]. */
 import { describe, expect, test } from "vitest";
 import { resolveScenario } from "../../scenario/scenario.ts";
 import { parseScenarioFile } from "../../scenario/scenario-file.ts";
 import { runTrial, type Trial, type TrialOptions } from "../trial.ts";
-import { biographyOf, type RecordEventKind } from "./biography.ts";
-import { momentOf } from "./moment.ts";
+import { type RecordEventKind, traceRecord } from "./record-trace.ts";
+import { momentOf } from "./snapshot.ts";
 
 /**
  * b1 acknowledges a record alone and dies. b2, which is outside the ISR, takes over and reuses
@@ -48,7 +48,7 @@ function loadBegin(): number {
 }
 
 describe("a record that survives", () => {
-  const { lives } = biographyOf(trial, { topic: "orders", partition: 0, offset: 0 });
+  const { lives } = traceRecord(trial, { topic: "orders", partition: 0, offset: 0 });
 
   test("has one life, on both replicas, committed and acknowledged", () => {
     expect(lives).toHaveLength(1);
@@ -75,7 +75,7 @@ describe("a record that survives", () => {
 });
 
 describe("a reused offset", () => {
-  const { lives, logEnd } = biographyOf(trial, { topic: "orders", partition: 0, offset: 1 });
+  const { lives, logEnd } = traceRecord(trial, { topic: "orders", partition: 0, offset: 1 });
 
   test("has two lives under two leader epochs", () => {
     expect(logEnd).toBe(2);
@@ -99,8 +99,8 @@ describe("a reused offset", () => {
 });
 
 test("an offset that was never written has no life", () => {
-  const biography = biographyOf(trial, { topic: "orders", partition: 0, offset: 9 });
-  expect(biography).toMatchObject({ lives: [], logEnd: 2 });
+  const trace = traceRecord(trial, { topic: "orders", partition: 0, offset: 9 });
+  expect(trace).toMatchObject({ lives: [], logEnd: 2 });
 });
 
 describe("a moment", () => {

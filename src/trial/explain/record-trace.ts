@@ -1,5 +1,5 @@
 /**
- * The biography of an offset: every record that was ever written there, on which replicas and when,
+ * The trace of an offset: every record that was ever written there, on which replicas and when,
  * and what happened to it.
  *
  * An offset can have several lives, because a deposed leader's records are truncated and its
@@ -83,7 +83,7 @@ export interface Life {
   readonly fate: "kept" | "lost" | "dropped" | "deleted";
 }
 
-export interface Biography {
+export interface RecordTrace {
   readonly record: RecordName;
   /** In the order they were written. Empty if the offset was never used. */
   readonly lives: readonly Life[];
@@ -103,21 +103,21 @@ type ClientOf<K extends ClientObservation["kind"]> = Extract<
 >;
 
 /** Runs the trial to completion. Model errors propagate. */
-export function biographyOf(options: TrialOptions, record: RecordName): Biography {
-  const found: { biographer?: Biographer } = {};
+export function traceRecord(options: TrialOptions, record: RecordName): RecordTrace {
+  const found: { tracer?: RecordTracer } = {};
   const trial = new Trial({
     ...options,
     onWorld(current) {
       options.onWorld?.(current);
       const { world } = current;
-      found.biographer = new Biographer(world.observers, record, (id) => world.node(id));
+      found.tracer = new RecordTracer(world.observers, record, (id) => world.node(id));
     },
   });
   trial.run();
   const leader = trial.roles.leader(record.topic, record.partition);
   const read = trial.scenario.streams?.from === record.topic;
   const effect = read ? trial.effects?.streams?.effectOf(record.partition, record.offset) : null;
-  const reported = (found.biographer as Biographer).finish(trial.world.now, leader?.name ?? null);
+  const reported = (found.tracer as RecordTracer).finish(trial.world.now, leader?.name ?? null);
   const value = reported.lives.at(-1)?.value ?? null;
   const transfer = value === null ? null : trial.effects?.transfers?.effectOf(value);
   return {
@@ -140,7 +140,7 @@ interface Draft {
   deleted: boolean;
 }
 
-class Biographer {
+class RecordTracer {
   readonly #record: RecordName;
   readonly #nameOf: (node: number) => string;
   readonly #lives = new Map<string, Draft>();
@@ -331,7 +331,7 @@ class Biographer {
     life.events.push({ kind: "committed", at, node: name, leaderEpoch, detail: "" });
   }
 
-  finish(endedAt: Micros, leader: string | null): Biography {
+  finish(endedAt: Micros, leader: string | null): RecordTrace {
     const drafts = [...this.#lives.values()];
     const lives = drafts.map((life) => this.#life(life, leader));
     return { record: this.#record, lives, logEnd: this.#logEnd, endedAt };

@@ -16,13 +16,13 @@ function running(options: ConstructorParameters<typeof TestCluster>[0] = {}): Te
 }
 
 /** The error codes for Produce, Fetch, ListOffsets and OffsetForLeaderEpoch. */
-function answers(cluster: TestCluster, id: number, epoch = -1, index = 0) {
+function responses(cluster: TestCluster, id: number, epoch = -1, index = 0) {
   const [produced] = cluster.produce(id, "x", 1, index);
   const fetched = cluster.fetch(id, { partition: index, currentLeaderEpoch: epoch });
   const listed = listOffset(cluster, id, LATEST_TIMESTAMP, { epoch, index });
   const ended = epochEnd(cluster, id, 0, { epoch, index });
   return [
-    produced!.answer!.errorCode,
+    produced!.response!.errorCode,
     fetched.responses[0]!.partitions[0]!.errorCode,
     listed.errorCode,
     ended.errorCode,
@@ -53,14 +53,14 @@ function epochEnd(
 
 /** A fetch that finds nothing and waits one second. The response is filled in when it arrives. */
 function waitingFetch(cluster: TestCluster, id: number, from: number) {
-  const waiting: { answer: FetchResponse | null; errorCode: () => number | null } = {
-    answer: null,
-    errorCode: () => waiting.answer?.responses[0]?.partitions[0]?.errorCode ?? null,
+  const waiting: { response: FetchResponse | null; errorCode: () => number | null } = {
+    response: null,
+    errorCode: () => waiting.response?.responses[0]?.partitions[0]?.errorCode ?? null,
   };
   const request = fetchRequest({ fetchOffset: cluster.log(id).logEndOffset }, from, 1000);
   cluster.member(id).node.context?.enter(() =>
     cluster.manager(id).fetch(request, (response) => {
-      waiting.answer = response;
+      waiting.response = response;
     }),
   );
   return waiting;
@@ -69,31 +69,31 @@ function waitingFetch(cluster: TestCluster, id: number, from: number) {
 describe("requests are rejected [REP-10]", () => {
   it("by a broker that does not lead, host or know the partition", () => {
     const cluster = running();
-    const refused = ErrorCode.NOT_LEADER_OR_FOLLOWER;
+    const rejected = ErrorCode.NOT_LEADER_OR_FOLLOWER;
     // But a consumer's fetch is served by any replica [REP-63].
-    expect(answers(cluster, 2)).toEqual([refused, ErrorCode.NONE, refused, refused]);
+    expect(responses(cluster, 2)).toEqual([rejected, ErrorCode.NONE, rejected, rejected]);
     const unknown = ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
-    expect(answers(cluster, 1, -1, 7)).toEqual([unknown, unknown, unknown, unknown]);
+    expect(responses(cluster, 1, -1, 7)).toEqual([unknown, unknown, unknown, unknown]);
   });
 
   it("for an older or newer leader epoch", () => {
     const cluster = running();
     cluster.elect(1);
     const none = ErrorCode.NONE;
-    expect(answers(cluster, 1, 1)).toEqual([none, none, none, none]);
+    expect(responses(cluster, 1, 1)).toEqual([none, none, none, none]);
     const fenced = ErrorCode.FENCED_LEADER_EPOCH;
-    expect(answers(cluster, 1, 0)).toEqual([none, fenced, fenced, fenced]);
+    expect(responses(cluster, 1, 0)).toEqual([none, fenced, fenced, fenced]);
     const unknown = ErrorCode.UNKNOWN_LEADER_EPOCH;
-    expect(answers(cluster, 1, 2)).toEqual([none, unknown, unknown, unknown]);
+    expect(responses(cluster, 1, 2)).toEqual([none, unknown, unknown, unknown]);
   });
 
   it("by a broker whose log directory failed", () => {
     const cluster = running();
     cluster.member(1).node.disk.failing = true;
     const failed = ErrorCode.KAFKA_STORAGE_ERROR;
-    expect(answers(cluster, 1)).toEqual([failed, failed, failed, failed]);
-    expect(answers(cluster, 1)).toEqual([failed, failed, failed, failed]);
-    expect(cluster.produce(1, "x", 1)[0]!.answer).toEqual({
+    expect(responses(cluster, 1)).toEqual([failed, failed, failed, failed]);
+    expect(responses(cluster, 1)).toEqual([failed, failed, failed, failed]);
+    expect(cluster.produce(1, "x", 1)[0]!.response).toEqual({
       index: 0,
       errorCode: failed,
       baseOffset: -1,
@@ -135,7 +135,7 @@ describe("parked fetches", () => {
     for (const from of [-1, 3]) {
       const deposed = running();
       const first = waitingFetch(deposed, 1, from);
-      expect(first.answer).toBeNull();
+      expect(first.response).toBeNull();
       deposed.elect(2);
       // A consumer keeps waiting, because a follower may serve it [REP-63].
       expect(first.errorCode()).toBe(from < 0 ? null : ErrorCode.NOT_LEADER_OR_FOLLOWER);
@@ -153,10 +153,10 @@ describe("parked fetches", () => {
     const cluster = running();
     const waiting = waitingFetch(cluster, 1, -1);
     cluster.run(900);
-    expect(waiting.answer).toBeNull();
+    expect(waiting.response).toBeNull();
     cluster.run(200);
     expect(waiting.errorCode()).toBe(ErrorCode.NONE);
-    expect(waiting.answer!.responses[0]!.partitions[0]!.records).toEqual([]);
+    expect(waiting.response!.responses[0]!.partitions[0]!.records).toEqual([]);
   });
 });
 
@@ -176,7 +176,7 @@ describe("offsets of a new leader [REP-42]", () => {
     const follower = { replicaId: 3 };
     expect(listOffset(cluster, 2, LATEST_TIMESTAMP, follower)).toMatchObject({ offset: 1 });
     cluster.start(3);
-    cluster.tell(3);
+    cluster.sendLeaderAndIsr(3);
     cluster.run(2_000);
     expect(listOffset(cluster, 2, LATEST_TIMESTAMP)).toMatchObject({ errorCode: 0, offset: 1 });
     expect(listOffset(cluster, 2, 0)).toMatchObject({ errorCode: 0, offset: 0, timestamp: 1000 });

@@ -6,7 +6,7 @@ import type { RecordsPolled } from "../../model/clients/observations.ts";
 import type { TransactionChanged } from "../../model/kafka/coordinator/transaction/observations.ts";
 import type { Micros, Observers } from "../../sim/index.ts";
 import { onTransactionsLoaded } from "./coordinator-terms.ts";
-import { ENDS, READER } from "./stream-ledger.ts";
+import { ENDS, READER } from "./stream-tracker.ts";
 
 /** One record of a transfer, as the final reader found it. */
 export interface Side {
@@ -40,7 +40,7 @@ export interface Transfer {
 /** `t1.17/a3-50`: transfer, account, change. */
 export const SIDE = /^(.+)\/(.+?)([+-]\d+)$/;
 
-export class TransferLedger {
+export class TransferTracker {
   /** The topic of the accounts; empty if there are no transfers. */
   topic = "";
   /** By name, in the order in which they started. */
