@@ -29,10 +29,10 @@ const { values, positionals } = parseArgs({
   allowPositionals: true,
 });
 
-function selected(words: readonly string[]): Mutation[] {
+function selected(args: readonly string[]): Mutation[] {
   const all = Object.values(MUTATIONS).flat();
-  if (words.length === 0) return all;
-  return words.flatMap((word) => {
+  if (args.length === 0) return all;
+  return args.flatMap((word) => {
     const found = MUTATIONS[word] ?? all.filter(({ name }) => name === word);
     if (found.length === 0) throw new Error(`no mutation or area is called ${word}`);
     return found;
@@ -49,8 +49,8 @@ async function mutator(folder: string): Promise<(one: Mutation, into: string) =>
   await runTool("javac", [...flags, "-Xlint:all", "-Werror", "-d", folder, source], ".");
   return ({ method, call = "", code }, into) => {
     const dot = method.lastIndexOf(".");
-    const words = [kafka, into, method.slice(0, dot), method.slice(dot + 1), call, code];
-    return runTool("java", [...flags, "-XX:TieredStopAtLevel=1", "Mutate", ...words], ".");
+    const args = [kafka, into, method.slice(0, dot), method.slice(dot + 1), call, code];
+    return runTool("java", [...flags, "-XX:TieredStopAtLevel=1", "Mutate", ...args], ".");
   };
 }
 
@@ -62,14 +62,17 @@ interface JournalLine {
 
 /** Runs the campaign with an empty store in `cwd`. Returns its first violated trial, if any. */
 function search(patch: string, cwd: string): JournalLine | undefined {
-  const words = ["campaign", "kafka-search", "--real", "--kafka", RELEASE, "--patch", patch];
+  const args = ["campaign", "kafka-search", "--real", "--kafka", RELEASE, "--patch", patch];
   const limits = ["--seeds", values.seeds, "--bail", "1", "--workers", values.workers];
-  const command = [resolve("bin/trial.js"), ...words, ...limits, "--verdict-only"];
+  const command = [resolve("bin/trial.js"), ...args, ...limits, "--verdict-only"];
   const { status, stdout, stderr } = spawnSync(process.execPath, command, {
     cwd,
     encoding: "utf8",
   });
-  if (status !== 0 && status !== 1) throw new Error(`the campaign failed:\n${stdout}${stderr}`);
+  // A campaign in which the mutated line never ran is inconclusive, and the mutation has survived it.
+  const isUnreached = stdout.includes("your change never ran");
+  if (status !== 0 && status !== 1 && !isUnreached)
+    throw new Error(`the campaign failed:\n${stdout}${stderr}`);
   const journals = join(cwd, "store", "campaigns");
   return readdirSync(journals)
     .flatMap((name) => readFileSync(join(journals, name), "utf8").trim().split("\n"))
