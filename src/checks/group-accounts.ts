@@ -3,22 +3,10 @@
  * member, and why [C-48..50]. This is not a check, because at-least-once delivery allows
  * reprocessing.
  */
-import type {
-  ConsumerReset,
-  InstanceFenced,
-  RecordsProcessed,
-} from "../model/clients/observations.ts";
-import type {
-  GroupAssigned,
-  MemberRemoved,
-  OffsetCommitAnswered,
-  OffsetsRemoved,
-  OffsetsServed,
-  RebalanceBegan,
-} from "../model/kafka/coordinator/observations.ts";
+import type { GroupAssigned, RebalanceBegan } from "../model/kafka/coordinator/observations.ts";
 import { watchGroupReading } from "../observe/state/group-reading.ts";
-import { RecordOffsets } from "../observe/state/record-offsets.ts";
 import { type Micros, type Observers, SECOND } from "../sim/index.ts";
+import { GroupStarts, type Start } from "./group-starts.ts";
 import { type LatePolls, LatePollWatch } from "./late-polls.ts";
 
 /** An inclusive range of offsets in one partition, with a sentence about what happened to them. */
@@ -58,7 +46,7 @@ export interface GroupAccount {
   readonly processed: number;
   /** The number of times that a record was reprocessed. */
   readonly again: number;
-  /** The number of unprocessed records that lie between processed ones. */
+  /** The number of records that the group moved past and never processed. */
   readonly skipped: number;
   /** The longest period after the first assignment in which a partition had no reader. */
   readonly unread: {
@@ -78,28 +66,41 @@ export interface GroupAccount {
   readonly idle?: readonly Idle[];
 }
 
-/** The offset at which a member started reading, and why. */
-interface Start {
-  readonly offset: number;
-  readonly description: string;
+/** Consecutive records of one partition. The range may include offsets that hold no record. */
+interface Records extends Omit<Episode, "to" | "description"> {
+  to: number;
+  records: number;
+  /** When they were polled, or else when the first of them was sent. */
+  readonly at: Micros;
 }
 
-interface PartitionAccount {
-  readonly topic: string;
-  readonly incarnation: number;
-  readonly partition: number;
-  /** The member that first processed each offset. */
-  readonly doneBy: (string | undefined)[];
-  first: number;
-  readonly starts: Start[];
-  readonly repeats: { from: number; to: number; readonly description: string }[];
+/** Records that `member` polled after `before` had, and that both processed. */
+export interface Repeat extends Records {
+  readonly before: string;
+  readonly member: string;
+  /** The log holds these records more than once. */
+  readonly isCopy: boolean;
+  /** `before` finished its work on them after `member`. */
+  readonly isConcurrent: boolean;
+}
+
+export interface Skip extends Records {
+  /** The member that polled them, or null if none did. */
+  readonly polledBy: string | null;
+}
+
+/** What the history shows about a group's records. */
+export interface GroupProcessing extends Pick<GroupAccount, "processed" | "again" | "skipped"> {
+  readonly repeats: readonly Repeat[];
+  readonly skips: readonly Skip[];
+}
+
+interface Ownership {
   readonly holders: Set<string>;
   freeSince: Micros | null;
-  /** The admin client that reset the offset since a member last started reading, if any. */
-  sentBy: string | null;
-  /** Describes how the committed offset was removed. Null if it still exists or never did. */
-  forgotten: string | null;
 }
+
+type Membership = Omit<GroupAccount, keyof GroupProcessing | "gaps">;
 
 const SHOWN = 3;
 /**
@@ -110,11 +111,10 @@ const IDLE_FROM = 5 * SECOND;
 
 class Account {
   readonly group: string;
-  readonly partitions = new Map<string, PartitionAccount>();
+  readonly #partitions = new Map<string, Ownership>();
   rebalances = 0;
-  /** The reason for the last rebalance. */
-  cause = "";
-  again = 0;
+  /** The reason for the last rebalance, and when it started. */
+  cause = { description: "", at: 0 };
   unread: GroupAccount["unread"] = null;
   /** The client ID of each fencing, by `group.instance.id`. */
   readonly fenced = new Map<string, string[]>();
@@ -122,60 +122,16 @@ class Account {
   readonly #idleSince = new Map<string, Omit<Idle, "to">>();
   readonly #idle = new Map<string, Idle>();
 
-  readonly #offsets: RecordOffsets;
-
-  constructor(group: string, offsets: RecordOffsets) {
+  constructor(group: string) {
     this.group = group;
-    this.#offsets = offsets;
   }
 
-  of(
-    topic: string,
-    partition: number,
-    incarnation = this.#offsets.incarnationOf(topic),
-  ): PartitionAccount {
-    const name = `${topic}@${incarnation}-${partition}`;
-    let account = this.partitions.get(name);
-    if (account === undefined) {
-      // A group that read the deleted topic is expected to read the new one from its start.
-      const former = this.partitions.get(`${topic}@${incarnation - 1}-${partition}`);
-      const first = (former?.doneBy.length ?? 0) > 0 ? 0 : Number.POSITIVE_INFINITY;
-      const none = { doneBy: [], starts: [], repeats: [], holders: new Set<string>() };
-      account = {
-        topic,
-        incarnation,
-        partition,
-        first,
-        freeSince: null,
-        sentBy: null,
-        forgotten: null,
-        ...none,
-      };
-      this.partitions.set(name, account);
-    }
-    return account;
-  }
-
-  processed({ topic, partition, firstOffset, count, offsets, consumer }: RecordsProcessed): void {
-    const account = this.of(topic, partition, this.#offsets.polledIn(consumer, topic));
-    const { doneBy, repeats, starts } = account;
-    account.first = Math.min(account.first, firstOffset);
-    for (let i = 0; i < count; i++) {
-      const offset = offsets?.[i] ?? firstOffset + i;
-      const before = doneBy[offset];
-      if (before === undefined) {
-        doneBy[offset] = consumer;
-        continue;
-      }
-      this.again++;
-      const last = repeats.at(-1);
-      const start = starts.at(-1)?.description ?? "";
-      const description = `${before} had processed them; ${start}`;
-      const isNext =
-        last !== undefined && last.to < offset && !doneBy.slice(last.to + 1, offset).some(Boolean);
-      if (isNext && last.description === description) last.to = offset;
-      else repeats.push({ from: offset, to: offset, description });
-    }
+  of(topic: string, partition: number): Ownership {
+    const name = `${topic}-${partition}`;
+    let ownership = this.#partitions.get(name);
+    if (ownership === undefined)
+      this.#partitions.set(name, (ownership = { holders: new Set(), freeSince: null }));
+    return ownership;
   }
 
   held(who: string, { topic, partition }: { topic: string; partition: number }, at: Micros): void {
@@ -187,7 +143,7 @@ class Account {
     if (from !== null && at - from > longest) this.unread = { topic, partition, from, to: at };
   }
 
-  freed(who: string, account: PartitionAccount, at: Micros): void {
+  freed(who: string, account: Ownership, at: Micros): void {
     if (account.holders.delete(who) && account.holders.size === 0) account.freeSince = at;
   }
 
@@ -211,52 +167,50 @@ class Account {
     if (at - since.from >= longest) this.#idle.set(member, { ...since, to: at });
   }
 
-  /** Returns the offset ranges that the group moved past without processing them. */
-  gaps(): Episode[] {
-    const gaps: Episode[] = [];
-    for (const account of this.partitions.values()) {
-      const { topic, incarnation, partition, doneBy, first, starts } = account;
-      const place = { topic, ...(incarnation > 1 ? { incarnation } : {}), partition };
-      for (let offset = first; offset < doneBy.length; offset++) {
-        if (doneBy[offset] !== undefined) continue;
-        const from = offset;
-        while (doneBy[offset + 1] === undefined) offset++;
-        // Attribute the gap to the member that started reading after it.
-        const start = starts.find((one) => one.offset > from && one.offset <= offset + 1);
-        const otherwise =
-          incarnation > 1 && from === 0
-            ? "the topic was recreated, and the group kept its old position"
-            : "no member received these records";
-        const gap = { ...place, from, to: offset, description: start?.description ?? otherwise };
-        if (this.#offsets.count(gap) > 0) gaps.push(gap);
-      }
-    }
-    return gaps;
-  }
-
-  finish(at: Micros): GroupAccount {
+  finish(at: Micros): Membership {
     for (const member of [...this.#idleSince.keys()]) this.busy(member, at);
-    let processed = 0;
-    const repeats: Episode[] = [];
-    const gaps = this.gaps();
-    for (const { topic, partition, doneBy, first, repeats: own } of this.partitions.values()) {
-      repeats.push(...own.map((one) => ({ topic, partition, ...one })));
-      for (let offset = first; offset < doneBy.length; offset++) {
-        if (doneBy[offset] !== undefined) processed++;
-      }
-    }
-    const size = ({ from, to }: Episode) => to - from + 1;
-    const largest = (all: Episode[]) => all.sort((a, b) => size(b) - size(a)).slice(0, SHOWN);
-    const skipped = gaps.reduce((sum, gap) => sum + this.#offsets.count(gap), 0);
-    const { group, rebalances, again, unread } = this;
-    const shown = { repeats: largest(repeats), gaps: largest(gaps) };
+    const { group, rebalances, unread } = this;
     const idle = this.#idle.size === 0 ? {} : { idle: [...this.#idle.values()] };
     const twins = [...this.fenced].map(([groupInstanceId, all]) => {
       return { groupInstanceId, members: [...new Set(all)].sort(), times: all.length };
     });
     const fenced = twins.length === 0 ? {} : { twins };
-    return { group, rebalances, processed, again, skipped, unread, ...shown, ...fenced, ...idle };
+    return { group, rebalances, unread, ...fenced, ...idle };
   }
+}
+
+function repeatReason(
+  { before, member, isCopy, isConcurrent, from, at }: Repeat,
+  starts: readonly Start[],
+): string {
+  if (isCopy) return `${before} had processed them at another offset: the log has them twice`;
+  const first = `${before} ${isConcurrent ? "was still processing" : "had processed"} them`;
+  const start = starts.findLast((one) => one.member === member && one.at <= at);
+  return `${first}; ${start !== undefined && start.offset <= from ? start.description : `${member} polled them again`}`;
+}
+
+function skipReason({ polledBy, incarnation, from, at }: Skip, starts: readonly Start[]): string {
+  const start = starts.find((one) => one.at >= at && one.offset > from);
+  if (polledBy !== null) {
+    const first = `${polledBy} had polled them but did not process them`;
+    return start === undefined ? first : `${first}; ${start.description}`;
+  }
+  if (start !== undefined) return start.description;
+  return incarnation === undefined
+    ? "no member received these records"
+    : "the topic was recreated, and the group kept its old position";
+}
+
+function largest<R extends Records>(
+  all: readonly R[],
+  reasonOf: (records: R) => string,
+): Episode[] {
+  const shown = all.toSorted((a, b) => b.records - a.records).slice(0, SHOWN);
+  return shown.map((records) => {
+    const { topic, incarnation, partition, from, to } = records;
+    const place = { topic, ...(incarnation === undefined ? {} : { incarnation }), partition };
+    return { ...place, from, to, description: reasonOf(records) };
+  });
 }
 
 const REASONS: { readonly [K in RebalanceBegan["reason"]]: (client: string) => string } = {
@@ -277,93 +231,55 @@ const REASONS: { readonly [K in RebalanceBegan["reason"]]: (client: string) => s
 export class GroupAccounts {
   readonly #accounts = new Map<string, Account>();
   readonly #late: LatePollWatch;
+  readonly #starts: GroupStarts;
+  #memberships: readonly Membership[] | null = null;
 
   constructor(observers: Observers, groups: readonly string[]) {
-    const offsets = new RecordOffsets();
-    for (const group of groups) this.#accounts.set(group, new Account(group, offsets));
+    for (const group of groups) this.#accounts.set(group, new Account(group));
     this.#late = new LatePollWatch(observers);
-    if (groups.length === 0) return;
-    offsets.watch(observers);
-    /** Maps each client to its group's account. */
-    const groupOf = new Map<string, Account>();
-    observers.on<RebalanceBegan>("RebalanceBegan", ({ group, reason, client }) => {
+    /** The group and the node of each member. */
+    const members = new Map<string, { readonly group: string; readonly node: number }>();
+    const startedAt = new Map<number, Micros>();
+    observers.on("NodeStarted", (_, node, at) => void startedAt.set(node, at));
+    observers.on("AssignmentChanged", ({ consumer, group }, node) => {
+      members.set(consumer, { group, node });
+    });
+    this.#starts = new GroupStarts(observers, {
+      groupOf: (client) => members.get(client)?.group,
+      causeFor: (group, member) => {
+        const { description = "", at = 0 } = this.#accounts.get(group)?.cause ?? {};
+        // A static member comes back without a rebalance.
+        return (startedAt.get(members.get(member)?.node ?? -1) ?? 0) > at
+          ? "its restart"
+          : description;
+      },
+    });
+    observers.on("RebalanceBegan", ({ group, reason, client }, _node, at) => {
       const account = this.#accounts.get(group);
       if (account === undefined) return;
       account.rebalances++;
       const exceeded = reason === "member left" && this.#late.isOut(client ?? "");
-      account.cause = exceeded
+      const description = exceeded
         ? `${client} had exceeded max.poll.interval.ms`
         : REASONS[reason](client ?? "a member");
+      account.cause = { description, at };
     });
-    observers.on<GroupAssigned>("GroupAssigned", ({ group, members }, _node, at) => {
+    observers.on("GroupAssigned", ({ group, members }, _node, at) => {
       this.#accounts.get(group)?.assigned(members, at);
     });
-    observers.on<MemberRemoved>("MemberRemoved", ({ group, member }, _node, at) => {
+    observers.on("MemberRemoved", ({ group, member }, _node, at) => {
       this.#accounts.get(group)?.busy(member.clientId, at);
     });
-    observers.on<InstanceFenced>("InstanceFenced", ({ group, consumer, groupInstanceId: id }) => {
+    observers.on("InstanceFenced", ({ group, consumer, groupInstanceId: id }) => {
       const fenced = this.#accounts.get(group)?.fenced;
       fenced?.set(id, [...(fenced.get(id) ?? []), consumer]);
-    });
-    this.#watchCommits(observers);
-    observers.on<OffsetsServed>("OffsetsServed", ({ group, client, topic, partition, offset }) => {
-      const account = this.#accounts.get(group);
-      // Ignore offset fetches from admin clients.
-      if (account === undefined || offset < 0 || groupOf.get(client) !== account) return;
-      const of = account.of(topic, partition);
-      const { sentBy } = of;
-      if (sentBy !== null) {
-        of.sentBy = null;
-        const description = `${client} started at offset ${offset}, to which ${sentBy} had reset the group`;
-        of.starts.push({ offset, description });
-        return;
-      }
-      const description = `${client} started at the committed offset ${offset}, after ${account.cause}`;
-      of.starts.push({ offset, description });
-    });
-    observers.on<ConsumerReset>(
-      "ConsumerReset",
-      ({ consumer, topic, partition, strategy, from, to }) => {
-        const account = groupOf.get(consumer)?.of(topic, partition);
-        if (account === undefined) return;
-        const none = account.forgotten ?? "nothing was committed";
-        const why = from < 0 ? none : `offset ${from} was out of range`;
-        const description = `${consumer} was reset to the ${strategy} offset, ${to}: ${why}`;
-        account.starts.push({ offset: to, description });
-      },
-    );
-    observers.on<RecordsProcessed>("RecordsProcessed", (o) => {
-      this.#accounts.get(o.group)?.processed(o);
     });
     watchGroupReading(observers, ({ group, consumer, topic, partition, reads }, at) => {
       const account = this.#accounts.get(group);
       if (account === undefined) return;
-      groupOf.set(consumer, account);
       if (reads) account.held(consumer, { topic, partition }, at);
       else account.freed(consumer, account.of(topic, partition), at);
     });
-  }
-
-  /** Tracks offset resets by admin clients, and offsets that expired or were deleted. */
-  #watchCommits(observers: Observers): void {
-    observers.on<OffsetCommitAnswered>("OffsetCommitAnswered", (o) => {
-      const account = this.#accounts.get(o.group);
-      if (account === undefined || o.errorCode !== 0) return;
-      const of = account.of(o.topic, o.partition);
-      of.forgotten = null;
-      // Only non-members commit without a generation.
-      if (o.memberGeneration < 0 && o.memberId === "") of.sentBy = o.client;
-    });
-    observers.on<OffsetsRemoved>(
-      "OffsetsRemoved",
-      ({ group, topic, partition, offset, reason }) => {
-        const account = this.#accounts.get(group);
-        if (account === undefined) return;
-        const how =
-          reason === "expired" ? "had expired (offsets.retention.minutes)" : "was deleted";
-        account.of(topic, partition).forgotten = `the committed offset ${offset} ${how}`;
-      },
-    );
   }
 
   /**
@@ -374,20 +290,38 @@ export class GroupAccounts {
     return this.#late.isOut(member);
   }
 
-  /** The number of reprocessed records across all groups. */
-  get again(): number {
-    return [...this.#accounts.values()].reduce((sum, { again }) => sum + again, 0);
-  }
-
-  /** Returns the offset ranges that any group moved past without processing them. */
-  gaps(): Episode[] {
-    return [...this.#accounts.values()].flatMap((account) => account.gaps());
-  }
-
-  finish(at: Micros): readonly GroupAccount[] {
-    return [...this.#accounts.values()].map((account) => {
+  /** Freezes the accounts. Later activity is not part of the result. */
+  settle(at: Micros): readonly Membership[] {
+    return (this.#memberships ??= [...this.#accounts.values()].map((account) => {
       const late = this.#late.of(account.group, at);
       return { ...account.finish(at), ...(late.length === 0 ? {} : { late }) };
+    }));
+  }
+
+  /** Combines each group's membership with its records, and explains those. */
+  finish(
+    at: Micros,
+    processingOf: (group: string) => GroupProcessing | undefined,
+  ): readonly GroupAccount[] {
+    return this.settle(at).map(({ group, rebalances, unread, ...members }) => {
+      const {
+        processed = 0,
+        again = 0,
+        skipped = 0,
+        repeats = [],
+        skips = [],
+      } = processingOf(group) ?? {};
+      return {
+        group,
+        rebalances,
+        processed,
+        again,
+        skipped,
+        unread,
+        repeats: largest(repeats, (one) => repeatReason(one, this.#starts.in(group, one))),
+        gaps: largest(skips, (one) => skipReason(one, this.#starts.in(group, one))),
+        ...members,
+      };
     });
   }
 }

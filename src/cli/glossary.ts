@@ -22,7 +22,7 @@ export const GLOSSARY: { readonly [word: string]: string } = {
   outage:
     "A second or more in which a client tried to write or read a partition and made no progress.",
   reprocessed:
-    "A record that a consumer group processed again after restarting at a committed offset.",
+    "A record that a consumer group processed again. It counts each time, and a new record at a reused offset does not count.",
   timeline: "The faults, operator actions and elections that led to a result.",
   "planted bug": "A variant: a known-wrong behavior that is put into the model to test the checks.",
   "self-test":

@@ -214,7 +214,7 @@ const CLIENTS = {
   "transaction.timeout.ms": "a transaction that stays open for longer than this is aborted",
   "max.poll.records": "the maximum number of records that one poll() returns",
   "auto.offset.reset":
-    "where a consumer starts when it has no valid offset: earliest reads everything, latest only new records, by_duration:PT1H the last hour (since 4.0), and none fails",
+    "where a consumer starts when it has no valid offset: earliest reads everything, latest only new records, by_duration:PT1H the last hour (since 4.0), and none fails. A scenario's consumers use earliest unless you set it, and those of an audit use Kafka's default",
   "isolation.level":
     "read_committed hides records of aborted and open transactions; read_uncommitted returns everything",
   "fetch.min.bytes":

@@ -35,6 +35,8 @@ import { consumeWorkload } from "../workloads/consume.ts";
 import { consumeInGroup } from "../workloads/consume-in-group.ts";
 import type { FinalWrites } from "../workloads/final-writes.ts";
 import type { HistoryRecorder } from "../workloads/history-recorder.ts";
+import { recordOffsetCommits } from "../workloads/offset-commits.ts";
+import { Processing } from "../workloads/processing.ts";
 import { OpenSends, produceWorkload, type Schedule } from "../workloads/produce.ts";
 import type { Members } from "./group-liveness.ts";
 import { addStreams } from "./streams.ts";
@@ -230,6 +232,7 @@ export function addProducers(parts: ClientParts): ClientGroup {
           firstProcess: first,
           topics: topicsOf(parts, group.topics),
           rate: group.rate,
+          start: { delay: parseDuration(group.start ?? "0s") as number, at: null },
           keys: group.keys,
           maxOpen: group.maxOpen,
           padding: group.padding,
@@ -261,6 +264,7 @@ export function addProducers(parts: ClientParts): ClientGroup {
 export function addConsumers(parts: ClientParts): ClientGroup {
   const { cluster, scenario, replaced, recorder, control } = parts;
   const nodes: SimNode[] = [];
+  recordOffsetCommits(cluster.world.observers, recorder);
   for (const group of scenario.consumers) {
     for (let i = 0; i < group.count; i++) {
       const name = `c${nodes.length + 1}`;
@@ -325,9 +329,11 @@ function addMember(parts: ClientParts, name: string, index: number, member: Memb
     count: PROCESSES_PER_CONSUMER,
     group: member.group,
     reads: topics,
+    recordsProcessing: true,
     ...(member.config["isolation.level"] === "read_committed" ? { readCommitted: true } : {}),
   });
-  return cluster.world.addNode({
+  const work = new Processing(recorder);
+  const node = cluster.world.addNode({
     name,
     group: "client",
     factory: consumeInGroup({
@@ -348,9 +354,12 @@ function addMember(parts: ClientParts, name: string, index: number, member: Memb
       addresses: cluster.addresses,
       replaced,
       recorder,
+      work,
       control,
     }),
   });
+  onProcessEnd(cluster.world, node, (at) => work.interrupt(at, "CLIENT_CRASHED"));
+  return node;
 }
 
 /** Adds the consumer that reads everything back. `partitions` is filled in before it starts. */

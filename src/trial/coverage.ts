@@ -9,7 +9,7 @@ export interface SkippedCheck {
   readonly reason: string;
 }
 
-/** A check of which the backend can show only a part. */
+/** A check of which the backend or the workload can show only a part. */
 export interface PartialCheck {
   readonly check: string;
   /** The part that was not evaluated. */
@@ -59,6 +59,7 @@ export class CoverageRecorder {
   readonly #checks = new Map<string, string | null>(
     CHECK_NAMES.map((check) => [check, "the trial ended before this check could run"]),
   );
+  readonly #unchecked = new Map<string, string>();
   #isRealKafka = false;
 
   evaluated(check: string): void {
@@ -68,6 +69,11 @@ export class CoverageRecorder {
   /** Records that a check was skipped for `reason`, or that it was evaluated if `reason` is null. */
   record(check: string, reason: string | null): void {
     this.#checks.set(check, reason);
+  }
+
+  /** Records the part of a check that was not evaluated, if there is one. */
+  except(check: string, part: string | null): void {
+    if (part !== null) this.#unchecked.set(check, part);
   }
 
   /** Like `record`, but a check that was already evaluated stays evaluated. */
@@ -96,7 +102,8 @@ export class CoverageRecorder {
       else skipped.push({ check, reason });
     }
     const partial = evaluated.flatMap((check) => {
-      const except = this.#isRealKafka ? INVARIANTS[check]?.modelOnly : undefined;
+      const ofBackend = this.#isRealKafka ? INVARIANTS[check]?.modelOnly : undefined;
+      const except = this.#unchecked.get(check) ?? ofBackend;
       return except === undefined ? [] : [{ check, except }];
     });
     return { evaluated, partial, skipped, exempt: exemptShares(exposure), exposure };

@@ -12,6 +12,7 @@ export class Found {
   readonly violations: ReportedFinding[] = [];
   readonly outside: OutsideFinding[] = [];
   readonly counts = new Map<string, number>();
+  readonly #places = new Set<string>();
   readonly #listed = new Map<string, number>();
 
   /** True if the cluster failed to converge, or took no writes, for a reason that a waiver covers. */
@@ -21,9 +22,15 @@ export class Found {
     );
   }
 
+  /** True if the check has already failed in the finding's partition. */
+  has({ check, topic, partition }: Finding): boolean {
+    return this.#places.has(`${check} ${topic}-${partition}`);
+  }
+
   /** `outside` is the waiver that covers the finding, or null for a violation. */
   add(finding: Finding, outside: Outside | null): void {
-    const { check } = finding;
+    const { check, topic, partition } = finding;
+    this.#places.add(`${check} ${topic}-${partition}`);
     this.counts.set(check, (this.counts.get(check) ?? 0) + 1);
     // Count per waiver, or frequent expected findings could crowd out the only sign of a known bug.
     const key = `${check} ${outside?.waiver} ${outside?.bug?.name}`;

@@ -4,7 +4,11 @@
  */
 
 import type { Finding } from "../checks/finding.ts";
-import { type Episode, type GroupAccount, GroupAccounts } from "../checks/group-accounts.ts";
+import {
+  type GroupAccount,
+  GroupAccounts,
+  type GroupProcessing,
+} from "../checks/group-accounts.ts";
 import { UNFORMED_GROUP } from "../checks/waivers/misconfigurations.ts";
 import type { Liveness, Pending } from "../cluster/liveness.ts";
 import type { TopicPartition } from "../model/clients/api.ts";
@@ -16,7 +20,6 @@ import type { Scenario } from "../scenario/scenario.ts";
 import { TIMEOUTS } from "../scenario/timeouts.ts";
 import { MILLISECOND, type Micros, type Observation, SECOND, type World } from "../sim/index.ts";
 import type { BusyMembers } from "../workloads/streams/application.ts";
-import type { TrialResult } from "./result.ts";
 
 /** Time allowed for a late member to join and for the group to rebalance. */
 const TO_SETTLE = 10 * SECOND;
@@ -66,7 +69,6 @@ class GroupLiveness {
   readonly #accounts: GroupAccounts;
   readonly #states: GroupStates;
   readonly #load: { readonly stopped: boolean };
-  #outcome: readonly GroupAccount[] | null = null;
 
   constructor(
     world: World,
@@ -129,15 +131,6 @@ class GroupLiveness {
     return longest * MILLISECOND + TO_SETTLE;
   }
 
-  /** How many times a record was reprocessed. */
-  get again(): number {
-    return this.#accounts.again;
-  }
-
-  gaps(): readonly Episode[] {
-    return this.#accounts.gaps();
-  }
-
   /** Returns the client that believes it owns the partition in this group, or null. */
   readerOf(group: string, { topic, partition }: TopicPartition): string | null {
     for (const [node, own] of this.#groups.get(group)?.read ?? []) {
@@ -148,12 +141,11 @@ class GroupLiveness {
 
   /** Freezes the groups' accounts. Later activity is not part of the result. */
   settle(): void {
-    this.#outcome ??= this.#accounts.finish(this.#world.now);
+    this.#accounts.settle(this.#world.now);
   }
 
-  outcome(): Pick<TrialResult, "groups"> {
-    this.settle();
-    return { groups: this.#outcome ?? [] };
+  accounts(processingOf: (group: string) => GroupProcessing | undefined): readonly GroupAccount[] {
+    return this.#accounts.finish(this.#world.now, processingOf);
   }
 
   /** Returns the first reason why a group is not stable, or null. */

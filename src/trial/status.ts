@@ -68,8 +68,16 @@ export function isGap({ check }: Pick<Waived, "check">): boolean {
 /** Some damage needs no waiver, such as the records that an at-least-once consumer processes again. */
 function isDamaged(outcome: Outcome | null): boolean {
   if (outcome === null) return false;
-  const { lost, unreadable, duplicated, outOfOrder, skipped, reprocessed = 0 } = outcome;
-  return lost + unreadable + duplicated + outOfOrder + skipped + reprocessed > 0;
+  const {
+    lost,
+    unreadable,
+    duplicated,
+    outOfOrder,
+    skipped,
+    reprocessed = 0,
+    silent = [],
+  } = outcome;
+  return lost + unreadable + duplicated + outOfOrder + skipped + reprocessed + silent.length > 0;
 }
 
 /** Returns the distinct known bugs behind a trial's waived findings. */

@@ -43,14 +43,18 @@ export function addStreams(parts: StreamParts): readonly SimNode[] {
     const firstProcess = FIRST_PROCESS + i * PROCESSES_PER_CLIENT;
     const firstSend = FIRST_SEND + i * SENDS_PER_CLIENT;
     const processes = { first: firstProcess, count: PROCESSES_PER_CLIENT };
+    const common = optionsOf(parts, exactlyOnce);
+    const { commitInterval } = common;
     const reader = { group: APPLICATION, reads: [streams.from] };
-    const member = exactlyOnce ? { ...reader, readCommitted: true as const } : reader;
+    const member = exactlyOnce
+      ? { ...reader, readCommitted: true as const, commitInterval }
+      : reader;
     recorder.clients.push({ name, ...processes, ...member });
     if (!exactlyOnce) recorder.clients.push({ name, first: firstSend, count: SENDS_PER_CLIENT });
     const round = new OpenRound(recorder);
     const sends = new OpenSends(recorder);
     const options = {
-      ...optionsOf(parts, exactlyOnce),
+      ...common,
       name,
       firstProcess,
       firstSend,

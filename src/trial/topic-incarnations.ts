@@ -9,7 +9,7 @@
 import type { TopicLife } from "../checks/finding.ts";
 import { textOf } from "../model/clients/serializers.ts";
 import type { KafkaObservation } from "../model/kafka/observations.ts";
-import type { MicroOp, Op } from "../observe/history/history.ts";
+import type { MicroOp, NextOffset, Op } from "../observe/history/history.ts";
 import { HistoryTable } from "../observe/history/table.ts";
 import type { RecordBatch } from "../protocol/records.ts";
 import type { Micros, Observers } from "../sim/index.ts";
@@ -48,6 +48,16 @@ export function topicOfKey(key: string): string {
 /** Returns the partition number in a key such as `orders-0` or `orders@2-0`. */
 export function partitionOfKey(key: string): number {
   return Number(key.slice(key.lastIndexOf("-") + 1));
+}
+
+/** Returns 2 for a key such as `orders@2-0`, and 1 for `orders-0`. */
+export function incarnationOfKey(key: string): number {
+  return Number(/@(\d+)-\d+$/.exec(key)?.[1] ?? 1);
+}
+
+/** Converts a history key such as `orders@2-0` to the partition name `orders-0`. */
+export function partitionNameOf(key: string): string {
+  return key.includes("@") ? `${topicOfKey(key)}-${partitionOfKey(key)}` : key;
 }
 
 export class TopicIncarnations {
@@ -154,6 +164,7 @@ class Attribution {
   readonly #acknowledged = new Map<string, Map<string, number>>();
   /** The completion of each invocation. A transaction lists its sends only there. */
   readonly #completions = new Map<Op, Op>();
+  readonly #invokedAt = new Map<Op["process"], Micros>();
   readonly #deletions: Deletion[] = [];
   readonly #out: Op[] = [];
   #nextProcess = FIRST_PROCESS;
@@ -236,11 +247,17 @@ class Attribution {
   }
 
   #addAttributed(op: Op): void {
-    const { keys, rebalanceLog } = op;
+    const { keys, rebalanceLog, offsets } = op;
+    // Both entries of a send must name the same incarnation, even if the topic is recreated in between.
+    if (op.type === "invoke") this.#invokedAt.set(op.process, op.time);
+    const invokedAt = this.#invokedAt.get(op.process) ?? op.time;
     this.#add({
       ...op,
-      value: op.value.map((part) => this.#microOp(part, op.time)),
+      value: op.value.map((part) => this.#microOp(part, part.f === "send" ? invokedAt : op.time)),
       ...(keys === undefined ? {} : { keys: this.#allIncarnations(keys) }),
+      ...(offsets === undefined
+        ? {}
+        : { offsets: offsets.map((one) => this.#current(one, op.time)) }),
       ...(rebalanceLog === undefined
         ? {}
         : { rebalanceLog: rebalanceLog.map((moved) => this.#allIncarnations(moved)) }),
@@ -257,6 +274,12 @@ class Attribution {
       this.#add({ ...send, type: "invoke", ...details });
       this.#add({ ...send, type: "info", ...details, error: "STORED_IN_ANOTHER_LIFE" });
     }
+  }
+
+  /** An offset without a record belongs to the incarnation that existed at the time. */
+  #current({ key, offset }: NextOffset, at: Micros): NextOffset {
+    const incarnation = this.#topicOf.get(key)?.incarnations.findLast(({ bornAt }) => bornAt <= at);
+    return { key: incarnation === undefined ? key : renamed(key, incarnation), offset };
   }
 
   #microOp(part: MicroOp, at: Micros): MicroOp {

@@ -18,8 +18,11 @@ import type { RecordsProcessed } from "../model/clients/observations.ts";
 import { stringDeserializer } from "../model/clients/serializers.ts";
 import type { ReplacedByVariant } from "../model/variants/registry.ts";
 import type { Flow, Micros, ProcessContext, ProcessFactory } from "../sim/index.ts";
+import { WORKLOAD_CONSUMER } from "./consume.ts";
 import { type HistoryRecorder, partitionName } from "./history-recorder.ts";
 import { PolledRecords } from "./polled-records.ts";
+import { Positions } from "./positions.ts";
+import type { Processing } from "./processing.ts";
 
 export const COMMIT_POLICIES = ["auto", "after", "before", "never"] as const;
 export type CommitPolicy = (typeof COMMIT_POLICIES)[number];
@@ -40,6 +43,7 @@ export interface GroupConsumeOptions {
   readonly addresses: ClusterAddresses;
   readonly replaced: ReplacedByVariant;
   readonly recorder: HistoryRecorder;
+  readonly work: Processing;
   readonly control: { stopped: boolean };
 }
 
@@ -67,6 +71,7 @@ class MemberProcess {
   readonly #process: number;
   #consumer: Consumer<string | null, string | null>;
   readonly #polled: PolledRecords;
+  readonly #positions: Positions;
   /** The start time recorded for the current poll. It is never before the last assignment change. */
   #began: Micros = 0;
   #stopping = false;
@@ -76,6 +81,7 @@ class MemberProcess {
     this.#options = options;
     this.#process = options.firstProcess + context.incarnation - 1;
     this.#polled = new PolledRecords(options.recorder, this.#process, false);
+    this.#positions = new Positions(options.recorder, this.#process);
     this.#consumer = this.#create();
   }
 
@@ -86,7 +92,7 @@ class MemberProcess {
       clientId: options.name,
       addresses: options.addresses,
       config: {
-        "auto.offset.reset": "earliest",
+        ...WORKLOAD_CONSUMER,
         ...options.config,
         "group.id": options.group,
         "enable.auto.commit": options.commit === "auto",
@@ -137,24 +143,29 @@ class MemberProcess {
       .map(({ topic, partition }) => partitionName(topic, partition));
     const now = this.#context.kernel.now;
     this.#began = now;
-    const { recorder, isolation } = this.#options;
-    const details = isolation === undefined ? { keys } : { keys, isolation };
-    recorder.record(this.#process, "invoke", "subscribe", now, [], details);
-    recorder.record(this.#process, "ok", "subscribe", now, [], details);
+    const { recorder, isolation, group } = this.#options;
+    const details = isolation === undefined ? { keys, group } : { keys, group, isolation };
+    recorder.instant(this.#process, "ok", "subscribe", now, details);
   }
 
   *#round(): Flow<void> {
     const { commit, pollTimeoutMs } = this.#options;
     this.#began = this.#context.kernel.now;
+    let isPolling = true;
     try {
       const polled = yield* this.#consumer.poll(pollTimeoutMs);
-      if (polled.length === 0) return;
+      isPolling = false;
+      if (polled.length === 0) {
+        this.#positions.record(this.#consumer, this.#context.kernel.now);
+        return;
+      }
       this.#polled.record(polled, this.#began, this.#context.kernel.now);
       if (commit === "before") yield* this.#consumer.commitSync();
       yield* this.#work(polled);
       if (commit === "after") yield* this.#consumer.commitSync();
     } catch (error) {
       if (!(error instanceof KafkaClientError)) throw error;
+      if (isPolling) this.#polled.failed(error.code, this.#began, this.#context.kernel.now);
       yield* this.#context.sleep(PAUSE_AFTER_ERROR);
     }
   }
@@ -164,7 +175,9 @@ class MemberProcess {
    * batch.
    */
   *#work(polled: readonly Polled[]): Flow<void> {
-    const { processing } = this.#options;
+    const { processing, work } = this.#options;
+    const { kernel } = this.#context;
+    work.begin(this.#process, kernel.now);
     for (let i = 0; i < polled.length; ) {
       const { topic, partition, offset } = polled[i] as Polled;
       let next = i + 1;
@@ -174,8 +187,10 @@ class MemberProcess {
       const range = { topic, partition, firstOffset: offset, lastOffset, count: next - i };
       if (lastOffset - offset < range.count) this.#state(range);
       else this.#state({ ...range, offsets: polled.slice(i, next).map((one) => one.offset) });
-      i = next;
+      this.#positions.reached(topic, partition, lastOffset + 1);
+      work.count = i = next;
     }
+    work.end(kernel.now);
   }
 
   #state(what: Omit<RecordsProcessed, "kind" | "consumer" | "group" | "generation">): void {

@@ -17,10 +17,16 @@ import type { ConsumerConfig } from "../model/clients/config.ts";
 import { createConsumer } from "../model/clients/consumer/consumer.ts";
 import { anyDeserializer } from "../model/clients/serializers.ts";
 import type { ReplacedByVariant } from "../model/variants/registry.ts";
-import type { MicroOp } from "../observe/history/history.ts";
 import type { Flow, ProcessContext, ProcessFactory } from "../sim/index.ts";
 import { type HistoryRecorder, partitionName } from "./history-recorder.ts";
 import { PolledRecords } from "./polled-records.ts";
+import { Positions } from "./positions.ts";
+
+/**
+ * Where a scenario's consumers differ from Java's defaults. They start together with the producers, so
+ * with `latest` every trial would begin by skipping records.
+ */
+export const WORKLOAD_CONSUMER = { "auto.offset.reset": "earliest" } as const;
 
 export interface ConsumeOptions {
   readonly name: string;
@@ -47,9 +53,6 @@ export interface ConsumeOptions {
   readonly countsHidden?: boolean;
 }
 
-/** The value of a poll that returned no records. */
-const NOTHING: readonly MicroOp[] = Object.freeze([{ f: "poll", records: [] }]);
-
 export function consumeWorkload(options: ConsumeOptions): ProcessFactory {
   return (context) => {
     const run = new ConsumeProcess(context, options);
@@ -64,6 +67,7 @@ class ConsumeProcess {
   readonly #process: number;
   #consumer: Consumer<string | null, string | null>;
   readonly #polled: PolledRecords;
+  readonly #positions: Positions;
   #reassignAt = 0;
   /** The partitions that the final reader can still read. */
   #left: readonly TopicPartition[];
@@ -74,11 +78,12 @@ class ConsumeProcess {
     this.#left = options.partitions;
     this.#process = options.firstProcess + context.incarnation - 1;
     this.#polled = new PolledRecords(options.recorder, this.#process, options.final);
+    this.#positions = new Positions(options.recorder, this.#process);
     this.#consumer = createConsumer<string | null, string | null>({
       context,
       clientId: options.name,
       addresses: options.addresses,
-      config: { "auto.offset.reset": "earliest", ...options.config },
+      config: { ...WORKLOAD_CONSUMER, ...options.config },
       keyDeserializer: anyDeserializer,
       valueDeserializer: anyDeserializer,
       replaced: options.replaced,
@@ -119,19 +124,18 @@ class ConsumeProcess {
     try {
       const polled = yield* this.#consumer.poll(pollTimeoutMs);
       recorder.noteBrokers(this.#options.name, began, this.#consumer.knownBrokers);
+      const { now } = this.#context.kernel;
       if (polled.length > 0) {
         this.#options.keep?.push(...polled);
-        const { now } = this.#context.kernel;
-        this.#polled.record(polled, began, now, (key, next) => progress.set(key, next));
-      }
+        this.#polled.record(polled, began, now, (key, next) => {
+          progress.set(key, next);
+          this.#positions.reachedIn(key, next);
+        });
+      } else if (!final) this.#positions.record(this.#consumer, now);
       if (this.#options.countsHidden === true) this.#notePositions();
     } catch (error) {
       if (!(error instanceof KafkaClientError)) throw error;
-      recorder.record(this.#process, "invoke", "poll", began, NOTHING, { final });
-      recorder.record(this.#process, "fail", "poll", this.#context.kernel.now, NOTHING, {
-        final,
-        error: error.code,
-      });
+      this.#polled.failed(error.code, began, this.#context.kernel.now);
       if (final && error.partition !== null) this.#leaveOut(error.partition);
       yield* this.#context.sleep(100_000);
     }

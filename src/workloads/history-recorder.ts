@@ -20,8 +20,15 @@ export interface ClientProcesses {
   readonly reads?: readonly string[];
   /** Set if the client cannot read past an open transaction. */
   readonly readCommitted?: true;
-  /** Set for a user's application, which may stop reading for reasons that are not observable. */
-  readonly isApplication?: true;
+  /**
+   * Set for an instance of a user's application, which may stop reading or seek for reasons that are not
+   * observable. It is the same for all instances of one application.
+   */
+  readonly application?: string;
+  /** Set if the client records `process` ops. Otherwise, a record is processed when it is polled. */
+  readonly recordsProcessing?: true;
+  /** How long a stream application collects records before it commits their transaction. */
+  readonly commitInterval?: Micros;
 }
 
 const NO_DETAILS: OpDetails = {};
@@ -39,6 +46,7 @@ export class HistoryRecorder {
   unsent = 0;
   /** Maps logical processes to clients. */
   readonly clients: ClientProcesses[] = [];
+  readonly #completions: ((at: Micros) => void)[] = [];
   readonly #brokers = new Map<string, { at: Micros; brokers: readonly number[] }[]>();
 
   /** Records the brokers in a client's latest metadata. This is cheap if they are unchanged. */
@@ -72,10 +80,33 @@ export class HistoryRecorder {
     if (type === "ok") this.acknowledged++;
   }
 
+  /** Records an op that takes no time, or whose start is not known. */
+  instant(process: number, type: OpType, f: OpFunction, time: Micros, details: OpDetails): void {
+    this.record(process, "invoke", f, time, [], details);
+    this.record(process, type, f, time, [], details);
+  }
+
+  /** Calls `complete` when the recording ends, so that it can complete an open op. */
+  onEnd(complete: (at: Micros) => void): void {
+    this.#completions.push(complete);
+  }
+
+  /** Completes the ops that would otherwise stay open. */
+  end(at: Micros): void {
+    for (const complete of this.#completions.splice(0)) complete(at);
+  }
+
   /** Records the start of a single-record send. Returns the value ID to pass when it completes. */
-  invokeSend(process: number, time: Micros, key: string, text: string, acks: number): number {
+  invokeSend(
+    process: number,
+    time: Micros,
+    key: string,
+    text: string,
+    acks: number,
+    recordKey?: string,
+  ): number {
     const { ops } = this;
-    const value = ops.values.idOf(ops.keyId(key), text);
+    const value = ops.valueId(key, text, recordKey);
     ops.send(process, Type.Invoke, time, value, UNKNOWN_OFFSET, acks);
     this.pending++;
     return value;

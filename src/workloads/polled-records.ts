@@ -1,9 +1,13 @@
 /** Records a poll's result in the history, for both kinds of consumer. */
 
 import type { ConsumerRecord } from "../model/clients/api.ts";
+import type { MicroOp } from "../observe/history/history.ts";
 import { Type } from "../observe/history/table.ts";
 import type { Micros } from "../sim/index.ts";
 import { type HistoryRecorder, PartitionNames } from "./history-recorder.ts";
+
+/** The value of a poll that returned no records. */
+const NOTHING: readonly MicroOp[] = Object.freeze([{ f: "poll", records: [] }]);
 
 export class PolledRecords {
   readonly #recorder: HistoryRecorder;
@@ -15,6 +19,12 @@ export class PolledRecords {
     this.#recorder = recorder;
     this.#process = process;
     this.#final = final;
+  }
+
+  failed(error: string, began: Micros, now: Micros): void {
+    const final = this.#final;
+    this.#recorder.record(this.#process, "invoke", "poll", began, NOTHING, { final });
+    this.#recorder.record(this.#process, "fail", "poll", now, NOTHING, { final, error });
   }
 
   /** `reached` is called with the next offset of each partition. */

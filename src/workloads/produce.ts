@@ -62,6 +62,8 @@ export interface ProduceOptions {
   readonly topics: readonly { readonly name: string; readonly partitions: number }[];
   /** Records per second of virtual time. */
   readonly rate: number;
+  /** The delay before the first record. `at` is when it ends, and persists across restarts. */
+  readonly start: { readonly delay: Micros; at: Micros | null };
   /** The number of distinct keys. 0 sends records without keys, round-robin. */
   readonly keys: number;
   readonly maxOpen: number;
@@ -209,7 +211,9 @@ class ProduceProcess {
       timer.set(this.#period);
       this.#sendOne();
     });
-    timer.set(context.random.below(this.#period) + 1);
+    const { now } = context.kernel;
+    options.start.at ??= now + options.start.delay;
+    timer.set(Math.max(0, options.start.at - now) + context.random.below(this.#period) + 1);
   }
 
   /** Registers for the final writes to this producer's topics. */
@@ -286,7 +290,14 @@ class ProduceProcess {
     const value = (given.value ?? `${options.name}:${key ?? "-"}:${number}`) + this.#padding;
     const name = this.#names.of(topic, partition);
     const { now } = this.#context.kernel;
-    send.sent = options.recorder.invokeSend(send.process, now, name, value, this.#acks);
+    send.sent = options.recorder.invokeSend(
+      send.process,
+      now,
+      name,
+      value,
+      this.#acks,
+      key ?? undefined,
+    );
     options.open.add(send);
     const { knownBrokers } = this.#producer;
     if (knownBrokers !== this.#knownBrokers) {

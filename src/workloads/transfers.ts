@@ -159,7 +159,7 @@ class TransferProcess {
     const changes = this.#changes();
     const value = changes.map((change): MicroOp => {
       const key = partitionName(topic.name, change.partition);
-      return { f: "send", key, value: change.value, offset: null };
+      return { f: "send", key, value: change.value, offset: null, recordKey: change.key };
     });
     const process = this.#process;
     recorder.record(process, "invoke", "txn", this.#context.kernel.now, value);

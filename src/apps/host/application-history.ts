@@ -11,7 +11,7 @@ import type { ExchangeListener } from "../../cluster/wire/wire-session.ts";
 import { CommittedReads } from "../../model/clients/consumer/committed-reads.ts";
 import { textOf } from "../../model/clients/serializers.ts";
 import type { ApiName, RequestBody, ResponseBody } from "../../protocol/apis.ts";
-import { ErrorCode } from "../../protocol/errors.ts";
+import { ErrorCode, errorName } from "../../protocol/errors.ts";
 
 import type {
   FetchPartitionResponse,
@@ -20,11 +20,12 @@ import type {
   ProduceRequest,
   ProduceResponse,
 } from "../../protocol/messages/data.ts";
-import type { OffsetCommitResponse } from "../../protocol/messages/groups.ts";
+import type { OffsetCommitRequest, OffsetCommitResponse } from "../../protocol/messages/groups.ts";
 import type { EndTxnRequest, EndTxnResponse } from "../../protocol/messages/transactions.ts";
-import { recordAt } from "../../protocol/records.ts";
+import { type Bytes, recordAt } from "../../protocol/records.ts";
 import { type Micros, type ProcessContext, SECOND } from "../../sim/index.ts";
 import { type HistoryRecorder, partitionName } from "../../workloads/history-recorder.ts";
+import { recordOffsetCommit } from "../../workloads/offset-commits.ts";
 
 /**
  * The equivalent of the model clients' record observations, used only for record traces and
@@ -94,6 +95,7 @@ export class ApplicationHistory {
   readonly #recorder: HistoryRecorder;
   readonly #activity: ActivityListener;
   readonly #now: () => Micros;
+  readonly #commitProcess: number;
   #nextProcess: number;
   /** Logical processes without an open op. */
   #free: number[] = [];
@@ -108,7 +110,8 @@ export class ApplicationHistory {
 
   constructor(recorder: HistoryRecorder, firstProcess: number, activity: ActivityListener) {
     this.#recorder = recorder;
-    this.#nextProcess = firstProcess;
+    this.#commitProcess = firstProcess;
+    this.#nextProcess = firstProcess + 1;
     this.#activity = activity;
     this.#now = activity.now;
   }
@@ -143,11 +146,7 @@ export class ApplicationHistory {
         } else if (exchange.api === "EndTxn") {
           this.#ended(request as EndTxnRequest, response as EndTxnResponse);
         } else if (exchange.api === "OffsetCommit") {
-          const { topics } = response as OffsetCommitResponse;
-          const isDone = topics.every((one) =>
-            one.partitions.every(({ errorCode }) => errorCode === ErrorCode.NONE),
-          );
-          if (isDone) this.#context?.observe({ kind: "ApplicationCommitted" });
+          this.#committed(request as OffsetCommitRequest, response as OffsetCommitResponse);
         }
       },
       lost: () => {
@@ -178,12 +177,12 @@ export class ApplicationHistory {
         const key = partitionName(name, index);
         const { producerId, baseSequence } = records;
         const idempotent = producerId >= 0;
-        const sends = records.records.map(({ value }, i) => {
+        const sends = records.records.map(({ key: bytes, value }, i) => {
           const text = value === null ? "" : textOf(value);
           const record = { topic: name, partition: index, value };
           const number = idempotent ? `${producerId} ${baseSequence + i}` : null;
           const again = this.#again.size === 0 ? undefined : this.#taken(`${key} ${text}`, number);
-          const send = again ?? this.#invoke(key, text, acks, { record, number });
+          const send = again ?? this.#invoke(key, text, acks, { record, number }, bytes);
           this.#inFlight.add(send);
           const attempt = ++send.attempt;
           this.#state({ kind: "ApplicationSent", ...record, attempt, idempotent });
@@ -211,9 +210,22 @@ export class ApplicationHistory {
     this.#context?.observe(fact);
   }
 
-  #invoke(key: string, text: string, acks: number, of: Pick<Send, "record" | "number">): Send {
+  #invoke(
+    key: string,
+    text: string,
+    acks: number,
+    of: Pick<Send, "record" | "number">,
+    recordKey: Bytes | null,
+  ): Send {
     const process = this.#free.pop() ?? this.#nextProcess++;
-    const sent = this.#recorder.invokeSend(process, this.#now(), key, text, acks);
+    const sent = this.#recorder.invokeSend(
+      process,
+      this.#now(),
+      key,
+      text,
+      acks,
+      recordKey === null ? undefined : textOf(recordKey),
+    );
     return { ...of, attempt: 0, process, sent, acks, maybe: false, offset: -1 };
   }
 
@@ -235,6 +247,30 @@ export class ApplicationHistory {
         });
       }
     }
+  }
+
+  #committed(
+    { groupId: group, topics }: OffsetCommitRequest,
+    response: OffsetCommitResponse,
+  ): void {
+    const offsets = topics
+      .flatMap(({ name, partitions }) =>
+        partitions.map((one) => ({
+          key: partitionName(name, one.partitionIndex),
+          offset: one.committedOffset,
+        })),
+      )
+      .filter(({ offset }) => offset >= 0);
+    const failed = response.topics
+      .flatMap(({ partitions }) => partitions)
+      .find(({ errorCode }) => errorCode !== ErrorCode.NONE);
+    const error = failed === undefined ? null : errorName(failed.errorCode);
+    recordOffsetCommit(this.#recorder, this.#commitProcess, this.#context?.kernel.now ?? 0, {
+      group,
+      offsets,
+      error,
+    });
+    if (error === null) this.#context?.observe({ kind: "ApplicationCommitted" });
   }
 
   #written(transactionalId: string, send: Send, offset: number): void {

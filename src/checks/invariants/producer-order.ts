@@ -1,6 +1,6 @@
 /**
  * OrderPerKey: a producer's acknowledged records appear in a partition in the order in which they
- * were first sent [C-23].
+ * were first sent [C-23]. src/trial/guarantee-findings.ts checks a key that went to several partitions.
  *
  * An offset is compared once all earlier sends have settled, so responses may arrive in any order.
  * Records are identified by value, and equal values in flight at the same time are skipped. An
@@ -99,10 +99,11 @@ export const PRODUCER_ORDER = {
   guarantees: {
     OrderPerKey: {
       description:
-        "A producer's records appear in a partition in the order in which they were sent.",
+        "A producer's records appear in a partition in the order in which they were sent, and the records of a key are first read in that order.",
       source: "C-23, KIP-98, KAFKA-8483",
-      promisedWhen: "the producer is idempotent or has at most one request in flight",
-      clauses: ["C-23", "C-24", "C-38"],
+      promisedWhen:
+        "the producer is idempotent or has at most one request in flight, and each key stays in one partition",
+      clauses: ["C-23", "C-24", "C-38", "C-41"],
     },
   },
   watch: watchProducerOrder,

@@ -31,7 +31,7 @@ import { watchRot } from "./rot.ts";
 import { watchSessionlessMembers } from "./sessionless-members.ts";
 import { watchStaleLeadership } from "./stale-leadership.ts";
 import { watchStalledPartitions } from "./stalled-partitions.ts";
-import { WAIVERS } from "./table.ts";
+import { WAIVERS, type WaiverId } from "./table.ts";
 import { watchTopicConfigs } from "./topic-configs.ts";
 import { watchTransactions } from "./transactions.ts";
 import { watchZooKeeper } from "./zookeeper.ts";
@@ -93,6 +93,11 @@ export class Waivers {
   /** How much of the trial was exempt from the checks. Call it at the end of the trial. */
   exposure(): Exposure {
     return this.#meter.result();
+  }
+
+  /** The waiver for a finding whose cause the history itself proves. */
+  documented(id: WaiverId, because: string): Outside {
+    return { waiver: id, clause: WAIVERS[id].clause, because, ...classify(WAIVERS[id]) };
   }
 
   /** Why a finding is waived, or null if it is a violation. */

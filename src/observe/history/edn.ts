@@ -5,9 +5,11 @@
  * Times are in nanoseconds. Keys and values stay strings. A poll's records are grouped by key, each
  * as `[offset value]`.
  */
-import type { MicroOp, Op, PolledRecord } from "./history.ts";
+import type { MicroOp, Op, OpFunction, PolledRecord } from "./history.ts";
 
 const NANOS_PER_MICRO = 1000;
+/** Jepsen's Kafka workload has no such ops, so they are left out. */
+const NOT_IN_JEPSEN: readonly OpFunction[] = ["commit-offsets", "process", "position"];
 
 /** Formats one op, without a trailing newline. */
 export function writeEdnOp(op: Op): string {
@@ -38,7 +40,11 @@ export function writeEdnOp(op: Op): string {
  * @returns One EDN map per line, each ending in a newline.
  */
 export function writeEdnHistory(history: readonly Op[]): string {
-  return history.map((op) => `${writeEdnOp(op)}\n`).join("");
+  const known = history.filter(({ f }) => !NOT_IN_JEPSEN.includes(f));
+  // Jepsen expects consecutive indexes.
+  const ops =
+    known.length === history.length ? known : known.map((op, index) => ({ ...op, index }));
+  return ops.map((op) => `${writeEdnOp(op)}\n`).join("");
 }
 
 function value(op: Op): string {

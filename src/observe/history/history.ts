@@ -18,18 +18,32 @@ export const OP_FUNCTIONS = [
   "crash",
   "debug-topic-partitions",
   "delete-topic",
+  "commit-offsets",
+  "process",
+  "position",
 ] as const;
 
 /** `ok`: the op took effect. `fail`: it never will. `info`: the client cannot know. */
 export type OpType = (typeof OP_TYPES)[number];
 
-/** `send` only sends, `poll` only polls, and `txn` mixes both. The others have no micro-ops. */
+/**
+ * `send` only sends, `poll` only polls, and `txn` mixes both. The others have no micro-ops.
+ *
+ * `process` is a group member's work on the records of its last poll. `position` says where a consumer is
+ * after an empty poll, if that is not right after the last record that it processed.
+ */
 export type OpFunction = (typeof OP_FUNCTIONS)[number];
 
 export interface PolledRecord {
   readonly key: string;
   readonly offset: number;
   readonly value: string;
+}
+
+/** The next offset to read in a partition. */
+export interface NextOffset {
+  readonly key: string;
+  readonly offset: number;
 }
 
 export type MicroOp =
@@ -39,6 +53,8 @@ export type MicroOp =
       readonly value: string;
       /** Null if the client does not know the offset: at invoke, with acks=0, or after a timeout. */
       readonly offset: number | null;
+      /** The key of the Kafka record, if it has one. */
+      readonly recordKey?: string;
     }
   | {
       readonly f: "poll";
@@ -76,6 +92,12 @@ export interface Op {
   readonly final?: boolean;
   /** If set on any op, the whole process also polls uncommitted and aborted records. */
   readonly isolation?: "read_uncommitted";
+  /** For `subscribe` and `commit-offsets`, the consumer group. */
+  readonly group?: string;
+  /** For `commit-offsets` and `position`, and for a `txn` that committed offsets. */
+  readonly offsets?: readonly NextOffset[];
+  /** For a `process` that did not complete, how many of the poll's records were processed. */
+  readonly count?: number;
 }
 
 /** One step of a transaction that is recorded across several lines. */
@@ -120,6 +142,9 @@ export function writeOp(op: Op): string {
     acks: op.acks,
     final: op.final,
     isolation: op.isolation,
+    group: op.group,
+    offsets: op.offsets,
+    count: op.count,
   });
 }
 
@@ -181,6 +206,9 @@ function fieldsOf(op: FieldReader): Omit<Op, "f"> {
     ...optional("acks", (field) => field.oneOf([0, 1, -1])),
     ...optional("final", (field) => field.truth()),
     ...optional("isolation", (field) => field.oneOf(["read_uncommitted"] as const)),
+    ...optional("group", (field) => field.plain()),
+    ...optional("offsets", (field) => field.list(readNextOffset)),
+    ...optional("count", (field) => field.wholeNumber()),
   };
 }
 
@@ -220,10 +248,10 @@ function isPlainOp(parsed: unknown): parsed is Op {
 
 function isPlainMicroOp(microOp: unknown): boolean {
   if (typeof microOp !== "object" || microOp === null) return false;
-  const { f, key, value, offset, records } = microOp as Record<string, unknown>;
+  const { f, key, value, offset, records, recordKey = "" } = microOp as Record<string, unknown>;
   if (f === "poll") return Array.isArray(records) && records.every(isPlainRecord);
   if (f !== "send" || typeof key !== "string" || typeof value !== "string") return false;
-  return offset === null || isWhole(offset);
+  return typeof recordKey === "string" && (offset === null || isWhole(offset));
 }
 
 function isPlainRecord(record: unknown): boolean {
@@ -247,7 +275,12 @@ function readMicroOp(field: FieldReader): MicroOp {
     key: field.field("key").plain(),
     value: field.field("value").plain(),
     offset: field.has("offset") ? field.field("offset").wholeNumber("or null") : null,
+    ...(field.has("recordKey") ? { recordKey: field.field("recordKey").plain() } : {}),
   };
+}
+
+function readNextOffset(field: FieldReader): NextOffset {
+  return { key: field.field("key").plain(), offset: field.field("offset").wholeNumber() };
 }
 
 function readPolledRecord(field: FieldReader): PolledRecord {
@@ -260,7 +293,8 @@ function readPolledRecord(field: FieldReader): PolledRecord {
 
 function orderedMicroOp(microOp: MicroOp): MicroOp {
   if (microOp.f === "send") {
-    return { f: "send", key: microOp.key, value: microOp.value, offset: microOp.offset };
+    const { key, value, offset, recordKey } = microOp;
+    return { f: "send", key, value, offset, ...(recordKey === undefined ? {} : { recordKey }) };
   }
   const records = microOp.records.map(({ key, offset, value }) => ({ key, offset, value }));
   return { f: "poll", records };

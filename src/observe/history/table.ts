@@ -28,6 +28,9 @@ export const FunctionCode = {
   Subscribe: 4,
   Crash: 5,
   DeleteTopic: 7,
+  CommitOffsets: 8,
+  Process: 9,
+  Position: 10,
 } as const;
 
 /** How an op's rows map to its micro-ops. */
@@ -39,9 +42,18 @@ const FINAL: readonly (boolean | undefined)[] = [undefined, false, true];
 const HAS_EXTRAS = 16;
 
 /** The fields that most ops lack. */
-export type OpDetails = Partial<
-  Pick<Op, "keys" | "seekToBeginning" | "rebalanceLog" | "error" | "acks" | "final" | "isolation">
->;
+export type OpDetails = Omit<Op, "index" | "process" | "type" | "f" | "time" | "value">;
+
+const RARE_FIELDS = [
+  "keys",
+  "seekToBeginning",
+  "rebalanceLog",
+  "error",
+  "isolation",
+  "group",
+  "offsets",
+  "count",
+] as const satisfies readonly (keyof OpDetails)[];
 
 interface Extras extends OpDetails {
   /** Set only for the mixed shape. */
@@ -70,7 +82,9 @@ export class HistoryTable implements Iterable<Op> {
   readonly uncommitted = new Set<number>();
   readonly keys: string[] = [];
   readonly values = new HistoryValues();
-  /** The type in the lowest two bits, the function in the next three, and the shape in the next two. */
+  /** The key of each value's Kafka record, by value ID. */
+  readonly recordKeys: (string | undefined)[] = [];
+  /** The type in the lowest two bits, the function in the next four, and the shape in the next two. */
   #codes = new Uint8Array(FIRST_OPS);
   #details = new Uint8Array(FIRST_OPS);
   readonly #extras = new Map<number, Extras>();
@@ -101,7 +115,7 @@ export class HistoryTable implements Iterable<Op> {
     const code = OP_TYPES.indexOf(type) | (OP_FUNCTIONS.indexOf(f) << 2);
     if (code < 0) throw new TypeError(`unknown op: ${type} ${f}`);
     const shape = this.#addRows(value);
-    const position = this.#begin(process, code | (shape << 5), time);
+    const position = this.#begin(process, code | (shape << 6), time);
     this.#detail(position, details, shape === Shape.Mixed ? value : undefined);
   }
 
@@ -128,7 +142,7 @@ export class HistoryTable implements Iterable<Op> {
     this.#addRow(value, offset);
     const position = this.#begin(
       process,
-      type | (FunctionCode.Send << 2) | (Shape.Sends << 5),
+      type | (FunctionCode.Send << 2) | (Shape.Sends << 6),
       time,
     );
     this.#details[position] = ACKS.indexOf(acks);
@@ -146,11 +160,16 @@ export class HistoryTable implements Iterable<Op> {
     this.#detail(this.length - 1, details, undefined);
   }
 
+  /** Records an op that has no micro-ops and no details. */
+  plain(process: number, type: number, f: number, time: number): void {
+    this.#begin(process, type | (f << 2), time);
+  }
+
   /** Records a poll. Add its records with `addPolled` first, or none for an empty poll. */
   poll(process: number, type: number, time: number, final: boolean): void {
     const position = this.#begin(
       process,
-      type | (FunctionCode.Poll << 2) | (Shape.OnePoll << 5),
+      type | (FunctionCode.Poll << 2) | (Shape.OnePoll << 6),
       time,
     );
     this.#details[position] = final ? 2 << 2 : 1 << 2;
@@ -165,6 +184,16 @@ export class HistoryTable implements Iterable<Op> {
     if (row === this.rowValue.length) this.#growRows();
     this.rowValue[row] = value;
     this.rowOffset[row] = offset >= 0 ? offset : UNKNOWN_OFFSET;
+  }
+
+  /** Returns the ID of a value that is being sent. */
+  valueId(key: string, text: string, recordKey: string | undefined): number {
+    const id = this.values.idOf(this.keyId(key), text);
+    if (recordKey === undefined) return id;
+    // An array with long gaps would become a slow dictionary.
+    while (this.recordKeys.length < id) this.recordKeys.push(undefined);
+    this.recordKeys[id] = recordKey;
+    return id;
   }
 
   /** Returns the key's ID, assigning one if necessary. */
@@ -183,7 +212,7 @@ export class HistoryTable implements Iterable<Op> {
     for (const microOp of value) {
       if (microOp.f === "send") {
         sends++;
-        const id = this.values.idOf(this.keyId(microOp.key), microOp.value);
+        const id = this.valueId(microOp.key, microOp.value, microOp.recordKey);
         this.#addRow(id, microOp.offset ?? UNKNOWN_OFFSET);
         continue;
       }
@@ -197,28 +226,19 @@ export class HistoryTable implements Iterable<Op> {
   }
 
   #detail(position: number, details: OpDetails, value: readonly MicroOp[] | undefined): void {
-    const { keys, seekToBeginning, rebalanceLog, error, acks, final, isolation } = details;
-    if (isolation !== undefined) this.uncommitted.add(this.process[position] as number);
+    const { acks, final } = details;
+    if (details.isolation !== undefined) this.uncommitted.add(this.process[position] as number);
     const acksCode = ACKS.indexOf(acks);
     let bits = Math.max(0, acksCode) | (Math.max(0, FINAL.indexOf(final)) << 2);
-    const plain = keys === undefined && rebalanceLog === undefined && error === undefined;
-    if (
-      !plain ||
-      isolation !== undefined ||
-      acksCode < 0 ||
-      seekToBeginning !== undefined ||
-      value !== undefined
-    ) {
+    let extras: Record<string, unknown> | undefined;
+    for (const field of RARE_FIELDS) {
+      if (details[field] !== undefined) (extras ??= {})[field] = details[field];
+    }
+    if (acksCode < 0) (extras ??= {})["acks"] = acks;
+    if (value !== undefined) (extras ??= {})["value"] = value;
+    if (extras !== undefined) {
       bits |= HAS_EXTRAS;
-      this.#extras.set(position, {
-        ...(keys === undefined ? {} : { keys }),
-        ...(seekToBeginning === undefined ? {} : { seekToBeginning }),
-        ...(rebalanceLog === undefined ? {} : { rebalanceLog }),
-        ...(error === undefined ? {} : { error }),
-        ...(acksCode >= 0 || acks === undefined ? {} : { acks }),
-        ...(isolation === undefined ? {} : { isolation }),
-        ...(value === undefined ? {} : { value }),
-      });
+      this.#extras.set(position, extras);
     }
     this.#details[position] = bits;
   }
@@ -257,7 +277,7 @@ export class HistoryTable implements Iterable<Op> {
 
   /** Returns a `FunctionCode`, or 6 for `debug-topic-partitions`. */
   functionAt(position: number): number {
-    return ((this.#codes[position] as number) >> 2) & 7;
+    return ((this.#codes[position] as number) >> 2) & 15;
   }
 
   acksAt(position: number): number | undefined {
@@ -310,7 +330,7 @@ export class HistoryTable implements Iterable<Op> {
   }
 
   #microOps(position: number): MicroOp[] {
-    const shape = (this.#codes[position] as number) >> 5;
+    const shape = (this.#codes[position] as number) >> 6;
     const from = this.rowStart(position);
     const to = this.rowEnd[position] as number;
     if (shape === Shape.OnePoll) {
@@ -325,7 +345,10 @@ export class HistoryTable implements Iterable<Op> {
     for (let row = from; row < to; row++) {
       const offset = this.rowOffset[row] as number;
       const known = offset === UNKNOWN_OFFSET ? null : offset;
-      sends.push({ f: "send", ...this.#named(this.rowValue[row] as number), offset: known });
+      const id = this.rowValue[row] as number;
+      const send = { f: "send", ...this.#named(id), offset: known } as const;
+      const recordKey = this.recordKeys[id];
+      sends.push(recordKey === undefined ? send : { ...send, recordKey });
     }
     return sends;
   }

@@ -3,7 +3,6 @@ import { OFFSETS_TOPIC } from "../../model/protocol/internal-topics.ts";
 import { brokerName } from "../../observe/state/roles.ts";
 import type { Micros } from "../../sim/index.ts";
 import type { HistoryRecorder } from "../../workloads/history-recorder.ts";
-import { partitionOfKey, topicOfKey } from "../topic-incarnations.ts";
 import type { Refusals } from "./cluster-watch.ts";
 import type { Claim } from "./group-readers.ts";
 import {
@@ -16,7 +15,7 @@ import {
 import type { Cause } from "./outcome.ts";
 import { PastState, type Recorded } from "./past-state.ts";
 import { bestChain, joinRoots, rankOf } from "./root-causes.ts";
-import type { Stalled } from "./stalled-clients.ts";
+import type { Stall } from "./stall.ts";
 import { controlFault, formatChain, inForce, type WaitChain, wait, waitChain } from "./wait-for.ts";
 
 export interface Circumstances extends Recorded {
@@ -28,8 +27,6 @@ export interface Circumstances extends Recorded {
 interface Explanation extends Required<Omit<Cause, "from" | "to">> {
   /** Progress was certainly impossible. */
   readonly isBlocked: boolean;
-  /** The partition's owner could have read it, but was busy processing records. */
-  readonly isBusy?: true;
 }
 
 interface Phase {
@@ -46,24 +43,24 @@ const STATE_FROM: Micros = 100_000;
 const ASKS_AGAIN: Micros = 1_100_000;
 
 /**
- * Returns when an outage started. If reading was impossible before there was anything to read, it
- * started then, but not before the client last made progress.
+ * Returns when the obstacle appeared. Reading can be impossible before there is anything to read, so this
+ * may be before the outage, but not before the client last made progress.
  */
-export function startOf(stalled: Stalled, circumstances: Circumstances): Micros {
-  const { from, lastGood } = stalled;
+function blockedSince(stall: Stall, circumstances: Circumstances): Micros {
+  const { from, lastGood } = stall;
   if (lastGood >= from) return from;
   let start = from;
-  for (const at of boundsOf({ ...stalled, from: lastGood, to: from }, circumstances).reverse()) {
-    if (!explain(stalled, at, circumstances).isBlocked) break;
+  for (const at of boundsOf({ ...stall, from: lastGood, to: from }, circumstances).reverse()) {
+    if (!explain(stall, at, at, circumstances).isBlocked) break;
     start = at;
   }
   return start;
 }
 
 /** Returns the causes of an outage in order. They cover all of it. */
-export function causesOf(stalled: Stalled, circumstances: Circumstances): Cause[] {
-  const { from, to } = stalled;
-  const reported = phasesOf(stalled, circumstances);
+export function causesOf(stall: Stall, circumstances: Circumstances): Cause[] {
+  const { from, to } = stall;
+  const reported = phasesOf(stall, circumstances);
   const least = Math.max(PHASE_FROM, (to - from) * PHASE_SHARE);
   // A short phase without any obstacle is the client's backoff after the previous one.
   const long = reported.filter(({ from, to, why }) => {
@@ -88,33 +85,13 @@ export function causesOf(stalled: Stalled, circumstances: Circumstances): Cause[
   return causes;
 }
 
-/**
- * Returns the longest span in which a group could not read, or null if a member was always busy
- * processing.
- */
-export function idleSpan(
-  stalled: Stalled,
-  circumstances: Circumstances,
-): { readonly from: Micros; readonly to: Micros } | null {
-  let longest: { readonly from: Micros; readonly to: Micros } | null = null;
-  let since: Micros | null = null;
-  for (const { from, to, why } of phasesOf(stalled, circumstances)) {
-    if (why.isBusy === true) {
-      since = null;
-      continue;
-    }
-    since ??= from;
-    if (longest === null || to - since > longest.to - longest.from) longest = { from: since, to };
-  }
-  return longest;
-}
-
-function phasesOf(stalled: Stalled, circumstances: Circumstances): Phase[] {
+function phasesOf(stall: Stall, circumstances: Circumstances): Phase[] {
   const phases: Phase[] = [];
-  const bounds = boundsOf(stalled, circumstances);
+  const bounds = boundsOf(stall, circumstances);
+  const since = blockedSince(stall, circumstances);
   bounds.forEach((at, i) => {
-    const why = explain(stalled, at, circumstances);
-    const to = bounds[i + 1] ?? stalled.to;
+    const why = explain(stall, at, since, circumstances);
+    const to = bounds[i + 1] ?? stall.to;
     const last = phases.at(-1);
     if (last?.why.error === why.error && last.why.reason === why.reason) last.to = to;
     else phases.push({ from: at, to, why });
@@ -123,14 +100,14 @@ function phasesOf(stalled: Stalled, circumstances: Circumstances): Phase[] {
 }
 
 /** Returns the outage's start, followed by each time at which its chain may have changed. */
-function boundsOf(stalled: Stalled, circumstances: Circumstances): Micros[] {
-  const { partition, client, from, to } = stalled;
+function boundsOf(stall: Stall, circumstances: Circumstances): Micros[] {
+  const { partition, client, from, to } = stall;
   const { watch, faults } = circumstances;
   const members = membersOf(client, circumstances);
   const home = members.length > 0 ? watch.homeOf(OFFSETS_TOPIC, client) : null;
   const times = [
     ...watch.changesOf(home === null ? [partition] : [partition, home], [client, ...members]),
-    ...refusals(stalled, circumstances).flatMap((run) => [run.from, run.to + ASKS_AGAIN]),
+    ...refusals(stall, circumstances).flatMap((run) => [run.from, run.to + ASKS_AGAIN]),
     ...faults.flatMap(({ at, end }) => [at, end ?? to]),
     ...watch.transactions.of(partition).flatMap((open) => [open.from, open.to]),
     ...(members.length > 0 ? boundsOfGroup({ group: client, partition, members }, watch) : []),
@@ -151,23 +128,29 @@ function membersOf(name: string, { recorder }: Circumstances): string[] {
   return recorder.clients.filter(({ group }) => group === name).map((client) => client.name);
 }
 
-function refusals({ of, partition, client }: Stalled, circumstances: Circumstances) {
+function refusals({ of, partition, client }: Stall, circumstances: Circumstances) {
   const { watch, pollErrors } = circumstances;
   return of === "writes" ? watch.refusalsOf(partition) : pollErrors(client);
 }
 
-function explain(stalled: Stalled, at: Micros, circumstances: Circumstances): Explanation {
+/** Faults that ended after `since` may still explain the wait. */
+function explain(
+  stall: Stall,
+  at: Micros,
+  since: Micros,
+  circumstances: Circumstances,
+): Explanation {
   const { watch, facts, recorder } = circumstances;
-  const { of, client: name } = stalled;
-  const state = new PastState(circumstances, at, Math.min(at, stalled.from));
-  const partition = state.partition(stalled.partition);
+  const { of, client: name } = stall;
+  const state = new PastState(circumstances, at, since);
+  const partition = state.partition(stall.partition);
   if (partition === undefined) return stated("the partition had no leader yet", null, true);
   const place = {
     group: name,
-    partition: stalled.partition,
+    partition: stall.partition,
     members: membersOf(name, circumstances),
   };
-  const claim = watch.groups.claimAt(name, stalled.partition, at);
+  const claim = watch.groups.claimAt(name, stall.partition, at);
   const subject = of === "writes" ? "the producer" : "the consumer";
   if (claim === undefined ? place.members.length > 0 : !claim.reads) {
     const anyone = waitChain(state, partition, { node: null, wants: "append", awaited: [] });
@@ -175,16 +158,18 @@ function explain(stalled: Stalled, at: Micros, circumstances: Circumstances): Ex
     return chained("the group", unassignedChain(place, claim, state, watch), true);
   }
   const node = claim?.member ?? name;
-  const isApplication = recorder.clients.some((one) => one.isApplication && one.name === node);
+  const isApplication = recorder.clients.some(
+    (one) => one.application !== undefined && one.name === node,
+  );
   const awaited = isApplication ? null : watch.awaitedBy(node, at);
   const acks = facts.producers.find((one) => one.name === node)?.acks ?? -1;
   const wants = of === "reads" ? "read" : acks === -1 ? "commit" : "append";
   const error =
-    refusals(stalled, circumstances).find((run) => run.from <= at && at < run.to + ASKS_AGAIN)
+    refusals(stall, circumstances).find((run) => run.from <= at && at < run.to + ASKS_AGAIN)
       ?.error ?? null;
   const isShort = error?.startsWith("NOT_ENOUGH_REPLICAS") === true;
   // The leader's response proves that it requires more, whatever the scenario configured.
-  const proven = isShort ? watch.refusedIsr(stalled.partition, at) + 1 : 0;
+  const proven = isShort ? watch.refusedIsr(stall.partition, at) + 1 : 0;
   const minIsr = Math.max(partition.minIsr, Math.min(proven, partition.replicas.length));
   const chain = waitChain(state, { ...partition, minIsr }, { node, wants, awaited });
   if (error !== null && !isShort && rankOf(chain?.root ?? null) > 0) {
@@ -193,7 +178,7 @@ function explain(stalled: Stalled, at: Micros, circumstances: Circumstances): Ex
   // For reads a slow follower is not conclusive, since there may have been nothing to read.
   const isBlocked = of === "writes" || chain?.waits.every(({ on }) => on !== "isr") === true;
   if (chain?.root != null) return chained(subject, chain, isBlocked && rankOf(chain.root) === 0);
-  const open = of === "reads" ? behindTransaction(stalled, claim, at, circumstances) : null;
+  const open = of === "reads" ? behindTransaction(stall, claim, at, circumstances) : null;
   if (open !== null) return open;
   const other = bestChain(otherBrokers(node, awaited ?? [], state, recorder));
   if (other !== null) return chained(subject, other, false);
@@ -202,14 +187,9 @@ function explain(stalled: Stalled, at: Micros, circumstances: Circumstances): Ex
     const root = controlFault(state, brokerName(partition.leader));
     return chained(subject, { waits, root }, false);
   }
-  const isWorking = watch.groups.workedWithin(name, stalled.partition, at, at);
-  if (claim !== undefined && !isWorking && (awaited?.length ?? 0) > 0) {
-    const coordinator = coordinatorChain({ group: name, members: [node] }, state, watch);
-    if (coordinator !== null) return chained(subject, coordinator, false);
-  }
-  if (claim !== undefined && (chain === null || isWorking)) {
-    return { ...stated(`its owner ${node} was busy processing`, null, false), isBusy: true };
-  }
+  // A member that waits for a commit polls nothing.
+  const coordinator = claim && coordinatorChain({ group: name, members: [node] }, state, watch);
+  if (coordinator != null) return chained(subject, coordinator, false);
   if (chain !== null) return chained(subject, chain, false);
   const leader = brokerName(partition.leader);
   return stated(
@@ -257,23 +237,19 @@ function stated(reason: string, error: string | null, isBlocked: boolean): Expla
  * records.
  */
 function behindTransaction(
-  stalled: Stalled,
+  stall: Stall,
   claim: Claim | undefined,
   at: Micros,
   { watch, recorder }: Circumstances,
 ): Explanation | null {
-  const { client: reader, partition } = stalled;
   if (claim !== undefined) {
     const reason = offsetsWithheld(claim, at, watch);
     if (reason !== null) return stated(reason, "UNSTABLE_OFFSET_COMMIT", false);
     const member = recorder.clients.find(({ name }) => name === claim.member);
     if (member?.readCommitted !== true) return null;
   }
-  const open = watch.transactions.of(partition).find((one) => one.from <= at && at < one.to);
+  const open = watch.transactions.of(stall.partition).find((one) => one.from <= at && at < one.to);
   if (open === undefined) return null;
-  // The member may still be processing records that precede the transaction.
-  const { groups } = watch;
-  if (claim !== undefined && groups.workedWithin(reader, partition, at, open.to)) return null;
   const reason = `${open.transactionalId} had an open transaction there`;
   return stated(reason, null, false);
 }
@@ -289,9 +265,4 @@ export function blockedWrites(partition: string, recorded: Recorded, now: Micros
   const own = state.partition(partition);
   const chain = own && waitChain(state, own, { node: null, wants: "commit", awaited: [] });
   return chain?.root == null ? null : formatChain(`writes to ${partition}`, chain);
-}
-
-/** Converts a history key such as `orders@2-0` to the partition name `orders-0`. */
-export function partitionNameOf(key: string): string {
-  return key.includes("@") ? `${topicOfKey(key)}-${partitionOfKey(key)}` : key;
 }

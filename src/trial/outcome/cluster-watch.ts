@@ -3,18 +3,17 @@
  * it before the cluster boots, and query it after the trial.
  */
 
-import type { ResponseOverdue } from "../../model/clients/observations.ts";
 import type { KafkaObservation } from "../../model/kafka/observations.ts";
 import { javaHash } from "../../model/protocol/internal-topics.ts";
 import type { ClusterView, PartitionView } from "../../observe/state/cluster-view.ts";
 import { brokerName, controllerName } from "../../observe/state/roles.ts";
 import { ErrorCode, errorName } from "../../protocol/errors.ts";
 import { type Micros, type ObservationKind, SECOND, type World } from "../../sim/index.ts";
-import type { AdminObservation } from "../../workloads/admin.ts";
 import { GroupReaders } from "./group-readers.ts";
 import { listOf } from "./lists.ts";
 import { OpenTransactions } from "./open-transactions.ts";
 import { ReplicationStalls } from "./replication-stalls.ts";
+import type { Span } from "./spans.ts";
 import type { PartitionState } from "./wait-for.ts";
 
 interface RecordedState extends Pick<PartitionState, "leader" | "isr" | "eligible" | "replicas"> {
@@ -78,8 +77,6 @@ export class ClusterWatch {
   readonly operations: { readonly at: Micros; readonly description: string }[] = [];
   readonly transactions: OpenTransactions;
   readonly groups: GroupReaders;
-  readonly #deletedBelow = new Map<string, number>();
-  readonly #compacted = new Map<string, Set<number>>();
 
   constructor(world: World, view: ClusterView) {
     const { observers } = world;
@@ -98,10 +95,10 @@ export class ClusterWatch {
     view.onRegistration((broker, isLive, at) => {
       listOf(this.#registrations, broker).push({ at, isLive });
     });
-    observers.onStep<ResponseOverdue>("ResponseOverdue", ({ node, from }, client, to) => {
+    observers.onStep("ResponseOverdue", ({ node, from }, client, to) => {
       listOf(this.#waits, world.node(client).name).push({ node: world.node(node).name, from, to });
     });
-    observers.on<AdminObservation>("AdminRequested", ({ operation }, _node, at) => {
+    observers.on("AdminRequested", ({ operation }, _node, at) => {
       this.operations.push({ at, description: `operator: ${operation}` });
     });
     for (const [kind, state] of Object.entries(STATES)) {
@@ -109,19 +106,12 @@ export class ClusterWatch {
         listOf(this.#machines, world.node(node).name).push({ at, state });
       });
     }
-    observers.on<Of<"ProduceAnswered">>("ProduceAnswered", (answered, _node, at) => {
+    observers.on("ProduceAnswered", (answered, _node, at) => {
       if (answered.errorCode !== ErrorCode.NONE) this.#refused(answered, at);
     });
-    observers.on<Of<"TopicConfigApplied">>("TopicConfigApplied", (applied, _node, at) => {
+    observers.on("TopicConfigApplied", (applied, _node, at) => {
       listOf(this.#minIsr, applied.topic).push({ at, value: applied.minInsyncReplicas });
     });
-    observers.on<Of<"LogStartMoved">>("LogStartMoved", (moved) => {
-      if (moved.reason !== "retention" && moved.reason !== "deleteRecords") return;
-      const name = `${moved.topic}-${moved.partition}`;
-      const known = this.#deletedBelow.get(name) ?? 0;
-      this.#deletedBelow.set(name, Math.max(known, moved.logStartOffset));
-    });
-    observers.on<Of<"LogCleaned">>("LogCleaned", (cleaned) => this.#cleaned(cleaned));
   }
 
   #changed({ name, state, assignment }: PartitionView, at: Micros): void {
@@ -146,10 +136,10 @@ export class ClusterWatch {
       if (nodes.length > 0) this.#voters.push({ at, nodes: nodes.map(({ name }) => name) });
     };
     observers.on("QuorumVotersChanged", (_, _node, at) => noteVoters(at));
-    observers.on<Of<"BrokerStarting">>("BrokerStarting", ({ broker }, _node, at) => {
+    observers.on("BrokerStarting", ({ broker }, _node, at) => {
       listOf(this.#started, broker).push(at);
     });
-    observers.on<Of<"BecameLeader">>("BecameLeader", (o, _node, at) => {
+    observers.on("BecameLeader", (o, _node, at) => {
       const role = { at, broker: o.broker, epoch: o.leaderEpoch };
       listOf(this.#roles, `${o.topic}-${o.partition}`).push(role);
     });
@@ -164,22 +154,13 @@ export class ClusterWatch {
     else runs.push({ error, from: at, to: at });
   }
 
-  #cleaned({ topic, partition, removed }: Of<"LogCleaned">): void {
-    const name = `${topic}-${partition}`;
-    let offsets = this.#compacted.get(name);
-    if (offsets === undefined) this.#compacted.set(name, (offsets = new Set()));
-    for (const { batch, positions } of removed) {
-      for (const position of positions) offsets.add(batch.baseOffset + position);
-    }
-  }
-
   /** Returns the partition's states in chronological order. */
   statesOf(partition: string): readonly RecordedState[] {
     return this.#states.get(partition) ?? [];
   }
 
   /** Returns the spans within `from` to `to` in which the partition had no running leader. */
-  offlineSpans(partition: string, from: Micros, to: Micros): { from: Micros; to: Micros }[] {
+  offlineSpans(partition: string, from: Micros, to: Micros): Span[] {
     const states = this.statesOf(partition);
     return states.flatMap(({ at, leader, replicas }, i) => {
       const [start, end] = [Math.max(at, from), Math.min(states[i + 1]?.at ?? to, to)];
@@ -210,6 +191,14 @@ export class ClusterWatch {
   machineChanges(name: string, from: Micros, to: Micros): Micros[] {
     const changes = this.#machines.get(name) ?? [];
     return changes.filter(({ at }) => at > from && at < to).map(({ at }) => at);
+  }
+
+  /** Returns the spans in which a node was down or paused after its first start. */
+  stoppedSpans(name: string): Span[] {
+    const changes = this.#machines.get(name) ?? [];
+    return changes.flatMap(({ at, state }, i) =>
+      state === "running" ? [] : { from: at, to: changes[i + 1]?.at ?? Infinity },
+    );
   }
 
   hasNode(name: string): boolean {
@@ -304,15 +293,5 @@ export class ClusterWatch {
       if (before !== undefined && before.leader !== leader) return true;
     }
     return false;
-  }
-
-  deletedBelow(partition: string): number {
-    return this.#deletedBelow.get(partition) ?? 0;
-  }
-
-  compacted(partition: string, offset: number): boolean {
-    const offsets = this.#compacted.get(partition);
-    if (offsets === undefined) return false;
-    return offset < 0 ? offsets.size > 0 : offsets.has(offset);
   }
 }

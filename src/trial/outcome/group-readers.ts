@@ -2,14 +2,7 @@
  * Records which member of a consumer group or stream application owned each partition over time,
  * and what members were waiting for.
  */
-import type { AssignmentChanged, RecordsProcessed } from "../../model/clients/observations.ts";
-import type {
-  GenerationBegan,
-  MemberReconciled,
-  MemberRemoved,
-  OffsetsWithheld,
-  RebalanceBegan,
-} from "../../model/kafka/coordinator/observations.ts";
+import type { MemberRemoved } from "../../model/kafka/coordinator/observations.ts";
 import { watchGroupReading } from "../../observe/state/group-reading.ts";
 import { type Micros, type Observers, SECOND } from "../../sim/index.ts";
 import { listOf } from "./lists.ts";
@@ -56,14 +49,14 @@ export interface Holding {
 const TOGETHER: Micros = SECOND;
 
 export class GroupReaders {
-  /** This and the next two maps are keyed by group and partition. */
+  /** This and the next map are keyed by group and partition. */
   readonly #claims = new Map<string, Claim[]>();
   /** Members that believe they own the partition, newest last. */
   readonly #readers = new Map<string, Set<string>>();
-  readonly #worked = new Map<string, Span[]>();
   /** By group. */
   readonly #removals = new Map<string, Removal[]>();
   readonly #rebalances = new Map<string, Rebalance[]>();
+  readonly #firstAssignments = new Map<string, Micros>();
   /** By group, then by partition. */
   readonly #holdings = new Map<string, Map<string, Holding[]>>();
   /** By group: when it started or stopped using the consumer protocol. */
@@ -75,39 +68,34 @@ export class GroupReaders {
     watchGroupReading(observers, ({ group, consumer, topic, partition, reads }, at) => {
       this.#changed(`${group} ${topic}-${partition}`, consumer, reads, at);
     });
-    observers.on<MemberRemoved>("MemberRemoved", ({ group, member, reason }, _node, at) => {
+    observers.on("MemberRemoved", ({ group, member, reason }, _node, at) => {
       listOf(this.#removals, group).push({ at, member: member.clientId, reason });
       this.#holds(group, member, [], at);
     });
-    observers.on<MemberReconciled>("MemberReconciled", (o, _node, at) => {
+    observers.on("MemberReconciled", (o, _node, at) => {
       const names = [...o.assigned, ...o.revoking].map((one) => `${one.topic}-${one.partition}`);
       this.#holds(o.group, o.member, names, at);
     });
-    observers.on<RebalanceBegan>("RebalanceBegan", ({ group, groupProtocol }, _node, at) => {
+    observers.on("RebalanceBegan", ({ group, groupProtocol }, _node, at) => {
       listOf(this.#protocols, group).push({ at, isConsumer: groupProtocol !== undefined });
       const list = listOf(this.#rebalances, group);
       if (list.at(-1)?.to !== Infinity) list.push({ from: at, to: Infinity, last: null });
     });
-    observers.on<GenerationBegan>("GenerationBegan", ({ group }, _node, at) => {
+    observers.on("GenerationBegan", ({ group }, _node, at) => {
       const last = this.#rebalances.get(group)?.at(-1);
       if (last?.to === Infinity) last.to = at;
     });
-    observers.on<AssignmentChanged>("AssignmentChanged", (o, _node, at) => {
+    observers.on("AssignmentChanged", (o, _node, at) => {
+      if (!this.#firstAssignments.has(o.group)) this.#firstAssignments.set(o.group, at);
       const last = this.#rebalances.get(o.group)?.at(-1);
       const joins = o.change === "revoked" && last?.to === Infinity;
       if (joins) last.last = { member: o.consumer, at };
     });
-    observers.on<OffsetsWithheld>("OffsetsWithheld", (o, _node, at) => {
+    observers.on("OffsetsWithheld", (o, _node, at) => {
       const runs = listOf(this.#withheld, o.client);
       const last = runs.at(-1);
       if (last !== undefined && at - last.to <= TOGETHER) last.to = at;
       else runs.push({ from: at, to: at, producerId: o.producerId });
-    });
-    observers.on<RecordsProcessed>("RecordsProcessed", (o, _node, at) => {
-      const runs = listOf(this.#worked, `${o.group} ${o.topic}-${o.partition}`);
-      const last = runs.at(-1);
-      if (last !== undefined && at - last.to <= TOGETHER) last.to = at;
-      else runs.push({ from: at, to: at });
     });
   }
 
@@ -172,6 +160,11 @@ export class GroupReaders {
     return removals?.find(({ at, reason }) => at > after && reason === "session expired") ?? null;
   }
 
+  /** Returns when a member first got an assignment, or Infinity if none ever did. */
+  firstAssignment(group: string): Micros {
+    return this.#firstAssignments.get(group) ?? Infinity;
+  }
+
   rebalancesOf(reader: string): readonly Rebalance[] {
     return this.#rebalances.get(reader) ?? [];
   }
@@ -183,11 +176,5 @@ export class GroupReaders {
   withheldFrom({ member, at }: Claim): readonly Withheld[] {
     const runs = this.#withheld.get(member) ?? [];
     return runs.filter(({ from }) => from >= at && from - at <= TOGETHER);
-  }
-
-  /** True if records of the partition were processed within the span. */
-  workedWithin(reader: string, partition: string, from: Micros, to: Micros): boolean {
-    const spans = this.#worked.get(`${reader} ${partition}`) ?? [];
-    return spans.some((span) => span.from < to && span.to > from);
   }
 }

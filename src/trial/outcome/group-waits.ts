@@ -28,6 +28,7 @@ export function boundsOfGroup({ group, partition }: GroupPlace, watch: ClusterWa
   const claims = groups.claimsOf(group, partition);
   return [
     ...claims.flatMap((one) => [one.at, groups.removalOf(group, one)?.at ?? one.at]),
+    groups.firstAssignment(group),
     ...groups.holdingsOf(group, partition).map(({ at }) => at),
     ...groups.rebalancesOf(group).flatMap(({ from, to }) => [from, to]),
     ...claims.flatMap((one) => groups.withheldFrom(one)).map(({ to }) => to + ASKS_AGAIN),
@@ -76,10 +77,16 @@ function membersChain(
   state: PastState,
   watch: ClusterWatch,
 ): GroupChain {
+  if (claim === undefined && isUnnoticed(place, state.at, watch)) {
+    return ordinary("had not noticed the new partition (metadata.max.age.ms)");
+  }
   if (watch.groups.usesConsumerProtocol(place.group, state.at)) {
     return handoverChain(place, state, watch);
   }
-  if (claim === undefined) return rebalanceChain(place, "its first rebalance", state, watch);
+  if (claim === undefined) {
+    const isFirst = state.at < watch.groups.firstAssignment(place.group);
+    return rebalanceChain(place, isFirst ? "its first rebalance" : "a rebalance", state, watch);
+  }
   const { member } = claim;
   const now = watch.machineAt(member, state.at);
   const then = watch.machineAt(member, claim.at);
@@ -92,6 +99,17 @@ function membersChain(
   if (removal?.reason === "session expired" && state.at < removal.at) return expiry(member, root);
   if (now === "running") return rebalanceChain(place, "a rebalance", state, watch);
   return { root, waits: [wait("group", [member], `waited for the partition's owner ${member}`)] };
+}
+
+/** True if the partition was added after the group's last assignment, and no rebalance is under way. */
+function isUnnoticed({ group, partition }: GroupPlace, at: Micros, watch: ClusterWatch): boolean {
+  const { groups } = watch;
+  if (groups.usesConsumerProtocol(group, at) || at < groups.firstAssignment(group)) return false;
+  const isRebalancing = groups.rebalancesOf(group).some(({ from, to }) => from <= at && at < to);
+  return (
+    !isRebalancing &&
+    (watch.statesOf(partition)[0]?.at ?? 0) > (groups.rebalancesOf(group)[0]?.from ?? 0)
+  );
 }
 
 /** With the consumer protocol, a partition waits only for its own last or next owner [CGP-3]. */

@@ -22,10 +22,10 @@ export class OpenTransactions {
   readonly #names = new Map<number, string>();
 
   constructor(observers: Observers) {
-    observers.on<Of<"TransactionChanged">>("TransactionChanged", (changed) => {
+    observers.on("TransactionChanged", (changed) => {
       this.#names.set(changed.producerId, changed.transactionalId);
     });
-    observers.on<Of<"LogAppended">>("LogAppended", (appended, _node, at) => {
+    observers.on("LogAppended", (appended, _node, at) => {
       if (appended.asLeader && appended.batch.isTransactional) this.#appended(appended, at);
     });
   }

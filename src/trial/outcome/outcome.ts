@@ -18,16 +18,21 @@ export interface Outcome {
   readonly deleted: number;
   /** Records that were seen at more than one offset. */
   readonly duplicated: number;
-  /** Records stored after a record that the same producer sent later to the same partition. */
+  /**
+   * Records stored after a record that the same producer sent later to the same partition, or first read
+   * after a later record with the same key in another partition.
+   */
   readonly outOfOrder: number;
-  /** Records that a consumer passed without reading, or that a group never processed. */
+  /** Records that a consumer or group moved past and never processed. */
   readonly skipped: number;
-  /** How many times a group or a non-transactional stream application processed a record again. */
+  /** How many times a group or a stream application processed a record again. */
   readonly reprocessed: number;
-  /** The largest consumer lag, or null if nothing was consumed. */
+  /** The largest consumer lag, or null if no record ever waited for a reader. */
   readonly lag: Lag | null;
   /** The readers that fell behind, worst first. Absent in journals from earlier releases. */
   readonly backlogs?: readonly Backlog[];
+  /** The readers that read nothing at all, although records waited. Absent if there are none. */
+  readonly silent?: readonly SilentReader[];
   /**
    * Records that were due but never sent, because their producer had `maxOpen` sends in flight.
    * Absent in journals from earlier releases.
@@ -89,6 +94,13 @@ export interface Backlog extends Omit<Lag, "partition"> {
   readonly caughtUpAt: Micros | null;
   /** The lag at the end of the trial. */
   readonly left: number;
+}
+
+export interface SilentReader {
+  /** The consumer's name, or its group's name if it has one. */
+  readonly client: string;
+  /** The acknowledged records that waited for it. */
+  readonly records: number;
 }
 
 /** A span in which a client tried to write or read a partition and made no progress. */

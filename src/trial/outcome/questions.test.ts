@@ -48,8 +48,8 @@ test("an older release accepts no write if min.insync.replicas exceeds the repli
 cluster: { zookeeper: 1, config: { min.insync.replicas: 2, feature.effectiveMinIsrCapped: false } }
 topics: [{ name: audit, replicationFactor: 1 }]
 producers: [{ rate: 10 }]`);
-  expect(result.verdict).toBe("unknown");
-  expect(answer).toMatch(/^INCONCLUSIVE {2}.*no .* acknowledged/);
+  expect(result.status).toBe("expected");
+  expect(answer).toMatch(/^EXPECTED {2}.*min\.insync\.replicas/s);
   expect(answer).toContain("min.insync.replicas 2 exceeds the 1 replica: ");
 });
 

@@ -1,214 +1,217 @@
-/** Classifies each record in the history as stored, lost, duplicated, out of order or skipped. */
+/** Works out what happened to each record of a history. Records are identified by value, not by offset. */
 import type { HistoryTable } from "../../observe/history/table.ts";
 import type { Micros } from "../../sim/index.ts";
+import type { Deletions } from "./deletions.ts";
 import type { PartitionOutcome } from "./outcome.ts";
 
-/** Identifies records that were deleted on purpose or could not be read. */
-export interface Deletions {
-  /** Offsets below this one were deleted by retention or by an operator. */
-  deletedBelow(partition: string): number;
-  /**
-   * True if compaction removed the record. With offset -1, true if it removed any record of the
-   * partition.
-   */
-  compacted(partition: string, offset: number): boolean;
-  /** True if the final reader reached the end of the partition. */
-  readWhole(partition: string): boolean;
-}
+/** What became of a record. A record that no client saw in a log is `Unseen`. */
+export const State = {
+  Unseen: 0,
+  Stored: 1,
+  Deleted: 2,
+  Compacted: 3,
+  Unreadable: 4,
+  Lost: 5,
+} as const;
 
-const Mark = { Acknowledged: 1, Stored: 2, Twice: 4, Late: 8 } as const;
+const Mark = { Twice: 1, Late: 2, Skipped: 4 } as const;
 const UNKNOWN = -1;
 
-/** A range of offsets that a consumer skipped. */
-interface Gap {
-  readonly from: number;
-  readonly to: number;
+export interface FinalLogs {
+  readonly deletions: Deletions;
+  /** True if the final reader reached the end of the partition. */
+  readWhole(key: string): boolean;
+  /** The partitions of deleted topics. */
+  readonly gone: ReadonlySet<number>;
 }
 
-type Count = "lost" | "unreadable" | "duplicated" | "outOfOrder" | "skipped";
 type Counts = { -readonly [K in keyof PartitionOutcome]: PartitionOutcome[K] };
 
+/** All arrays are indexed by the history's value ID, and hold -1 where nothing is known. */
 export class RecordOutcomes {
   readonly #ops: HistoryTable;
-  /** Position of the send in the history. This and the following arrays are indexed by value. */
-  readonly #sentAt: Int32Array;
-  readonly #producers: Int32Array;
+  /** The row of the send in the history, which orders the sends. */
+  readonly sendRow: Int32Array;
+  readonly sentAt: Float64Array;
+  /** When the send ended, in whichever way. */
+  readonly endedAt: Float64Array;
+  /** The position of the acknowledgment in the history. */
+  readonly acknowledgment: Int32Array;
+  /** The index of the client that sent it. */
+  readonly producer: Int32Array;
+  /** Its first offset in the final log, or else the lowest one at which a client saw it. */
+  readonly offset: Float64Array;
+  readonly state: Uint8Array;
   readonly #marks: Uint8Array;
-  readonly #offsets: Float64Array;
-  readonly acknowledgedAt: Float64Array;
-  /** The latest send that the final reader has seen, by partition and producer. */
-  readonly #newest = new Map<number, Map<number, number>>();
-  readonly #gaps = new Map<number, Gap[]>();
-  readonly #partitions = new Map<number, Counts>();
-  /** History position of the send of the first surviving record, by partition. */
-  readonly #firstLeft = new Map<number, number>();
-  /** Values by partition, built on first use. */
+  /** The lowest offset at which a client saw it. */
+  readonly #lowest: Float64Array;
+  /** The first offset of each final log. */
+  readonly #logStarts = new Map<number, number>();
   #byPartition: readonly (readonly number[])[] | null = null;
-  deleted = 0;
 
   constructor(ops: HistoryTable) {
     const { length } = ops.values;
     this.#ops = ops;
-    this.#sentAt = new Int32Array(length).fill(UNKNOWN);
-    this.#producers = new Int32Array(length).fill(UNKNOWN);
+    this.sendRow = new Int32Array(length).fill(UNKNOWN);
+    this.acknowledgment = this.sendRow.slice();
+    this.producer = this.sendRow.slice();
+    this.sentAt = new Float64Array(length).fill(UNKNOWN);
+    this.endedAt = this.sentAt.slice();
+    this.offset = this.sentAt.slice();
+    this.#lowest = this.sentAt.slice();
+    this.state = new Uint8Array(length);
     this.#marks = new Uint8Array(length);
-    this.#offsets = new Float64Array(length).fill(UNKNOWN);
-    this.acknowledgedAt = new Float64Array(length).fill(UNKNOWN);
   }
 
-  /** `producer` is the client's index, or -1 if unknown. */
-  sent(value: number, position: number, producer: number): void {
-    this.#sentAt[value] = position;
-    this.#producers[value] = producer;
+  sent(value: number, row: number, producer: number, at: Micros): void {
+    this.sendRow[value] = row;
+    this.producer[value] = producer;
+    this.sentAt[value] = at;
   }
 
-  /** True if a send of this value has been recorded. */
-  isKnown(value: number): boolean {
-    return (this.#sentAt[value] as number) >= 0;
-  }
-
-  acknowledged(value: number, offset: number, at: Micros): void {
-    this.#marks[value] = (this.#marks[value] as number) | Mark.Acknowledged;
-    this.acknowledgedAt[value] = at;
-    this.#stands(value, offset);
-  }
-
-  /** Records that one of the trial's consumers received the value. */
-  polled(value: number, offset: number): void {
-    this.#stands(value, offset);
-  }
-
-  #stands(value: number, offset: number): void {
-    const known = this.#offsets[value] as number;
+  /** Records that an acknowledgment or a poll showed the value at an offset, which may be -1. */
+  seen(value: number, offset: number): void {
     if (offset < 0) return;
-    if (known < 0) this.#offsets[value] = offset;
-    else if (known !== offset) this.#marks[value] = (this.#marks[value] as number) | Mark.Twice;
+    const lowest = this.#lowest[value] as number;
+    if (lowest >= 0 && lowest !== offset) this.#mark(value, Mark.Twice);
+    if (lowest < 0 || offset < lowest) this.#lowest[value] = offset;
   }
 
   /** Records that the final reader received the value. Call it in offset order. */
-  left(value: number, offset: number): void {
-    this.#stands(value, offset);
-    const marks = this.#marks[value] as number;
-    if ((marks & Mark.Stored) !== 0) return;
-    this.#marks[value] = marks | Mark.Stored;
-    const sentAt = this.#sentAt[value] as number;
-    const producer = this.#producers[value] as number;
-    if (sentAt < 0 || producer < 0) return;
-    const key = this.#ops.values.keys[value] as number;
-    if (!this.#firstLeft.has(key)) this.#firstLeft.set(key, sentAt);
-    let newest = this.#newest.get(key);
-    if (newest === undefined) this.#newest.set(key, (newest = new Map()));
-    if (sentAt >= (newest.get(producer) ?? UNKNOWN)) newest.set(producer, sentAt);
-    else this.#marks[value] = marks | Mark.Stored | Mark.Late;
+  stored(value: number, offset: number): void {
+    this.seen(value, offset);
+    const partition = this.#ops.values.keys[value] as number;
+    if (!this.#logStarts.has(partition)) this.#logStarts.set(partition, offset);
+    if (this.state[value] === State.Stored) return;
+    this.state[value] = State.Stored;
+    this.offset[value] = offset;
   }
 
-  /** Records that a consumer jumped from offset `from` to `to`. */
-  passedOver(key: number, from: number, to: number): void {
-    const gaps = this.#gaps.get(key);
-    if (gaps === undefined) this.#gaps.set(key, [{ from, to }]);
-    else gaps.push({ from, to });
-  }
-
-  /**
-   * Returns the acknowledgment time of the first record that a consumer at `position` has not read,
-   * or -1 if there is none. A consumer without a position is expected to read everything after
-   * `since`.
-   */
-  firstUnread(partition: number, position: number, since: Micros): Micros {
-    let first = Number.POSITIVE_INFINITY;
-    for (const value of this.#valuesOf(partition)) {
-      const at = this.acknowledgedAt[value] as number;
-      const owed = position < 0 ? at >= since : (this.#offsets[value] as number) >= position;
-      if (at >= 0 && owed && at < first) first = at;
+  /** Decides the state of the records that are not in the final logs. Call it after the whole history. */
+  classify({ deletions, readWhole, gone }: FinalLogs): void {
+    const { keys, values } = this.#ops;
+    for (let value = 0; value < this.state.length; value++) {
+      const offset = this.#lowest[value] as number;
+      if (this.state[value] === State.Stored) continue;
+      if (offset < 0 && !this.isAcknowledged(value)) continue;
+      this.offset[value] = offset;
+      const partition = values.keys[value] as number;
+      const key = keys[partition] as string;
+      const removal = deletions.affects(key)
+        ? deletions.removalOf({
+            key,
+            value: values.textOf(value),
+            offset,
+            sentAt: this.sentAt[value] as number,
+          })
+        : null;
+      if (removal === "compacted") this.state[value] = State.Compacted;
+      else if (removal === "deleted" || gone.has(partition)) this.state[value] = State.Deleted;
+      else this.state[value] = readWhole(key) ? State.Lost : State.Unreadable;
     }
-    return first === Number.POSITIVE_INFINITY ? UNKNOWN : first;
+    for (const [partition] of keys.entries()) this.#findReordered(partition);
   }
 
-  #valuesOf(partition: number): readonly number[] {
+  isAcknowledged(value: number): boolean {
+    return (this.acknowledgment[value] as number) >= 0;
+  }
+
+  /** True if the record was committed to the log that survived, even if it was deleted from it later. */
+  wasKept(value: number): boolean {
+    const state = this.state[value];
+    if (state === State.Stored) return true;
+    return (
+      state !== State.Lost && this.isAcknowledged(value) && (this.offset[value] as number) >= 0
+    );
+  }
+
+  isDuplicated(value: number): boolean {
+    return ((this.#marks[value] as number) & Mark.Twice) !== 0;
+  }
+
+  outOfOrder(value: number): void {
+    this.#mark(value, Mark.Late);
+  }
+
+  skipped(value: number): void {
+    this.#mark(value, Mark.Skipped);
+  }
+
+  #mark(value: number, mark: number): void {
+    this.#marks[value] = (this.#marks[value] as number) | mark;
+  }
+
+  /** Returns a partition's records in the order in which the history first mentions them. */
+  valuesOf(partition: number): readonly number[] {
     if (this.#byPartition === null) {
       const lists: number[][] = this.#ops.keys.map(() => []);
-      this.#ops.values.keys.forEach((key, value) => {
-        if (value < this.#marks.length) (lists[key] as number[]).push(value);
-      });
+      const { keys } = this.#ops.values;
+      for (let value = 0; value < this.state.length; value++)
+        lists[keys[value] as number]?.push(value);
       this.#byPartition = lists;
     }
     return this.#byPartition[partition] ?? [];
   }
 
-  /** Returns the totals per partition. `gone` has the partitions of deleted topics. */
-  judge(deletions: Deletions, gone: ReadonlySet<number>): PartitionOutcome[] {
-    const { keys } = this.#ops.values;
-    for (let value = 0; value < this.#marks.length; value++) {
+  /** Marks the records whose first copy is behind a record that the same producer sent later. */
+  #findReordered(partition: number): void {
+    const start = this.#logStarts.get(partition) ?? 0;
+    const firstCopy = (value: number): number => {
+      const lowest = this.#lowest[value] as number;
+      return lowest < start ? lowest : (this.offset[value] as number);
+    };
+    /** The lowest offset among a producer's later sends. */
+    const later = new Map<number, number>();
+    const { sendRow } = this;
+    const values = this.valuesOf(partition).toSorted(
+      (a, b) => (sendRow[a] as number) - (sendRow[b] as number),
+    );
+    for (let i = values.length - 1; i >= 0; i--) {
+      const value = values[i] as number;
+      const producer = this.producer[value] as number;
+      const state = this.state[value];
+      // In a partition that was not read back, or was deleted, any record may have been replaced.
+      const isCertain =
+        state === State.Stored || (this.#logStarts.has(partition) && state !== State.Unreadable);
+      if (producer < 0 || !isCertain || !this.wasKept(value)) continue;
+      const offset = firstCopy(value);
+      if (offset > (later.get(producer) ?? offset)) this.outOfOrder(value);
+      else later.set(producer, offset);
+    }
+  }
+
+  /** The number of acknowledged records that were removed on purpose. */
+  get deleted(): number {
+    let count = 0;
+    for (let value = 0; value < this.state.length; value++) {
+      const isRemoved =
+        this.state[value] === State.Deleted || this.state[value] === State.Compacted;
+      if (isRemoved && this.isAcknowledged(value)) count++;
+    }
+    return count;
+  }
+
+  /** Returns the totals of the partitions in which anything was damaged. */
+  partitions(): PartitionOutcome[] {
+    const all = new Map<number, Counts>();
+    for (let value = 0; value < this.state.length; value++) {
       const marks = this.#marks[value] as number;
-      const key = keys[value] as number;
-      if ((marks & Mark.Twice) !== 0) this.#count(key, "duplicated");
-      if ((marks & Mark.Late) !== 0) this.#count(key, "outOfOrder");
-      if ((marks & Mark.Acknowledged) !== 0 && (marks & Mark.Stored) === 0) {
-        this.#missing(value, key, deletions, gone);
-      }
+      const state = this.isAcknowledged(value) ? this.state[value] : State.Unseen;
+      if (marks === 0 && state !== State.Lost && state !== State.Unreadable) continue;
+      const key = this.#ops.values.keys[value] as number;
+      const counts = all.get(key) ?? { partition: this.#ops.keys[key] as string, ...NOTHING };
+      all.set(key, counts);
+      if ((marks & Mark.Twice) !== 0) counts.duplicated++;
+      if ((marks & Mark.Late) !== 0) counts.outOfOrder++;
+      if ((marks & Mark.Skipped) !== 0) counts.skipped++;
+      if (state === State.Unreadable) counts.unreadable++;
+      if (state !== State.Lost) continue;
+      counts.lost++;
+      counts.lostSpan = widened(counts.lostSpan, this.endedAt[value] as number);
+      const offset = this.offset[value] as number;
+      if (offset >= 0) counts.lostOffsets = widened(counts.lostOffsets, offset);
     }
-    if (this.#gaps.size > 0) this.#countSkipped(deletions);
-    return [...this.#partitions.values()];
-  }
-
-  #missing(value: number, key: number, deletions: Deletions, gone: ReadonlySet<number>): void {
-    const partition = this.#ops.keys[key] as string;
-    const offset = this.#offsets[value] as number;
-    if (gone.has(key) || this.#wasDeleted(value, key, partition, deletions)) {
-      this.deleted++;
-      return;
-    }
-    if (!deletions.readWhole(partition)) {
-      this.#count(key, "unreadable");
-      return;
-    }
-    const counts = this.#count(key, "lost");
-    const at = this.acknowledgedAt[value] as number;
-    const [from, to] = counts.lostSpan ?? [at, at];
-    counts.lostSpan = [Math.min(from, at), Math.max(to, at)];
-    if (offset < 0) return;
-    const [first, last] = counts.lostOffsets ?? [offset, offset];
-    counts.lostOffsets = [Math.min(first, offset), Math.max(last, offset)];
-  }
-
-  /**
-   * A record with an unknown offset counts as deleted if it was sent before the first surviving
-   * record.
-   */
-  #wasDeleted(value: number, key: number, partition: string, deletions: Deletions): boolean {
-    const offset = this.#offsets[value] as number;
-    if (deletions.compacted(partition, offset)) return true;
-    const below = deletions.deletedBelow(partition);
-    if (offset >= 0 || below === 0) return offset >= 0 && offset < below;
-    return (this.#sentAt[value] as number) < (this.#firstLeft.get(key) ?? Number.POSITIVE_INFINITY);
-  }
-
-  /** Lost records are not counted again as skipped. */
-  #countSkipped(deletions: Deletions): void {
-    const { keys } = this.#ops.values;
-    const gapsOf = new Map([...this.#gaps].map(([key, gaps]) => [key, united(gaps)]));
-    for (let value = 0; value < this.#marks.length; value++) {
-      const key = keys[value] as number;
-      const gaps = gapsOf.get(key);
-      const offset = this.#offsets[value] as number;
-      if (gaps === undefined || offset < 0 || !isWithin(gaps, offset)) continue;
-      const partition = this.#ops.keys[key] as string;
-      const there =
-        ((this.#marks[value] as number) & Mark.Stored) !== 0 ||
-        offset < deletions.deletedBelow(partition);
-      if (there && !deletions.compacted(partition, offset)) this.#count(key, "skipped");
-    }
-  }
-
-  #count(key: number, what: Count): Counts {
-    let counts = this.#partitions.get(key);
-    if (counts === undefined) {
-      const partition = this.#ops.keys[key] as string;
-      counts = { ...NOTHING, partition };
-      this.#partitions.set(key, counts);
-    }
-    counts[what]++;
-    return counts;
+    return [...all.values()];
   }
 }
 
@@ -222,25 +225,7 @@ const NOTHING = {
   skipped: 0,
 } as const;
 
-/** Sorts the gaps and merges those that overlap. */
-function united(gaps: readonly Gap[]): Gap[] {
-  const whole: { from: number; to: number }[] = [];
-  for (const { from, to } of [...gaps].sort((a, b) => a.from - b.from)) {
-    const last = whole.at(-1);
-    if (last !== undefined && from <= last.to) last.to = Math.max(last.to, to);
-    else whole.push({ from, to });
-  }
-  return whole;
-}
-
-function isWithin(gaps: readonly Gap[], offset: number): boolean {
-  let low = 0;
-  let high = gaps.length;
-  while (low < high) {
-    const middle = (low + high) >>> 1;
-    if ((gaps[middle] as Gap).to > offset) high = middle;
-    else low = middle + 1;
-  }
-  const gap = gaps[low];
-  return gap !== undefined && offset >= gap.from;
+function widened(range: readonly [number, number] | null, point: number): [number, number] {
+  const [low, high] = range ?? [point, point];
+  return [Math.min(low, point), Math.max(high, point)];
 }

@@ -1,5 +1,5 @@
 /** Records when a leader's high watermark was stuck below its log end, and which followers were behind. */
-import type { HighWatermarkMoved, LogAppended } from "../../model/kafka/observations.ts";
+import type { LogAppended } from "../../model/kafka/observations.ts";
 import type { ClusterView, PartitionView } from "../../observe/state/cluster-view.ts";
 import type { Micros, Observers } from "../../sim/index.ts";
 import { listOf } from "./lists.ts";
@@ -29,7 +29,7 @@ export class ReplicationStalls {
   readonly #stalls = new Map<string, ReplicationStall[]>();
 
   constructor(observers: Observers, view: ClusterView) {
-    observers.on<LogAppended>("LogAppended", (o, _node, at) => {
+    observers.on("LogAppended", (o, _node, at) => {
       const partition = view.partition(o.topic, o.partition);
       const pending = this.#of(partition);
       if (!o.asLeader) this.#record(partition, pending, at, o);
@@ -40,7 +40,7 @@ export class ReplicationStalls {
         pending.since = at;
       }
     });
-    observers.on<HighWatermarkMoved>("HighWatermarkMoved", (o, _node, at) => {
+    observers.on("HighWatermarkMoved", (o, _node, at) => {
       if (!o.isLeader) return;
       const partition = view.partition(o.topic, o.partition);
       const pending = this.#of(partition);

@@ -41,10 +41,14 @@ const DAMAGE = {
 } as const;
 
 /** Returns a phrase such as `3 records duplicated` for each kind of damage other than loss. */
-export function damagePhrases(counts: Pick<Outcome, keyof typeof DAMAGE>): string[] {
-  return (Object.keys(DAMAGE) as (keyof typeof DAMAGE)[])
+export function damagePhrases(counts: Pick<Outcome, keyof typeof DAMAGE | "silent">): string[] {
+  const silent = (counts.silent ?? []).map(
+    ({ client, records }) => `${client} read none of its ${plural(records, "record")}`,
+  );
+  const damaged = (Object.keys(DAMAGE) as (keyof typeof DAMAGE)[])
     .filter((kind) => counts[kind] > 0)
     .map((kind) => `${plural(counts[kind], "record")} ${DAMAGE[kind]}`);
+  return [...silent, ...damaged];
 }
 
 /** Describes a member that left its group because it exceeded max.poll.interval.ms. */

@@ -88,8 +88,8 @@ export function headlineOf(result: SummaryInput): string {
 }
 
 function otherDamage({ outcome, streams, transfers }: SummaryInput): string[] {
-  // A stream application's own account is more precise about repeated records.
-  const reprocessed = outcome.reprocessed - (streams?.twice ?? 0);
+  // A stream application's own account may already have said it.
+  const reprocessed = outcome.reprocessed === streams?.twice ? 0 : outcome.reprocessed;
   return [
     ...streamFlaws(streams),
     ...transferFlaws(transfers),

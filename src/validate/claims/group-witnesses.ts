@@ -7,36 +7,9 @@ import { TIMEOUTS } from "../../scenario/timeouts.ts";
 import { formatTime } from "../../sim/index.ts";
 import type { Witness } from "./witness.ts";
 
-/** Workload values are `producer:key:number`, numbered in each producer's send order. */
-const VALUE = /^([^:]+:[^:]+):(\d+)/;
-
 function keyReadOutOfOrder(): Witness {
-  return () => (result) => {
-    const read = new Map<string, { number: number; value: string; where: string; at: number }>();
-    for (const { type, f, value: micros, time } of result.history) {
-      if (f !== "poll" || type !== "ok") continue;
-      for (const micro of micros) {
-        for (const { value, key: partition, offset } of micro.f === "poll" ? micro.records : []) {
-          const [, key, digits] = VALUE.exec(value) ?? [];
-          if (key === undefined || key.endsWith(":-")) continue;
-          const where = `${partition}@${offset}`;
-          const last = read.get(key);
-          const number = Number(digits);
-          const other = last !== undefined && !last.where.startsWith(`${partition}@`);
-          if (last !== undefined && other && number < last.number) {
-            return (
-              `"${last.value}" was read at ${formatTime(last.at)} (${last.where}), and "${value}", which the ` +
-              `producer had sent earlier, at ${formatTime(time)} (${where})`
-            );
-          }
-          if (last === undefined || number > last.number) {
-            read.set(key, { number, value, where, at: time });
-          }
-        }
-      }
-    }
-    return null;
-  };
+  return () => (result) =>
+    result.outside.find(({ waiver }) => waiver === "key-moved")?.observed ?? null;
 }
 
 function groupSkipped(): Witness {

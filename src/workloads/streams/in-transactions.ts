@@ -10,10 +10,11 @@ import {
   type RecordMetadata,
 } from "../../model/clients/api.ts";
 import { ClientErrorCode } from "../../model/clients/errors.ts";
-import type { MicroOp, PolledRecord } from "../../observe/history/history.ts";
+import type { MicroOp, NextOffset, PolledRecord } from "../../observe/history/history.ts";
 import type { OpDetails } from "../../observe/history/table.ts";
 import type { Completion, Flow, Micros } from "../../sim/index.ts";
 import { type HistoryRecorder, partitionName } from "../history-recorder.ts";
+import { nextOffsets } from "../offset-commits.ts";
 import type { Delivery, DeliveryParts, Result } from "./delivery.ts";
 import type { Input } from "./tasks.ts";
 
@@ -57,7 +58,12 @@ export class OpenRound {
     this.#round?.sent.push({ key: partitionName(topic, partition), value, completion });
   }
 
-  end(type: "ok" | "fail" | "info", at: Micros, error?: string): void {
+  end(
+    type: "ok" | "fail" | "info",
+    at: Micros,
+    error?: string,
+    offsets?: readonly NextOffset[],
+  ): void {
     if (this.#round === null) return;
     const { process, polled, sent, moved } = this.#round;
     this.#round = null;
@@ -69,6 +75,7 @@ export class OpenRound {
     const details: OpDetails = {
       ...(moved.length === 0 ? {} : { rebalanceLog: moved }),
       ...(error === undefined ? {} : { error }),
+      ...(offsets === undefined ? {} : { offsets }),
     };
     this.#recorder.record(process, type, "txn", at, value, details);
   }
@@ -131,7 +138,7 @@ export class InTransactions implements Delivery {
       yield* producer.sendOffsetsToTransaction(offsets, consumer.groupMetadata);
       committing = true;
       yield* producer.commitTransaction();
-      this.#round.end("ok", this.#now);
+      this.#round.end("ok", this.#now, undefined, nextOffsets(offsets));
     } catch (error) {
       if (!(error instanceof KafkaClientError)) throw error;
       this.#round.end(committing ? "info" : "fail", this.#now, error.code);

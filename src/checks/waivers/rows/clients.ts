@@ -53,6 +53,14 @@ export const CLIENT_WAIVERS = {
     reach: "the order of records sent within a minute of the leader change",
     waives: ORDER,
   },
+  "key-moved": {
+    kind: "by-design",
+    clause: "C-41",
+    reason: "Kafka keeps order only within a partition, and a key went to several",
+    fact: "two records with the same key were sent to different partitions, because partitions were added or the producers partition differently",
+    reach: "the order in which those two records are read",
+    waives: ["OrderPerKey"],
+  },
   "sent-again": {
     kind: "by-design",
     clause: "C-37",

@@ -1,0 +1,134 @@
+/**
+ * The parts of the three guarantees that only clients can see. The invariants watch the replicas, so they
+ * miss a record that is lost, or an offset that is reused, in a way that no replica's log gives away.
+ */
+import type { Finding } from "../checks/finding.ts";
+import { INVARIANTS } from "../checks/invariants/index.ts";
+import { FunctionCode, type HistoryTable, Type } from "../observe/history/table.ts";
+import type { Scenario } from "../scenario/scenario.ts";
+import { formatTime, type Micros } from "../sim/index.ts";
+import { State } from "./outcome/records.ts";
+import type { Tally } from "./outcome/tally.ts";
+import { partitionOfKey, type TopicIncarnations, topicOfKey } from "./topic-incarnations.ts";
+
+interface FinishedTrial {
+  readonly ops: HistoryTable;
+  readonly tally: Tally;
+  readonly incarnations: TopicIncarnations | null;
+  readonly end: Micros;
+}
+
+type Guarantee = "NoAcknowledgedWriteLost" | "OffsetImmutability" | "OrderPerKey";
+
+/**
+ * Returns findings of NoAcknowledgedWriteLost and OffsetImmutability. Each restates a history anomaly, so
+ * that anomaly's waivers apply to it.
+ */
+export function endToEndFindings(trial: FinishedTrial): Finding[] {
+  const { ops, tally } = trial;
+  const { records } = tally;
+  const lost = new Map<number, Finding>();
+  let hasMissing = false;
+  for (let value = 0; value < records.state.length; value++) {
+    const state = records.state[value];
+    hasMissing ||= state !== State.Stored && state !== State.Unseen;
+    const partition = ops.values.keys[value] as number;
+    if (
+      state !== State.Lost ||
+      lost.has(partition) ||
+      !isDurable(ops, records.acknowledgment[value] as number)
+    )
+      continue;
+    const offset = records.offset[value] as number;
+    const where = offset < 0 ? "" : ` at offset ${offset}`;
+    const observed = `"${ops.values.textOf(value)}" was acknowledged${where} of ${ops.keys[partition]} with acks=all, and is not in the final log`;
+    lost.set(partition, {
+      ...findingOf("NoAcknowledgedWriteLost", value, observed, trial),
+      excusedAs: "unseen",
+    });
+  }
+  return [...lost.values(), ...(hasMissing ? reusedOffsets(trial) : [])];
+}
+
+/** True if the op at this position acknowledged its records with acks=all. A transaction always does. */
+function isDurable(ops: HistoryTable, position: number): boolean {
+  if (position < 0) return false;
+  return ops.functionAt(position) === FunctionCode.Txn || ops.acksAt(position) === -1;
+}
+
+/** Finds, for each partition, the first offset at which clients saw two different committed records. */
+function reusedOffsets(trial: FinishedTrial): Finding[] {
+  const { ops } = trial;
+  const findings = new Map<number, Finding>();
+  const held = ops.keys.map(() => new Map<number, number>());
+  for (let position = 0; position < ops.length; position++) {
+    if (ops.typeAt(position) !== Type.Ok) continue;
+    for (let row = ops.rowStart(position); row < (ops.rowEnd[position] as number); row++) {
+      const coded = ops.rowValue[row] as number;
+      const offset = ops.rowOffset[row] as number;
+      if (offset < 0 || (coded >= 0 && !isDurable(ops, position))) continue;
+      const value = coded < 0 ? ~coded : coded;
+      const partition = ops.values.keys[value] as number;
+      const first = held[partition]?.get(offset) ?? value;
+      held[partition]?.set(offset, first);
+      if (first === value || findings.has(partition)) continue;
+      const [one, other] = [ops.values.textOf(first), ops.values.textOf(value)];
+      const observed = `clients saw both "${one}" and "${other}" committed at offset ${offset} of ${ops.keys[partition]}`;
+      const finding = findingOf("OffsetImmutability", first, observed, trial);
+      findings.set(partition, {
+        ...finding,
+        offset,
+        others: [other],
+        excusedAs: "inconsistent-offsets",
+      });
+    }
+  }
+  return [...findings.values()];
+}
+
+/** Returns a finding for each record that was read after a later one of its key, with the cause. */
+export function keyOrderFindings(
+  trial: FinishedTrial,
+  { admin }: Pick<Scenario, "admin">,
+): { readonly finding: Finding; readonly because: string }[] {
+  const { ops, tally } = trial;
+  const keyOf = (value: number): string => ops.keys[ops.values.keys[value] as number] as string;
+  return tally.keyOrder.inversions.map(({ reader, value, later, at }) => {
+    const [text, laterText] = [ops.values.textOf(value), ops.values.textOf(later)];
+    const key = `key "${ops.recordKeys[value]}"`;
+    const observed = `${reader} read "${text}" from ${keyOf(value)} after "${laterText}" from ${keyOf(later)}, a later record with the ${key}`;
+    const topic = topicOfKey(keyOf(value));
+    const hint = admin.some((action) => action["add-partitions"] === topic)
+      ? `; the scenario adds partitions to ${topic}`
+      : "";
+    const sent = (one: number): string =>
+      `${keyOf(one)} at ${formatTime(tally.records.sentAt[one] as number)}`;
+    return {
+      finding: { ...findingOf("OrderPerKey", value, observed, trial), at, others: [laterText] },
+      because: `the ${key} was sent to ${sent(value)} and to ${sent(later)}${hint}`,
+    };
+  });
+}
+
+function findingOf(
+  check: Guarantee,
+  value: number,
+  observed: string,
+  trial: FinishedTrial,
+): Finding {
+  const { ops, tally, incarnations, end } = trial;
+  const key = ops.keys[ops.values.keys[value] as number] as string;
+  const offset = tally.records.offset[value] as number;
+  const lifetime = incarnations?.incarnationOf(key) ?? null;
+  return {
+    check,
+    at: end,
+    description: INVARIANTS[check]?.description ?? "",
+    observed,
+    topic: topicOfKey(key),
+    partition: partitionOfKey(key),
+    ...(offset < 0 ? {} : { offset }),
+    record: ops.values.textOf(value),
+    ...(lifetime === null ? {} : { life: lifetime }),
+  };
+}

@@ -1,0 +1,121 @@
+/**
+ * Tells a record that was deleted on purpose from one that was lost. Its offset alone does not: after a
+ * loss, another record takes the offset, and retention or compaction later removes that one.
+ */
+import type { KafkaShadow } from "../../checks/invariants/kafka-shadow.ts";
+import type { ReplicaLog } from "../../checks/invariants/replica-log.ts";
+import { textOf } from "../../model/clients/serializers.ts";
+import type { Micros, Observers } from "../../sim/index.ts";
+import { partitionNameOf, partitionOfKey, topicOfKey } from "../topic-incarnations.ts";
+
+/** An acknowledged or polled record that is not in the final log. */
+export interface MissingRecord {
+  readonly key: string;
+  readonly value: string;
+  /** -1 if no client learned it. */
+  readonly offset: number;
+  readonly sentAt: Micros;
+}
+
+export type Removal = "deleted" | "compacted";
+
+/** The deletions from a log, until a leader took over whose log ended before them. */
+interface EarlierLog {
+  readonly below: number;
+  readonly until: Micros;
+  readonly offsets: ReadonlyMap<string, number>;
+}
+
+interface Removed {
+  /** Retention or an operator deleted the offsets below this one. */
+  below: number;
+  /** The broker that deleted them. */
+  by: number;
+  readonly earlier: EarlierLog[];
+  readonly compacted: Set<string>;
+  /** The offset of each value that the final leader ever kept, built on first use. */
+  offsets?: ReadonlyMap<string, number>;
+}
+
+export class Deletions {
+  readonly #removed = new Map<string, Removed>();
+  readonly #shadow: KafkaShadow | null;
+
+  /** Without `shadow`, every missing record below the log start offset counts as deleted. */
+  constructor(observers: Observers, shadow: KafkaShadow | null) {
+    this.#shadow = shadow;
+    observers.on("LogStartMoved", ({ topic, partition, broker, reason, logStartOffset }) => {
+      if (reason !== "retention" && reason !== "deleteRecords") return;
+      const removed = this.#of(`${topic}-${partition}`);
+      if (logStartOffset > removed.below) removed.by = broker;
+      removed.below = Math.max(removed.below, logStartOffset);
+    });
+    observers.on("BecameLeader", ({ topic, partition, logEndOffset }, _node, at) => {
+      const removed = this.#removed.get(`${topic}-${partition}`);
+      if (removed === undefined || logEndOffset >= removed.below) return;
+      const log = shadow?.partition(topic, partition).replica(removed.by).log;
+      removed.earlier.push({
+        below: removed.below,
+        until: at,
+        offsets: log ? offsetsOf(log) : new Map(),
+      });
+      removed.below = logEndOffset;
+    });
+    observers.on("LogCleaned", ({ topic, partition, removed }) => {
+      const { compacted } = this.#of(`${topic}-${partition}`);
+      for (const { batch, positions } of removed) {
+        for (const position of positions)
+          compacted.add(textOf(batch.records[position]?.value ?? ""));
+      }
+    });
+  }
+
+  #of(name: string): Removed {
+    let removed = this.#removed.get(name);
+    if (removed === undefined) {
+      this.#removed.set(name, (removed = { below: 0, by: -1, earlier: [], compacted: new Set() }));
+    }
+    return removed;
+  }
+
+  /** True if anything was ever removed from the partition on purpose. */
+  affects(key: string): boolean {
+    return this.#removed.has(partitionNameOf(key));
+  }
+
+  /** Returns how the record was removed, or null if it was not removed on purpose. */
+  removalOf({ key, value: name, offset, sentAt }: MissingRecord): Removal | null {
+    const removed = this.#removed.get(partitionNameOf(key));
+    if (removed === undefined) return null;
+    // The history numbers the values that an application sends more than once.
+    const values = [name, name.replace(/ \(\d+\)$/, "")];
+    if (values.some((value) => removed.compacted.has(value))) return "compacted";
+    for (const { below, until, offsets } of removed.earlier) {
+      const there = offsets.get(name) ?? (offset < 0 || offsets.size >= below ? below : offset);
+      if (there < below && sentAt < until) return "deleted";
+    }
+    const log = this.#shadow?.partition(topicOfKey(key), partitionOfKey(key)).newestLeader?.log;
+    if (log === undefined) return offset < removed.below ? "deleted" : null;
+    const there = offset < 0 ? null : log.valueAt(offset);
+    if (there !== null && values.includes(textOf(there))) {
+      return offset < removed.below ? "deleted" : null;
+    }
+    removed.offsets ??= offsetsOf(log);
+    const kept = values
+      .map((value) => removed.offsets?.get(value))
+      .find((one) => one !== undefined);
+    if (kept !== undefined) return kept < removed.below ? "deleted" : null;
+    // A leader that started copying at a later offset never held the deleted records.
+    const isUnseen = offset < 0 ? log.batchAt(0) === null : log.batchAt(offset) === null;
+    return isUnseen && offset < removed.below ? "deleted" : null;
+  }
+}
+
+function offsetsOf(log: ReplicaLog): Map<string, number> {
+  const offsets = new Map<string, number>();
+  for (const { baseOffset, records } of log.everything()) {
+    for (const [i, { value }] of records.entries())
+      offsets.set(textOf(value ?? ""), baseOffset + i);
+  }
+  return offsets;
+}

@@ -1,0 +1,247 @@
+/**
+ * Follows the records that wait for each reader, which gives its lag and its outages.
+ *
+ * A record waits from its acknowledgment until the reader polls it or moves past it. A lost record never
+ * waits. An outage is a span in which records waited and the reader polled none from that partition, not
+ * counting the time in which the partition's owner was processing records.
+ */
+import { FunctionCode, type HistoryTable, Type } from "../../observe/history/table.ts";
+import type { Micros } from "../../sim/index.ts";
+import { partitionNameOf } from "../topic-incarnations.ts";
+import { ApplicationShares } from "./application-shares.ts";
+import { BusySpans } from "./busy-spans.ts";
+import type { ClusterWatch } from "./cluster-watch.ts";
+import { Lags, type PartitionLag } from "./lags.ts";
+import { OUTAGE_FROM, type SilentReader } from "./outcome.ts";
+import { isRead, type Reader, type Readers } from "./readers.ts";
+import { type RecordOutcomes, State } from "./records.ts";
+import type { Span } from "./spans.ts";
+import { outagesWithin, type Stall } from "./stall.ts";
+import { WaitingRecords } from "./waiting-records.ts";
+
+export interface ReadParts {
+  readonly ops: HistoryTable;
+  readonly records: RecordOutcomes;
+  readonly readers: Readers;
+  readonly watch: ClusterWatch;
+  /** Consumers without a group stop with the load, and later records say nothing about any reader. */
+  readonly load: Span;
+  /** When the groups were no longer expected to read. */
+  readonly groupsEnd: Micros;
+  /** How long a new group may take for its first rebalance. */
+  readonly joining: Micros;
+}
+
+/** One reader in one partition. */
+interface Cursor extends PartitionLag {
+  readonly reader: Reader;
+  readonly partition: number;
+  readonly waiting: WaitingRecords;
+  /** False while the reader is not expected to read the partition. */
+  isResponsible: boolean;
+  /** When the current stall started, or -1. */
+  since: Micros;
+  lastGood: Micros;
+  /** The process that last polled the partition. */
+  process: number;
+}
+
+export class ReadStalls {
+  readonly lags = new Lags();
+  readonly #parts: ReadParts;
+  readonly #busy: BusySpans;
+  readonly #shares: ApplicationShares;
+  /** By reader, then by partition. */
+  readonly #cursors = new Map<Reader, (Cursor | undefined)[]>();
+  /** By partition. A deleted partition has none. */
+  readonly #ofPartition: Cursor[][];
+  readonly #stalls: { readonly cursor: Cursor; readonly stall: Stall }[] = [];
+  readonly #firstWait = new Map<Reader, Micros>();
+
+  constructor(parts: ReadParts) {
+    const { ops, records, readers, watch } = parts;
+    this.#parts = parts;
+    this.#busy = new BusySpans(ops, readers, watch);
+    this.#shares = new ApplicationShares(ops, records, readers);
+    this.#ofPartition = ops.keys.map(() => []);
+    for (const reader of readers.all) this.#addReader(reader);
+    for (let position = 0; position < ops.length; position++) this.#take(position);
+    for (const cursor of this.#all()) this.#endStall(cursor, this.#endOf(cursor.reader));
+  }
+
+  #addReader(reader: Reader): void {
+    const { ops, records, load, joining } = this.#parts;
+    const total = this.lags.addReader(reader.name);
+    const states = new Uint8Array(ops.values.length);
+    const cursors: Cursor[] = [];
+    for (const partition of reader.partitions) {
+      if (records.valuesOf(partition).length === 0) continue;
+      // A group is not expected to read during its first rebalance, unless that takes too long.
+      const isLate = (reader.firstAssigned.get(partition) ?? Infinity) - load.from > joining;
+      const cursor: Cursor = {
+        reader,
+        partition,
+        total,
+        key: ops.keys[partition] as string,
+        lag: 0,
+        waiting: new WaitingRecords(states, records.offset),
+        isResponsible: reader.kind === "group" && isLate,
+        since: -1,
+        lastGood: load.from,
+        process: -1,
+      };
+      cursors[partition] = cursor;
+      this.#ofPartition[partition]?.push(cursor);
+    }
+    this.#cursors.set(reader, cursors);
+  }
+
+  #take(position: number): void {
+    const { ops, readers } = this.#parts;
+    const f = ops.functionAt(position);
+    const type = ops.typeAt(position);
+    const at = ops.time[position] as number;
+    if (f === FunctionCode.DeleteTopic) this.#deleted(ops.extrasAt(position)?.keys ?? [], at);
+    if (type === Type.Invoke) return;
+    const process = ops.process[position] as number;
+    const reader = readers.of(process);
+    const cursors = reader && this.#cursors.get(reader);
+    if (f <= FunctionCode.Txn) this.#rows(position, isRead(ops, position) ? cursors : undefined);
+    else if (cursors === undefined) return;
+    else if (f === FunctionCode.Position) {
+      for (const { key, offset } of ops.extrasAt(position)?.offsets ?? []) {
+        const cursor = cursors[ops.keyId(key)];
+        cursor?.waiting.removeBelow(offset);
+        if (cursor !== undefined) this.#update(cursor, at);
+      }
+    } else if (f === FunctionCode.Assign || f === FunctionCode.Subscribe) {
+      const keys = new Set(ops.extrasAt(position)?.keys);
+      cursors.forEach(
+        (cursor) => void (cursor && this.#assigned(cursor, keys.has(cursor.key), process, at)),
+      );
+    }
+  }
+
+  #rows(position: number, cursors: readonly (Cursor | undefined)[] | undefined): void {
+    const { ops, records } = this.#parts;
+    const at = ops.time[position] as number;
+    for (let row = ops.rowStart(position); row < (ops.rowEnd[position] as number); row++) {
+      const coded = ops.rowValue[row] as number;
+      if (coded >= 0) {
+        if (records.acknowledgment[coded] === position) this.#acknowledged(coded, at);
+        continue;
+      }
+      const cursor = cursors?.[ops.values.keys[~coded] as number];
+      if (cursor === undefined) continue;
+      this.#polled(cursor, ~coded, ops.rowOffset[row] as number, position);
+    }
+  }
+
+  #acknowledged(value: number, at: Micros): void {
+    const { ops, records, load } = this.#parts;
+    if (at > load.to || !records.wasKept(value)) return;
+    for (const cursor of this.#ofPartition[ops.values.keys[value] as number] as Cursor[]) {
+      const { reader } = cursor;
+      if (reader.kind === "application" && !this.#shares.isFor(reader, value)) continue;
+      cursor.waiting.add(value);
+      if (!this.#firstWait.has(reader)) this.#firstWait.set(reader, at);
+      this.#update(cursor, at);
+    }
+  }
+
+  #polled(cursor: Cursor, value: number, offset: number, position: number): void {
+    const { ops, records } = this.#parts;
+    const at = ops.time[position] as number;
+    const process = ops.process[position] as number;
+    // An application has a process for each connection, and what it did before this one is unknown.
+    if (cursor.reader.kind === "application" && cursor.process !== process) cursor.since = -1;
+    this.#endStall(cursor, at);
+    cursor.process = process;
+    cursor.lastGood = at;
+    // The offset of a lost record says nothing about the records that replaced it.
+    if (records.state[value] !== State.Lost) cursor.waiting.removeBelow(offset);
+    if (!cursor.isResponsible && cursor.reader.kind !== "consumer") {
+      cursor.isResponsible = true;
+      this.#update(cursor, at);
+    }
+    cursor.waiting.remove(value);
+    this.#update(cursor, at);
+  }
+
+  #assigned(cursor: Cursor, isAssigned: boolean, process: number, at: Micros): void {
+    const { kind } = cursor.reader;
+    if (kind === "application") {
+      // The application has sought or rebalanced, so it may not have been trying to read.
+      if (!isAssigned && cursor.process === process && cursor.since >= 0) cursor.since = at;
+      return;
+    }
+    if (isAssigned && !cursor.isResponsible) cursor.lastGood = at;
+    cursor.isResponsible = isAssigned || (kind === "group" && cursor.isResponsible);
+    this.#update(cursor, at);
+  }
+
+  #deleted(keys: readonly string[], at: Micros): void {
+    for (const key of keys) {
+      for (const cursor of this.#ofPartition[this.#parts.ops.keyId(key)]?.splice(0) ?? []) {
+        cursor.waiting.removeBelow(Infinity);
+        this.#update(cursor, at);
+      }
+    }
+  }
+
+  #update(cursor: Cursor, at: Micros): void {
+    const lag = cursor.isResponsible ? cursor.waiting.count : 0;
+    this.lags.set(cursor, lag, at);
+    if (lag === 0) this.#endStall(cursor, at);
+    else if (cursor.since < 0) cursor.since = at;
+  }
+
+  #endStall(cursor: Cursor, to: Micros): void {
+    const { since: from, lastGood } = cursor;
+    cursor.since = -1;
+    if (from < 0 || to - from < OUTAGE_FROM) return;
+    const names = { partition: partitionNameOf(cursor.key), client: cursor.reader.name };
+    this.#stalls.push({ cursor, stall: { of: "reads", ...names, from, to, lastGood } });
+  }
+
+  #all(): Cursor[] {
+    return [...this.#cursors.values()].flat().filter((cursor) => cursor !== undefined);
+  }
+
+  #endOf({ kind }: Reader): Micros {
+    return kind === "group" ? this.#parts.groupsEnd : this.#parts.load.to;
+  }
+
+  /** The number of combinations of reader and partition. */
+  get pairs(): number {
+    return new Set(this.#all().map(({ reader, key }) => `${partitionNameOf(key)} ${reader.name}`))
+      .size;
+  }
+
+  /** The names of the partitions that have a reader. */
+  get partitions(): string[] {
+    return [...new Set(this.#all().map(({ key }) => partitionNameOf(key)))];
+  }
+
+  get outages(): Stall[] {
+    const { watch } = this.#parts;
+    return this.#stalls.flatMap(({ cursor: { reader, partition }, stall }) => {
+      const isGroup = reader.kind === "group";
+      return outagesWithin(
+        stall,
+        isGroup ? this.#busy.of(reader, partition) : watch.stoppedSpans(reader.name),
+      );
+    });
+  }
+
+  /** The readers that never polled a record, although records waited for a second or longer. */
+  get silent(): SilentReader[] {
+    return [...this.#cursors].flatMap(([reader, sparse]) => {
+      const cursors = sparse.filter((cursor) => cursor !== undefined);
+      const waited = this.#endOf(reader) - (this.#firstWait.get(reader) ?? Infinity);
+      if (waited < OUTAGE_FROM || cursors.some(({ process }) => process >= 0)) return [];
+      const records = cursors.reduce((sum, { waiting }) => sum + waiting.count, 0);
+      return records === 0 ? [] : [{ client: reader.name, records }];
+    });
+  }
+}

@@ -1,0 +1,29 @@
+/** Arithmetic on spans of virtual time. */
+import type { Micros } from "../../sim/index.ts";
+
+export interface Span {
+  readonly from: Micros;
+  readonly to: Micros;
+}
+
+/** Returns the parts of `span` that none of `holes` covers, in order. */
+export function without({ from, to }: Span, holes: readonly Span[]): Span[] {
+  const parts: Span[] = [];
+  let start = from;
+  const inside = holes.filter((hole) => hole.to > Math.max(from, hole.from) && hole.from < to);
+  for (const hole of inside.sort((a, b) => a.from - b.from)) {
+    if (hole.from > start) parts.push({ from: start, to: hole.from });
+    start = Math.max(start, hole.to);
+  }
+  return start < to ? [...parts, { from: start, to }] : parts;
+}
+
+/** Returns the time that at least one of the spans covers. */
+export function covered(spans: readonly Span[]): Micros {
+  let [total, end] = [0, 0];
+  for (const { from, to } of spans.toSorted((a, b) => a.from - b.from)) {
+    total += Math.max(0, to - Math.max(from, end));
+    end = Math.max(end, to);
+  }
+  return total;
+}
