@@ -3,7 +3,7 @@ import { stringify } from "yaml";
 import { brokerName } from "../observe/state/roles.ts";
 import { brokerIds } from "../scenario/broker-ids.ts";
 import { settingWarnings } from "../scenario/settings/relevance.ts";
-import { fieldsOf, type System } from "./system.ts";
+import { fieldsOf, LOAD_START, type System } from "./system.ts";
 
 export interface Incident {
   /** The scenario's name. */
@@ -22,8 +22,8 @@ interface Plan {
   readonly end: number;
 }
 
-/** All times are in seconds. By `START` the group has formed. */
-const START = 12;
+/** All times are in seconds. By `START` the group has committed offsets. */
+const START = LOAD_START + 12;
 const MACHINE_AWAY = 30;
 /** Longer than `replica.lag.time.max.ms` and `request.timeout.ms`, so that both take effect. */
 const LONG_OUTAGE = 45;

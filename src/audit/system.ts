@@ -2,6 +2,7 @@
  * Builds the system that an audit tests: the cluster, topics and clients that the user's files describe.
  * Whatever the files leave open gets a usual value, which is listed as an assumption.
  */
+import { CONSUMER_DEFAULTS } from "../model/clients/config.ts";
 import { brokerDefaultsOf, findRelease, NEWEST_KAFKA } from "../scenario/kafka-release.ts";
 import type { Override } from "../scenario/overrides.ts";
 import { resolveScenario, type Scenario } from "../scenario/scenario.ts";
@@ -39,6 +40,8 @@ export interface System {
 
 /** Records per second, over all topics. */
 const RATE = 20;
+/** In seconds. By then the group has its positions, as it would in a system that has been running. */
+export const LOAD_START = 10;
 /** Enough for every record of the longest outage, as with a real producer's buffer. */
 const MAX_OPEN = 10_000;
 /** A compacted topic rejects records without a key. With this many keys, few records replace each other. */
@@ -74,7 +77,9 @@ export function systemOf(input: AuditInput): System {
       config: knowsBrokers ? {} : { "min.insync.replicas": 2 },
     },
     topics: topics.topics,
-    producers: [{ rate: RATE, keys: isCompacted ? KEYS : 0, maxOpen: MAX_OPEN }],
+    producers: [
+      { rate: RATE, start: `${LOAD_START}s`, keys: isCompacted ? KEYS : 0, maxOpen: MAX_OPEN },
+    ],
     consumers: [{ count: 2, group: groupOf(overrides), processing: "2ms" }],
   };
   const { scenario, notes } = resolve(written, overrides, input);
@@ -198,10 +203,14 @@ function disagreements(overrides: readonly Override[]): SettingNote[] {
   });
 }
 
-/** A file holds one member's `group.instance.id`, so each simulated member gets its own. */
+/**
+ * A file holds one member's `group.instance.id`, so each simulated member gets its own. The members also get
+ * Java's `auto.offset.reset`, which is not the default of a scenario's consumers.
+ */
 function withOwnMembers(scenario: Scenario): Scenario {
   const consumers = scenario.consumers.map((member) => {
-    const { "group.instance.id": id, ...config } = member.config;
+    const { "group.instance.id": id, ...own } = member.config;
+    const config = { "auto.offset.reset": CONSUMER_DEFAULTS["auto.offset.reset"], ...own };
     return { ...member, config, static: member.static || id !== undefined };
   });
   return { ...scenario, consumers };
