@@ -8,7 +8,7 @@ import { join } from "node:path";
 import { defineConfig } from "vitest/config";
 
 const PROJECTS = {
-  properties: ["properties/**/*.test.ts"],
+  properties: ["properties/**/*.test.ts", "src/validate/recount/*.test.ts"],
   // One end-to-end test of each command.
   commands: ["src/cli/commands.test.ts"],
   // Many trials each: the shipped scenarios, claims, mutation and differential tests, the model checker.
