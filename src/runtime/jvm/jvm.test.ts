@@ -107,7 +107,7 @@ describe.skipIf(missing !== "")(`a JVM in a world${missing && `: ${missing}`}`, 
       "Spin",
       "Synced",
       "Threads",
-      "Wall",
+      "Sandbox",
     ].map((name) => join(import.meta.dirname, "testing", `${name}.java`));
     const agent = join(dirname(installation().library), "machine.jar");
     execFileSync("javac", ["-cp", agent, "-d", join(folder, "classes"), ...sources]);
@@ -212,7 +212,7 @@ describe.skipIf(missing !== "")(`a JVM in a world${missing && `: ${missing}`}`, 
     const { port } = server.address() as AddressInfo;
     const outside = mkdtempSync(join(tmpdir(), "trial-outside-"));
     const bystander = spawn("sleep", ["100"]);
-    const output = run("wall", ["Wall", String(port), outside, String(bystander.pid)]);
+    const output = run("sandbox", ["Sandbox", String(port), outside, String(bystander.pid)]);
     expect(output).toEqual([
       "Socket fails: java.net.ConnectException: Connection refused",
       "Socket by name fails: java.net.ConnectException: Connection refused",

@@ -45,7 +45,7 @@ int hasMethod(JNIEnv *env, const char *class, const char *name, const char *sign
 void end(int code) {
   TRACE("%lld exit %d steps %llu\n", (long long)now, code, (unsigned long long)steps);
   if (trace) fflush(trace);
-  say('E', code, NULL, 0);
+  sendMessage('E', code, NULL, 0);
   flushPipe();
   _exit(code);
 }
@@ -175,7 +175,7 @@ JNIEXPORT jint JNICALL Agent_OnLoad(JavaVM *vm, char *text, void *reserved) {
   if (text) readOptions(strdup(text));
   if (options.trace && (trace = fopen(options.trace, "w"))) setlinebuf(trace);
   openPipe();
-  buildWall();
+  installSandbox();
   beginWatchdog();
   if ((*vm)->GetEnv(vm, (void **)&ti, JVMTI_VERSION_1_2) != JNI_OK) return JNI_ERR;
   jvmtiCapabilities capabilities = {
@@ -201,7 +201,7 @@ JNIEXPORT jint JNICALL Agent_OnLoad(JavaVM *vm, char *text, void *reserved) {
 
 /* Called by the main thread before the application runs. */
 JNIEXPORT void JNICALL Java_kafkatrial_Machine_begin(JNIEnv *env, jclass class) {
-  beginNames(env);
+  beginHostNames(env);
   beginThreads(env);
 }
 

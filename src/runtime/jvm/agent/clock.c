@@ -52,19 +52,19 @@ void spend(JNIEnv *env, int64_t nanos) {
 
 static jlong nanoTime(JNIEnv *env, jclass class) {
   if (!isOwn()) return nanoTimeOfJvm(env, class);
-  spend(env, LOOK);
+  spend(env, CLOCK_READ_COST);
   return now;
 }
 
 static jlong currentTimeMillis(JNIEnv *env, jclass class) {
   if (!isOwn()) return millisOfJvm(env, class);
-  spend(env, LOOK);
+  spend(env, CLOCK_READ_COST);
   return (now + wallOffset) / 1000000;
 }
 
 static jlong nanoAdjustment(JNIEnv *env, jclass class, jlong seconds) {
   if (!isOwn()) return adjustmentOfJvm(env, class, seconds);
-  spend(env, LOOK);
+  spend(env, CLOCK_READ_COST);
   return now + wallOffset - seconds * 1000000000LL;
 }
 

@@ -23,7 +23,7 @@ static int full, failing;
 static int64_t writesLeft; /* before the crash point; 0 for none */
 static char *failingBelow; /* absolute paths, one per line; NULL for none */
 
-void hearOfDisk(int64_t writes, uint32_t length) {
+void receiveDiskState(int64_t writes, uint32_t length) {
   char *state = malloc(length + 1);
   take(state, length), state[length] = 0;
   writesLeft = writes;
@@ -33,14 +33,14 @@ void hearOfDisk(int64_t writes, uint32_t length) {
   free(state);
 }
 
-void hearOfSync(int64_t ticket, uint32_t length) {
+void receiveSyncResult(int64_t ticket, uint32_t length) {
   char skipped;
   while (length-- > 0) take(&skipped, 1);
   for (Thread *t = threads; t; t = t->next)
     if (t->state == SYNCING && t->ticket == ticket) enqueue(t);
 }
 
-static void refuse(JNIEnv *env, const char *why) {
+static void throwIoError(JNIEnv *env, const char *why) {
   (*env)->ThrowNew(env, (*env)->FindClass(env, "java/io/IOException"), why);
 }
 
@@ -64,12 +64,12 @@ static int mayWrite(JNIEnv *env, int fd) {
   if (writesLeft > 0 && --writesLeft == 0) {
     pthread_mutex_lock(&lock);
     observeTurn(env);
-    say('N', 0, NULL, 0);
+    sendMessage('N', 0, NULL, 0);
     flushPipe();
     for (;;) pause(); /* until it is killed */
   }
-  if (full) refuse(env, "No space left on device");
-  else if (failing || (failingBelow && isBelowFailing(fd))) refuse(env, "Input/output error");
+  if (full) throwIoError(env, "No space left on device");
+  else if (failing || (failingBelow && isBelowFailing(fd))) throwIoError(env, "Input/output error");
   else return 1;
   return 0;
 }
@@ -86,9 +86,9 @@ static void syncPath(JNIEnv *env, const char *path) {
   snprintf(link, sizeof link, INODES "/%llu", (unsigned long long)file.st_ino);
   if (isFile) linkat(AT_FDCWD, path, AT_FDCWD, link, AT_SYMLINK_FOLLOW);
   pthread_mutex_lock(&lock);
-  int64_t told[] = {isFile ? file.st_size : 0, ++tickets};
+  int64_t message[] = {isFile ? file.st_size : 0, ++tickets};
   self->ticket = tickets;
-  say('F', (int64_t)file.st_ino, told, sizeof told);
+  sendMessage('F', (int64_t)file.st_ino, message, sizeof message);
   block(env, self, SYNCING, -1);
   pthread_mutex_unlock(&lock);
 }
@@ -112,7 +112,7 @@ static jlong written(JNIEnv *env, int fd, ssize_t n) {
   if (n >= 0) return n;
   if (errno == EAGAIN) return UNAVAILABLE;
   if (errno == EINTR) return INTERRUPTED;
-  refuse(env, strerror(errno));
+  throwIoError(env, strerror(errno));
   return THROWN;
 }
 
@@ -135,12 +135,12 @@ static jlong writeMany(JNIEnv *env, jclass class, jobject descriptor, jlong vect
 
 static void writeAll(JNIEnv *env, jobject descriptor, const jbyte *from, jint length) {
   int fd = fdOf(env, descriptor);
-  if (fd < 0) { refuse(env, "Stream Closed"); return; }
+  if (fd < 0) { throwIoError(env, "Stream Closed"); return; }
   if (length == 0 || !mayWrite(env, fd)) return;
   for (jint done = 0; done < length;) {
     ssize_t n = write(fd, from + done, (size_t)(length - done));
     if (n > 0) done += (jint)n;
-    else if (n < 0 && errno != EINTR) { refuse(env, strerror(errno)); return; }
+    else if (n < 0 && errno != EINTR) { throwIoError(env, strerror(errno)); return; }
   }
   afterWrite(env, fd);
 }
@@ -199,7 +199,7 @@ static void forceMapped(JNIEnv *env, jclass class, jobject descriptor, jlong add
 
 void registerDisk(JNIEnv *env) {
   if (!options.syncs) return;
-  registerFolders(env);
+  registerDirectories(env);
   const char *descriptor = "java/io/FileDescriptor", *stream = "java/io/FileOutputStream";
   fdField = (*env)->GetFieldID(env, (*env)->FindClass(env, descriptor), "fd", "I");
   streamField = (*env)->GetFieldID(env, (*env)->FindClass(env, stream), "fd", "Ljava/io/FileDescriptor;");

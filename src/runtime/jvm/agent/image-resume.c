@@ -15,12 +15,12 @@
 
 #include "image-state.h"
 
-static char **javaWords;
+static char **javaArguments;
 static int javaWordCount;
 
-char **restoredWords(int *count) {
+char **restoredArguments(int *count) {
   *count = javaWordCount;
-  return javaWords;
+  return javaArguments;
 }
 
 static void reopen(const OpenFile *old) {
@@ -60,7 +60,7 @@ static void continueThreads(void) {
 }
 
 /* Runs on the restore program's stack, with the first thread's thread-local storage. */
-void resumeProcess(int count, char **words) {
+void resumeProcess(int count, char **arguments) {
   /* Each thread gets its own signal mask back when it returns from the handler. */
   uint64_t allSignals = ~0UL;
   syscall(SYS_rt_sigprocmask, SIG_SETMASK, &allSignals, NULL, sizeof allSignals);
@@ -68,11 +68,11 @@ void resumeProcess(int count, char **words) {
   for (int i = 1; i <= SIGNALS; i++)
     if (saved.actions[i].handler) syscall(SYS_rt_sigaction, i, &saved.actions[i], NULL, sizeof allSignals);
   for (int i = 0; i < saved.openCount; i++) reopen(&saved.openFiles[i]);
-  readOptions(words[0]);
-  javaWords = words + 1;
+  readOptions(arguments[0]);
+  javaArguments = arguments + 1;
   javaWordCount = count - 1;
   /* The sandbox names the process ID and the working directory, and new threads inherit it. */
-  buildWall();
+  installSandbox();
   continueThreads();
 }
 #endif

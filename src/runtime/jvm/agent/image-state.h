@@ -51,8 +51,8 @@ void saveImage(void);
 /* Waits until all other threads, including the JIT's, have nothing to do. */
 void awaitQuiet(void);
 
-void resumeProcess(int count, char **words);
+void resumeProcess(int count, char **arguments);
 /* Returns the Java command line of the restored process. */
-char **restoredWords(int *count);
+char **restoredArguments(int *count);
 
 #endif

@@ -98,9 +98,9 @@ JNIEXPORT jobjectArray JNICALL Java_kafkatrial_Image_save(JNIEnv *env, jclass cl
   forgetSockets();
   resumeThreads();
   int count;
-  char **words = restoredWords(&count);
+  char **arguments = restoredArguments(&count);
   jobjectArray all = (*env)->NewObjectArray(env, count, (*env)->FindClass(env, "java/lang/String"), NULL);
-  for (int i = 0; i < count; i++) (*env)->SetObjectArrayElement(env, all, i, (*env)->NewStringUTF(env, words[i]));
+  for (int i = 0; i < count; i++) (*env)->SetObjectArrayElement(env, all, i, (*env)->NewStringUTF(env, arguments[i]));
   return all;
 }
 #endif

@@ -41,8 +41,8 @@ typedef struct Dependency {
 typedef struct ImageHeader {
   uint64_t magic;
   uint64_t size; /* of the whole image */
-  /* The agent's entry point. `words` are the agent's options and then the Java command line. */
-  void (*resume)(int count, char **words);
+  /* The agent's entry point. `arguments` are the agent's options and then the Java command line. */
+  void (*resume)(int count, char **arguments);
   uint64_t tls;  /* the thread-local storage of the process's first thread */
   int32_t regionCount, fileCount, pathsLength;
   Region regions[MAX_REGIONS];

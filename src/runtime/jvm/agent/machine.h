@@ -49,7 +49,7 @@ typedef struct Thread {
   jobject *held;         /* a virtual thread's monitors, while other threads run */
   int heldCount;
   jobject thread;
-  Context *context;      /* used by switch.c */
+  Context *context;      /* used by thread-switch.c */
   pthread_cond_t turn;
 } Thread;
 
@@ -82,15 +82,15 @@ void replace(JNIEnv *env, const char *class, const char *name, const char *signa
 /* ---- pipe.c: messages to and from the simulator, as described in ../protocol.ts ---- */
 
 void openPipe(void);
-void say(char kind, int64_t number, const void *bytes, uint32_t length);
+void sendMessage(char kind, int64_t number, const void *bytes, uint32_t length);
 /* Puts a message before the others of this turn. */
-void sayFirst(char kind, const void *bytes, uint32_t length);
+void sendMessageFirst(char kind, const void *bytes, uint32_t length);
 void flushPipe(void);
 /* Sends "idle until", then reads input until the simulator sends the time. */
-void hear(int64_t until);
+void awaitInput(int64_t until);
 void take(void *into, size_t length);
 
-/* ---- threads.c: scheduling. Functions that take a thread require the lock ---- */
+/* ---- thread-scheduler.c: scheduling. Functions that take a thread require the lock ---- */
 
 extern pthread_mutex_t lock;
 extern __thread Thread *self;
@@ -117,7 +117,7 @@ void JNICALL onThreadEnd(jvmtiEnv *ti, JNIEnv *env, jthread thread);
 /* Reports the exit code to the simulator and exits. */
 _Noreturn void end(int code);
 
-/* ---- switch.c: from one thread to the next ---- */
+/* ---- thread-switch.c: from one thread to the next ---- */
 
 int canCarry(void);
 void awaitFirstTurn(Thread *thread);
@@ -131,7 +131,7 @@ void switchOnExit(Context *exiting, Thread *next);
 extern int64_t now, wallOffset; /* nanoseconds */
 extern int64_t origin;          /* `now` at the simulator's time 0. A restored clock must not go back */
 #define SLICE 1000000           /* how long a thread runs before yielding */
-#define LOOK 1000               /* the cost of reading the clock */
+#define CLOCK_READ_COST 1000               /* the cost of reading the clock */
 
 void registerClock(JNIEnv *env);
 void spend(JNIEnv *env, int64_t nanos);
@@ -151,13 +151,13 @@ void JNICALL onContended(jvmtiEnv *ti, JNIEnv *env, jthread thread, jobject obje
 /* ---- network.c: sockets of the simulated network ---- */
 
 /* Handles one socket message, reading its body from the pipe. */
-void hearOfSocket(char kind, int64_t number, uint32_t length);
+void receiveSocketMessage(char kind, int64_t number, uint32_t length);
 /* Drops the warm-up's sockets, so that a restored process numbers its own from the start. */
 void forgetSockets(void);
 
-/* ---- names.c: host names, addresses and process IDs ---- */
+/* ---- host-names.c: host names, addresses and process IDs ---- */
 
-void beginNames(JNIEnv *env);
+void beginHostNames(JNIEnv *env);
 void JNICALL onNativeBind(jvmtiEnv *ti, JNIEnv *env, jthread thread, jmethodID method, void *address, void **instead);
 /* Returns the replacement for a native method of NetworkInterface, or NULL. */
 void *interfaceNative(const char *name);
@@ -174,13 +174,13 @@ void beginWatchdog(void);
 /* Records progress: a new turn, or the wait for one. */
 void countTurn(int waits);
 
-/* ---- wall.c: the sandbox ---- */
+/* ---- sandbox.c: the sandbox ---- */
 
-void buildWall(void);
+void installSandbox(void);
 
-/* ---- folders.c: directory order and file timestamps ---- */
+/* ---- directories.c: directory order and file timestamps ---- */
 
-void registerFolders(JNIEnv *env);
+void registerDirectories(JNIEnv *env);
 void markWritten(int fd);
 
 /* ---- file-changes.c ---- */
@@ -193,7 +193,7 @@ void watchFileChanges(void *address, void **instead);
 
 void registerDisk(JNIEnv *env);
 /* Handle messages from the simulator, reading their bodies from the pipe. */
-void hearOfDisk(int64_t writes, uint32_t length);
-void hearOfSync(int64_t ticket, uint32_t length);
+void receiveDiskState(int64_t writes, uint32_t length);
+void receiveSyncResult(int64_t ticket, uint32_t length);
 
 #endif

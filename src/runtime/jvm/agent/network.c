@@ -52,7 +52,7 @@ static Socket *accept(Socket *s, int64_t number, uint32_t length) {
   return l;
 }
 
-void hearOfSocket(char kind, int64_t number, uint32_t length) {
+void receiveSocketMessage(char kind, int64_t number, uint32_t length) {
   Socket *s = socketOf(number);
   if (kind == 'O') s->state |= CONNECTED;
   else if (kind == 'H') s->state |= SILENT;
@@ -67,7 +67,7 @@ void hearOfSocket(char kind, int64_t number, uint32_t length) {
 static void sayBytes(JNIEnv *env, char kind, int64_t number, jbyteArray from, jint length) {
   jbyte *bytes = (*env)->GetByteArrayElements(env, from, NULL);
   pthread_mutex_lock(&lock);
-  say(kind, number, bytes, (uint32_t)length);
+  sendMessage(kind, number, bytes, (uint32_t)length);
   pthread_mutex_unlock(&lock);
   (*env)->ReleaseByteArrayElements(env, from, bytes, JNI_ABORT);
 }
@@ -114,14 +114,14 @@ JNIEXPORT void JNICALL Java_kafkatrial_Machine_write(JNIEnv *env, jclass class, 
 /* Half-closes the socket. */
 JNIEXPORT void JNICALL Java_kafkatrial_Machine_finish(JNIEnv *env, jclass class, jint number) {
   pthread_mutex_lock(&lock);
-  say('H', number, NULL, 0);
+  sendMessage('H', number, NULL, 0);
   pthread_mutex_unlock(&lock);
 }
 
 JNIEXPORT void JNICALL Java_kafkatrial_Machine_close(JNIEnv *env, jclass class, jint number) {
   Socket *s = socketOf(number);
   pthread_mutex_lock(&lock);
-  say('X', number, NULL, 0);
+  sendMessage('X', number, NULL, 0);
   free(s->data), free(s->waiting);
   int selector = s->selector;
   memset(s, 0, sizeof *s);

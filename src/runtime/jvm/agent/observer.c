@@ -36,7 +36,7 @@ void observeTurn(JNIEnv *env) {
   jbyteArray report = observer ? callObserver(env, NULL) : NULL;
   if (report == NULL) return;
   jbyte *bytes = (*env)->GetByteArrayElements(env, report, NULL);
-  sayFirst('V', bytes, (uint32_t)(*env)->GetArrayLength(env, report));
+  sendMessageFirst('V', bytes, (uint32_t)(*env)->GetArrayLength(env, report));
   (*env)->ReleaseByteArrayElements(env, report, bytes, JNI_ABORT);
   (*env)->DeleteLocalRef(env, report);
 }

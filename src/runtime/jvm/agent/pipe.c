@@ -16,8 +16,8 @@ enum { IN = 3, OUT = 4 };
 static uint8_t *buffer;
 static size_t filled, room;
 
-static uint8_t heard[1 << 16];
-static size_t heardFrom, heardTo;
+static uint8_t input[1 << 16];
+static size_t inputFrom, inputTo;
 
 void openPipe(void) {
   if (fcntl(IN, F_SETFD, FD_CLOEXEC) < 0 || fcntl(OUT, F_SETFD, FD_CLOEXEC) < 0) die("no simulator");
@@ -31,23 +31,23 @@ static void put(const void *bytes, size_t length) {
   filled += length;
 }
 
-void say(char kind, int64_t number, const void *bytes, uint32_t length) {
+void sendMessage(char kind, int64_t number, const void *bytes, uint32_t length) {
   put(&kind, 1), put(&length, 4), put(&number, 8), put(bytes, length);
 }
 
-void sayFirst(char kind, const void *bytes, uint32_t length) {
+void sendMessageFirst(char kind, const void *bytes, uint32_t length) {
   size_t others = filled;
-  say(kind, 0, bytes, length);
+  sendMessage(kind, 0, bytes, length);
   size_t size = filled - others;
   memmove(buffer + size, buffer, others);
   filled = 0;
-  say(kind, 0, bytes, length);
+  sendMessage(kind, 0, bytes, length);
   filled += others;
 }
 
 void flushPipe(void) {
   /* "Files modified" comes first, because the simulator may read files while it handles the rest. */
-  if (hasChangedFiles) sayFirst('M', NULL, 0);
+  if (hasChangedFiles) sendMessageFirst('M', NULL, 0);
   hasChangedFiles = 0;
   size_t at = 0;
   while (at < filled) {
@@ -62,20 +62,20 @@ void flushPipe(void) {
 void take(void *into, size_t length) {
   uint8_t *to = into;
   while (length > 0) {
-    if (heardFrom == heardTo) {
-      ssize_t n = read(IN, heard, sizeof heard);
+    if (inputFrom == inputTo) {
+      ssize_t n = read(IN, input, sizeof input);
       if (n < 0 && errno == EINTR) continue;
       if (n <= 0) _exit(0);
-      heardFrom = 0, heardTo = (size_t)n;
+      inputFrom = 0, inputTo = (size_t)n;
     }
-    size_t some = heardTo - heardFrom < length ? heardTo - heardFrom : length;
-    memcpy(to, heard + heardFrom, some);
-    heardFrom += some, to += some, length -= some;
+    size_t some = inputTo - inputFrom < length ? inputTo - inputFrom : length;
+    memcpy(to, input + inputFrom, some);
+    inputFrom += some, to += some, length -= some;
   }
 }
 
-void hear(int64_t until) {
-  say('I', until < 0 ? -1 : until < origin ? 0 : until - origin, NULL, 0);
+void awaitInput(int64_t until) {
+  sendMessage('I', until < 0 ? -1 : until < origin ? 0 : until - origin, NULL, 0);
   flushPipe();
   countTurn(1);
   for (;;) {
@@ -92,8 +92,8 @@ void hear(int64_t until) {
       return;
     }
     if (kind == 'K') terminate();
-    else if (kind == 'S') hearOfSync(number, length);
-    else if (kind == 'D') hearOfDisk(number, length);
-    else hearOfSocket(kind, number, length);
+    else if (kind == 'S') receiveSyncResult(number, length);
+    else if (kind == 'D') receiveDiskState(number, length);
+    else receiveSocketMessage(kind, number, length);
   }
 }

@@ -23,9 +23,9 @@ import sun.misc.Unsafe;
 final class Datagrams extends DatagramChannel implements Network.Watched {
   private static final int OWN_PORT = 50000;
 
-  private record Answer(SocketAddress from, ByteBuffer bytes) {}
+  private record Response(SocketAddress from, ByteBuffer bytes) {}
 
-  private final Queue<Answer> answers = new ArrayDeque<>();
+  private final Queue<Response> responses = new ArrayDeque<>();
   private final Adaptor socket = Adaptor.of(this);
   private SocketAddress local;
 
@@ -34,22 +34,22 @@ final class Datagrams extends DatagramChannel implements Network.Watched {
   private static SocketException none() { return new SocketException("a trial has no UDP"); }
 
   @Override public int id() { return 0; }
-  @Override public int ready() { return SelectionKey.OP_WRITE | (answers.isEmpty() ? 0 : SelectionKey.OP_READ); }
+  @Override public int ready() { return SelectionKey.OP_WRITE | (responses.isEmpty() ? 0 : SelectionKey.OP_READ); }
 
   @Override public int send(ByteBuffer from, SocketAddress to) throws IOException {
     if (((InetSocketAddress) to).getPort() != NameServer.PORT) throw none();
     byte[] query = new byte[from.remaining()];
     from.get(query);
-    answers.add(new Answer(to, NameServer.answer(query)));
+    responses.add(new Response(to, NameServer.resolve(query)));
     return query.length;
   }
 
   @Override public SocketAddress receive(ByteBuffer into) throws IOException {
-    Answer answer = answers.poll();
-    if (answer == null && isBlocking()) throw none();
-    if (answer == null) return null;
-    into.put(answer.bytes.limit(Math.min(answer.bytes.limit(), into.remaining())));
-    return answer.from;
+    Response response = responses.poll();
+    if (response == null && isBlocking()) throw none();
+    if (response == null) return null;
+    into.put(response.bytes.limit(Math.min(response.bytes.limit(), into.remaining())));
+    return response.from;
   }
 
   @Override public DatagramChannel bind(SocketAddress to) throws IOException {

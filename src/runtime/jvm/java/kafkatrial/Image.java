@@ -80,10 +80,10 @@ public final class Image {
     System.gc();
     Random[] generators = instancesOf(Random.class);
     zeroFreeHeap();
-    List<String> words = List.of(save());
-    Chance.reseed(Machine.seed(), generators);
+    List<String> arguments = List.of(save());
+    SeededRandomness.reseed(Machine.seed(), generators);
     Names.read(Path.of("../hosts"));
-    List<String> command = applyOptions(words);
+    List<String> command = applyOptions(arguments);
     for (Hook hook : HOOKS) hook.restored(command);
     run(command);
   }
@@ -102,17 +102,17 @@ public final class Image {
     thread.join();
   }
 
-  /** Returns the words after the options. */
-  private static List<String> applyOptions(List<String> words) {
+  /** Returns the arguments after the options. */
+  private static List<String> applyOptions(List<String> arguments) {
     int at = 0;
-    while (words.get(at).startsWith("-")) {
-      String option = words.get(at++);
+    while (arguments.get(at).startsWith("-")) {
+      String option = arguments.get(at++);
       int equals = option.indexOf('=');
-      if (option.equals("-cp")) addJar(words.get(at++));
+      if (option.equals("-cp")) addJar(arguments.get(at++));
       else if (option.startsWith("-D") && equals > 0) System.setProperty(option.substring(2, equals), option.substring(equals + 1));
       else throw new IllegalArgumentException(option + " cannot be changed in a restored JVM");
     }
-    return words.subList(at, words.size());
+    return arguments.subList(at, arguments.size());
   }
 
   private static void run(List<String> command) throws Throwable {

@@ -47,7 +47,7 @@ public final class Machine {
   /** Called by the agent. */
   static void prepare(String library) throws Exception {
     System.load(library);
-    Chance.seed(seed());
+    SeededRandomness.seed(seed());
     Names.read(Path.of("../hosts"));
     PlainSocket.install();
     System.setOut(new PrintStream(new Printed(1), true, StandardCharsets.UTF_8));

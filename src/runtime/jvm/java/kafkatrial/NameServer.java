@@ -24,7 +24,7 @@ final class NameServer {
 
   private NameServer() {}
 
-  static ByteBuffer answer(byte[] bytes) throws IOException {
+  static ByteBuffer resolve(byte[] bytes) throws IOException {
     ByteBuffer query = ByteBuffer.wrap(bytes).position(HEADER);
     StringJoiner labels = new StringJoiner(".");
     for (int length; (length = query.get()) > 0; query.position(query.position() + length)) {
@@ -34,15 +34,15 @@ final class NameServer {
     boolean exists = SEARCHED.stream().noneMatch(domain -> name.endsWith("." + domain));
     short type = query.getShort(), network = query.getShort();
     boolean hasAnswer = exists && type == ADDRESS && network == INTERNET;
-    ByteBuffer answer = ByteBuffer.allocate(query.position() + 16);
-    answer.putShort(query.getShort(0)).putShort(exists ? FOUND : NO_SUCH_NAME);
-    answer.putShort((short) 1).putShort((short) (hasAnswer ? 1 : 0)).putInt(0);
-    answer.put(bytes, HEADER, query.position() - HEADER);
+    ByteBuffer response = ByteBuffer.allocate(query.position() + 16);
+    response.putShort(query.getShort(0)).putShort(exists ? FOUND : NO_SUCH_NAME);
+    response.putShort((short) 1).putShort((short) (hasAnswer ? 1 : 0)).putInt(0);
+    response.put(bytes, HEADER, query.position() - HEADER);
     if (hasAnswer) {
-      answer.putShort(NAME_OF_THE_QUESTION).putShort(ADDRESS).putShort(INTERNET).putInt(SECONDS_VALID);
-      answer.putShort((short) 4).put(Names.addressesOf(name)[0].getAddress());
+      response.putShort(NAME_OF_THE_QUESTION).putShort(ADDRESS).putShort(INTERNET).putInt(SECONDS_VALID);
+      response.putShort((short) 4).put(Names.addressesOf(name)[0].getAddress());
     }
-    return answer.flip();
+    return response.flip();
   }
 
   private static List<String> searchDomains() {

@@ -37,7 +37,7 @@ public final class Network extends SelectorProvider {
   @Override public DatagramChannel openDatagramChannel(ProtocolFamily family) { return new Datagrams(this); }
   @Override public Pipe openPipe() throws IOException { return real.openPipe(); }
   @Override public ServerSocketChannel openServerSocketChannel() throws IOException { return new Listener(this); }
-  @Override public AbstractSelector openSelector() { return new Choice(this); }
+  @Override public AbstractSelector openSelector() { return new SimulatedSelector(this); }
   @Override public SocketChannel openSocketChannel() { return new Connection(this); }
 
   static byte[] textOf(InetSocketAddress address) {

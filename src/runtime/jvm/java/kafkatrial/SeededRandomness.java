@@ -10,10 +10,10 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** Seeds all of Java's random number generators from the trial's seed. */
-final class Chance {
+final class SeededRandomness {
   private static final long GOLDEN_RATIO = 0x9E3779B97F4A7C15L;
 
-  private Chance() {}
+  private SeededRandomness() {}
 
   /** The agent has opened both packages for reflection. */
   static void seed(long seed) throws Exception {

@@ -23,21 +23,21 @@
 
 #define LOAD(field) BPF_STMT(BPF_LD | BPF_W | BPF_ABS, offsetof(struct seccomp_data, field))
 #define UNLESS(value, skip) BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, value, 0, skip)
-#define ANSWER(what) BPF_STMT(BPF_RET | BPF_K, what)
-#define REFUSE(call) UNLESS(call, 1), ANSWER(SECCOMP_RET_ERRNO | EACCES)
+#define RETURN(what) BPF_STMT(BPF_RET | BPF_K, what)
+#define DENY(call) UNLESS(call, 1), RETURN(SECCOMP_RET_ERRNO | EACCES)
 /* Allows the call only if it targets this process. */
 #define OWN(call, pid) \
-  UNLESS(call, 4), LOAD(args[0]), UNLESS(pid, 1), ANSWER(SECCOMP_RET_ALLOW), ANSWER(SECCOMP_RET_ERRNO | EPERM)
+  UNLESS(call, 4), LOAD(args[0]), UNLESS(pid, 1), RETURN(SECCOMP_RET_ALLOW), RETURN(SECCOMP_RET_ERRNO | EPERM)
 
-static void refuseCalls(void) {
+static void restrictSystemCalls(void) {
   uint32_t pid = (uint32_t)getpid();
   struct sock_filter rules[] = {
-    LOAD(arch), UNLESS(ARCHITECTURE, 1), BPF_JUMP(BPF_JMP | BPF_JA, 1, 0, 0), ANSWER(SECCOMP_RET_ERRNO | EACCES),
+    LOAD(arch), UNLESS(ARCHITECTURE, 1), BPF_JUMP(BPF_JMP | BPF_JA, 1, 0, 0), RETURN(SECCOMP_RET_ERRNO | EACCES),
     LOAD(nr),
-    REFUSE(__NR_socket), REFUSE(__NR_execve), REFUSE(__NR_execveat), REFUSE(__NR_ptrace), REFUSE(425 /* io_uring_setup */),
-    REFUSE(424 /* pidfd_send_signal */), REFUSE(__NR_process_vm_writev), REFUSE(__NR_tkill),
+    DENY(__NR_socket), DENY(__NR_execve), DENY(__NR_execveat), DENY(__NR_ptrace), DENY(425 /* io_uring_setup */),
+    DENY(424 /* pidfd_send_signal */), DENY(__NR_process_vm_writev), DENY(__NR_tkill),
     OWN(__NR_kill, pid), OWN(__NR_tgkill, pid),
-    ANSWER(SECCOMP_RET_ALLOW),
+    RETURN(SECCOMP_RET_ALLOW),
   };
   struct sock_fprog program = {sizeof rules / sizeof *rules, rules};
   /* Apply the filter to all threads, including the launcher's. */
@@ -64,7 +64,7 @@ static void allow(int rules, const char *path, uint64_t what) {
  * Allows reads everywhere, but writes only under the working directory and INODES. This requires
  * Linux 5.13, and links from one folder to another require 5.19.
  */
-static void refuseFiles(void) {
+static void restrictWrites(void) {
   long version = syscall(CREATE_RULESET, NULL, 0, 1);
   if (version < 1) return;
   uint64_t writes = WRITE_FILE | REMOVE_AND_MAKE | (version >= 2 ? REFER : 0) | (version >= 3 ? TRUNCATE : 0);
@@ -77,8 +77,8 @@ static void refuseFiles(void) {
   close(rules);
 }
 
-void buildWall(void) {
+void installSandbox(void) {
   prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0);
-  refuseFiles();
-  refuseCalls();
+  restrictWrites();
+  restrictSystemCalls();
 }

@@ -19,8 +19,8 @@ static Thread *terminator;   /* waits for SIGTERM */
 static Thread *unused;       /* the free list */
 static jobject dying;
 static int threadCount, userThreads, ending, isTerminated;
-static int64_t told;         /* when the simulator last sent the time */
-static uint64_t chance;
+static int64_t turnStart;    /* when the simulator last sent the time */
+static uint64_t randomState;
 static jfieldID interruptedField;
 static int sleepsInNanos;
 static void (*startOfJvm)(JNIEnv *, jobject), (*yieldOfJvm)(JNIEnv *, jclass), (*interruptOfJvm)(JNIEnv *, jobject),
@@ -33,8 +33,8 @@ void enqueue(Thread *t) {
 }
 
 static uint64_t draw(void) { /* xorshift64* */
-  chance ^= chance >> 12, chance ^= chance << 25, chance ^= chance >> 27;
-  return chance * 2685821657736338717ULL;
+  randomState ^= randomState >> 12, randomState ^= randomState << 25, randomState ^= randomState >> 27;
+  return randomState * 2685821657736338717ULL;
 }
 
 static Thread *dequeue(void) {
@@ -71,8 +71,8 @@ static void idle(void) {
   int64_t until = first ? now : -1;
   for (Thread *t = threads; t; t = t->next)
     if (t->deadline >= 0 && (until < 0 || t->deadline < until)) until = t->deadline;
-  hear(until);
-  told = now;
+  awaitInput(until);
+  turnStart = now;
 }
 
 static void endTurn(JNIEnv *env) {
@@ -82,7 +82,7 @@ static void endTurn(JNIEnv *env) {
 
 /* Lets the simulation advance at least once per slice, even while a thread is polling for input. */
 static Thread *choose(JNIEnv *env) {
-  if (now - told >= SLICE) endTurn(env);
+  if (now - turnStart >= SLICE) endTurn(env);
   for (;;) {
     wakeDue();
     wakeUnblocked(env);
@@ -267,7 +267,7 @@ static void sleepFor(JNIEnv *env, jclass class, jlong time) {
 static void yield(JNIEnv *env, jclass class) {
   if (!isOwn()) { yieldOfJvm(env, class); return; }
   pthread_mutex_lock(&lock);
-  now += LOOK;
+  now += CLOCK_READ_COST;
   enqueue(self);
   handOver(env, self);
   pthread_mutex_unlock(&lock);
@@ -382,7 +382,7 @@ void registerThreads(JNIEnv *env) {
 void beginThreads(JNIEnv *env) {
   jthread thread;
   (*ti)->GetCurrentThread(ti, &thread);
-  chance = options.seed * 2 + 1;
+  randomState = options.seed * 2 + 1;
   pthread_mutex_lock(&lock);
   Thread *t = create(env, thread, 1);
   t->arrived = 1, t->state = RUNNING;
@@ -395,7 +395,7 @@ void beginThreads(JNIEnv *env) {
 void resumeThreads(void) {
   enum { GRID_BITS = 30 }; /* keeps deadlines with slack aligned to the simulator's time */
   pthread_mutex_lock(&lock);
-  chance = options.seed * 2 + 1;
+  randomState = options.seed * 2 + 1;
   now = origin = ((now >> GRID_BITS) + 1) << GRID_BITS;
   idle(); /* gets the current time */
   beginSlice();

@@ -18,7 +18,7 @@ import java.nio.file.Path;
 import java.util.concurrent.Callable;
 
 /** Tries to reach a listening port and a folder on the real machine. */
-public class Wall {
+public class Sandbox {
   public static void main(String[] words) throws Exception {
     int port = Integer.parseInt(words[0]);
     Path outside = Path.of(words[1], "written");
@@ -32,7 +32,7 @@ public class Wall {
         HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port)).build(), BodyHandlers.ofString()));
     say("DatagramSocket", () -> { new DatagramSocket().connect(real); return "open"; });
     say("name", () -> InetAddress.getByName("db.example.com").getHostAddress());
-    say("name by DNS", Wall::askNameServer);
+    say("name by DNS", Sandbox::askNameServer);
     say("DatagramChannel", () -> DatagramChannel.open().send(ByteBuffer.allocate(1), real));
     say("own name", () -> InetAddress.getLocalHost().getHostName());
     say("process", () -> new ProcessBuilder("touch", outside.toString()).start());
@@ -45,7 +45,7 @@ public class Wall {
     say("pid", () -> ProcessHandle.current().pid());
     say("signal", () -> ProcessHandle.of(Long.parseLong(words[2])).get().destroyForcibly());
     say("up time", () -> ManagementFactory.getRuntimeMXBean().getUptime() < 5000);
-    say("pair", Wall::pair);
+    say("pair", Sandbox::pair);
   }
 
   /** The agent responds locally, so nothing is sent. */

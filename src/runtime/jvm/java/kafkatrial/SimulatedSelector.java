@@ -16,7 +16,7 @@ import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
 
 /** A selector that polls its keys in registration order. */
-final class Choice extends AbstractSelector {
+final class SimulatedSelector extends AbstractSelector {
   /** The cost of one select, so that a busy loop still advances time. */
   private static final long LOOK_NANOS = 20_000;
   private static int count;
@@ -27,7 +27,7 @@ final class Choice extends AbstractSelector {
   private boolean woken;
   private Thread waiting;
 
-  Choice(SelectorProvider provider) { super(provider); }
+  SimulatedSelector(SelectorProvider provider) { super(provider); }
 
   private final class Key extends AbstractSelectionKey {
     final Network.Watched channel;
@@ -39,7 +39,7 @@ final class Choice extends AbstractSelector {
     }
 
     @Override public SelectableChannel channel() { return (SelectableChannel) channel; }
-    @Override public Selector selector() { return Choice.this; }
+    @Override public Selector selector() { return SimulatedSelector.this; }
     @Override public int interestOps() { return valid().interest; }
     @Override public SelectionKey interestOps(int ops) {
       valid().interest = ops;

@@ -136,7 +136,7 @@ static void replaceEither(JNIEnv *env, const char *class, const char *name, cons
   replace(env, class, isNewer ? newer : name, signature, function);
 }
 
-void registerFolders(JNIEnv *env) {
+void registerDirectories(JNIEnv *env) {
   const char *files = "java/io/UnixFileSystem", *streams = "sun/nio/fs/UnixNativeDispatcher";
   pathField = (*env)->GetFieldID(env, (*env)->FindClass(env, "java/io/File"), "path", "Ljava/lang/String;");
   replaceEither(env, files, "list", "(Ljava/io/File;)[Ljava/lang/String;", list);

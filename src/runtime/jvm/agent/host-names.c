@@ -9,7 +9,7 @@
 static jclass names;
 static jmethodID addressesOf, nameOf;
 
-void beginNames(JNIEnv *env) {
+void beginHostNames(JNIEnv *env) {
   names = (*env)->NewGlobalRef(env, (*env)->FindClass(env, "kafkatrial/Names"));
   addressesOf = (*env)->GetStaticMethodID(env, names, "addressesOf", "(Ljava/lang/String;)[Ljava/net/InetAddress;");
   nameOf = (*env)->GetStaticMethodID(env, names, "nameOf", "([B)Ljava/lang/String;");
