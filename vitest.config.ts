@@ -27,7 +27,7 @@ const PROJECTS = {
     "src/runtime/**/*.test.ts",
     "src/api/test/expect-trial.test.ts",
     "src/campaign/{queue,runners,worker}.test.ts",
-    "src/real-kafka/install/{installation,keeper}.test.ts",
+    "src/real-kafka/install/{changed-classes,installation,keeper}.test.ts",
     "src/**/*.browser.test.ts",
     "tidy/{docs,package,serving}.test.ts",
   ],

@@ -1,6 +1,6 @@
-/** Compares and runs a tiny stand-in for Kafka. It is skipped until a first `--patch` has downloaded ASM. */
+/** Compares and runs a tiny stand-in for Kafka. The first run downloads ASM with Maven. */
 import { execFileSync } from "node:child_process";
-import { existsSync, mkdirSync, writeFileSync } from "node:fs";
+import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { installation } from "../../runtime/jvm/index.ts";
@@ -12,7 +12,8 @@ import { changeCoverage } from "../../trial/change-coverage.ts";
 import { kafkaNetwork } from "../network/network.ts";
 import { kafkaJvm } from "../nodes/kafka-jvm.ts";
 import { isIndex, RealDisk } from "../nodes/real-disk.ts";
-import { asmFolder, changedClasses } from "./changed-classes.ts";
+import { changedClasses } from "./changed-classes.ts";
+import { missingTools } from "./required-tools.ts";
 
 const SOURCE = `package kafka;
 public class Log {
@@ -29,7 +30,9 @@ public class Log {
 }`;
 const CLEAN = SOURCE.split("\n")[4] as string;
 
-describe.skipIf(missing !== "" || !existsSync(asmFolder()))("a patch", { timeout: 120_000 }, () => {
+const hasTools = missing === "" && missingTools().length === 0;
+
+describe.skipIf(!hasTools)("a patch", { timeout: 120_000 }, () => {
   const folder = temporaryFolder();
   const classPath = join(folder.path, "kafka.jar");
   let builds = 0;

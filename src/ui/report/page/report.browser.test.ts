@@ -13,8 +13,8 @@ import { findBrowser, INSTALL, launchBrowser } from "./testing/browser.ts";
 const present = findBrowser() !== null;
 if (!present) console.warn(INSTALL);
 
-it.runIf(!present && process.env["CI"])("has a browser", () => {
-  throw new Error(INSTALL);
+it.runIf(process.env["CI"])("has a browser", () => {
+  expect(present, INSTALL).toBe(true);
 });
 
 const SMALL = `name: small
