@@ -2,11 +2,11 @@
 import { existsSync, mkdirSync, rmSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { markUsed } from "../../runtime/jvm/cache.ts";
-import { JvmDisk } from "../../runtime/jvm/disk.ts";
-import { NoJava } from "../../runtime/jvm/installation.ts";
+import { JvmDisk, type PowerLossSettings } from "../../runtime/jvm/disk.ts";
 import { programOfJar } from "../../runtime/jvm/jar.ts";
 import { Jvm } from "../../runtime/jvm/jvm.ts";
 import type { Program } from "../../runtime/jvm/program.ts";
+import { NoJava } from "../../runtime/jvm/run-tool.ts";
 import { FIRST_PORT, hostsOf } from "../../runtime/jvm/tcp.ts";
 import { temporaryFolder } from "../../runtime/temporary-folder.ts";
 import { type Disk, MILLISECOND, type Process, SECOND, type World } from "../../sim/index.ts";
@@ -41,7 +41,8 @@ class Machines {
     world.observers.on("NodePoweredOff", (_, id) => {
       const node = world.nodes[id];
       const disk = node && this.#disks.get(node.disk);
-      if (disk !== undefined && node?.disk.unsynced !== "kept") disk.files.losePower();
+      if (node === undefined || disk === undefined) return;
+      disk.files.losePower(world.random.stream(`java/disk/${node.name}`), powerLossOf(node.disk));
     });
     world.whenClosed(this.#folder.remove);
   }
@@ -53,11 +54,20 @@ class Machines {
     const folder = join(this.#folder.path, name);
     rmSync(folder, { recursive: true, force: true });
     mkdirSync(join(folder, "disk"), { recursive: true });
-    const made = { folder, files: new JvmDisk(join(folder, "disk")) };
+    const made = { folder, files: new JvmDisk(join(folder, "disk"), { overwrites: true }) };
     disk.cell(MARK);
     this.#disks.set(disk, made);
     return made;
   }
+}
+
+/**
+ * Where a fault leaves the outcome open, an application loses all unsynced data and no write is torn.
+ * Stored failures depend on this.
+ */
+function powerLossOf({ unsynced, tearing, tearPerMille }: Disk): PowerLossSettings {
+  if (tearing && tearPerMille === 1000) return { unsynced, tearing, tearPerMille };
+  return { unsynced: unsynced === "kept" ? "kept" : "lost", tearing: false, tearPerMille };
 }
 
 const machines = new WeakMap<object, Machines>();

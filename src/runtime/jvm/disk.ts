@@ -1,16 +1,25 @@
 /**
- * A JVM machine's disk, which is a real folder. Power loss truncates each file to its last synced
- * length. A small file also gets its synced content back, in case it was overwritten.
+ * What power loss does to a JVM's files, which are real files in a folder. A file keeps its synced data,
+ * and the fault decides about the rest.
+ *
+ * Directory operations are durable, as in a journaling file system: a rename or deletion is never
+ * undone.
  */
 import {
+  closeSync,
   existsSync,
+  linkSync,
+  mkdirSync,
+  openSync,
   readdirSync,
   readFileSync,
   statSync,
   truncateSync,
   writeFileSync,
+  writeSync,
 } from "node:fs";
-import { join } from "node:path";
+import { join, relative } from "node:path";
+import type { Disk, PowerLoss, RandomStream } from "../../sim/index.ts";
 
 /**
  * A folder next to the disk in which the agent keeps hard links to files, so that their inodes are
@@ -18,44 +27,130 @@ import { join } from "node:path";
  */
 export const INODES = "inodes";
 
+/** The unit of atomic writes. Pages may reach the disk in any order. */
+const PAGE = 4096;
 /** Large enough for checkpoints and other files that are rewritten as a whole. */
 const SMALL_FILE = 64 * 1024;
 
+export interface DiskFile {
+  readonly path: string;
+  readonly inode: number;
+  readonly length: number;
+}
+
+/** What is known about the way in which a program writes its files. */
+export interface FileHabits {
+  /** Selects the memory-mapped files whose syncs are not reported. They never lose data. */
+  readonly isMapped?: (path: string) => boolean;
+  /** The end of the last complete write within a file's first `kept` bytes, or null if unknown. */
+  readonly lastWriteEnd?: (path: string, kept: number) => number | null;
+  /** If true, a small file that was overwritten gets its synced content back. */
+  readonly overwrites?: boolean;
+}
+
+/** The settings of a power loss, as a fault puts them on a simulated disk. */
+export type PowerLossSettings = Pick<Disk, "unsynced" | "tearing" | "tearPerMille">;
+
 export class JvmDisk {
   readonly #folder: string;
+  readonly #habits: FileHabits;
   /** Each file's synced length, by inode. */
-  readonly #safe = new Map<number, number>();
+  readonly #lengths = new Map<number, number>();
+  /** Each small file's synced content, by inode. It is kept only with `overwrites`. */
   readonly #contents = new Map<number, Buffer>();
 
   /** Treats the folder's current contents as synced. */
-  constructor(folder: string) {
+  constructor(folder: string, habits: FileHabits = {}) {
     this.#folder = folder;
-    for (const { inode, length } of this.#files()) this.#safe.set(inode, length);
+    this.#habits = habits;
+    this.writeBack();
+  }
+
+  syncedLength(inode: number): number {
+    return this.#lengths.get(inode) ?? 0;
   }
 
   synced(inode: number, length: number): void {
-    const link = join(this.#folder, "..", INODES, String(inode));
+    this.#lengths.set(inode, length);
+    if (this.#habits.overwrites !== true) return;
+    const link = this.#linkOf(inode);
     if (length <= SMALL_FILE && existsSync(link)) {
       this.#contents.set(inode, readFileSync(link).subarray(0, length));
     } else this.#contents.delete(inode);
-    this.#safe.set(inode, length);
   }
 
-  losePower(): void {
-    for (const { path, inode, length } of this.#files()) {
-      const safe = this.#safe.get(inode) ?? 0;
-      const content = this.#contents.get(inode);
-      if (content !== undefined) writeFileSync(path, content);
-      else if (safe < length) truncateSync(path, safe);
+  /** Makes all files durable as they are. */
+  writeBack(): void {
+    this.#lengths.clear();
+    this.#contents.clear();
+    mkdirSync(join(this.#folder, "..", INODES), { recursive: true });
+    for (const { path, inode, length } of this.files()) {
+      if (!existsSync(this.#linkOf(inode))) linkSync(path, this.#linkOf(inode));
+      this.synced(inode, length);
     }
   }
 
-  #files(): { readonly path: string; readonly inode: number; readonly length: number }[] {
+  /** Returns the files that lost data. What remains is durable afterward. */
+  losePower(random: RandomStream, settings: PowerLossSettings): PowerLoss[] {
+    const losses = this.files().flatMap((file) => {
+      const loss = this.#loseUnsynced(file, random, settings);
+      if (loss === null) return [];
+      return { path: relative(this.#folder, file.path), lostEntries: 1, torn: loss === "torn" };
+    });
+    this.writeBack();
+    return losses;
+  }
+
+  /** All files in the folder, sorted by path. */
+  files(): DiskFile[] {
+    if (!existsSync(this.#folder)) return [];
     const names = readdirSync(this.#folder, { recursive: true }) as string[];
-    return names.flatMap((name) => {
+    return names.sort().flatMap((name) => {
       const path = join(this.#folder, name);
-      const { ino: inode, size: length } = statSync(path);
-      return statSync(path).isFile() ? [{ path, inode, length }] : [];
+      const stat = statSync(path);
+      return stat.isFile() ? [{ path, inode: stat.ino, length: stat.size }] : [];
     });
   }
+
+  #loseUnsynced(
+    { path, inode, length }: DiskFile,
+    random: RandomStream,
+    { unsynced, tearing, tearPerMille }: PowerLossSettings,
+  ): "lost" | "torn" | null {
+    const { isMapped, lastWriteEnd } = this.#habits;
+    const content = unsynced === "kept" ? undefined : this.#contents.get(inode);
+    if (content !== undefined && !content.equals(readFileSync(path).subarray(0, content.length))) {
+      writeFileSync(path, content);
+      return "lost";
+    }
+    const safe = Math.min(this.syncedLength(inode), length);
+    if (safe === length || isMapped?.(path) === true) return null;
+    const sampled = safe + random.below(length - safe + 1);
+    const kept = unsynced === "random" ? sampled : unsynced === "kept" ? length : safe;
+    if (kept < length && random.chance(tearing ? tearPerMille : 0, 1000)) {
+      const left = Math.max(kept, safe + 1);
+      truncateSync(path, left);
+      losePage(path, safe, left, random);
+      return "torn";
+    }
+    // If the boundaries of the writes are unknown, the unsynced part counts as one write.
+    const left = Math.max(safe, lastWriteEnd?.(path, kept) ?? (kept === length ? length : 0));
+    if (left === length) return null;
+    truncateSync(path, left);
+    return "lost";
+  }
+
+  #linkOf(inode: number): string {
+    return join(this.#folder, "..", INODES, String(inode));
+  }
+}
+
+/** Pages reach the disk in any order, so an unsynced page may be missing while later ones survive. */
+function losePage(path: string, safe: number, length: number, random: RandomStream): void {
+  const first = Math.ceil(safe / PAGE);
+  const whole = Math.floor(length / PAGE) - first;
+  if (whole < 1) return;
+  const open = openSync(path, "r+");
+  writeSync(open, Buffer.alloc(PAGE), 0, PAGE, (first + random.below(whole)) * PAGE);
+  closeSync(open);
 }
