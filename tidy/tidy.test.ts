@@ -161,10 +161,8 @@ describe("layers", () => {
     const codec = "src/model/kafka/zookeeper/znodes.ts";
     const field =
       /\b(leader_epoch|controller_epoch|brokerid|topic_id|(adding|removing)_replicas)\b/;
-    // src/stories/real reads the znodes of real Kafka, which has no cluster view there.
     const wrong = PRODUCT.filter(
-      ({ path }) =>
-        !/^src\/(model\/kafka|observe|stories\/real|validate\/differential)\//.test(path),
+      ({ path }) => !/^src\/(model\/kafka|observe|validate\/differential)\//.test(path),
     )
       .filter(
         ({ text, imports }) =>

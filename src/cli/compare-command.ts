@@ -1,11 +1,12 @@
 /** `trial compare` runs stories on the model and on real Kafka, and reports the differences. */
-import { join, resolve } from "node:path";
+import { resolve } from "node:path";
 import { packageRoot } from "../campaign/library.ts";
 import { CannotRunKafka } from "../real-kafka/limits.ts";
 import { NoJava } from "../runtime/jvm/index.ts";
 import { modeOf } from "../scenario/mode.ts";
+import { formatTime } from "../sim/index.ts";
 import { StoryError } from "../stories/arguments.ts";
-import { type Comparison, compareStory, type Script } from "../stories/real/compare.ts";
+import { type Comparison, compareStory, hasFailed, type Script } from "../stories/real/compare.ts";
 import { readCompared, withComparison, writeCompared } from "../stories/real/compared.ts";
 import { installStoryCode } from "../stories/real/story-code.ts";
 import {
@@ -45,8 +46,7 @@ export async function compareCommandLine(
     comparisons.push(...(await compareOn(plan, options, io)));
   }
   if (options.json === true) io.out(`${JSON.stringify({ comparisons })}\n`);
-  const differ = comparisons.some(({ differences }) => differences.length > 0);
-  return differ ? ExitCode.VIOLATED : ExitCode.HELD;
+  return comparisons.some(hasFailed) ? ExitCode.VIOLATED : ExitCode.HELD;
 }
 
 /** The stories to run on one Kafka version. */
@@ -106,7 +106,7 @@ async function compareOn(
   const logs = options.logs === undefined ? null : resolve(io.cwd, options.logs);
   try {
     const installing = installOptions(readJvmStart(options), io);
-    const code = await installStoryCode(version, join(packageRoot(), "dist", "java"), installing);
+    const code = await installStoryCode(version, installing);
     return scripts.map((script) => {
       const comparison = compareStory(script, { version, code, logs, say });
       if (options.write === true) keep(comparison);
@@ -120,8 +120,8 @@ async function compareOn(
 }
 
 function wantedOf({ kafka = "3.9.2", protocol, mode }: CompareOptions): WantedVersion {
-  const asked = modeOf(mode === undefined ? [] : [{ key: "mode", value: mode }]);
-  return { release: kafka, protocol: protocol ?? null, mode: asked.mode };
+  const wanted = modeOf(mode === undefined ? [] : [{ key: "mode", value: mode }]);
+  return { release: kafka, protocol: protocol ?? null, mode: wanted.mode };
 }
 
 /** A KRaft story selects KRaft mode automatically. */
@@ -170,7 +170,8 @@ function scriptOf({ name, text }: StoryFile, version: KafkaVersion): Script {
 }
 
 function format(comparison: Comparison, color: boolean): string {
-  const { story, kafka, lines, differences, modelOnly, seconds } = comparison;
+  const { story, kafka, lines, differences, violations, evaluated, modelOnly, seconds } =
+    comparison;
   const colors = paint(color);
   const text: string[] = [];
   for (const { line, command, simulated, real } of differences) {
@@ -178,11 +179,17 @@ function format(comparison: Comparison, color: boolean): string {
     for (const one of simulated) text.push(colors.red(`    simulated  ${one}`));
     for (const one of real) text.push(colors.green(`    real       ${one}`));
   }
+  for (const { check, at, observed, alsoInModel } of violations) {
+    const heading = `  ${check} was violated at ${formatTime(at, 3)}`;
+    text.push(alsoInModel ? `${heading}, as in the model` : colors.red(heading), `    ${observed}`);
+  }
   for (const { line, command, why } of modelOnly) {
     text.push(`  line ${line}: ${command}`, `    only in the model: ${why}`);
   }
   const differ = `${differences.length} ${differences.length === 1 ? "command differs" : "commands differ"}`;
   const result = lines === 0 ? "not run" : differences.length === 0 ? "identical" : differ;
-  text.push(`${story}  Kafka ${kafka}  ${lines} lines, ${result}  ${seconds} s`);
+  const checked = `, ${evaluated.length} checks evaluated, ${violations.length} violated`;
+  const summary = `${lines} lines, ${result}${evaluated.length === 0 ? "" : checked}`;
+  text.push(`${story}  Kafka ${kafka}  ${summary}  ${seconds} s`);
   return `${text.join("\n")}\n`;
 }

@@ -3,6 +3,7 @@ import { join } from "node:path";
 import { packageRoot } from "../campaign/library.ts";
 import { VARIANT_IDS } from "../model/variants/registry.ts";
 import { CannotRunKafka } from "../real-kafka/limits.ts";
+import { NoJava } from "../runtime/jvm/index.ts";
 import { grouped, paint, plural } from "../ui/report/terminal/text.ts";
 import { suggestion } from "../util/nearest.ts";
 import { UsageError } from "../util/usage-error.ts";
@@ -64,7 +65,8 @@ export async function compareRandomly(options: RandomOptions, io: Io): Promise<E
     }
   } catch (error) {
     if (isInterrupted) return ExitCode.INTERRUPTED;
-    if (error instanceof CannotRunKafka) throw new UsageError(error.message);
+    if (error instanceof CannotRunKafka || error instanceof NoJava)
+      throw new UsageError(error.message);
     throw error;
   } finally {
     off();

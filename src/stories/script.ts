@@ -18,6 +18,8 @@ export interface ScriptStep {
   readonly text: string;
   readonly printed: readonly string[];
   readonly modelOnly: string | null;
+  /** The checks that the model violated during this command. The last one includes the final checks. */
+  readonly violated: readonly string[];
 }
 
 /** The Kafka version and the metadata mode to run a story with. */
@@ -65,9 +67,13 @@ export function runScript(text: string, { features, producer = {}, mode }: Setti
   const controllers = commands.some(({ text }) => NEEDS_QUORUM.test(text)) ? 3 : 1;
   const interpreter = new Interpreter();
   const steps: ScriptStep[] = [];
+  const newViolations = (): string[] =>
+    interpreter
+      .violatedChecks()
+      .filter((check) => !steps.some(({ violated }) => violated.includes(check)));
   for (const { line, text: written } of commands) {
     let { cluster, command, createsCluster } = splitCommand(written);
-    // The declared findings are those of the story's own clusters, and real Kafka reports none.
+    // The declared findings are those of the story's own clusters. A comparison reports its own.
     if ((cluster !== "" && cluster !== selected) || command === "findings") continue;
     if (createsCluster) command = `${inMode(command, mode, controllers)}${optionsOf(features)}`;
     else if (mode === "kraft") command = inKRaftWords(command).replace(/\bzk(?=\d)/g, "ctl");
@@ -76,8 +82,11 @@ export function runScript(text: string, { features, producer = {}, mode }: Setti
     command = command.replace(/ telling \S+/, "");
     const printed = interpreter.run({ line, text: command });
     const modelOnly = MODEL_ONLY.exec(lines[line - 2] ?? "")?.[1] ?? null;
-    steps.push({ line, text: command, printed, modelOnly });
+    steps.push({ line, text: command, printed, modelOnly, violated: newViolations() });
   }
+  interpreter.finish();
+  const last = steps.pop();
+  if (last !== undefined) steps.push({ ...last, violated: [...last.violated, ...newViolations()] });
   return steps;
 }
 

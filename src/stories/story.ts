@@ -89,6 +89,12 @@ export class Interpreter {
     for (const { driver } of this.#sessions.values()) driver.finish();
   }
 
+  /** The names of the checks that have failed so far without a waiver. */
+  violatedChecks(): string[] {
+    const findings = [...this.#sessions.values()].flatMap(({ driver }) => driver.findings);
+    return [...new Set(findings.filter(({ waiver }) => waiver === null).map(({ check }) => check))];
+  }
+
   /** The findings that no `findings` command has printed, in the form in which it would. */
   takeFindings(): string[] {
     const all = [...this.#sessions.values()];

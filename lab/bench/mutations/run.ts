@@ -17,6 +17,8 @@ import {
   runTool,
 } from "../../../src/real-kafka/install/kafka-jars.ts";
 import { cacheFolder } from "../../../src/runtime/cache-folder.ts";
+import { findJava } from "../../../src/runtime/jvm/installation.ts";
+import { compileJar } from "../../../src/runtime/jvm/javac.ts";
 import { MUTATIONS, type Mutation, RELEASE } from "./mutations.ts";
 
 const JAVASSIST = "3.33.0-GA";
@@ -44,9 +46,11 @@ async function mutator(folder: string): Promise<(one: Mutation, into: string) =>
   const kafka = classPathOf(await fetchKafka(RELEASE, console.error));
   const jars = join(cacheFolder(), `javassist-${JAVASSIST}`);
   if (!existsSync(jars)) await fetchJars(jars, [`org.javassist:javassist:${JAVASSIST}`]);
-  const flags = ["-cp", `${classPathOf(jars)}:${folder}`];
-  const source = "lab/bench/mutations/Mutate.java";
-  await runTool("javac", [...flags, "-Xlint:all", "-Werror", "-d", folder, source], ".");
+  const jar = join(folder, "mutate.jar");
+  const options = ["-cp", classPathOf(jars), "-Xlint:all", "-Werror"];
+  const files = ["lab/bench/mutations/Mutate.java"];
+  compileJar(findJava().home, { what: "the mutator", files, options }, jar);
+  const flags = ["-cp", `${classPathOf(jars)}:${jar}`];
   return ({ method, call = "", code }, into) => {
     const dot = method.lastIndexOf(".");
     const args = [kafka, into, method.slice(0, dot), method.slice(dot + 1), call, code];

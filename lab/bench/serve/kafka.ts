@@ -7,7 +7,6 @@ import { spawn } from "node:child_process";
 import { mkdirSync, writeFileSync } from "node:fs";
 import { createServer } from "node:net";
 import { join } from "node:path";
-import type { Installation } from "../../../src/real-kafka/install/java-helpers.ts";
 import type { Keeper } from "../../../src/real-kafka/install/keeper.ts";
 
 /** The flags of `kafka-server-start.sh`, with a smaller heap. */
@@ -21,7 +20,7 @@ export interface Started {
 }
 
 export async function startKafka(
-  installation: Installation,
+  classPath: string,
   folder: string,
   keeper: Keeper,
 ): Promise<Started> {
@@ -34,7 +33,7 @@ export async function startKafka(
     const lines = Object.entries(settings).map(([key, value]) => `${key}=${value}\n`);
     writeFileSync(file, lines.join(""));
     const flags = [...FLAGS, `-Dlog4j.configuration=file:${logging}`];
-    const args = [...flags, "-cp", installation.classPath, main, file];
+    const args = [...flags, "-cp", classPath, main, file];
     const child = spawn("java", args, { cwd: folder, detached: true, stdio: "ignore" });
     keeper.keep(child);
     return child;

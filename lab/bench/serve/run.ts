@@ -14,8 +14,9 @@ import { spawn } from "node:child_process";
 import { mkdtempSync, readFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { checkTools, install } from "../../../src/real-kafka/install/java-helpers.ts";
+import { classPathOf, fetchKafka } from "../../../src/real-kafka/install/kafka-jars.ts";
 import { Keeper } from "../../../src/real-kafka/install/keeper.ts";
+import { checkTools } from "../../../src/real-kafka/install/required-tools.ts";
 import { CannotRunKafka } from "../../../src/real-kafka/limits.ts";
 import { type Started, startKafka } from "./kafka.ts";
 import { firstMessage, measure } from "./load.ts";
@@ -55,14 +56,8 @@ async function realKafka(): Promise<Contender | null> {
   const keeper = new Keeper(null);
   try {
     checkTools();
-    const helpers = join(process.cwd(), "src", "compare", "java");
-    const installation = await install(
-      { release: KAFKA, mode: "zookeeper" },
-      helpers,
-      keeper,
-      console.error,
-    );
-    const start: Contender["start"] = (folder, own) => startKafka(installation, folder, own);
+    const classPath = classPathOf(await fetchKafka(KAFKA, console.error, keeper));
+    const start: Contender["start"] = (folder, own) => startKafka(classPath, folder, own);
     return { name: `Kafka ${KAFKA}`, start };
   } catch (error) {
     if (!(error instanceof CannotRunKafka)) throw error;

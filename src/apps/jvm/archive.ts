@@ -9,9 +9,10 @@ import { spawnSync } from "node:child_process";
 import { existsSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { cached, stampOf } from "../../runtime/jvm/cache.ts";
-import { installation, NoJava } from "../../runtime/jvm/installation.ts";
+import { installation } from "../../runtime/jvm/installation.ts";
 import { Jvm } from "../../runtime/jvm/jvm.ts";
 import type { Program } from "../../runtime/jvm/program.ts";
+import { NoJava } from "../../runtime/jvm/run-tool.ts";
 import { SECOND, World } from "../../sim/index.ts";
 import { CLIENT_PACKAGES, lateClasses } from "./late-classes.ts";
 

@@ -1,8 +1,8 @@
 /** Reads a program from an argument file, like `java @service.args` run in that file's folder. */
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { basename, dirname, join, resolve } from "node:path";
-import { NoJava } from "../../runtime/jvm/installation.ts";
 import type { Program } from "../../runtime/jvm/program.ts";
+import { NoJava } from "../../runtime/jvm/run-tool.ts";
 
 const CLASS_PATH = ["-cp", "-classpath", "--class-path"];
 const QUOTED = /"(?:\\.|[^"\\])*"|'(?:\\.|[^'\\])*'/gs;

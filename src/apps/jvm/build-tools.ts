@@ -1,7 +1,7 @@
 /** Compiles a Maven or Gradle project, without its tests, and returns its class path and main class. */
 import { existsSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import { dirname, join, relative, resolve } from "node:path";
-import { runTool } from "../../runtime/jvm/installation.ts";
+import { runTool } from "../../runtime/jvm/run-tool.ts";
 
 export interface Compiled {
   readonly classPath: readonly string[];

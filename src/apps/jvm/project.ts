@@ -11,9 +11,9 @@ import {
 } from "node:fs";
 import { basename, join, resolve } from "node:path";
 import { cached, stampOf } from "../../runtime/jvm/cache.ts";
-import { NoJava } from "../../runtime/jvm/installation.ts";
 import { packJar, programOfJar } from "../../runtime/jvm/jar.ts";
 import { type Program, programOnClassPath } from "../../runtime/jvm/program.ts";
+import { NoJava } from "../../runtime/jvm/run-tool.ts";
 import { type BuildTool, buildToolOf, type Compiled, QUARKUS_PLUGIN } from "./build-tools.ts";
 
 const BUILT = "program.json";

@@ -5,6 +5,7 @@
  * The abstract methods are all that a backend implements. See `ModelDriver`, and `RealDriver` in
  * stories/real. Methods throw a ClusterError if a target matches no node or a wait times out.
  */
+import type { Finding } from "../../checks/finding.ts";
 import type { ResetTarget } from "../../model/clients/admin/reset-offsets.ts";
 import type { GroupDescription, TopicPartition } from "../../model/clients/api.ts";
 import type { Leadership } from "../../model/kafka/zookeeper/znodes.ts";
@@ -21,8 +22,9 @@ import {
   type SimNode,
   type World,
 } from "../../sim/index.ts";
-import { type Cluster, ClusterError } from "../cluster.ts";
-import { recordsOf } from "./ledger.ts";
+import { Cluster, ClusterError, type ClusterOptions } from "../cluster.ts";
+import { ClusterHistory, recordsOf } from "./cluster-history.ts";
+import type { LiveFacts } from "./live-facts.ts";
 import type * as T from "./types.ts";
 
 /** How long a consumer group must be unchanged to count as stable. A cooperative rebalance pauses briefly. */
@@ -35,10 +37,32 @@ export abstract class ClusterDriver {
   readonly clients = new Map<string, { readonly type: string }>();
   /** Active network faults. `label` is the `of` list of a link fault, or null for a message rule. */
   networkFaults: { readonly label: string | null; readonly undo: () => void }[] = [];
+  /** Every check that has failed so far, in order. */
+  readonly findings: readonly T.DriverFinding[];
+  readonly history: ClusterHistory;
+  protected readonly facts: LiveFacts;
+  #isFinished = false;
 
-  constructor(cluster: Cluster) {
-    this.cluster = cluster;
-    this.world = cluster.world;
+  /** Creates the nodes, with the checks on. Call `boot` to start them. */
+  constructor(facts: LiveFacts, options: Omit<ClusterOptions, "checks">) {
+    const findings: T.DriverFinding[] = [];
+    const report = (finding: Finding) => {
+      findings.push({ ...finding, waiver: this.cluster.waivers?.outside(finding) ?? null });
+    };
+    this.cluster = new Cluster({ ...options, checks: { facts: facts.facts, report } });
+    this.world = this.cluster.world;
+    this.findings = findings;
+    this.facts = facts;
+    this.history = new ClusterHistory(this.world, this.cluster.view);
+  }
+
+  /** Evaluates the checks that apply at the end of a run, and returns all findings. */
+  finish(): readonly T.DriverFinding[] {
+    if (this.#isFinished) return this.findings;
+    this.#isFinished = true;
+    this.cluster.backendChecks?.finish();
+    this.cluster.invariants?.finish(this.world.now);
+    return this.findings;
   }
 
   // --- the backend interface ----------------------------------------------------------------------
@@ -61,20 +85,10 @@ export abstract class ClusterDriver {
 
   /** The name of the active controller, or null. */
   abstract controller(): string | null;
-  abstract controllerEpoch(): number | null;
-  abstract isRegistered(broker: number): boolean;
-  /** The broker epochs of all registrations of a broker, oldest first. */
-  abstract brokerEpochs(broker: number): readonly number[];
-  /** The committed leader and ISR, or null if the partition does not exist. */
-  abstract state(partition: TopicPartition): Leadership | null;
-  /** Every committed state of a partition, oldest first. */
-  abstract states(partition: TopicPartition): readonly Leadership[];
   /** null if the broker cannot be queried. */
   abstract replica(partition: TopicPartition, broker: number): T.ReplicaState | null;
   /** The log on every broker that has ever had a replica, including brokers that are down. */
   abstract logs(partition: TopicPartition): T.ReplicaLog[];
-  /** The data of a znode, or null if it does not exist. */
-  abstract znode(path: string): string | null;
 
   abstract addProducer(name: string, config: T.Settings): T.DrivenProducer;
   abstract addConsumer(name: string, from: TopicPartition, config: T.Settings): T.DrivenConsumer;
@@ -92,6 +106,36 @@ export abstract class ClusterDriver {
   abstract resetOffsets(group: string, to: ResetTarget): T.Status;
   /** A condition for `waitFor`: the group has had exactly these members for `GROUP_QUIET_TIME`. */
   abstract groupIsStable(group: string, members: readonly string[]): () => boolean;
+
+  // --- committed metadata -------------------------------------------------------------------------
+
+  controllerEpoch(): number | null {
+    return this.cluster.view.controllerEpoch;
+  }
+
+  isRegistered(broker: number): boolean {
+    return this.cluster.view.liveBrokers.has(broker);
+  }
+
+  /** The broker epochs of all registrations of a broker, oldest first. */
+  brokerEpochs(broker: number): readonly number[] {
+    return this.history.brokerEpochs.get(broker) ?? [];
+  }
+
+  /** The committed leader and ISR, or null if the partition does not exist. */
+  state({ topic, partition }: TopicPartition): Leadership | null {
+    return this.cluster.view.partition(topic, partition).state;
+  }
+
+  /** Every committed state of a partition, oldest first. */
+  states({ topic, partition }: TopicPartition): readonly Leadership[] {
+    return this.history.states.get(`${topic}-${partition}`) ?? [];
+  }
+
+  /** The data of a znode, or null if it does not exist. */
+  znode(path: string): string | null {
+    return this.history.znodes.get(path) ?? null;
+  }
 
   // --- time and nodes -----------------------------------------------------------------------------
 
@@ -241,6 +285,8 @@ export abstract class ClusterDriver {
     replicas: readonly (readonly number[])[],
     config: T.Settings = {},
   ): T.Status {
+    // Creating a topic that exists fails, and must not replace its facts.
+    if (!this.cluster.view.topics.has(name)) this.facts.addTopic(name, replicas, config);
     const assignments = replicas.map((brokerIds, partitionIndex) => ({
       partitionIndex,
       brokerIds,
@@ -310,6 +356,9 @@ export abstract class ClusterDriver {
     replicas: readonly number[] | null,
     wait = true,
   ): T.Status {
+    if (replicas !== null) {
+      this.facts.addOperation({ reassign: `${topic}-${partition}`, to: [...replicas] });
+    }
     const partitions = [{ partitionIndex: partition, replicas }];
     const body = { topics: [{ name: topic, partitions }], timeoutMs: 10_000 };
     if (!wait) {

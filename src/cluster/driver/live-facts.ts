@@ -12,20 +12,24 @@ type Operation = Partial<Scenario["admin"][number]>;
 
 export class LiveFacts {
   readonly facts: ClusterFacts;
-  readonly #spec: ClusterSpec;
+  /** Its topics and admin operations change in place. It has no clients and no faults. */
+  readonly scenario: Scenario;
   readonly #topicFacts: TopicFacts[] = [];
   readonly #producerFacts: ProducerFacts[] = [];
-  readonly #topics = new Map<string, object>();
+  readonly #topics: { readonly name: string }[] = [];
   readonly #operations: Operation[] = [];
 
   constructor(spec: ClusterSpec) {
-    this.#spec = spec;
+    const growing = { topics: this.#topics, admin: this.#operations };
+    const unused = { producers: [], consumers: [], apps: [], faults: [] };
+    this.scenario = { ...spec, ...growing, ...unused } as never;
     this.facts = { ...this.#derive([]), topics: this.#topicFacts, producers: this.#producerFacts };
   }
 
-  addTopic(name: string, replicas: readonly (readonly number[])[], config: Settings): void {
+  addTopic(name: string, replicas: readonly { readonly length: number }[], config: Settings): void {
     const replicationFactor = Math.min(...replicas.map(({ length }) => length));
-    this.#topics.set(name, { name, partitions: replicas.length, replicationFactor, config });
+    const topic = { name, partitions: replicas.length, replicationFactor, config };
+    putByName(this.#topics, topic);
     this.#refreshTopics();
   }
 
@@ -38,8 +42,7 @@ export class LiveFacts {
   /** Replaces an earlier producer of the same name. */
   setProducer(name: string, config: Settings): void {
     const facts = { ...(this.#derive([{ count: 1, config }]).producers[0] as ProducerFacts), name };
-    const index = this.#producerFacts.findIndex((one) => one.name === name);
-    this.#producerFacts[index < 0 ? this.#producerFacts.length : index] = facts;
+    putByName(this.#producerFacts, facts);
   }
 
   #refreshTopics(): void {
@@ -47,7 +50,11 @@ export class LiveFacts {
   }
 
   #derive(producers: readonly object[]): ClusterFacts {
-    const growing = { topics: [...this.#topics.values()], admin: this.#operations, producers };
-    return clusterFacts({ ...this.#spec, ...growing, consumers: [], apps: [] } as never);
+    return clusterFacts({ ...this.scenario, producers } as never);
   }
+}
+
+function putByName<Item extends { readonly name: string }>(items: Item[], item: Item): void {
+  const index = items.findIndex(({ name }) => name === item.name);
+  items[index < 0 ? items.length : index] = item;
 }

@@ -9,7 +9,6 @@
  *     driver.advance(30 * SECOND);
  *     const violations = driver.finish().filter(({ waiver }) => waiver === null);
  */
-import type { Finding } from "../../checks/finding.ts";
 import { parseTarget, resolveTarget, TargetError } from "../../faults/targets.ts";
 import { createAdmin } from "../../model/clients/admin/admin.ts";
 import { type ResetTarget, resetOffsets } from "../../model/clients/admin/reset-offsets.ts";
@@ -20,10 +19,9 @@ import type { ApiName, RequestBody, ResponseBody } from "../../protocol/apis.ts"
 import { stringify } from "../../scenario/facts.ts";
 import { type Flow, type Micros, type ProcessContext, SECOND } from "../../sim/index.ts";
 import type { ClusterSpec } from "../backend.ts";
-import { Cluster, ClusterError } from "../cluster.ts";
+import { ClusterError } from "../cluster.ts";
 import { modelBackend } from "../model-backend.ts";
 import { ClusterDriver, GROUP_QUIET_TIME } from "./driver.ts";
-import { Ledger } from "./ledger.ts";
 import { LiveFacts } from "./live-facts.ts";
 import {
   errorCodeOf,
@@ -37,40 +35,18 @@ import type * as T from "./types.ts";
 const ADMIN_LIMIT: Micros = 60 * SECOND;
 
 export class ModelDriver extends ClusterDriver {
-  /** Every invariant that has failed so far, in order. */
-  readonly findings: readonly T.DriverFinding[];
-  readonly ledger: Ledger;
   readonly groups: GroupStates;
-  readonly #facts: LiveFacts;
   /** The process that sends raw requests. It exists once a cluster with brokers has booted. */
   #probe: ProcessContext | null = null;
-  #isFinished = false;
 
   /** Creates the nodes. Call `boot` to start them. */
   constructor(spec: ClusterSpec, options: { seed: string; variant?: string | null }) {
-    const facts = new LiveFacts(spec);
-    const findings: T.DriverFinding[] = [];
-    const report = (finding: Finding) => {
-      findings.push({ ...finding, waiver: cluster.waivers?.outside(finding) ?? null });
-    };
-    const cluster: Cluster = new Cluster({
+    super(new LiveFacts(spec), {
       ...options,
       checked: true,
       backend: (world, replaced) => modelBackend(world, spec, replaced),
-      checks: { facts: facts.facts, report },
     });
-    super(cluster);
-    this.findings = findings;
-    this.#facts = facts;
-    this.ledger = new Ledger(cluster.world, cluster.view);
-    this.groups = new GroupStates(cluster.world.observers);
-  }
-
-  /** Evaluates the invariants that apply at the end of a run, and returns all findings. */
-  finish(): readonly T.DriverFinding[] {
-    if (!this.#isFinished) this.cluster.invariants?.finish(this.world.now);
-    this.#isFinished = true;
-    return this.findings;
+    this.groups = new GroupStates(this.world.observers);
   }
 
   boot(): void {
@@ -124,28 +100,8 @@ export class ModelDriver extends ClusterDriver {
     return this.cluster.roles.controller()?.name ?? null;
   }
 
-  controllerEpoch() {
-    return this.cluster.view.controllerEpoch ?? null;
-  }
-
-  isRegistered(broker: number) {
-    return this.cluster.view.liveBrokers.has(broker);
-  }
-
-  brokerEpochs(broker: number) {
-    return this.ledger.brokerEpochs.get(broker) ?? [];
-  }
-
-  state({ topic, partition }: TopicPartition) {
-    return this.cluster.view.partition(topic, partition).state;
-  }
-
-  states({ topic, partition }: TopicPartition) {
-    return this.ledger.states.get(`${topic}-${partition}`) ?? [];
-  }
-
   replica({ topic, partition }: TopicPartition, broker: number) {
-    return this.ledger.replica({ topic, partition, broker });
+    return this.history.replica({ topic, partition, broker });
   }
 
   logs({ topic, partition }: TopicPartition): T.ReplicaLog[] {
@@ -153,22 +109,18 @@ export class ModelDriver extends ClusterDriver {
     return replicas.flatMap((replica) => {
       if (replica === undefined) return [];
       const id = { topic, partition, broker: replica.broker };
-      const state = this.ledger.replica(id);
+      const state = this.history.replica(id);
       const isDeleted = state.leaderEpoch < 0 && state.logEndOffset === 0;
       return {
         broker: replica.broker,
         state: isDeleted ? { ...state, logEndOffset: -1 } : state,
-        records: this.ledger.records(id).filter(({ offset }) => offset >= replica.logStartOffset),
+        records: this.history.records(id).filter(({ offset }) => offset >= replica.logStartOffset),
       };
     });
   }
 
-  znode(path: string) {
-    return this.ledger.znodes.get(path) ?? null;
-  }
-
   addProducer(name: string, config: T.Settings): T.DrivenProducer {
-    return this.keep(name, new ModelProducer(this.cluster, name, config, this.#facts));
+    return this.keep(name, new ModelProducer(this.cluster, name, config, this.facts));
   }
 
   addConsumer(name: string, from: TopicPartition, config: T.Settings): T.DrivenConsumer {
@@ -179,20 +131,8 @@ export class ModelDriver extends ClusterDriver {
     return this.keep(name, new ModelMember(this.cluster, name, options));
   }
 
-  override createTopic(name: string, replicas: readonly (readonly number[])[], config = {}) {
-    // Creating a topic that exists fails, and must not replace its facts.
-    if (!this.cluster.view.topics.has(name)) this.#facts.addTopic(name, replicas, config);
-    return super.createTopic(name, replicas, config);
-  }
-
-  override reassign(partition: TopicPartition, replicas: readonly number[] | null, wait = true) {
-    const name = `${partition.topic}-${partition.partition}`;
-    if (replicas !== null) this.#facts.addOperation({ reassign: name, to: [...replicas] });
-    return super.reassign(partition, replicas, wait);
-  }
-
   alterTopic(topic: string, config: T.Settings, wait = true) {
-    this.#facts.addOperation({ configure: topic, set: config as never });
+    this.facts.addOperation({ configure: topic, set: config as never });
     return this.#change((admin) => admin.alterTopicConfig(topic, stringify(config)), wait);
   }
 

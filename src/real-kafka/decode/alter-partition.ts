@@ -1,4 +1,5 @@
 /** Decodes AlterPartition requests, in which a real leader proposes an ISR. */
+import { Reader } from "../../protocol/reader.ts";
 import { array, int8, int32, int64, struct, uuid } from "../../protocol/schema.ts";
 import { bodyOfRequest } from "./controller-requests.ts";
 
@@ -34,8 +35,12 @@ const request = struct({
   ),
 });
 
-/** `bytes` is the message with its length prefix. */
+/** The offset of the version in a request with its length prefix. */
+const VERSION_AT = 6;
+
+/** `bytes` is the message with its length prefix. The proposals of Kafka 2.8 are not decoded. */
 export function proposedIsrs(bytes: Uint8Array): Proposal[] {
+  if (new Reader(bytes, VERSION_AT).int16() < VERSION.number) return [];
   return request.codec
     .read(bodyOfRequest(bytes), VERSION)
     .topics.flatMap(({ topicId, partitions }) =>

@@ -59,7 +59,8 @@ function readBody(type: number, reader: Reader, session: number): Txn {
     case OP.createSession:
       return { type: "createSession", session, timeoutMs: reader.int32() };
     case OP.closeSession:
-      return { type: "closeSession", session, paths: list(text) };
+      // ZooKeeper 3.5 does not log the paths. See closed-sessions.ts.
+      return { type: "closeSession", session, paths: reader.remaining > 0 ? list(text) : [] };
     case OP.create:
     case OP.create2: {
       const [path, data] = [text(), text()];

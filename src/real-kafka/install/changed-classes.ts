@@ -99,7 +99,7 @@ function digestOf(path: string): string {
   return digest.digest("hex");
 }
 
-export function asmFolder(): string {
+function asmFolder(): string {
   return join(cacheFolder(), `asm-${ASM_VERSION}`);
 }
 

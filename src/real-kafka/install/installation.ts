@@ -34,6 +34,7 @@ import {
   releaseFolder,
   runTool,
 } from "./kafka-jars.ts";
+import { isForTrials } from "./releases.ts";
 import { warmImage } from "./warm-image.ts";
 
 export type { Installation };
@@ -172,8 +173,9 @@ export async function installFiles(
     firstJar === undefined ? releaseFolder(isFolder ? "own" : kafka) : dirname(firstJar);
   const made = join(folder, `trial-${digest.digest("hex").slice(0, 12)}`);
   if (!existsSync(made)) {
-    say("formatting disks (once)");
-    await make(made, (at) => prepare(at, jars, java.command));
+    const hasKRaft = isFolder || isForTrials(kafka);
+    if (hasKRaft) say("formatting disks (once)");
+    await make(made, (at) => prepare(at, jars, java.command, hasKRaft));
   }
   return {
     release,
@@ -189,10 +191,15 @@ export async function installFiles(
   };
 }
 
-async function prepare(folder: string, jars: string, java: string): Promise<void> {
+async function prepare(
+  folder: string,
+  jars: string,
+  java: string,
+  hasKRaft: boolean,
+): Promise<void> {
   writeFileSync(join(folder, "log4j.properties"), log4j());
   writeFileSync(join(folder, "log4j2.properties"), log4j2());
-  for (const role of ["controller", "broker"]) {
+  for (const role of hasKRaft ? ["controller", "broker"] : []) {
     const at = join(folder, "formatted", role);
     const port =
       role === "controller" ? "CONTROLLER://localhost:9093" : "PLAINTEXT://localhost:9092";

@@ -8,8 +8,8 @@ export const RELEASES: { readonly [name: string]: string } = {
   "3.9": "3.9.2",
 };
 
-/** False for the older releases that only stories run on. `release` is a version on Maven Central. */
-export function hasImages(release: string): boolean {
+/** False for the older releases that only stories run on, with ZooKeeper and on cold JVMs. */
+export function isForTrials(release: string): boolean {
   return Object.values(RELEASES).includes(release);
 }
 

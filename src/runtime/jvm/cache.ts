@@ -1,7 +1,7 @@
 /** Caches the build products of Java applications in the user's cache folder. */
 import { statSync } from "node:fs";
 import { cacheEntry, ensureCached } from "../cache-folder.ts";
-import { installation } from "./installation.ts";
+import { findJava } from "./installation.ts";
 
 export { markUsed, publish } from "../cache-folder.ts";
 
@@ -13,7 +13,7 @@ export function stampOf(path: string): string {
 
 /** Returns the path of the cache entry for this key and Java version. */
 export function entryOf(kind: string, key: readonly string[]): string {
-  const { home, version } = installation().java;
+  const { home, version } = findJava();
   return cacheEntry(kind, [home, version, ...key]);
 }
 

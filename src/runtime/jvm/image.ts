@@ -16,11 +16,11 @@ import { mkdirSync, readFileSync, renameSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { temporaryFolder } from "../temporary-folder.ts";
 import { reasonOfCrash } from "./crash.ts";
-import { NoJava } from "./installation.ts";
 import { type LoopbackResult, runOnLoopback } from "./loopback.ts";
 import { loadAddon } from "./native-processes.ts";
 import { nativeProgram } from "./native-programs.ts";
 import { IMAGE_FILE, type JvmImage, type ProcessOptions, startProcess } from "./process.ts";
+import { NoJava } from "./run-tool.ts";
 
 /** How to warm up a JVM. */
 export interface WarmUp {

@@ -32,8 +32,9 @@
 export { INODES, JvmDisk } from "./disk.ts";
 export { NoImage, type WarmUp } from "./image.ts";
 export { cachedImage, type ImageReporter } from "./image-cache.ts";
-export { installation, NoJava } from "./installation.ts";
+export { installation } from "./installation.ts";
 export { type DiskOfJvm, Jvm, type JvmNetwork, type JvmOptions } from "./jvm.ts";
 export { warmTrialFolder } from "./native-processes.ts";
 export type { JvmImage } from "./process.ts";
+export { NoJava } from "./run-tool.ts";
 export { addressOfNode, hostsOf, tcpOf } from "./tcp.ts";

@@ -15,13 +15,11 @@ import {
   rmSync,
 } from "node:fs";
 
-import { basename, delimiter, dirname, join } from "node:path";
+import { delimiter, dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { stripVTControlCharacters } from "node:util";
 import { cacheFolder } from "../cache-folder.ts";
-
-/** A problem that the user can fix, such as a missing tool or a failed build. */
-export class NoJava extends Error {}
+import { compileJar, javaFilesIn } from "./javac.ts";
+import { NoJava, runTool } from "./run-tool.ts";
 
 export interface Installation {
   readonly java: Java;
@@ -99,8 +97,8 @@ function describe(command: string): Java {
     ? /^JAVA_VERSION="(.+)"/m.exec(readFileSync(release, "utf8"))?.[1]
     : undefined;
   if (version !== undefined) return { home, command: join(home, "bin", "java"), version };
-  const words = ["-XshowSettings:properties", "-version"];
-  const { stderr } = spawnSync(command, words, { encoding: "utf8" });
+  const args = ["-XshowSettings:properties", "-version"];
+  const { stderr } = spawnSync(command, args, { encoding: "utf8" });
   const setting = (name: string) => new RegExp(`\\b${name} = (.*)`).exec(stderr)?.[1]?.trim() ?? "";
   return { home: setting("java.home"), command, version: setting("java.version") };
 }
@@ -162,42 +160,6 @@ export function compileAgent(compiler: string, home: string, sources: string, in
 }
 
 export function compileClasses(home: string, sources: string, into: string): void {
-  const classes = `${into}.classes`;
-  const folder = join(sources, "java", "kafkatrial");
-  const files = readdirSync(folder).map((name) => join(folder, name));
-  runTool(
-    join(home, "bin", "javac"),
-    [...CLASSES, "-d", classes, ...files],
-    "to compile the agent's classes, once",
-  );
-  runTool(
-    join(home, "bin", "jar"),
-    ["cf", into, "-C", classes, "."],
-    "to pack the agent's classes",
-  );
-  rmSync(classes, { recursive: true });
-}
-
-/** Runs a tool. Throws NoJava with its output if it fails. */
-export function runTool(
-  command: string,
-  words: readonly string[],
-  why: string,
-  cwd?: string,
-): void {
-  const { error, status, stdout, stderr } = spawnSync(command, words, {
-    cwd,
-    encoding: "utf8",
-    stdio: ["ignore", "pipe", "pipe"],
-    maxBuffer: Number.POSITIVE_INFINITY,
-  });
-  if (status === 0) return;
-  if (error !== undefined) {
-    const isMissing = (error as NodeJS.ErrnoException).code === "ENOENT";
-    throw new NoJava(
-      `a Java application needs ${command} ${why}: ${isMissing ? "not found" : error.message}`,
-    );
-  }
-  const said = stripVTControlCharacters(stderr + stdout).replace(/^\tat .*\n/gm, "");
-  throw new NoJava(`${basename(command)} failed ${why}:\n${said.trim().slice(0, 2000)}`);
+  const files = javaFilesIn(join(sources, "java", "kafkatrial"));
+  compileJar(home, { what: "the agent's classes, once", files, options: CLASSES }, into);
 }

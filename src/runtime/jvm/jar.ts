@@ -6,8 +6,10 @@ import { cpSync, existsSync, mkdirSync, readFileSync, renameSync, rmSync } from 
 import { basename, join } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import { cached, stampOf } from "./cache.ts";
-import { installation, NoJava, runTool } from "./installation.ts";
+import { installation } from "./installation.ts";
+import { packClasses } from "./javac.ts";
 import { type Program, programOnClassPath } from "./program.ts";
+import { NoJava, runTool } from "./run-tool.ts";
 
 const MANIFEST = "META-INF/MANIFEST.MF";
 const INDEX = "BOOT-INF/classpath.idx";
@@ -34,9 +36,8 @@ export function programOfJar(jar: string): Program {
   return { ...programOnClassPath(classPath, manifest.get("Start-Class") as string), folder };
 }
 
-/** Creates an uncompressed jar, because it is read at every start. */
 export function packJar(folder: string, jar: string): void {
-  runTool(jarTool(), ["c0Mf", jar, "-C", folder, "."], `to pack ${folder}`);
+  packClasses(installation().java.home, folder, jar);
 }
 
 function jarTool(): string {

@@ -8,8 +8,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { Pipe } from "../protocol.ts";
 import { CLEANUP_SCRIPT, type TemporaryFolder } from "../temporary-folder.ts";
-import { NoJava } from "./installation.ts";
 import { nativeProgram } from "./native-programs.ts";
+import { NoJava } from "./run-tool.ts";
 
 /** The functions of `native/processes.c`. A child is its process ID, reader and writer. */
 interface Addon {

@@ -2,7 +2,8 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { cached } from "./cache.ts";
-import { runTool, sourceFolder } from "./installation.ts";
+import { sourceFolder } from "./installation.ts";
+import { runTool } from "./run-tool.ts";
 
 const COMMON = ["-O1", "-std=gnu11", "-D_GNU_SOURCE", "-Wall", "-Werror"];
 const PROGRAMS = {

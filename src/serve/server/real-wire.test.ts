@@ -5,7 +5,7 @@
 import { beforeAll, describe, expect, test } from "vitest";
 import type { ResponseOf } from "../../protocol/api.ts";
 import { apiOf, type WIRE_APIS } from "../../protocol/apis.ts";
-import { missingTools } from "../../real-kafka/install/java-helpers.ts";
+import { missingTools } from "../../real-kafka/install/required-tools.ts";
 import { NEWEST_KAFKA } from "../../scenario/kafka-release.ts";
 import { startCluster } from "./test-cluster.ts";
 import { runAdminScript, type Transcript } from "./testing/admin-script.ts";

@@ -28,10 +28,8 @@ const VIEWS: { readonly [name: string]: Command } = {
 
   state({ driver, statesShown }, args) {
     const partition = readPartition(args.word("a topic"));
-    const states = driver.states(partition);
-    statesShown.set(partition.name, states.length);
-    // On real Kafka every query takes time, and the last state is the current one.
-    const state = driver instanceof ModelDriver ? driver.state(partition) : states.at(-1);
+    statesShown.set(partition.name, driver.states(partition).length);
+    const state = driver.state(partition);
     return [state ? formatState(state) : "none"];
   },
 
@@ -46,13 +44,11 @@ const VIEWS: { readonly [name: string]: Command } = {
 
   controller({ driver }) {
     const { view, controllers } = driver.cluster;
-    let name = driver.controller();
-    if (driver instanceof ModelDriver) {
-      // A broker that has won the election counts even before it has become active.
-      name = view.controller === null ? null : (name ?? `b${view.controller}`);
-    } else if (controllers.length > 0) {
+    if (controllers.length > 0 && !(driver instanceof ModelDriver)) {
       throw new UnsupportedError("the winner and epoch of a real KRaft election are random");
     }
+    // A broker that has won the election counts even before it has become active.
+    const name = view.controller === null ? null : (driver.controller() ?? `b${view.controller}`);
     return [`${name ?? "no controller"}, controller epoch ${driver.controllerEpoch() ?? "none"}`];
   },
 

@@ -6,43 +6,43 @@ import { PRODUCER_DEFAULTS } from "../../model/clients/config.ts";
 import { MILLISECOND, type Micros } from "../../sim/index.ts";
 import { formatRecord } from "../notation.ts";
 import { GRACE } from "../session.ts";
-import type { InstrumentedBackend } from "./backend.ts";
+import { attempt, type ClientJvms } from "./client-jvms.ts";
 
 type JavaOutcome = { value: string; offset: number | null; error: string | null };
 
 export class RealProducer implements T.DrivenProducer {
   readonly type = "producer";
-  readonly #backend: InstrumentedBackend;
+  readonly #jvms: ClientJvms;
   readonly #name: string;
   readonly #hasEqualTimeouts: boolean;
   /** The records whose outcomes have not been taken yet. */
   readonly #records: T.OutgoingRecord[] = [];
   #taken = 0;
 
-  constructor(backend: InstrumentedBackend, name: string, config: T.Settings) {
-    this.#backend = backend;
+  constructor(jvms: ClientJvms, name: string, config: T.Settings) {
+    this.#jvms = jvms;
     this.#name = name;
     // Kafka 4.0 changed the default of linger.ms. Stories use the model's default on every release.
     const settings = { "linger.ms": PRODUCER_DEFAULTS["linger.ms"], ...config };
-    backend.client("producer", { name, settings });
+    jvms.call("producer", { name, settings });
     const timeout = config["delivery.timeout.ms"];
     this.#hasEqualTimeouts = timeout !== undefined && timeout === config["request.timeout.ms"];
   }
 
-  /** The helper sends each record's text as a value without a key, to one explicit partition. */
+  /** The Java client sends each record's text as a value without a key, to one explicit partition. */
   send(records: readonly T.OutgoingRecord[]): void {
     const [first] = records;
     if (first === undefined) return;
     const destination = { topic: first.topic, partition: first.partition ?? 0 };
     this.#records.push(...records.map((record) => ({ ...record, ...destination })));
     const values = records.map(formatRecord);
-    this.#backend.client("send", { name: this.#name, ...destination, values });
+    this.#jvms.call("send", { name: this.#name, ...destination, values });
   }
 
   transaction(step: T.TransactionStep, limit: Micros): T.Status {
     const fields = { name: this.#name, step };
-    const call = () => this.#backend.client("transaction", fields, limit / MILLISECOND) ?? "NONE";
-    return this.#backend.attempt(call) as T.Status;
+    const call = () => this.#jvms.call("transaction", fields, limit / MILLISECOND) ?? "NONE";
+    return attempt(call) as T.Status;
   }
 
   isIdle(): boolean {
@@ -66,24 +66,24 @@ export class RealProducer implements T.DrivenProducer {
   }
 
   #newOutcomes(): JavaOutcome[] {
-    const all = this.#backend.client("outcomes", { name: this.#name }) as JavaOutcome[];
+    const all = this.#jvms.call("outcomes", { name: this.#name }) as JavaOutcome[];
     return all.slice(this.#taken);
   }
 }
 
 export function realConsumer(
-  backend: InstrumentedBackend,
+  jvms: ClientJvms,
   name: string,
   { topic, partition }: TopicPartition,
   config: T.Settings,
 ): T.DrivenConsumer {
   const settings = { "auto.offset.reset": "earliest", ...config };
-  backend.client("consumer", { name, topic, partition, settings });
+  jvms.call("consumer", { name, topic, partition, settings });
   return {
     type: "consumer",
     poll(time) {
       const fields = { name, ms: time / MILLISECOND };
-      const records = backend.client("poll", fields, (time + GRACE) / MILLISECOND);
+      const records = jvms.call("poll", fields, (time + GRACE) / MILLISECOND);
       return { records: records as { offset: number; value: string }[], error: null };
     },
   };
@@ -93,10 +93,10 @@ export function realConsumer(
 export class RealMember implements T.DrivenMember {
   readonly type = "member";
   readonly group: string;
-  readonly #backend: InstrumentedBackend;
+  readonly #jvms: ClientJvms;
   readonly #plan: { readonly name: string } & T.Settings;
 
-  constructor(backend: InstrumentedBackend, name: string, options: T.MemberOptions) {
+  constructor(jvms: ClientJvms, name: string, options: T.MemberOptions) {
     const { topics, commit, work, config } = options;
     const assignors = config["partition.assignment.strategy"]?.split(",").map(assignorClass);
     const settings = {
@@ -106,19 +106,19 @@ export class RealMember implements T.DrivenMember {
       "enable.auto.commit": String(commit === "auto"),
     };
     this.group = config["group.id"];
-    this.#backend = backend;
+    this.#jvms = jvms;
     this.#plan = { name, topics, commit, workMs: work / MILLISECOND, settings };
-    backend.addClientNode(name);
+    jvms.add(name);
     this.join();
   }
 
   /** Starts the application in a JVM that has just started. */
   join(): void {
-    this.#backend.call(this.#plan.name, "member", this.#plan);
+    this.#jvms.callNode(this.#plan.name, "member", this.#plan);
   }
 
   takeEvents(): T.MemberEvent[] {
-    const events = this.#backend.call(this.#plan.name, "news", {}) as { change: string }[];
+    const events = this.#jvms.callNode(this.#plan.name, "events", {}) as { change: string }[];
     return events.map(({ change, ...rest }) => ({ kind: change, ...rest }) as T.MemberEvent);
   }
 }
@@ -126,6 +126,6 @@ export class RealMember implements T.DrivenMember {
 /** Kafka configures assignors by class name: `cooperative-sticky` is CooperativeStickyAssignor. */
 function assignorClass(assignor: string): string {
   const name = assignor.trim() === "roundrobin" ? "round-robin" : assignor.trim();
-  const words = name.split("-").map((word) => word.charAt(0).toUpperCase() + word.slice(1));
-  return `org.apache.kafka.clients.consumer.${words.join("")}Assignor`;
+  const parts = name.split("-").map((word) => word.charAt(0).toUpperCase() + word.slice(1));
+  return `org.apache.kafka.clients.consumer.${parts.join("")}Assignor`;
 }

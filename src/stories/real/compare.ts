@@ -1,27 +1,23 @@
 /**
  * Runs a story on real Kafka, command by command, and reports where the output differs from the
- * model's.
+ * model's and which checks were violated.
  */
 import { rmSync } from "node:fs";
 import { join } from "node:path";
+import type { Finding } from "../../checks/finding.ts";
 import { ClusterError } from "../../cluster/cluster.ts";
-import { UnsupportedError } from "../../cluster/driver/types.ts";
+import type { ClusterDriver } from "../../cluster/driver/driver.ts";
+import { type DriverFinding, UnsupportedError } from "../../cluster/driver/types.ts";
 import { refuseWithoutMemory } from "../../real-kafka/limits.ts";
-import type { Settings } from "../../real-kafka/nodes/broker-settings.ts";
-import { temporaryFolder } from "../../runtime/temporary-folder.ts";
-import { TIMEOUTS } from "../../scenario/timeouts.ts";
 import { formatTime, MILLISECOND, type Micros, SECOND } from "../../sim/index.ts";
+import { CoverageRecorder, NO_EXPOSURE } from "../../trial/coverage.ts";
 import { boot, readCluster } from "../commands/cluster.ts";
 import { execute } from "../commands/index.ts";
 import type { ScriptStep } from "../script.ts";
 import { Session } from "../session.ts";
-import type { ClusterPlan } from "./backend.ts";
-import type { ControlPlane } from "./control-plane.ts";
 import { RealDriver } from "./driver.ts";
-import { KRaftPlane } from "./kraft-plane.ts";
 import type { StoryCode } from "./story-code.ts";
 import type { KafkaVersion } from "./versions.ts";
-import { ZooKeeperPlane } from "./zookeeper-plane.ts";
 
 export interface Script {
   readonly name: string;
@@ -35,6 +31,12 @@ export interface Difference {
   readonly real: readonly string[];
 }
 
+/** A check that failed on real Kafka, and that no waiver covers. */
+export interface Violation extends Pick<Finding, "check" | "at" | "observed"> {
+  /** True if the story violates this check on the model too, as a story about a known bug does. */
+  readonly alsoInModel: boolean;
+}
+
 export interface Comparison {
   readonly story: string;
   readonly kafka: string;
@@ -43,6 +45,9 @@ export interface Comparison {
   /** The number of output lines that were compared. */
   readonly lines: number;
   readonly differences: readonly Difference[];
+  readonly violations: readonly Violation[];
+  /** The checks that were evaluated on real Kafka. */
+  readonly evaluated: readonly string[];
   /** The commands that only the model supports, with the reasons. */
   readonly modelOnly: readonly {
     readonly line: number;
@@ -66,32 +71,27 @@ export interface Options {
 
 /** The cluster runs in virtual time. No process outlives this call. */
 export function compareStory(script: Script, options: Options): Comparison {
-  const { version, code, logs, say } = options;
+  const { version, code, say } = options;
   const began = performance.now();
-  const temporary = temporaryFolder();
-  const folder = join(logs ?? temporary.path, script.name.replaceAll(/[^\w.-]/g, "_"));
-  // Remove the files of an earlier run, or the servers would start with its data.
-  rmSync(folder, { recursive: true, force: true });
-  const environment = { folder, code, keepsLogs: logs !== null };
-  try {
-    const found = runSteps(
-      script,
-      (step) => new RealDriver(planOf(step, version), environment),
-      say,
-    );
-    const seconds = Math.round((performance.now() - began) / 1000);
-    const { zooKeeper } = code;
-    return { story: script.name, kafka: version.name, zooKeeper, ...found, seconds };
-  } finally {
-    temporary.remove();
-  }
+  const logs = options.logs && join(options.logs, script.name.replaceAll(/[^\w.-]/g, "_"));
+  // Remove the files of an earlier run, so that they are not mixed with these.
+  if (logs !== null) rmSync(logs, { recursive: true, force: true });
+  const found = runSteps(script, (step) => driverOf(step, options, logs), say);
+  const seconds = Math.round((performance.now() - began) / 1000);
+  return { story: script.name, kafka: version.name, zooKeeper: code.zooKeeper, ...found, seconds };
+}
+
+/** True if real Kafka printed something else than the model, or violated a check that the model kept. */
+export function hasFailed({ differences, violations }: Comparison): boolean {
+  return differences.length > 0 || violations.some(({ alsoInModel }) => !alsoInModel);
 }
 
 function runSteps(
-  { steps }: Script,
+  script: Script,
   makeDriver: (first: ScriptStep) => RealDriver,
   say: Options["say"],
-): Pick<Comparison, "lines" | "differences" | "modelOnly" | "fingerprint"> {
+): Omit<Comparison, "story" | "kafka" | "zooKeeper" | "seconds"> {
+  const { steps } = script;
   const differences: Difference[] = [];
   const modelOnly: { line: number; command: string; why: string }[] = [];
   let lines = 0;
@@ -118,11 +118,14 @@ function runSteps(
       // The `cluster` command was not supported, so no other command can run.
       if (session === null) break;
     }
+    session?.driver.finish();
   } finally {
     session?.driver.world.close();
   }
   const fingerprint = session?.driver.world.fingerprint.toString() ?? null;
-  return { lines, differences, modelOnly, fingerprint };
+  const violations = violationsOf(session?.driver.findings ?? [], script);
+  const evaluated = session === null ? [] : evaluatedChecks(session.driver);
+  return { lines, differences, violations, evaluated, modelOnly, fingerprint };
 }
 
 const SEVERAL_DISKS = / log\.dirs=\S+,/;
@@ -133,13 +136,17 @@ function withoutPartitionEpochs(lines: readonly string[]): string {
   return normalize(lines).replaceAll(/\/\d+ \[/g, " [");
 }
 
-/** Translates a `cluster` command into a plan for real Kafka. */
-function planOf({ text }: ScriptStep, version: KafkaVersion): ClusterPlan {
+/** Creates the real cluster that a `cluster` command describes. */
+function driverOf(
+  { text }: ScriptStep,
+  { version, code }: Options,
+  logs: string | null,
+): RealDriver {
   const { spec, seed, variant, kafka } = readCluster(text);
   if (kafka !== null && !version.release.startsWith(`${kafka}.`)) {
     throw new UnsupportedError(`the story is about Kafka ${kafka}`);
   }
-  const { brokers, zookeeper, controllers = 0, combined, config } = spec.cluster;
+  const { brokers, zookeeper, controllers = 0, combined } = spec.cluster;
   if (variant !== null && variant !== version.features["variant"]) {
     throw new UnsupportedError("variants exist only in the model");
   }
@@ -147,32 +154,29 @@ function planOf({ text }: ScriptStep, version: KafkaVersion): ClusterPlan {
   if (combined || / (voters|spare)=/.test(text)) {
     throw new UnsupportedError("combined, voters and spare are not supported on real Kafka");
   }
-  const preset = TIMEOUTS[spec.timeouts];
-  const settings = realSettings({ ...preset.broker, ...config });
+  // The clients need a JVM too.
   refuseWithoutMemory(brokers + zookeeper + controllers + 1);
-  const plane = planeOf(version, zookeeper + controllers, settings, preset.zookeeper.tickTime);
   const protocol = version.protocol && { "inter.broker.protocol.version": version.protocol };
-  return { seed, spec, plane, settings: { ...settings, ...protocol } };
+  const cluster = { ...spec.cluster, config: { ...spec.cluster.config, ...protocol } };
+  return new RealDriver({ ...spec, cluster }, { seed, code, logs });
 }
 
-const ELIGIBLE_LEADERS = "eligible.leader.replicas";
-
-function planeOf(
-  { mode, formatted }: KafkaVersion,
-  servers: number,
-  settings: Settings,
-  tickTime = 2000,
-): ControlPlane {
-  if (mode === "zookeeper") return new ZooKeeperPlane(servers, tickTime);
-  const isOn = settings[`${ELIGIBLE_LEADERS}.enable`] === "true";
-  const features = formatted ? [`${ELIGIBLE_LEADERS}.version=${isOn ? 1 : 0}`] : [];
-  return new KRaftPlane(servers, settings, features);
+/** The first violation of each check. A finding that a waiver covers is not a violation. */
+function violationsOf(findings: readonly DriverFinding[], { steps }: Script): Violation[] {
+  const inModel = new Set(steps.flatMap(({ violated }) => violated));
+  return findings
+    .filter(({ waiver }) => waiver === null)
+    .filter((finding, i, all) => all.findIndex(({ check }) => check === finding.check) === i)
+    .map(({ check, at, observed }) => ({ check, at, observed, alsoInModel: inModel.has(check) }));
 }
 
-/** Drops the model's `feature.` switches. A real release has that behavior built in. */
-function realSettings(settings: { [key: string]: unknown }): Settings {
-  const entries = Object.entries(settings).filter(([key]) => !key.startsWith("feature."));
-  return Object.fromEntries(entries.map(([key, value]) => [key, String(value)]));
+/** The names of the checks that tested their condition at least once. */
+function evaluatedChecks({ cluster }: ClusterDriver): string[] {
+  const recorder = new CoverageRecorder();
+  recorder.recordInvariants(cluster.invariants, true);
+  for (const [check, reason] of cluster.backendChecks?.coverage ?? []) recorder.add(check, reason);
+  for (const [check, reason] of cluster.unjudged ?? []) recorder.record(check, reason);
+  return [...recorder.coverage(NO_EXPOSURE).evaluated];
 }
 
 const QUERIES = /^(show|fetch|epoch-end|list-offsets) /;

@@ -7,6 +7,8 @@ export interface Compared {
   readonly lines: number;
   /** The number of commands whose output differed. */
   readonly differing: number;
+  /** The checks that real Kafka violated and the model did not. Absent if there were none. */
+  readonly violated?: readonly string[];
   /** Why some commands ran only in the model. Empty if all ran on both. */
   readonly modelOnly: string;
 }
@@ -17,9 +19,15 @@ export interface AllCompared {
 }
 
 export function withComparison(all: AllCompared, comparison: Comparison): AllCompared {
-  const { kafka, story, lines, differences, modelOnly } = comparison;
+  const { kafka, story, lines, differences, violations, modelOnly } = comparison;
   const why = [...new Set(modelOnly.map((one) => one.why))];
-  const compared: Compared = { lines, differing: differences.length, modelOnly: why.join("; ") };
+  const violated = violations.filter(({ alsoInModel }) => !alsoInModel).map(({ check }) => check);
+  const compared: Compared = {
+    lines,
+    differing: differences.length,
+    ...(violated.length > 0 && { violated }),
+    modelOnly: why.join("; "),
+  };
   return { ...all, [kafka]: { ...all[kafka], [story]: compared } };
 }
 

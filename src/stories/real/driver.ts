@@ -1,62 +1,119 @@
 /**
- * The `ClusterDriver` for real Kafka. It queries the JVMs through their helpers, and uses Kafka's own Java
- * clients as an independent reference. Queries take simulated time.
+ * The `ClusterDriver` for real Kafka. It runs the backend of trials with its checks, and uses Kafka's own
+ * Java clients as an independent reference. Calls to those clients take simulated time.
  */
-import { Cluster, ClusterError } from "../../cluster/cluster.ts";
+import { join } from "node:path";
+import type { ClusterSpec } from "../../cluster/backend.ts";
+import { ClusterError } from "../../cluster/cluster.ts";
 import { ClusterDriver, GROUP_QUIET_TIME, statusOf } from "../../cluster/driver/driver.ts";
+import { LiveFacts } from "../../cluster/driver/live-facts.ts";
 import type * as T from "../../cluster/driver/types.ts";
 import { UnsupportedError } from "../../cluster/driver/types.ts";
+import type { FaultObservation } from "../../faults/observations.ts";
+import type { Fault } from "../../faults/plan.ts";
 import type { ResetTarget } from "../../model/clients/admin/reset-offsets.ts";
 import type { GroupDescription, TopicPartition } from "../../model/clients/api.ts";
 import type { ApiName, RequestBody, ResponseBody } from "../../protocol/apis.ts";
+import { RealCluster } from "../../real-kafka/cluster.ts";
 import { isKafkaMessage } from "../../real-kafka/network/broker-traffic.ts";
 import { START_DATE } from "../../real-kafka/nodes/start-date.ts";
 import { stringify } from "../../scenario/facts.ts";
 import { type MessageRule, MILLISECOND, type Micros, type SimNode } from "../../sim/index.ts";
 import { readPartition } from "../notation.ts";
-import { CLIENT, type ClusterPlan, type Environment, InstrumentedBackend } from "./backend.ts";
+import { attempt, CLIENT, ClientJvms } from "./client-jvms.ts";
 import { RealMember, RealProducer, realConsumer } from "./clients.ts";
 import { fromJava, toJava } from "./requests.ts";
-import { historyOf, znodeOf } from "./zookeeper-plane.ts";
+import type { StoryCode } from "./story-code.ts";
 
 const TOPIC_RESOURCE = 2;
 const SET_CONFIG = 0;
 
+/** A poll may cost a turn of several JVMs, so polling backs off while nothing is observed. */
+const MIN_POLL: Micros = 2 * MILLISECOND;
+const MAX_POLL: Micros = 256 * MILLISECOND;
+
+const NO_REPLICA: T.ReplicaState = {
+  role: "none",
+  leaderEpoch: -1,
+  highWatermark: 0,
+  logEndOffset: -1,
+};
+
+export interface RealDriverOptions {
+  readonly seed: string;
+  readonly code: StoryCode;
+  /** Where to keep the nodes' files after the run, or null to delete them. */
+  readonly logs: string | null;
+}
+
 export class RealDriver extends ClusterDriver {
-  readonly #backend: InstrumentedBackend;
+  readonly #backend: RealCluster;
+  readonly #jvms: ClientJvms;
+  /** The ZooKeeper servers or the controllers, in the order in which a story numbers them. */
+  #servers: readonly string[];
   /** The brokers that have ever had a replica, by topic. */
   readonly #hosts = new Map<string, Set<number>>();
+  #hasObserved = false;
 
-  constructor(plan: ClusterPlan, environment: Environment) {
-    let backend!: InstrumentedBackend;
-    const cluster = new Cluster({
-      seed: plan.seed,
+  constructor(spec: ClusterSpec, { seed, code, logs }: RealDriverOptions) {
+    const facts = new LiveFacts(spec);
+    let backend!: RealCluster;
+    super(facts, {
+      seed,
       startDate: START_DATE,
       backend: (world) => {
-        backend = new InstrumentedBackend(world, plan, environment);
+        backend = new RealCluster(world, facts.scenario, { installation: code.servers, logs });
         return backend;
       },
     });
-    super(cluster);
     this.#backend = backend;
+    this.#jvms = new ClientJvms(backend, code.client);
+    this.#servers = [...backend.zooKeepers, ...backend.controllers].map(({ name }) => name);
+    this.world.observers.onAny(() => {
+      this.#hasObserved = true;
+    });
   }
 
   boot(): void {
-    this.#backend.boot();
+    this.#jvms.add(CLIENT);
+    this.cluster.bootInOrder();
+    // Kafka 3.9 does not sync everything that it writes at its first start. In a real cluster these
+    // files would have reached the disk long ago.
+    for (const { disk } of this.world.nodes) disk.writeBack();
+    // A story calls the first elected controller ctl1, whichever node that is.
+    const first = this.cluster.roles.controller()?.name;
+    this.#servers = this.#servers.toSorted((a, b) => Number(b === first) - Number(a === first));
   }
 
+  /** Polls `condition`, because one that calls a client cannot run between two events. */
   waitFor(condition: () => boolean, limit: Micros): boolean {
-    return this.#backend.poll(condition, limit / MILLISECOND);
+    const { world } = this;
+    const end = world.now + limit;
+    for (let gap = MIN_POLL; !condition(); ) {
+      if (world.now >= end) return false;
+      this.#hasObserved = false;
+      this.advance(MIN_POLL);
+      this.cluster.advanceUntil(
+        () => this.#hasObserved,
+        Math.max(0, Math.min(gap, end - world.now)),
+      );
+      gap = this.#hasObserved ? MIN_POLL : Math.min(2 * gap, MAX_POLL);
+    }
+    return true;
   }
 
   nodes(target: T.Target): SimNode[] {
-    return this.#names(target).map((name) => this.#backend.node(name));
+    return this.#names(target).map((name) => {
+      const node = this.world.nodeNamed(name);
+      if (node === undefined) throw new ClusterError(`no node matches ${name}`);
+      return node;
+    });
   }
 
   #names(target: T.Target): readonly string[] {
-    const { brokerNames, plane } = this.#backend;
+    const brokerNames = this.cluster.brokers.map(({ name }) => name);
     const [, role, argument = ""] = /^(leader|coordinator)\((.+)\)$/.exec(target) ?? [];
-    const server = plane.servers[Number(/^(?:zk|ctl)(\d+)$/.exec(target)?.[1]) - 1];
+    const server = this.#servers[Number(/^(?:zk|ctl)(\d+)$/.exec(target)?.[1]) - 1];
     const client = this.clients.get(target);
     if (brokerNames.includes(target) || client?.type === "member") return [target];
     if (server !== undefined) return [server];
@@ -64,10 +121,10 @@ export class RealDriver extends ClusterDriver {
     if (role === "coordinator") return [`b${this.describeGroup(argument).coordinator}`];
     if (role === "leader") return [`b${this.state(readPartition(argument))?.leader}`];
     if (target === "brokers") return brokerNames;
-    if (target === "zookeeper" || target === "controllers") return plane.servers;
+    if (target === "zookeeper" || target === "controllers") return this.#servers;
     if (target === "clients") return this.world.nodesOf("client").map(({ name }) => name);
     if (target === "controller" || target === "controller-leader") {
-      return [plane.controller(this.#backend) ?? target];
+      return [this.cluster.roles.controller()?.name ?? target];
     }
     throw new UnsupportedError(`the target ${target} is not supported on real Kafka`);
   }
@@ -88,9 +145,34 @@ export class RealDriver extends ClusterDriver {
     }
   }
 
+  override kill(...targets: T.Target[]): void {
+    super.kill(...this.#reportFault("kill", targets));
+  }
+
+  override stop(...targets: T.Target[]): void {
+    super.stop(...this.#reportFault("stop", targets));
+  }
+
+  override wipe(...targets: T.Target[]): void {
+    super.wipe(...this.#reportFault("wipe-disk", targets));
+  }
+
   override powerOff(targets: readonly T.Target[], unsynced: "lost" | "kept" | "random" = "lost") {
     if (unsynced === "random") throw new UnsupportedError("random losses differ on real files");
-    super.powerOff(targets, unsynced);
+    super.powerOff(this.#reportFault("power-off", targets), unsynced);
+  }
+
+  /** `KafkaStaysUp` accepts some failed starts only after a fault. Returns `targets`. */
+  #reportFault(kind: Fault["kind"], targets: readonly T.Target[]): readonly T.Target[] {
+    const nodes = targets.flatMap((target) => this.nodes(target));
+    const fault = { kind, at: this.world.now, duration: 0 } as Fault;
+    const started: FaultObservation = {
+      kind: "FaultStarted",
+      fault,
+      targets: nodes.map(({ name }) => name),
+    };
+    this.world.observe(started, -1);
+    return targets;
   }
 
   override addMessageRule(rule: Omit<MessageRule, "perMille">): void {
@@ -100,7 +182,7 @@ export class RealDriver extends ClusterDriver {
 
   send<A extends ApiName>(broker: number, api: A, body: RequestBody[A], timeoutMs?: number) {
     const request = toJava(api, body, this.#backend.real, timeoutMs);
-    const call = this.#backend.send(`b${broker}`, request);
+    const call = this.#jvms.send(`b${broker}`, request);
     return {
       get response() {
         if (call.result === null) return undefined;
@@ -120,68 +202,48 @@ export class RealDriver extends ClusterDriver {
     return 0;
   }
 
-  /** With KRaft, a story calls the first elected controller ctl1, whichever node that is. */
   controller(): string | null {
-    const { plane } = this.#backend;
-    const name = plane.controller(this.#backend);
-    const index = plane.servers.indexOf(name ?? "");
+    const name = this.cluster.roles.controller()?.name ?? null;
+    const index = this.#servers.indexOf(name ?? "");
     return index < 0 ? name : `ctl${index + 1}`;
   }
 
-  controllerEpoch(): number | null {
-    const epoch = this.znode("/controller_epoch");
-    return epoch === null ? null : Number(epoch);
-  }
-
-  isRegistered(broker: number): boolean {
-    return this.#backend.plane.isRegistered(this.#backend, `b${broker}`);
-  }
-
-  brokerEpochs(broker: number): number[] {
-    // Each registration is written twice: the znode is created, then filled.
-    const writes = historyOf(this.#backend, `/brokers/ids/${broker}`);
-    return [...new Set(writes.map(({ created }) => created))];
-  }
-
-  state(partition: TopicPartition) {
-    return this.states(partition).at(-1) ?? null;
-  }
-
-  states({ topic, partition }: TopicPartition) {
-    return this.#backend.plane.states(this.#backend, topic, partition);
-  }
-
   replica({ topic, partition }: TopicPartition, broker: number): T.ReplicaState | null {
-    type View = T.ReplicaState & { readonly epoch: number };
-    const view = this.#backend.query(`b${broker}`, "view", { topic, partition }) as View | null;
-    return view && { ...view, leaderEpoch: view.epoch };
+    const node = this.cluster.brokers[broker - 1];
+    if (node?.running !== true || node.paused) return null;
+    const state = this.#backend.replicaState(broker, `${topic}-${partition}`);
+    if (state === null) return NO_REPLICA;
+    if (state.leader === null) return { ...state, role: "none" };
+    if (state.leader !== broker) return { ...state, role: "follower" };
+    // A starting broker assumes the leaderships of its previous incarnation, but does not serve them yet.
+    const { role } = this.cluster.view.partition(topic, partition).replica(broker);
+    return role === "leader" ? { ...state, role } : { ...state, role: "none", isr: [] };
   }
 
   logs(partition: TopicPartition): T.ReplicaLog[] {
     const brokers = [...(this.#hosts.get(partition.topic) ?? [])].sort((a, b) => a - b);
-    // All brokers are queried before any file is read, so their states are from nearly the same moment.
+    // Reading a file takes simulated time, so all states are taken first.
     const states = brokers.map((broker) => this.replica(partition, broker));
-    const read = (folder: string) => this.#backend.client("log", { folder }) as T.StoredRecord[];
+    const name = `${partition.topic}-${partition.partition}`;
+    const read = (directory: string) =>
+      this.#jvms.readLog(join(directory, name)) as T.StoredRecord[];
     return brokers.map((broker, i) => {
-      const records = this.#backend.logFolders(`b${broker}`, partition).flatMap(read);
+      const records = this.#backend.logDirectories(broker).flatMap(read);
       return { broker, state: states[i] ?? null, records };
     });
   }
 
-  znode(path: string): string | null {
-    return znodeOf(this.#backend, path)?.data ?? null;
-  }
-
   addProducer(name: string, config: T.Settings): T.DrivenProducer {
-    return this.keep(name, new RealProducer(this.#backend, name, config));
+    this.facts.setProducer(name, config);
+    return this.keep(name, new RealProducer(this.#jvms, name, config));
   }
 
   addConsumer(name: string, from: TopicPartition, config: T.Settings): T.DrivenConsumer {
-    return this.keep(name, realConsumer(this.#backend, name, from, config));
+    return this.keep(name, realConsumer(this.#jvms, name, from, config));
   }
 
   addMember(name: string, options: T.MemberOptions): T.DrivenMember {
-    return this.keep(name, new RealMember(this.#backend, name, options));
+    return this.keep(name, new RealMember(this.#jvms, name, options));
   }
 
   override createTopic(name: string, replicas: readonly (readonly number[])[], config = {}) {
@@ -196,6 +258,7 @@ export class RealDriver extends ClusterDriver {
   }
 
   alterTopic(resourceName: string, config: T.Settings, wait = true): T.Status {
+    this.facts.addOperation({ configure: resourceName, set: config as never });
     const configs = Object.entries(stringify(config)).map(([name, value]) => {
       return { name, configOperation: SET_CONFIG, value };
     });
@@ -213,7 +276,7 @@ export class RealDriver extends ClusterDriver {
 
   describeGroup(group: string): GroupDescription {
     try {
-      return this.#backend.client("group", { group }) as GroupDescription;
+      return this.#jvms.call("group", { group }) as GroupDescription;
     } catch (error) {
       // Kafka 4 throws this where earlier releases report the state Dead (KIP-1043).
       if (!String(error).includes("GroupIdNotFoundException")) throw error;
@@ -222,7 +285,7 @@ export class RealDriver extends ClusterDriver {
   }
 
   committedOffsets(group: string) {
-    return this.#backend.client("offsets", { group }) as (TopicPartition & { offset: number })[];
+    return this.#jvms.call("offsets", { group }) as (TopicPartition & { offset: number })[];
   }
 
   deleteGroup(group: string): T.Status {
@@ -235,7 +298,7 @@ export class RealDriver extends ClusterDriver {
   }
 
   #changeGroup(operation: string, fields: object): T.Status {
-    const result = this.#backend.client(operation, fields) as string;
+    const result = this.#jvms.call(operation, fields) as string;
     return result === "done" ? "NONE" : result;
   }
 
@@ -245,7 +308,7 @@ export class RealDriver extends ClusterDriver {
     let previous = "";
     return () => {
       // The group cannot be described while its coordinator fails over.
-      const found = this.#backend.attempt(() => this.describeGroup(group));
+      const found = attempt(() => this.describeGroup(group));
       const current = JSON.stringify(found ?? null);
       if (current !== previous) since = this.world.now;
       previous = current;

@@ -1,4 +1,4 @@
-/** Translates the model's raw requests to the JSON that java/Client.java sends, and its responses back. */
+/** Translates the model's raw requests to the JSON that real-kafka/java/client sends, and its responses back. */
 import { type StoredRecord, UnsupportedError } from "../../cluster/driver/types.ts";
 import type { ApiName, RequestBody, ResponseBody } from "../../protocol/apis.ts";
 import { newBatch, type RecordBatch } from "../../protocol/records.ts";

@@ -1,59 +1,47 @@
-/** The software that a story's JVMs run: a Kafka release, the Java helpers and the agent. */
-import { existsSync, writeFileSync } from "node:fs";
-import { join } from "node:path";
+/** The software that a story's JVMs run: a Kafka release as trials install it, and the Java client. */
+import { readdirSync } from "node:fs";
 import {
   type InstallOptions,
   imageOf,
   installFiles,
 } from "../../real-kafka/install/installation.ts";
-import {
-  checkTools,
-  type Installation,
-  install,
-  type Wanted,
-} from "../../real-kafka/install/java-helpers.ts";
-import { Keeper } from "../../real-kafka/install/keeper.ts";
-import { hasImages } from "../../real-kafka/install/releases.ts";
-import type { Code } from "../../real-kafka/nodes/kafka-jvm.ts";
-import { installation as findAgent } from "../../runtime/jvm/index.ts";
+import { compiledForRelease } from "../../real-kafka/install/java-sources.ts";
+import { fetchKafka } from "../../real-kafka/install/kafka-jars.ts";
+import { isForTrials } from "../../real-kafka/install/releases.ts";
+import { checkTools } from "../../real-kafka/install/required-tools.ts";
+import type { Code, Installation } from "../../real-kafka/nodes/kafka-jvm.ts";
+import type { KafkaVersion } from "./versions.ts";
 
-export type StoryCode = Code & Pick<Installation, "kafka" | "zooKeeper">;
+export interface StoryCode {
+  readonly servers: Installation;
+  /** The same jars and image, with the classes of real-kafka/java/client. */
+  readonly client: Code;
+  /** The ZooKeeper version, or null in KRaft mode. */
+  readonly zooKeeper: string | null;
+}
 
-const LOG4J = `log4j.rootLogger=INFO, out
-log4j.appender.out=org.apache.log4j.ConsoleAppender
-log4j.appender.out.layout=org.apache.log4j.PatternLayout
-log4j.appender.out.layout.ConversionPattern=%p %c{1} %m%n
-`;
-
-/**
- * `sources` is the folder of the Java helpers. Throws CannotRunKafka or NoJava if something is
- * missing.
- */
+/** Throws CannotRunKafka or NoJava if something is missing. */
 export async function installStoryCode(
-  wanted: Wanted,
-  sources: string,
+  { release, mode }: KafkaVersion,
   options: InstallOptions,
 ): Promise<StoryCode> {
   checkTools();
-  // Report a missing JDK or C compiler before the download.
-  findAgent();
-  const keeper = new Keeper(null);
-  const installing = install(wanted, sources, keeper, options.say);
-  const { kafka, zooKeeper, classPath, folder } = await installing.finally(() => keeper.close());
-  const logging = join(folder, "log4j.properties");
-  if (!existsSync(logging)) writeFileSync(logging, LOG4J);
-  const code = {
-    kafka,
-    zooKeeper,
-    jars: classPath,
-    logging: [`-Dlog4j.configuration=file:${logging}`],
-  };
-  if (options.start === "cold") return code;
-  if (!hasImages(kafka)) {
-    options.say(`JVMs will start cold, because Kafka ${kafka} is too old for the warm-up`);
-    return code;
+  const servers = await installServers(release, options);
+  const jars = await fetchKafka(release, options.say);
+  const addedJar = compiledForRelease("story-client", ["client"], jars);
+  const client = { ...servers, jars: `${servers.jars}:${addedJar}`, addedJar };
+  const zooKeeper = readdirSync(jars).map((name) => /^zookeeper-(\d.*)\.jar$/.exec(name)?.[1]);
+  return { servers, client, zooKeeper: (mode === "zookeeper" && zooKeeper.find(Boolean)) || null };
+}
+
+/** Cold JVMs get no class archive, which would take longer to create than a story runs. */
+async function installServers(release: string, options: InstallOptions): Promise<Installation> {
+  const files = await installFiles(release, options.say);
+  if (options.start === "cold") return files;
+  if (!isForTrials(release)) {
+    options.say(`JVMs will start cold, because Kafka ${release} is too old for the warm-up`);
+    return files;
   }
-  // Stories share the image of trials, and add their helpers and logging to each restored process.
-  const image = await imageOf(await installFiles(kafka, options.say), options);
-  return image === undefined ? code : { ...code, image, addedJar: join(folder, "helpers.jar") };
+  const image = await imageOf(files, options);
+  return image === undefined ? files : { ...files, image };
 }

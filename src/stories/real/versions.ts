@@ -22,8 +22,6 @@ export interface KafkaVersion {
   readonly features: Features;
   /** The feature switches of its producers. */
   readonly producer?: Features;
-  /** True if features are set when formatting a disk, instead of in the broker settings. */
-  readonly formatted: boolean;
 }
 
 interface Known {
@@ -70,7 +68,7 @@ export const PROTOCOLS: readonly Known[] = [
   },
 ];
 
-const WITH_ZOOKEEPER = { mode: "zookeeper", formatted: false } as const;
+const WITH_ZOOKEEPER = { mode: "zookeeper" } as const;
 
 const IN_KRAFT_MODE: readonly KafkaVersion[] = [
   {
@@ -79,7 +77,6 @@ const IN_KRAFT_MODE: readonly KafkaVersion[] = [
     protocol: null,
     mode: "kraft",
     features: {},
-    formatted: false,
   },
   {
     name: NEWEST_KAFKA.patch,
@@ -88,7 +85,6 @@ const IN_KRAFT_MODE: readonly KafkaVersion[] = [
     mode: "kraft",
     features: featuresOf(NEWEST_KAFKA),
     producer: producerFeaturesOf(NEWEST_KAFKA),
-    formatted: true,
   },
 ];
 

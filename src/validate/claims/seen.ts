@@ -76,7 +76,8 @@ const ONLY: { readonly [file: string]: string } = {
 function seenOn(all: AllCompared, story: string): string[] {
   return VERSIONS.map(({ name }) => name).filter((kafka) => {
     const compared = all[kafka]?.[story];
-    return compared !== undefined && compared.lines > 0 && compared.differing === 0;
+    if (compared === undefined || compared.violated !== undefined) return false;
+    return compared.lines > 0 && compared.differing === 0;
   });
 }
 

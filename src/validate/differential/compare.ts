@@ -5,8 +5,10 @@
 import { mkdtempSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { installHelpers, missingTools } from "../../real-kafka/install/java-helpers.ts";
+import { compiledForRelease } from "../../real-kafka/install/java-sources.ts";
+import { fetchKafka } from "../../real-kafka/install/kafka-jars.ts";
 import { Keeper } from "../../real-kafka/install/keeper.ts";
+import { missingTools } from "../../real-kafka/install/required-tools.ts";
 import { CannotRunKafka } from "../../real-kafka/limits.ts";
 import { brokerDefaultsOf, findRelease, type KafkaRelease } from "../../scenario/kafka-release.ts";
 import { type Comparing, type Outcome, RandomComparison } from "./comparison.ts";
@@ -53,8 +55,8 @@ export async function compareByRandom(asked: Asked): Promise<Outcome> {
   asked.started?.(() => keeper.close());
   try {
     const folders = sourcesOf(release).map((folder) => join(helpers, folder));
-    const { jars, classes } = await installHelpers({ kafka: release, folders }, keeper, say);
-    const classPath = `${join(classes, "helpers.jar")}:${jars}/*`;
+    const jars = await fetchKafka(release, say, keeper);
+    const classPath = `${compiledForRelease("differential-test", folders, jars)}:${jars}/*`;
     const kafka = new KafkaSide(classPath, subject.main, scratch, keeper);
     const config = brokerDefaultsOf({ release: findRelease(release) as KafkaRelease, from: null });
     return await new RandomComparison({ ...asked, config }, kafka).run();

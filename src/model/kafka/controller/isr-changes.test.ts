@@ -184,6 +184,7 @@ describe("proposals for a partition [ISR-3]", () => {
     expect(alter(since, { ...now, newIsr: [2, 4] })).toEqual(rejected);
     expect(alter(since, { ...now, newIsr: [2] }).errorCode).toBe(ErrorCode.NONE);
     const before = booted({ config: { "feature.isrEligibilityByLiveness": false } });
+    before.allow("IsrWithinReplicas");
     expect(alter(before, { newIsr: [2, 3, 9] })).toMatchObject({ isr: [2, 3, 9] });
   });
 
@@ -251,6 +252,8 @@ describe("a request for several partitions [ISR-4]", () => {
 describe("notifications from leaders that write the ISR themselves [ZK-40]", () => {
   it("make the controller reread the states, update all brokers and delete the notifications", () => {
     const cluster = booted();
+    // The test writes the ISR in the leader's place.
+    cluster.allow("IsrChangesAuthorized");
     const path = partitionStatePath("t", 0);
     const state = {
       leader: 2,

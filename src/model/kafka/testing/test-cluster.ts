@@ -1,13 +1,18 @@
 /**
  * A ZooKeeper-mode `Cluster` for unit tests. It adds a probe that sends raw frames, and records
  * every partition state that ZooKeeper commits, in the notation of [A.1].
+ *
+ * The invariants are on. On the unmodified model, a violation makes the call that advanced time throw.
  */
 
+import type { Finding } from "../../../checks/finding.ts";
 import { type ClusterSpec, clusterSpec } from "../../../cluster/backend.ts";
 import { Cluster } from "../../../cluster/cluster.ts";
-import { Ledger } from "../../../cluster/driver/ledger.ts";
+import { ClusterHistory } from "../../../cluster/driver/cluster-history.ts";
+import { LiveFacts } from "../../../cluster/driver/live-facts.ts";
 import { modelBackend } from "../../../cluster/model-backend.ts";
 import type { ApiName, RequestBody, ResponseBody } from "../../../protocol/apis.ts";
+import { PREFERRED_ELECTION } from "../../../protocol/constants.ts";
 import type { CreatableTopic } from "../../../protocol/messages/admin.ts";
 import { newBatch } from "../../../protocol/records.ts";
 import { type ProcessContext, SECOND, type SimNode, type World } from "../../../sim/index.ts";
@@ -42,8 +47,13 @@ export class TestCluster {
   readonly facts: Observed<KafkaObservation>[] = [];
   /** The committed znodes, by path. */
   readonly znodes: ReadonlyMap<string, string>;
+  /** The findings that no waiver covers. */
+  readonly violations: Finding[] = [];
   readonly #cluster: Cluster;
-  readonly #ledger: Ledger;
+  readonly #liveFacts: LiveFacts;
+  readonly #hasVariant: boolean;
+  readonly #allowed = new Set<string>();
+  readonly #history: ClusterHistory;
   #probe: ProcessContext | null = null;
   readonly #connections = new Map<number, InterBrokerChannel>();
 
@@ -51,18 +61,25 @@ export class TestCluster {
     const { seed = "1", variant, brokers: count = 3, config = {}, brokerConfig = {} } = options;
     const racks = [...(options.racks ?? [])];
     const spec = clusterSpec({ brokers: count, config, brokerConfig, racks } as Servers);
+    this.#hasVariant = variant !== undefined;
+    this.#liveFacts = new LiveFacts(spec);
+    const report = (finding: Finding) => {
+      if (this.#allowed.has(finding.check)) return;
+      if (this.#cluster.waivers?.outside(finding) == null) this.violations.push(finding);
+    };
     this.#cluster = new Cluster({
       seed,
       variant,
       checked: true,
       backend: (world, replaced) => modelBackend(world, spec, replaced),
+      checks: { facts: this.#liveFacts.facts, report },
     });
     const { world, zooKeepers, brokers, addresses } = this.#cluster;
     this.world = world;
     this.zooKeepers = zooKeepers;
     this.brokers = brokers;
-    this.#ledger = new Ledger(world, this.#cluster.view);
-    this.znodes = this.#ledger.znodes;
+    this.#history = new ClusterHistory(world, this.#cluster.view);
+    this.znodes = this.#history.znodes;
     world.observers.onAny((fact, _node, at) => {
       if (!fact.kind.startsWith("Zk")) this.facts.push({ fact: fact as KafkaObservation, at });
     });
@@ -97,11 +114,24 @@ export class TestCluster {
 
   run(seconds: number): void {
     this.#cluster.advance(Math.floor(seconds * SECOND));
+    this.#throwIfViolated();
   }
 
   /** Runs until `condition` holds; throws if that takes more than `limit` seconds. */
   until(condition: () => boolean, limit: number): void {
     this.#cluster.until(condition, limit * SECOND, String(condition));
+    this.#throwIfViolated();
+  }
+
+  /** Stops reporting a check whose premise the test itself breaks. */
+  allow(check: string): void {
+    this.#allowed.add(check);
+  }
+
+  #throwIfViolated(): void {
+    const [first] = this.violations;
+    if (first === undefined || this.#hasVariant) return;
+    throw new Error(`${first.check} was violated: ${first.observed}`);
   }
 
   // --- queries ----------------------------------------------------------------------------------
@@ -124,7 +154,7 @@ export class TestCluster {
 
   /** Every committed state, as `leader/leaderEpoch/partitionEpoch [isr]`. */
   history(partition: string): readonly string[] {
-    return this.#ledger.states.get(partition)?.map(formatState) ?? [];
+    return this.#history.states.get(partition)?.map(formatState) ?? [];
   }
 
   /** The last state written. */
@@ -162,12 +192,42 @@ export class TestCluster {
     timeoutMs = 60_000,
   ): { response: ResponseBody[A] | null | undefined } {
     const outcome: { response: ResponseBody[A] | null | undefined } = { response: undefined };
+    this.#noteRequest(api, body);
     this.#probe?.enter(() => {
       this.#connections.get(broker)?.send(api, body, timeoutMs, (response) => {
         outcome.response = response;
       });
     });
     return outcome;
+  }
+
+  /** The invariants need the topics' settings and the admin operations to know what is promised. */
+  #noteRequest(api: ApiName, body: RequestBody[ApiName]): void {
+    if (api === "CreateTopics") this.#addTopicFacts(body as RequestBody[typeof api]);
+    // The test speaks for the leader, which has proposed nothing itself.
+    else if (api === "AlterPartition") this.allow("IsrChangesAuthorized");
+    else if (api === "ElectLeaders") {
+      const { electionType } = body as RequestBody[typeof api];
+      if (electionType !== PREFERRED_ELECTION) this.#liveFacts.addOperation({ elect: "unclean" });
+    } else if (api === "IncrementalAlterConfigs") {
+      for (const { resourceName, configs } of (body as RequestBody[typeof api]).resources) {
+        this.#liveFacts.addOperation({ configure: resourceName, set: settingsOf(configs) });
+      }
+    }
+  }
+
+  #addTopicFacts({ topics }: RequestBody["CreateTopics"]): void {
+    const { config, view } = this.#cluster;
+    for (const { name, assignments, configs, numPartitions, replicationFactor } of topics) {
+      if (view.topics.has(name)) continue;
+      const length = numPartitions > 0 ? numPartitions : config["num.partitions"];
+      const copies =
+        replicationFactor > 0 ? replicationFactor : config["default.replication.factor"];
+      const assigned = assignments.map(({ brokerIds }) => brokerIds);
+      const replicas =
+        assigned.length > 0 ? assigned : Array.from({ length }, () => ({ length: copies }));
+      this.#liveFacts.addTopic(name, replicas, settingsOf(configs));
+    }
   }
 
   /** Sends a request and runs the world until the response arrives. */
@@ -218,4 +278,10 @@ export class TestCluster {
     this.until(() => outcome.response !== undefined, 60);
     return outcome.response?.responses[0]?.partitionResponses[0]?.errorCode ?? -1;
   }
+}
+
+function settingsOf(configs: readonly { readonly name: string; readonly value: string | null }[]) {
+  return Object.fromEntries(
+    configs.flatMap(({ name, value }) => (value === null ? [] : [[name, value]])),
+  );
 }

@@ -9,18 +9,18 @@ final class KafkaServer extends Probe.Server {
       TASK_BEFORE_JAVA_19 = new FieldPath("target?"), TASK = new FieldPath("holder?.task"),
       BROKER = new FieldPath("broker.value?"), CONTROLLER = new FieldPath("controller.value?"),
       OFFLINE_DIRECTORIES = new FieldPath("logDirFailureChannel.offlineLogDirs"),
-      FAILED_PARTITIONS = new FieldPath("_replicaManager.replicaFetcherManager.failedPartitions.failedPartitionsSet");
+      FAILED_PARTITIONS = new FieldPath("_replicaManager|replicaManager.replicaFetcherManager.failedPartitions.failedPartitionsSet");
 
   private final Class<?> serverClass = Probe.load("kafka.server.Server");
   private final Class<?> kraftClass = Probe.load("kafka.server.KafkaRaftServer");
-  private final Class<?> workerClass = Probe.load("org.apache.kafka.server.util.ShutdownableThread");
+  private final Class<?> workerClass = Probe.load("org.apache.kafka.server.util.ShutdownableThread", "kafka.utils.ShutdownableThread");
   /** Only the main thread's stack and the shutdown hook refer to the server. */
   private final Map<?, ?> hooks = (Map<?, ?>) FieldPath.staticValue(Probe.load("java.lang.ApplicationShutdownHooks"), "hooks");
   private boolean isFound;
 
   KafkaServer() throws ReflectiveOperationException {
-    // ../../failure-watcher.ts recognizes this logger.
-    Probe.load("org.apache.kafka.server.util.KafkaScheduler");
+    // ../../checks/failure-watcher.ts recognizes this logger.
+    Probe.load("org.apache.kafka.server.util.KafkaScheduler", "kafka.utils.KafkaScheduler");
     Probe.initialize(AppliedMetadata.class, Cleaner.class, Limits.class, LogState.class, NewKeys.class, Replica.class,
         Replica.Offsets.class, Replicas.class, Tables.class, Transactions.class, Transactions.Loaded.class,
         Uncaught.class, Voter.class, Worker.class, ZooKeeperController.class);

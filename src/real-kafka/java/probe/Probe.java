@@ -9,7 +9,7 @@ import kafkatrial.Observer;
 import kafkatrial.Watch;
 
 /**
- * Runs a Kafka or ZooKeeper server and reports the changes of its state, one per line. ../../probe-reports.ts
+ * Runs a Kafka or ZooKeeper server and reports the changes of its state, one per line. ../../decode/probe-reports.ts
  * describes the lines. The probe only reads fields, so it does not depend on the packages of Kafka's classes.
  */
 public final class Probe extends Observer {
@@ -45,6 +45,19 @@ public final class Probe extends Observer {
 
   static Class<?> load(String name) throws ClassNotFoundException {
     return Class.forName(name, false, Probe.class.getClassLoader());
+  }
+
+  /** Loads a class that had the name `former` in older releases. */
+  static Class<?> load(String name, String former) throws ClassNotFoundException {
+    try {
+      return load(name);
+    } catch (ClassNotFoundException missing) {
+      try {
+        return load(former);
+      } catch (ClassNotFoundException alsoMissing) {
+        throw missing;
+      }
+    }
   }
 
   /** Initializes classes now, because loading one at the end of a turn could need a lock. */

@@ -11,14 +11,15 @@ import kafkatrial.Watch;
 final class Replica extends Watch {
   private static final FieldPath NAME = new FieldPath("topicPartition"), LOG = new FieldPath("log.value?"),
       LEADER = new FieldPath("leaderReplicaIdOpt.value?.value"), LEADER_EPOCH = new FieldPath("leaderEpoch"),
-      PARTITION_EPOCH = new FieldPath("partitionEpoch"), STATE = new FieldPath("partitionState"),
+      PARTITION_EPOCH = new FieldPath("partitionEpoch|zkVersion"), STATE = new FieldPath("partitionState|isrState"),
       COMMITTED_STATE = new FieldPath("lastCommittedState?"), ISR = new FieldPath("isr"),
       TOPIC_ID = new FieldPath("topicId|_topicId.value?"), START = new FieldPath("logStartOffset"),
       HIGH_WATERMARK = new FieldPath("highWatermarkMetadata.messageOffset"),
-      END = new FieldPath("localLog.nextOffsetMetadata.messageOffset"),
-      ACTIVE_SEGMENT = new FieldPath("localLog.nextOffsetMetadata.segmentBaseOffset"),
-      IS_COMPACTED = new FieldPath("localLog.config.compact"), SEGMENTS = new FieldPath("localLog.segments.segments"),
-      RECOVERY_POINT = new FieldPath("localLog.recoveryPoint");
+      END = new FieldPath("nextOffsetMetadata.messageOffset"),
+      ACTIVE_SEGMENT = new FieldPath("nextOffsetMetadata.segmentBaseOffset"),
+      IS_COMPACTED = new FieldPath("config.compact"), SEGMENTS = new FieldPath("segments"),
+      SEGMENT_MAP = new FieldPath("segments?"), RECOVERY_POINT = new FieldPath("recoveryPoint"),
+      LOCAL_LOG = new FieldPath("localLog?");
   private static final long NO_ROLE = -2;
 
   final Object partition;
@@ -27,6 +28,8 @@ final class Replica extends Watch {
   private final LogState derived;
   private final Limits limits;
   private Object log, firstSegment, committed;
+  /** The part of the log that has the segments. In Kafka 2.8, that is the log itself. */
+  private Object local;
   private int isrUpdates;
   /** The start of each line. */
   private String role;
@@ -43,8 +46,11 @@ final class Replica extends Watch {
     Object before = log;
     log = object(partition, LOG);
     offsets.invalidate();
-    derived.restart(log);
-    limits.restart(log);
+    local = object(log, LOCAL_LOG);
+    // Kafka 2.8 stores its producers and its settings in other types, so they are not reported.
+    derived.restart(local == null ? null : log);
+    limits.restart(local == null ? null : log);
+    if (local == null) local = log;
     if (log == null) {
       if (before != null) Probe.line("stopped").append(name);
       return;
@@ -70,14 +76,15 @@ final class Replica extends Watch {
 
   /** Called after a pass of the cleaner, which always replaces the first segment of the log that it cleans. */
   void reportIfCleaned() {
-    if (log == null || number(log, IS_COMPACTED, 0) == 0) return;
+    if (log == null || number(local, IS_COMPACTED, 0) == 0) return;
     Object before = firstSegment;
     firstSegment = firstSegment();
     if (firstSegment != before) Probe.line("cleaned").append(name);
   }
 
   private Object firstSegment() {
-    var first = ((NavigableMap<?, ?>) object(log, SEGMENTS)).firstEntry();
+    Object segments = object(local, SEGMENTS), map = object(segments, SEGMENT_MAP);
+    var first = ((NavigableMap<?, ?>) (map == null ? segments : map)).firstEntry();
     return first == null ? null : first.getValue();
   }
 
@@ -86,8 +93,8 @@ final class Replica extends Watch {
     @Override protected void read() {
       if (log == null) return;
       Probe.line("replica").append(role).append(number(log, START, 0)).append(' ').append(number(log, HIGH_WATERMARK, 0))
-          .append(' ').append(number(log, END, 0)).append(' ').append(number(log, ACTIVE_SEGMENT, 0))
-          .append(' ').append(number(log, RECOVERY_POINT, 0));
+          .append(' ').append(number(local, END, 0)).append(' ').append(number(local, ACTIVE_SEGMENT, 0))
+          .append(' ').append(number(local, RECOVERY_POINT, 0));
     }
   }
 }

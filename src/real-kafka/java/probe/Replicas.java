@@ -8,7 +8,7 @@ import kafkatrial.Watch;
 
 /** Keeps a {@link Replica} for each partition that a broker hosts. */
 final class Replicas extends Watch {
-  private static final FieldPath HOSTED = new FieldPath("_replicaManager.allPartitions"),
+  private static final FieldPath HOSTED = new FieldPath("_replicaManager|replicaManager.allPartitions"),
       PARTITION = new FieldPath("partition");
 
   final List<Replica> all = new ArrayList<>();

@@ -5,8 +5,8 @@ import kafkatrial.Watch;
 
 /** Reports which broker a KafkaController takes for the controller, and its own epoch, which is 0 unless it is active. */
 final class ZooKeeperController extends Watch {
-  private static final FieldPath ACTIVE = new FieldPath("_kafkaController.activeControllerId"),
-      EPOCH = new FieldPath("_kafkaController.controllerContext.epoch");
+  private static final FieldPath ACTIVE = new FieldPath("_kafkaController|kafkaController.activeControllerId"),
+      EPOCH = new FieldPath("_kafkaController|kafkaController.controllerContext.epoch");
 
   private final Object broker;
 

@@ -1,13 +1,13 @@
 /** Runs third-party clients as separate processes against a served cluster. */
 import { execFileSync, spawn } from "node:child_process";
 import { join } from "node:path";
-import { checkTools, install, type Wanted } from "../../../real-kafka/install/java-helpers.ts";
+import { classPathOf, fetchKafka } from "../../../real-kafka/install/kafka-jars.ts";
 import { Keeper } from "../../../real-kafka/install/keeper.ts";
+import { checkTools } from "../../../real-kafka/install/required-tools.ts";
 import { CannotRunKafka } from "../../../real-kafka/limits.ts";
 import { NEWEST_KAFKA } from "../../../scenario/kafka-release.ts";
 
 const PROGRAMS = join(import.meta.dirname, "clients");
-const HELPERS = join(import.meta.dirname, "../../../real-kafka/java");
 /** The Kafka release that supplies the Java clients. */
 const KAFKA = "3.9.2";
 
@@ -19,7 +19,7 @@ export interface Command {
 /** Returns the command that starts a client's session, or the reason it is unavailable. */
 export type Finder = () => Command | string | Promise<Command | string>;
 
-function answers(program: string, ...args: readonly string[]): boolean {
+function succeeds(program: string, ...args: readonly string[]): boolean {
   try {
     execFileSync(program, args, { stdio: "ignore" });
     return true;
@@ -30,16 +30,16 @@ function answers(program: string, ...args: readonly string[]): boolean {
 
 const python = (module: string, file: string): Finder => {
   return () =>
-    answers("python3", "-c", `import ${module}`)
+    succeeds("python3", "-c", `import ${module}`)
       ? { program: "python3", args: [join(PROGRAMS, file)] }
       : `python3 has no module ${module}`;
 };
 
-async function java(wanted: Wanted, file: string): Promise<Command | string> {
+async function java(release: string, file: string): Promise<Command | string> {
   const keeper = new Keeper(null);
   try {
     checkTools();
-    const { classPath } = await install(wanted, HELPERS, keeper, () => {});
+    const classPath = classPathOf(await fetchKafka(release, () => {}, keeper));
     const args = ["-XX:TieredStopAtLevel=1", "-cp", classPath, join(PROGRAMS, file)];
     return { program: "java", args };
   } catch (error) {
@@ -58,17 +58,16 @@ export const CLIENTS: { readonly [name: string]: Finder } = {
   "kafka-python": python("kafka", "kafka_python.py"),
   "confluent-kafka": python("confluent_kafka", "confluent.py"),
   kcat: () =>
-    answers("kcat", "-V")
+    succeeds("kcat", "-V")
       ? { program: "sh", args: [join(PROGRAMS, "kcat.sh")] }
       : "kcat is not installed",
-  "Kafka's Java clients": () => java({ release: KAFKA, mode: "zookeeper" }, "Session.java"),
+  "Kafka's Java clients": () => java(KAFKA, "Session.java"),
 };
 
 /** Members with `group.protocol=consumer` that print each record and commit it. */
 export const CONSUMER_PROTOCOL_MEMBERS: { readonly [name: string]: Finder } = {
   librdkafka: python("confluent_kafka", "confluent_member.py"),
-  "Kafka's Java client": () =>
-    java({ release: NEWEST_KAFKA.patch, mode: "kraft" }, "GroupMember.java"),
+  "Kafka's Java client": () => java(NEWEST_KAFKA.patch, "GroupMember.java"),
 };
 
 /**

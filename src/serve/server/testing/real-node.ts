@@ -5,9 +5,9 @@ import { type AddressInfo, createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { promisify } from "node:util";
-import { checkTools } from "../../../real-kafka/install/java-helpers.ts";
 import { fetchKafka } from "../../../real-kafka/install/kafka-jars.ts";
 import { Keeper } from "../../../real-kafka/install/keeper.ts";
+import { checkTools } from "../../../real-kafka/install/required-tools.ts";
 import {
   FEW_THREADS,
   propertiesOf,

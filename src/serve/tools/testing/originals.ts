@@ -5,13 +5,13 @@ import { dirname, join } from "node:path";
 import { createInterface, type Interface } from "node:readline";
 import type { Readable, Writable } from "node:stream";
 import { promisify } from "node:util";
-import { checkTools, install } from "../../../real-kafka/install/java-helpers.ts";
+import { classPathOf, fetchKafka } from "../../../real-kafka/install/kafka-jars.ts";
 import { Keeper } from "../../../real-kafka/install/keeper.ts";
+import { checkTools } from "../../../real-kafka/install/required-tools.ts";
 import { CannotRunKafka } from "../../../real-kafka/limits.ts";
 import type { ToolOutput } from "./run-tool.ts";
 
 export const KAFKA = "3.9.2";
-const HELPERS = join(import.meta.dirname, "../../../real-kafka/java");
 
 const CLASSES: { readonly [name: string]: string } = {
   topics: "org.apache.kafka.tools.TopicCommand",
@@ -31,20 +31,14 @@ export async function findOriginals(): Promise<{ classPath: string } | { missing
   const keeper = new Keeper(null);
   try {
     checkTools();
-    const { classPath } = await install(
-      { release: KAFKA, mode: "zookeeper" },
-      HELPERS,
-      keeper,
-      () => {},
-    );
-    const folder = dirname(dirname(classPath.split(":")[0] ?? ""));
-    const jar = join(folder, "tools", `kafka-tools-${KAFKA}.jar`);
+    const jars = await fetchKafka(KAFKA, () => {}, keeper);
+    const jar = join(dirname(jars), "tools", `kafka-tools-${KAFKA}.jar`);
     if (!existsSync(jar)) {
       const artifact = `-Dartifact=org.apache.kafka:kafka-tools:${KAFKA}`;
       const copy = ["-q", "-B", "dependency:copy", artifact, `-DoutputDirectory=${dirname(jar)}`];
       execFileSync("mvn", copy, { stdio: "ignore" });
     }
-    return { classPath: `${jar}:${classPath}` };
+    return { classPath: `${jar}:${classPathOf(jars)}` };
   } catch (error) {
     return {
       missing: error instanceof CannotRunKafka ? error.message : "Maven has no kafka-tools",

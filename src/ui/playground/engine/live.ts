@@ -151,9 +151,9 @@ export class Live {
     readonly offset: number;
   }): string {
     const { topic, partition } = readPartition(name);
-    const { ledger, cluster } = this.#driver;
+    const { history, cluster } = this.#driver;
     for (let broker = 1; broker <= cluster.brokers.length; broker++) {
-      const found = ledger
+      const found = history
         .records({ topic, partition, broker })
         .find((one) => one.offset === offset);
       if (found !== undefined) return formatRecord(found);

@@ -125,9 +125,9 @@ export class Pictures {
     of: { readonly topic: string; readonly partition: number },
     { broker }: ReplicaView,
   ): Replica {
-    const view = this.#driver.ledger.replica({ ...of, broker });
+    const view = this.#driver.history.replica({ ...of, broker });
     const { role, leader, leaderEpoch, isr, logStartOffset, logEndOffset } = view;
-    const records = this.#driver.ledger
+    const records = this.#driver.history
       .records({ ...of, broker })
       .filter(({ offset }) => offset >= logStartOffset);
     return this.#same(`${of.topic}-${of.partition}/${broker}`, {

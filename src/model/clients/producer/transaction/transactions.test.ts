@@ -98,6 +98,8 @@ test.each([0, 2])(
   "[TXN-60] [TXN-62] [TXN-63] a transaction's records and offsets commit atomically: version %i",
   (version) => {
     const cluster = new Clients(version);
+    // The test commits offsets that it has not read, and then seeks back.
+    cluster.allow("CommitsFollowReading");
     const seen = cluster.client(function* (context) {
       const producer = cluster.producer(context);
       const consumer = cluster.consumer(context, "g");

@@ -42,42 +42,37 @@ import org.apache.kafka.common.serialization.StringSerializer;
 
 /**
  * The client process of a real cluster. It sends raw requests, runs producers and consumers, and
- * reads the servers' files. Arguments: the bootstrap servers, then the data folders of the metadata
- * servers.
+ * reads the brokers' logs. Its argument is the list of bootstrap servers.
  */
 public final class Client {
   private static final String MESSAGES = "org.apache.kafka.common.message.";
 
   private final String brokers;
-  private final Metadata metadata;
   private final Groups groups;
   private final Map<String, KafkaProducer<String, String>> producers = new ConcurrentHashMap<>();
   private final Map<String, List<Object>> outcomes = new ConcurrentHashMap<>();
   private final Map<String, KafkaConsumer<String, String>> consumers = new ConcurrentHashMap<>();
 
-  private Client(String brokers, List<File> folders) {
+  private Client(String brokers) {
     this.brokers = brokers;
-    this.metadata = new Metadata(folders);
     this.groups = new Groups(brokers);
   }
 
   public static void main(String[] args) {
-    var folders = Arrays.stream(args).skip(1).map(File::new).toList();
-    Lines.serve(new Client(args[0], folders)::answer);
+    Calls.serve(new Client(args[0])::handle);
   }
 
-  private Object answer(String op, JsonNode question) throws Exception {
+  private Object handle(String op, JsonNode call) throws Exception {
     return switch (op) {
-      case "znode", "history", "states", "registered" -> metadata.answer(op, question);
-      case "ask" -> ask(question);
-      case "log" -> log(new File(question.get("folder").asText()));
-      case "producer" -> producer(question);
-      case "send" -> send(question);
-      case "transaction" -> transaction(question);
-      case "outcomes" -> outcomesOf(question.get("name").asText());
-      case "consumer" -> consumer(question);
-      case "poll" -> poll(question);
-      default -> groups.answer(op, question);
+      case "request" -> request(call);
+      case "log" -> log(new File(call.get("folder").asText()));
+      case "producer" -> producer(call);
+      case "send" -> send(call);
+      case "transaction" -> transaction(call);
+      case "outcomes" -> outcomesOf(call.get("name").asText());
+      case "consumer" -> consumer(call);
+      case "poll" -> poll(call);
+      default -> groups.handle(op, call);
     };
   }
 
@@ -85,27 +80,27 @@ public final class Client {
   // ---------------------------------------------------------------------------------
 
   /** Sends one request on a new connection. The body uses the field names of Kafka's schemas. */
-  private static Object ask(JsonNode question) throws Exception {
-    String api = question.get("api").asText();
-    short version = (short) question.get("version").asInt();
-    ObjectNode body = (ObjectNode) question.get("body");
-    if (question.has("record")) addRecord(body, question.get("record"));
+  private static Object request(JsonNode call) throws Exception {
+    String api = call.get("api").asText();
+    short version = (short) call.get("version").asInt();
+    ObjectNode body = (ObjectNode) call.get("body");
+    if (call.has("record")) addRecord(body, call.get("record"));
     ApiMessage request = (ApiMessage) Class.forName(MESSAGES + api + "RequestDataJsonConverter")
         .getMethod("read", JsonNode.class, short.class).invoke(null, body, version);
     ApiKeys key = ApiKeys.forId(request.apiKey());
     var header = new RequestHeaderData().setRequestApiKey(key.id).setRequestApiVersion(version).setCorrelationId(1).setClientId("trial");
-    ByteBuffer answer;
-    try (Socket socket = new Socket(question.get("host").asText(), question.get("port").asInt())) {
-      socket.setSoTimeout(question.get("timeoutMs").asInt());
+    ByteBuffer handle;
+    try (Socket socket = new Socket(call.get("host").asText(), call.get("port").asInt())) {
+      socket.setSoTimeout(call.get("timeoutMs").asInt());
       send(socket, header, key.requestHeaderVersion(version), request, version);
       var in = new DataInputStream(socket.getInputStream());
       byte[] bytes = new byte[in.readInt()];
       in.readFully(bytes);
-      answer = ByteBuffer.wrap(bytes);
+      handle = ByteBuffer.wrap(bytes);
     } catch (IOException lost) {
       return null;
     }
-    var readable = new ByteBufferAccessor(answer);
+    var readable = new ByteBufferAccessor(handle);
     new ResponseHeaderData(readable, key.responseHeaderVersion(version));
     ApiMessage response = (ApiMessage) Class.forName(MESSAGES + api + "ResponseData").getConstructor().newInstance();
     response.read(readable, version);
@@ -206,25 +201,25 @@ public final class Client {
 
   // --- producers and consumers ----------------------------------------------------------------------
 
-  private Map<String, Object> settings(JsonNode question) {
+  private Map<String, Object> settings(JsonNode call) {
     Map<String, Object> settings = new HashMap<>();
-    question.get("settings").fields().forEachRemaining(entry -> settings.put(entry.getKey(), entry.getValue().asText()));
+    call.get("settings").fields().forEachRemaining(entry -> settings.put(entry.getKey(), entry.getValue().asText()));
     settings.put("bootstrap.servers", brokers);
-    settings.put("client.id", question.get("name").asText());
+    settings.put("client.id", call.get("name").asText());
     return settings;
   }
 
-  private Object producer(JsonNode question) {
-    String name = question.get("name").asText();
+  private Object producer(JsonNode call) {
+    String name = call.get("name").asText();
     outcomes.put(name, new ArrayList<>());
-    producers.put(name, new KafkaProducer<>(settings(question), new StringSerializer(), new StringSerializer()));
+    producers.put(name, new KafkaProducer<>(settings(call), new StringSerializer(), new StringSerializer()));
     return null;
   }
 
-  private Object send(JsonNode question) {
-    String name = question.get("name").asText();
-    for (JsonNode value : question.get("values")) {
-      var record = new ProducerRecord<String, String>(question.get("topic").asText(), question.get("partition").asInt(), null, value.asText());
+  private Object send(JsonNode call) {
+    String name = call.get("name").asText();
+    for (JsonNode value : call.get("values")) {
+      var record = new ProducerRecord<String, String>(call.get("topic").asText(), call.get("partition").asInt(), null, value.asText());
       try {
         producers.get(name).send(record, (metadata, error) -> settled(name, value.asText(), metadata, error));
       } catch (RuntimeException refused) {
@@ -246,10 +241,10 @@ public final class Client {
   }
 
   /** Returns the name of the error, or null on success. */
-  private Object transaction(JsonNode question) {
-    var producer = producers.get(question.get("name").asText());
+  private Object transaction(JsonNode call) {
+    var producer = producers.get(call.get("name").asText());
     try {
-      switch (question.get("step").asText()) {
+      switch (call.get("step").asText()) {
         case "init" -> producer.initTransactions();
         case "begin" -> producer.beginTransaction();
         case "commit" -> producer.commitTransaction();
@@ -278,17 +273,17 @@ public final class Client {
     }
   }
 
-  private Object consumer(JsonNode question) {
-    var consumer = new KafkaConsumer<>(settings(question), new StringDeserializer(), new StringDeserializer());
-    consumer.assign(List.of(new TopicPartition(question.get("topic").asText(), question.get("partition").asInt())));
-    consumers.put(question.get("name").asText(), consumer);
+  private Object consumer(JsonNode call) {
+    var consumer = new KafkaConsumer<>(settings(call), new StringDeserializer(), new StringDeserializer());
+    consumer.assign(List.of(new TopicPartition(call.get("topic").asText(), call.get("partition").asInt())));
+    consumers.put(call.get("name").asText(), consumer);
     return null;
   }
 
-  private Object poll(JsonNode question) {
-    var consumer = consumers.get(question.get("name").asText());
+  private Object poll(JsonNode call) {
+    var consumer = consumers.get(call.get("name").asText());
     List<Object> records = new ArrayList<>();
-    long end = System.currentTimeMillis() + question.get("ms").asLong();
+    long end = System.currentTimeMillis() + call.get("ms").asLong();
     synchronized (consumer) {
       for (long left; (left = end - System.currentTimeMillis()) > 0; ) {
         for (ConsumerRecord<String, String> record : consumer.poll(Duration.ofMillis(left)))

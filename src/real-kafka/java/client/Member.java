@@ -15,7 +15,7 @@ import org.apache.kafka.common.serialization.StringDeserializer;
 
 /** A group member that polls, processes and commits. On SIGTERM it leaves the group gracefully. */
 final class Member implements ConsumerRebalanceListener {
-  private final List<Object> news = new ArrayList<>();
+  private final List<Object> events = new ArrayList<>();
   private final Thread loop;
   private volatile boolean stopping;
 
@@ -57,16 +57,16 @@ final class Member implements ConsumerRebalanceListener {
   }
 
   private void tell(Object what) {
-    synchronized (news) {
-      news.add(what);
+    synchronized (events) {
+      events.add(what);
     }
   }
 
-  List<Object> news() {
-    synchronized (news) {
-      var told = new ArrayList<>(news);
-      news.clear();
-      return told;
+  List<Object> takeEvents() {
+    synchronized (events) {
+      var taken = new ArrayList<>(events);
+      events.clear();
+      return taken;
     }
   }
 

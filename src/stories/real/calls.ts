@@ -1,20 +1,20 @@
 /**
  * Calls into one incarnation of a Java process, as one JSON object per line (see
- * `java/Lines.java`). The calls bypass the simulated network, so faults do not affect them.
+ * `real-kafka/java/client/Calls.java`). The calls bypass the simulated network, so faults do not affect them.
  */
 
 import type { SocketHandler, VirtualSocket } from "../../cluster/sockets.ts";
 import type { ProcessContext } from "../../sim/index.ts";
 
 /** The port to which the process connects to receive calls. */
-export const HELPER_PORT = 1;
+export const CALLS_PORT = 1;
 
 export interface Call {
   /** null until the process responds. */
   result: { readonly value?: unknown; readonly error?: string } | null;
 }
 
-export class Helper {
+export class CallChannel {
   readonly #context: ProcessContext;
   readonly #open = new Map<number, Call>();
   #socket: SocketHandler | null = null;
@@ -36,7 +36,7 @@ export class Helper {
     return { write, finish: () => {}, end: () => {} };
   }
 
-  ask(op: string, fields: object): Call {
+  call(op: string, fields: object): Call {
     if (!this.#context.alive) return { result: { error: "the process has ended" } };
     const id = ++this.#last;
     const call: Call = { result: null };

@@ -24,26 +24,26 @@ final class Groups {
     this.brokers = brokers;
   }
 
-  Object answer(String op, JsonNode question) throws Exception {
+  Object handle(String op, JsonNode call) throws Exception {
     return switch (op) {
-      case "member" -> join(question);
-      case "news" -> member.news();
-      case "group" -> describe(question.get("group").asText());
-      case "offsets" -> places(committed(question.get("group").asText()));
-      case "deleteGroup" -> outcome(() -> admin().deleteConsumerGroups(List.of(question.get("group").asText())).all().get());
-      case "resetOffsets" -> outcome(() -> reset(question.get("group").asText(), question.get("to").asText()));
+      case "member" -> join(call);
+      case "events" -> member.takeEvents();
+      case "group" -> describe(call.get("group").asText());
+      case "offsets" -> places(committed(call.get("group").asText()));
+      case "deleteGroup" -> outcome(() -> admin().deleteConsumerGroups(List.of(call.get("group").asText())).all().get());
+      case "resetOffsets" -> outcome(() -> reset(call.get("group").asText(), call.get("to").asText()));
       default -> throw new IllegalArgumentException("no operation " + op);
     };
   }
 
-  private Object join(JsonNode question) {
+  private Object join(JsonNode call) {
     Properties settings = new Properties();
-    question.get("settings").fields().forEachRemaining(entry -> settings.put(entry.getKey(), entry.getValue().asText()));
+    call.get("settings").fields().forEachRemaining(entry -> settings.put(entry.getKey(), entry.getValue().asText()));
     settings.put("bootstrap.servers", brokers);
-    settings.put("client.id", question.get("name").asText());
+    settings.put("client.id", call.get("name").asText());
     List<String> topics = new ArrayList<>();
-    question.get("topics").forEach(topic -> topics.add(topic.asText()));
-    member = new Member(settings, topics, question.get("commit").asText(), question.get("workMs").asLong());
+    call.get("topics").forEach(topic -> topics.add(topic.asText()));
+    member = new Member(settings, topics, call.get("commit").asText(), call.get("workMs").asLong());
     return null;
   }
 

@@ -18,7 +18,7 @@ const SEGMENT_PATH = /([^/]+)-(\d+)\/(\d{20})\.log$/;
 type Of<K extends KafkaObservation["kind"]> = Extract<KafkaObservation, { kind: K }>;
 type Replica = { readonly broker: number; readonly topic: string; readonly partition: number };
 
-export class Ledger {
+export class ClusterHistory {
   /** Every committed state, by partition name. [A.1] */
   readonly states = new Map<string, Leadership[]>();
   /** The broker epochs of each broker's registrations, oldest first. */

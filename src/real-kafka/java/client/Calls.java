@@ -18,33 +18,33 @@ import java.util.concurrent.Executors;
  * request is a line of JSON, `{"id": 1, "op": ...}`, and each response is `{"id": 1, "value": ...}`
  * or `{"id": 1, "error": ...}`. Requests are handled concurrently.
  */
-final class Lines {
-  interface Answers {
+final class Calls {
+  interface Handler {
     /** May return anything that Jackson can serialize. */
-    Object answer(String op, JsonNode question) throws Exception;
+    Object handle(String op, JsonNode call) throws Exception;
   }
 
   static final ObjectMapper JSON = new ObjectMapper();
 
-  private static final int QUESTIONS_PORT = 1;
+  private static final int CALLS_PORT = 1;
 
-  private Lines() {}
+  private Calls() {}
 
-  static void serve(Answers answers) {
+  static void serve(Handler handler) {
     new Thread(() -> {
       try {
-        read(answers, SocketChannel.open(new InetSocketAddress("localhost", QUESTIONS_PORT)));
+        read(handler, SocketChannel.open(new InetSocketAddress("localhost", CALLS_PORT)));
       } catch (IOException lost) {
         throw new UncheckedIOException(lost);
       }
-    }, "questions").start();
+    }, "calls").start();
   }
 
   /**
    * Uses a selector, because a thread that blocks in a read is woken by everything that its node
    * receives.
    */
-  private static void read(Answers answers, SocketChannel channel) throws IOException {
+  private static void read(Handler handler, SocketChannel channel) throws IOException {
     var workers = Executors.newCachedThreadPool();
     var selector = Selector.open();
     channel.configureBlocking(false).register(selector, SelectionKey.OP_READ);
@@ -54,20 +54,20 @@ final class Lines {
         byte next = bytes.get();
         line.write(next);
         if (next != '\n') continue;
-        JsonNode question = JSON.readTree(line.toByteArray());
+        JsonNode call = JSON.readTree(line.toByteArray());
         line.reset();
-        workers.submit(() -> channel.write(StandardCharsets.UTF_8.encode(reply(answers, question))));
+        workers.submit(() -> channel.write(StandardCharsets.UTF_8.encode(reply(handler, call))));
       }
       selector.select();
       selector.selectedKeys().clear();
     }
   }
 
-  private static String reply(Answers answers, JsonNode question) {
+  private static String reply(Handler handler, JsonNode call) {
     Map<String, Object> reply = new HashMap<>();
-    reply.put("id", question.get("id").asInt());
+    reply.put("id", call.get("id").asInt());
     try {
-      reply.put("value", answers.answer(question.get("op").asText(), question));
+      reply.put("value", handler.handle(call.get("op").asText(), call));
     } catch (Throwable error) {
       reply.put("error", String.valueOf(error.getCause() == null ? error : error.getCause()));
     }

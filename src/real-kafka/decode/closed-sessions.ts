@@ -1,0 +1,28 @@
+/**
+ * ZooKeeper 3.5, which Kafka 2.8 includes, logs the end of a session without the ephemeral znodes that
+ * it deletes. This adds them from the earlier transactions.
+ */
+import type { ZooKeeperObservation } from "../../model/zookeeper/observations.ts";
+import { eachZnodeWrite } from "../../observe/state/znodes.ts";
+import type { Observers } from "../../sim/index.ts";
+
+type Applied = Extract<ZooKeeperObservation, { kind: "ZkApplied" }>;
+
+/** Call this before anything else subscribes, because it completes each transaction in place. */
+export function completeClosedSessions(observers: Observers): void {
+  /** By server: the owning session of each ephemeral znode. */
+  const servers = new Map<number, Map<string, number>>();
+  observers.on<Applied>("ZkApplied", ({ server, index, txn }) => {
+    // A server that has restarted applies all transactions again.
+    const owners = (index > 1 && servers.get(server)) || new Map<string, number>();
+    servers.set(server, owners);
+    if (txn.type === "closeSession" && txn.paths.length === 0) {
+      const paths = [...owners.keys()].filter((path) => owners.get(path) === txn.session);
+      Object.assign(txn, { paths });
+    }
+    eachZnodeWrite(txn, (write) => {
+      if (write.op === "delete") owners.delete(write.path);
+      else if (write.ephemeralOwner !== 0) owners.set(write.path, write.ephemeralOwner);
+    });
+  });
+}
