@@ -131,8 +131,8 @@ function story({ difference, story: steps, after, runs }: Found, color: boolean)
   const lines = [`  after ${grouped(after)} steps, in ${plural(runs, "run")}:`];
   lines.push(`    ${spell({ kind: "run", ...setup })}`);
   for (const [index, { text, strange, answer }] of steps.entries()) {
-    const said = index === steps.length - 1 ? "" : `  -> ${answer}`;
-    lines.push(`    ${text}${said}${strange ? "  (no honest client sends this)" : ""}`);
+    const suffix = index === steps.length - 1 ? "" : `  -> ${answer}`;
+    lines.push(`    ${text}${suffix}${strange ? "  (no honest client sends this)" : ""}`);
   }
   if (fields.length > 0) lines.push(`  differs: ${fields.join(", ")}`);
   lines.push(`  before  ${before}`);

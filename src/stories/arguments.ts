@@ -23,7 +23,7 @@ export class Arguments {
   readonly command: string;
   readonly #words: string[] = [];
   readonly #options = new Map<string, string>();
-  readonly #asked = new Set<string>();
+  readonly #consumed = new Set<string>();
 
   constructor(text: string) {
     const [command, ...rest] = splitWords(text);
@@ -70,7 +70,7 @@ export class Arguments {
   }
 
   option(key: string): string | null {
-    this.#asked.add(key);
+    this.#consumed.add(key);
     return this.#options.get(key) ?? null;
   }
 
@@ -104,8 +104,8 @@ export class Arguments {
   configuration(known: { readonly [key: string]: unknown }): { [key: string]: unknown } {
     const config: { [key: string]: unknown } = {};
     for (const [key, text] of this.#options) {
-      if (this.#asked.has(key)) continue;
-      this.#asked.add(key);
+      if (this.#consumed.has(key)) continue;
+      this.#consumed.add(key);
       if (!(key in known)) throw noSuch("setting", key, Object.keys(known));
       const like = known[key];
       if (typeof like === "number") config[key] = Number(text);
@@ -119,7 +119,8 @@ export class Arguments {
     const [word] = this.#words;
     if (word !== undefined) throw new StoryError(`${this.command}: unexpected argument "${word}"`);
     for (const key of this.#options.keys()) {
-      if (!this.#asked.has(key)) throw noSuch(`option of ${this.command}`, key, [...this.#asked]);
+      if (!this.#consumed.has(key))
+        throw noSuch(`option of ${this.command}`, key, [...this.#consumed]);
     }
   }
 }

@@ -64,8 +64,8 @@ export class Narrator {
       this.#applied = fact.index;
     }
     if (!this.#kinds.has(fact.kind)) return;
-    const words = describeEvent(fact);
-    if (words !== null) this.#lines.push(`${this.#world.node(node).name} ${words}`);
+    const description = describeEvent(fact);
+    if (description !== null) this.#lines.push(`${this.#world.node(node).name} ${description}`);
   }
 }
 

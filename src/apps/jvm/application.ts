@@ -134,7 +134,13 @@ export function launchJar(host: ApplicationHost): Process {
   const jvm = new Jvm({
     context,
     folder,
-    words: [...archiveOptions(archive), ...COLLECTOR, ...heapOf(env), ...program.words, ...args],
+    commandLine: [
+      ...archiveOptions(archive),
+      ...COLLECTOR,
+      ...heapOf(env),
+      ...program.commandLine,
+      ...args,
+    ],
     env,
     hosts,
     network: {

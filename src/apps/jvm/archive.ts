@@ -31,12 +31,12 @@ export function archiveOptions(folder: string): string[] {
 }
 
 /** Returns the folder with the program's archive, creating it if necessary. */
-export function makeArchive({ words, classPath }: Program): string {
+export function makeArchive({ commandLine, classPath }: Program): string {
   const stamps = classPath.flatMap(filesOf).map(stampOf);
-  const key = [installation().library, ...CLIENT_PACKAGES, ...words, ...stamps];
+  const key = [installation().library, ...CLIENT_PACKAGES, ...commandLine, ...stamps];
   return cached("class-archives", key, (folder) => {
     const first = join(folder, "first");
-    const loaded = loadedClasses(words, first);
+    const loaded = loadedClasses(commandLine, first);
     rmSync(first, { recursive: true });
     // The JVM cannot archive classes from a directory, or from any class path entry after one.
     const end = classPath.findIndex(isFolder);
@@ -45,7 +45,7 @@ export function makeArchive({ words, classPath }: Program): string {
       jars,
       loaded.map((line) => line.split(" ")[0] as string),
     );
-    const source = words[0] === "-jar" ? words : ["-cp", jars.join(":")];
+    const source = commandLine[0] === "-jar" ? commandLine : ["-cp", jars.join(":")];
     // A class that the program never loads may be one that the JVM cannot archive.
     if (!dump(folder, source, [...loaded, ...late])) dump(folder, source, loaded);
   });
@@ -83,7 +83,7 @@ function filesOf(entry: string): string[] {
     .map((name) => join(entry, name));
 }
 
-function loadedClasses(words: readonly string[], folder: string): string[] {
+function loadedClasses(commandLine: readonly string[], folder: string): string[] {
   const world = new World({ seed: "archive" });
   const node = world.addNode({
     name: "first",
@@ -92,7 +92,7 @@ function loadedClasses(words: readonly string[], folder: string): string[] {
       new Jvm({
         context,
         folder,
-        words: [`-XX:DumpLoadedClassList=${LOADED}`, HEAP, ...words],
+        commandLine: [`-XX:DumpLoadedClassList=${LOADED}`, HEAP, ...commandLine],
         env: { HOSTNAME: "first", KAFKA_BROKERS: "b1:9092" },
         hosts: new Map([
           ["first", "10.0.0.1"],

@@ -10,22 +10,22 @@ const WORD_OR_COMMENT = new RegExp(`#[^\\n]*|(?:${QUOTED.source}|[^\\s#])+`, "gs
 const ESCAPES: { readonly [letter: string]: string } = { n: "\n", r: "\r", t: "\t", f: "\f" };
 
 export function programOfArguments(file: string): Program {
-  const words = wordsOf(readFileSync(file, "utf8"));
-  const at = words.findIndex((word) => CLASS_PATH.includes(word)) + 1;
-  if (at === 0 || words.slice(at + 1).every((word) => word.startsWith("-"))) {
+  const commandLine = wordsOf(readFileSync(file, "utf8"));
+  const at = commandLine.findIndex((word) => CLASS_PATH.includes(word)) + 1;
+  if (at === 0 || commandLine.slice(at + 1).every((word) => word.startsWith("-"))) {
     throw new NoJava(
       `${file}: expected a class path and a main class, such as -cp classes:lib/* orders.Service`,
     );
   }
   // Make the paths absolute, because the JVM runs in another folder.
-  const classPath = (words[at] as string).split(":").flatMap((entry) => {
+  const classPath = (commandLine[at] as string).split(":").flatMap((entry) => {
     const path = resolve(dirname(file), entry);
     const place = basename(path) === "*" ? dirname(path) : path;
     if (!existsSync(place))
       throw new NoJava(`${file}: the class path entry ${entry} does not exist`);
     return place === path ? [path] : jarsIn(place);
   });
-  return { words: words.with(at, classPath.join(":")), classPath };
+  return { commandLine: commandLine.with(at, classPath.join(":")), classPath };
 }
 
 function wordsOf(text: string): string[] {

@@ -52,12 +52,18 @@ const MAVEN: BuildTool = {
     return parent === undefined ? project : this.rootOf(parent);
   },
   packageQuarkus(project, root) {
-    const words = ["-q", "-B", ...selection([project], root), "package", "-Dmaven.test.skip=true"];
-    runTool(commandIn(root, "mvn"), words, `to build ${project}`, root);
+    const commandLine = [
+      "-q",
+      "-B",
+      ...selection([project], root),
+      "package",
+      "-Dmaven.test.skip=true",
+    ];
+    runTool(commandIn(root, "mvn"), commandLine, `to build ${project}`, root);
     return join(project, "target/quarkus-app");
   },
   compile({ project, root, siblings, version }) {
-    const answer = join(project, CLASS_PATH_FILE);
+    const resultFile = join(project, CLASS_PATH_FILE);
     if (compiledAhead.get(project) !== version) {
       const projects = [...new Set([project, ...siblings])];
       const goals = [
@@ -65,14 +71,14 @@ const MAVEN: BuildTool = {
         "org.apache.maven.plugins:maven-dependency-plugin:3.8.1:build-classpath",
       ];
       const settings = ["-DincludeScope=runtime", `-Dmdep.outputFile=${CLASS_PATH_FILE}`];
-      const words = ["-q", "-B", ...selection(projects, root), ...goals, ...settings];
-      runTool(commandIn(root, "mvn"), words, `to build ${project}`, root);
+      const commandLine = ["-q", "-B", ...selection(projects, root), ...goals, ...settings];
+      runTool(commandIn(root, "mvn"), commandLine, `to build ${project}`, root);
       for (const one of projects) compiledAhead.set(one, version);
     }
     compiledAhead.delete(project);
     const named = elementsOf(project, "(?:exec\\.)?mainClass|start-class");
     return {
-      classPath: [join(project, "target/classes"), ...readFileSync(answer, "utf8").split(":")],
+      classPath: [join(project, "target/classes"), ...readFileSync(resultFile, "utf8").split(":")],
       main: named.find((name) => !name.includes("{")) ?? "",
     };
   },
@@ -106,13 +112,13 @@ const GRADLE: BuildTool = {
     return join(project, "build/quarkus-app");
   },
   compile({ project, root, scratch }) {
-    const [script, answer] = [join(scratch, "init.gradle"), join(scratch, "class-path")];
+    const [script, resultFile] = [join(scratch, "init.gradle"), join(scratch, "class-path")];
     writeFileSync(script, GRADLE_TASK);
-    const words = ["-q", "--no-daemon", "-I", script, `-PkafkaTrialAnswer=${answer}`];
+    const commandLine = ["-q", "--no-daemon", "-I", script, `-PkafkaTrialAnswer=${resultFile}`];
     // An unqualified task name would run in every subproject.
     const task = `${project === root ? ":" : ""}kafkaTrialClassPath`;
-    runTool(commandIn(root, "gradle"), [...words, task], `to build ${project}`, project);
-    const [main = "", ...classPath] = readFileSync(answer, "utf8").split("\n");
+    runTool(commandIn(root, "gradle"), [...commandLine, task], `to build ${project}`, project);
+    const [main = "", ...classPath] = readFileSync(resultFile, "utf8").split("\n");
     return { main, classPath };
   },
 };

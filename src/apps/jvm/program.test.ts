@@ -22,8 +22,11 @@ function write(path: string, text = ""): string {
   return at(path);
 }
 
-function java(words: readonly string[]): string {
-  return execFileSync(installation().java.command, words, { cwd: folder, encoding: "utf8" }).trim();
+function java(commandLine: readonly string[]): string {
+  return execFileSync(installation().java.command, commandLine, {
+    cwd: folder,
+    encoding: "utf8",
+  }).trim();
 }
 
 describe("an argument file", () => {
@@ -31,7 +34,7 @@ describe("an argument file", () => {
     for (const path of ["lib/b.jar", "lib/a.jar", "lib/notes", "my classes/A"]) write(path);
     const text = `# it's a comment\n-Dword="a #b" --class-path='my classes':lib/*\norders.Service now`;
     const classPath = ["my classes", "lib/a.jar", "lib/b.jar"].map(at).join(":");
-    expect(programOfArguments(write("a.args", text)).words).toEqual([
+    expect(programOfArguments(write("a.args", text)).commandLine).toEqual([
       "-Dword=a #b",
       "--class-path",
       classPath,
@@ -91,9 +94,9 @@ describe.skipIf(missing !== "")(
       for (const name of ["a", "z"]) write(`boot/BOOT-INF/lib/${name}.jar`);
       cpSync(at("classes/shop"), at("boot/BOOT-INF/classes/shop"), { recursive: true });
       packJar(at("boot"), at("boot.jar"));
-      const { words, classPath } = programOfJar(at("boot.jar"));
+      const { commandLine, classPath } = programOfJar(at("boot.jar"));
       expect(classPath.map((one) => basename(one))).toEqual(["application.jar", "z.jar", "a.jar"]);
-      expect(java(words)).toBe("hello");
+      expect(java(commandLine)).toBe("hello");
     });
 
     it("expects a service to load its own classes and those of Kafka and database clients", () => {
@@ -122,7 +125,7 @@ describe.skipIf(missing !== "")(
       const compile = vi.fn(() => ({ classPath: [classes], main: "" }));
       const tool: BuildTool = { files: [], rootOf: (project) => project, compile };
       const program = () => programOfProject(at("project"), tool);
-      expect(java(program().words)).toBe("hello");
+      expect(java(program().commandLine)).toBe("hello");
       for (const path of ["orders.yaml", "src/test/java/A.java"]) write(`project/${path}`);
       program();
       expect(compile).toHaveBeenCalledTimes(1);

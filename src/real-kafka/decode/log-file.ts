@@ -34,7 +34,7 @@ interface Known {
   /** The positions of its remaining records, or null if the whole batch was removed. */
   kept: readonly number[] | null;
   /** The value of `kept` at the last call of `cleaned`. */
-  told: readonly number[] | null;
+  reportedKept: readonly number[] | null;
 }
 
 interface Segment {
@@ -161,12 +161,12 @@ export class LogFile {
    */
   cleaned(): LogCleaned["removed"] {
     return this.#stored.flatMap((one) => {
-      const { batch, kept, told } = one;
-      if (told === null || kept?.length === told.length) return [];
-      one.told = kept;
+      const { batch, kept, reportedKept } = one;
+      if (reportedKept === null || kept?.length === reportedKept.length) return [];
+      one.reportedKept = kept;
       return {
-        batch: { ...batch, cleaned: { kept: told, deleteHorizonMs: -1 } },
-        positions: told.filter((position) => !kept?.includes(position)),
+        batch: { ...batch, cleaned: { kept: reportedKept, deleteHorizonMs: -1 } },
+        positions: reportedKept.filter((position) => !kept?.includes(position)),
         whole: kept === null,
         aborted: batch.isTransactional,
       };
@@ -245,7 +245,7 @@ export class LogFile {
 
   #keep(batch: RecordBatch, kept: Known["kept"]): void {
     const hash = chainHash(this.prefixHash, traced({ ...batch, cleaned: null }), this.#endOffset);
-    this.#known.push({ batch, hash, kept, told: kept });
+    this.#known.push({ batch, hash, kept, reportedKept: kept });
     this.#endOffset = endOf(batch);
   }
 

@@ -121,21 +121,21 @@ export function unreadableBuild(what: string): CannotRunKafka {
 
 /** Throws CannotRunKafka if the line says that the build lacks a class or a field. */
 export function readReport(line: string): Report {
-  const [kind, ...words] = line.split(" ");
-  const [first = "", second = ""] = words;
+  const [kind, ...fields] = line.split(" ");
+  const [first = "", second = ""] = fields;
   switch (kind) {
     case "replica":
-      return replicaOf(words);
+      return replicaOf(fields);
     case "limits":
-      return limitsOf(words);
+      return limitsOf(fields);
     case "derived":
-      return derivedOf(words);
+      return derivedOf(fields);
     case "voter":
-      return voterOf(words);
+      return voterOf(fields);
     case "transactions":
       return coordinatorOf(line);
     case "offline":
-      return { kind, path: words.join(" ") };
+      return { kind, path: fields.join(" ") };
     case "found":
     case "uncleanable":
       return { kind };
@@ -150,14 +150,14 @@ export function readReport(line: string): Report {
     case "peer":
       return { kind, state: first as PeerState, isBroadcasting: second === "BROADCAST" };
     case "died":
-      return { kind, thread: words.join(" ") };
+      return { kind, thread: fields.join(" ") };
     default:
-      throw unreadableBuild(words.join(" "));
+      throw unreadableBuild(fields.join(" "));
   }
 }
 
-function replicaOf(words: readonly string[]): ReplicaState {
-  const [name = "", topicId = "", leader, leaderEpoch, partitionEpoch, isr = ""] = words;
+function replicaOf(fields: readonly string[]): ReplicaState {
+  const [name = "", topicId = "", leader, leaderEpoch, partitionEpoch, isr = ""] = fields;
   return {
     kind: "replica",
     ...partitionNamed(name),
@@ -166,17 +166,18 @@ function replicaOf(words: readonly string[]): ReplicaState {
     leaderEpoch: Number(leaderEpoch),
     partitionEpoch: Number(partitionEpoch),
     isr: isr.match(/\d+/g)?.map(Number) ?? [],
-    isrUpdates: Number(words[6]),
-    logStartOffset: Number(words[7]),
-    highWatermark: Number(words[8]),
-    logEndOffset: Number(words[9]),
-    activeSegment: Number(words[10]),
-    recoveryPoint: Number(words[11]),
+    isrUpdates: Number(fields[6]),
+    logStartOffset: Number(fields[7]),
+    highWatermark: Number(fields[8]),
+    logEndOffset: Number(fields[9]),
+    activeSegment: Number(fields[10]),
+    recoveryPoint: Number(fields[11]),
   };
 }
 
-function limitsOf(words: readonly string[]): ReplicaLimits {
-  const [name = "", followers = "", isPending, joining, minIsr, maxLag, deletes, ms, bytes] = words;
+function limitsOf(fields: readonly string[]): ReplicaLimits {
+  const [name = "", followers = "", isPending, joining, minIsr, maxLag, deletes, ms, bytes] =
+    fields;
   return {
     kind: "limits",
     name,
@@ -210,8 +211,8 @@ function derivedOf([name = "", end, epochs = "", producers = ""]: readonly strin
   };
 }
 
-function voterOf(words: readonly string[]): VoterState {
-  const [type = "", epoch, leader, vote, highWatermark, activeSegment, activeEpoch] = words;
+function voterOf(fields: readonly string[]): VoterState {
+  const [type = "", epoch, leader, vote, highWatermark, activeSegment, activeEpoch] = fields;
   return {
     kind: "voter",
     role: type.replace("State", "").toLowerCase() as QuorumRole,

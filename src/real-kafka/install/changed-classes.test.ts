@@ -86,7 +86,7 @@ describe.skipIf(!hasTools)("a patch", { timeout: 120_000 }, () => {
       ...{ name: "b1", group: "broker", disk },
       factory: (context) =>
         kafkaJvm(world, launch, {
-          ...{ context, disk, folder: join(folder.path, "b1"), words: ["kafka.Log"] },
+          ...{ context, disk, folder: join(folder.path, "b1"), commandLine: ["kafka.Log"] },
           network: kafkaNetwork(world, context),
           printed: (line) => printed.push(line),
           exited: () => context.exit(),

@@ -50,10 +50,12 @@ export async function changedClasses(
     "changes",
     [tool, launcher, patch && digestOf(patch), ...stamps],
     (into) => {
-      const words = ["-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-cp", tool, "Changes"];
+      const commandLine = ["-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-cp", tool, "Changes"];
       const operands = [classPath, patch, base, launcher, into];
       const { command } = findAgent().java;
-      const { status, stderr } = spawnSync(command, [...words, ...operands], { encoding: "utf8" });
+      const { status, stderr } = spawnSync(command, [...commandLine, ...operands], {
+        encoding: "utf8",
+      });
       if (status !== 0) throw new CannotRunKafka(`${flags}: ${stderr.trim()}`);
     },
   );

@@ -40,9 +40,17 @@ export function createArchive(installation: Installation, path: string): void {
     const list = join(folder.path, LIST);
     writeFileSync(list, `${loadedClasses(installation, folder.path).join("\n")}\n`);
     const files = [`-XX:SharedClassListFile=${list}`, `-XX:SharedArchiveFile=${partial}`];
-    const words = ["-Xshare:dump", "-Xlog:disable", "-Xlog:all=error", ...files, ...LIKE_TRIALS];
+    const commandLine = [
+      "-Xshare:dump",
+      "-Xlog:disable",
+      "-Xlog:all=error",
+      ...files,
+      ...LIKE_TRIALS,
+    ];
     const { command } = findAgent().java;
-    const dump = spawnSync(command, [...words, "-cp", installation.jars], { encoding: "utf8" });
+    const dump = spawnSync(command, [...commandLine, "-cp", installation.jars], {
+      encoding: "utf8",
+    });
     if (dump.status !== 0) {
       const reason = dump.error?.message ?? dump.signal ?? `${dump.stdout}${dump.stderr}`.trim();
       throw new CannotRunKafka(`cannot create the class archive ${path}: ${reason}`);

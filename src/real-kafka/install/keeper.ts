@@ -36,10 +36,10 @@ export class Keeper {
     const { pid } = child;
     if (pid === undefined) return;
     this.#processes.add(pid);
-    this.#tell();
+    this.#sendProcessIds();
     child.once("exit", () => {
       this.#processes.delete(pid);
-      this.#tell();
+      this.#sendProcessIds();
     });
   }
 
@@ -51,7 +51,7 @@ export class Keeper {
     await ended;
   }
 
-  #tell(): void {
+  #sendProcessIds(): void {
     if (this.#shell.stdin?.writable === true) {
       this.#shell.stdin.write(`${[...this.#processes].join(" ")}\n`);
     }

@@ -17,7 +17,7 @@ function tapped() {
   );
   const ask = (name: string, api: unknown, version: number, body: object) => {
     const bytes = writeRequest(api as AnyApi, { version, correlationId: 1, clientId: "c" }, body);
-    tap.hear({ type: `${name}.request`, bytes });
+    tap.receive({ type: `${name}.request`, bytes });
   };
   return { heard, tap, ask };
 }
@@ -29,7 +29,7 @@ test("a send that identifies its topic by id is reported with the topic name", (
   ask("Produce", WIRE_APIS.Produce, 13, { acks: -1, topicData: [{ topicId, partitionData }] });
   const partitionResponses = [{ index: 1, baseOffset: 7 }];
   const answer = { responses: [{ topicId, partitionResponses }] };
-  tap.hear({
+  tap.receive({
     type: "Produce.response",
     bytes: writeResponse(WIRE_APIS.Produce as AnyApi, 13, 1, answer),
   });
@@ -56,7 +56,7 @@ test.each(["Consumer", "Share", "Streams"])(
     const asked = ({ api }) => readiness.requested(api, 10 * SECOND);
     const tap = new ApplicationTap({ asked, answered() {} }, (id) => id);
     readiness.consumes();
-    tap.hear({ type: `${kind}GroupHeartbeat.request`, bytes: new Uint8Array(16) });
+    tap.receive({ type: `${kind}GroupHeartbeat.request`, bytes: new Uint8Array(16) });
     expect(readiness.isReady(10 * SECOND)).toBe(true);
   },
 );

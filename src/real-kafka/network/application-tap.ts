@@ -24,7 +24,7 @@ const NEWEST = { Produce: 13, Fetch: 18, Metadata: 13, EndTxn: 5, SyncGroup: 5, 
 const GROUP_HEARTBEAT = /^\w+GroupHeartbeat$/;
 const LENGTH = 4;
 
-interface Asked {
+interface InFlight {
   readonly exchange: Exchange;
   readonly read: (response: Reader) => Read;
 }
@@ -32,7 +32,7 @@ interface Asked {
 export class ApplicationTap {
   readonly #listener: ExchangeListener;
   readonly #topicOf: (id: string) => string;
-  readonly #asked = new Map<number, Asked>();
+  readonly #inFlight = new Map<number, InFlight>();
   /**
    * The fetch session's positions, by partition. An incremental request lists only those that
    * changed.
@@ -44,7 +44,7 @@ export class ApplicationTap {
     this.#topicOf = topicOf;
   }
 
-  hear({ type, bytes }: Message): void {
+  receive({ type, bytes }: Message): void {
     const [name = "", kind] = type.split(".");
     const reader = new Reader(bytes, LENGTH);
     if (kind === "request") {
@@ -52,15 +52,15 @@ export class ApplicationTap {
       return;
     }
     const correlationId = reader.int32();
-    const asked = this.#asked.get(correlationId);
-    this.#asked.delete(correlationId);
-    if (asked !== undefined) this.#listener.answered(asked.exchange, [asked.read(reader)]);
+    const pending = this.#inFlight.get(correlationId);
+    this.#inFlight.delete(correlationId);
+    if (pending !== undefined) this.#listener.answered(pending.exchange, [pending.read(reader)]);
   }
 
   #request(name: string, reader: Reader): void {
     const [, sent, correlationId] = [reader.int16(), reader.int16(), reader.int32()];
     if (GROUP_HEARTBEAT.test(name)) {
-      this.#ask(correlationId, "ConsumerGroupHeartbeat", {}, readHeartbeat);
+      this.#track(correlationId, "ConsumerGroupHeartbeat", {}, readHeartbeat);
     }
     const known = name as keyof typeof NEWEST;
     if (!(sent <= NEWEST[known])) return;
@@ -69,18 +69,18 @@ export class ApplicationTap {
     // Skip the client id and the empty tagged fields.
     reader.skip(Math.max(0, reader.int16()) + (version >= api.flexible ? 1 : 0));
     const request = this.#toModelRequest(known, api.request.read(reader, version));
-    this.#ask(correlationId, known, request, (answer) => {
+    this.#track(correlationId, known, request, (bytes) => {
       if (known === "Metadata") return {};
-      const body: Read = readResponseBody(api, version, answer);
+      const body: Read = readResponseBody(api, version, bytes);
       const response = { ...body, responses: body.responses?.map((one: Read) => this.#named(one)) };
       return known === "Fetch" ? modelResponse(known, response, request) : response;
     });
   }
 
-  #ask(correlationId: number, api: ApiName, request: Read, read: Asked["read"]): void {
+  #track(correlationId: number, api: ApiName, request: Read, read: InFlight["read"]): void {
     const answered = request.acks !== 0;
     const exchange: Exchange = { api, requests: [request], answered, answer: () => null };
-    if (answered) this.#asked.set(correlationId, { exchange, read });
+    if (answered) this.#inFlight.set(correlationId, { exchange, read });
     this.#listener.asked(exchange, request as RequestBody[ApiName]);
   }
 

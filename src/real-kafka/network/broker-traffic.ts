@@ -95,18 +95,18 @@ function digestOf(bytes: Uint8Array): number {
 /** One end of a connection. The end that opened it sends requests, and the other end responds. */
 class End implements VirtualSocket, ConnectionHandler<Message> {
   readonly #port: number;
-  readonly #asks: boolean;
+  readonly #isClient: boolean;
   readonly #splitter = new FrameSplitter(LARGEST, SHORTEST);
   /** The requests in flight, by correlation id. */
-  readonly #asked = new Map<number, Message>();
-  readonly #heard: TrafficListener;
+  readonly #inFlight = new Map<number, Message>();
+  readonly #onTraffic: TrafficListener;
   #connection: Connection<Message> | null = null;
   handler: SocketHandler | null = null;
 
-  constructor(port: number, asks: boolean, heard: TrafficListener = () => {}) {
+  constructor(port: number, isClient: boolean, onTraffic: TrafficListener = () => {}) {
     this.#port = port;
-    this.#asks = asks;
-    this.#heard = heard;
+    this.#isClient = isClient;
+    this.#onTraffic = onTraffic;
   }
 
   attach(connection: Connection<Message>): this {
@@ -120,19 +120,19 @@ class End implements VirtualSocket, ConnectionHandler<Message> {
       const whole = new Uint8Array(LENGTH + frame.length);
       new DataView(whole.buffer).setInt32(0, frame.length);
       whole.set(frame, LENGTH);
-      const request = this.#asks ? undefined : this.#answers(view.getInt32(0));
-      const type = this.#asks
+      const request = this.#isClient ? undefined : this.#takeRequest(view.getInt32(0));
+      const type = this.#isClient
         ? `${nameOf(view.getInt16(0), this.#port)}.request`
         : `${request?.type.split(".")[0] ?? "Unknown"}.response`;
       const message = { type, bytes: whole };
-      this.#heard(message, request);
+      this.#onTraffic(message, request);
       this.#connection?.send(message);
     }
   }
 
-  #answers(correlationId: number): Message | undefined {
-    const request = this.#asked.get(correlationId);
-    this.#asked.delete(correlationId);
+  #takeRequest(correlationId: number): Message | undefined {
+    const request = this.#inFlight.get(correlationId);
+    this.#inFlight.delete(correlationId);
     return request;
   }
 
@@ -152,10 +152,10 @@ class End implements VirtualSocket, ConnectionHandler<Message> {
 
   onMessage(_connection: Connection<Message>, message: Message): void {
     const { bytes } = message;
-    this.#heard(message);
-    if (!this.#asks) {
+    this.#onTraffic(message);
+    if (!this.#isClient) {
       const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
-      this.#asked.set(view.getInt32(LENGTH + 4), message);
+      this.#inFlight.set(view.getInt32(LENGTH + 4), message);
     }
     this.handler?.received(bytes);
   }
@@ -166,14 +166,14 @@ class End implements VirtualSocket, ConnectionHandler<Message> {
   }
 }
 
-/** `heard` is called for each request and each response. */
+/** `onTraffic` is called for each request and each response. */
 export function openTraffic(
   context: ProcessContext,
   { node, port }: { readonly node: number; readonly port: number },
   handler: SocketHandler,
-  heard?: (message: Message) => void,
+  onTraffic?: (message: Message) => void,
 ): VirtualSocket {
-  const end = new End(port, true, heard);
+  const end = new End(port, true, onTraffic);
   end.handler = handler;
   return end.attach(context.connect(node, serviceAt(port), end));
 }
@@ -186,11 +186,11 @@ export function acceptTraffic(
   context: ProcessContext,
   port: number,
   accept: (socket: VirtualSocket, from: number) => SocketHandler,
-  heard?: TrafficListener,
+  onTraffic?: TrafficListener,
 ): () => void {
   const service = serviceAt(port);
   context.listen(service, (connection) => {
-    const end = new End(port, false, heard).attach(connection);
+    const end = new End(port, false, onTraffic).attach(connection);
     end.handler = accept(end, connection.peerNode);
     return end;
   });

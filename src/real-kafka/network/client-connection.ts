@@ -16,9 +16,9 @@ const LARGEST = 1 << 30;
 const SHORTEST = 4;
 
 /** Called for each response from a broker to one of the built-in clients. */
-export type ResponseListener = (frame: RequestFrame, answer: ResponseBody[ApiName]) => void;
+export type ResponseListener = (frame: RequestFrame, response: ResponseBody[ApiName]) => void;
 
-interface Asked {
+interface InFlight {
   readonly frame: RequestFrame;
   readonly api: AnyApi;
   readonly version: number;
@@ -41,7 +41,7 @@ type TopicSettings = RequestBody["CreateTopics"]["topics"][number]["configs"];
 export class ClientConnection implements ConnectionHandler<Frame>, VirtualSocket {
   readonly #connection: Connection<Frame>;
   readonly #splitter = new FrameSplitter(LARGEST, SHORTEST);
-  readonly #asked = new Map<number, Asked>();
+  readonly #inFlight = new Map<number, InFlight>();
   readonly #listener: Listener;
   /** The broker's end. The creator sets it immediately. */
   socket: SocketHandler | null = null;
@@ -57,7 +57,7 @@ export class ClientConnection implements ConnectionHandler<Frame>, VirtualSocket
     const request = wireRequest(name, this.#meant(frame));
     if (request === null) throw new UnsupportedRequest(`${name} cannot be sent to a real broker`);
     const { api, version, body } = request;
-    this.#asked.set(correlationId, { frame, api, version });
+    this.#inFlight.set(correlationId, { frame, api, version });
     this.#listener.requested(frame);
     this.socket?.received(writeRequest(api, { version, correlationId, clientId }, body));
   }
@@ -77,10 +77,10 @@ export class ClientConnection implements ConnectionHandler<Frame>, VirtualSocket
     for (const frame of this.#splitter.push(bytes)) {
       const reader = new Reader(frame);
       const correlationId = reader.int32();
-      const asked = this.#asked.get(correlationId);
-      if (asked === undefined) continue;
-      this.#asked.delete(correlationId);
-      const { frame: request, api, version } = asked;
+      const pending = this.#inFlight.get(correlationId);
+      if (pending === undefined) continue;
+      this.#inFlight.delete(correlationId);
+      const { frame: request, api, version } = pending;
       const name = request.api;
       const read = readResponseBody(api, version, reader) as object;
       const { transactionVersion } = this.#listener;

@@ -131,14 +131,14 @@ function inRequestOrder(response: Read, request: Read): Read {
   const isOf = (one: Read, other: Read) => one.name === other.name && one.topic === other.topic;
   const isSame = (one: Read, other: Read) =>
     one.partitionIndex === other.partitionIndex && one.partition === other.partition;
-  const topics = request.topics.map((asked: Read) => {
-    const answers = response.topics
-      .filter((one: Read) => isOf(one, asked))
+  const topics = request.topics.map((requested: Read) => {
+    const results = response.topics
+      .filter((one: Read) => isOf(one, requested))
       .flatMap(({ partitions }: Read) => partitions);
-    const partitions = asked.partitions.flatMap((one: Read) => {
-      return answers.find((answer: Read) => isSame(answer, one)) ?? [];
+    const partitions = requested.partitions.flatMap((one: Read) => {
+      return results.find((result: Read) => isSame(result, one)) ?? [];
     });
-    return { ...asked, partitions };
+    return { ...requested, partitions };
   });
   return { ...response, topics };
 }

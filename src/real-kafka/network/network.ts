@@ -18,13 +18,13 @@ export interface KafkaNetwork extends JvmNetwork {
 }
 
 /**
- * `heard` is called for each Kafka request that the process sends, and for each response. `served` is
+ * `onOutbound` is called for each Kafka request that the process sends, and for each response. `served` is
  * the same for the requests that it receives.
  */
 export function kafkaNetwork(
   world: World,
   context: ProcessContext,
-  heard?: (message: Message) => void,
+  onOutbound?: (message: Message) => void,
   served?: TrafficListener,
 ): KafkaNetwork {
   const tcp = tcpOf(world, context);
@@ -36,7 +36,7 @@ export function kafkaNetwork(
       if (!KAFKA_PORTS.includes(port)) return tcp.connect(host, port, handler);
       const node = world.nodes.find(({ id, name }) => name === host || addressOfNode(id) === host);
       if (node === undefined) return null;
-      return openTraffic(context, { node: node.id, port }, handler, heard);
+      return openTraffic(context, { node: node.id, port }, handler, onOutbound);
     },
     listen(port, accept) {
       if (!KAFKA_PORTS.includes(port)) return tcp.listen(port, accept);

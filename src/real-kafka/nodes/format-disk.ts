@@ -11,8 +11,8 @@ const LETTERS = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789"
 
 /** A Kafka UUID has 22 characters. The last one holds only two bits. */
 export function randomUuid(random: RandomStream): string {
-  const drawn = Array.from(NO_UUID, () => LETTERS[random.below(LETTERS.length)]);
-  return wholeUuid(drawn.join(""));
+  const letters = Array.from(NO_UUID, () => LETTERS[random.below(LETTERS.length)]);
+  return wholeUuid(letters.join(""));
 }
 
 interface Formatted {

@@ -64,7 +64,7 @@ export interface Installation extends Code {
   readonly changedCode?: ChangedCode;
 }
 
-/** `words` is the command line: JVM options, the main class and its arguments. */
+/** `commandLine` is the command line: JVM options, the main class and its arguments. */
 type Options = Omit<JvmOptions, "hosts" | "startsIn"> & {
   readonly disk: RealDisk;
   /** Extra startup time. */
@@ -72,7 +72,7 @@ type Options = Omit<JvmOptions, "hosts" | "startsIn"> & {
 };
 
 export function kafkaJvm(world: World, code: Code, options: Options): Jvm {
-  const { context, disk, words, delay = 0 } = options;
+  const { context, disk, commandLine, delay = 0 } = options;
   const { image, sharing = [], logging, jars, addedJar, changed, probed } = code;
   disk.begin(context);
   if (image !== undefined) markUsed(image.folder);
@@ -85,7 +85,10 @@ export function kafkaJvm(world: World, code: Code, options: Options): Jvm {
     ...options,
     image,
     probed,
-    words: [...jvmOptions, ...(changed === undefined ? words : launched(words, changed))],
+    commandLine: [
+      ...jvmOptions,
+      ...(changed === undefined ? commandLine : launched(commandLine, changed)),
+    ],
     exited(exitCode, reason) {
       const failure = RESTORE_FAILED.exec(reason ?? "")?.[0];
       if (failure !== undefined) throw new CannotRunKafka(`${failure}. Run the command again`);
@@ -99,10 +102,12 @@ export function kafkaJvm(world: World, code: Code, options: Options): Jvm {
 
 /** Puts the launcher between a command line's options and its main class. */
 function launched(
-  words: readonly string[],
+  commandLine: readonly string[],
   { jar, isRedefined }: NonNullable<Code["changed"]>,
 ): string[] {
-  const main = words.findIndex((word, i) => !word.startsWith("-") && words[i - 1] !== "-cp");
+  const main = commandLine.findIndex(
+    (word, i) => !word.startsWith("-") && commandLine[i - 1] !== "-cp",
+  );
   const launcher = isRedefined ? ["-cp", jar, LAUNCHER, jar] : [LAUNCHER, "none"];
-  return [...words.slice(0, main), ...launcher, ...words.slice(main)];
+  return [...commandLine.slice(0, main), ...launcher, ...commandLine.slice(main)];
 }

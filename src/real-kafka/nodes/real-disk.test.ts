@@ -81,9 +81,9 @@ describe("the disk of a JVM", () => {
 
   it("notifies the process once that the disk is full", () => {
     const { disk } = machine();
-    disk.news();
+    disk.changedState();
     disk.full = true;
-    expect(disk.news()).toEqual({ writes: 0, state: "f" });
-    expect(disk.news()).toBeNull();
+    expect(disk.changedState()).toEqual({ writes: 0, state: "f" });
+    expect(disk.changedState()).toBeNull();
   });
 });

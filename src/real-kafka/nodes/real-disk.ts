@@ -72,7 +72,7 @@ export class RealDisk extends Disk implements DiskOfJvm {
     });
   }
 
-  news(): { readonly writes: number; readonly state: string } | null {
+  changedState(): { readonly writes: number; readonly state: string } | null {
     const writes = this.tripwire?.step === "write" ? this.tripwire.left : 0;
     const health = this.failing ? "e" : this.full ? "f" : HEALTHY;
     const state = health + this.failingPrefixes.map((path) => join(this.#folder, path)).join("\n");
@@ -82,7 +82,7 @@ export class RealDisk extends Disk implements DiskOfJvm {
     return { writes, state };
   }
 
-  struck(): void {
+  reachedCrashPoint(): void {
     if (this.tripwire === null) return;
     this.tripwire.left = 1;
     this.step("write");

@@ -33,7 +33,7 @@ async function imageOf(task = "warm-up"): Promise<{ image: JvmImage; said: strin
 }
 
 /** Runs a restored process until it exits, and returns its output. */
-function run(image: JvmImage, words: readonly string[], seed = "1"): string[] {
+function run(image: JvmImage, commandLine: readonly string[], seed = "1"): string[] {
   const world = new World({ seed });
   const output: string[] = [];
   const node = world.addNode({
@@ -41,7 +41,7 @@ function run(image: JvmImage, words: readonly string[], seed = "1"): string[] {
     group: "client",
     factory: (context) =>
       new Jvm({
-        ...{ context, image, words, folder: join(folder, "restored") },
+        ...{ context, image, commandLine, folder: join(folder, "restored") },
         hosts: hostsOf(world),
         network: tcpOf(world, context),
         startsIn: SECOND,

@@ -97,12 +97,16 @@ export function saveImage(
   const folder = join(image.folder, "warm-up");
   mkdirSync(join(folder, "disk"), { recursive: true });
   prepare?.(join(folder, "disk"));
-  const words = [...IMAGE_OPTIONS, ...options, "kafkatrial.Image", ...command];
+  const commandLine = [...IMAGE_OPTIONS, ...options, "kafkatrial.Image", ...command];
   // More arenas would only add mappings, because one thread runs at a time.
-  const { exit, output, console } = run({ folder, words, env: { MALLOC_ARENA_MAX: "1" } }, onTurn);
-  if (exit === "stuck") throw new NoImage(`the warm-up made no progress${lastWords(output)}`, true);
+  const { exit, output, console } = run(
+    { folder, commandLine, env: { MALLOC_ARENA_MAX: "1" } },
+    onTurn,
+  );
+  if (exit === "stuck")
+    throw new NoImage(`the warm-up made no progress${lastOutput(output)}`, true);
   if (exit === "crashed") throw new NoImage(`the warm-up crashed: ${reasonOfCrash(console)}`);
-  if (exit !== 0) throw new NoImage(`the warm-up failed${lastWords(output)}`, exit === THREW);
+  if (exit !== 0) throw new NoImage(`the warm-up failed${lastOutput(output)}`, exit === THREW);
   renameSync(join(folder, "disk", IMAGE_FILE), join(image.folder, IMAGE_FILE));
   rmSync(folder, { recursive: true });
   const problem = problemOf(image);
@@ -118,10 +122,13 @@ export function testImageSupport(image: JvmImage): void {
 export function problemOf(image: JvmImage): string | null {
   const folder = temporaryFolder("java");
   try {
-    const { exit, output, console } = run({ folder: folder.path, words: [PROBE], image }, () => {});
+    const { exit, output, console } = run(
+      { folder: folder.path, commandLine: [PROBE], image },
+      () => {},
+    );
     if (exit === 0) return null;
     if (console.trim() !== "") return reasonOfCrash(console).replace(/^kafka-trial: /, "");
-    return `the restored JVM ${exit === "stuck" ? "did not exit" : "failed"}${lastWords(output)}`;
+    return `the restored JVM ${exit === "stuck" ? "did not exit" : "failed"}${lastOutput(output)}`;
   } finally {
     folder.remove();
   }
@@ -140,7 +147,7 @@ function run(
 }
 
 /** Returns the last exception in a program's output, or else its last line. */
-function lastWords(output: string): string {
+function lastOutput(output: string): string {
   const lines = output.trim().split("\n");
   const line = lines.findLast((one) => /^(Caused by: )?[\w.$]+(Exception|Error)\b/.test(one));
   return output.trim() === "" ? "" : `: ${(line ?? lines.at(-1))?.slice(0, 300)}`;

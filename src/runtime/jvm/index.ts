@@ -11,7 +11,7 @@
  *       factory: (context) => new Jvm({
  *         context,
  *         folder: join(trial, "b1"),              // survives restarts; the JVM runs in its `disk` subfolder
- *         words: ["-Xmx256m", "-cp", jars, "kafka.Kafka", "server.properties"],
+ *         commandLine: ["-Xmx256m", "-cp", jars, "kafka.Kafka", "server.properties"],
  *         hosts: hostsOf(world),
  *         network: tcpOf(world, context),          // TCP between the world's machines
  *         startsIn: SECOND,

@@ -19,16 +19,16 @@ const BOOT_LAUNCHER = /^org\.springframework\.boot\.loader\.(launch\.)?JarLaunch
 const OF_THE_LAUNCHER = ["Add-Opens", "Add-Exports", "Launcher-Agent-Class", "Class-Path"];
 
 export function programOfJar(jar: string): Program {
-  const words = ["-jar", jar];
+  const commandLine = ["-jar", jar];
   // A JRE without the JDK's tools can still run the jar as it is.
-  if (!existsSync(jarTool())) return { words, classPath: [jar] };
+  if (!existsSync(jarTool())) return { commandLine, classPath: [jar] };
   const folder = cached("programs", [stampOf(jar)], (into) => examine(jar, into));
   const manifest = manifestIn(folder);
   if (!existsSync(join(folder, UNPACKED))) {
     const others = (manifest.get("Class-Path")?.match(/\S+/g) ?? [])
       .map((one) => new URL(one, pathToFileURL(jar)))
       .filter(({ protocol }) => protocol === "file:");
-    return { words, classPath: [jar, ...others.map((one) => fileURLToPath(one))] };
+    return { commandLine, classPath: [jar, ...others.map((one) => fileURLToPath(one))] };
   }
   const libraries = readFileSync(join(folder, INDEX), "utf8").match(/[^"]+\.jar(?=")/g) ?? [];
   const own = [UNPACKED, ...libraries.map((one) => join("lib", basename(one)))];

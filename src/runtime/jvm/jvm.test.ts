@@ -19,7 +19,7 @@ type RunOptions = { seed?: string } & Pick<
 /** Runs a program until it exits, and returns its output. */
 function run(
   name: string,
-  words: readonly string[],
+  commandLine: readonly string[],
   { seed = "1", slack = 0, shuffles = false, ...rest }: RunOptions = {},
 ): string[] {
   const world = new World({ seed });
@@ -31,7 +31,7 @@ function run(
       new Jvm({
         context,
         folder: join(folder, name),
-        words: ["-cp", join(folder, "classes"), ...words],
+        commandLine: ["-cp", join(folder, "classes"), ...commandLine],
         hosts: hostsOf(world),
         network: tcpOf(world, context),
         startsIn: SECOND,
@@ -59,7 +59,7 @@ function trial(name: string) {
   const world = new World({ seed: "7" });
   const output: string[] = [];
   const processes: (number | undefined)[] = [];
-  const add = (node: string, ...words: string[]) =>
+  const add = (node: string, ...commandLine: string[]) =>
     world.addNode({
       name: node,
       group: "client",
@@ -67,7 +67,7 @@ function trial(name: string) {
         const jvm = new Jvm({
           context,
           folder: join(folder, name, node),
-          words: ["-cp", join(folder, "classes"), "Echo", ...words],
+          commandLine: ["-cp", join(folder, "classes"), "Echo", ...commandLine],
           hosts: hostsOf(world),
           network: tcpOf(world, context),
           startsIn: SECOND,

@@ -30,9 +30,9 @@ export interface DiskOfJvm {
    * Returns the disk's new state, or null if it is unchanged. The process crashes after `writes`
    * more writes, or never if that is 0.
    */
-  news(): { readonly writes: number; readonly state: string } | null;
+  changedState(): { readonly writes: number; readonly state: string } | null;
   /** Called when the process reaches its crash point. */
-  struck(): void;
+  reachedCrashPoint(): void;
 }
 
 export interface JvmOptions extends ProcessOptions {
@@ -143,10 +143,10 @@ export class Jvm implements Process {
     const wait = this.#busyUntil - context.now();
     this.#waits = wait > 0;
     if (wait <= 0) this.#turn();
-    else context.after(wait, () => this.#hearLate());
+    else context.after(wait, () => this.#deliverQueued());
   }
 
-  #hearLate(): void {
+  #deliverQueued(): void {
     this.#waits = false;
     if (this.#reported.length > 0) this.#turn();
   }
@@ -158,8 +158,9 @@ export class Jvm implements Process {
       this.#busyUntil = Math.max(this.#busyUntil, context.now() - MOST_RESTED) + TURN_TAKES;
     }
     const wall = longOf(BigInt(epoch + context.wallMillis()) * 1_000_000n);
-    const news = this.#options.disk?.news() ?? null;
-    if (news !== null) this.#reported.push(messageOf("D", news.writes, Buffer.from(news.state)));
+    const changedState = this.#options.disk?.changedState() ?? null;
+    if (changedState !== null)
+      this.#reported.push(messageOf("D", changedState.writes, Buffer.from(changedState.state)));
     const reported = this.#reported;
     reported.push(messageOf("T", context.now() * 1000, wall));
     this.#reported = [];
@@ -217,7 +218,7 @@ export class Jvm implements Process {
     else if (kind === "F") this.#sync(number, body);
     else if (kind === "M") this.#options.filesChanged?.();
     else if (kind === "V") this.#options.observed?.(body.toString());
-    else if (kind === "N") this.#options.disk?.struck();
+    else if (kind === "N") this.#options.disk?.reachedCrashPoint();
     else throw new Error(`unknown message kind ${JSON.stringify(kind)} from a JVM`);
   }
 

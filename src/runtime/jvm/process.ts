@@ -56,7 +56,7 @@ export interface ProcessOptions {
    * The `java` command line: options, class path, main class and arguments. With an image, the only
    * options are `-Dname=value` and `-cp JAR`, which adds one jar to the image's class path.
    */
-  readonly words: readonly string[];
+  readonly commandLine: readonly string[];
   /** The image to restore instead of starting a fresh JVM. */
   readonly image?: JvmImage | undefined;
   /** A restored JVM ignores this, and keeps the environment of its image. */
@@ -72,7 +72,7 @@ export interface JvmProcess extends PipedProcess {
 
 /** `agent` holds the agent's options. */
 export function startProcess(agent: string, options: ProcessOptions): JvmProcess {
-  const { folder, image, words } = options;
+  const { folder, image, commandLine } = options;
   const disk = join(folder, "disk");
   mkdirSync(join(disk, "tmp"), { recursive: true });
   // The sandbox can only grant access to a folder that already exists.
@@ -84,19 +84,19 @@ export function startProcess(agent: string, options: ProcessOptions): JvmProcess
     image === undefined
       ? startJava(agent, options)
       : startNatively(
-          [image.restorer, join(image.folder, IMAGE_FILE), agent, ...words],
+          [image.restorer, join(image.folder, IMAGE_FILE), agent, ...commandLine],
           disk,
           console,
         );
   return { ...started, console: () => readFileSync(console, "utf8") };
 }
 
-function startJava(agent: string, { folder, words, env }: ProcessOptions): PipedProcess {
+function startJava(agent: string, { folder, commandLine, env }: ProcessOptions): PipedProcess {
   const { java, library } = installation();
   const flags = Number.parseInt(java.version, 10) < 21 ? ALWAYS : [...ALWAYS, ...FROM_JAVA_21];
   const console = openSync(join(folder, CONSOLE), "w");
   const { pipe, theirs } = openPipe(folder);
-  const child = spawn(java.command, [...flags, `-agentpath:${library}=${agent}`, ...words], {
+  const child = spawn(java.command, [...flags, `-agentpath:${library}=${agent}`, ...commandLine], {
     cwd: join(folder, "disk"),
     env: { LANG: "C.UTF-8", PATH: "/usr/bin:/bin", ...env },
     // Keep terminal signals from reaching it.

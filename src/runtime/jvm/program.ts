@@ -1,7 +1,7 @@
 /** A Java application's command line, independent of how the user specified it. */
 export interface Program {
   /** Options, then a jar, or a class path and a main class. */
-  readonly words: readonly string[];
+  readonly commandLine: readonly string[];
   /** The absolute paths of its jars and folders, in order. */
   readonly classPath: readonly string[];
   /** The cache folder that holds some of them, if any. */
@@ -9,5 +9,5 @@ export interface Program {
 }
 
 export function programOnClassPath(classPath: readonly string[], main: string): Program {
-  return { words: ["-cp", classPath.join(":"), main], classPath };
+  return { commandLine: ["-cp", classPath.join(":"), main], classPath };
 }

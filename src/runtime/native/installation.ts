@@ -84,8 +84,8 @@ export function compileLockstep(
   into: string,
   moreFlags: readonly string[] = [],
 ): void {
-  for (const [name, words] of Object.entries(TARGETS)) {
-    const all = [...`${FLAGS} ${words}`.split(" "), ...moreFlags, "-o", join(into, name)];
+  for (const [name, commandLine] of Object.entries(TARGETS)) {
+    const all = [...`${FLAGS} ${commandLine}`.split(" "), ...moreFlags, "-o", join(into, name)];
     const { error, status, stderr } = spawnSync(compiler, all, { cwd: sources, encoding: "utf8" });
     if (error !== undefined) throw new NoLockstep(`a C compiler (${compiler}), once`);
     if (status !== 0) {

@@ -5,7 +5,12 @@
 
 import type { WireApiName } from "../../protocol/apis.ts";
 import { ErrorCode } from "../../protocol/errors.ts";
-import { type Address, type Answer, BrokerConnection, type Question } from "./connection.ts";
+import {
+  type Address,
+  BrokerConnection,
+  type WireRequest,
+  type WireResponse,
+} from "./connection.ts";
 import { check, KafkaError, mayRetry, NetworkError } from "./errors.ts";
 
 export interface ClientOptions {
@@ -16,7 +21,7 @@ export interface ClientOptions {
   readonly timeoutMs?: number;
 }
 
-export type Metadata = Answer<"Metadata">;
+export type Metadata = WireResponse<"Metadata">;
 export type MetadataTopic = Metadata["topics"][number];
 
 const DEFAULT_PORT = 9092;
@@ -71,7 +76,7 @@ export class KafkaClient {
   }
 
   /** Sends a request to any reachable broker. */
-  async any<W extends WireApiName>(api: W, body: Question<W>): Promise<Answer<W>> {
+  async any<W extends WireApiName>(api: W, body: WireRequest<W>): Promise<WireResponse<W>> {
     const known = [...this.#brokers.values(), ...this.#bootstrap];
     let last: unknown = new NetworkError("no brokers are known");
     for (const address of known) {
@@ -89,9 +94,9 @@ export class KafkaClient {
   async broker<W extends WireApiName>(
     id: number,
     api: W,
-    body: Question<W>,
+    body: WireRequest<W>,
     timeoutMs = this.timeoutMs,
-  ): Promise<Answer<W>> {
+  ): Promise<WireResponse<W>> {
     return (await this.connection(id)).request(api, body, timeoutMs);
   }
 
@@ -102,7 +107,7 @@ export class KafkaClient {
     return this.#connect(address);
   }
 
-  async controller<W extends WireApiName>(api: W, body: Question<W>): Promise<Answer<W>> {
+  async controller<W extends WireApiName>(api: W, body: WireRequest<W>): Promise<WireResponse<W>> {
     if (this.#controller < 0) await this.metadata([]);
     if (this.#controller < 0) throw new NetworkError("the cluster has no controller");
     try {
@@ -117,9 +122,9 @@ export class KafkaClient {
   async coordinator<W extends WireApiName>(
     group: string,
     api: W,
-    body: Question<W>,
+    body: WireRequest<W>,
     timeoutMs = this.timeoutMs,
-  ): Promise<Answer<W>> {
+  ): Promise<WireResponse<W>> {
     const id = this.#coordinators.get(group) ?? (await this.findCoordinator(group));
     try {
       return await this.broker(id, api, body, timeoutMs);
@@ -148,16 +153,17 @@ export class KafkaClient {
     topics: readonly string[] | null,
     allowAutoTopicCreation = false,
   ): Promise<Metadata> {
-    const answer = await this.any("Metadata", {
+    const response = await this.any("Metadata", {
       topics: topics?.map((name) => ({ name })) ?? null,
       allowAutoTopicCreation,
     });
     this.#brokers.clear();
-    for (const { nodeId, host, port } of answer.brokers) this.#brokers.set(nodeId, { host, port });
-    this.#controller = answer.controllerId;
+    for (const { nodeId, host, port } of response.brokers)
+      this.#brokers.set(nodeId, { host, port });
+    this.#controller = response.controllerId;
     const at = Date.now();
-    for (const topic of answer.topics) this.#topics.set(topic.name ?? "", { topic, at });
-    return answer;
+    for (const topic of response.topics) this.#topics.set(topic.name ?? "", { topic, at });
+    return response;
   }
 
   /** Returns topic metadata at most one second old. Producers and consumers call this constantly. */

@@ -13,8 +13,8 @@ export interface Address {
   readonly port: number;
 }
 
-export type Question<W extends WireApiName> = Partly<RequestOf<(typeof WIRE_APIS)[W]>>;
-export type Answer<W extends WireApiName> = ResponseOf<(typeof WIRE_APIS)[W]>;
+export type WireRequest<W extends WireApiName> = Partly<RequestOf<(typeof WIRE_APIS)[W]>>;
+export type WireResponse<W extends WireApiName> = ResponseOf<(typeof WIRE_APIS)[W]>;
 
 /** Version caps. Later versions identify topics only by ID. */
 const NEWEST: { readonly [W in WireApiName]?: number } = {
@@ -26,8 +26,8 @@ const NEWEST: { readonly [W in WireApiName]?: number } = {
 };
 /** Brokers older than 2.4 reject the flexible version. */
 const API_VERSIONS = [3, 0] as const;
-const LARGEST_ANSWER = 1_073_741_824;
-const SHORTEST_ANSWER = 4;
+const LARGEST_RESPONSE = 1_073_741_824;
+const SHORTEST_RESPONSE = 4;
 
 interface Waiting {
   readonly api: AnyApi;
@@ -41,7 +41,7 @@ export class BrokerConnection {
   readonly #socket: Socket;
   readonly #clientId: string;
   readonly #name: string;
-  readonly #splitter = new FrameSplitter(LARGEST_ANSWER, SHORTEST_ANSWER);
+  readonly #splitter = new FrameSplitter(LARGEST_RESPONSE, SHORTEST_RESPONSE);
   readonly #waiting = new Map<number, Waiting>();
   readonly #versions = new Map<number, readonly [number, number]>();
   #nextId = 1;
@@ -98,9 +98,9 @@ export class BrokerConnection {
   /** Throws NetworkError, or KafkaError if the broker supports no version of the request that we do. */
   request<W extends WireApiName>(
     name: W,
-    body: Question<W>,
+    body: WireRequest<W>,
     timeoutMs: number,
-  ): Promise<Answer<W>> {
+  ): Promise<WireResponse<W>> {
     const { api, version, id } = this.#send(name, body);
     return new Promise<unknown>((done, failed) => {
       const timer = setTimeout(() => {
@@ -108,15 +108,15 @@ export class BrokerConnection {
         this.#socket.destroy();
       }, timeoutMs);
       this.#waiting.set(id, { api, version, done, failed, timer });
-    }) as Promise<Answer<W>>;
+    }) as Promise<WireResponse<W>>;
   }
 
   /** Sends a request that gets no response (acks=0). */
-  tell<W extends WireApiName>(name: W, body: Question<W>): void {
+  sendWithoutResponse<W extends WireApiName>(name: W, body: WireRequest<W>): void {
     this.#send(name, body);
   }
 
-  #send<W extends WireApiName>(name: W, body: Question<W>) {
+  #send<W extends WireApiName>(name: W, body: WireRequest<W>) {
     if (this.#lost !== null) throw this.#lost;
     const api = WIRE_APIS[name] as unknown as AnyApi;
     const version = this.#versionOf(name, api);
@@ -144,7 +144,7 @@ export class BrokerConnection {
         if (waiting === undefined) continue;
         this.#waiting.delete(id);
         clearTimeout(waiting.timer);
-        this.#answer(waiting, reader);
+        this.#response(waiting, reader);
       }
     } catch (error) {
       this.#lose((error as Error).message);
@@ -153,9 +153,9 @@ export class BrokerConnection {
   }
 
   /** An undecodable response fails its request and leaves the connection unusable. */
-  #answer({ api, version, done, failed }: Waiting, reader: Reader): void {
+  #response({ api, version, done, failed }: Waiting, reader: Reader): void {
     try {
-      done(readResponseBody(api, versionOfAnswer(api, version, reader), reader));
+      done(readResponseBody(api, responseVersion(api, version, reader), reader));
     } catch (error) {
       const why = `cannot decode version ${version} of the response to API ${api.key}`;
       failed(new NetworkError(`${this.#name}: ${why}: ${(error as Error).message}`));
@@ -179,7 +179,7 @@ export class BrokerConnection {
 }
 
 /** A broker that does not support the requested ApiVersions version responds in version 0. */
-function versionOfAnswer({ key }: AnyApi, version: number, reader: Reader): number {
+function responseVersion({ key }: AnyApi, version: number, reader: Reader): number {
   if (key !== WIRE_APIS.ApiVersions.key) return version;
   const errorCode = new Reader(reader.bytes, reader.at).int16();
   return errorCode === ErrorCode.UNSUPPORTED_VERSION ? 0 : version;

@@ -9,7 +9,7 @@ import {
 } from "../../model/protocol/consumer-protocol.ts";
 import { ErrorCode } from "../../protocol/errors.ts";
 import { isMoved, type KafkaClient } from "./client.ts";
-import type { Answer } from "./connection.ts";
+import type { WireResponse } from "./connection.ts";
 import { check, KafkaError, mayRetry } from "./errors.ts";
 import { commitOffsets, committedOffsets } from "./groups.ts";
 import { nameOf, type TopicPartition } from "./partitions.ts";
@@ -150,7 +150,7 @@ export class GroupConsumer {
       rackId: null,
       userData: null,
     });
-    const question = {
+    const body = {
       groupId,
       sessionTimeoutMs,
       rebalanceTimeoutMs: REBALANCE_MS,
@@ -158,22 +158,22 @@ export class GroupConsumer {
       protocolType: CONSUMER_PROTOCOL,
       protocols: [{ name: RANGE, metadata: subscription }],
     };
-    const ask = () =>
+    const query = () =>
       this.#client.coordinator(
         groupId,
         "JoinGroup",
-        { ...question, memberId: this.#memberId },
+        { ...body, memberId: this.#memberId },
         REBALANCE_MS + this.#client.timeoutMs,
       );
-    let answer = await ask();
-    if (answer.errorCode === ErrorCode.MEMBER_ID_REQUIRED) {
-      this.#memberId = answer.memberId;
-      answer = await ask();
+    let response = await query();
+    if (response.errorCode === ErrorCode.MEMBER_ID_REQUIRED) {
+      this.#memberId = response.memberId;
+      response = await query();
     }
-    check(answer.errorCode);
-    this.#memberId = answer.memberId;
-    this.#generationId = answer.generationId;
-    const assignments = answer.leader === answer.memberId ? await this.#assign(answer) : [];
+    check(response.errorCode);
+    this.#memberId = response.memberId;
+    this.#generationId = response.generationId;
+    const assignments = response.leader === response.memberId ? await this.#assign(response) : [];
     const synced = await this.#client.coordinator(groupId, "SyncGroup", {
       groupId,
       generationId: this.#generationId,
@@ -190,7 +190,7 @@ export class GroupConsumer {
   }
 
   /** Computes the assignment as the group leader. */
-  async #assign({ members }: Answer<"JoinGroup">) {
+  async #assign({ members }: WireResponse<"JoinGroup">) {
     const known = members.map(({ memberId, groupInstanceId, metadata }) => ({
       memberId,
       groupInstanceId,

@@ -113,12 +113,12 @@ async function describeConsumerGroup(
 
 export function committedOffsets(client: KafkaClient, groupId: string): Promise<CommittedOffset[]> {
   return atCoordinator(client, groupId, async () => {
-    const answer = await client.coordinator(groupId, "OffsetFetch", {
+    const response = await client.coordinator(groupId, "OffsetFetch", {
       groupId,
       topics: null,
       groups: [{ groupId, topics: null }],
     });
-    const group = answer.groups[0] ?? answer;
+    const group = response.groups[0] ?? response;
     check(group.errorCode);
     const found: CommittedOffset[] = [];
     for (const { name, partitions } of group.topics) {

@@ -43,7 +43,7 @@ export function reassign(
   targets: readonly (TopicPartition & { readonly replicas: readonly number[] | null })[],
 ): Promise<Outcome[]> {
   return client.retrying(async () => {
-    const answer = await client.controller("AlterPartitionReassignments", {
+    const response = await client.controller("AlterPartitionReassignments", {
       topics: byTopic(targets).map(([name, own]) => ({
         name,
         partitions: own.map(({ partition, replicas }) => ({
@@ -52,8 +52,8 @@ export function reassign(
         })),
       })),
     });
-    check(answer.errorCode, answer.errorMessage);
-    return answer.responses.flatMap(({ name, partitions }) =>
+    check(response.errorCode, response.errorMessage);
+    return response.responses.flatMap(({ name, partitions }) =>
       partitions.map(({ partitionIndex, errorCode, errorMessage }) => ({
         topic: name,
         partition: partitionIndex,

@@ -197,25 +197,25 @@ export class Producer {
 
   #identify(): Promise<{ producerId: number; producerEpoch: number }> {
     this.#identity ??= this.#client.retrying(async () => {
-      const answer = await this.#client.any("InitProducerId", { transactionalId: null });
-      check(answer.errorCode);
-      return { producerId: answer.producerId, producerEpoch: answer.producerEpoch };
+      const response = await this.#client.any("InitProducerId", { transactionalId: null });
+      check(response.errorCode);
+      return { producerId: response.producerId, producerEpoch: response.producerEpoch };
     });
     return this.#identity;
   }
 
   async #produce({ topic, partition }: Queue, records: Uint8Array) {
     const [leader] = [...(await byLeader(this.#client, [{ topic, partition }])).keys()];
-    const question = {
+    const body = {
       acks: this.#acks,
       timeoutMs: this.#requestTimeoutMs,
       topicData: [{ name: topic, partitionData: [{ index: partition, records }] }],
     };
     if (this.#acks === 0) {
-      (await this.#client.connection(leader as number)).tell("Produce", question);
+      (await this.#client.connection(leader as number)).sendWithoutResponse("Produce", body);
       return { offset: -1, timestamp: -1 };
     }
-    const { responses } = await this.#client.broker(leader as number, "Produce", question);
+    const { responses } = await this.#client.broker(leader as number, "Produce", body);
     const result = responses[0]?.partitionResponses[0];
     if (result === undefined) throw new KafkaError(-1, `no response for ${topic}-${partition}`);
     if (result.errorCode !== ErrorCode.DUPLICATE_SEQUENCE_NUMBER) {

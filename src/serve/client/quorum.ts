@@ -1,9 +1,9 @@
 /** Describes the KRaft controller quorum and the cluster's features. */
 import type { KafkaClient } from "./client.ts";
-import type { Answer } from "./connection.ts";
+import type { WireResponse } from "./connection.ts";
 import { check } from "./errors.ts";
 
-type Described = Answer<"DescribeQuorum">;
+type Described = WireResponse<"DescribeQuorum">;
 type Partition = Described["topics"][number]["partitions"][number];
 export type QuorumReplica = Partition["currentVoters"][number];
 
@@ -21,10 +21,10 @@ const METADATA = { topicName: "__cluster_metadata", partitions: [{ partitionInde
 /** Throws KafkaError. ZooKeeper clusters do not support this request. */
 export function describeQuorum(client: KafkaClient): Promise<QuorumDescription> {
   return client.retrying(async () => {
-    const answer = await client.any("DescribeQuorum", { topics: [METADATA] });
-    check(answer.errorCode, answer.errorMessage);
-    const partition = answer.topics[0]?.partitions[0] as Partition;
+    const response = await client.any("DescribeQuorum", { topics: [METADATA] });
+    check(response.errorCode, response.errorMessage);
+    const partition = response.topics[0]?.partitions[0] as Partition;
     check(partition.errorCode, partition.errorMessage);
-    return { ...partition, nodes: answer.nodes };
+    return { ...partition, nodes: response.nodes };
   });
 }

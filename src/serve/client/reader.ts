@@ -118,7 +118,7 @@ export class PartitionReader {
 
   #take(
     topic: string,
-    answer: {
+    response: {
       readonly partitionIndex: number;
       readonly errorCode: number;
       readonly records: Uint8Array | null;
@@ -127,7 +127,7 @@ export class PartitionReader {
         | null;
     },
   ): ReadRecord[] {
-    const { partitionIndex: partition, errorCode, records, abortedTransactions } = answer;
+    const { partitionIndex: partition, errorCode, records, abortedTransactions } = response;
     const position = this.#positions.find(
       (one) => one.topic === topic && one.partition === partition,
     );

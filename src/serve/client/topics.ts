@@ -8,7 +8,7 @@ import {
 } from "../../protocol/constants.ts";
 import { ErrorCode } from "../../protocol/errors.ts";
 import type { KafkaClient } from "./client.ts";
-import type { Answer, Question } from "./connection.ts";
+import type { WireRequest, WireResponse } from "./connection.ts";
 import { check, KafkaError } from "./errors.ts";
 
 export interface PartitionPlace {
@@ -101,12 +101,12 @@ export async function eligibleReplicas(
   const found = new Map<string, EligibleReplicas>();
   const topics = names.map((name) => ({ name }));
   try {
-    for (let cursor: Question<"DescribeTopicPartitions">["cursor"] = null; ; ) {
-      const answer: Answer<"DescribeTopicPartitions"> = await client.any(
+    for (let cursor: WireRequest<"DescribeTopicPartitions">["cursor"] = null; ; ) {
+      const response: WireResponse<"DescribeTopicPartitions"> = await client.any(
         "DescribeTopicPartitions",
         { topics, cursor },
       );
-      for (const { name, partitions } of answer.topics) {
+      for (const { name, partitions } of response.topics) {
         for (const { partitionIndex, eligibleLeaderReplicas, lastKnownElr } of partitions) {
           const replicas = {
             eligible: eligibleLeaderReplicas ?? [],
@@ -115,8 +115,8 @@ export async function eligibleReplicas(
           found.set(`${name}-${partitionIndex}`, replicas);
         }
       }
-      if (answer.nextCursor === null) return found;
-      cursor = answer.nextCursor;
+      if (response.nextCursor === null) return found;
+      cursor = response.nextCursor;
     }
   } catch (error) {
     if (error instanceof KafkaError && error.code === ErrorCode.UNSUPPORTED_VERSION) return null;
@@ -201,8 +201,8 @@ export async function describeConfigs(
   names: readonly string[],
 ): Promise<Map<string, ConfigEntry[]>> {
   const found = new Map<string, ConfigEntry[]>();
-  const ask = async (resources: readonly string[], broker: number | null) => {
-    const question = {
+  const query = async (resources: readonly string[], broker: number | null) => {
+    const body = {
       resources: resources.map((resourceName) => ({
         resourceType: type,
         resourceName,
@@ -211,8 +211,8 @@ export async function describeConfigs(
       includeSynonyms: true,
     };
     const { results } = await (broker === null
-      ? client.any("DescribeConfigs", question)
-      : client.broker(broker, "DescribeConfigs", question));
+      ? client.any("DescribeConfigs", body)
+      : client.broker(broker, "DescribeConfigs", body));
     for (const { errorCode, errorMessage, resourceName, configs } of results) {
       check(errorCode, errorMessage);
       const entries = configs.map((config) => ({
@@ -227,8 +227,8 @@ export async function describeConfigs(
       found.set(resourceName, entries);
     }
   };
-  if (type === TOPIC_RESOURCE && names.length > 0) await ask(names, null);
-  if (type === BROKER_RESOURCE) for (const name of names) await ask([name], Number(name));
+  if (type === TOPIC_RESOURCE && names.length > 0) await query(names, null);
+  if (type === BROKER_RESOURCE) for (const name of names) await query([name], Number(name));
   return found;
 }
 
@@ -241,7 +241,7 @@ export function alterConfigs(
   { validateOnly = false } = {},
 ): Promise<void> {
   return client.retrying(async () => {
-    const question = {
+    const body = {
       validateOnly,
       resources: [
         {
@@ -256,8 +256,8 @@ export function alterConfigs(
       ],
     };
     const { responses } = await (type === TOPIC_RESOURCE || name === ""
-      ? client.controller("IncrementalAlterConfigs", question)
-      : client.broker(Number(name), "IncrementalAlterConfigs", question));
+      ? client.controller("IncrementalAlterConfigs", body)
+      : client.broker(Number(name), "IncrementalAlterConfigs", body));
     for (const { errorCode, errorMessage } of responses) check(errorCode, errorMessage);
   });
 }

@@ -119,8 +119,8 @@ export class ConsumersV2 {
       app.post(`${base}/positions/${word}`, async (context) => {
         const instance = this.#instanceOf(context);
         const { partitions } = await read(context, PARTITIONS);
-        const asked = partitions.map((one) => ({ ...one, timestamp }));
-        const found = await listOffsets(instance.client, asked);
+        const requested = partitions.map((one) => ({ ...one, timestamp }));
+        const found = await listOffsets(instance.client, requested);
         seek(
           instance,
           partitions.map((one) => ({ ...one, offset: found.get(nameOf(one)) ?? 0 })),
@@ -238,13 +238,13 @@ export class ConsumersV2 {
     await this.#matchAgain(instance);
     const { consumer, format } = instance;
     if (consumer === null) throw new Problem(409, 40_903, "no subscription and no assignment");
-    const asked = Number(context.req.query("timeout") ?? instance.timeoutMs);
-    if (!(asked >= 0)) throw new Problem(422, 422, "timeout: expected milliseconds");
+    const requested = Number(context.req.query("timeout") ?? instance.timeoutMs);
+    if (!(requested >= 0)) throw new Problem(422, 422, "timeout: expected milliseconds");
     const most = Number(context.req.query("max_bytes") ?? Number.POSITIVE_INFINITY);
     if (!(most > 0)) throw new Problem(422, 422, "max_bytes: expected a positive number");
     const polled = instance.turn
       .catch(() => {})
-      .then(() => consumer.poll(Math.min(asked, LONGEST_TIMEOUT_MS)));
+      .then(() => consumer.poll(Math.min(requested, LONGEST_TIMEOUT_MS)));
     instance.turn = polled;
     const records = upTo(most, await polled, consumer);
     return context.json(

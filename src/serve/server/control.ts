@@ -17,7 +17,7 @@ const LARGEST_BODY = 65_536;
 
 export function serveControl(cluster: ServedCluster, host: string, port: number): Promise<Server> {
   const server = createServer((request, response) => {
-    answer(cluster, request, [host, cluster.advertisedHost]).then(
+    respondTo(cluster, request, [host, cluster.advertisedHost]).then(
       ({ status, body }) => reply(response, status, body),
       (error: Error) => reply(response, 400, { error: error.message }),
     );
@@ -33,16 +33,16 @@ function reply(response: ServerResponse, status: number, body: object): void {
   response.end(`${JSON.stringify(body)}\n`);
 }
 
-interface Answer {
+interface ControlResponse {
   readonly status: number;
   readonly body: object;
 }
 
-async function answer(
+async function respondTo(
   cluster: ServedCluster,
   request: IncomingMessage,
   names: readonly string[],
-): Promise<Answer> {
+): Promise<ControlResponse> {
   const { method, url, headers } = request;
   if (isForeign(headers, names)) return { status: 403, body: { error: REFUSED } };
   if (method === "GET" && url === "/") return { status: 200, body: state(cluster) };

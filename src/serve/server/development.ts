@@ -55,8 +55,8 @@ const REPLICATED: { readonly [key: string]: number } = {
  * or elect group coordinators.
  */
 export function replicasFor(overrides: readonly Override[]): Override[] {
-  const asked = overrides.findLast(({ key }) => /^(cluster\.)?brokers$/.test(key));
-  const brokers = Number(asked?.value ?? COPIES);
+  const requested = overrides.findLast(({ key }) => /^(cluster\.)?brokers$/.test(key));
+  const brokers = Number(requested?.value ?? COPIES);
   if (!(brokers >= 1)) return [];
   return Object.entries(REPLICATED)
     .filter(([, copies]) => copies > brokers)

@@ -45,7 +45,7 @@ export function addUsers(users: Users, { credentials }: OfCluster): void {
   }
 }
 
-interface Answer {
+interface Reply {
   readonly errorCode?: number;
   readonly errorMessage?: string;
   readonly authBytes?: Uint8Array;
@@ -87,7 +87,7 @@ export class SaslGate {
     }
   }
 
-  #request(reader: Reader, send: (bytes: Uint8Array) => void): Answer["done"] {
+  #request(reader: Reader, send: (bytes: Uint8Array) => void): Reply["done"] {
     const { apiKey, version, correlationId } = readRequestHeader(reader);
     const api = apiOf(apiKey);
     if (api === undefined) throw new WireError(`unknown API ${apiKey}`);
@@ -101,11 +101,11 @@ export class SaslGate {
     if (!isHandshake && apiKey !== SaslAuthenticate.key) return "refused";
     const [oldest, newest] = api.versions;
     if (version < oldest || version > newest) return "refused";
-    const answer = isHandshake
+    const reply = isHandshake
       ? this.#choose(SaslHandshake.request.read(reader, version).mechanism)
       : this.#authenticate(SaslAuthenticate.request.read(reader, version).authBytes);
     if (isHandshake) this.#isBare = version === 0;
-    const { done, ...body } = answer;
+    const { done, ...body } = reply;
     const named = isHandshake ? { ...body, mechanisms: MECHANISMS } : body;
     send(writeResponse(api, version, correlationId, named));
     return done;
@@ -115,7 +115,7 @@ export class SaslGate {
    * Handles a raw SASL message. This format cannot carry an error, so a rejected client gets no
    * response.
    */
-  #bare(message: Uint8Array, send: (bytes: Uint8Array) => void): Answer["done"] {
+  #bare(message: Uint8Array, send: (bytes: Uint8Array) => void): Reply["done"] {
     const { done, authBytes = new Uint8Array(0) } = this.#authenticate(message);
     if (done === "refused") return done;
     const writer = new Writer();
@@ -125,7 +125,7 @@ export class SaslGate {
     return done;
   }
 
-  #choose(mechanism: string): Answer {
+  #choose(mechanism: string): Reply {
     if (!MECHANISMS.includes(mechanism)) {
       return { errorCode: ErrorCode.UNSUPPORTED_SASL_MECHANISM, done: "refused" };
     }
@@ -133,7 +133,7 @@ export class SaslGate {
     return {};
   }
 
-  #authenticate(bytes: Uint8Array): Answer {
+  #authenticate(bytes: Uint8Array): Reply {
     const message = Buffer.from(bytes).toString("utf8");
     const mechanism = this.#mechanism;
     if (mechanism === "") {
@@ -161,6 +161,6 @@ export class SaslGate {
   }
 }
 
-function refused(errorMessage: string): Answer {
+function refused(errorMessage: string): Reply {
   return { errorCode: ErrorCode.SASL_AUTHENTICATION_FAILED, errorMessage, done: "refused" };
 }

@@ -19,7 +19,7 @@ export function credentialFor(password: string, hash: Hash): Credential {
 export class ScramServer {
   readonly #hash: Hash;
   readonly #credentialOf: (user: string) => Credential | undefined;
-  #said = "";
+  #exchanged = "";
   #nonce = "";
   #isKnown = false;
   /** An unknown user gets a credential that cannot match, so the responses look the same. */
@@ -41,9 +41,9 @@ export class ScramServer {
     this.#credential = known ?? this.#credential;
     const { salt, iterations } = this.#credential;
     this.#nonce = nonce + randomBytes(18).toString("base64");
-    const answer = `r=${this.#nonce},s=${Buffer.from(salt).toString("base64")},i=${iterations}`;
-    this.#said = `${bare},${answer}`;
-    return answer;
+    const challenge = `r=${this.#nonce},s=${Buffer.from(salt).toString("base64")},i=${iterations}`;
+    this.#exchanged = `${bare},${challenge}`;
+    return challenge;
   }
 
   last(message: string): string {
@@ -52,7 +52,7 @@ export class ScramServer {
     if (binding !== NO_BINDING || nonce !== this.#nonce) throw new Error("wrong nonce");
     const salted = this.#credential.saltedPassword;
     const stored = createHash(this.#hash).update(this.#keyed(salted, "Client Key")).digest();
-    const all = `${this.#said},${withoutProof}`;
+    const all = `${this.#exchanged},${withoutProof}`;
     const signature = this.#keyed(stored, all);
     const given = Buffer.from(proof, "base64");
     if (given.length !== signature.length) throw new Error("wrong proof");

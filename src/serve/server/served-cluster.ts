@@ -208,9 +208,9 @@ export class ServedCluster {
   }
 
   /** Opens one listener per broker and returns the ports. */
-  async #listenAll(asked: Ports, users: Users | undefined): Promise<number[]> {
+  async #listenAll(requested: Ports, users: Users | undefined): Promise<number[]> {
     const firstBroker = this.#options.scenario.scenario.cluster.firstBroker ?? 1;
-    const given = [asked].flat();
+    const given = [requested].flat();
     const ports: number[] = [];
     let port = 0;
     for (const [i, node] of this.trial.cluster.brokers.entries()) {

@@ -173,9 +173,9 @@ export class TestCluster {
       await reassign(client, [{ ...place, replicas: order }]);
       // Retry, because the new replica order must be stored before an election can use it, and
       // brokers learn of the new leader at different times.
-      const asked = performance.now();
+      const electionStart = performance.now();
       while ((await client.retrying(() => client.findCoordinator(group))) !== next) {
-        if (performance.now() - asked > MOVED_WITHIN_MS)
+        if (performance.now() - electionStart > MOVED_WITHIN_MS)
           throw new Error(`b${next} did not become the leader`);
         await electLeaders(client, "preferred", [place]);
         await pause(50);

@@ -85,7 +85,7 @@ export class ClientJvms {
       folder,
       disk,
       printed,
-      words: ["Client", brokers.map(({ name }) => `${name}:${CLIENT_PORT}`).join(",")],
+      commandLine: ["Client", brokers.map(({ name }) => `${name}:${CLIENT_PORT}`).join(",")],
       network: {
         ...network,
         connect: (host, port, socket) =>

@@ -8,7 +8,7 @@ import type { Finding } from "../../checks/finding.ts";
 import { ClusterError } from "../../cluster/cluster.ts";
 import type { ClusterDriver } from "../../cluster/driver/driver.ts";
 import { type DriverFinding, UnsupportedError } from "../../cluster/driver/types.ts";
-import { refuseWithoutMemory } from "../../real-kafka/limits.ts";
+import { requireMemory } from "../../real-kafka/limits.ts";
 import { formatTime, MILLISECOND, type Micros, SECOND } from "../../sim/index.ts";
 import { CoverageRecorder, NO_EXPOSURE } from "../../trial/coverage.ts";
 import { boot, readCluster } from "../commands/cluster.ts";
@@ -155,7 +155,7 @@ function driverOf(
     throw new UnsupportedError("combined, voters and spare are not supported on real Kafka");
   }
   // The clients need a JVM too.
-  refuseWithoutMemory(brokers + zookeeper + controllers + 1);
+  requireMemory(brokers + zookeeper + controllers + 1);
   const protocol = version.protocol && { "inter.broker.protocol.version": version.protocol };
   const cluster = { ...spec.cluster, config: { ...spec.cluster.config, ...protocol } };
   return new RealDriver({ ...spec, cluster }, { seed, code, logs });

@@ -2,15 +2,17 @@
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { CannotRunKafka } from "../../real-kafka/limits.ts";
-import { type Asked, compareByRandom } from "./compare.ts";
+import { compareByRandom, type RandomComparisonOptions } from "./compare.ts";
 import { SUBJECTS } from "./subjects.ts";
 
-const compare = (asked: Pick<Asked, "subject" | "release"> & Partial<Asked>) =>
+const compare = (
+  options: Pick<RandomComparisonOptions, "subject" | "release"> & Partial<RandomComparisonOptions>,
+) =>
   compareByRandom({
     ...{ seed: "test", steps: 1_600, variant: null, all: false },
     helpers: join(import.meta.dirname, "java"),
     say: () => {},
-    ...asked,
+    ...options,
   });
 
 const missing = await compare({

@@ -15,7 +15,7 @@ import { type Comparing, type Outcome, RandomComparison } from "./comparison.ts"
 import { KafkaSide } from "./kafka-side.ts";
 import { SUBJECTS } from "./subjects.ts";
 
-export interface Asked extends Omit<Comparing, "config"> {
+export interface RandomComparisonOptions extends Omit<Comparing, "config"> {
   /** The folder of the Java sources. */
   readonly helpers: string;
   readonly say: (text: string) => void;
@@ -45,21 +45,21 @@ function sourcesOf(release: string): string[] {
 let missing: string[] | undefined;
 
 /** Throws CannotRunKafka if a prerequisite is missing. Leaves no processes running. */
-export async function compareByRandom(asked: Asked): Promise<Outcome> {
+export async function compareByRandom(options: RandomComparisonOptions): Promise<Outcome> {
   missing ??= missingTools();
   if (missing.length > 0)
     throw new CannotRunKafka(`Kafka's classes need ${missing.join(", and ")}`);
-  const { subject, release, helpers, say } = asked;
+  const { subject, release, helpers, say } = options;
   const scratch = scratchFolder();
   const keeper = new Keeper(scratch);
-  asked.started?.(() => keeper.close());
+  options.started?.(() => keeper.close());
   try {
     const folders = sourcesOf(release).map((folder) => join(helpers, folder));
     const jars = await fetchKafka(release, say, keeper);
     const classPath = `${compiledForRelease("differential-test", folders, jars)}:${jars}/*`;
     const kafka = new KafkaSide(classPath, subject.main, scratch, keeper);
     const config = brokerDefaultsOf({ release: findRelease(release) as KafkaRelease, from: null });
-    return await new RandomComparison({ ...asked, config }, kafka).run();
+    return await new RandomComparison({ ...options, config }, kafka).run();
   } finally {
     await keeper.close();
   }

@@ -73,24 +73,24 @@ interface Attempt {
 }
 
 export class RandomComparison {
-  readonly #asked: Comparing;
+  readonly #options: Comparing;
   readonly #runSteps: number;
   readonly #kafka: KafkaSide;
   readonly #variant: ReplacedByVariant;
 
-  constructor(asked: Comparing, kafka: KafkaSide) {
-    this.#asked = asked;
-    this.#runSteps = asked.subject.runSteps ?? RUN_STEPS;
+  constructor(options: Comparing, kafka: KafkaSide) {
+    this.#options = options;
+    this.#runSteps = options.subject.runSteps ?? RUN_STEPS;
     this.#kafka = kafka;
-    this.#variant = replacedBy(asked.variant);
+    this.#variant = replacedBy(options.variant);
   }
 
   async run(): Promise<Outcome> {
-    const { steps, all, subject, release } = this.#asked;
+    const { steps, all, subject, release } = this.#options;
     const known = new Map<KnownDifference, number>();
     const found = new Map<string, Kind>();
     let agreed = 0;
-    const judge = (run: Run, outcome: Awaited<Attempt["outcome"]>) => {
+    const record = (run: Run, outcome: Awaited<Attempt["outcome"]>) => {
       if (found.size > 0 && !all) return;
       agreed += outcome.agreed;
       const { difference } = outcome;
@@ -111,21 +111,21 @@ export class RandomComparison {
       for (; pending.length < ahead && agreed + pending.length * this.#runSteps < steps; number++) {
         const run = this.#draw(number);
         const { taken, outcome } = this.#attempt(run);
-        pending.push(async () => judge(run, await outcome));
+        pending.push(async () => record(run, await outcome));
         await taken;
       }
       for (const one of pending) await one();
     }
-    const told: Found[] = [];
+    const shrunk: Found[] = [];
     for (const [kind, { after, runs, ...first }] of found) {
-      told.push({ ...(await this.#shrink(first, kind)), after, runs });
+      shrunk.push({ ...(await this.#shrink(first, kind)), after, runs });
     }
     const excused = [...known].map(([difference, runs]) => ({ difference, runs }));
-    return { agreed, known: excused, found: told };
+    return { agreed, known: excused, found: shrunk };
   }
 
   #draw(number: number): Run {
-    const { subject, release, seed } = this.#asked;
+    const { subject, release, seed } = this.#options;
     const random = new RandomStream(`${subject.name}/${number}`, seed);
     const setup = subject.setup(random, release);
     const draws = { random, setup, strange: random.chance(1, 4) };
@@ -133,14 +133,14 @@ export class RandomComparison {
   }
 
   #attempt({ setup, steps }: Run): Attempt {
-    const { subject, config } = this.#asked;
+    const { subject, config } = this.#options;
     const model = subject.open(setup, config, this.#variant);
     const lines = [spell({ kind: "run", ...setup })];
     const taken: { readonly step: RandomStep; readonly answer: string; readonly state: string }[] =
       [];
     for (const drawn of steps) {
       const step = drawn.on(model);
-      const answer = answerOf(model, step);
+      const answer = responseOf(model, step);
       // Stop comparing once the outcome depends on randomness.
       if (model.isOpen) break;
       const state = answer === "fault" ? "" : model.state();
@@ -148,8 +148,8 @@ export class RandomComparison {
       lines.push(`${spell(step)}\t${answer}\t${state}`);
       if (answer === "fault") break;
     }
-    const sent = this.#kafka.ask(lines);
-    const outcome = sent.answer.then((line) => {
+    const sent = this.#kafka.send(lines);
+    const outcome = sent.response.then((line) => {
       if (line === "same") return { agreed: taken.length, difference: null };
       const [number = "0", answer = "", state = ""] = line.split("\t");
       const at = Number(number);
@@ -191,21 +191,21 @@ export class RandomComparison {
         again = true;
       }
     }
-    return { difference: found, story: this.#tell({ setup, steps: best }) };
+    return { difference: found, story: this.#describeSteps({ setup, steps: best }) };
   }
 
-  #tell({ setup, steps }: Run): ReportedStep[] {
-    const { subject, config } = this.#asked;
+  #describeSteps({ setup, steps }: Run): ReportedStep[] {
+    const { subject, config } = this.#options;
     const model = subject.open(setup, config, this.#variant);
     return steps.map((drawn) => {
       const step = drawn.on(model);
-      return { text: spell(step), strange: step.strange === true, answer: answerOf(model, step) };
+      return { text: spell(step), strange: step.strange === true, answer: responseOf(model, step) };
     });
   }
 }
 
 /** An exception in the model becomes its response, which never matches Kafka's. */
-function answerOf(model: ModelSide, step: RandomStep): string {
+function responseOf(model: ModelSide, step: RandomStep): string {
   try {
     return model.decide(step);
   } catch (error) {

@@ -5,6 +5,6 @@ const NAMES = new Map<number, string>(
   Object.entries(ErrorCode).map(([name, code]) => [code as number, name]),
 );
 
-export function told(errorCode: number): string {
+export function formatError(errorCode: number): string {
   return errorCode === ErrorCode.NONE ? "ok" : (NAMES.get(errorCode) ?? String(errorCode));
 }

@@ -5,13 +5,13 @@ import { createInterface } from "node:readline";
 import type { Keeper } from "../../real-kafka/install/keeper.ts";
 import { CannotRunKafka } from "../../real-kafka/limits.ts";
 
-const SAID_LIMIT = 4_000;
+const STDERR_LIMIT = 4_000;
 
 export class KafkaSide {
   readonly #child: ChildProcess;
   readonly #waiting: { resolve: (line: string) => void; reject: (error: Error) => void }[] = [];
   /** The tail of its stderr. */
-  #said = "";
+  #stderr = "";
   #ended = false;
 
   constructor(classPath: string, main: string, folder: string, keeper: Keeper) {
@@ -21,7 +21,7 @@ export class KafkaSide {
     keeper.keep(this.#child);
     this.#child.stdin?.on("error", () => {});
     this.#child.stderr?.on("data", (chunk: Buffer) => {
-      this.#said = (this.#said + chunk).slice(-SAID_LIMIT);
+      this.#stderr = (this.#stderr + chunk).slice(-STDERR_LIMIT);
     });
     createInterface({ input: this.#child.stdout as NodeJS.ReadableStream }).on("line", (line) =>
       this.#waiting.shift()?.resolve(line),
@@ -35,21 +35,23 @@ export class KafkaSide {
   }
 
   #gone(): Error {
-    return new CannotRunKafka(`the JVM running Kafka's classes has exited:\n${this.#said.trim()}`);
+    return new CannotRunKafka(
+      `the JVM running Kafka's classes has exited:\n${this.#stderr.trim()}`,
+    );
   }
 
   /** Sends one run. `taken` resolves when more input may be sent. */
-  ask(lines: readonly string[]): {
+  send(lines: readonly string[]): {
     readonly taken: Promise<unknown>;
-    readonly answer: Promise<string>;
+    readonly response: Promise<string>;
   } {
     const { stdin } = this.#child;
     if (this.#ended || stdin === null) throw this.#gone();
-    const answer = new Promise<string>((resolve, reject) => {
+    const response = new Promise<string>((resolve, reject) => {
       this.#waiting.push({ resolve, reject });
     });
     const goesOn = stdin.write(`${lines.join("\n")}\nend\n`);
-    const taken = goesOn ? Promise.resolve() : Promise.race([once(stdin, "drain"), answer]);
-    return { taken, answer };
+    const taken = goesOn ? Promise.resolve() : Promise.race([once(stdin, "drain"), response]);
+    return { taken, response };
   }
 }

@@ -222,8 +222,8 @@ public final class Client {
       var record = new ProducerRecord<String, String>(call.get("topic").asText(), call.get("partition").asInt(), null, value.asText());
       try {
         producers.get(name).send(record, (metadata, error) -> settled(name, value.asText(), metadata, error));
-      } catch (RuntimeException refused) {
-        settled(name, value.asText(), null, refused);
+      } catch (RuntimeException rejected) {
+        settled(name, value.asText(), null, rejected);
       }
     }
     return null;

@@ -89,10 +89,10 @@ final class Groups {
   private Object reset(String group, String to) throws Exception {
     String state = description(group).state().toString();
     if (!state.equals("Empty") && !state.equals("Dead")) throw Errors.NON_EMPTY_GROUP.exception();
-    Map<TopicPartition, OffsetSpec> asked = new HashMap<>();
+    Map<TopicPartition, OffsetSpec> specs = new HashMap<>();
     for (var partition : committed(group).keySet())
-      asked.put(partition, to.equals("earliest") ? OffsetSpec.earliest() : OffsetSpec.latest());
-    var ends = admin().listOffsets(asked).all().get();
+      specs.put(partition, to.equals("earliest") ? OffsetSpec.earliest() : OffsetSpec.latest());
+    var ends = admin().listOffsets(specs).all().get();
     Map<TopicPartition, OffsetAndMetadata> offsets = new HashMap<>();
     boolean named = !to.equals("earliest") && !to.equals("latest");
     ends.forEach((partition, end) ->

@@ -43,20 +43,20 @@ final class Member implements ConsumerRebalanceListener {
       if (commit.equals("before") && !polled.isEmpty()) consumer.commitSync();
       for (ConsumerRecord<String, String> record : polled) {
         if (workMs > 0) Thread.sleep(workMs);
-        tell(Map.of("change", "processed", "topic", record.topic(), "partition", record.partition(),
+        addEvent(Map.of("change", "processed", "topic", record.topic(), "partition", record.partition(),
             "offset", record.offset(), "value", String.valueOf(record.value())));
       }
       if (commit.equals("after") && !polled.isEmpty()) consumer.commitSync();
     } catch (CommitFailedException failed) {
-      tell(Map.of("change", "failed", "error", "COMMIT_FAILED"));
+      addEvent(Map.of("change", "failed", "error", "COMMIT_FAILED"));
     } catch (KafkaException failed) {
-      tell(Map.of("change", "failed", "error", Errors.forException(failed).name()));
+      addEvent(Map.of("change", "failed", "error", Errors.forException(failed).name()));
     } catch (InterruptedException ended) {
       stopping = true;
     }
   }
 
-  private void tell(Object what) {
+  private void addEvent(Object what) {
     synchronized (events) {
       events.add(what);
     }
@@ -71,7 +71,7 @@ final class Member implements ConsumerRebalanceListener {
   }
 
   private void changed(String change, Collection<TopicPartition> partitions) {
-    tell(Map.of("change", change, "partitions", Groups.places(partitions)));
+    addEvent(Map.of("change", change, "partitions", Groups.places(partitions)));
   }
 
   @Override

@@ -34,10 +34,10 @@ public class Originals {
     private static volatile Integer exitCode;
 
     /** Output length at the first exit. Anything later is noise about the exit itself. */
-    private static volatile int saidBefore;
+    private static volatile int earlierOutput;
 
     public static void main(String[] args) throws Exception {
-        PrintStream answers = System.out;
+        PrintStream responses = System.out;
         // Scala's console caches the first streams it sees, so keep the same streams and reset
         // their contents.
         ByteArrayOutputStream out = new ByteArrayOutputStream();
@@ -48,24 +48,24 @@ public class Originals {
         Exit.setExitProcedure((code, message) -> {
             if (exitCode == null) {
                 exitCode = code;
-                saidBefore = err.size();
+                earlierOutput = err.size();
             }
             throw new Exited();
         });
         Exit.setShutdownHookAdder((name, hook) -> hooks.add(hook));
-        BufferedReader questions = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
-        for (String line; (line = questions.readLine()) != null; ) {
-            String[] words = line.split("\t", -1);
-            String[] arguments = Arrays.copyOfRange(words, 2, words.length);
-            System.setIn(new ByteArrayInputStream(Base64.getDecoder().decode(words[0])));
+        BufferedReader requests = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
+        for (String line; (line = requests.readLine()) != null; ) {
+            String[] toolArgs = line.split("\t", -1);
+            String[] arguments = Arrays.copyOfRange(toolArgs, 2, toolArgs.length);
+            System.setIn(new ByteArrayInputStream(Base64.getDecoder().decode(toolArgs[0])));
             exitCode = null;
-            int code = run(words[1], arguments);
+            int code = run(toolArgs[1], arguments);
             for (Runnable hook : hooks) hook.run();
             hooks.clear();
             System.out.flush();
-            int said = exitCode == null ? err.size() : saidBefore;
-            answers.println(code + "\t" + encoded(out, out.size()) + "\t" + encoded(err, said));
-            answers.flush();
+            int output = exitCode == null ? err.size() : earlierOutput;
+            responses.println(code + "\t" + encoded(out, out.size()) + "\t" + encoded(err, output));
+            responses.flush();
             out.reset();
             err.reset();
         }

@@ -50,7 +50,7 @@ export async function findOriginals(): Promise<{ classPath: string } | { missing
 
 export class Originals {
   readonly #java: ChildProcessByStdio<Writable, Readable, null>;
-  readonly #answers: AsyncIterator<string>;
+  readonly #responses: AsyncIterator<string>;
   readonly #lines: Interface;
   readonly #classPath: string;
 
@@ -60,28 +60,28 @@ export class Originals {
     const args = ["-XX:TieredStopAtLevel=1", "-cp", classPath, program];
     this.#java = spawn("java", args, { cwd, stdio: ["pipe", "pipe", "ignore"] });
     this.#lines = createInterface({ input: this.#java.stdout });
-    this.#answers = this.#lines[Symbol.asyncIterator]();
+    this.#responses = this.#lines[Symbol.asyncIterator]();
   }
 
   /** Runs a tool, as in `run("topics", ["--list"])`. */
   async run(
     name: string,
-    words: readonly string[],
+    toolArgs: readonly string[],
     input: readonly string[] = [],
   ): Promise<ToolOutput> {
     const text = input.map((line) => `${line}\n`).join("");
-    const question = [Buffer.from(text).toString("base64"), CLASSES[name], ...words];
-    this.#java.stdin.write(`${question.join("\t")}\n`);
-    const { value, done } = await this.#answers.next();
-    if (done === true) throw new Error(`the JVM exited during ${name} ${words.join(" ")}`);
+    const request = [Buffer.from(text).toString("base64"), CLASSES[name], ...toolArgs];
+    this.#java.stdin.write(`${request.join("\t")}\n`);
+    const { value, done } = await this.#responses.next();
+    if (done === true) throw new Error(`the JVM exited during ${name} ${toolArgs.join(" ")}`);
     const [code, out = "", err = ""] = value.split("\t");
     const decoded = (part: string) => Buffer.from(part, "base64").toString("utf8");
     return { code: Number(code), out: decoded(out), err: decoded(err) };
   }
 
   /** Runs a tool in its own JVM and returns its output, for tools that print in a shutdown hook. */
-  async runAlone(name: string, words: readonly string[]): Promise<string> {
-    const args = ["-XX:TieredStopAtLevel=1", "-cp", this.#classPath, CLASSES[name] ?? "", ...words];
+  async runAlone(name: string, toolArgs: readonly string[]): Promise<string> {
+    const args = ["-XX:TieredStopAtLevel=1", "-cp", this.#classPath, CLASSES[name] ?? "", ...toolArgs];
     return (await promisify(execFile)("java", args)).stdout;
   }
 

@@ -17,10 +17,10 @@ import type {
   TopicIdPartitions,
 } from "../../../protocol/messages/groups.ts";
 import { MILLISECOND, type Micros } from "../../../sim/index.ts";
-import { told } from "../errors.ts";
-import { brief } from "../groups/chance.ts";
+import { formatError } from "../errors.ts";
 import { GroupModel, groupId } from "../groups/model.ts";
 import type { GroupStep, Join, Sync } from "../groups/requests.ts";
+import { brief } from "../groups/scripted-random.ts";
 import type { RandomStep } from "../subject.ts";
 
 /** A ConsumerGroupHeartbeat. Absent fields are sent as unchanged. */
@@ -118,10 +118,10 @@ export class ConsumerGroupModel extends GroupModel {
 
   override decide(step: ConsumerGroupStep): string {
     const before = this.#members();
-    let answers: string;
-    if (step.kind === "beat") answers = this.during(1, () => this.#beat(step));
-    else if (step.kind === "topic") answers = this.during(1, () => this.#topic(step));
-    else answers = super.decide(step);
+    let responses: string;
+    if (step.kind === "beat") responses = this.during(1, () => this.#beat(step));
+    else if (step.kind === "topic") responses = this.during(1, () => this.#topic(step));
+    else responses = super.decide(step);
     const after = this.#members();
     const { now } = this.time;
     if (step.kind === "move") {
@@ -139,7 +139,7 @@ export class ConsumerGroupModel extends GroupModel {
       this.#isOpen ||= before.length - after.length > 1;
       this.#tiedAt = Infinity;
     }
-    return answers;
+    return responses;
   }
 
   #members(): DescribedConsumerGroup["members"] {
@@ -228,7 +228,7 @@ function heed(consumer: Consumer, response: ConsumerGroupHeartbeatResponse): str
     const { COORDINATOR_NOT_AVAILABLE, NOT_COORDINATOR } = ErrorCode;
     if (errorCode !== COORDINATOR_NOT_AVAILABLE && errorCode !== NOT_COORDINATOR)
       consumer.epoch = 0;
-    return told(errorCode);
+    return formatError(errorCode);
   }
   consumer.epoch = memberEpoch;
   if (assignment === null) return `epoch=${memberEpoch}`;

@@ -16,7 +16,7 @@ import { kafkaDecisions } from "../../../model/kafka/releases.ts";
 import type { ReplacedByVariant } from "../../../model/variants/registry.ts";
 import { PREFERRED_ELECTION, RECOVERING, UNCLEAN_ELECTION } from "../../../protocol/constants.ts";
 import { MILLISECOND, RandomStream } from "../../../sim/index.ts";
-import { told } from "../errors.ts";
+import { formatError } from "../errors.ts";
 import { ManualTime } from "../manual-time.ts";
 import type { ModelSide } from "../subject.ts";
 import type { ControllerStep } from "./requests.ts";
@@ -37,8 +37,8 @@ export class ControllerModel implements ModelSide<ControllerStep> {
   readonly #brokers: BrokerControl;
   readonly #topics: TopicControl;
   readonly #reassignments: ReassignmentControl;
-  readonly #lives = new Map<number, number>();
-  readonly #heardAt = new Map<number, number>();
+  readonly #incarnations = new Map<number, number>();
+  readonly #lastHeartbeatAt = new Map<number, number>();
 
   constructor(config: BrokerConfig, variant: ReplacedByVariant) {
     const { image } = this;
@@ -72,12 +72,13 @@ export class ControllerModel implements ModelSide<ControllerStep> {
   sessionsUntil(ms: number): number {
     const end = this.#time.now + (ms + 1) * MILLISECOND;
     const ended = [...this.image.brokers.values()].filter(
-      ({ id, fenced }) => !fenced && (this.#heardAt.get(id) ?? 0) + SESSION_MS * MILLISECOND <= end,
+      ({ id, fenced }) =>
+        !fenced && (this.#lastHeartbeatAt.get(id) ?? 0) + SESSION_MS * MILLISECOND <= end,
     );
     return ended.length;
   }
 
-  mayBeHeard(broker: number): boolean {
+  canHeartbeat(broker: number): boolean {
     const known = this.image.brokers.get(broker);
     return known !== undefined && (!known.fenced || this.stopping.get(broker) !== "gone");
   }
@@ -85,14 +86,14 @@ export class ControllerModel implements ModelSide<ControllerStep> {
   decide(step: ControllerStep): string {
     this.#time.pass(MILLISECOND);
     try {
-      return this.#answer(step);
+      return this.#response(step);
     } catch (error) {
       if (error instanceof ControllerFault) return "fault";
       throw error;
     }
   }
 
-  #answer(step: ControllerStep): string {
+  #response(step: ControllerStep): string {
     switch (step.kind) {
       case "register":
         return this.#register(step);
@@ -132,17 +133,17 @@ export class ControllerModel implements ModelSide<ControllerStep> {
   // --- brokers ----------------------------------------------------------------------------------------
 
   #register({ broker: brokerId, sameLife = false, clean = false }: Of<"register">): string {
-    const life = (this.#lives.get(brokerId) ?? 0) + (sameLife ? 0 : 1);
+    const incarnation = (this.#incarnations.get(brokerId) ?? 0) + (sameLife ? 0 : 1);
     const previousBrokerEpoch = clean ? this.#epoch(brokerId) : -1;
-    const incarnationId = String(life);
+    const incarnationId = String(incarnation);
     const who = { brokerId, clusterId: "c", incarnationId, rack: null, previousBrokerEpoch };
     const { errorCode } = this.#brokers.register(who);
     if (errorCode === 0) {
-      this.#lives.set(brokerId, life);
-      this.#heardAt.set(brokerId, this.#time.now);
+      this.#incarnations.set(brokerId, incarnation);
+      this.#lastHeartbeatAt.set(brokerId, this.#time.now);
       if (!sameLife) this.stopping.delete(brokerId);
     }
-    return told(errorCode);
+    return formatError(errorCode);
   }
 
   #heartbeat(step: Of<"heartbeat">): string {
@@ -158,11 +159,11 @@ export class ControllerModel implements ModelSide<ControllerStep> {
       wantShutDown,
       offlineReplicas: [],
     });
-    if (errorCode !== 0) return told(errorCode);
-    this.#heardAt.set(brokerId, this.#time.now);
+    if (errorCode !== 0) return formatError(errorCode);
+    this.#lastHeartbeatAt.set(brokerId, this.#time.now);
     if (wantShutDown) this.stopping.set(brokerId, is.shouldShutDown ? "gone" : "asks");
-    const said = ["isCaughtUp", "isFenced", "shouldShutDown"] as const;
-    return ["ok", ...said.filter((name) => is[name])].join();
+    const flags = ["isCaughtUp", "isFenced", "shouldShutDown"] as const;
+    return ["ok", ...flags.filter((name) => is[name])].join();
   }
 
   #pass(ms: number): string {
@@ -182,7 +183,7 @@ export class ControllerModel implements ModelSide<ControllerStep> {
         wantShutDown: false,
         offlineReplicas: [],
       });
-      this.#heardAt.set(brokerId, this.#time.now);
+      this.#lastHeartbeatAt.set(brokerId, this.#time.now);
     }
     this.#time.waited = 0;
     return this.#pass(0);
@@ -192,23 +193,23 @@ export class ControllerModel implements ModelSide<ControllerStep> {
 
   #topic(step: Of<"create" | "grow" | "delete" | "configure">): string {
     const { topic: name } = step;
-    const asked = { timeoutMs: 0, validateOnly: false };
+    const common = { timeoutMs: 0, validateOnly: false };
     if (step.kind === "delete") {
       const { responses } = this.#topics.remove({ topics: [{ name }], timeoutMs: 0 });
-      return told(responses[0]?.errorCode ?? -1);
+      return formatError(responses[0]?.errorCode ?? -1);
     }
     if (step.kind === "grow") {
       const { count, replicas } = step;
       const topic = { name, count, assignments: [{ brokerIds: replicas }] };
-      const { results } = this.#topics.grow({ topics: [topic], ...asked });
-      return told(results[0]?.errorCode ?? -1);
+      const { results } = this.#topics.grow({ topics: [topic], ...common });
+      return formatError(results[0]?.errorCode ?? -1);
     }
     if (step.kind === "configure") {
       const { key, value = null } = step;
       const configs = [{ name: key, configOperation: value === null ? 1 : 0, value }];
       const resources = [{ resourceType: TOPIC_RESOURCE, resourceName: name, configs }];
       const { responses } = this.#topics.configure({ resources, validateOnly: false });
-      return told(responses[0]?.errorCode ?? -1);
+      return formatError(responses[0]?.errorCode ?? -1);
     }
     const keys = ["min.insync.replicas", "unclean.leader.election.enable"] as const;
     const configs = keys.flatMap((key) => {
@@ -219,8 +220,8 @@ export class ControllerModel implements ModelSide<ControllerStep> {
       return { partitionIndex, brokerIds: list.split(",").map(Number) };
     });
     const topic = { name, numPartitions: -1, replicationFactor: -1, assignments, configs };
-    const { topics } = this.#topics.create({ topics: [topic], ...asked });
-    return told(topics[0]?.errorCode ?? -1);
+    const { topics } = this.#topics.create({ topics: [topic], ...common });
+    return formatError(topics[0]?.errorCode ?? -1);
   }
 
   // --- partitions -------------------------------------------------------------------------------------
@@ -233,30 +234,30 @@ export class ControllerModel implements ModelSide<ControllerStep> {
       return wrong === 9 ? -1 : this.#epoch(id, wrong);
     });
     const epochs = { leaderEpoch, partitionEpoch, isrEpochs };
-    const asked = { partitionIndex, ...epochs, leaderRecoveryState, newIsr };
+    const common = { partitionIndex, ...epochs, leaderRecoveryState, newIsr };
     const topicId = this.image.topicNamed(topic)?.topicId ?? "none";
-    const answer = this.#partitions.alterPartition({
+    const response = this.#partitions.alterPartition({
       brokerId: broker,
       brokerEpoch: this.#epoch(broker, wrongEpoch),
-      topics: [{ topicId, partitions: [asked] }],
+      topics: [{ topicId, partitions: [common] }],
     });
-    if (answer === null) return "NOT_CONTROLLER";
-    return told(answer.errorCode || (answer.topics[0]?.partitions[0]?.errorCode ?? -1));
+    if (response === null) return "NOT_CONTROLLER";
+    return formatError(response.errorCode || (response.topics[0]?.partitions[0]?.errorCode ?? -1));
   }
 
   #elect({ type, topic, partition }: Of<"elect">): string {
     const electionType = type === "unclean" ? UNCLEAN_ELECTION : PREFERRED_ELECTION;
     const topicPartitions = [{ topic, partitions: [partition] }];
-    const answer = this.#partitions.electLeaders({ electionType, topicPartitions, timeoutMs: 0 });
-    return told(answer.replicaElectionResults[0]?.partitionResult[0]?.errorCode ?? -1);
+    const response = this.#partitions.electLeaders({ electionType, topicPartitions, timeoutMs: 0 });
+    return formatError(response.replicaElectionResults[0]?.partitionResult[0]?.errorCode ?? -1);
   }
 
   #reassign(step: Of<"reassign">): string {
     const { topic: name, partition: partitionIndex } = step;
     const replicas: readonly number[] | null = step.replicas ?? null;
     const topics = [{ name, partitions: [{ partitionIndex, replicas }] }];
-    const answer = this.#reassignments.alter({ topics, timeoutMs: 0 });
-    return told(answer.responses[0]?.partitions[0]?.errorCode ?? -1);
+    const response = this.#reassignments.alter({ topics, timeoutMs: 0 });
+    return formatError(response.responses[0]?.partitions[0]?.errorCode ?? -1);
   }
 
   // --- compared state ---------------------------------------------------------------------------------

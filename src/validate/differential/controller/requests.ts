@@ -1,16 +1,16 @@
 /** Requests to the active controller, with names shared by both sides. */
 
-interface Asked {
+interface BaseStep {
   /** A well-behaved client would not send this in the current state. */
   readonly strange?: boolean;
 }
-interface OfPartition extends Asked {
+interface OfPartition extends BaseStep {
   readonly topic: string;
   readonly partition: number;
 }
 
 export type ControllerStep =
-  | (Asked & {
+  | (BaseStep & {
       readonly kind: "register";
       readonly broker: number;
       /** Repeats the same registration, as after a lost response. */
@@ -18,7 +18,7 @@ export type ControllerStep =
       /** The previous incarnation shut down gracefully. */
       readonly clean?: boolean;
     })
-  | (Asked & {
+  | (BaseStep & {
       readonly kind: "heartbeat";
       readonly broker: number;
       /** An offset added to its broker epoch to make it wrong. */
@@ -27,10 +27,10 @@ export type ControllerStep =
       readonly wantFence?: boolean;
       readonly wantShutDown?: boolean;
     })
-  | (Asked & { readonly kind: "wait"; readonly ms: number })
+  | (BaseStep & { readonly kind: "wait"; readonly ms: number })
   /** One session timeout passes, during which only these brokers send heartbeats. */
-  | (Asked & { readonly kind: "silence"; readonly heard: readonly number[] })
-  | (Asked & {
+  | (BaseStep & { readonly kind: "silence"; readonly heard: readonly number[] })
+  | (BaseStep & {
       readonly kind: "create";
       readonly topic: string;
       /** A replica list per partition, such as `1,2/2,3`. */
@@ -38,14 +38,14 @@ export type ControllerStep =
       readonly "min.insync.replicas"?: string;
       readonly "unclean.leader.election.enable"?: string;
     })
-  | (Asked & {
+  | (BaseStep & {
       readonly kind: "grow";
       readonly topic: string;
       readonly count: number;
       readonly replicas: readonly number[];
     })
-  | (Asked & { readonly kind: "delete"; readonly topic: string })
-  | (Asked & {
+  | (BaseStep & { readonly kind: "delete"; readonly topic: string })
+  | (BaseStep & {
       readonly kind: "configure";
       readonly topic: string;
       readonly key: string;
@@ -65,4 +65,4 @@ export type ControllerStep =
   | (OfPartition & { readonly kind: "elect"; readonly type: "preferred" | "unclean" })
   /** Without `replicas`, cancels the reassignment in progress. */
   | (OfPartition & { readonly kind: "reassign"; readonly replicas?: readonly number[] })
-  | (Asked & { readonly kind: "balance" | "elect-missing" });
+  | (BaseStep & { readonly kind: "balance" | "elect-missing" });

@@ -94,7 +94,7 @@ function passing({ random }: Draws): DrawnStep {
   return {
     on: (model) => {
       if (ms > 0 && model.sessionsUntil(ms) <= 1) return { kind: "wait", ms };
-      const heard = BROKERS.filter((one) => one !== silent && model.mayBeHeard(one));
+      const heard = BROKERS.filter((one) => one !== silent && model.canHeartbeat(one));
       return { kind: "silence", heard };
     },
   };

@@ -17,12 +17,12 @@ import type { ReplacedByVariant } from "../../../model/variants/registry.ts";
 import type { GroupApi, RequestBody, ResponseBody } from "../../../protocol/apis.ts";
 import { ErrorCode } from "../../../protocol/errors.ts";
 import { MILLISECOND, type RandomStream } from "../../../sim/index.ts";
-import { told } from "../errors.ts";
+import { formatError } from "../errors.ts";
 import { ManualTime } from "../manual-time.ts";
 import type { ModelSide } from "../subject.ts";
-import { brief, DictatedChance, whole } from "./chance.ts";
 import { OnePartition } from "./replicas.ts";
 import type { GroupStep, Join, MemberRequest, OffsetsRequest, Sender, Sync } from "./requests.ts";
+import { brief, ScriptedRandom, whole } from "./scripted-random.ts";
 
 export const groupId = "g";
 const PARTITIONS = ["a", "b"].map((name) => ({ name, partitionIndexes: [0] }));
@@ -42,11 +42,11 @@ export class GroupModel implements ModelSide<GroupStep> {
   joins = 0;
   readonly #clients = new Map<string, Client>();
   protected readonly time = new ManualTime();
-  readonly #chance = new DictatedChance();
+  readonly #chance = new ScriptedRandom();
   readonly #replicas: OnePartition;
   readonly #options: GroupCoordinatorOptions;
   protected coordinator: GroupCoordinator;
-  #answers: string[] = [];
+  #responses: string[] = [];
 
   constructor(
     config: BrokerConfig,
@@ -84,11 +84,11 @@ export class GroupModel implements ModelSide<GroupStep> {
 
   /** Lets time pass, then runs `action`. Returns all responses that were sent meanwhile. */
   protected during(ms: number, action: () => void): string {
-    this.#answers = [];
+    this.#responses = [];
     this.time.advance(ms * MILLISECOND);
     action();
     this.time.advance(0);
-    return this.#answers.sort().join("; ") || "-";
+    return this.#responses.sort().join("; ") || "-";
   }
 
   #execute(step: GroupStep): void {
@@ -114,7 +114,7 @@ export class GroupModel implements ModelSide<GroupStep> {
 
   /** Moves the coordinator to a broker that has the whole log. */
   #move(): void {
-    this.#replicas.answerAll(ErrorCode.NOT_LEADER_OR_FOLLOWER);
+    this.#replicas.respondToAll(ErrorCode.NOT_LEADER_OR_FOLLOWER);
     this.coordinator.resigned(OFFSETS_TOPIC, 0, 1);
     this.time.hurryNewest();
     this.coordinator.shutdown();
@@ -133,11 +133,11 @@ export class GroupModel implements ModelSide<GroupStep> {
     clientId: string,
     api: A,
     body: RequestBody[A],
-    answered: (response: ResponseBody[A]) => void,
+    responded: (response: ResponseBody[A]) => void,
   ): void {
     const frame = requestFrame(api, 0, clientId, body) as RequestFrame<GroupApi>;
     this.coordinator.handle(frame, { clientId, clientHost: "" }, (response) =>
-      answered(response as ResponseBody[A]),
+      responded(response as ResponseBody[A]),
     );
   }
 
@@ -149,13 +149,13 @@ export class GroupModel implements ModelSide<GroupStep> {
     words: (response: ResponseBody[A]) => string,
   ): void {
     this.send(client, api, body, (response) => {
-      this.#answers.push(`${client} ${kind} ${words(response)}`);
+      this.#responses.push(`${client} ${kind} ${words(response)}`);
     });
   }
 
   #join(step: Join): void {
     this.joins++;
-    this.#chance.dictate(step.uuid);
+    this.#chance.setNextUuid(step.uuid);
     // Responses to the client's earlier requests go to a closed connection.
     const client: Client = { ...this.client(step.client), member: step.member, next: "wait" };
     this.#clients.set(step.client, client);
@@ -272,21 +272,21 @@ function heed(client: Client, errorCode: number): string {
   if (errorCode !== ErrorCode.NONE) client.next = "join";
   if (errorCode === ErrorCode.UNKNOWN_MEMBER_ID || errorCode === ErrorCode.FENCED_INSTANCE_ID)
     client.member = "";
-  return told(errorCode);
+  return formatError(errorCode);
 }
 
 function firstError(parts: readonly { readonly errorCode: number }[] = []): string {
-  return told(
+  return formatError(
     parts.find(({ errorCode }) => errorCode !== ErrorCode.NONE)?.errorCode ?? ErrorCode.NONE,
   );
 }
 
 function offsetsOf({ errorCode, topics }: ResponseBody["OffsetFetch"]): string {
-  if (errorCode !== ErrorCode.NONE) return told(errorCode);
+  if (errorCode !== ErrorCode.NONE) return formatError(errorCode);
   const words = topics.flatMap(({ name, partitions }) =>
     partitions.map(
       (one) =>
-        `${name}=${one.errorCode === ErrorCode.NONE ? one.committedOffset : told(one.errorCode)}`,
+        `${name}=${one.errorCode === ErrorCode.NONE ? one.committedOffset : formatError(one.errorCode)}`,
     ),
   );
   return words.join(" ");

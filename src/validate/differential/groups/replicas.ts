@@ -33,10 +33,10 @@ export class OnePartition {
     this.#followers = are;
     if (are !== "following") return;
     this.#log.highWatermark = this.#log.logEndOffset;
-    this.answerAll(ErrorCode.NONE);
+    this.respondToAll(ErrorCode.NONE);
   }
 
-  answerAll(errorCode: number): void {
+  respondToAll(errorCode: number): void {
     for (const done of this.#waiting) done(errorCode);
   }
 

@@ -24,8 +24,8 @@ export function drawEvent({ random, setup }: Draws): GroupStep {
   if (kind < 17) return { kind: "move" };
   if (kind < 20) return { kind: "fetch", client };
   if (kind < 21) {
-    const nobody = { client, member: "", instance: undefined, generation: -1 };
-    return { kind: "commit", ...nobody, topic, offset: random.below(100) };
+    const nonMember = { client, member: "", instance: undefined, generation: -1 };
+    return { kind: "commit", ...nonMember, topic, offset: random.below(100) };
   }
   if (setup["cleanup"] === NEVER_MS) {
     return { kind: "replicas", are: random.pick(["following", "following", "stalled", "few"]) };

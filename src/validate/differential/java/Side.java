@@ -57,8 +57,8 @@ public final class Side {
         out.flush();
       } else if (difference == null) {
         int tab = line.indexOf('\t');
-        String said = take(subject, new Step(line.substring(0, tab)));
-        if (!isSame(said, line, tab + 1)) difference = step + "\t" + said;
+        String output = take(subject, new Step(line.substring(0, tab)));
+        if (!isSame(output, line, tab + 1)) difference = step + "\t" + output;
         step++;
       }
     }
@@ -75,8 +75,8 @@ public final class Side {
   }
 
   /** The text of an exception is not compared, because the model uses its own wording. */
-  private static boolean isSame(String said, String line, int from) {
-    if (said.startsWith("fault\t")) return line.startsWith("fault\t", from);
-    return line.length() - from == said.length() && line.startsWith(said, from);
+  private static boolean isSame(String output, String line, int from) {
+    if (output.startsWith("fault\t")) return line.startsWith("fault\t", from);
+    return line.length() - from == output.length() && line.startsWith(output, from);
   }
 }

@@ -19,7 +19,7 @@ import {
   stampBatch,
 } from "../../../protocol/records.ts";
 import { Disk, MILLISECOND, RandomStream } from "../../../sim/index.ts";
-import { told } from "../errors.ts";
+import { formatError } from "../errors.ts";
 import { ManualTime } from "../manual-time.ts";
 import type { ModelSide } from "../subject.ts";
 import type { Change, LogStep, Marker, Produce, Restart, Sequenced } from "./requests.ts";
@@ -78,7 +78,7 @@ export class LogModel implements ModelSide<LogStep> {
         return this.#append(step, markerOf(step, this.nowMillis));
       case "verify": {
         const guard = this.#verify(step);
-        if (typeof guard === "number") return told(guard);
+        if (typeof guard === "number") return formatError(guard);
         this.#guards.set(step.producer, guard);
         return "ok";
       }
@@ -139,7 +139,7 @@ export class LogModel implements ModelSide<LogStep> {
       return `${stamped.baseOffset}..${lastOffset(stamped)}`;
     }
     const guard = this.#guardOf(step);
-    if (typeof guard === "number") return told(guard);
+    if (typeof guard === "number") return formatError(guard);
     const transactionVersion = this.#config["transaction.version"];
     const appender = {
       isCoordinator: batch.isControl,
@@ -148,7 +148,7 @@ export class LogModel implements ModelSide<LogStep> {
       transactionVersion,
     };
     const outcome = log.appendAsLeader(batch, leaderEpoch, appender);
-    if (outcome.errorCode !== ErrorCode.NONE) return told(outcome.errorCode);
+    if (outcome.errorCode !== ErrorCode.NONE) return formatError(outcome.errorCode);
     return `${outcome.baseOffset}..${outcome.lastOffset}`;
   }
 
@@ -170,7 +170,7 @@ export class LogModel implements ModelSide<LogStep> {
     }
     // The cleaner checks once for dirty segments and once for retention.
     let looks = 2;
-    let answer = "ok";
+    let response = "ok";
     const cleaner = new LogCleaner(log.identity, this.#config, {
       eachLog: (visit) => {
         if (looks-- > 0) visit(log);
@@ -183,12 +183,12 @@ export class LogModel implements ModelSide<LogStep> {
       cleanedUpTo: () => this.#cleanedUpTo,
       noteCleaned: (_, offset) => {
         this.#cleanedUpTo = offset;
-        answer = `compacted to=${offset} batchesTo=${log.segments[0]?.nextOffset}`;
+        response = `compacted to=${offset} batchesTo=${log.segments[0]?.nextOffset}`;
       },
     });
     this.#time.hurryNewest();
     cleaner.stop();
-    return answer;
+    return response;
   }
 
   #read(from: number): string {

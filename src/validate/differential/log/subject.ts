@@ -80,7 +80,7 @@ function drawRestart({ random }: Draws): On {
   };
 }
 
-function drawQuestion({ random }: Draws): On {
+function generateQuery({ random }: Draws): On {
   const [kind, percent] = [random.below(6), random.below(101)];
   return ({ log, leaderEpoch, nowMillis }) => {
     if (kind < 2) return { kind: "endOfEpoch", epoch: between(0, leaderEpoch + 1, percent) };
@@ -120,7 +120,7 @@ function draw(draws: Draws): On {
   const kind = draws.random.below(100);
   if (kind < 48) return drawWrite(draws);
   if (kind < 75) return drawChange(draws);
-  if (kind < 88) return drawQuestion(draws);
+  if (kind < 88) return generateQuery(draws);
   if (kind < 90) return drawRestart(draws);
   const back = draws.random.between(1, 15);
   return ({ sent }) => {

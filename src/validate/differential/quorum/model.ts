@@ -27,7 +27,7 @@ interface Process {
    * The notifications to its listener: the committed end offset, and the last epoch in which it was
    * elected.
    */
-  readonly told: { committed: number; elected: number };
+  readonly notified: { committed: number; elected: number };
 }
 
 export class QuorumModel implements ModelSide<QuorumStep> {
@@ -93,22 +93,22 @@ export class QuorumModel implements ModelSide<QuorumStep> {
         this.#hasHalted = true;
       },
     });
-    const told = { committed: 0, elected: -1 };
+    const notified = { committed: 0, elected: -1 };
     const transport = this.#transportOf(node, () => this.#processes[node]?.time === time);
     const raft = new RaftNode(
       { ...this.#options, context, id: node === 0 ? -1 : node, transport },
       {
         committed: (batches) => {
-          for (const batch of batches) told.committed = endOfBatch(batch);
+          for (const batch of batches) notified.committed = endOfBatch(batch);
         },
         elected: (epoch) => {
-          told.elected = epoch;
+          notified.elected = epoch;
         },
         loaded: () => {},
         leaderChanged: () => {},
       },
     );
-    this.#processes[node] = { raft, time, disk, told };
+    this.#processes[node] = { raft, time, disk, notified };
     raft.start();
   }
 
@@ -139,9 +139,9 @@ export class QuorumModel implements ModelSide<QuorumStep> {
   }
 
   state(): string {
-    const nodes = this.#processes.map(({ raft, told }, node) => {
+    const nodes = this.#processes.map(({ raft, notified }, node) => {
       const role = `role=${raft.role} leader=${raft.leaderId}@${raft.epoch}`;
-      return `n${node} ${role} end=${raft.logEndOffset} committed=${told.committed} elected=${told.elected}`;
+      return `n${node} ${role} end=${raft.logEndOffset} committed=${notified.committed} elected=${notified.elected}`;
     });
     return [...nodes, ...this.network.state()].join(" | ");
   }

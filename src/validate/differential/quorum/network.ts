@@ -4,7 +4,7 @@ import type {
   ControllerResponseBody,
   QuorumApi,
 } from "../../../model/protocol/controller-service.ts";
-import { told } from "../errors.ts";
+import { formatError } from "../errors.ts";
 
 type Request = ControllerRequest<QuorumApi>;
 type Response = ControllerResponseBody[QuorumApi];
@@ -14,7 +14,7 @@ interface Exchange {
   readonly arrive: (reply: (response: Response) => void) => void;
   readonly answered: (response: Response | null) => void;
   response: Response | null;
-  words: string;
+  description: string;
 }
 
 const WAITING = "waiting";
@@ -25,11 +25,11 @@ export class ManualNetwork {
 
   /** The links with a request or response in flight. */
   get busyLinks(): string[] {
-    return [...this.#exchanges].filter(([, { words }]) => words !== WAITING).map(([link]) => link);
+    return [...this.#exchanges].filter(([, { description }]) => description !== WAITING).map(([link]) => link);
   }
 
   send(link: string, request: Request, ends: Pick<Exchange, "arrive" | "answered">): void {
-    this.#exchanges.set(link, { ...ends, response: null, words: ofRequest(request) });
+    this.#exchanges.set(link, { ...ends, response: null, description: ofRequest(request) });
   }
 
   deliver(link: string): void {
@@ -38,10 +38,10 @@ export class ManualNetwork {
       this.answer(link, exchange.response);
       return;
     }
-    exchange.words = WAITING;
+    exchange.description = WAITING;
     exchange.arrive((response) => {
       exchange.response = response;
-      exchange.words = ofResponse(response);
+      exchange.description = ofResponse(response);
     });
   }
 
@@ -53,7 +53,7 @@ export class ManualNetwork {
   }
 
   state(): string[] {
-    return [...this.#exchanges].map(([link, { words }]) => `${link} ${words}`).sort();
+    return [...this.#exchanges].map(([link, { description }]) => `${link} ${description}`).sort();
   }
 }
 
@@ -73,7 +73,7 @@ function ofRequest({ api, body }: Request): string {
 }
 
 function ofResponse(response: Response): string {
-  const common = `answer=${told(response.errorCode)} leader=${response.leaderId}@${response.leaderEpoch}`;
+  const common = `answer=${formatError(response.errorCode)} leader=${response.leaderId}@${response.leaderEpoch}`;
   if ("voteGranted" in response) return `${common} granted=${response.voteGranted}`;
   if (!("records" in response)) return common;
   const { highWatermark, divergingEpoch: diverging } = response;

@@ -51,7 +51,7 @@ public final class ConsumerGroups extends Groups {
   public String decide(Step step) {
     // A coordinator moves because of a metadata change.
     if (step.kind.equals("move")) publish(delta());
-    String answers = super.decide(step);
+    String responses = super.decide(step);
     var managers = release.runtime.scheduleReadOperation("inspect", GroupsRelease.HOME,
         (shard, replicated) -> Reflection.<GroupMetadataManager>get(shard, "groupMetadataManager"));
     timer.advanceClock(0);
@@ -60,7 +60,7 @@ public final class ConsumerGroups extends Groups {
       dictateLeader(classic);
     }
     known = group;
-    return answers;
+    return responses;
   }
 
   /** The leader after a downgrade depends on the history of a hash table, so use the model's choice. */
@@ -129,8 +129,8 @@ public final class ConsumerGroups extends Groups {
           .toList());
     }
     var context = context(ApiKeys.CONSUMER_GROUP_HEARTBEAT, 1, step.text("client"));
-    tell(step, coordinator.consumerGroupHeartbeat(context, request), response -> {
-      if (response.errorCode() != 0) return told(response.errorCode());
+    reportResponse(step, coordinator.consumerGroupHeartbeat(context, request), response -> {
+      if (response.errorCode() != 0) return formatError(response.errorCode());
       if (response.assignment() == null) return "epoch=" + response.memberEpoch();
       return "epoch=" + response.memberEpoch() + " assigned=" + sorted(response.assignment().topicPartitions().stream()
           .flatMap(topic -> numbered(topic.topicId(), topic.partitions())));

@@ -63,7 +63,7 @@ public final class Controller implements Side.Subject {
   private final ReplicationControlManager replication;
   private long offset = 1;
   private final TreeMap<String, Integer> topics = new TreeMap<>();
-  private final Map<Integer, Long> lives = new HashMap<>();
+  private final Map<Integer, Long> incarnations = new HashMap<>();
 
   private Controller(boolean keepsEligible) {
     features = Release.features(keepsEligible);
@@ -136,15 +136,15 @@ public final class Controller implements Side.Subject {
 
   private String register(Step step) {
     int broker = step.number("broker");
-    long life = lives.getOrDefault(broker, 0L) + (step.flag("sameLife") ? 0 : 1);
+    long incarnation = incarnations.getOrDefault(broker, 0L) + (step.flag("sameLife") ? 0 : 1);
     var request = new BrokerRegistrationRequestData().setBrokerId(broker).setClusterId("c")
-        .setIncarnationId(new Uuid(broker, life)).setLogDirs(List.of(new Uuid(broker + 1000, 1)))
+        .setIncarnationId(new Uuid(broker, incarnation)).setLogDirs(List.of(new Uuid(broker + 1000, 1)))
         .setPreviousBrokerEpoch(step.flag("clean") ? epoch(broker, 0) : -1);
     features.finalizedFeatures(Long.MAX_VALUE).featureMap().forEach((name, level) -> request.features()
         .add(new BrokerRegistrationRequestData.Feature().setName(name)
             .setMinSupportedVersion((short) 0).setMaxSupportedVersion(level)));
     write(Release.register(cluster, features, request, offset).records());
-    lives.put(broker, life);
+    incarnations.put(broker, incarnation);
     return "ok";
   }
 
@@ -158,7 +158,7 @@ public final class Controller implements Side.Subject {
       case "registration" -> registered;
       default -> offset - 1;
     };
-    Release.heard(cluster, broker, epoch);
+    Release.recordHeartbeat(cluster, broker, epoch);
     var request = new BrokerHeartbeatRequestData().setBrokerId(broker).setBrokerEpoch(epoch)
         .setCurrentMetadataOffset(read).setWantFence(step.flag("wantFence"))
         .setWantShutDown(step.flag("wantShutDown"));
@@ -175,7 +175,7 @@ public final class Controller implements Side.Subject {
   private String silence(Step step) {
     clock.pass(9_500);
     for (int broker : step.numbers("heard")) {
-      Release.heard(cluster, broker, epoch(broker, 0));
+      Release.recordHeartbeat(cluster, broker, epoch(broker, 0));
       replication.processExpiredBrokerHeartbeat(new BrokerHeartbeatRequestData().setBrokerId(broker)
           .setBrokerEpoch(epoch(broker, 0)).setCurrentMetadataOffset(offset - 1));
     }
@@ -248,20 +248,20 @@ public final class Controller implements Side.Subject {
   private String alterPartition(Step step) {
     int broker = step.number("broker");
     Uuid topic = replication.getTopicId(step.text("topic"));
-    var asked = new AlterPartitionRequestData.PartitionData().setPartitionIndex(step.number("partition"))
+    var requested = new AlterPartitionRequestData.PartitionData().setPartitionIndex(step.number("partition"))
         .setLeaderEpoch(step.number("leaderEpoch")).setPartitionEpoch(step.number("partitionEpoch"))
         .setLeaderRecoveryState((byte) step.number("leaderRecoveryState", 0));
     List<Integer> members = step.numbers("newIsr");
     List<Integer> wrong = step.numbers("wrongEpochs");
     for (int i = 0; i < members.size(); i++) {
       int by = i < wrong.size() ? wrong.get(i) : 0;
-      asked.newIsrWithEpochs().add(new AlterPartitionRequestData.BrokerState().setBrokerId(members.get(i))
+      requested.newIsrWithEpochs().add(new AlterPartitionRequestData.BrokerState().setBrokerId(members.get(i))
           .setBrokerEpoch(by == UNSAID ? -1 : epoch(members.get(i), by)));
     }
     var result = replication.alterPartition(CONTEXT, new AlterPartitionRequestData().setBrokerId(broker)
         .setBrokerEpoch(epoch(broker, step.number("wrongEpoch", 0)))
         .setTopics(List.of(new AlterPartitionRequestData.TopicData()
-            .setTopicId(topic == null ? new Uuid(7, 7) : topic).setPartitions(List.of(asked)))));
+            .setTopicId(topic == null ? new Uuid(7, 7) : topic).setPartitions(List.of(requested)))));
     write(result.records());
     return error(result.response().topics().get(0).partitions().get(0).errorCode());
   }

@@ -36,7 +36,7 @@ public class Groups implements Side.Subject {
   final GroupsRelease release;
   final GroupCoordinator coordinator;
   /** The responses that were sent during this step, including those to earlier requests. */
-  private final List<String> answers = new ArrayList<>();
+  private final List<String> responses = new ArrayList<>();
 
   Groups(Step setup) {
     release = new GroupsRelease(setup, timer);
@@ -51,7 +51,7 @@ public class Groups implements Side.Subject {
 
   @Override
   public String decide(Step step) {
-    answers.clear();
+    responses.clear();
     timer.advanceClock(step.number("ms", 1));
     switch (step.kind) {
       case "wait" -> {}
@@ -67,15 +67,15 @@ public class Groups implements Side.Subject {
       case "heartbeat" -> heartbeat(step);
       case "leave" -> leave(step);
       case "commit" -> commit(step);
-      case "fetch" -> tell(step, fetch(true, step), Groups::offsets);
+      case "fetch" -> reportResponse(step, fetch(true, step), Groups::offsets);
       case "deleteOffset" -> deleteOffset(step);
-      case "deleteGroup" -> tell(step,
+      case "deleteGroup" -> reportResponse(step,
           coordinator.deleteGroups(context(ApiKeys.DELETE_GROUPS, 2, ""), List.of(GROUP), GroupsRelease.BUFFERS),
-          results -> told(results.find(GROUP).errorCode()));
+          results -> formatError(results.find(GROUP).errorCode()));
       default -> other(step);
     }
     timer.advanceClock(0);
-    return answers.isEmpty() ? "-" : answers.stream().sorted().collect(joining("; "));
+    return responses.isEmpty() ? "-" : responses.stream().sorted().collect(joining("; "));
   }
 
   /** Executes a step that only a subclass knows. */
@@ -96,8 +96,8 @@ public class Groups implements Side.Subject {
     return new String(assignment, ISO_8859_1);
   }
 
-  <T> void tell(Step step, CompletableFuture<T> answer, Function<T, String> words) {
-    answer.whenComplete((response, error) -> answers.add(step.text("client") + " " + step.kind + " "
+  <T> void reportResponse(Step step, CompletableFuture<T> result, Function<T, String> words) {
+    result.whenComplete((response, error) -> responses.add(step.text("client") + " " + step.kind + " "
         + (error == null ? words.apply(response) : Errors.forException(error).name())));
   }
 
@@ -111,8 +111,8 @@ public class Groups implements Side.Subject {
       request.protocols().add(new JoinGroupRequestData.JoinGroupRequestProtocol().setName(name).setMetadata(metadata));
     }
     var context = context(ApiKeys.JOIN_GROUP, step.flag("old") ? 3 : 9, step.text("client"));
-    tell(step, coordinator.joinGroup(context, request, GroupsRelease.BUFFERS), response -> {
-      if (response.errorCode() != 0) return told(response.errorCode());
+    reportResponse(step, coordinator.joinGroup(context, request, GroupsRelease.BUFFERS), response -> {
+      if (response.errorCode() != 0) return formatError(response.errorCode());
       return "as=" + brief(response.memberId()) + " generation=" + response.generationId() + " " + response.protocolName()
           + " leader=" + brief(response.leader()) + " members=" + response.members().size()
           + (response.skipAssignment() ? " skip" : "");
@@ -126,22 +126,22 @@ public class Groups implements Side.Subject {
       request.assignments().add(new SyncGroupRequestData.SyncGroupRequestAssignment().setMemberId(whole(member))
           .setAssignment(assignment(step, request.assignments().size())));
     }
-    tell(step, coordinator.syncGroup(context(ApiKeys.SYNC_GROUP, 5, ""), request, GroupsRelease.BUFFERS),
-        response -> told(response.errorCode()) + " [" + formatAssignment(response.assignment()) + "]");
+    reportResponse(step, coordinator.syncGroup(context(ApiKeys.SYNC_GROUP, 5, ""), request, GroupsRelease.BUFFERS),
+        response -> formatError(response.errorCode()) + " [" + formatAssignment(response.assignment()) + "]");
   }
 
   private void heartbeat(Step step) {
     var request = new HeartbeatRequestData().setGroupId(GROUP).setGenerationId(step.number("generation"))
         .setMemberId(whole(step.text("member"))).setGroupInstanceId(step.text("instance"));
-    tell(step, coordinator.heartbeat(context(ApiKeys.HEARTBEAT, 4, ""), request), response -> told(response.errorCode()));
+    reportResponse(step, coordinator.heartbeat(context(ApiKeys.HEARTBEAT, 4, ""), request), response -> formatError(response.errorCode()));
   }
 
   private void leave(Step step) {
     var member = new LeaveGroupRequestData.MemberIdentity()
         .setMemberId(whole(step.text("member"))).setGroupInstanceId(step.text("instance"));
     var request = new LeaveGroupRequestData().setGroupId(GROUP).setMembers(List.of(member));
-    tell(step, coordinator.leaveGroup(context(ApiKeys.LEAVE_GROUP, 5, ""), request),
-        response -> told(response.errorCode() != 0 ? response.errorCode() : response.members().get(0).errorCode()));
+    reportResponse(step, coordinator.leaveGroup(context(ApiKeys.LEAVE_GROUP, 5, ""), request),
+        response -> formatError(response.errorCode() != 0 ? response.errorCode() : response.members().get(0).errorCode()));
   }
 
   /** Adds the topic ID, as a broker does before it passes a commit to the coordinator. */
@@ -155,16 +155,16 @@ public class Groups implements Side.Subject {
     identify(topic);
     var request = new OffsetCommitRequestData().setGroupId(GROUP).setGenerationIdOrMemberEpoch(step.number("generation"))
         .setMemberId(whole(step.text("member"))).setGroupInstanceId(step.text("instance")).setTopics(List.of(topic));
-    tell(step, coordinator.commitOffsets(context(ApiKeys.OFFSET_COMMIT, step.number("version", 8), ""), request, GroupsRelease.BUFFERS),
-        response -> told(response.topics().get(0).partitions().get(0).errorCode()));
+    reportResponse(step, coordinator.commitOffsets(context(ApiKeys.OFFSET_COMMIT, step.number("version", 8), ""), request, GroupsRelease.BUFFERS),
+        response -> formatError(response.topics().get(0).partitions().get(0).errorCode()));
   }
 
   private void deleteOffset(Step step) {
     var request = new OffsetDeleteRequestData().setGroupId(GROUP);
     request.topics().add(new OffsetDeleteRequestData.OffsetDeleteRequestTopic().setName(step.text("topic"))
         .setPartitions(List.of(new OffsetDeleteRequestData.OffsetDeleteRequestPartition())));
-    tell(step, coordinator.deleteOffsets(context(ApiKeys.OFFSET_DELETE, 0, ""), request, GroupsRelease.BUFFERS),
-        response -> told(response.errorCode() != 0
+    reportResponse(step, coordinator.deleteOffsets(context(ApiKeys.OFFSET_DELETE, 0, ""), request, GroupsRelease.BUFFERS),
+        response -> formatError(response.errorCode() != 0
             ? response.errorCode()
             : response.topics().find(step.text("topic")).partitions().find(0).errorCode()));
   }
@@ -179,10 +179,10 @@ public class Groups implements Side.Subject {
   }
 
   private static String offsets(OffsetFetchResponseData.OffsetFetchResponseGroup response) {
-    if (response.errorCode() != 0) return told(response.errorCode());
+    if (response.errorCode() != 0) return formatError(response.errorCode());
     return response.topics().stream().map(topic -> {
       var partition = topic.partitions().get(0);
-      return topic.name() + "=" + (partition.errorCode() == 0 ? partition.committedOffset() : told(partition.errorCode()));
+      return topic.name() + "=" + (partition.errorCode() == 0 ? partition.committedOffset() : formatError(partition.errorCode()));
     }).sorted().collect(joining(" "));
   }
 
@@ -204,7 +204,7 @@ public class Groups implements Side.Subject {
         KafkaPrincipal.ANONYMOUS, new ListenerName("clients"), SecurityProtocol.PLAINTEXT, ClientInformation.EMPTY, false);
   }
 
-  static String told(short errorCode) {
+  static String formatError(short errorCode) {
     return errorCode == 0 ? "ok" : Errors.forCode(errorCode).name();
   }
 

@@ -110,11 +110,11 @@ public final class Logs implements Side.Subject {
   private String cleanUp() throws Exception {
     long before = cleanedUpTo;
     if (config.compact) cleanedUpTo = release.compact(cleanedUpTo, clock);
-    String answer = cleanedUpTo == before
+    String result = cleanedUpTo == before
         ? "ok"
         : "compacted to=" + cleanedUpTo + " batchesTo=" + release.log.logSegments().iterator().next().readNextOffset();
     release.log.deleteOldSegments();
-    return answer;
+    return result;
   }
 
   private VerificationGuard verify(Step step) {

@@ -57,7 +57,7 @@ public final class Quorum implements Side.Subject {
     switch (step.kind) {
       case "wait" -> timer.advanceClock(step.number("ms"));
       case "deliver" -> deliver(step.text("link"));
-      case "fail" -> answer(step.text("link"), null);
+      case "fail" -> deliverResponse(step.text("link"), null);
       case "restart" -> replica.start();
       case "resign" -> replica.client.resign(replica.client.quorum().epoch());
       case "append" -> {
@@ -73,7 +73,7 @@ public final class Quorum implements Side.Subject {
   private void deliver(String link) {
     Exchange exchange = exchanges.get(link);
     if (exchange.hasArrived) {
-      answer(link, exchange.response);
+      deliverResponse(link, exchange.response);
       return;
     }
     exchange.hasArrived = true;
@@ -88,7 +88,7 @@ public final class Quorum implements Side.Subject {
   }
 
   /** A null response means that the connection was lost. */
-  private void answer(String link, ApiMessage response) {
+  private void deliverResponse(String link, ApiMessage response) {
     Exchange exchange = exchanges.remove(link);
     var request = exchange.request;
     ApiMessage data = response != null
@@ -99,44 +99,44 @@ public final class Quorum implements Side.Subject {
 
   private static String ofRequest(ApiMessage data) {
     if (data instanceof VoteRequestData vote) {
-      var asked = vote.topics().get(0).partitions().get(0);
-      return QuorumRelease.ofVote(asked) + " end=" + asked.lastOffset() + "@" + asked.lastOffsetEpoch();
+      var requested = vote.topics().get(0).partitions().get(0);
+      return QuorumRelease.ofVote(requested) + " end=" + requested.lastOffset() + "@" + requested.lastOffsetEpoch();
     }
     if (data instanceof BeginQuorumEpochRequestData begin) {
       return "begin=" + begin.topics().get(0).partitions().get(0).leaderEpoch();
     }
     if (data instanceof EndQuorumEpochRequestData end) {
-      var asked = end.topics().get(0).partitions().get(0);
-      var successors = asked.preferredCandidates().stream().map(one -> "" + one.candidateId()).toList();
-      return "resign=" + asked.leaderEpoch() + " successors=" + String.join(",", successors);
+      var requested = end.topics().get(0).partitions().get(0);
+      var successors = requested.preferredCandidates().stream().map(one -> "" + one.candidateId()).toList();
+      return "resign=" + requested.leaderEpoch() + " successors=" + String.join(",", successors);
     }
-    var asked = ((FetchRequestData) data).topics().get(0).partitions().get(0);
-    return "fetch=" + asked.currentLeaderEpoch() + " end=" + asked.fetchOffset() + "@" + asked.lastFetchedEpoch();
+    var requested = ((FetchRequestData) data).topics().get(0).partitions().get(0);
+    return "fetch=" + requested.currentLeaderEpoch() + " end=" + requested.fetchOffset() + "@" + requested.lastFetchedEpoch();
   }
 
   private static String ofResponse(ApiMessage data) {
     if (data instanceof VoteResponseData vote) {
-      var said = vote.topics().get(0).partitions().get(0);
-      return told(said.errorCode(), said.leaderId(), said.leaderEpoch()) + " granted=" + said.voteGranted();
+      var partition = vote.topics().get(0).partitions().get(0);
+      return formatError(partition.errorCode(), partition.leaderId(), partition.leaderEpoch()) + " granted=" + partition.voteGranted();
     }
     if (data instanceof BeginQuorumEpochResponseData begin) {
-      var said = begin.topics().get(0).partitions().get(0);
-      return told(said.errorCode(), said.leaderId(), said.leaderEpoch());
+      var partition = begin.topics().get(0).partitions().get(0);
+      return formatError(partition.errorCode(), partition.leaderId(), partition.leaderEpoch());
     }
     if (data instanceof EndQuorumEpochResponseData end) {
-      var said = end.topics().get(0).partitions().get(0);
-      return told(said.errorCode(), said.leaderId(), said.leaderEpoch());
+      var partition = end.topics().get(0).partitions().get(0);
+      return formatError(partition.errorCode(), partition.leaderId(), partition.leaderEpoch());
     }
-    var said = ((FetchResponseData) data).responses().get(0).partitions().get(0);
+    var partition = ((FetchResponseData) data).responses().get(0).partitions().get(0);
     int records = 0;
-    for (var batch : ((MemoryRecords) said.records()).batches()) records += batch.countOrNull();
-    var diverging = said.divergingEpoch();
-    return told(said.errorCode(), said.currentLeader().leaderId(), said.currentLeader().leaderEpoch())
-        + " highWatermark=" + said.highWatermark() + " records=" + records
+    for (var batch : ((MemoryRecords) partition.records()).batches()) records += batch.countOrNull();
+    var diverging = partition.divergingEpoch();
+    return formatError(partition.errorCode(), partition.currentLeader().leaderId(), partition.currentLeader().leaderEpoch())
+        + " highWatermark=" + partition.highWatermark() + " records=" + records
         + (diverging.epoch() < 0 ? "" : " diverging=" + diverging.endOffset() + "@" + diverging.epoch());
   }
 
-  private static String told(short errorCode, int leader, int epoch) {
+  private static String formatError(short errorCode, int leader, int epoch) {
     return "answer=" + (errorCode == 0 ? "ok" : Errors.forCode(errorCode).name()) + " leader=" + leader + "@" + epoch;
   }
 

@@ -40,7 +40,7 @@ final class Release {
     return cluster.registerBroker(request, offset, features.finalizedFeatures(Long.MAX_VALUE));
   }
 
-  static void heard(ClusterControlManager cluster, int broker, long epoch) {}
+  static void recordHeartbeat(ClusterControlManager cluster, int broker, long epoch) {}
 
   /** Returns whether more brokers may need fencing. */
   static boolean fenceOne(ReplicationControlManager replication, List<ApiMessageAndVersion> records) {

@@ -51,7 +51,7 @@ final class Release {
     return cluster.registerBroker(request, offset, features.finalizedFeatures(Long.MAX_VALUE), true);
   }
 
-  static void heard(ClusterControlManager cluster, int broker, long epoch) {
+  static void recordHeartbeat(ClusterControlManager cluster, int broker, long epoch) {
     cluster.trackBrokerHeartbeat(broker, epoch);
   }
 

@@ -69,13 +69,13 @@ final class GroupsRelease {
   }
 
   void unload() {
-    replicas.answerAll(Errors.NOT_LEADER_OR_FOLLOWER);
+    replicas.respondToAll(Errors.NOT_LEADER_OR_FOLLOWER);
     coordinator.onResignation(0, OptionalInt.of(++epoch));
   }
 
   void replicas(String are) {
     replicas.are = are;
-    if (are.equals("following")) replicas.answerAll(Errors.NONE);
+    if (are.equals("following")) replicas.respondToAll(Errors.NONE);
   }
 
   CompletableFuture<List<DescribedGroup>> describe(RequestContext context) {

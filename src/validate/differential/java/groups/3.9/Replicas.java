@@ -46,7 +46,7 @@ final class Replicas extends ReplicaManager {
     return replicas;
   }
 
-  void answerAll(Errors error) {
+  void respondToAll(Errors error) {
     while (!waiting.isEmpty()) waiting.remove(0).complete(error);
   }
 
@@ -65,7 +65,7 @@ final class Replicas extends ReplicaManager {
     }
     stored.add(entries.head()._2());
     waiting.add(outcome);
-    if (are.equals("following")) answerAll(Errors.NONE);
+    if (are.equals("following")) respondToAll(Errors.NONE);
     else timer.after(timeoutMs, () -> outcome.complete(Errors.REQUEST_TIMED_OUT));
   }
 

@@ -63,7 +63,7 @@ final class QuorumRelease {
     client.poll();
   }
 
-  static String ofVote(VoteRequestData.PartitionData asked) {
-    return "vote=" + asked.candidateEpoch();
+  static String ofVote(VoteRequestData.PartitionData requested) {
+    return "vote=" + requested.candidateEpoch();
   }
 }

@@ -71,7 +71,7 @@ final class QuorumRelease {
     client.poll();
   }
 
-  static String ofVote(VoteRequestData.PartitionData asked) {
-    return (asked.preVote() ? "preVote=" : "vote=") + asked.replicaEpoch();
+  static String ofVote(VoteRequestData.PartitionData requested) {
+    return (requested.preVote() ? "preVote=" : "vote=") + requested.replicaEpoch();
   }
 }

@@ -7,14 +7,14 @@ const UUID_START = "-00000000-0000-4000-8000-0000000000";
 export const whole = (memberId: string): string => memberId.replace(".", UUID_START);
 export const brief = (memberId: string): string => memberId.replace(UUID_START, ".");
 
-export class DictatedChance implements Pick<RandomStream, "below" | "between" | "pick"> {
+export class ScriptedRandom implements Pick<RandomStream, "below" | "between" | "pick"> {
   /** Set when two keys share the first bucket, where Java and Scala iterate in different orders. */
   isOpen = false;
   #digits: string[] = [];
   #base64: number[] = [];
 
   /** Makes the next UUID end in this number, which must be below 256. */
-  dictate(end: number): void {
+  setNextUuid(end: number): void {
     this.#digits = [...UUID_START.replaceAll("-", ""), ...end.toString(16).padStart(2, "0")];
     // The same bytes in the form of Kafka's `Uuid`.
     this.#base64 = [
