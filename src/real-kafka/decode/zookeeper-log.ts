@@ -59,7 +59,7 @@ function readBody(type: number, reader: Reader, session: number): Txn {
     case OP.createSession:
       return { type: "createSession", session, timeoutMs: reader.int32() };
     case OP.closeSession:
-      // ZooKeeper 3.5 does not log the paths. See closed-sessions.ts.
+      // ZooKeeper 3.5 does not log the paths. See older-versions.ts.
       return { type: "closeSession", session, paths: reader.remaining > 0 ? list(text) : [] };
     case OP.create:
     case OP.create2: {

@@ -5,7 +5,14 @@
 
 import type { Exchange } from "../../cluster/wire/index.ts";
 import type { ExchangeListener } from "../../cluster/wire/wire-session.ts";
-import { type AnyApi, type ApiName, type RequestBody, WIRE_APIS } from "../../protocol/apis.ts";
+import { type RequestFrame, requestFrame } from "../../model/protocol/frame.ts";
+import {
+  type AnyApi,
+  type ApiName,
+  type RequestBody,
+  type ResponseBody,
+  WIRE_APIS,
+} from "../../protocol/apis.ts";
 import { readResponseBody } from "../../protocol/frame.ts";
 import { Reader } from "../../protocol/reader.ts";
 import { readStoredBatches } from "../decode/stored-batches.ts";
@@ -111,6 +118,24 @@ export class ApplicationTap {
     const name = part.name || part.topic || this.#topicOf(part.topicId);
     return { ...part, name, topic: name };
   }
+}
+
+/** Decodes a Produce response and its request. Returns null for any other message. */
+export function produceExchangeOf(
+  message: Message,
+  request: Message | undefined,
+  topicOf: (id: string) => string,
+): { readonly request: RequestFrame; readonly response: ResponseBody[ApiName] } | null {
+  if (message.type !== "Produce.response" || request === undefined) return null;
+  let decoded: ReturnType<typeof produceExchangeOf> = null;
+  const answered: ExchangeListener["answered"] = ({ requests: [body] }, [response]) => {
+    const frame = requestFrame("Produce", 0, "", body as RequestBody["Produce"]);
+    decoded = { request: frame, response: response as ResponseBody["Produce"] };
+  };
+  const tap = new ApplicationTap({ asked: () => {}, answered }, topicOf);
+  tap.receive(request);
+  tap.receive(message);
+  return decoded;
 }
 
 function readHeartbeat(reader: Reader): { readonly errorCode: number } {

@@ -62,7 +62,11 @@ export class RealDriver extends ClusterDriver {
       seed,
       startDate: START_DATE,
       backend: (world) => {
-        backend = new RealCluster(world, facts.scenario, { installation: code.servers, logs });
+        backend = new RealCluster(world, facts.scenario, {
+          installation: code.servers,
+          logs,
+          observesAllProducers: true,
+        });
         return backend;
       },
     });

@@ -81,7 +81,13 @@ export class Originals {
 
   /** Runs a tool in its own JVM and returns its output, for tools that print in a shutdown hook. */
   async runAlone(name: string, toolArgs: readonly string[]): Promise<string> {
-    const args = ["-XX:TieredStopAtLevel=1", "-cp", this.#classPath, CLASSES[name] ?? "", ...toolArgs];
+    const args = [
+      "-XX:TieredStopAtLevel=1",
+      "-cp",
+      this.#classPath,
+      CLASSES[name] ?? "",
+      ...toolArgs,
+    ];
     return (await promisify(execFile)("java", args)).stdout;
   }
 

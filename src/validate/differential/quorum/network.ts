@@ -25,7 +25,9 @@ export class ManualNetwork {
 
   /** The links with a request or response in flight. */
   get busyLinks(): string[] {
-    return [...this.#exchanges].filter(([, { description }]) => description !== WAITING).map(([link]) => link);
+    return [...this.#exchanges]
+      .filter(([, { description }]) => description !== WAITING)
+      .map(([link]) => link);
   }
 
   send(link: string, request: Request, ends: Pick<Exchange, "arrive" | "answered">): void {

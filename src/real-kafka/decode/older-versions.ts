@@ -1,14 +1,18 @@
 /**
- * ZooKeeper 3.5, which Kafka 2.8 includes, logs the end of a session without the ephemeral znodes that
- * it deletes. This adds them from the earlier transactions.
+ * Completes the observations of the older versions that only stories run on. These functions change each
+ * observation in place, so they must subscribe before anything else does.
  */
+import type { LogTruncated } from "../../model/kafka/observations.ts";
 import type { ZooKeeperObservation } from "../../model/zookeeper/observations.ts";
 import { eachZnodeWrite } from "../../observe/state/znodes.ts";
 import type { Observers } from "../../sim/index.ts";
 
 type Applied = Extract<ZooKeeperObservation, { kind: "ZkApplied" }>;
 
-/** Call this before anything else subscribes, because it completes each transaction in place. */
+/**
+ * ZooKeeper 3.5, which Kafka 2.8 includes, logs the end of a session without the ephemeral znodes that
+ * it deletes. This adds them from the earlier transactions.
+ */
 export function completeClosedSessions(observers: Observers): void {
   /** By server: the owning session of each ephemeral znode. */
   const servers = new Map<number, Map<string, number>>();
@@ -24,5 +28,15 @@ export function completeClosedSessions(observers: Observers): void {
       if (write.op === "delete") owners.delete(write.path);
       else if (write.ephemeralOwner !== 0) owners.set(write.path, write.ephemeralOwner);
     });
+  });
+}
+
+/**
+ * A log file does not show why it was truncated. Before leader epochs (KIP-101), a follower cannot detect a
+ * divergence and truncates to its own high watermark instead.
+ */
+export function attributeTruncationsToHighWatermark(observers: Observers): void {
+  observers.on<LogTruncated>("LogTruncated", (truncation) => {
+    if (truncation.reason === "divergence") Object.assign(truncation, { reason: "highWatermark" });
   });
 }
