@@ -40,7 +40,7 @@ export function compiledForRelease(name: string, folders: readonly string[], jar
   // A jar stores its file names as plain text.
   const moved = `${MOVED_RECORDS.replaceAll(".", "/")}Record`;
   const records = readFileSync(join(jars, clients)).includes(moved) ? MOVED_RECORDS : RECORDS;
-  const javacOptions = ["-nowarn", "-Xlint:-removal"];
+  const javacOptions = ["-nowarn", "-Xlint:-removal", "-XDignore.symbol.file"];
   const sources = { name, folders, classPath: classPathOf(jars), javacOptions };
   return cachedJar(sources, (text) => text.replaceAll(RECORDS, records));
 }

@@ -180,8 +180,8 @@ function evaluatedChecks({ cluster }: ClusterDriver): string[] {
 }
 
 const QUERIES = /^(show|fetch|epoch-end|list-offsets) /;
-/** Long enough for two follower fetches, whose timing is arbitrary. */
-const RETRY_LIMIT: Micros = SECOND;
+/** Long enough for a follower to back off once and then fetch twice. That timing is arbitrary. */
+const RETRY_LIMIT: Micros = 2 * SECOND;
 
 /** Repeats a query until it matches the model, so that the phases of timers do not show as differences. */
 function executeWithRetries(session: Session, step: ScriptStep): string[] {
