@@ -24,7 +24,9 @@ describe.for(SERVICE_KINDS)("real %s", (kind) => {
       powerLoss("4s"),
     ];
     const more = kind === "mariadb" ? { database: "shop", init: ["./init-mysql.sql"] } : {};
-    const scenario = writersOf(kind, faults, { config: always, ...more });
+    // After a crash, MySQL takes about 20 simulated seconds to accept connections again.
+    const longer = kind === "mysql" ? { duration: "32s" } : {};
+    const scenario = { ...writersOf(kind, faults, { config: always, ...more }), ...longer };
     const first = runScenario(scenario);
     expect([first.verdict, first.why]).toEqual(["held", null]);
     expect(first.committed.length).toBeGreaterThan(20);
