@@ -4,7 +4,8 @@ import { CHECK_NAMES, type Coverage, exemptShares, NO_EXPOSURE } from "../trial/
 import type { TrialSummary } from "./task.ts";
 
 export class CoverageSum {
-  readonly #evaluated = new Set<string>();
+  /** Each evaluated check, with the part that is missing, or null once a trial has evaluated all of it. */
+  readonly #evaluated = new Map<string, string | null>();
   #exposure = NO_EXPOSURE;
   /** Trials that recorded their coverage. Crashed trials and journals of earlier releases did not. */
   trials = 0;
@@ -12,7 +13,13 @@ export class CoverageSum {
   add(coverage: TrialSummary["coverage"]): void {
     if (coverage === null) return;
     this.trials++;
-    for (const check of coverage.evaluated) this.#evaluated.add(check);
+    for (const check of coverage.evaluated) {
+      if (this.#evaluated.get(check) === null) continue;
+      this.#evaluated.set(
+        check,
+        coverage.partial?.find((one) => one.check === check)?.except ?? null,
+      );
+    }
     const sum = (kind: keyof Exposure) => ({
       exempt: this.#exposure[kind].exempt + coverage.exposure[kind].exempt,
       total: this.#exposure[kind].total + coverage.exposure[kind].total,
@@ -23,8 +30,13 @@ export class CoverageSum {
   coverage(): Coverage {
     const reason = this.trials === 0 ? "coverage was not recorded" : "no trial evaluated it";
     const skipped = CHECK_NAMES.filter((check) => !this.#evaluated.has(check));
+    const evaluated = [...this.#evaluated.keys()].sort();
     return {
-      evaluated: [...this.#evaluated].sort(),
+      evaluated,
+      partial: evaluated.flatMap((check) => {
+        const except = this.#evaluated.get(check) ?? null;
+        return except === null ? [] : { check, except };
+      }),
       skipped: skipped.map((check) => ({ check, reason })),
       exempt: exemptShares(this.#exposure),
       exposure: this.#exposure,

@@ -22,6 +22,8 @@ export type OutcomeSummary = { readonly [count in Count]: number } & {
   /** Trials in which acknowledged records were lost. */
   readonly trialsWithLoss: number;
   readonly trialsWithDuplicates: number;
+  /** Trials in which a consumer or group read nothing, although records waited. */
+  readonly trialsWithSilentReader: number;
   /** Mean share of time with working writes and reads, or null if there were no such clients. */
   readonly available: Outcome["available"];
   readonly longestOutage: number;
@@ -40,6 +42,7 @@ export class OutcomeSum {
   #trials = 0;
   #trialsWithLoss = 0;
   #trialsWithDuplicates = 0;
+  #trialsWithSilentReader = 0;
   #longestOutage = 0;
   #largestLag = 0;
   #failovers = { count: 0, longest: 0 };
@@ -53,6 +56,7 @@ export class OutcomeSum {
     this.#trials++;
     if (lost > 0) this.#trialsWithLoss++;
     if (outcome.duplicated > 0) this.#trialsWithDuplicates++;
+    if (outcome.silent !== undefined) this.#trialsWithSilentReader++;
     this.#longestOutage = Math.max(this.#longestOutage, longestOutage);
     this.#failovers = {
       count: this.#failovers.count + failover.count,
@@ -75,6 +79,7 @@ export class OutcomeSum {
       trials: this.#trials,
       trialsWithLoss: this.#trialsWithLoss,
       trialsWithDuplicates: this.#trialsWithDuplicates,
+      trialsWithSilentReader: this.#trialsWithSilentReader,
       available: { writes: share(this.#shares.writes), reads: share(this.#shares.reads) },
       longestOutage: this.#longestOutage,
       largestLag: this.#largestLag,

@@ -10,6 +10,7 @@ import { resolveScenario } from "../scenario/scenario.ts";
 import { ScenarioError } from "../scenario/scenario-error.ts";
 import type { ScenarioFile } from "../scenario/scenario-file.ts";
 import { warningNote } from "../scenario/settings/read-settings.ts";
+import type { Coverage } from "../trial/coverage.ts";
 import { failureFile, formatFailureFile } from "../trial/failure-file.ts";
 import { lossesOf } from "../trial/losses.ts";
 import type { Outcome } from "../trial/outcome/outcome.ts";
@@ -57,7 +58,7 @@ function runSeed(
       known,
       status: result.status,
       verdict,
-      coverage: { evaluated: result.coverage.evaluated, exposure: result.coverage.exposure },
+      coverage: coverageInShort(result.coverage),
       warnings: result.warnings,
       losses: endedEarly ? [] : lossesOf(result),
       why,
@@ -92,6 +93,14 @@ function inShort(outcome: Outcome): Outcome {
   const longest = outages.filter(({ from, to }) => to - from >= longestOutage).slice(0, 1);
   // The copy evaluates the causes, and so lets go of the trial.
   return { ...outcome, partitions: [], outages: longest.map((outage) => ({ ...outage })) };
+}
+
+function coverageInShort({
+  evaluated,
+  partial = [],
+  exposure,
+}: Coverage): TrialSummary["coverage"] {
+  return { evaluated, ...(partial.length === 0 ? {} : { partial }), exposure };
 }
 
 /** Builds the summary of a trial that threw an exception or killed its worker. */

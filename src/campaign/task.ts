@@ -48,7 +48,7 @@ export interface TrialSummary {
   readonly status: Status;
   readonly verdict: Verdict;
   /** Null if the trial crashed, or if it comes from the journal of an earlier release. */
-  readonly coverage: Pick<Coverage, "evaluated" | "exposure"> | null;
+  readonly coverage: Pick<Coverage, "evaluated" | "partial" | "exposure"> | null;
   readonly warnings: readonly string[];
   /** Lost records by cause. */
   readonly losses: readonly Loss[];

@@ -20,7 +20,7 @@ export interface PartialCheck {
 export interface Coverage {
   /** Names of the checks that tested their condition at least once. */
   readonly evaluated: readonly string[];
-  /** The checks in `evaluated` that were evaluated only in part. Absent from a sum of trials. */
+  /** The checks in `evaluated` that were evaluated only in part. Absent in files from earlier releases. */
   readonly partial?: readonly PartialCheck[];
   /** All other checks, each with the reason why it was not evaluated. */
   readonly skipped: readonly SkippedCheck[];

@@ -118,3 +118,14 @@ describe("before Kafka 3.7, fewer replicas than min.insync.replicas", () => {
     expect(trial.cluster.waivers.outside(stall)).toBeNull();
   });
 });
+
+test.each([
+  ["cleanup.policy=compact", { "cleanup.policy": "compact" }],
+  ["max.message.bytes=20", { "max.message.bytes": 20 }],
+])("with acks=0, the records that %s rejects are lost as expected", (setting, config) => {
+  const producers = [{ rate: 30, keys: 0, config: { acks: 0 } }];
+  const { status, outcome, outside } = run({ topics: [{ name: "a", config }], producers });
+  expect(status).toBe("expected");
+  expect(outcome.lost).toBe(outcome.acknowledged);
+  expect(outside[0]).toMatchObject({ waiver: "acks-0", because: expect.stringContaining(setting) });
+});

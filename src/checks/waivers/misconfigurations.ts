@@ -7,8 +7,9 @@ import type {
   RecordFailed,
   RecordSent,
 } from "../../model/clients/observations.ts";
-import type { Micros, Observers } from "../../sim/index.ts";
+import { MILLISECOND, type Micros, type Observers } from "../../sim/index.ts";
 import type { Finding } from "../finding.ts";
+import { GONE } from "./groups-of-checks.ts";
 import type { WaiverRegistry } from "./registry.ts";
 
 /** The `excusedAs` of a finding about a group that does not finish its rebalance. */
@@ -16,6 +17,8 @@ export const UNFORMED_GROUP = "unformed-group";
 
 /** The most bytes that a batch of one record needs, besides the key and the value. */
 const RECORD_OVERHEAD = 87;
+/** A producer on a healthy network notices a closed connection within this time. */
+const DISCONNECT_NOTICED = 100 * MILLISECOND;
 const TOO_LARGE = ["MESSAGE_TOO_LARGE", "RECORD_TOO_LARGE"];
 
 /** A setting that makes some or all writes of these producers to a topic fail. */
@@ -67,6 +70,7 @@ export class Misconfigurations {
       });
     };
     observers.on<RecordFailed>("RecordFailed", attempted);
+    if (writeLimits.length > 0) watchUnreportedRejections(observers, writeLimits, registry);
     // Such a record is retried, perhaps beyond the end of the trial.
     if (writeLimits.some(({ rejects }) => rejects === "all")) {
       observers.on<RecordSent>("RecordSent", attempted);
@@ -79,6 +83,34 @@ export class Misconfigurations {
       this.#writers.get(finding.topic ?? "")?.has(producer) ? [] : [finding],
     );
   }
+}
+
+/**
+ * With acks=0, a broker that rejects a record can only close the connection. That also drops the records
+ * that the producer has sent since, and it reports success for all of them.
+ */
+function watchUnreportedRejections(
+  observers: Observers,
+  limits: readonly WriteLimit[],
+  registry: WaiverRegistry,
+): void {
+  const dropped = new Map<string, { readonly records: Set<string>; until: Micros }>();
+  observers.on("RecordAcknowledged", ({ producer, topic, acks, key, value }, _node, at) => {
+    if (acks !== 0 || value === null) return;
+    const size = (key?.length ?? 0) + value.length + RECORD_OVERHEAD;
+    const limit = limits.find(({ rejects, ...of }) => {
+      if (of.topic !== topic || !of.producers.includes(producer) || rejects === "all") return false;
+      return rejects === "keyless" ? key === null : size > rejects.largerThan;
+    });
+    let own = dropped.get(producer);
+    if (limit !== undefined && own === undefined) {
+      dropped.set(producer, (own = { records: new Set(), until: at }));
+      const because = `${limit.because}, and with acks=0 the producer is not told of a rejection`;
+      registry.open("acks-0", { at, because, records: own.records, checks: GONE });
+    }
+    if (own !== undefined && limit !== undefined) own.until = at + DISCONNECT_NOTICED;
+    if (own !== undefined && at <= own.until) own.records.add(value);
+  });
 }
 
 function explains(

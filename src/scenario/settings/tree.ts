@@ -99,6 +99,15 @@ export function yamlTrees(text: string, file: string): Tree[] {
       );
       // Earlier merged maps take precedence over later ones.
       const bases = pairs.flatMap(([key, value]) => (key === "<<" ? itemsOf(value) : [])).reverse();
+      const wrong = bases.find(({ fields }) => fields === undefined);
+      if (wrong !== undefined) {
+        throw new ScenarioError(
+          file,
+          wrong.line,
+          "<<",
+          "expected a map to merge, such as *defaults",
+        );
+      }
       const own = pairs.filter(([key]) => key !== "<<");
       return { line, fields: new Map([...bases.flatMap(fieldsOf), ...own]) };
     }

@@ -3,8 +3,9 @@ import { plural } from "../../util/numbers.ts";
 import type { Coverage } from "../coverage.ts";
 
 /** For example `41 of 110 checks; a loss would have been waived 23% of the time`. */
-export function formatCoverage({ evaluated, skipped, exempt }: Coverage): string {
-  const checks = `${evaluated.length} of ${plural(evaluated.length + skipped.length, "check")}`;
+export function formatCoverage({ evaluated, partial = [], skipped, exempt }: Coverage): string {
+  const inPart = partial.length === 0 ? "" : `, ${partial.length} of them in part`;
+  const checks = `${evaluated.length} of ${plural(evaluated.length + skipped.length, "check")}${inPart}`;
   const exemptions = [
     ["a loss", exempt.loss, "", "of the time"],
     ["a stall", exempt.stall, "", "of the time"],

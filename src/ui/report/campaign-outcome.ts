@@ -96,7 +96,9 @@ function damagePhrase({ outcomes, status, losses, isTour }: CampaignSummary): st
   }
   if (status === "violated" || status === "inconclusive") return "";
   if (sum.acknowledged === 0) return "no records were written";
-  return damagePhrases(sum).join(", ") || "no records were lost";
+  const { trialsWithSilentReader: silent } = sum;
+  const unread = silent === 0 ? [] : [`a consumer read nothing in ${plural(silent, "trial")}`];
+  return [...unread, ...damagePhrases(sum)].join(", ") || "no records were lost";
 }
 
 const COUNT_LABELS: { readonly [S in Status]: string } = {
